@@ -127,7 +127,8 @@ impl Use<'_> {
                 text.number(self.field.min() as i128)
             }
         };
-        text.push(" if it has version ").number(self.field.min() as i128)
+        let text = text.push(" if it has version ").number(self.field.min() as i128);
+        text.push(", or else correct the field's versions")
     }
 
     #[inline]
@@ -199,5 +200,7 @@ pub const fn no_common_version(
     let text = text.push(response.0).push(" ").range(response.1);
     let text = text.push(", none in common; write ");
     let text = text.setting(Syntax::Attribute, Key::Versions, response.1);
-    Some(text.push(" if the response has the right ones"))
+    let text = text.push(" if the response is right, or write ");
+    let text = text.setting(Syntax::Attribute, Key::Versions, request.1);
+    Some(text.push(" on `").push(response.0).push("`"))
 }

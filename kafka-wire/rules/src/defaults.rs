@@ -69,7 +69,9 @@ pub const fn a_default_null_is_legal_everywhere(
         key,
         match (parent.syntax, key) {
             (Syntax::Json, _) => text.push("; remove `default`"),
-            (Syntax::Attribute, Key::Default) => text.push("; write `default = empty`"),
+            (Syntax::Attribute, Key::Default) => text.push(
+                "; write `default = empty`, or remove `nullable` to allow null in all versions",
+            ),
             (Syntax::Attribute, _) => text.push("; add `default = empty`"),
         },
     ))
@@ -127,7 +129,9 @@ const fn out_of_range(ty: Primitive, value: i128, low: i64, high: i64) -> Option
     }
     let text = Text::new("").number(value).push(" does not fit ");
     let text = text.push(ty.article()).push(ty.name()).push("; write a number from ");
-    Some(text.number(low as i128).push(" to ").number(high as i128))
+    Some(
+        text.number(low as i128).push(" to ").number(high as i128).push(", or choose another type"),
+    )
 }
 
 /// Begins an error: `the default of an int8 is not text; write `. The caller appends the advice.

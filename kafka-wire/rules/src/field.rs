@@ -133,6 +133,10 @@ pub const fn a_map_key_is_not_tagged(field: &Field<'_>, parent: &Parent<'_>) -> 
         Fact::Absent => text,
         _ => text.push(" and ").key(syntax, Key::TaggedVersions),
     };
+    let text = text
+        .push(" to encode it inline (or keep the tag and drop ")
+        .key(syntax, Key::MapKey)
+        .push(")");
     Some(Verdict::change(Key::Tag, text, Change::Remove(Key::Tag)))
 }
 

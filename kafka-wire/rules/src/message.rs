@@ -72,15 +72,20 @@ pub fn a_request_is_called_so(message: &Message<'_>) -> Option<Verdict> {
     if name.ends_with("Request") {
         return None;
     }
-    // A variant of another struct, such as `FetchRequestRef`.
-    let stem = match name.split_once("Request") {
-        Some((stem, _)) if !stem.is_empty() => stem,
-        _ => name.strip_suffix("Req").unwrap_or(name),
-    };
-    let meant: String = [&pascal_case(stem), "Request"].concat();
+    let meant: String = [&pascal_case(api_name(name)), "Request"].concat();
     let text = Text::new("the schema name of a request ends in `Request`, and ").quoted(name);
     let text = text.push(" does not; write ");
     Some(Verdict::value(Key::Name, text.text_setting(message.syntax, Key::Name, &meant)))
+}
+
+/// The API in the name of a request: `Fetch` for `FetchRequest`, `FetchRequestRef` and `FetchReq`.
+#[must_use]
+#[inline]
+pub fn api_name(request: &str) -> &str {
+    match request.rsplit_once("Request") {
+        Some((stem, rest)) if !stem.is_empty() || rest.is_empty() => stem,
+        _ => request.strip_suffix("Req").unwrap_or(request),
+    }
 }
 
 /// Frames and logs identify messages by api key. Messages inside other messages have none.
@@ -90,8 +95,8 @@ pub fn the_kind_has_an_api_key(message: &Message<'_>) -> Option<Verdict> {
     if !message.api_key.is_given() || needs_api_key(message.kind) {
         return None;
     }
-    let text = Text::new("a `").push(word(message)).push("` message has no api key; remove ");
-    Some(Verdict::key(Key::ApiKey, text.key(message.syntax, Key::ApiKey)))
+    let text = Text::new("a `").push(word(message)).push("` message has no api key");
+    Some(Verdict::key(Key::ApiKey, text.push("; remove it, or change the kind")))
 }
 
 #[inline]
@@ -99,9 +104,13 @@ fn the_kind_needs_an_api_key(message: &Message<'_>) -> Option<Verdict> {
     if message.api_key.is_given() || !needs_api_key(message.kind) {
         return None;
     }
-    Some(missing(message, Key::ApiKey, |text| match message.syntax {
-        Syntax::Attribute => text.push("Kafka's number, such as `api_key = 54`"),
-        Syntax::Json => text.push("Kafka's number, such as `\"apiKey\": 54`"),
+    Some(missing(message, Key::ApiKey, |text| {
+        let text = text.push(match message.kind {
+            MessageKind::Response => "the number of the request, such as ",
+            MessageKind::CoordinatorValue => "the number of the key, such as ",
+            _ => "Kafka's number, such as ",
+        });
+        text.number_setting(message.syntax, Key::ApiKey, 54)
     }))
 }
 
@@ -164,10 +173,11 @@ fn versions_end(message: &Message<'_>) -> Option<Verdict> {
     if message.kind == MessageKind::CoordinatorKey {
         return None;
     }
-    let last = versions.min().min(i16::MAX - 1);
+    let first = versions.min().min(i16::MAX - 1);
+    let last = message.newest.unwrap_or(first).clamp(first, i16::MAX - 1);
     let text = Text::new("valid versions end with the newest, and neither + nor 32767 is an end");
-    let text = text.push("; write ").range(VersionRange::new(last, last));
-    let text = text.push(" or \"").number(last.into()).push("-…\"");
+    let text = text.push("; write a range up to the newest, such as ");
+    let text = text.range(VersionRange::new(first, last));
     Some(Verdict::value(Key::ValidVersions, text))
 }
 
@@ -202,7 +212,11 @@ fn flexible_is_given(message: &Message<'_>) -> Option<Verdict> {
 #[inline]
 fn flexible_has_no_end(message: &Message<'_>) -> Option<Verdict> {
     let flexible = message.flexible.known()?;
-    if flexible.is_empty() || flexible.is_open_ended() {
+    // The rule of coordinator keys says that they are not flexible at all.
+    if flexible.is_empty()
+        || flexible.is_open_ended()
+        || message.kind == MessageKind::CoordinatorKey
+    {
         return None;
     }
     let text = Text::new("flexible versions have no end, and ").range(flexible);
@@ -241,9 +255,11 @@ fn a_request_names_its_response(message: &Message<'_>) -> Option<Verdict> {
     if message.response || message.kind != MessageKind::Request {
         return None;
     }
-    let stem = message.name.map(|name| name.strip_suffix("Request").unwrap_or(name));
+    let stem = message.name.map(api_name);
     Some(missing(message, Key::Response, |text| {
-        text.push("`response = ").push(stem.unwrap_or("…")).push("Response`")
+        text.push("its response struct, such as `response = ")
+            .push(stem.unwrap_or("…"))
+            .push("Response`")
     }))
 }
 

@@ -255,6 +255,10 @@ pub const fn tagged_versions_are_flexible(
         // nested struct only seem to end, because they are cut to the versions of the message.
         let is_wrong_anyway = parent.place.is_none() && !tagged.is_open_ended();
         if is_wrong_anyway || parent.is_never_flexible {
+            let text = match parent.is_never_flexible {
+                true => text,
+                false => text.push(" (a tag needs flexible versions, and a range without an end)"),
+            };
             return Some(Verdict::change(Key::Tag, text, Change::Remove(Key::Tag)));
         }
         if field.flexible.is_given() {

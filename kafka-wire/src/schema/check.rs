@@ -246,18 +246,27 @@ pub const fn check_pair<R: Request>() {
     if asked != answered {
         let text = Text::new(response.root.name).push(" has api key ").number(answered as i128);
         let text = text.push(", but ").push(request.root.name).push(" has ");
+        // Either side can be wrong, and the response may belong to another crate.
+        let is_apart = request.versions.intersect(response.versions).is_empty();
         let text = text.number(asked as i128).push("; write ");
-        let text = text.number_setting(Syntax::Attribute, Key::ApiKey, asked as i128);
-        let text = text.push(" on `").push(response.root.name).push("`");
-        // If the versions are apart too, the same error covers them.
-        let text = match request.versions.intersect(response.versions).is_empty() {
-            true => {
-                let text = text.push(", and write ");
-                text.setting(Syntax::Attribute, Key::Versions, request.versions).push(" there")
-            }
-            false => text,
-        };
-        panic(&text.push(", or name the response of the same API"));
+        let mut text = text.number_setting(Syntax::Attribute, Key::ApiKey, answered as i128);
+        if is_apart {
+            text = text.push(" and write ").setting(
+                Syntax::Attribute,
+                Key::Versions,
+                response.versions,
+            );
+        }
+        text = text.push(" if the response is right, or write ");
+        text = text.number_setting(Syntax::Attribute, Key::ApiKey, asked as i128);
+        text = text.push(" on `").push(response.root.name).push("`");
+        if is_apart {
+            text = text
+                .push(" and write ")
+                .setting(Syntax::Attribute, Key::Versions, request.versions)
+                .push(" there");
+        }
+        panic(&text.push(" if that struct is yours, or name the response of the same API"));
     }
 }
 
@@ -300,7 +309,7 @@ impl<'m> Context<'m> {
         let text = self.path(Text::new("`")).push("`: ").push(verdict.text.as_str());
         match walk.skip {
             // Only one mistake is asked for.
-            0 if walk.is_first => panic(&text),
+            0 if walk.is_first => panic(&self.if_shared(text, verdict.at.key())),
             0 => match walk.others {
                 Some(others) if others.as_str().len() + text.as_str().len() > ROOM => {
                     walk.more += 1;
@@ -310,6 +319,16 @@ impl<'m> Context<'m> {
             },
             _ => walk.skip -= 1,
         }
+    }
+
+    /// Warns that advice about the versions in a nested struct fits only this message.
+    #[inline]
+    const fn if_shared(&self, text: Text, key: Key) -> Text {
+        if self.outer.is_none() || matches!(key, Key::Type | Key::Entity) {
+            return text;
+        }
+        let text = text.push(" (if another message needs `").push(self.of);
+        text.push("` to differ, give ").push(self.message.root.name).push(" its own copy)")
     }
 
     #[inline]

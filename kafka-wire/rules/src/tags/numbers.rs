@@ -16,7 +16,7 @@ pub(crate) const OF_STRUCT: &[Rule<()>] = &[
     Rule {
         name: "tags_count_up_from_0",
         mistake: "tags that leave a gap",
-        instead: "the missing number",
+        instead: "the missing field, or the missing number",
         check: (),
     },
 ];
@@ -57,12 +57,17 @@ pub fn of_struct<'n>(
         }
     }
     known.sort_unstable();
+    let mut first_missing = None;
     for (expected, (tag, field)) in (0_i64..).zip(&known) {
         let is_reported = renumbered.iter().any(|(other, _)| other == field);
         if expected != *tag && !is_reported {
+            // Peers know a field by its tag, so only the author can tell whether the number may change.
+            let missing = *first_missing.get_or_insert(expected);
             let text = Text::new("tags count up from 0, and there is no tag ");
-            let text = text.number(expected.into()).push("; write ");
+            let text = text.number(missing.into()).push("; write ");
             let text = text.number_setting(syntax, Key::Tag, expected.into());
+            let text = text.push(" if no peer uses tag ").number((*tag).into());
+            let text = text.push(" yet, or add a field for each missing tag");
             report(*field, Verdict::value(Key::Tag, text));
         }
     }

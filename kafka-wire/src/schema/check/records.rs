@@ -27,16 +27,26 @@ pub const fn check_record(types: &[RecordType], variants: &[&str], index: usize)
         }
     }
     let taken = taken_by(types, variants, index);
-    if let [first, ..] = types
-        && let Some(wrong) = log_of(first.value, value, taken.is_some())
-    {
-        panic(&wrong);
-    }
-    if let Some(other) = taken {
-        let text = Text::new("`").push(name).push("` has record type ");
-        let text = text.number(row.record_type as i128).push(", which `").push(other);
-        panic(&text.push("` has already; remove the variant"));
-    }
+    let log = match types {
+        [first, ..] => log_of(first.value, value, taken.is_some()),
+        [] => None,
+    };
+    let (text, other) = match (log, taken) {
+        (None, None) => return,
+        (None, Some(other)) => (Text::new("`"), other),
+        // With the missing log, the record type would be refused next.
+        (Some(wrong), Some(other)) if matches!(types, [first, ..] if first.value.log.is_none() || value.log.is_none()) => {
+            (wrong.push("\n`"), other)
+        }
+        (Some(wrong), _) => panic(&wrong),
+    };
+    let text = text.push(name).push("` has record type ");
+    let text = text.number(row.record_type as i128).push(", which `").push(other);
+    panic(
+        &text.push(
+            "` has already; remove the variant, or correct the api key if the records differ",
+        ),
+    );
 }
 
 /// The earlier variant with the record type of variant `index`.
@@ -160,6 +170,12 @@ const fn type_of_key(key: &MessageSchema, value: &MessageSchema) -> Option<Text>
         _ => {
             let text = text.number_setting(Syntax::Attribute, Key::ApiKey, there as i128);
             let text = text.push(" on `").push(value.root.name);
+            let text = text.push("`, or write ").number_setting(
+                Syntax::Attribute,
+                Key::ApiKey,
+                here as i128,
+            );
+            let text = text.push(" on `").push(key.root.name);
             text.push("`, or write the value that belongs to the key")
         }
     })

@@ -2,7 +2,7 @@
 
 use kafka_rules::{Key, Syntax, Text};
 
-use super::panic;
+use super::{is_same_text, panic};
 use crate::requests::RequestApi;
 use crate::version::VersionRange;
 
@@ -21,9 +21,12 @@ pub const fn check_api_key(apis: &[RequestApi], variants: &[&str], index: usize)
     while let ([other, others @ ..], [other_name, other_names @ ..]) = (before, names) {
         if other.api_key.0 == api.api_key.0 {
             let text = variant(name).push(" has api key ").number(api.api_key.0 as i128);
-            panic(
-                &text.push(", which `").push(other_name).push("` has already; remove the variant"),
-            );
+            let text =
+                text.push(", which `").push(other_name).push("` has already; remove the variant");
+            panic(&text.push(match is_same_text(api.schema.root.name, other.schema.root.name) {
+                true => " (one variant serves all versions of an API)",
+                false => ", or correct the api key of one request and its response",
+            }));
         }
         (before, names) = (others, other_names);
     }
