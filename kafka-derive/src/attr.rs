@@ -5,6 +5,7 @@ use proc_macro2::{Ident, TokenStream, TokenTree};
 use quote::{ToTokens, quote};
 
 use crate::ctxt::{Ctxt, Given};
+use crate::types::Int;
 
 mod apis;
 mod default;
@@ -25,10 +26,11 @@ mod tokens;
 mod unknown;
 mod value;
 
+pub(crate) use apis::number_of_message;
 pub(crate) use default::{kafkas_int, value as default_of};
 pub(crate) use keys::{Attrs, Key, Place};
 pub(crate) use mentioned::{Mentioned, mentioned};
-pub(crate) use misspelled::distance;
+pub(crate) use misspelled::{distance, kind_of_the_name};
 pub(crate) use null_in_part::is_null_in_part;
 pub(crate) use ranges::versions_or_meant;
 pub(crate) use stray_default::is_stray_default;
@@ -99,6 +101,14 @@ pub(crate) fn tag(attrs: &[syn::Attribute]) -> Option<Given> {
 /// after the name.
 pub(crate) fn number_of_variant(attrs: &[syn::Attribute]) -> Option<i128> {
     lists(attrs).find_map(number::number_of_variant)
+}
+
+/// The integer that the attributes name, as in `repr = "i16"` or `type = "int16"`.
+pub(crate) fn integer(attrs: &[syn::Attribute]) -> Option<Int> {
+    lists(attrs).flatten().find_map(|token| {
+        let word = token.to_string().replace("uint", "u").replace("int", "i");
+        Int::named(word.trim_matches(['"', '(', ')']))
+    })
 }
 
 /// The word in the attributes, if they contain it.

@@ -49,6 +49,8 @@ pub(crate) struct Analysis {
     pub(crate) model: Option<Model>,
     /// A struct with a mistake that leaves its schema known.
     pub(crate) refused: Option<Model>,
+    /// The integer of an enum or new type with a mistake. The fields that hold it are checked against it.
+    pub(crate) integer: Option<types::Int>,
 }
 
 /// The kinds of enums that list messages.
@@ -128,7 +130,15 @@ pub(crate) fn check(errors: &Ctxt, input: &DeriveInput) -> Analysis {
         Data::Enum(data) if lists.is_none() => enums::meant(input, data),
         _ => None,
     };
-    Analysis { wire, re_export, kind, response, lists, meant, sized, model, refused }
+    let integer = match &input.data {
+        _ if model.is_some() || meant.is_some() => None,
+        Data::Enum(data) => enums::integer_meant(input, data),
+        Data::Struct(data) if place == Place::Newtype => {
+            data.fields.iter().find_map(|field| field_type::integer_meant(&field.ty))
+        }
+        _ => None,
+    };
+    Analysis { wire, re_export, kind, response, lists, meant, sized, model, refused, integer }
 }
 
 /// Reports an enum with the keys of a message. Returns what is left of it.
@@ -169,7 +179,7 @@ fn without_a_shape(attrs: Attrs, kind: Option<Kind>) -> Analysis {
     let (wire, re_export) = wire(&attrs);
     let response = attrs.response.and_then(|response| response.value);
     let (lists, meant, sized, model, refused) = (None, None, true, None, None);
-    Analysis { wire, re_export, kind, response, lists, meant, sized, model, refused }
+    Analysis { wire, re_export, kind, response, lists, meant, sized, model, refused, integer: None }
 }
 
 /// The path of the runtime in the expansion, and the one in `crate = …`.

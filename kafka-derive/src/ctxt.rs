@@ -10,6 +10,7 @@ use syn::{DeriveInput, Type, Variant};
 
 use crate::types::{Int, Kind, classify};
 
+mod merge;
 mod paths;
 mod tags;
 
@@ -34,6 +35,8 @@ pub(crate) struct Ctxt {
     owner: RefCell<String>,
     /// The name of the variant whose attributes are read, if it can get a number.
     variant: RefCell<Option<String>>,
+    /// The number of the variant whose attributes are read.
+    number: Cell<Option<i128>>,
     /// The tags of the struct's fields.
     tags: RefCell<Tags>,
     /// Whether the struct is a message that is never flexible.
@@ -56,6 +59,8 @@ pub(crate) struct Report {
     identity: String,
     /// The key whose value is wrong.
     value_of: Option<&'static str>,
+    /// The key of the item that the advice puts into the right syntax.
+    rewrites: Option<&'static str>,
     /// The tokens that must change.
     on: TokenStream,
     pub(crate) text: String,
@@ -85,6 +90,7 @@ impl Ctxt {
             errors: RefCell::new(Some(Vec::new())),
             owner: RefCell::new(String::new()),
             variant: RefCell::new(None),
+            number: Cell::new(None),
             place: Cell::new(0),
             can_be_null: Cell::new(true),
             null_in_part: Cell::new(false),
@@ -149,11 +155,17 @@ impl Ctxt {
         self.integer.get().filter(|int| !int.range().contains(&number))
     }
 
-    /// Records the variant whose attributes are read next, and the integer of its enum.
-    pub(crate) fn now_at_variant(&self, variant: &Variant, int: Option<Int>) {
+    /// Records the variant whose attributes are read next, its number, and the integer of its enum.
+    pub(crate) fn now_at_variant(&self, variant: &Variant, number: Option<i128>, int: Option<Int>) {
+        self.number.set(number);
         self.integer.set(int);
         let is_bare = variant.fields.is_empty() && variant.discriminant.is_none();
         *self.variant.borrow_mut() = is_bare.then(|| variant.ident.to_string());
+    }
+
+    /// The number of the variant, if it is known and the variant is not the fallback.
+    pub(crate) fn number_of_variant(&self) -> Option<i128> {
+        self.number.get()
     }
 
     /// The name of the variant, if it can get a number.
@@ -182,7 +194,7 @@ impl Ctxt {
     pub(crate) fn response(&self) -> String {
         let owner = self.owner.borrow();
         let owner = if is_name(&owner) { owner.clone() } else { pascal_case(&owner) };
-        format!("{}Response", owner.strip_suffix("Request").unwrap_or(&owner))
+        format!("{}Response", kafka_rules::message::api_name(&owner))
     }
 
     /// Whether the name of the type is that of a response.
@@ -216,8 +228,7 @@ impl Ctxt {
         self.tags.borrow().suggested(self.place.get().checked_sub(1))
     }
 
-    /// The tag that the field at `index` will have after its errors are corrected, before gaps are
-    /// closed.
+    /// The tag that the field at `index` will have after its errors are corrected.
     pub(crate) fn meant_tag(&self, index: usize) -> Option<u32> {
         self.tags.borrow().meant(index)
     }
@@ -239,7 +250,6 @@ impl Ctxt {
         let (place, name) = (self.place.get(), on.to_string());
         let misspelled = self.misspelled.borrow();
         let text = text.to_string();
-        // If the key can stay, both mistakes must be corrected.
         let removed = |meant: &str| {
             text.contains(&format!("remove `{meant}`")) || text.contains("; remove it")
         };
@@ -252,31 +262,15 @@ impl Ctxt {
                 errors.retain(|it| it.place != place || !it.text.starts_with(&unknown));
                 text = text.replacen(&format!("remove `{meant}`"), "remove it", 1);
                 text = format!("{unknown}: {text}");
+                if text.contains(", or ") {
+                    text += &format!(" (if the key stays, also write `{meant}` for `{written}`)");
+                }
             }
             if only_removes(&text, &name) {
                 errors.retain(|it| it.place != place || it.value_of != Some(&*name));
             }
             let (identity, value_of) = (identity(&on), self.key.get());
-            errors.push(Report { place, identity, value_of, on, text });
-        }
-    }
-
-    /// Adds another mistake to the one that is reported on the same tokens, so that one error says
-    /// what to write for both.
-    pub(crate) fn correct(&self, on: impl ToTokens, text: &str) {
-        let on = without_groups(on.to_token_stream());
-        // Other keys to add do not replace the value.
-        if !text.contains("; write ") {
-            return self.error(on, text);
-        }
-        let (place, identity) = (self.place.get(), identity(&on));
-        let earlier = self.errors.borrow_mut().as_mut().and_then(|errors| {
-            let at = errors.iter().position(|it| it.place == place && it.identity == identity)?;
-            Some(errors.remove(at).text)
-        });
-        match earlier.as_ref().and_then(|earlier| earlier.split_once("; ")) {
-            Some((why, _)) => self.error(on, format!("{why}, and {text}")),
-            None => self.error(on, text),
+            errors.push(Report { place, identity, value_of, rewrites: None, on, text });
         }
     }
 
@@ -332,7 +326,7 @@ impl Ctxt {
 
     /// One `compile_error!` for each mistake in `input`, from top to bottom.
     pub(crate) fn into_compile_errors(self, input: &DeriveInput) -> TokenStream {
-        let mut errors = self.errors.take().unwrap_or_default();
+        let mut errors = merge::merged(self.errors.take().unwrap_or_default());
         if errors.is_empty() {
             return TokenStream::new();
         }
@@ -357,8 +351,12 @@ fn only_removes(text: &str, key: &str) -> bool {
 
 /// The tokens with their first place, because equal tokens can occur twice.
 fn identity(on: &TokenStream) -> String {
-    let span = on.clone().into_iter().next().map(|first| first.span());
-    format!("{span:?} {on}")
+    format!("{} {on}", start(on))
+}
+
+/// Identifies the place of the first token. Stable Rust cannot compare spans.
+fn start(on: &TokenStream) -> String {
+    format!("{:?}", on.clone().into_iter().next().map(|first| first.span()))
 }
 
 /// A macro's `$value:literal` is in a group without brackets, whose span is in the macro.

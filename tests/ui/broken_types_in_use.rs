@@ -34,7 +34,7 @@ pub struct Message {
     pub text: BrokenNew,
     #[kafka(entity = "topicName")]
     pub topics: Vec<BrokenNew>,
-    #[kafka(default = 1, entity = "brokerId")]
+    #[kafka(default = 1)]
     pub number: BrokenEnum,
     #[kafka(tagged = 0, versions = "1+", default = 9)]
     pub tagged: BrokenEnum,

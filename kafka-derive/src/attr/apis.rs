@@ -15,7 +15,7 @@ pub(super) fn number_of(tokens: &TokenStream) -> Option<i16> {
 }
 
 /// The number of the API whose name, or whose message's name, this is.
-pub(super) fn number_of_message(name: &str) -> Option<i16> {
+pub(crate) fn number_of_message(name: &str) -> Option<i16> {
     named(&plain(name))
 }
 

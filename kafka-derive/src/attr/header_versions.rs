@@ -69,6 +69,8 @@ fn meant(tokens: &TokenStream) -> Vec<HeaderVersion> {
     let text = string(tokens).unwrap_or_else(|| tokens.to_string());
     let text: String = text.chars().filter(|c| !"\"{}()[] \n".contains(*c)).collect();
     let text = text.replace("=>", ":").replace('=', ":").replace(';', ",");
+    // A single number is the header of all versions.
+    let text = if text.parse::<u8>().is_ok() { format!("0+:{text}") } else { text };
     let parts = text.split(',').filter(|part| !part.is_empty());
     parts.map(entry).collect::<Option<Vec<_>>>().unwrap_or_default()
 }

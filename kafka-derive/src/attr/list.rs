@@ -18,6 +18,7 @@ use crate::ctxt::Ctxt;
 use crate::model::Kind;
 
 mod kinds;
+mod rewritten;
 mod strays;
 
 /// A key and its value. At most one mistake has been reported for an item.
@@ -153,6 +154,11 @@ impl List<'_> {
         }
     }
 
+    /// Whether any list contains the word.
+    fn has(&self, word: &str) -> bool {
+        self.lists.iter().cloned().flatten().any(|token| token.to_string() == word)
+    }
+
     fn wrong(&self, key: Key, ident: Ident) -> Item {
         Item {
             key,
@@ -175,12 +181,12 @@ impl List<'_> {
                 if joined && let Some(sign) = tokens.next_if(|next| is(next, '=') || is(next, '>'))
                 {
                     let value = up_to_separator(tokens, false);
-                    let (advice, _) = pasted::advice(&key.to_string(), &value, self.place);
+                    let (advice, meant) = pasted::advice(&key.to_string(), &value, self.place);
                     let advice = checked(self.errors, advice, self.kind);
                     let text = format!("a key and its value are joined by one `=`; {advice}");
-                    self.errors.error(sign, text);
+                    let item = self.rewrite(sign, &text, meant, &value);
                     self.separator(tokens);
-                    return Value::Wrong;
+                    return item.map_or(Value::Wrong, |item| item.value);
                 }
                 if self.is_key_with_a_value(tokens.clone()) {
                     self.report_value_left_out(key, equals, tokens.clone());
@@ -261,6 +267,9 @@ impl List<'_> {
 
     fn add(&mut self, ident: Ident, value: Value) {
         let Some((ident, value)) = self.add_kind(ident, value) else { return };
+        if self.rewrite_tagged(&ident, &value) {
+            return;
+        }
         if let Some((text, key)) = pasted::meant(
             self.errors,
             &ident,
@@ -287,9 +296,7 @@ impl List<'_> {
                 Value::Is(tokens) => quote!(#ident = #tokens),
                 value => quote!(#ident #value),
             };
-            self.errors.error(whole, text);
-            let name = key.map_or("key", Key::name);
-            self.items.extend(key.map(|key| self.wrong(key, Ident::new(name, ident.span()))));
+            self.items.extend(self.rewrite(whole, &text, key, &TokenStream::new()));
             return;
         }
         if let Value::Is(tokens) = &value
@@ -298,6 +305,9 @@ impl List<'_> {
         {
             let text = format!("unknown key `{ident}`: {advice}");
             return self.errors.error(ident, text);
+        }
+        if ident == "default" && self.place == Place::Variant {
+            return self.errors.error(ident, stray_default::on_a_variant(self.errors));
         }
         let mut unknown = None;
         let (key, ident) =

@@ -16,6 +16,10 @@ pub(super) enum Lookup {
 }
 
 pub(super) fn look_up(name: &str, place: Place, has_value: bool) -> Lookup {
+    if (name, place, has_value) == ("default", Struct, false) {
+        let text = "every field has a default, and the derive implements `Default`; remove it";
+        return Lookup::Wrong(text.to_owned(), None);
+    }
     if let Some(key) = named(name, has_value) {
         if (key, place) == (Key::Kind(Kind::Request), Enum) {
             let text = "an enum lists the requests of a server; did you mean `requests`?";
@@ -44,6 +48,16 @@ pub(super) fn look_up(name: &str, place: Place, has_value: bool) -> Lookup {
             "unknown key `{name}`: the kind is a key itself; write the kind, such as `data`"
         );
         return Lookup::Wrong(text, Some(Key::Kind(Kind::Data)));
+    }
+    if matches!(&*snake, "speed" | "code_size") && place == Struct && !has_value {
+        let text = format!("unknown key `{name}`; write `optimize_for = {snake}`");
+        return Lookup::Wrong(text, Some(Key::OptimizeFor));
+    }
+    if matches!(&*snake, "broker" | "controller") && place == Struct {
+        let text = format!(
+            "unknown key `{name}`: it is a listener; remove it, and list it in the key for listeners (`listeners({snake})`)"
+        );
+        return Lookup::Wrong(text, None);
     }
     if snake == "record" && place == Struct {
         let text = format!(
@@ -109,10 +123,14 @@ fn belongs_elsewhere(key: Key, place: Place) -> String {
         );
     }
     // Removing the key alone would lose its value, so the advice shows where it belongs.
-    if let (Key::Default, NewtypeField | Variant) = (key, place) {
-        let whose = if place == Variant { "the enum" } else { "the new type" };
+    let is_of_fields = key.belongs(Field) && !matches!(key, Key::Name | Key::UnknownTaggedFields);
+    if is_of_fields
+        && (matches!(place, Newtype | NewtypeField) || place == Enum && places == [Field])
+    {
+        let whose = if place == Enum { "the enum" } else { "the new type" };
         return format!(
-            "`{name}` belongs on a field that holds {whose}, as in `{name} = 1`; remove it"
+            "`{name}` belongs on a field that holds {whose}; remove it here, and write it on each such field{}",
+            needs(key)
         );
     }
     let home = match *places {
@@ -137,11 +155,38 @@ fn belongs_elsewhere(key: Key, place: Place) -> String {
         (Struct, [Field]) if key == Key::UnknownTaggedFields => {
             "remove it, and add the field `unknown_tagged_fields: TaggedFields`".to_owned()
         }
+        (Field, _) if key == Key::Records => {
+            "remove it (a field with record batches has the type `Records`)".to_owned()
+        }
+        _ if key == Key::StdTraits && place != Field => {
+            "remove it (and derive `Debug` and `PartialEq` instead)".to_owned()
+        }
         (Field, [Struct]) => format!("move `{name}` to the struct"),
-        (Struct, [Field]) => "remove it, or move it to the field that it is about".to_owned(),
+        (Struct, [Field]) => {
+            format!("remove it, or move it to the field that it is about{}", needs(key))
+        }
+        (Enum, _) if key == Key::Versions => {
+            "remove it here, and write it on each field or request variant that it limits"
+                .to_owned()
+        }
+        (Enum | RequestVariant | RecordVariant, [Struct]) if key.is_of_messages() => {
+            "remove it (each message states its own)".to_owned()
+        }
         _ => "remove it".to_owned(),
     };
     format!("`{name}` belongs on {home}, not on {}; {advice}", place.name())
+}
+
+/// What a key needs on the field that it moves to.
+fn needs(key: Key) -> &'static str {
+    match key {
+        Key::Nullable => {
+            " (an `Option`, which also needs `default = empty` unless all its versions allow null)"
+        }
+        Key::Tagged => " (with `versions` in which the message is flexible)",
+        Key::TaggedVersions => " (beside `tagged`)",
+        _ => "",
+    }
 }
 
 /// The keys that belong at `place`.

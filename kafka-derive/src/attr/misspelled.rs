@@ -6,24 +6,35 @@ use crate::model::Kind;
 /// Names without a key: the reason, and what to do.
 const NO_KEYS: &[(&str, &str, &str)] = &[
     ("about", "doc comments say it", "remove it, and write a doc comment"),
-    ("doc", "doc comments say it", "remove it, and write a doc comment"),
-    ("docs", "doc comments say it", "remove it, and write a doc comment"),
     ("deprecated_versions", "it changes no byte", "remove it"),
     ("zero_copy", "the type decides, as `Bytes` shares and `&'a [u8]` borrows", "remove it"),
-    ("type", "the Rust type is the wire type", "remove it"),
+    ("type", "the Rust type is the wire type", "remove it (and choose a Rust type that matches)"),
     ("fields", "they are the fields of a struct of its own", "remove it"),
     ("common_structs", "they are structs of their own", "remove it"),
-    ("optional", "an optional field is an `Option<…>`", "remove it, and let the type be one"),
-    ("skip", "every field is on the wire", "remove it"),
+    (
+        "optional",
+        "the type says what can be absent",
+        "remove it (a string, bytes, an array or a struct can be in an `Option`, and a number has a default instead)",
+    ),
+    (
+        "skip",
+        "every field is on the wire",
+        "remove the field, or remove only this key to encode it",
+    ),
     (
         "flatten",
         "a nested struct has a tag section of its own",
         "remove it, and write the fields of that struct here",
     ),
+    ("varint", "the integers in a message have a fixed width", OWN_CODEC),
+    ("with", "the type decides how a field is encoded", OWN_CODEC),
     ("untagged", "Kafka has no unions", "remove it"),
     ("transparent", "a tuple struct of one field is encoded like the field", "remove it"),
     ("repr", "it is an attribute of Rust's own", "remove it"),
 ];
+
+const OWN_CODEC: &str =
+    "remove it (another encoding needs a type of yours that implements `Codec`)";
 
 /// Other words for a kind of message.
 const KINDS: &[(&str, Kind)] = &[
@@ -37,7 +48,7 @@ const KINDS: &[(&str, Kind)] = &[
 ];
 
 /// Words for a number, which a variant has after its name.
-const NUMBERS: [&str; 5] = ["value", "number", "id", "code", "discriminant"];
+const NUMBERS: [&str; 6] = ["value", "tag", "number", "id", "code", "discriminant"];
 
 /// Whether the word means the number of a variant.
 pub(super) fn is_a_number(snake: &str) -> bool {
@@ -51,12 +62,19 @@ pub(super) fn advice(
     has_value: bool,
 ) -> Option<(&'static str, &'static str)> {
     let holds_a_message = matches!(place, Place::RequestVariant | Place::RecordVariant);
-    if holds_a_message && snake == "skip" {
+    if (holds_a_message || place == Place::Variant) && snake == "skip" {
         return Some(("the enum has no variants that it skips", "remove the variant"));
     }
     if place == Place::Variant && has_value && is_a_number(snake) {
         return Some(("a variant's number follows its name, as in `Low = 1`", "remove it"));
     }
+    let snake = match snake {
+        "skip_serializing" | "skip_deserializing" | "transient" => "skip",
+        "null" | "option" => "optional",
+        "serialize_with" | "deserialize_with" | "codec" => "with",
+        "doc" | "docs" | "description" => "about",
+        snake => snake,
+    };
     NO_KEYS.iter().find(|(word, ..)| *word == snake).map(|(_, why, advice)| (*why, *advice))
 }
 
@@ -66,10 +84,25 @@ pub(super) fn kind(snake: &str, place: Place, has_value: bool) -> Option<Kind> {
     (place == Place::Struct && !has_value).then_some(*kind)
 }
 
+/// The kind of message with an api key whose name ends like this one.
+pub(crate) fn kind_of_the_name(name: &str) -> Option<Kind> {
+    let kinds = [
+        ("Request", Kind::Request),
+        ("Response", Kind::Response),
+        ("Key", Kind::CoordinatorKey),
+        ("Value", Kind::CoordinatorValue),
+        ("Record", Kind::Metadata),
+    ];
+    kinds.into_iter().find(|(end, _)| name.ends_with(end)).map(|(_, kind)| kind)
+}
+
 /// The intended key.
 pub(super) fn meant(snake: &str, place: Place) -> Option<&'static str> {
     if snake == "key" {
         return Some(if place == Place::Field { "map_key" } else { "api_key" });
+    }
+    if snake == "id" && place == Place::Struct {
+        return Some("api_key");
     }
     // A word can stand for different keys at different places.
     let mut rows: Vec<_> = KEYS.iter().filter(|row| row.aliases.contains(&snake)).collect();

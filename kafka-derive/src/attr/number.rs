@@ -99,6 +99,7 @@ fn whole_number(
         let (number, such) = match number {
             Some(number) if is_refused(number) => (None, "Kafka's number (0 to 32767), such as "),
             Some(_) => (number, ""),
+            None if kafkas.is_empty() && literal(tokens).is_none() => (None, "its value, such as "),
             None => (None, kafkas),
         };
         format!("write {such}`{key} = {}`", meant(number))
@@ -216,6 +217,10 @@ pub(super) fn numbers_after(tokens: TokenStream, keys: &[&str]) -> Vec<u32> {
             Some(token) => token.to_string(),
             None => break,
         };
+        // In `tagged = "2+"`, the number is a version.
+        if name == "tagged" && value.contains('+') {
+            continue;
+        }
         // The number may have a suffix.
         let value = value.trim_matches('"').trim_end_matches('+').trim_start_matches(['v', 'V']);
         let literal = syn::parse_str::<LitInt>(value).ok();
@@ -223,7 +228,7 @@ pub(super) fn numbers_after(tokens: TokenStream, keys: &[&str]) -> Vec<u32> {
             .and_then(|literal| with_capital_prefix(&literal).or_else(|| int(false, &literal)));
         let float = syn::parse_str::<LitFloat>(value).ok();
         let number = number.or_else(|| float.and_then(|it| without_fraction(&it)).map(i128::from));
-        numbers.extend(number.and_then(|number| u32::try_from(number).ok()));
+        numbers.extend(number.and_then(|number| u32::try_from(i32::try_from(number).ok()?).ok()));
     }
     numbers
 }

@@ -1,7 +1,6 @@
 //! Translates items from the syntax of Kafka's JSON, such as `"validVersions": "0-1"`.
 
 use proc_macro2::{Ident, Span, TokenStream};
-use syn::Lit;
 
 use super::default::{self, written_for};
 use super::keys::{Key, Place};
@@ -12,7 +11,7 @@ use super::misspelled::snake_case;
 use super::number::numbers_after;
 use super::ranges::bare_versions;
 use super::tokens::is;
-use super::value::{is_word, literal, string, write_example};
+use super::value::{is_word, string, truth, write_example};
 use crate::ctxt::Ctxt;
 use crate::model::{DefaultLiteral, Kind};
 use crate::versions::{self, Versions};
@@ -112,9 +111,7 @@ fn repeats(key: Key, item: &str, value: &TokenStream) -> bool {
 /// Whether a value is in the syntax of Kafka's JSON and has a different syntax here.
 fn is_of_json(key: Key, value: &TokenStream) -> bool {
     match key {
-        Key::Ignorable | Key::MapKey | Key::LatestVersionUnstable => {
-            matches!(literal(value), Some((false, Lit::Bool(_))))
-        }
+        Key::Ignorable | Key::MapKey | Key::LatestVersionUnstable => truth(value).is_some(),
         Key::Tagged | Key::ApiKey => string(value).is_some_and(|text| text.parse::<u16>().is_ok()),
         Key::Listeners => true,
         _ => false,
@@ -198,9 +195,8 @@ fn beside_versions(
 }
 
 /// The keys of a JSON object, in attribute syntax.
-pub(super) fn object(tokens: TokenStream, place: Place) -> Option<(String, Vec<Key>)> {
+pub(super) fn object(tokens: TokenStream, place: Place) -> Option<String> {
     let mut items = Vec::new();
-    let mut keys = Vec::new();
     let mut tokens = tokens.into_iter().peekable();
     while let Some(token) = tokens.next() {
         let name = string(&token.into())?;
@@ -210,13 +206,12 @@ pub(super) fn object(tokens: TokenStream, place: Place) -> Option<(String, Vec<K
             value.extend([next]);
         }
         tokens.next();
-        let (advice, key) = advice(&name, &value, place);
+        let (advice, _) = advice(&name, &value, place);
         if let Some(item) = advice.strip_prefix("write `").and_then(|rest| rest.strip_suffix('`')) {
             items.push(item.to_owned());
-            keys.extend(key);
         }
     }
-    (!items.is_empty()).then(|| (items.join(", "), keys))
+    (!items.is_empty()).then(|| items.join(", "))
 }
 
 /// `"type": "request"` is the kind of message.
@@ -234,10 +229,8 @@ fn kind(name: &str, value: &TokenStream, place: Place) -> Option<Kind> {
 fn rewritten(key: Key, value: &TokenStream, place: Place) -> Option<String> {
     let name = key.name();
     let example = key.example(place);
-    let literal = literal(value);
     if example == name {
-        let is_false = matches!(&literal, Some((_, Lit::Bool(value))) if !value.value);
-        return (!is_false).then(|| name.to_owned());
+        return (truth(value) != Some(false)).then(|| name.to_owned());
     }
     let text = string(value);
     Some(match key {

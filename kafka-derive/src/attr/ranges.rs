@@ -127,6 +127,9 @@ impl Accepted {
     }
 }
 
+const FLEXIBLE_AS_A_FLAG: &str =
+    "`flexible` takes versions; without it, they are the message's; remove it";
+
 /// `"3"`, `"0-4"`, `"2+"` or `"none"`
 pub(super) fn versions(errors: &Ctxt, item: Item) -> Attr<Versions> {
     let example = item.key.example(item.place);
@@ -149,6 +152,10 @@ pub(super) fn versions(errors: &Ctxt, item: Item) -> Attr<Versions> {
             _ => group.to_token_stream(),
         };
         return Attr { key: item.ident, tokens, value: None };
+    }
+    if let (true, Place::Field, Value::None) = (is_flexible, place, &item.value) {
+        errors.error(&item.ident, FLEXIBLE_AS_A_FLAG);
+        return Attr { key: item.ident, tokens: TokenStream::new(), value: None };
     }
     let has_no_use = match item.key {
         Key::TaggedVersions => errors.has_no_tags(),
@@ -191,9 +198,7 @@ pub(super) fn versions(errors: &Ctxt, item: Item) -> Attr<Versions> {
         };
         if let (true, Some((false, Lit::Bool(value)))) = (is_flexible, literal(tokens)) {
             if value.value && place == Place::Field {
-                return Err(format!(
-                    "`{key}` takes versions; without it, they are the message's; remove it"
-                ));
+                return Err(FLEXIBLE_AS_A_FLAG.to_owned());
             }
             let meant = if value.value { Versions::ALL } else { Versions::NONE };
             return write(accepted.closest(meant).unwrap_or(meant));
@@ -208,7 +213,6 @@ pub(super) fn versions(errors: &Ctxt, item: Item) -> Attr<Versions> {
         }
         // A bare number can mean the first version or the only one.
         if let Key::Versions | Key::Nullable = key_of_versions
-            && place != Place::RequestVariant
             && let Ok(version) = text.parse::<i16>()
             && version > 0
         {

@@ -21,6 +21,7 @@ pub(super) fn report(errors: &Ctxt, attrs: &[Attribute], place: Place, is_given:
                 let text = format!("a field's default is a key; write `kafka(default = {value})`");
                 errors.error(&attr.meta, text);
             }
+            None if place == Place::Variant => errors.error(attr, on_a_variant(errors)),
             None => {
                 let why = match is_given {
                     true => "`kafka` has the default already",
@@ -29,6 +30,16 @@ pub(super) fn report(errors: &Ctxt, attrs: &[Attribute], place: Place, is_given:
                 errors.error(attr, format!("{why}; remove it"));
             }
         }
+    }
+}
+
+/// The error for a variant that is marked as the default.
+pub(super) fn on_a_variant(errors: &Ctxt) -> String {
+    match errors.number_of_variant() {
+        Some(0) | None => format!("{}; remove it", instead(Place::Variant)),
+        Some(number) => format!(
+            "an enum's default is number 0, and this variant is {number}; remove it, and write that default on each field that holds the enum (`default = {number}`)"
+        ),
     }
 }
 

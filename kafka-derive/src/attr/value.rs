@@ -17,41 +17,45 @@ use crate::model::{Entity, Goal, Kind};
 pub(super) fn flag(errors: &Ctxt, item: Item) -> Attr<()> {
     if let Value::Is(_) | Value::List(_) = item.value {
         let key = &item.ident;
-        let text = if is_false(&item.value) {
-            format!("`{key}` is false where it is not given; remove `{key}`")
-        } else {
-            format!("`{key}` takes no value; write `{key}` alone")
+        let text = match truth(&item.value.to_token_stream()) {
+            Some(false) => format!("`{key}` is false where it is not given; remove `{key}`"),
+            None if !matches!(
+                item.key,
+                Key::Kind(_) | Key::Fallback | Key::Requests | Key::Records
+            ) =>
+            {
+                format!(
+                    "`{key}` takes no value; write `{key}` alone if it applies, or remove `{key}`"
+                )
+            }
+            _ => format!("`{key}` takes no value; write `{key}` alone"),
         };
         errors.error(&item.value, text);
     }
-    if is_false(&item.value) {
+    if truth(&item.value.to_token_stream()) == Some(false) {
         return Attr { key: item.ident, tokens: item.value.to_token_stream(), value: None };
     }
     let value = (!matches!(item.value, Value::Wrong)).then_some(());
     Attr { key: item.ident, tokens: TokenStream::new(), value }
 }
 
-fn is_false(value: &Value) -> bool {
-    let tokens = match value {
-        Value::Is(tokens) => tokens.clone(),
-        Value::List(group) => group.stream(),
-        Value::None | Value::Wrong => return false,
-    };
-    match literal(&tokens) {
-        Some((false, Lit::Bool(value))) => !value.value,
-        Some((false, Lit::Str(text))) => text.value() == "false",
-        Some((false, Lit::Int(number))) => number.base10_digits() == "0",
-        _ => false,
+/// Whether the value of a flag says yes or no, in any spelling.
+pub(super) fn truth(value: &TokenStream) -> Option<bool> {
+    match value.to_string().to_lowercase().trim_matches(['"', '(', ')', ' ']) {
+        "true" | "yes" | "on" | "always" | "1" => Some(true),
+        "false" | "no" | "off" | "never" | "none" | "0" => Some(false),
+        _ => None,
     }
 }
 
 pub(super) fn text(errors: &Ctxt, item: Item) -> Attr<String> {
     let of_request = item.place == Place::Struct && item.kind == Some(Kind::Request);
+    let example = if of_request { "FooRequest" } else { "TopicData" };
     read(errors, item, |key, tokens| {
         string(tokens).ok_or_else(|| {
-            if is_constant(tokens) {
+            if is_constant(tokens) && !is_name(&tokens.to_string()) {
                 return format!(
-                    "a schema name stands in quotes, because a macro cannot read a constant; write it, such as `{key} = \"TopicData\"`"
+                    "a schema name stands in quotes, because a macro cannot read a constant; write its text, such as `{key} = \"{example}\"`"
                 );
             }
             let mut meant = match literal(tokens) {
@@ -68,7 +72,14 @@ pub(super) fn text(errors: &Ctxt, item: Item) -> Attr<String> {
             if of_request && !meant.ends_with("Request") {
                 meant.push_str("Request");
             }
-            format!("a schema name stands in quotes; write `{key} = \"{meant}\"`")
+            // `ISR` can be the name itself or a constant.
+            let or_constant = match is_constant(tokens) {
+                true => {
+                    ", or the text of the constant if this is one, because a macro cannot read it"
+                }
+                false => "",
+            };
+            format!("a schema name stands in quotes; write `{key} = \"{meant}\"`{or_constant}")
         })
     })
 }
@@ -201,7 +212,12 @@ pub(super) fn read<T>(
     read_value: impl FnOnce(&Ident, &TokenStream) -> Result<T, String>,
 ) -> Attr<T> {
     let key = &item.ident;
-    let example = item.key.example(item.place);
+    let example = match item.key {
+        Key::Entity if !errors.is_at_an_integer() => "entity = \"topicName\"",
+        // With these versions, every tag is legal.
+        Key::Flexible if item.place == Place::Struct => "flexible = \"0+\"",
+        key => key.example(item.place),
+    };
     let (tokens, value) = match item.value {
         Value::Is(tokens) => match read_value(key, &tokens) {
             Ok(value) => (tokens, Some(value)),
@@ -252,7 +268,7 @@ pub(super) fn read<T>(
 
 /// The advice to write a value that nobody knows, with an example.
 pub(super) fn write_example(key: Key, example: &str) -> String {
-    let is_known = matches!(key, Key::Response | Key::Tagged | Key::OptimizeFor);
+    let is_known = matches!(key, Key::Response | Key::Tagged);
     match is_known || example == key.name() {
         true => format!("write `{example}`"),
         false => format!("write a value, such as `{example}`"),

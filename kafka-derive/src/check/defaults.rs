@@ -114,7 +114,11 @@ fn misspelled(field: &FieldBuilder, literal: &DefaultLiteral) -> Option<String> 
             let write = match field.optional {
                 true if is_null_everywhere(field) => "write `default = null`",
                 true => "write `default = empty`",
-                false => "remove `default`, or write another text",
+                false if is_null_in_some(field) => "remove `default`, or write another text",
+                false => &format!(
+                    "remove `default` if this is never null, or else write `default = null` and {}",
+                    field.write_an_option()
+                ),
             };
             return Some(format!("the text \"null\" means null in Kafka's schemas; {write}"));
         }
@@ -172,6 +176,13 @@ fn wrong(field: &FieldBuilder, why: &str) -> String {
     if is_array {
         return not_of(field, &example);
     }
+    // The code has a value, which the example must not replace.
+    let example = match example.split_once(", such as ") {
+        Some((what, example)) if why.contains("run code") => {
+            format!("its value as {what}, such as {example}")
+        }
+        _ => example,
+    };
     let Ok(mut expr) = syn::parse2::<Expr>(tokens) else {
         return format!("{why}; write {example}");
     };
@@ -196,9 +207,11 @@ fn wrong(field: &FieldBuilder, why: &str) -> String {
             let is_constant = name.len() > 1 && !name.contains(char::is_lowercase);
             match name.starts_with(char::is_uppercase) {
                 true if is_constant => {
-                    format!("{why}; write the number of the constant, or remove `default`")
+                    format!("{why}; write the number of the constant, or remove `default` for 0")
                 }
-                true => format!("{why}; write the number of the variant, or remove `default`"),
+                true => {
+                    format!("{why}; write the number of the variant, or remove `default` for 0")
+                }
                 false => format!("{why}; write {example}"),
             }
         }

@@ -17,6 +17,7 @@ mod parameters;
 mod place;
 mod union;
 
+pub(super) use integer::integer_meant;
 use integer::repr_is_an_integer_of_kafka;
 pub(super) use meant::meant;
 use number::{fits, literal, number_of};
@@ -154,7 +155,8 @@ impl<'d> Variants<'d> {
         unmarked: Option<&Ident>,
         input: &DeriveInput,
     ) {
-        errors.now_at_variant(variant, self.int);
+        let number = variant.discriminant.as_ref().map_or(self.next, |(_, expr)| literal(expr));
+        errors.now_at_variant(variant, number.filter(|_| variant.fields.is_empty()), self.int);
         let attrs = Attrs::read(errors, &variant.attrs, Place::Variant);
         self.is_wrong |= variant.attrs.iter().any(attr::is_stray_default);
         for field in &variant.fields {
@@ -167,7 +169,7 @@ impl<'d> Variants<'d> {
                 let place = self.int.and_then(|int| place::of_this_one(input, variant, int));
                 let advice = match place.zip(self.int) {
                     None => format!("add `#[kafka(fallback)]` to `{name}`"),
-                    Some((other, int)) => place::moved(name, int, other),
+                    Some((other, int)) => place::moved(input, name, int, other),
                 };
                 let text = format!(
                     "only the fallback holds a value, which is the unknown number; {advice}"
@@ -217,7 +219,7 @@ impl<'d> Variants<'d> {
 
     fn add_numbered(&mut self, errors: &Ctxt, variant: &Variant) {
         if !matches!(variant.fields, Fields::Unit) {
-            let text = "only the `fallback` variant holds a value; remove this one";
+            let text = "only the `fallback` variant holds a value; remove this value";
             errors.error(&variant.fields, text);
             self.is_wrong = true;
         }
@@ -326,7 +328,7 @@ fn fallback_holds_the_number(
         let (name, int_of_kafka, int) = (&variant.ident, int, int.rust());
         match place::of_this_one(input, variant, int_of_kafka) {
             None => format!("write `{name}({int})`"),
-            Some(other) => place::moved(name, int_of_kafka, other),
+            Some(other) => place::moved(input, name, int_of_kafka, other),
         }
     };
     let name = &variant.ident;
@@ -358,7 +360,10 @@ fn fallback_holds_the_number(
             let (int, held) = (int.rust(), spelled(&field.ty));
             let why = format!("the enum is an `{int}`, and its fallback holds `{held}`");
             if let Some(other) = place::of_this_one(input, variant, kafkas) {
-                errors.error(&field.ty, format!("{why}; {}", place::moved(name, kafkas, other)));
+                errors.error(
+                    &field.ty,
+                    format!("{why}; {}", place::moved(input, name, kafkas, other)),
+                );
                 return Held::Nothing;
             }
             let wrong = Wrong { at: &field.ty, why, advice: Advice::write(int) };

@@ -178,6 +178,18 @@ pub(super) fn never_null(ty: &Type) -> Option<String> {
     })
 }
 
+/// The integer that replaces a wrong type, if the error offers no other choice.
+pub(super) fn integer_meant(ty: &Type) -> Option<Int> {
+    let ty = innermost(ty);
+    if let Kind::Int(int) = classify(ty) {
+        return Some(int);
+    }
+    match unsupported(ty)?.advice.choices() {
+        [only] => Int::named(&only.code),
+        _ => None,
+    }
+}
+
 /// The type without the options and boxes around it.
 pub(super) fn innermost(ty: &Type) -> &Type {
     match classify(ty) {

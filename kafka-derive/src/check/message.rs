@@ -161,6 +161,12 @@ fn rules_hold(
             }
             // The name is wrong, so the rule does not know it.
             let mut text = verdict.text.as_str().replace("…Response", &errors.response());
+            if let Some(number) = attr::number_of_message(name) {
+                text = text.replace("`api_key = 54`", &format!("`api_key = {number}`"));
+            }
+            if attrs.given().is_empty() && wrong.is_empty() {
+                text += " (a struct that only other structs hold needs no kind, and none of these keys)";
+            }
             if tokens_are_missing && verdict.at.key() == Key::Name {
                 text = text.replace("; write `name", "; add `name");
             }
@@ -264,7 +270,17 @@ fn nested_has_no_key_of_a_message(
     let why = format!("`{word}` belongs on a message, and no kind of message is given");
     if may_be_nested(attrs) {
         let kind = if attrs.flexible.is_some() { "its kind, such as `data`" } else { "`request`" };
-        let text = format!("{why}; add {kind}, or remove `{key}` if other structs hold this one");
+        let needs =
+            match (attr::kind_of_the_name(name), attrs.versions.as_ref().and_then(|it| it.value)) {
+                (Some(Kind::Request), _) => {
+                    " (for a request: `request`, with `api_key` and `response`)"
+                }
+                (Some(Kind::Response), _) => " (for a response: `response`, with `api_key`)",
+                (_, Some(versions)) if !versions.is_open_ended() => "",
+                _ => " (with `versions` up to the newest)",
+            };
+        let text =
+            format!("{why}; add {kind}{needs}, or remove `{key}` if other structs hold this one");
         errors.error(key, text);
         return false;
     }

@@ -32,7 +32,7 @@ pub(super) fn is_of_an_option(errors: &Ctxt, field: &mut FieldBuilder, parent: &
         let versions = field.versions.filter(|_| field.attrs.default.is_none());
         if let Some(where_null) = null_in_no_version(nullable.value, versions, parent) {
             let text = format!(
-                "an `Option` that is null in {where_null}; remove `nullable` and write `{}` as the type",
+                "an `Option` that is null in {where_null}; remove `nullable` and write `{}` as the type, or remove only `nullable` to allow null",
                 spelled(field.inner)
             );
             errors.error(nullable.to_change(), text);
@@ -41,13 +41,7 @@ pub(super) fn is_of_an_option(errors: &Ctxt, field: &mut FieldBuilder, parent: &
                 nullable.value = Some(Versions::NONE);
             }
         }
-    } else if field.has_wrong_type() {
-        let text = format!(
-            "only an `Option` can be null; remove `nullable` if this is never null, or else {}",
-            field.write_an_option()
-        );
-        errors.error(&nullable.key, text);
-    } else if !is_known || field.kind.primitive().can_be_null() {
+    } else if !is_known || field.has_wrong_type() || field.kind.primitive().can_be_null() {
         let is_partial = match (nullable.value, field.versions) {
             (Some(nullable), Some(versions)) => !nullable.contains_range(versions),
             _ => false,
@@ -60,13 +54,13 @@ pub(super) fn is_of_an_option(errors: &Ctxt, field: &mut FieldBuilder, parent: &
             false => "",
         };
         // An alias of an `Option` is a different mistake, which rustc reports at the type.
-        if is_for_rustc(field, parent) {
+        if !field.has_wrong_type() && is_for_rustc(field, parent) {
             errors.assert_option(field.ty, "nullable", also, &nullable.key);
             return;
         }
         let text = format!(
-            "only an `Option` can be null; remove `nullable` if this is never null, or else write `Option<{}>` as the type{also}",
-            spelled(field.ty)
+            "only an `Option` can be null; remove `nullable` if this is never null, or else {}{also}",
+            field.write_an_option()
         );
         errors.error(&nullable.key, text);
     }

@@ -225,6 +225,20 @@ fn holds_key_and_value(
         [only] => within(only).and_then(pair),
         [key, value, ..] => within(key).zip(within(value)).map(|(k, v)| (spelled(k), spelled(v))),
     };
+    // A key and its value in two variants would both become the same record.
+    let holds_the_key = |other: &&Variant| {
+        let first = parts(other).first().copied().and_then(within).map(spelled);
+        meant.as_ref().is_some_and(|(key, _)| first.as_ref() == Some(key))
+    };
+    let holders = data.variants.iter().filter(holds_the_key);
+    let holder = holders.min_by_key(|other| !holds_a_pair(other));
+    if let Some(other) = holder.map(|other| &other.ident).filter(|other| **other != ident) {
+        let text = format!(
+            "one variant holds a record's key and its value, and `{other}` has this record's key; remove the variant"
+        );
+        errors.error(&ident, text);
+        return None;
+    }
     match meant {
         Some((key, value)) => {
             let why = match (&variant.fields, parts(variant).len()) {

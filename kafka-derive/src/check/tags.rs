@@ -26,19 +26,14 @@ pub(super) fn are_distinct_and_contiguous(errors: &Ctxt, fields: &[FieldBuilder]
     let free_tag =
         |i: usize| fields.get(i).and_then(|field| errors.meant_tag(field.index)).unwrap_or(0);
     tags::of_struct(Syntax::Attribute, &given, name, free_tag, |i, verdict| {
-        // A wrong tag is reported already.
-        let is_right = |field: &&FieldBuilder| {
-            field.attrs.tagged.as_ref().is_some_and(|tagged| tagged.value.is_some())
-        };
-        if let Some(field) = fields.get(i).filter(is_right) {
-            errors.now_at_field(field.index);
-            let (text, tagged) = (verdict.text.as_str(), &field.attrs.tagged);
-            match (errors.take_unknown("tagged"), text.split_once("; ")) {
-                (Some(written), Some((_, advice))) => {
-                    errors.error(tagged, format!("unknown key `{written}`; {advice}"));
-                }
-                _ => errors.error(field.attrs.tokens_at(verdict.at), text),
-            }
+        let Some(field) = fields.get(i) else { return };
+        let Some(tagged) = &field.attrs.tagged else { return };
+        errors.now_at_field(field.index);
+        let text = verdict.text.as_str();
+        match errors.take_unknown("tagged") {
+            Some(written) => errors.error(tagged, format!("unknown key `{written}`: {text}")),
+            None if tagged.value.is_none() => errors.correct(tagged.to_change(), text),
+            None => errors.error(tagged.to_change(), text),
         }
     });
 }

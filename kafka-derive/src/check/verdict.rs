@@ -52,7 +52,9 @@ pub(super) fn report(
     }
     // Only rustc knows whether the type in the `Option` can be null.
     if text.ends_with("`default = empty`") && matches!(field.kind, Kind::Other) {
-        text.push_str(" (if that can be null)");
+        text.push_str(
+            " (unless the type is a number or an enum: then `nullable` goes with the `Option`)",
+        );
     }
     let is_text = matches!(
         field.attrs.default.as_ref().and_then(|default| default.value.as_ref()),

@@ -39,12 +39,9 @@ impl Tags {
         self.0.iter().find(|(field, _)| *field == index).map(|(_, tag)| *tag)
     }
 
-    /// The tag of the field without gaps: the number of lower tags. A field without a tag gets a free one.
+    /// The tag of the field. A field without a tag gets a free one.
     pub(super) fn suggested(&self, index: Option<usize>) -> u32 {
-        let meant = index.and_then(|index| self.meant(index));
-        let tag = meant.unwrap_or_else(|| lowest_free(&self.0));
-        let lower = self.0.iter().filter(|(_, other)| *other < tag).count();
-        u32::try_from(lower).unwrap_or(tag)
+        index.and_then(|index| self.meant(index)).unwrap_or_else(|| lowest_free(&self.0))
     }
 }
 

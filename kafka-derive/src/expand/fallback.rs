@@ -65,6 +65,17 @@ pub(super) fn expand(ident: &Ident, generics: &Generics, checked: &Analysis) -> 
         }),
         _ => None,
     };
+    let (field_type, nullable) = match checked.integer {
+        Some(int) => {
+            let int = quote::format_ident!("{}", int.rust());
+            let never_null = super::generics::never_null(&Names::of(wire), &impls, ident.span());
+            (quote!(<::core::primitive::#int as #codec<#de>>::TYPE), never_null)
+        }
+        None => (
+            quote!(#wire::FieldType::Struct(#schema)),
+            quote!(impl #params #nullable<#de> for #ty #clause {}),
+        ),
+    };
     quote! {
         impl #own_params ::core::default::Default for #ty #clause {
             fn default() -> Self {
@@ -72,7 +83,7 @@ pub(super) fn expand(ident: &Ident, generics: &Generics, checked: &Analysis) -> 
             }
         }
         impl #params #codec<#de> for #ty #clause {
-            const TYPE: #wire::FieldType = #wire::FieldType::Struct(#schema);
+            const TYPE: #wire::FieldType = #field_type;
             fn decode(
                 _: &mut #wire::Reader<#de>,
             ) -> ::core::result::Result<Self, #wire::DecodeError> {
@@ -89,7 +100,7 @@ pub(super) fn expand(ident: &Ident, generics: &Generics, checked: &Analysis) -> 
                 ::core::unimplemented!()
             }
         }
-        impl #params #nullable<#de> for #ty #clause {}
+        #nullable
         #message_impl
         #of_kind
         #checks

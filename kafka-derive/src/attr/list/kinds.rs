@@ -7,6 +7,7 @@ use quote::{ToTokens, quote};
 
 use super::super::keys::{Key, Place};
 use super::super::lookup::{Lookup, look_up};
+use super::super::misspelled::kind_of_the_name;
 use super::super::tokens::is_separator;
 use super::{Item, List, Value};
 use crate::model::Kind;
@@ -27,6 +28,9 @@ impl List<'_> {
             self.items.push(Item { value, ..item });
             return None;
         }
+        if matches!(value, Value::None) && self.add_word_for_a_kind(&ident) {
+            return None;
+        }
         let (name, group) = match &value {
             Value::List(group) => (ident.to_string(), group),
             _ => return Some((ident, value)),
@@ -44,6 +48,42 @@ impl List<'_> {
             }
             _ => Some((ident, value)),
         }
+    }
+
+    /// Reports a word such as `message`, whose advice depends on the other keys. Returns whether it is one.
+    fn add_word_for_a_kind(&mut self, ident: &Ident) -> bool {
+        let Lookup::Wrong(text, Some(Key::Kind(meant))) =
+            look_up(&ident.to_string(), self.place, false)
+        else {
+            return false;
+        };
+        let is_misspelled = text.ends_with('?');
+        match self.kind {
+            // Beside `request`, a misspelled `response` lacks its type.
+            Some(Kind::Request) if meant == Kind::Response => return false,
+            Some(kind) => {
+                let kind = Key::Kind(kind).name();
+                self.errors.error(
+                    ident,
+                    format!("unknown key `{ident}`, and `{kind}` is given; remove it"),
+                );
+            }
+            None if is_misspelled || !self.has("api_key") => return false,
+            None => {
+                let kind = self.has("response").then_some(Kind::Request);
+                let kind = match (kind.or_else(|| kind_of_the_name(&self.errors.owner())), meant) {
+                    (Some(kind), _) => Key::Kind(kind),
+                    (None, Kind::Data) => Key::Kind(Kind::Response),
+                    (None, _) => return false,
+                };
+                let text = format!(
+                    "unknown key `{ident}`: the kind is a key itself; write the kind, such as `{}`",
+                    kind.name()
+                );
+                self.items.extend(self.rewrite(ident, &text, Some(kind), &TokenStream::new()));
+            }
+        }
+        true
     }
 
     /// The kind and the API key in `response(1, …)` or `response = 1`.
@@ -123,12 +163,11 @@ impl List<'_> {
             Value::None | Value::Wrong => return false,
         };
         let text = value.to_string();
-        let mut names = self.lists.iter().flat_map(|list| list.clone());
         ident == "response"
             && (text == "true"
                 || text.trim_matches('"').ends_with("Request")
                 || text.starts_with('"') && self.errors.is_called_a_response()
                 || self.errors.is_called(text.trim_matches('"')))
-            && !names.any(|name| name.to_string() == "request")
+            && !self.has("request")
     }
 }

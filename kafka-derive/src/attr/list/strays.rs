@@ -17,42 +17,25 @@ impl List<'_> {
     /// Reports a token that cannot start an item.
     pub(super) fn no_key(&mut self, token: TokenTree, quoted: Option<String>, tokens: &mut Tokens) {
         if let TokenTree::Group(group) = &token
-            && let Some((items, keys)) = pasted::object(group.stream(), self.place)
+            && let Some(items) = pasted::object(group.stream(), self.place)
         {
-            let advice = checked(self.errors, format!("write `{items}`"), self.kind);
-            self.errors.error(&token, format!("keys stand without braces; {advice}"));
-            let span = group.span();
-            let given = keys.into_iter().map(|key| self.wrong(key, Ident::new(key.name(), span)));
-            let given: Vec<_> = given.collect();
-            self.items.extend(given);
+            self.rewrite_all(&token, "keys stand without braces", &items);
             self.separator(tokens);
             return;
         }
         let list = quoted.and_then(|text| Some((lexed(&text)?, text)));
         let keys = list.as_ref().map_or_else(Vec::new, |(list, _)| self.keys_in(list.clone()));
+        // A sentence can contain a key by chance.
+        let list = list.filter(|(_, text)| text.contains(['=', ':', ',']) || !text.contains(' '));
         if let (Some((_, text)), false) = (list, keys.is_empty()) {
-            let items = self.unquoted(&text);
-            let advice = checked(self.errors, format!("write `{items}`"), self.kind);
-            self.errors.error(&token, format!("keys stand without quotes; {advice}"));
-            let span = token.span();
-            let given = keys.into_iter().map(|(key, mut ident)| {
-                ident.set_span(span);
-                match key {
-                    Key::Kind(_) => Item { value: Value::None, ..self.wrong(key, ident) },
-                    key => self.wrong(key, ident),
-                }
-            });
-            let given: Vec<_> = given.collect();
-            self.items.extend(given);
+            self.rewrite_all(&token, "keys stand without quotes", &self.unquoted(&text));
         } else if is(&token, '!') && matches!(tokens.peek(), Some(TokenTree::Ident(_))) {
             let flag = TokenStream::from_iter([token].into_iter().chain(tokens.next()));
             self.errors.error(flag, "a flag is false where it is not given; remove it");
         } else if let Some((key, item)) = self.key_of_value(&token) {
-            let ident = Ident::new(key.name(), token.span());
             let advice = checked(self.errors, format!("write `{item}`"), self.kind);
-            self.errors.error(&token, format!("`{token}` has no key; {advice}"));
-            let item = self.wrong(key, ident);
-            self.items.push(item);
+            let text = format!("`{token}` has no key; {advice}");
+            self.items.extend(self.rewrite(&token, &text, Some(key), &TokenStream::new()));
         } else if let Some((number, advice)) = self.number_at(&token, tokens) {
             let text = format!("`{}` is not a key: {advice}", spelled(&number));
             self.errors.error(number, text);
@@ -131,7 +114,7 @@ impl List<'_> {
     }
 
     /// Takes an item of Kafka's JSON: a key in quotes, or a key and a value without `=`. Returns the
-    /// intended item, whose value is already reported; `None` if it is not such an item.
+    /// intended item; `None` if it is not such an item.
     pub(super) fn pasted(
         &self,
         key: &impl ToTokens,
@@ -165,22 +148,15 @@ impl List<'_> {
         };
         let advice = checked(self.errors, advice, self.kind);
         let known = matches!(look_up(name, self.place, true), Lookup::Known(_));
-        if quoted {
-            self.errors.error(key, format!("`\"{name}\"` is a key of Kafka's JSON; {advice}"));
-        } else if known {
-            let why = match advice.as_str() {
-                "remove it" => "a flag is false where it is not given",
-                _ => "a key and its value are joined by `=`",
-            };
-            let text = format!("{why}; {advice}");
-            self.errors.error(sign, text);
-        } else {
-            self.errors.error(key, format!("unknown key `{name}`; {advice}"));
-        }
-        let first = key.to_token_stream().into_iter().next();
-        let span = first.map_or_else(Span::call_site, |token| token.span());
-        let ident = Ident::new(meant.map_or("key", Key::name), span);
-        Some(meant.map(|key| self.wrong(key, ident)))
+        let (on, why) = match (quoted, known) {
+            (true, _) => (quote!(#key), format!("`\"{name}\"` is a key of Kafka's JSON")),
+            (false, false) => (quote!(#key), format!("unknown key `{name}`")),
+            _ if advice == "remove it" => {
+                (quote!(#sign), "a flag is false where it is not given".to_owned())
+            }
+            _ => (quote!(#sign), "a key and its value are joined by `=`".to_owned()),
+        };
+        Some(self.rewrite(on, &format!("{why}; {advice}"), meant, &value))
     }
 
     /// Whether `next` is the value of `key`, with the `=` left out, and not the next key.
@@ -273,9 +249,9 @@ impl List<'_> {
             Lookup::Wrong(text, meant) => (text, meant),
         };
         self.errors.error(written, text);
-        if let Some(key) = meant {
-            let item = self.wrong(key, ident);
-            self.items.push(item);
-        }
+        self.items.extend(
+            meant
+                .map(|key| Item { value, ..self.wrong(key, Ident::new(key.name(), ident.span())) }),
+        );
     }
 }

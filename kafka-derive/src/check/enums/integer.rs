@@ -3,7 +3,7 @@
 use proc_macro2::Ident;
 use syn::{DataEnum, DeriveInput, Lit, Variant};
 
-use super::{is_marked, repr, unmarked_fallback};
+use super::{holds_data, is_marked, repr, text_in_the_fallback, unmarked_fallback};
 use crate::attr;
 use crate::ctxt::Ctxt;
 use crate::types::{Int, Kind, classify};
@@ -20,21 +20,45 @@ pub(super) fn repr_is_an_integer_of_kafka(
     {
         return (Some(word.clone()), int);
     }
-    let int = int_of_the_fallback(data).unwrap_or_else(|| narrowest(data));
+    let int = stated(input, data).unwrap_or_else(|| narrowest(data));
+    let name = int.rust();
     match words.iter().find(|word| word.to_string().starts_with(['i', 'u'])) {
-        Some(word) => errors.error(
-            word,
-            format!(
-                "`{word}` is not an integer of Kafka's (i8, i16, i32, i64, u16, u32); write `{}`",
-                int.rust()
-            ),
-        ),
-        None => errors.error(
-            &input.ident,
-            format!("an enum says which integer it is on the wire; add `#[repr({})]`", int.rust()),
-        ),
+        Some(word) => {
+            let width = match word == "u8" && name != "i8" {
+                true => {
+                    " (for one byte on the wire: `i8`, with 256 subtracted from numbers above 127)"
+                }
+                false => "",
+            };
+            let why =
+                format!("`{word}` is not an integer of Kafka's (i8, i16, i32, i64, u16, u32)");
+            errors.error(word, format!("{why}; write `{name}`{width}"));
+        }
+        None => {
+            let such =
+                if stated(input, data).is_some() { "" } else { "the schema's integer, such as " };
+            let text = format!(
+                "an enum says which integer it is on the wire; add {such}`#[repr({name})]`"
+            );
+            errors.error(&input.ident, text);
+        }
     }
     (None, int)
+}
+
+/// The integer that the enum has, or that its error suggests; `None` if the enum is not meant as a number.
+pub(in crate::check) fn integer_meant(input: &DeriveInput, data: &DataEnum) -> Option<Int> {
+    let is_a_number = !holds_data(input, data) && text_in_the_fallback(input, data).is_none();
+    is_a_number.then(|| stated(input, data).unwrap_or_else(|| narrowest(data)))
+}
+
+/// The integer that the author has stated, even in the wrong place or with the wrong sign.
+fn stated(input: &DeriveInput, data: &DataEnum) -> Option<Int> {
+    let words = repr::words(&input.attrs);
+    let given = words.iter().find_map(|word| Int::named(&word.to_string()));
+    let is_wide = words.iter().any(|word| ["u64", "u128", "i128"].iter().any(|wide| word == wide));
+    let given = given.or_else(|| attr::integer(&input.attrs)).or_else(|| int_of_the_fallback(data));
+    given.or_else(|| is_wide.then_some(Int::WIDEST))
 }
 
 /// The first of Kafka's integers that can hold the numbers of all variants.

@@ -81,11 +81,25 @@ pub(super) fn of_this_one<'d>(
 }
 
 /// The advice for a fallback that must both change and move.
-pub(super) fn moved(fallback: &Ident, int: Int, after: &Ident) -> String {
+pub(super) fn moved(input: &DeriveInput, fallback: &Ident, int: Int, after: &Ident) -> String {
     let int = int.rust();
+    let keep = counted_from(input, fallback).map_or_else(String::new, |(next, number)| {
+        format!(
+            " (this renumbers `{next}`, so write `{next} = {number}` if it is {number} on the wire)"
+        )
+    });
     format!(
-        "remove the variant, and add the variant `#[kafka(fallback)] {fallback}({int})` after `{after}`"
+        "remove the variant, and add the variant `#[kafka(fallback)] {fallback}({int})` after `{after}`{keep}"
     )
+}
+
+/// The variant whose number Rust counts on from the fallback, and that number.
+fn counted_from<'d>(input: &'d DeriveInput, fallback: &Ident) -> Option<(&'d Ident, i128)> {
+    let Data::Enum(data) = &input.data else { return None };
+    let numbers = numbers(&data.variants.iter().collect::<Vec<_>>())?;
+    let all = data.variants.iter().zip(numbers);
+    let (next, number) = all.skip_while(|(variant, _)| variant.ident != *fallback).nth(1)?;
+    next.discriminant.is_none().then_some((&next.ident, number))
 }
 
 /// The last variant after which the next number is free, preferably the end of the enum.

@@ -51,7 +51,7 @@ fn unnamed(ty: &Type) -> Unsupported {
             let is_uuid = array.len.to_token_stream().to_string() == "16";
             not_on_the_wire(match is_uuid {
                 true => Advice::write("Uuid").or("Bytes", " for bytes"),
-                false => Advice::write("Bytes"),
+                false => Advice::write("Bytes").also(", which has a length prefix"),
             })
         }
         Type::Array(array) => {
@@ -197,7 +197,9 @@ fn named(segment: &PathSegment) -> Option<Unsupported> {
             "PathBuf" | "OsString" | "CString" | "IpAddr" | "Ipv4Addr" | "Ipv6Addr" | "SocketAddr",
             0,
         ) => Advice::write("KafkaString"),
-        ("SystemTime" | "Instant", 0) => millis(),
+        ("SystemTime" | "Instant", 0) => {
+            Advice::write("i64").also(", which Kafka uses for milliseconds since 1970")
+        }
         (name, 0) if machine_number(name).is_some() => Advice::write(machine_number(name)?),
         ("RequestFrame", 0) => Advice::write("Bytes"),
         ("PhantomData", 1) => Advice::RemoveField,

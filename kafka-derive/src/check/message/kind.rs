@@ -4,7 +4,7 @@ use kafka_rules::Syntax;
 use quote::ToTokens;
 
 use super::keys_of_a_message;
-use crate::attr::{Attr, Attrs};
+use crate::attr::{Attr, Attrs, kind_of_the_name};
 use crate::ctxt::Ctxt;
 use crate::model::Kind;
 use crate::types::spelled;
@@ -28,6 +28,12 @@ pub(in crate::check) fn settle_kind(errors: &Ctxt, attrs: &mut Attrs, name: &str
         let text = "a message has one kind, and this one is called a response; remove `request`";
         errors.error(&request.key, text);
     }
+    // Of several kinds, the first one stays, so it must be the one that fits the other keys.
+    let (meant, has_api_key) =
+        (meant(attrs, name).filter(|kind| *kind != Kind::Data), attrs.api_key.is_some());
+    attrs.kinds.sort_by_key(|kind| {
+        (kind.value != meant, matches!(kind.value, Some(Kind::Data | Kind::Header)) == has_api_key)
+    });
     settle_kind_with_an_api_key(errors, attrs, name);
     settle_request_or_response(errors, attrs, name);
 }
@@ -71,20 +77,24 @@ fn settle_request_or_response(errors: &Ctxt, attrs: &mut Attrs, name: &str) {
     };
 }
 
-/// Settles on the kind that the name implies if the given one has no api key, and there is one. If the
-/// api key went instead, no enum of records could hold the message.
+/// Settles on the kind that the name and the keys imply if the given one cannot have these keys. If the
+/// keys went instead, no enum could hold the message.
 fn settle_kind_with_an_api_key(errors: &Ctxt, attrs: &mut Attrs, name: &str) {
     let [given] = attrs.kinds.as_slice() else { return };
-    let Some(kind @ (Kind::Data | Kind::Header)) = given.value else { return };
-    let meant = attrs.api_key.as_ref().and_then(|_| kind_of_the_name(name));
-    // A request also needs its response, which the name does not imply.
-    let Some(meant) = meant.filter(|kind| *kind != Kind::Request || attrs.response.is_some())
-    else {
-        return;
+    let (Some(kind), Some(_)) = (given.value, &attrs.api_key) else { return };
+    let Some(meant) = meant(attrs, name) else { return };
+    let is_flexible =
+        attrs.flexible.as_ref().and_then(|it| it.value).is_some_and(|it| !it.is_empty());
+    let why = match (kind, meant) {
+        // Without such a name, `response = …` may be the mistake.
+        (_, Kind::Request) if !name.ends_with("Request") => return,
+        (Kind::Data | Kind::Header, _) => "has no api key",
+        (Kind::CoordinatorKey, Kind::CoordinatorValue) if is_flexible => "is never flexible",
+        _ => return,
     };
     let (kind, word) = (kind.word(Syntax::Attribute), meant.word(Syntax::Attribute));
     let text = format!(
-        "a `{kind}` message has no api key, and the name is that of a `{word}` message; write `{word}`"
+        "a `{kind}` message {why}, and this struct looks like a `{word}` message; write `{word}`"
     );
     errors.error(&given.key, text);
     attrs.kinds.iter_mut().for_each(|given| given.value = Some(meant));
@@ -102,18 +112,6 @@ pub(super) fn meant(attrs: &Attrs, name: &str) -> Option<Kind> {
         return Some(Kind::Data);
     }
     kind_of_the_name(name).or_else(|| attrs.log.is_some().then_some(Kind::Metadata))
-}
-
-/// The kind of message with an api key whose name ends like this one.
-fn kind_of_the_name(name: &str) -> Option<Kind> {
-    let kinds = [
-        ("Request", Kind::Request),
-        ("Response", Kind::Response),
-        ("Key", Kind::CoordinatorKey),
-        ("Value", Kind::CoordinatorValue),
-        ("Record", Kind::Metadata),
-    ];
-    kinds.into_iter().find(|(end, _)| name.ends_with(end)).map(|(_, kind)| kind)
 }
 
 /// Whether a request also has `response` without a type, which is a kind of message.

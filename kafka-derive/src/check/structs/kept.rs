@@ -7,7 +7,7 @@ use syn::{Field, Token, Type};
 use super::field_type;
 use crate::attr::{Attrs, Key};
 use crate::ctxt::Ctxt;
-use crate::types::{holds_tagged_fields, is_value};
+use crate::types::{ends_in, holds_tagged_fields, is_value};
 
 /// The name that marks the field even behind an alias of its type.
 const NAME: &str = "unknown_tagged_fields";
@@ -35,7 +35,11 @@ impl Kept {
         // Kafka's generator has the name for itself; another schema can use it for a field, and then
         // the unknown ones are in a field with another name.
         let is_named = ident == NAME && !self.is_elsewhere && !is_value(ty);
-        is_marked || holds_tagged_fields(ty) || is_named
+        // Other libraries keep them in a map, which must not become an array on the wire.
+        let name = ident.to_string();
+        let is_a_map = ["HashMap", "BTreeMap"].iter().any(|map| ends_in(ty, map))
+            && (name.contains("tagged_fields") || name.starts_with("unknown"));
+        is_marked || is_a_map || holds_tagged_fields(ty) || is_named
     }
 
     /// Checks a field that is meant, and returns whether it is right. `before` is the number of errors
