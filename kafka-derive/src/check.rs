@@ -3,12 +3,12 @@
 //! Every rule reports and continues. A wrong value is not checked again, and is left out of the
 //! model, so that nothing reports it a second time.
 
-use proc_macro2::{Ident, Span};
-use syn::{Data, DeriveInput, Field, Fields, Path, Type, parse_quote};
+use proc_macro2::Ident;
+use syn::{Data, DeriveInput, Field, Fields, Path, Type};
 
 use crate::attr::{self, AttrExt, Attrs, Place};
 use crate::ctxt::Ctxt;
-use crate::model::{Goal, IMPORTED, Kind, Model, Shape};
+use crate::model::{Goal, Kind, Model, Shape};
 use crate::types;
 
 mod asides;
@@ -32,8 +32,6 @@ mod verdict;
 
 /// What to expand.
 pub(crate) struct Analysis {
-    /// The path of the runtime in the expansion.
-    pub(crate) wire: Path,
     /// The path in `crate = …`.
     pub(crate) re_export: Option<Path>,
     pub(crate) kind: Option<Kind>,
@@ -80,7 +78,7 @@ pub(crate) fn check(errors: &Ctxt, input: &DeriveInput) -> Analysis {
     let mut attrs = Attrs::read(errors, &input.attrs, place);
     message::settle_kind(errors, &mut attrs, &input.ident.to_string());
     response::is_a_response(errors, &mut attrs, input);
-    let (wire, re_export) = wire(&attrs);
+    let re_export = attrs.wire.as_ref().and_then(|attr| attr.value.clone());
     let kind = message::kind(&attrs, &input.ident.to_string());
     let lists = lists(errors, &attrs, input);
     let shape = match &input.data {
@@ -116,7 +114,6 @@ pub(crate) fn check(errors: &Ctxt, input: &DeriveInput) -> Analysis {
     let model = shape.map(|shape| Model {
         ident: input.ident.clone(),
         generics: input.generics.clone(),
-        wire: wire.clone(),
         docs: attr::docs(&input.attrs),
         optimize_for: attrs.optimize_for.value_or(Goal::Speed).unwrap_or(Goal::Speed),
         inline: attrs.inline.is_some(),
@@ -138,7 +135,7 @@ pub(crate) fn check(errors: &Ctxt, input: &DeriveInput) -> Analysis {
         }
         _ => None,
     };
-    Analysis { wire, re_export, kind, response, lists, meant, sized, model, refused, integer }
+    Analysis { re_export, kind, response, lists, meant, sized, model, refused, integer }
 }
 
 /// Reports an enum with the keys of a message. Returns what is left of it.
@@ -176,20 +173,10 @@ fn enum_of_responses(errors: &Ctxt, input: &DeriveInput) -> Option<Analysis> {
 
 /// What to expand if nothing but the attributes is known.
 fn without_a_shape(attrs: Attrs, kind: Option<Kind>) -> Analysis {
-    let (wire, re_export) = wire(&attrs);
+    let re_export = attrs.wire.as_ref().and_then(|attr| attr.value.clone());
     let response = attrs.response.and_then(|response| response.value);
     let (lists, meant, sized, model, refused) = (None, None, true, None, None);
-    Analysis { wire, re_export, kind, response, lists, meant, sized, model, refused, integer: None }
-}
-
-/// The path of the runtime in the expansion, and the one in `crate = …`.
-fn wire(attrs: &Attrs) -> (Path, Option<Path>) {
-    let given = attrs.wire.as_ref().and_then(|attr| attr.value.clone());
-    let wire = match given {
-        Some(_) => Ident::new(IMPORTED, Span::call_site()).into(),
-        None => parse_quote!(::kafka_wire),
-    };
-    (wire, given)
+    Analysis { re_export, kind, response, lists, meant, sized, model, refused, integer: None }
 }
 
 /// What an enum lists. Declaring both is a mistake.

@@ -5,23 +5,15 @@ pub(crate) use kafka_rules::{EntityType as Entity, Listener, MessageKind as Kind
 use std::fmt;
 
 use proc_macro2::Span;
-use syn::{Generics, Ident, Path, Type};
+use syn::{Generics, Ident, Type};
 
 use crate::attr::Attrs;
 use crate::versions::Versions;
-
-/// The runtime's name in the expansion, if `crate = …` names a path.
-pub(crate) const IMPORTED: &str = "__kafka_wire";
-
-/// The name of the runtime without `crate = …`.
-pub(crate) const RUNTIME: &str = "kafka_wire";
 
 /// The whole input.
 pub(crate) struct Model {
     pub(crate) ident: Ident,
     pub(crate) generics: Generics,
-    /// `::kafka_wire`, or the path in `crate = …`.
-    pub(crate) wire: Path,
     pub(crate) docs: String,
     pub(crate) optimize_for: Goal,
     /// Whether the codec is compiled only in the crates that use it.
@@ -63,8 +55,6 @@ pub(crate) struct Struct {
     pub(crate) fields: Vec<Field>,
     /// The field that keeps unknown tagged fields.
     pub(crate) unknown_tagged_fields: Option<(Ident, Type)>,
-    /// `struct Name;`
-    pub(crate) unit: bool,
     /// Whether a mistake leaves only the schema to generate, for example a field's wrong type.
     pub(crate) is_refused: bool,
 }

@@ -3,7 +3,6 @@
 #![doc = include_str!("codec/README.md")]
 
 use crate::error::{DecodeError, EncodeError};
-use crate::field_pairs::FieldPairs;
 use crate::schema::{DefaultValue, FieldType};
 
 mod array;
@@ -13,12 +12,15 @@ mod boxed;
 pub(crate) mod by_schema;
 mod bytes;
 pub(crate) mod entry;
+mod field;
+mod field_pairs;
 mod field_reader;
 mod field_writer;
 mod int_array;
 mod kafka_bytes;
 mod layout;
 mod lazy_array;
+mod methods;
 mod misplaced;
 mod nullable;
 mod number;
@@ -27,28 +29,27 @@ mod reader;
 mod records;
 mod runs;
 mod string;
+mod structs;
+mod tag_section;
 pub(crate) mod varint;
 mod writer;
 
 pub use block::{Block, BlockMut};
+pub use field::{Field, OptionalField};
+pub use field_pairs::FieldPairs;
 #[cfg(feature = "inspect")]
 pub(crate) use field_reader::NO_FIELD;
-pub(crate) use field_reader::read_tags;
-pub use field_reader::{
-    FieldReader, Null, decode_struct, read_2, read_3, read_4, read_5, struct_of,
-};
+pub use field_reader::{FieldReader, Null, decode_struct};
+use field_writer::OpenSection;
 #[cfg(feature = "inspect")]
 pub(crate) use field_writer::WriteFields;
-pub(crate) use field_writer::write_tags;
-pub use field_writer::{
-    FieldWriter, TagSection, encode_struct, write_2, write_3, write_4, write_5, write_nullable_tag,
-    write_tag,
-};
+pub use field_writer::{FieldWriter, encode_struct};
 pub use int_array::{DebugElement, IntArray, IntElement};
 pub use kafka_bytes::{KafkaBytes, SecretBytes};
-pub(crate) use layout::LayoutOf;
 pub use layout::WireLayout;
 pub use lazy_array::{LazyArray, LazyElement};
+pub use methods::Methods;
+pub(crate) use methods::MethodsOf;
 pub use misplaced::{
     ArrayOfStructs, ContentOnTheWire, Disguised, DisguisedInOption, Misplaced, NumberInOption,
     NumberOnTheWire, OnTheWire, OptionInField, OptionInOption, OptionOfNumber, StructOfFields,
@@ -62,6 +63,8 @@ pub use reader::Reader;
 pub(crate) use reader::{Known, Tags};
 pub use records::{Records, RecordsRef};
 pub use string::KafkaString;
+pub use structs::{Struct, struct_of};
+pub use tag_section::{NoTaggedFields, TagSection};
 pub use writer::Writer;
 
 /// A type that a field of a message can have: it can be encoded and decoded.
@@ -150,102 +153,7 @@ pub trait Codec<'de>: Default {
         Self::default()
     }
 
-    /// What the runtime knows of the bytes before it reads or writes a value.
+    /// The faster ways in which the runtime reads and writes this type.
     #[doc(hidden)]
-    const LAYOUT: WireLayout = WireLayout::VALUE;
-
-    /// Decodes in a flexible version. Straight-line code calls this for its fields, so that only the
-    /// outermost struct also compiles code for old versions.
-    #[doc(hidden)]
-    #[inline(always)]
-    fn decode_flexible(reader: &mut Reader<'de>) -> Result<Self, DecodeError> {
-        Self::decode(reader)
-    }
-
-    /// Encodes in a flexible version. The counterpart of [`decode_flexible`](Self::decode_flexible).
-    #[doc(hidden)]
-    #[inline(always)]
-    fn encode_flexible(&self, writer: &mut Writer) -> Result<(), EncodeError> {
-        self.encode(writer)
-    }
-
-    /// Decodes the fields in place, in any version; `self` already holds the defaults. Called only for
-    /// a struct.
-    #[doc(hidden)]
-    fn read_fields(&mut self, fields: &mut FieldReader<'de>) {
-        let _ = fields;
-    }
-
-    /// Reads a tag section that is not empty. Called only for a struct with known tags.
-    #[doc(hidden)]
-    fn read_tags(&mut self, fields: &mut FieldReader<'de>) {
-        let _ = fields;
-    }
-
-    /// Writes the fields, in any version. Called only for a struct.
-    #[doc(hidden)]
-    fn write_fields(&self, fields: &mut FieldWriter) {
-        let _ = fields;
-    }
-
-    /// Writes the tag section. Called only for a struct with known tags.
-    #[doc(hidden)]
-    fn write_tags(&self, fields: &mut FieldWriter) {
-        let _ = fields;
-    }
-
-    /// Lists the fields of two structs, for `Debug` and `PartialEq`. Called only for structs with the key
-    /// `std_traits`.
-    #[doc(hidden)]
-    fn pair_fields(&self, other: &Self, pairs: &mut FieldPairs<'_, '_>) {
-        let _ = (other, pairs);
-    }
-
-    /// Writes the value if enough room is ready, and returns whether it did; if not, the caller calls
-    /// `encode`. This is a short path that needs no stack frame.
-    #[doc(hidden)]
-    #[inline(always)]
-    fn encode_in_room(&self, writer: &mut Writer) -> bool {
-        let width = const { Self::WIDTH };
-        width > 0 && writer.put_block(width, |block| self.to_block(block))
-    }
-
-    /// Decodes field `index` of a struct in place; `self` already holds the field's default.
-    #[doc(hidden)]
-    #[inline(always)]
-    fn read_field(&mut self, fields: &mut FieldReader<'de>, index: u16) {
-        let read = one_of!(Self::IS_STRUCT, field_reader::read_struct, field_reader::read_value);
-        read(self, fields, index);
-    }
-
-    /// Writes field `index` of a struct.
-    #[doc(hidden)]
-    #[inline(always)]
-    fn write_field(&self, fields: &mut FieldWriter, index: u16) {
-        let write = one_of!(Self::IS_STRUCT, field_writer::write_struct, field_writer::write_value);
-        write(self, fields, index);
-    }
-
-    /// Reads the value from a block. Called only if the layout has a fixed size.
-    #[doc(hidden)]
-    #[inline(always)]
-    fn from_block(block: &mut Block<'_>) -> Self {
-        let _ = block;
-        Self::default()
-    }
-
-    /// Writes the value to a block. Called only if the layout has a fixed size.
-    #[doc(hidden)]
-    #[inline(always)]
-    fn to_block(&self, block: &mut BlockMut<'_>) {
-        let _ = block;
-    }
-
-    /// Whether the value's tag section has fields. Called only if the layout
-    /// has a fixed size.
-    #[doc(hidden)]
-    #[inline(always)]
-    fn has_tagged_fields(&self) -> bool {
-        false
-    }
+    const METHODS: Methods<'de, Self> = Methods::VALUE;
 }

@@ -6,8 +6,8 @@ pub use crate::codec::{
     Misplaced, NumberInOption, NumberOnTheWire, OnTheWire, OptionInField, OptionInOption,
     OptionOfNumber, StructOfFields, UnknownTaggedFields,
 };
-pub use crate::field_pairs::FieldPairs;
 
 pub use crate::__private::{
-    AssertCodec, AssertNullable, AssertTaggedFields, DoesNotContainItself, Nested, Through,
+    DoesNotContainItself, Field, FieldPairs, Nested, OptionalField, RecordCodec, RequestCodec,
+    TagSection, Through,
 };

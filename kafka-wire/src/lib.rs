@@ -46,7 +46,7 @@ extern crate self as kafka_wire;
 
 // With `crate = …`, the expansion imports this one name.
 #[doc(hidden)]
-pub extern crate self as __kafka_wire;
+pub use __private as __kafka_wire;
 
 // Before the next module, so that rustc's notes print this path.
 #[doc(hidden)]
@@ -74,7 +74,6 @@ mod error_code;
 pub mod evolution;
 #[cfg(feature = "explain")]
 pub mod explain;
-mod field_pairs;
 pub mod frame;
 #[cfg(feature = "gateway")]
 pub mod gateway;

@@ -63,12 +63,12 @@ use crate::options::DecodeOptions;
 use crate::version::ApiVersion;
 use crate::version_prefixed::{self, VersionPrefixed, read_prefix};
 
-mod record_codec;
+pub(crate) mod record_codec;
 mod record_type;
 #[cfg(feature = "messages")]
 mod records;
 
-pub use record_codec::{RecordCodec, RecordParts};
+use record_codec::RecordParts;
 pub use record_type::{Framing, RecordType};
 #[cfg(feature = "messages")]
 pub use records::{

@@ -89,7 +89,7 @@ pub trait Requests<'de>: Sized {
 
     /// Decodes the message of the variant at `position`, in the header's version.
     #[doc(hidden)]
-    fn read_message(
+    fn read_variant(
         position: usize,
         header: RequestHeader,
         reader: &mut Reader<'de>,
@@ -173,7 +173,7 @@ pub trait Requests<'de>: Sized {
         let header_version = api.schema.request_header_layout(version);
         match frame::read_request_header(reader, header_version) {
             Ok(header) if api.versions.contains(version) => {
-                Self::read_message(position, header, reader)
+                Self::read_variant(position, header, reader)
             }
             Ok(_) => unknown(reader, start, Some(api)),
             Err(error) => Err(RequestError::broken(error, None)),

@@ -18,8 +18,8 @@ mod lookup;
 mod size;
 
 pub use check::{
-    check_api_key, check_default, check_field, check_option, check_pair, check_pair_versions,
-    check_record, check_record_key, check_served,
+    check_api_key, check_default, check_field, check_option, check_pair, check_record,
+    check_record_key, check_served,
 };
 pub(crate) use lookup::struct_of;
 pub(crate) use size::{largest_flexible_size, min_size};

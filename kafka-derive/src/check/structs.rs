@@ -18,8 +18,7 @@ mod kept;
 use kept::Kept;
 
 pub(super) fn check_unit(errors: &Ctxt, input: &DeriveInput, attrs: &Attrs) -> Option<Struct> {
-    let checked = check(errors, input, attrs, &Punctuated::new())?;
-    Some(Struct { unit: true, ..checked })
+    check(errors, input, attrs, &Punctuated::new())
 }
 
 pub(super) fn check(
@@ -109,7 +108,6 @@ pub(super) fn check(
         message,
         fields: drafts.into_iter().map(FieldBuilder::into_field).collect(),
         unknown_tagged_fields: unknown_tagged_fields.into_field(),
-        unit: false,
         is_refused: !fine || !is_right,
     })
 }

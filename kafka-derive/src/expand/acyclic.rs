@@ -9,20 +9,17 @@ use quote::{ToTokens, quote, quote_spanned};
 use syn::spanned::Spanned;
 use syn::{Data, DeriveInput, GenericParam, Generics, Ident, Lifetime, Type};
 
-use super::generics::{as_written, replace};
-use super::names::Names;
+use super::generics::replace;
 use crate::types::{Kind, arguments, bare, classify, mentions, names_owner};
 
 /// The proof for a type that holds values of `types`. Types with type parameters are left out: the
 /// argument is only known where the generic type is used, so the proof is made there.
 pub(super) fn expand<'t>(
-    names: &Names,
     ident: &Ident,
     generics: &Generics,
     of_message: bool,
     types: impl Iterator<Item = &'t Type>,
 ) -> TokenStream {
-    let private = &names.private;
     let through = through();
     let params: Vec<_> = params(generics);
     // One proof for each type: rustc cannot choose between two equal bounds.
@@ -50,42 +47,35 @@ pub(super) fn expand<'t>(
             // The names of types keep their spans, so that rustc reports an unknown one only once.
             let span = ty.span();
             let last = ty.to_token_stream().into_iter().last().map_or(span, |last| last.span());
-            let private = as_written(private.clone(), span);
             let all = std::iter::once(&inside).chain(&around);
-            let derived = quote_spanned!(span=> #(#private::Known::<#all>::IS_DERIVED)&&*);
-            let unknown = quote_spanned!(span=> use #private::Unknown as _;);
+            let derived = quote_spanned!(span=> #(__kafka::Known::<#all>::IS_DERIVED)&&*);
             // As the parameter of a function, a type may lack its lifetime, which rustc then reports only
             // at the field.
-            let nested =
-                quote_spanned!(span=> #private::Nested<fn(#inside), { #unknown #derived }>);
+            let nested = quote_spanned!(span=> __kafka::Nested<fn(#inside), { #derived }>);
             let acyclic = quote_spanned!(last=> DoesNotContainItself);
             if !of_message {
-                return vec![quote_spanned!(span=> #nested: #private::#acyclic)];
+                return vec![quote_spanned!(span=> #nested: __kafka::#acyclic)];
             }
             // A type that nests a message also requires this of the message's fields. The message itself
             // only requires that its fields do not contain the message, because they can contain a
             // cycle that does not include it.
-            let mut bounds = vec![quote_spanned!(span=> #nested: #private::Through<#through>)];
+            let mut bounds = vec![quote_spanned!(span=> #nested: __kafka::Through<#through>)];
             if params.is_empty() {
-                let same = quote_spanned!(span=> #private::Known::<(#own, #inside)>::IS_SAME);
-                let same = quote_spanned!(span=> { #unknown #same });
-                let nested = quote_spanned!(span=> #private::Nested<fn(#inside), #same>);
-                bounds.push(quote_spanned!(span=> #nested: #private::#acyclic));
+                let same = quote_spanned!(span=> __kafka::Known::<(#own, #inside)>::IS_SAME);
+                let same = quote_spanned!(span=> { #same });
+                let nested = quote_spanned!(span=> __kafka::Nested<fn(#inside), #same>);
+                bounds.push(quote_spanned!(span=> #nested: __kafka::#acyclic));
             }
             bounds
         };
         parts.into_iter().flat_map(bounds).collect::<Vec<_>>()
     });
     let bounds: Vec<_> = bounds.collect();
-    let allow = super::lints::allow();
     let span = ident.span();
-    let (allow, private) = (as_written(allow, span), as_written(private.clone(), span));
     let impls = quote_spanned! {span=>
-        #allow
-        impl #declared #private::Derived for #own where #(#clause,)* {}
-        #allow
-        #[allow(single_use_lifetimes, trivial_bounds, unused_imports)]
-        impl #proven #private::DoesNotContainItself for #own
+        impl #declared __kafka::Derived for #own where #(#clause,)* {}
+        #[allow(single_use_lifetimes, trivial_bounds)]
+        impl #proven __kafka::DoesNotContainItself for #own
     };
     quote!(#impls where #(#clause,)* #(#bounds),* {})
 }
@@ -183,14 +173,14 @@ fn statically(tokens: TokenStream, generics: &Generics) -> TokenStream {
 
 /// If a field contains its own struct by name, which is already reported, this still proves the
 /// other fields.
-pub(super) fn beside_errors(names: &Names, input: &DeriveInput) -> TokenStream {
+pub(super) fn beside_errors(input: &DeriveInput) -> TokenStream {
     let Data::Struct(data) = &input.data else { return TokenStream::new() };
     let is_own = |ty: &&Type| nested(ty).is_some_and(|ty| names_owner(ty, &input.ident));
     let types = || data.fields.iter().map(|field| &field.ty);
     match types().any(|ty| is_own(&ty)) {
         true => {
             let others = types().filter(|ty| !is_own(ty));
-            expand(names, &input.ident, &input.generics, false, others)
+            expand(&input.ident, &input.generics, false, others)
         }
         false => TokenStream::new(),
     }

@@ -7,18 +7,15 @@ use syn::spanned::Spanned;
 
 use super::acyclic;
 use super::context::{Context, FieldPlan, Width};
-use super::lints;
-use super::names::{Names, is_runtime};
 use crate::model::Model;
 use crate::types::{self, classify};
 
 /// The checks that only const evaluation can make, each at the type that it checks. For a generic
 /// type, the constants of its impls contain them, so that rustc evaluates them where it is used.
 pub(super) fn checks(context: &Context<'_>) -> TokenStream {
-    let wire = &context.names.wire;
     let own = statically(context.model);
-    let fields = field_checks(context, &quote!(<#own as #wire::KafkaMessage>::SCHEMA));
-    let pair = pair_checks(context, &own);
+    let fields = field_checks(context, &quote!(<#own as __kafka::KafkaMessage>::SCHEMA));
+    let pair = pair_check(context, &own);
     let all = fields.into_iter().chain(pair);
     evaluated(all.collect())
 }
@@ -28,35 +25,27 @@ const REPORTED: usize = 2;
 
 /// Wraps each check in a constant, which rustc evaluates at its definition.
 pub(super) fn evaluated(checks: Vec<TokenStream>) -> TokenStream {
-    let allow = lints::allow();
-    quote!(#(#allow const _: () = #checks;)*)
+    quote!(#(const _: () = #checks;)*)
 }
 
 /// The checks of the fields of `schema`, a message schema.
 pub(super) fn field_checks(context: &Context<'_>, schema: &TokenStream) -> Vec<TokenStream> {
-    let private = &context.names.private;
     let fields = context.fields.iter();
     let fields = fields.filter(|planned| context.shape.has_versions && may_be_wrong(planned));
     let checks = |planned: &FieldPlan<'_>| {
         let (index, inner) = (planned.index, innermost(&planned.field.inner));
         let most = if types::is_known(inner) { 1 } else { REPORTED };
         let span = inner.span();
-        let check = |skip: usize| at(quote!(#private::check_field(#schema, #index, #skip)), span);
+        let check = |skip: usize| at(quote!(__kafka::check_field(#schema, #index, #skip)), span);
         (0..most).map(check).collect::<Vec<_>>()
     };
     fields.flat_map(checks).collect()
 }
 
-/// The checks that the request `own` matches its response.
-pub(super) fn pair_checks(context: &Context<'_>, own: &TokenStream) -> Vec<TokenStream> {
-    let private = &context.names.private;
-    let message = context.shape.message.as_ref();
-    let Some(response) = message.and_then(|message| message.response.as_ref()) else {
-        return Vec::new();
-    };
-    let checks = [quote!(check_pair), quote!(check_pair_versions)];
-    let check = |check| at(quote!(#private::#check::<#own>()), response.span());
-    checks.into_iter().map(check).collect()
+/// The check that the request `own` matches its response.
+pub(super) fn pair_check(context: &Context<'_>, own: &TokenStream) -> Option<TokenStream> {
+    let response = context.shape.message.as_ref()?.response.as_ref()?;
+    Some(at(quote!(__kafka::check_pair::<#own>()), response.span()))
 }
 
 /// Whether the field may break rules that the macro cannot check: it does not know the type, or the
@@ -82,20 +71,19 @@ pub(super) fn default_checks(context: &Context<'_>) -> TokenStream {
         return TokenStream::new();
     }
     let own = statically(context.model);
-    let schema = context.schema_of(&own);
+    let schema = quote!(__kafka::struct_of::<#own>());
     let boxes = context.fields.iter().filter_map(|planned| {
         let index = planned.index;
-        box_check(&context.names, &planned.field.inner, &quote!(#schema.fields[#index].ty))
+        box_check(&planned.field.inner, &quote!(#schema.fields[#index].ty))
     });
     evaluated(defaults_of(context, &schema).into_iter().chain(boxes).collect())
 }
 
 /// Checks that a `Box` in the type of a field holds a struct, if the macro does not know that type.
 /// `schema` is the field's type in the schema.
-pub(super) fn box_check(names: &Names, ty: &Type, schema: &TokenStream) -> Option<TokenStream> {
-    let wire = &names.wire;
+pub(super) fn box_check(ty: &Type, schema: &TokenStream) -> Option<TokenStream> {
     let (boxed, inner) = match classify(ty) {
-        types::Kind::Array(element) => return box_check(names, element, schema),
+        types::Kind::Array(element) => return box_check(element, schema),
         types::Kind::Box(inner) => (ty, innermost(inner)),
         _ => return None,
     };
@@ -104,15 +92,14 @@ pub(super) fn box_check(names: &Names, ty: &Type, schema: &TokenStream) -> Optio
     }
     let inner = types::spelled(inner);
     let text = format!("a `Box` holds a struct, and `{inner}` is none; write `{inner}`");
-    let Names { some, none, .. } = names;
     // A panic in a macro would be reported in that macro.
     let check = quote!(::core::option::Option::expect);
     let arguments = quote! {
         (
             match #schema {
-                #wire::FieldType::Struct(_)
-                | #wire::FieldType::Array(#wire::FieldType::Struct(_)) => #some(()),
-                _ => #none,
+                __kafka::FieldType::Struct(_)
+                | __kafka::FieldType::Array(__kafka::FieldType::Struct(_)) => __kafka::Some(()),
+                _ => __kafka::None,
             },
             #text,
         )
@@ -125,7 +112,6 @@ pub(super) fn box_check(names: &Names, ty: &Type, schema: &TokenStream) -> Optio
 
 /// The checks of the defaults in `schema`, a struct schema.
 pub(super) fn defaults_of(context: &Context<'_>, schema: &TokenStream) -> Vec<TokenStream> {
-    let private = &context.names.private;
     let params = acyclic::params(&context.model.generics);
     let check = |planned: &FieldPlan<'_>| {
         let default = planned.field.default.as_ref()?;
@@ -146,22 +132,19 @@ pub(super) fn defaults_of(context: &Context<'_>, schema: &TokenStream) -> Vec<To
             (false, true) => format!(", and write `Option<self::{written}>` as the type"),
             (false, false) => format!(", and write `self::{written}` as the type"),
         };
-        let check = quote!(#private::check_default(#schema, #index, #also));
+        let check = quote!(__kafka::check_default(#schema, #index, #also));
         Some(at(check, default.span))
     };
     context.fields.iter().filter_map(check).collect()
 }
 
-/// Moves `tokens` to `span`, where rustc then shows errors in them. The name of the runtime stays, so
-/// that rustc reports a missing runtime at the derive alone.
+/// Moves `tokens` to `span`, where rustc then shows errors in them.
 pub(super) fn at(tokens: TokenStream, span: Span) -> TokenStream {
     let moved = tokens.into_iter().map(|mut tree| {
         if let TokenTree::Group(group) = &tree {
             tree = Group::new(group.delimiter(), at(group.stream(), span)).into();
         }
-        if !is_runtime(&tree) {
-            tree.set_span(tree.span().located_at(span));
-        }
+        tree.set_span(tree.span().located_at(span));
         tree
     });
     moved.collect()

@@ -1,31 +1,39 @@
 //! A struct with what the generators of its impls need: its fields, and their place in the bytes.
 
-use proc_macro2::TokenStream;
-use quote::quote;
-use syn::{Lifetime, Type};
+use proc_macro2::{Literal, TokenStream};
+use quote::{format_ident, quote};
+use syn::{Ident, Lifetime, Type, parse_quote};
 
-use super::generics::Impl;
-use super::kept::Kept;
-use super::names::Names;
+use super::generics::{Impl, Qualified};
 use super::presence::Presence;
-use crate::model::{DefaultLiteral, Field, Kind, Model, Struct};
+use crate::model::{DefaultLiteral, Field, Goal, Kind, Model, Struct};
 use crate::types::{self, bare, classify};
 
 /// The input for generating a struct's impls.
 pub(super) struct Context<'m> {
-    pub(super) names: Names,
     pub(super) model: &'m Model,
     pub(super) shape: &'m Struct,
     pub(super) impls: Impl,
     pub(super) fields: Vec<FieldPlan<'m>>,
+    section: Qualified,
+}
+
+/// The code that a statement is part of.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Form {
+    /// The walk over the positional fields, for any version.
+    Walk,
+    /// The walk over a tag section.
+    Tagged,
+    /// Straight-line code, for flexible versions.
+    Straight,
 }
 
 /// A field, with its place in the bytes.
 pub(super) struct FieldPlan<'m> {
     pub(super) index: usize,
     pub(super) field: &'m Field,
-    /// The type as the impls name it, without the `Option`.
-    pub(super) inner: TokenStream,
+    qualified: Qualified,
     pub(super) width: Width,
     pub(super) existing: Presence,
     pub(super) positional: Presence,
@@ -44,24 +52,15 @@ pub(super) enum Width {
     Variable,
 }
 
-impl Width {
-    pub(super) fn known(self) -> Option<usize> {
-        match self {
-            Self::Bytes(bytes) => Some(bytes),
-            _ => None,
-        }
-    }
-}
-
 impl<'m> Context<'m> {
     pub(super) fn new(model: &'m Model, shape: &'m Struct) -> Self {
-        let names = Names::new(model);
         let impls =
             Impl::new(&model.ident, &model.generics, shape.fields.iter().map(|field| &field.inner));
+        let (plain, optional) = (quote!(__kafka::Field<'_>), quote!(__kafka::OptionalField<'_>));
         let plan = |(index, field): (usize, &'m Field)| FieldPlan {
             index,
             field,
-            inner: inner(&names, &impls, field),
+            qualified: impls.through(&field.inner, if field.optional { &optional } else { &plain }),
             width: if field.optional || field.flexible_versions.is_some() {
                 Width::Variable
             } else {
@@ -74,59 +73,73 @@ impl<'m> Context<'m> {
             own_lengths: field.flexible_versions.map(|v| Presence::of(v, shape.versions)),
         };
         let fields = shape.fields.iter().enumerate().map(plan).collect();
-        Self { names, model, shape, impls, fields }
+        let section = quote!(__kafka::TagSection);
+        let section = match &shape.unknown_tagged_fields {
+            Some((_, ty)) => impls.through(ty, &section),
+            None => impls.through(&parse_quote!(__kafka::NoTaggedFields), &section),
+        };
+        Self { model, shape, impls, fields, section }
     }
 
-    /// The struct's schema, as an expression.
-    pub(super) fn schema(&self) -> TokenStream {
-        self.schema_of(&quote!(Self))
+    /// Whether the struct has straight-line code. That code knows only compact lengths.
+    pub(super) fn is_straight(&self) -> bool {
+        self.model.optimize_for == Goal::Speed
+            && self.fields.iter().all(|planned| planned.own_lengths.is_none())
     }
 
-    /// Same as [`schema`](Self::schema), but names the struct as `ty`.
-    pub(super) fn schema_of(&self, ty: &TokenStream) -> TokenStream {
-        let private = &self.names.private;
-        quote!(#private::struct_of::<#ty>())
+    /// Declares the locals that the statements of a function may use.
+    pub(super) fn locals(&self, form: Form) -> TokenStream {
+        let varies = |p: &FieldPlan<'_>| {
+            let mut all =
+                [p.existing, p.positional, p.tagged, p.nullable].into_iter().chain(p.own_lengths);
+            all.any(|presence| matches!(presence, Presence::In { .. }))
+        };
+        let version =
+            self.fields.iter().any(varies).then(|| quote!(let __version = __cursor.version();));
+        let schema =
+            (form == Form::Straight).then(|| quote!(let __schema = __kafka::struct_of::<Self>();));
+        quote!(#version #schema)
     }
 
-    /// Unwraps `result`, or returns its error with the field added to the path.
-    pub(super) fn checked(&self, planned: &FieldPlan<'_>, result: TokenStream) -> TokenStream {
-        let private = &self.names.private;
-        let (schema, index) = (self.schema(), planned.number());
-        quote!(#private::field(#result, #schema, #index)?)
+    /// An item of `TagSection`, for the field that keeps unknown tagged fields or its substitute.
+    pub(super) fn section(&self, item: &str) -> TokenStream {
+        self.section.item(item)
     }
 
     /// The field that keeps unknown tagged fields.
-    pub(super) fn kept(&self) -> Option<Kept<'_>> {
-        let (ident, ty) = self.shape.unknown_tagged_fields.as_ref()?;
-        Some(Kept { ident, ty, names: &self.names })
+    pub(super) fn kept(&self) -> Option<&Ident> {
+        self.shape.unknown_tagged_fields.as_ref().map(|(ident, _)| ident)
     }
 
-    /// The inline attribute of straight-line code. The code of a nested struct is compiled only
-    /// inside the loops over arrays of it.
-    pub(super) fn inline_straight(&self) -> TokenStream {
+    /// That field of `self`, or its substitute.
+    pub(super) fn kept_place(&self) -> TokenStream {
+        self.kept().map_or_else(|| quote!(__kafka::NoTaggedFields), |ident| quote!(self.#ident))
+    }
+
+    /// A struct expression with the `value` of each field. Without `kept`, it has no unknown tagged fields.
+    pub(super) fn construct(
+        &self,
+        value: impl Fn(&FieldPlan<'_>) -> TokenStream,
+        kept: Option<TokenStream>,
+    ) -> TokenStream {
+        let idents = self.fields.iter().map(|planned| &planned.field.ident);
+        let values = self.fields.iter().map(value);
+        let kept = self.kept().map(|ident| {
+            let default = self.section("default");
+            kept.map_or_else(|| quote!(#ident: #default()), |kept| quote!(#ident: #kept))
+        });
+        quote!(Self { #(#idents: #values,)* #kept })
+    }
+
+    /// The inline attribute of straight-line code; `small` for a message that is one block. The code of
+    /// a nested struct is compiled only inside the loops over arrays of it.
+    pub(super) fn inline_straight(&self, small: TokenStream) -> TokenStream {
         match &self.shape.message {
             Some(message) if message.kind == Kind::Header => quote!(#[inline]),
-            Some(_) if self.is_one_block() => quote!(#[inline]),
+            Some(_) if self.fields.iter().all(|planned| planned.width != Width::Variable) => small,
             Some(_) => self.inline(),
             None => quote!(#[inline(always)]),
         }
-    }
-
-    /// The inline attribute of straight-line code that decodes.
-    pub(super) fn inline_decode(&self) -> TokenStream {
-        match &self.shape.message {
-            // A call returns the message in memory, in pieces, and whoever moves it waits for them.
-            // LLVM counts only instructions, and would rather call.
-            Some(message) if message.kind != Kind::Header && self.is_one_block() => {
-                quote!(#[inline(always)])
-            }
-            _ => self.inline_straight(),
-        }
-    }
-
-    /// Whether all fields have a fixed width, as far as the derive can tell.
-    fn is_one_block(&self) -> bool {
-        self.fields.iter().all(|planned| planned.width != Width::Variable)
     }
 
     /// The inline attribute of functions that only structs with the key `inline` leave to the crates
@@ -154,7 +167,8 @@ impl<'m> Context<'m> {
     /// Whether the struct can be read and written as one block from some version on, provided that
     /// its field types have a fixed width and its tag section is empty.
     pub(super) fn may_be_fixed(&self) -> bool {
-        self.shape.message.is_none()
+        self.is_straight()
+            && self.shape.message.is_none()
             && self.model.generics.params.is_empty()
             && self.fields.iter().any(|planned| planned.positional != Presence::Never)
             && self.fields.iter().all(|planned| match planned.positional {
@@ -171,18 +185,19 @@ impl<'m> Context<'m> {
         let mut bounds: Vec<TokenStream> = Vec::new();
         let mut seen: Vec<String> = Vec::new();
         for planned in &generic {
-            let name = planned.inner.to_string();
+            let inner = self.impls.ty(&planned.field.inner);
+            let name = inner.to_string();
             if seen.contains(&name) {
                 continue;
             }
-            let alike = || generic.iter().filter(|p| p.inner.to_string() == name);
+            let alike =
+                || generic.iter().filter(|p| self.impls.ty(&p.field.inner).to_string() == name);
             let nullable = alike().any(|p| p.field.optional);
             bounds.push(match alike().any(|p| p.has_default_value()) {
-                true => self.impls.any_bound(&self.names, &planned.inner, nullable),
-                false => self.impls.bound(&self.names, &planned.field.inner, de, nullable),
+                true => self.impls.any_bound(&inner, nullable),
+                false => self.impls.bound(&planned.field.inner, de, nullable),
             });
             if self.model.std_traits {
-                let inner = &planned.inner;
                 bounds.push(quote!(#inner: ::core::fmt::Debug + ::core::cmp::PartialEq));
             }
             seen.push(name);
@@ -204,34 +219,46 @@ impl FieldPlan<'_> {
     }
 
     /// The field's index, which errors contain.
-    pub(super) fn number(&self) -> u16 {
-        u16::try_from(self.index).unwrap_or(u16::MAX)
+    pub(super) fn number(&self) -> Literal {
+        Literal::u16_suffixed(u16::try_from(self.index).unwrap_or(u16::MAX))
     }
 
-    /// In a flexible version, wraps `statement` so that lengths follow the field's own `flexible`.
-    pub(super) fn in_own_lengths(&self, names: &Names, statement: TokenStream) -> TokenStream {
-        let Some(own) = self.own_lengths else { return statement };
-        let Names { cursor, version, .. } = names;
-        let own = own.test(version);
-        quote! {
-            #cursor.set_version(#version, #own);
-            #statement
-            #cursor.set_version(#version, true);
+    /// The local that holds the field.
+    pub(super) fn local(&self) -> Ident {
+        format_ident!("__field_{}", self.index)
+    }
+
+    /// An item of `Field` or `OptionalField`, for the field's type.
+    pub(super) fn item(&self, name: &str) -> TokenStream {
+        self.qualified.item(name)
+    }
+
+    /// The arguments that tell the runtime which field this is and, for an `Option`, whether the version
+    /// allows null.
+    pub(super) fn arguments(&self, form: Form) -> TokenStream {
+        let index = self.number();
+        let null = self.field.optional.then(|| {
+            let null = match form {
+                Form::Tagged => quote!(__kafka::Null::Tagged),
+                Form::Walk | Form::Straight => quote!(__kafka::Null::Here),
+            };
+            self.nullable.if_else(null, quote!(__kafka::Null::Never))
+        });
+        match form {
+            Form::Straight => quote!(__cursor, __schema, #index, #null),
+            Form::Walk | Form::Tagged => quote!(__cursor, #index, #null),
         }
     }
-}
 
-/// The type of a field as the impls name it. It goes through an assertion trait, so that rustc
-/// reports a wrong type only once. One of Kafka's own types needs no assertion unless it is optional
-/// or tagged: then the schema names it where its lifetime has no name.
-fn inner(names: &Names, impls: &Impl, field: &Field) -> TokenStream {
-    let may_be_none = !types::is_known(&field.inner);
-    match field.optional {
-        true => impls.asserted(names, &field.inner, "AssertNullable"),
-        false if field.tag.is_some() || may_be_none => {
-            impls.asserted(names, &field.inner, "AssertCodec")
+    /// A statement of the walk that calls `method` with the arguments `first` and those of the field.
+    pub(super) fn walk(&self, method: &str, first: TokenStream, form: Form) -> TokenStream {
+        let (method, arguments) = (self.item(method), self.arguments(form));
+        match self.own_lengths.map(Presence::test) {
+            None => quote!(#method(#first, #arguments);),
+            Some(own) => {
+                quote!(__cursor.in_own_lengths(#own, |__cursor| #method(#first, #arguments));)
+            }
         }
-        false => impls.ty(&field.inner),
     }
 }
 

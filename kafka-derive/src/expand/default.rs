@@ -2,26 +2,21 @@
 
 use proc_macro2::TokenStream;
 use quote::quote;
-use syn::{Lifetime, Type};
+use syn::Type;
 
 use super::context::{Context, FieldPlan};
-use super::lints::impl_attrs;
-use super::names::Names;
-use crate::model::DefaultLiteral;
+use crate::model::{DefaultLiteral, FieldDefault};
 use crate::types::{self, Kind, classify, ends_in};
 
 /// The impl of `Default`.
 pub(super) fn expand(context: &Context<'_>) -> TokenStream {
     let Context { impls, model, .. } = context;
-    let (params, de) = impls.without_de(&model.generics);
+    let (params, _) = impls.without_de(&model.generics);
     let ty = &impls.ty;
-    let (clause, value) = match impls.has_type_params() {
-        true => (impls.with(&bounds(context)), construct(context, &de)),
-        false => (impls.with(&[]), construct(context, &de)),
-    };
-    let attrs = impl_attrs();
+    let clause = impls.with(&bounds(context));
+    let value = context.construct(|planned| value(context, planned), None);
     quote! {
-        #attrs
+        #[automatically_derived]
         impl #params ::core::default::Default for #ty #clause {
             // Inlined so that an array can create its elements in place.
             #[inline]
@@ -34,32 +29,17 @@ pub(super) fn expand(context: &Context<'_>) -> TokenStream {
 
 /// The bounds on the type parameters for `Default`.
 fn bounds(context: &Context<'_>) -> Vec<TokenStream> {
-    let Context { impls, names, .. } = context;
+    let impls = &context.impls;
     let generic = context.fields.iter().filter(|p| impls.is_generic(&p.field.inner));
     let bound = |planned: &FieldPlan<'_>| {
-        let inner = &planned.inner;
+        let inner = &impls.ty(&planned.field.inner);
         match planned.field.optional && !is_some(planned) {
-            _ if planned.has_default_value() => Some(impls.any_bound(names, inner, false)),
+            _ if planned.has_default_value() => Some(impls.any_bound(inner, false)),
             true => None,
             false => Some(quote!(#inner: ::core::default::Default)),
         }
     };
     generic.filter_map(bound).collect()
-}
-
-/// Builds the struct from its defaults.
-pub(super) fn construct(context: &Context<'_>, de: &Lifetime) -> TokenStream {
-    let shape = context.shape;
-    if shape.unit {
-        return quote!(Self);
-    }
-    let values = context.fields.iter().map(|planned| {
-        let ident = &planned.field.ident;
-        let value = value(context, planned, de);
-        quote!(#ident: #value)
-    });
-    let unknown = context.kept().map(|kept| kept.init_empty());
-    quote!(Self { #(#values,)* #unknown })
 }
 
 /// Whether the default of an `Option` is not null.
@@ -69,27 +49,24 @@ fn is_some(planned: &FieldPlan<'_>) -> bool {
 }
 
 /// The schema's default of a field.
-pub(super) fn value(context: &Context<'_>, planned: &FieldPlan<'_>, de: &Lifetime) -> TokenStream {
-    let Names { codec, some, none, .. } = &context.names;
-    let inner = &planned.inner;
-    let default = context.names.default_value(planned.field.default.as_ref());
-    let without_value = !planned.has_default_value();
-    let value = match &planned.field.inner {
-        // A third of the tokens, which every build parses.
-        ty if without_value && !planned.field.optional && is_std_or_known(ty) => {
-            quote!(::core::default::Default::default())
-        }
-        // The impl of `Default` has no lifetime of the bytes, so type parameters have no codec in it.
-        ty if without_value && context.impls.is_generic(ty) => {
-            quote!(<#inner as ::core::default::Default>::default())
-        }
-        _ => quote!(<#inner as #codec<#de>>::from_default(#default)),
-    };
-    match (planned.field.optional, is_some(planned)) {
-        (true, false) => none.clone(),
-        (true, true) => quote!(#some(#value)),
-        (false, _) => value,
+pub(super) fn value(context: &Context<'_>, planned: &FieldPlan<'_>) -> TokenStream {
+    let (ty, optional) = (&planned.field.inner, planned.field.optional);
+    if optional && !is_some(planned) {
+        return quote!(__kafka::None);
     }
+    // The impl of `Default` has only the bounds that each of these calls needs.
+    let is_generic = context.impls.is_generic(ty);
+    let value = if !planned.has_default_value() && (is_generic || is_std_or_known(ty)) {
+        quote!(::core::default::Default::default())
+    } else {
+        let from_default = match is_generic {
+            true => quote!(__kafka::Codec::from_default),
+            false => planned.item("from_default"),
+        };
+        let default = in_schema(planned.field.default.as_ref());
+        quote!(#from_default(#default))
+    };
+    if optional { quote!(__kafka::Some(#value)) } else { value }
 }
 
 /// Whether the type's `Default` is the default of the schema: it is a `Vec`, or one of Kafka's types
@@ -99,49 +76,53 @@ fn is_std_or_known(ty: &Type) -> bool {
 }
 
 /// Whether a field holds its default.
-pub(super) fn test(context: &Context<'_>, planned: &FieldPlan<'_>) -> TokenStream {
-    let Names { codec, some, none, value, .. } = &context.names;
+pub(super) fn test(planned: &FieldPlan<'_>) -> TokenStream {
     let ident = &planned.field.ident;
-    let inner = &planned.inner;
-    let de = &context.impls.de;
-    let default = context.names.default_value(planned.field.default.as_ref());
-    let is_default = |value| quote!(<#inner as #codec<#de>>::is_default(#value, #default));
-    match (planned.field.optional, is_some(planned)) {
-        (true, false) => quote!(self.#ident.is_none()),
-        (true, true) => {
-            let is_default = is_default(quote!(#value));
-            quote!(match &self.#ident { #some(#value) => #is_default, #none => false })
-        }
-        (false, _) => is_default(quote!(&self.#ident)),
+    if planned.field.optional && !is_some(planned) {
+        return quote!(self.#ident.is_none());
+    }
+    let (is_default, default) =
+        (planned.item("is_default"), in_schema(planned.field.default.as_ref()));
+    quote!(#is_default(&self.#ident, #default))
+}
+
+/// Whether `fields` hold their defaults, and there are no unknown tagged fields.
+pub(super) fn test_all(context: &Context<'_>, fields: Vec<&FieldPlan<'_>>) -> TokenStream {
+    let tests = fields.into_iter().map(test);
+    let (is_default, kept) = (context.section("is_default"), context.kept_place());
+    quote!(#(#tests &&)* #is_default(&#kept))
+}
+
+/// Whether the struct holds its default.
+pub(super) fn is_default(context: &Context<'_>) -> TokenStream {
+    let is_rare = context.model.inline || context.shape.message.is_some();
+    match context.model.std_traits && is_rare {
+        // A call instead of a branch for each field, because every library that knows the struct has
+        // this function in its metadata, and nearly no program calls it.
+        true => quote!(__kafka::FieldPairs::is_default(self)),
+        false => test_all(context, context.fields.iter().collect()),
     }
 }
 
-/// Whether all fields hold their defaults.
-pub(super) fn is_default(context: &Context<'_>) -> TokenStream {
-    let Names { wire, private, codec, .. } = &context.names;
-    if context.model.inline && context.model.std_traits {
-        // A call instead of a branch for each field, because every library that knows the struct has
-        // this function in its metadata, and nearly no program calls it.
-        let de = &context.impls.de;
-        return quote! {
-            #[inline]
-            fn is_default(&self, _: #wire::DefaultValue) -> ::core::primitive::bool {
-                let default = ::core::default::Default::default();
-                #private::FieldPairs::equal(self, &default, <Self as #codec<#de>>::pair_fields)
-            }
-        };
-    }
-    let fields = context.fields.iter().map(|planned| test(context, planned));
-    let unknown = context.kept().map(|kept| kept.is_empty());
-    let tests: Vec<_> = fields.chain(unknown).collect();
-    let all = match tests.is_empty() {
-        true => quote!(true),
-        false => quote!(#((#tests))&&*),
-    };
-    quote! {
-        #[inline]
-        fn is_default(&self, _: #wire::DefaultValue) -> ::core::primitive::bool {
-            #all
+/// `DefaultValue::…`
+pub(super) fn in_schema(default: Option<&FieldDefault>) -> TokenStream {
+    let value = match default.map(|default| &default.value) {
+        // A wrong default was reported.
+        None | Some(DefaultLiteral::Wrong(_) | DefaultLiteral::Meant(..)) => quote!(Unset),
+        Some(DefaultLiteral::Null) => quote!(Null),
+        Some(DefaultLiteral::Empty) => quote!(Empty),
+        Some(DefaultLiteral::Bool(value)) => quote!(Bool(#value)),
+        // An integer that does not fit was reported.
+        Some(DefaultLiteral::Int(value)) => {
+            let value = i64::try_from(*value).unwrap_or_default();
+            quote!(Int(#value))
         }
-    }
+        // NaN and the infinities have no literal.
+        Some(DefaultLiteral::Float(value)) => {
+            let bits = value.to_bits();
+            quote!(Float(::core::primitive::f64::from_bits(#bits)))
+        }
+        Some(DefaultLiteral::Text(text)) => quote!(Text(#text)),
+    };
+    quote!(__kafka::DefaultValue::#value)
 }

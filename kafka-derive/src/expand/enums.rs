@@ -4,19 +4,15 @@ use proc_macro2::{Literal, TokenStream};
 use quote::quote;
 
 use super::generics::{self, Impl};
-use super::names::{Names, local};
 use crate::model::{Enum, Model};
 
 pub(super) fn expand(model: &Model, shape: &Enum) -> TokenStream {
-    let names = Names::new(model);
-    let Names { wire, codec, reader, writer, block, value, default, .. } = &names;
     let Enum { repr, variants, fallback } = shape;
     let ident = &model.ident;
     let impls = Impl::new(ident, &model.generics, []);
-    let never_null = generics::never_null(&names, &impls, ident.span());
-    let number = local("number");
+    let never_null = generics::never_null(&impls, ident.span());
     let repr = quote!(::core::primitive::#repr);
-    let own = quote!(<#repr as #codec<'de>>);
+    let own = quote!(<#repr as __kafka::Codec<'de>>);
     let (from, to): (Vec<_>, Vec<_>) = variants
         .iter()
         .map(|(variant, value)| {
@@ -26,18 +22,18 @@ pub(super) fn expand(model: &Model, shape: &Enum) -> TokenStream {
         .unzip();
     quote! {
         #[inline(always)]
-        const fn from_number(#number: #repr) -> #ident {
-            match #number {
+        const fn from_number(__number: #repr) -> #ident {
+            match __number {
                 #(#from)*
-                #number => #ident::#fallback(#number),
+                __number => #ident::#fallback(__number),
             }
         }
 
         #[inline(always)]
-        const fn number_of(#value: &#ident) -> #repr {
-            match #value {
+        const fn number_of(__value: &#ident) -> #repr {
+            match __value {
                 #(#to)*
-                #ident::#fallback(#number) => *#number,
+                #ident::#fallback(__number) => *__number,
             }
         }
 
@@ -51,37 +47,33 @@ pub(super) fn expand(model: &Model, shape: &Enum) -> TokenStream {
         #never_null
 
         #[automatically_derived]
-        impl<'de> #codec<'de> for #ident {
-            const TYPE: #wire::FieldType = #own::TYPE;
-            const LAYOUT: #wire::__private::WireLayout = #own::LAYOUT;
+        impl<'de> __kafka::Codec<'de> for #ident {
+            const TYPE: __kafka::FieldType = #own::TYPE;
+            const METHODS: __kafka::Methods<'de, Self> = __kafka::Methods::new(
+                <#repr as __kafka::Field<'de>>::LAYOUT,
+                |__block| from_number(__kafka::Field::from_block(__block)),
+                |__value, __block| __kafka::Field::to_block(&number_of(__value), __block),
+            );
             #[inline(always)]
             fn decode(
-                #reader: &mut #wire::Reader<'de>,
-            ) -> ::core::result::Result<Self, #wire::DecodeError> {
-                #own::decode(#reader).map(from_number)
+                reader: &mut __kafka::Reader<'de>,
+            ) -> __kafka::Result<Self, __kafka::DecodeError> {
+                #own::decode(reader).map(from_number)
             }
             #[inline(always)]
             fn encode(
                 &self,
-                #writer: &mut #wire::Writer,
-            ) -> ::core::result::Result<(), #wire::EncodeError> {
-                #own::encode(&number_of(self), #writer)
+                writer: &mut __kafka::Writer,
+            ) -> __kafka::Result<(), __kafka::EncodeError> {
+                #own::encode(&number_of(self), writer)
             }
             #[inline(always)]
-            fn is_default(&self, #default: #wire::DefaultValue) -> ::core::primitive::bool {
-                #own::is_default(&number_of(self), #default)
+            fn is_default(&self, default: __kafka::DefaultValue) -> ::core::primitive::bool {
+                #own::is_default(&number_of(self), default)
             }
             #[inline(always)]
-            fn from_default(#default: #wire::DefaultValue) -> Self {
-                from_number(#own::from_default(#default))
-            }
-            #[inline(always)]
-            fn from_block(#block: &mut #wire::__private::Block<'_>) -> Self {
-                from_number(#own::from_block(#block))
-            }
-            #[inline(always)]
-            fn to_block(&self, #block: &mut #wire::__private::BlockMut<'_>) {
-                #own::to_block(&number_of(self), #block)
+            fn from_default(default: __kafka::DefaultValue) -> Self {
+                from_number(#own::from_default(default))
             }
         }
     }

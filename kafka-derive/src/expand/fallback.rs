@@ -7,37 +7,35 @@ use syn::{Generics, Ident, Type};
 use super::const_checks::{checks, default_checks};
 use super::context::Context;
 use super::generics::Impl;
-use super::names::Names;
 use super::{acyclic, message, schema};
 use crate::check::Analysis;
 use crate::model::{Kind, Model, Shape, Struct};
 use crate::types;
 
 pub(super) fn expand(ident: &Ident, generics: &Generics, checked: &Analysis) -> TokenStream {
-    let Analysis { wire, kind, refused, .. } = checked;
-    let Names { codec, nullable, private, .. } = &Names::of(wire);
+    let Analysis { kind, refused, .. } = checked;
     let refused = refused.as_ref().and_then(Refused::new);
     let impls = Impl::new(ident, generics, refused.iter().flat_map(Refused::types));
     let Impl { params, ty, de, clause, .. } = &impls;
     let (own_params, _) = impls.without_de(generics);
     let schema = match &refused {
         Some(refused) => schema::of_struct(&refused.context),
-        None => quote!(&#wire::StructSchema::new("", &[])),
+        None => quote!(&__kafka::StructSchema::new("", &[])),
     };
     let message_impl = kind.map(|_| {
         let schema = match refused.as_ref().and_then(Refused::of_message) {
             Some(schema) => schema,
             None => quote! {
-                #wire::MessageSchema::new(
-                    #wire::MessageKind::Data,
-                    #wire::VersionRange::ALL,
+                __kafka::MessageSchema::new(
+                    __kafka::MessageKind::Data,
+                    __kafka::VersionRange::ALL,
                     *#schema,
                 )
             },
         };
         quote! {
-            impl #own_params #wire::KafkaMessage for #ty #clause {
-                const SCHEMA: &'static #wire::MessageSchema = &#schema;
+            impl #own_params __kafka::KafkaMessage for #ty #clause {
+                const SCHEMA: &'static __kafka::MessageSchema = &#schema;
             }
         }
     });
@@ -46,34 +44,34 @@ pub(super) fn expand(ident: &Ident, generics: &Generics, checked: &Analysis) -> 
     let api_key = refused.as_ref().and_then(Refused::api_key).unwrap_or_default();
     let of_kind = match kind {
         Some(Kind::Request) => {
-            let response = message::response(&impls, private, checked.response.as_ref());
+            let response = message::response(&impls, checked.response.as_ref());
             Some(quote! {
-                impl #own_params #wire::Request for #ty #clause {
-                    const API_KEY: #wire::ApiKey = #wire::ApiKey(#api_key);
+                impl #own_params __kafka::Request for #ty #clause {
+                    const API_KEY: __kafka::ApiKey = __kafka::ApiKey(#api_key);
                     type Response = #response;
                 }
-                impl #params #wire::requests::RequestCodec<#de> for #ty #clause {}
+                impl #params __kafka::RequestCodec<#de> for #ty #clause {}
             })
         }
         Some(Kind::Response) => Some(quote! {
-            impl #own_params #wire::Response for #ty #clause {
-                const API_KEY: #wire::ApiKey = #wire::ApiKey(#api_key);
+            impl #own_params __kafka::Response for #ty #clause {
+                const API_KEY: __kafka::ApiKey = __kafka::ApiKey(#api_key);
             }
         }),
         Some(Kind::Metadata | Kind::CoordinatorKey | Kind::CoordinatorValue) => Some(quote! {
-            impl #params #wire::logs::RecordCodec<#de> for #ty #clause {}
+            impl #params __kafka::RecordCodec<#de> for #ty #clause {}
         }),
         _ => None,
     };
     let (field_type, nullable) = match checked.integer {
         Some(int) => {
             let int = quote::format_ident!("{}", int.rust());
-            let never_null = super::generics::never_null(&Names::of(wire), &impls, ident.span());
-            (quote!(<::core::primitive::#int as #codec<#de>>::TYPE), never_null)
+            let never_null = super::generics::never_null(&impls, ident.span());
+            (quote!(<::core::primitive::#int as __kafka::Codec<#de>>::TYPE), never_null)
         }
         None => (
-            quote!(#wire::FieldType::Struct(#schema)),
-            quote!(impl #params #nullable<#de> for #ty #clause {}),
+            quote!(__kafka::FieldType::Struct(#schema)),
+            quote!(impl #params __kafka::Nullable<#de> for #ty #clause {}),
         ),
     };
     quote! {
@@ -82,21 +80,21 @@ pub(super) fn expand(ident: &Ident, generics: &Generics, checked: &Analysis) -> 
                 ::core::unimplemented!()
             }
         }
-        impl #params #codec<#de> for #ty #clause {
-            const TYPE: #wire::FieldType = #field_type;
+        impl #params __kafka::Codec<#de> for #ty #clause {
+            const TYPE: __kafka::FieldType = #field_type;
             fn decode(
-                _: &mut #wire::Reader<#de>,
-            ) -> ::core::result::Result<Self, #wire::DecodeError> {
+                _: &mut __kafka::Reader<#de>,
+            ) -> __kafka::Result<Self, __kafka::DecodeError> {
                 #asserted
                 ::core::unimplemented!()
             }
             fn encode(
                 &self,
-                _: &mut #wire::Writer,
-            ) -> ::core::result::Result<(), #wire::EncodeError> {
+                _: &mut __kafka::Writer,
+            ) -> __kafka::Result<(), __kafka::EncodeError> {
                 ::core::unimplemented!()
             }
-            fn is_default(&self, _: #wire::DefaultValue) -> ::core::primitive::bool {
+            fn is_default(&self, _: __kafka::DefaultValue) -> ::core::primitive::bool {
                 ::core::unimplemented!()
             }
         }
@@ -135,8 +133,7 @@ impl<'m> Refused<'m> {
 
     fn of_message(&self) -> Option<TokenStream> {
         let message = self.shape.message.as_ref()?;
-        let root = self.context.schema();
-        Some(schema::of_message(&self.context, message, &quote!(*#root)))
+        Some(schema::of_message(&self.context, message))
     }
 
     /// Names each type that only rustc knows, so that rustc reports one without a codec.
@@ -145,8 +142,8 @@ impl<'m> Refused<'m> {
         let fields = fields.filter(|planned| !planned.field.is_refused);
         let named =
             fields.filter(|planned| !types::is_known(&planned.field.inner)).map(|planned| {
-                let ty = &planned.inner;
-                quote!(_ = ::core::mem::size_of::<#ty>();)
+                let is_default = planned.item("is_default");
+                quote!(_ = #is_default;)
             });
         named.collect()
     }
@@ -155,13 +152,8 @@ impl<'m> Refused<'m> {
         let Self { model, shape, context } = self;
         let defaults = default_checks(context);
         let checks = shape.message.as_ref().map(|_| checks(context));
-        let acyclic = acyclic::expand(
-            &context.names,
-            &model.ident,
-            &model.generics,
-            shape.message.is_some(),
-            self.types(),
-        );
+        let acyclic =
+            acyclic::expand(&model.ident, &model.generics, shape.message.is_some(), self.types());
         quote!(#defaults #checks #acyclic)
     }
 }

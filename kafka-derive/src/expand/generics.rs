@@ -2,12 +2,10 @@
 
 use proc_macro2::{Group, Span, TokenStream, TokenTree};
 use quote::{ToTokens, quote, quote_spanned};
-use syn::spanned::Spanned;
 use syn::{
     GenericParam, Generics, Ident, Lifetime, Type, TypeParamBound, WherePredicate, parse_quote,
 };
 
-use super::names::{Names, is_runtime};
 use crate::types::mentions;
 
 /// The generic parts of an impl whose trait has the lifetime of the bytes.
@@ -89,20 +87,13 @@ impl Impl {
         self.one_lifetime(ty.to_token_stream())
     }
 
-    /// `ty` through the trait `assert`, so that rustc reports only once that the type does not
-    /// implement it. A type parameter needs no assertion, because it has bounds.
-    pub(super) fn asserted(&self, names: &Names, ty: &Type, assert: &str) -> TokenStream {
-        let asserted_ty = self.ty(ty);
-        if self.is_generic(ty) {
-            return asserted_ty;
-        }
-        let (private, assert) = (&names.private, Ident::new(assert, Span::call_site()));
-        // The spans of the first and the last token make rustc point at the whole type.
-        let last = ty.to_token_stream().into_iter().last();
-        let last = last.map_or_else(Span::call_site, |token| token.span());
-        let start = quote_spanned!(ty.span()=> <);
-        let end = quote_spanned!(last=> as #private::#assert<'_>>::Type);
-        quote!(#start #asserted_ty #end)
+    /// `ty` as the impls reach it, through the runtime's trait `through`.
+    pub(super) fn through(&self, ty: &Type, through: &TokenStream) -> Qualified {
+        let written = self.ty(ty);
+        let mut spans = written.clone().into_iter().map(|token| token.span());
+        let first = spans.next().unwrap_or_else(Span::call_site);
+        let path = quote_spanned!(first=> <#written as #through>::);
+        Qualified { path, end: spans.last().unwrap_or(first) }
     }
 
     fn one_lifetime(&self, tokens: TokenStream) -> TokenStream {
@@ -119,10 +110,6 @@ impl Impl {
 
     pub(super) fn has_lifetimes(&self) -> bool {
         !self.lifetimes.is_empty()
-    }
-
-    pub(super) fn has_type_params(&self) -> bool {
-        !self.type_params.is_empty()
     }
 
     /// Whether there is only one type, apart from lifetimes, so that constants can be evaluated at
@@ -145,37 +132,40 @@ impl Impl {
 
     /// `T: for<'any> Codec<'any>`, or `Nullable`: for a type parameter whose default is in the
     /// schema. `Default` has no lifetime of the bytes, and must be able to create it too.
-    pub(super) fn any_bound(
-        &self,
-        names: &Names,
-        inner: &TokenStream,
-        nullable: bool,
-    ) -> TokenStream {
-        let Names { codec, nullable: null, .. } = names;
+    pub(super) fn any_bound(&self, inner: &TokenStream, nullable: bool) -> TokenStream {
         match nullable {
-            true => quote!(#inner: for<'__any> #null<'__any>),
-            false => quote!(#inner: for<'__any> #codec<'__any>),
+            true => quote!(#inner: for<'__any> __kafka::Nullable<'__any>),
+            false => quote!(#inner: for<'__any> __kafka::Codec<'__any>),
         }
     }
 
     /// `T: Codec<'de>`, or `Nullable`. If the struct itself has such a bound for all lifetimes, so
     /// has this one, because rustc could not choose between two different ones.
-    pub(super) fn bound(
-        &self,
-        names: &Names,
-        ty: &Type,
-        de: &Lifetime,
-        nullable: bool,
-    ) -> TokenStream {
-        let Names { codec, nullable: null, .. } = names;
+    pub(super) fn bound(&self, ty: &Type, de: &Lifetime, nullable: bool) -> TokenStream {
         let ty = self.ty(ty);
         if self.bounded.contains(&ty.to_string()) {
-            return self.any_bound(names, &ty, nullable);
+            return self.any_bound(&ty, nullable);
         }
         match nullable {
-            true => quote!(#ty: #null<#de>),
-            false => quote!(#ty: #codec<#de>),
+            true => quote!(#ty: __kafka::Nullable<#de>),
+            false => quote!(#ty: __kafka::Codec<#de>),
         }
+    }
+}
+
+/// `<Type as Trait>::`. A type is always reached through the same trait and with the same span, so that
+/// rustc reports only once that it does not implement the trait.
+pub(super) struct Qualified {
+    path: TokenStream,
+    /// The span of the type's last token.
+    end: Span,
+}
+
+impl Qualified {
+    /// The path of an item of the trait. It has the span of the whole type.
+    pub(super) fn item(&self, name: &str) -> TokenStream {
+        let (path, name) = (&self.path, Ident::new(name, self.end));
+        quote!(#path #name)
     }
 }
 
@@ -268,29 +258,26 @@ impl Impl {
 
 /// The impl for a number, whose bound nothing meets. The bound names the type itself, so that rustc's
 /// error does too.
-pub(super) fn never_null(names: &Names, impls: &Impl, span: Span) -> TokenStream {
-    let Names { nullable, private, .. } = names;
+pub(super) fn never_null(impls: &Impl, span: Span) -> TokenStream {
     let Impl { params, ty, de, .. } = impls;
     let clause = impls.with(&[quote! {
-        #private::Misplaced<#de, #ty>: #private::NumberInOption<#ty>
+        __kafka::Misplaced<#de, #ty>: __kafka::NumberInOption<#ty>
     }]);
     let written = quote! {
         #[automatically_derived]
-        impl #params #nullable<#de> for #ty #clause {}
+        impl #params __kafka::Nullable<#de> for #ty #clause {}
     };
     as_written(written, span)
 }
 
 /// Gives `tokens` the span of user code. In generated code, rustc would advise the user to write the
-/// impl by hand. The name of the runtime stays, as in [`at`](super::const_checks::at).
+/// impl by hand.
 pub(super) fn as_written(tokens: TokenStream, span: Span) -> TokenStream {
     let written = tokens.into_iter().map(|mut tree| {
         if let TokenTree::Group(group) = &tree {
             tree = Group::new(group.delimiter(), as_written(group.stream(), span)).into();
         }
-        if !is_runtime(&tree) {
-            tree.set_span(span);
-        }
+        tree.set_span(span);
         tree
     });
     written.collect()

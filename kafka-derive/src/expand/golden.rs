@@ -24,7 +24,7 @@ fn expansion(goal: &str) -> String {
     let errors = Ctxt::new();
     let model = check(&errors, &input).model.expect("a struct without mistakes");
     assert_eq!(errors.into_compile_errors(&input).to_string(), "");
-    let file = syn::parse2(super::expand(&model)).expect("items");
+    let file = syn::parse2(super::imported(super::expand(&model), None)).expect("items");
     prettyplease::unparse(&file)
 }
 

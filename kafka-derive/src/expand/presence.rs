@@ -2,7 +2,6 @@
 
 use proc_macro2::TokenStream;
 use quote::quote;
-use syn::Ident;
 
 use crate::model::Field;
 use crate::versions::Versions;
@@ -84,38 +83,33 @@ impl Presence {
         }
     }
 
-    /// The condition on the variable `version`.
-    pub(super) fn test(self, version: &Ident) -> TokenStream {
+    /// The condition on the local `__version`.
+    pub(super) fn test(self) -> TokenStream {
         let Self::In { versions, of } = self else {
             let always = self == Self::Always;
             return quote!(#always);
         };
         let (min, max) = (versions.min(), versions.max());
         match (min > of.min(), max < of.max()) {
-            (true, true) if min == max => quote!(#version == #min),
-            (true, true) => quote!(#min <= #version && #version <= #max),
-            (true, false) => quote!(#version >= #min),
-            _ => quote!(#version <= #max),
+            (true, true) if min == max => quote!(__version == #min),
+            (true, true) => quote!(#min <= __version && __version <= #max),
+            (true, false) => quote!(__version >= #min),
+            _ => quote!(__version <= #max),
         }
     }
 
     /// Generates `then` for these versions, and `otherwise` for the others.
-    pub(super) fn if_else(
-        self,
-        version: &Ident,
-        then: TokenStream,
-        otherwise: TokenStream,
-    ) -> TokenStream {
-        let test = self.test(version);
-        match self {
-            Self::Always => then,
-            Self::Never => otherwise,
-            Self::In { .. } if otherwise.is_empty() => match then.is_empty() {
-                true => TokenStream::new(),
-                false => quote!(if #test { #then }),
-            },
-            Self::In { .. } if then.is_empty() => quote!(if !(#test) { #otherwise }),
-            Self::In { .. } => quote!(if #test { #then } else { #otherwise }),
+    pub(super) fn if_else(self, then: TokenStream, otherwise: TokenStream) -> TokenStream {
+        let test = match self {
+            Self::Always => return then,
+            Self::Never => return otherwise,
+            Self::In { .. } => self.test(),
+        };
+        match (then.is_empty(), otherwise.is_empty()) {
+            (true, true) => TokenStream::new(),
+            (false, true) => quote!(if #test { #then }),
+            (true, false) => quote!(if !(#test) { #otherwise }),
+            (false, false) => quote!(if #test { #then } else { #otherwise }),
         }
     }
 }

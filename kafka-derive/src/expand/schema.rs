@@ -1,14 +1,13 @@
 //! The schema: the content of the attributes, as data.
 
 use proc_macro2::TokenStream;
-use quote::{ToTokens, format_ident, quote};
+use quote::{format_ident, quote};
 use syn::ext::IdentExt;
-use syn::{Generics, Path, Type};
+use syn::{Generics, Type};
 
-use super::acyclic;
 use super::const_checks::defaults_of;
 use super::context::{Context, FieldPlan};
-use super::names::{Names, local};
+use super::{acyclic, default};
 use crate::model::Message;
 use crate::types::{self, Kind, classify};
 use crate::versions::Versions;
@@ -26,20 +25,11 @@ fn is_static(context: &Context<'_>) -> bool {
 }
 
 fn field(context: &Context<'_>, planned: &FieldPlan<'_>) -> TokenStream {
-    let Names { wire, codec, .. } = &context.names;
     let field = planned.field;
     let name = field.ident.unraw().to_string();
     let schema_name = &field.name;
-    let ty = &planned.inner;
-    let de = match is_static(context) {
-        true => quote!('static),
-        false => context.impls.de.to_token_stream(),
-    };
-    let range = |versions| context.names.range(versions);
-    let versions = (field.versions != Versions::ALL).then(|| {
-        let versions = range(field.versions);
-        quote!(.versions(#versions))
-    });
+    let versions =
+        (field.versions != Versions::ALL).then(|| with_range(quote!(versions), field.versions));
     let tagged = field.tag.map(|tag| {
         let versions = range(field.tagged_versions);
         quote!(.tagged(#tag, #versions))
@@ -48,16 +38,11 @@ fn field(context: &Context<'_>, planned: &FieldPlan<'_>) -> TokenStream {
         && field.attrs.tagged_versions.is_some()
         && field.tagged_versions == field.versions;
     let repeats_versions = is_repeated.then(|| quote!(.repeats_versions()));
-    let nullable = (!field.nullable_versions.is_empty()).then(|| {
-        let versions = range(field.nullable_versions);
-        quote!(.nullable(#versions))
-    });
-    let flexible = field.flexible_versions.map(|versions| {
-        let versions = range(versions);
-        quote!(.flexible(#versions))
-    });
+    let nullable = (!field.nullable_versions.is_empty())
+        .then(|| with_range(quote!(nullable), field.nullable_versions));
+    let flexible = field.flexible_versions.map(|versions| with_range(quote!(flexible), versions));
     let default = field.default.as_ref().map(|default| {
-        let value = context.names.default_value(Some(default));
+        let value = default::in_schema(Some(default));
         quote!(.default(#value))
     });
     let ignorable = field.ignorable.then(|| quote!(.ignorable()));
@@ -65,19 +50,19 @@ fn field(context: &Context<'_>, planned: &FieldPlan<'_>) -> TokenStream {
     let entity = field.attrs.entity.as_ref().and_then(|attr| attr.value);
     let entity = entity.map(|entity| {
         let entity = format_ident!("{}", entity.variant());
-        quote!(.entity(#wire::EntityType::#entity))
+        quote!(.entity(__kafka::EntityType::#entity))
     });
     let docs = docs(&field.docs);
     let ty = match field.is_refused {
-        true => type_meant(wire, &field.inner),
+        true => type_meant(&field.inner),
         false if may_have_no_codec(&context.model.generics, &field.inner) => {
-            let (private, ty) = (&context.names.private, &field.inner);
-            quote!(#private::Known::<#ty>::TYPE)
+            let ty = &field.inner;
+            quote!(__kafka::Known::<#ty>::TYPE)
         }
-        false => quote!(<#ty as #codec<#de>>::TYPE),
+        false => planned.item("TYPE"),
     };
     quote! {
-        #wire::FieldSchema::new(#name, #schema_name, #ty)
+        __kafka::FieldSchema::new(#name, #schema_name, #ty)
             #versions #tagged #repeats_versions #nullable #flexible #default #ignorable #map_key #entity #docs
     }
 }
@@ -91,17 +76,17 @@ pub(super) fn may_have_no_codec(generics: &Generics, ty: &Type) -> bool {
 }
 
 /// The `FieldType` of a type that replaces a wrong one. Its name may not be in scope.
-fn type_meant(wire: &Path, ty: &Type) -> TokenStream {
+fn type_meant(ty: &Type) -> TokenStream {
     match classify(ty) {
-        Kind::Option(inner) | Kind::Box(inner) => type_meant(wire, inner),
+        Kind::Option(inner) | Kind::Box(inner) => type_meant(inner),
         Kind::Array(element) => {
-            let element = type_meant(wire, element);
-            quote!(#wire::FieldType::Array(&#element))
+            let element = type_meant(element);
+            quote!(__kafka::FieldType::Array(&#element))
         }
-        Kind::Other => quote!(#wire::FieldType::Struct(&#wire::StructSchema::new("", &[]))),
+        Kind::Other => quote!(__kafka::FieldType::Struct(&__kafka::StructSchema::new("", &[]))),
         kind => {
             let primitive = format_ident!("{}", format!("{:?}", kind.primitive()));
-            quote!(#wire::FieldType::#primitive)
+            quote!(__kafka::FieldType::#primitive)
         }
     }
 }
@@ -109,73 +94,71 @@ fn type_meant(wire: &Path, ty: &Type) -> TokenStream {
 /// `&StructSchema::new(…)`: a static where possible, so that a program contains it once, not once for
 /// each codegen unit that mentions it.
 pub(super) fn of_struct(context: &Context<'_>) -> TokenStream {
-    let wire = &context.names.wire;
     let name = &context.shape.name;
-    let versions = (context.shape.versions != Versions::ALL).then(|| {
-        let versions = context.names.range(context.shape.versions);
-        quote!(.versions(#versions))
-    });
+    let versions = (context.shape.versions != Versions::ALL)
+        .then(|| with_range(quote!(versions), context.shape.versions));
     let docs = docs(&context.model.docs);
     let fields = fields(context);
-    let schema = quote!(#wire::StructSchema::new(#name, #fields) #versions #docs);
-    let private = &context.names.private;
-    let generics = &context.model.generics;
-    let by_rustc =
-        context.fields.iter().any(|planned| may_have_no_codec(generics, &planned.field.inner));
-    let unknown = by_rustc.then(|| quote!(use #private::Unknown as _;));
+    let schema = quote!(__kafka::StructSchema::new(#name, #fields) #versions #docs);
     if is_static(context) {
         return quote!({
-            #unknown
-            static STRUCT: #wire::StructSchema = #schema;
+            static STRUCT: __kafka::StructSchema = #schema;
             &STRUCT
         });
     }
-    let local = local("schema");
-    let checks = defaults_of(context, &quote!(&#local));
+    let checks = defaults_of(context, &quote!(&__schema));
     // For a type that is not generic, rustc evaluates the checks next to the impls.
     match context.impls.is_one_type() || checks.is_empty() {
-        true if by_rustc => quote!({ #unknown &#schema }),
         true => quote!(&#schema),
-        false => quote!(&{ #unknown let #local = #schema; #(#checks;)* #local }),
+        false => quote!(&{ let __schema = #schema; #(#checks;)* __schema }),
     }
 }
 
 /// `MessageSchema::new(…)`
-pub(super) fn of_message(
-    context: &Context<'_>,
-    message: &Message,
-    root: &TokenStream,
-) -> TokenStream {
-    let wire = &context.names.wire;
+pub(super) fn of_message(context: &Context<'_>, message: &Message) -> TokenStream {
     let kind = format_ident!("{}", message.kind.variant());
-    let versions = context.names.range(context.shape.versions);
+    let versions = range(context.shape.versions);
     let api_key = message.api_key.map(|api_key| quote!(.api_key(#api_key)));
-    let flexible = (!message.flexible.is_empty()).then(|| {
-        let flexible = context.names.range(message.flexible);
-        quote!(.flexible(#flexible))
-    });
+    let flexible =
+        (!message.flexible.is_empty()).then(|| with_range(quote!(flexible), message.flexible));
     let listeners = (!message.listeners.is_empty()).then(|| {
         let listeners = message.listeners.iter().map(|listener| {
             let listener = format_ident!("{}", listener.variant());
-            quote!(#wire::Listener::#listener)
+            quote!(__kafka::Listener::#listener)
         });
         quote!(.listeners(&[#(#listeners),*]))
     });
     let headers = (!message.header_versions.is_empty()).then(|| {
         let headers = message.header_versions.iter().map(|entry| {
-            let (versions, header) = (context.names.range(entry.versions), entry.header);
-            quote!(#wire::HeaderVersion::new(#versions, #header))
+            let (versions, header) = (range(entry.versions), entry.header);
+            quote!(__kafka::HeaderVersion::new(#versions, #header))
         });
         quote!(.header_versions(&[#(#headers),*]))
     });
     let log = message.log.as_ref().map(|log| quote!(.log(#log)));
     let unstable = message.latest_version_unstable.then(|| quote!(.latest_version_unstable()));
     quote! {
-        #wire::MessageSchema::new(#wire::MessageKind::#kind, #versions, #root)
+        __kafka::MessageSchema::new(__kafka::MessageKind::#kind, #versions, *__kafka::struct_of::<Self>())
             #api_key #flexible #listeners #unstable #log #headers
     }
 }
 
 fn docs(docs: &str) -> Option<TokenStream> {
     (!docs.is_empty()).then(|| quote!(.docs(#docs)))
+}
+
+/// The call of a builder function that takes a range.
+fn with_range(function: TokenStream, versions: Versions) -> TokenStream {
+    let versions = range(versions);
+    quote!(.#function(#versions))
+}
+
+/// `VersionRange::new(…)`
+pub(super) fn range(versions: Versions) -> TokenStream {
+    let (min, max) = (versions.min(), versions.max());
+    match versions {
+        Versions::ALL => quote!(__kafka::VersionRange::ALL),
+        Versions::NONE => quote!(__kafka::VersionRange::NONE),
+        _ => quote!(__kafka::VersionRange::new(#min, #max)),
+    }
 }

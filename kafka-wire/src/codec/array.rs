@@ -4,8 +4,8 @@ use alloc::vec::Vec;
 
 use super::runs::put_numbers;
 use super::{
-    Codec, FieldReader, FieldWriter, LayoutOf, Null, Nullable, Reader, WireLayout, Writer,
-    field_reader, field_writer, null_is_a_length, one_of,
+    Codec, FieldReader, FieldWriter, Methods, MethodsOf, Null, Nullable, Reader, WireLayout,
+    Writer, field_reader, field_writer, null_is_a_length, one_of,
 };
 use crate::error::{DecodeError, EncodeError};
 use crate::schema::{DefaultValue, FieldType};
@@ -21,7 +21,19 @@ use encode::encode_flexible_elements;
 
 impl<'de, T: Codec<'de>> Codec<'de> for Vec<T> {
     const TYPE: FieldType = FieldType::Array(&T::TYPE);
-    const LAYOUT: WireLayout = WireLayout::array(T::FIXED == 0);
+    const METHODS: Methods<'de, Self> = Methods {
+        layout: WireLayout::array(T::FIXED == 0),
+        read_field: if T::IS_STRUCT { field_reader::read_array } else { field_reader::read_value },
+        write_field: match (T::IS_STRUCT, T::FIXED) {
+            (true, _) => field_writer::write_array,
+            (false, 0) => field_writer::write_values,
+            (false, _) => field_writer::write_value,
+        },
+        decode_flexible,
+        encode_flexible,
+        encode_in_room,
+        ..Methods::VALUE
+    };
 
     #[inline]
     fn min_size(_: i16, flexible: bool) -> usize {
@@ -38,47 +50,6 @@ impl<'de, T: Codec<'de>> Codec<'de> for Vec<T> {
     fn encode(&self, writer: &mut Writer) -> Result<(), EncodeError> {
         writer.put_length(self.len())?;
         encode_elements(self, writer)
-    }
-
-    #[inline(always)]
-    fn decode_flexible(reader: &mut Reader<'de>) -> Result<Self, DecodeError> {
-        let count = count::<T>(reader, true)?;
-        decode_flexible_elements(reader, count)
-    }
-
-    #[inline(always)]
-    fn encode_flexible(&self, writer: &mut Writer) -> Result<(), EncodeError> {
-        writer.put_length_in(self.len(), true)?;
-        encode_flexible_elements(self, writer)
-    }
-
-    #[inline(always)]
-    fn encode_in_room(&self, writer: &mut Writer) -> bool {
-        let width = const { T::WIDTH };
-        width > 0
-            && writer.has_room(4 + width.saturating_mul(self.len()))
-            && writer.put_short_length(self.len())
-            && put_numbers(self, writer)
-    }
-
-    #[inline(always)]
-    fn read_field(&mut self, fields: &mut FieldReader<'de>, index: u16) {
-        let read = one_of!(T::IS_STRUCT, field_reader::read_array, field_reader::read_value);
-        read(self, fields, index);
-    }
-
-    #[inline(always)]
-    fn write_field(&self, fields: &mut FieldWriter, index: u16) {
-        let write: fn(&Self, &mut FieldWriter, u16) = one_of!(
-            T::IS_STRUCT,
-            |array, fields, index| field_writer::write_array(array, fields, index),
-            one_of!(
-                T::FIXED == 0,
-                |array, fields, index| field_writer::write_values(array, fields, index),
-                field_writer::write_value,
-            ),
-        );
-        write(self, fields, index);
     }
 
     #[inline]
@@ -121,4 +92,28 @@ impl<'de, T: Codec<'de>> Nullable<'de> for Vec<T> {
         );
         write(value, fields, index, null);
     }
+}
+
+#[inline(always)]
+fn decode_flexible<'de, T: Codec<'de>>(reader: &mut Reader<'de>) -> Result<Vec<T>, DecodeError> {
+    let count = count::<T>(reader, true)?;
+    decode_flexible_elements(reader, count)
+}
+
+#[inline(always)]
+fn encode_flexible<'de, T: Codec<'de>>(
+    array: &Vec<T>,
+    writer: &mut Writer,
+) -> Result<(), EncodeError> {
+    writer.put_length_in(array.len(), true)?;
+    encode_flexible_elements(array, writer)
+}
+
+#[inline(always)]
+fn encode_in_room<'de, T: Codec<'de>>(array: &Vec<T>, writer: &mut Writer) -> bool {
+    let width = const { T::WIDTH };
+    width > 0
+        && writer.has_room(4 + width.saturating_mul(array.len()))
+        && writer.put_short_length(array.len())
+        && put_numbers(array, writer)
 }

@@ -21,7 +21,7 @@ impl<'a> Block<'a> {
     /// Takes the next `N` bytes.
     #[inline]
     #[must_use]
-    pub fn take_array<const N: usize>(&mut self) -> [u8; N] {
+    pub(crate) fn take_array<const N: usize>(&mut self) -> [u8; N] {
         match self.rest.split_first_chunk::<N>() {
             Some((head, rest)) => {
                 self.rest = rest;
@@ -42,13 +42,13 @@ impl<'a> BlockMut<'a> {
     /// Creates a block that fills all of `room`.
     #[inline]
     #[must_use]
-    pub fn new(room: &'a mut [u8]) -> Self {
+    pub(crate) fn new(room: &'a mut [u8]) -> Self {
         Self { rest: room }
     }
 
     /// Writes `N` bytes.
     #[inline]
-    pub fn put_array<const N: usize>(&mut self, bytes: [u8; N]) {
+    pub(crate) fn put_array<const N: usize>(&mut self, bytes: [u8; N]) {
         if let Some((head, rest)) = core::mem::take(&mut self.rest).split_first_chunk_mut::<N>() {
             *head = bytes;
             self.rest = rest;

@@ -3,14 +3,21 @@
 use alloc::boxed::Box;
 
 use super::{
-    Codec, FieldReader, FieldWriter, LayoutOf, Null, Nullable, Reader, WireLayout, Writer,
+    Codec, FieldReader, FieldWriter, Methods, MethodsOf, Null, Nullable, Reader, WireLayout, Writer,
 };
 use crate::error::{DecodeError, EncodeError};
 use crate::schema::{DefaultValue, FieldType};
 
 impl<'de, T: Codec<'de>> Codec<'de> for Box<T> {
     const TYPE: FieldType = T::TYPE;
-    const LAYOUT: WireLayout = WireLayout::array(T::NESTED);
+    const METHODS: Methods<'de, Self> = Methods {
+        layout: WireLayout::array(T::NESTED),
+        read_field,
+        write_field,
+        decode_flexible,
+        encode_flexible,
+        ..Methods::VALUE
+    };
 
     #[inline]
     fn min_size(version: i16, flexible: bool) -> usize {
@@ -26,28 +33,6 @@ impl<'de, T: Codec<'de>> Codec<'de> for Box<T> {
     #[inline(always)]
     fn encode(&self, writer: &mut Writer) -> Result<(), EncodeError> {
         T::encode(self, writer)
-    }
-
-    #[inline(always)]
-    fn decode_flexible(reader: &mut Reader<'de>) -> Result<Self, DecodeError> {
-        reader.reserve(size_of::<T>())?;
-        T::decode_flexible(reader).map(Self::new)
-    }
-
-    #[inline(always)]
-    fn encode_flexible(&self, writer: &mut Writer) -> Result<(), EncodeError> {
-        T::encode_flexible(self, writer)
-    }
-
-    #[inline(always)]
-    fn read_field(&mut self, fields: &mut FieldReader<'de>, index: u16) {
-        fields.boxed(size_of::<T>(), index);
-        T::read_field(self, fields, index);
-    }
-
-    #[inline(always)]
-    fn write_field(&self, fields: &mut FieldWriter, index: u16) {
-        T::write_field(self, fields, index);
     }
 
     #[inline(always)]
@@ -129,4 +114,29 @@ fn boxed<T>(value: Option<T>, reader: &mut Reader<'_>) -> Result<Option<Box<T>>,
         }
         None => Ok(None),
     }
+}
+
+#[inline(always)]
+fn read_field<'de, T: Codec<'de>>(value: &mut Box<T>, fields: &mut FieldReader<'de>, index: u16) {
+    fields.boxed(size_of::<T>(), index);
+    T::READ_FIELD(value, fields, index);
+}
+
+#[inline(always)]
+fn write_field<'de, T: Codec<'de>>(value: &Box<T>, fields: &mut FieldWriter, index: u16) {
+    T::WRITE_FIELD(value, fields, index);
+}
+
+#[inline(always)]
+fn decode_flexible<'de, T: Codec<'de>>(reader: &mut Reader<'de>) -> Result<Box<T>, DecodeError> {
+    reader.reserve(size_of::<T>())?;
+    T::DECODE_FLEXIBLE(reader).map(Box::new)
+}
+
+#[inline(always)]
+fn encode_flexible<'de, T: Codec<'de>>(
+    value: &Box<T>,
+    writer: &mut Writer,
+) -> Result<(), EncodeError> {
+    T::ENCODE_FLEXIBLE(value, writer)
 }

@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 
 use bytes::Bytes;
 
-use super::{Codec, Nullable, Reader, Writer, null_is_a_length};
+use super::{Codec, Methods, Nullable, Reader, Writer, null_is_a_length};
 use crate::error::{DecodeError, EncodeError};
 use crate::schema::{DefaultValue, FieldType};
 
@@ -18,6 +18,32 @@ macro_rules! bytes {
     )*) => {$(
         impl<'de> Codec<'de> for $rust {
             const TYPE: FieldType = FieldType::$type;
+            const METHODS: Methods<'de, Self> = {
+                #[inline(always)]
+                fn decode_flexible<'de>(
+                    $reader: &mut Reader<'de>,
+                ) -> Result<$rust, DecodeError> {
+                    let $bytes = $reader.bytes_in(true)?;
+                    $make
+                }
+
+                #[inline(always)]
+                fn encode_flexible<'de>(
+                    $value: &$rust,
+                    $writer: &mut Writer,
+                ) -> Result<(), EncodeError> {
+                    $writer.put_length_in($value.len(), true)?;
+                    $put;
+                    Ok(())
+                }
+
+                #[inline(always)]
+                fn encode_in_room<'de>($value: &$rust, $writer: &mut Writer) -> bool {
+                    $writer.put_short::<4>($raw, $writer.is_flexible())
+                }
+
+                Methods { decode_flexible, encode_flexible, encode_in_room, ..Methods::VALUE }
+            };
 
             #[inline]
             fn min_size(_: i16, flexible: bool) -> usize {
@@ -36,26 +62,6 @@ macro_rules! bytes {
                 $writer.put_length($value.len())?;
                 $put;
                 Ok(())
-            }
-
-            #[inline(always)]
-            fn decode_flexible($reader: &mut Reader<'de>) -> Result<Self, DecodeError> {
-                let $bytes = $reader.bytes_in(true)?;
-                $make
-            }
-
-            #[inline(always)]
-            fn encode_flexible(&self, $writer: &mut Writer) -> Result<(), EncodeError> {
-                let $value = self;
-                $writer.put_length_in($value.len(), true)?;
-                $put;
-                Ok(())
-            }
-
-            #[inline(always)]
-            fn encode_in_room(&self, $writer: &mut Writer) -> bool {
-                let $value = self;
-                $writer.put_short::<4>($raw, $writer.is_flexible())
             }
 
             #[inline(always)]

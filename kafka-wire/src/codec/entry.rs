@@ -8,7 +8,7 @@ use kafka_text::lend;
 
 use super::field_reader::{ReadFields, read_root};
 use super::field_writer::WriteFields;
-use super::{Codec, FieldWriter, Reader, Writer};
+use super::{Codec, FieldWriter, MethodsOf, Reader, Writer};
 use crate::error::{DecodeError, DecodeErrorKind, EncodeError, EncodeErrorKind};
 use crate::message::{KafkaMessage, whole};
 use crate::options::DecodeOptions;
@@ -101,7 +101,7 @@ pub(crate) fn straight_read<'de, M: KafkaMessage + Codec<'de>>(
     }
     reader.set_version(version, schema.is_flexible(version));
     let message = match reader.is_flexible() {
-        true => M::decode_flexible(reader),
+        true => M::DECODE_FLEXIBLE(reader),
         false => M::decode(reader),
     };
     match message {
@@ -124,7 +124,7 @@ pub(crate) fn straight_write<'de, M: KafkaMessage + Codec<'de>>(
     }
     writer.set_version(version, schema.is_flexible(version));
     let encoded = match writer.is_flexible() {
-        true => message.encode_flexible(writer),
+        true => M::ENCODE_FLEXIBLE(message, writer),
         false => message.encode(writer),
     };
     match encoded {

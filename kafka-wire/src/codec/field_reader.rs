@@ -13,13 +13,11 @@ mod structs;
 mod tags;
 mod values;
 
-pub use runs::{read_2, read_3, read_4, read_5};
-pub(crate) use structs::read_tags;
+pub use structs::decode_struct;
 pub(super) use structs::{
     ReadFields, read_array, read_nullable_array, read_nullable_struct, read_reserved_elements,
     read_root, read_struct, read_walked_elements,
 };
-pub use structs::{decode_struct, struct_of};
 pub(super) use values::{read_nullable, read_value};
 
 /// The index for an error that is in the struct, not in one of its fields.

@@ -4,22 +4,20 @@
 
 use super::Writer;
 use super::writer::put_any_length;
-use crate::error::{EncodeError, EncodeErrorKind};
+use crate::error::EncodeError;
 use crate::schema::StructSchema;
-use crate::version::VersionRange;
 
 mod runs;
 mod structs;
 mod tags;
 mod values;
 
-pub use runs::{write_2, write_3, write_4, write_5};
+pub(crate) use structs::WriteFields;
 pub use structs::encode_struct;
-pub(crate) use structs::{WriteFields, write_tags};
 pub(super) use structs::{
     write_array, write_nullable_array, write_nullable_struct, write_struct, write_walked_elements,
 };
-pub use tags::{TagSection, write_nullable_tag, write_tag};
+pub(super) use tags::OpenSection;
 pub(super) use values::{write_nullable, write_value, write_values};
 
 /// Writes the fields of structs, one after another.
@@ -108,36 +106,25 @@ impl FieldWriter {
         self.failed = self.failed.take().map(|(error, index)| (error.at_index(element), index));
     }
 
-    /// Field `index` of `schema` is not in this version, which is an error unless it `is_default`.
+    /// Field `index` is not in this version, which is an error unless it `is_default`.
     #[inline(always)]
-    pub fn absent(&mut self, is_default: bool, schema: &'static StructSchema, index: u16) {
+    pub fn absent(&mut self, is_default: bool, index: u16) {
         if !is_default {
-            self.fail_absent(schema, index);
+            self.fail_absent(index);
         }
     }
 
     #[cold]
     #[inline(never)]
-    fn fail_absent(&mut self, schema: &'static StructSchema, index: u16) {
-        let field = schema.fields.get(usize::from(index));
-        let versions = field.map_or(VersionRange::NONE, |field| field.versions);
-        self.fail(EncodeError::new(EncodeErrorKind::FieldNotInVersion { versions }), index);
+    fn fail_absent(&mut self, index: u16) {
+        self.fail(EncodeError::not_in_version(), index);
     }
 
-    /// Field `index` of `schema` cannot be null in this version, so it is an error if it `is_null`.
-    #[inline(always)]
-    pub fn never_null(&mut self, is_null: bool, schema: &'static StructSchema, index: u16) {
-        if is_null {
-            self.fail_null(schema, index);
-        }
-    }
-
+    /// Field `index` is null, and cannot be in this version.
     #[cold]
     #[inline(never)]
-    fn fail_null(&mut self, schema: &'static StructSchema, index: u16) {
-        let field = schema.fields.get(usize::from(index));
-        let versions = field.map_or(VersionRange::NONE, |field| field.nullable_versions);
-        self.fail(EncodeError::new(EncodeErrorKind::UnexpectedNull { versions }), index);
+    pub(crate) fn fail_null(&mut self, index: u16) {
+        self.fail(EncodeError::unexpected_null(), index);
     }
 
     /// Returns the writer, and the error if there is one. `schema` is the schema of the outermost

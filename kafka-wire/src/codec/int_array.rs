@@ -7,7 +7,9 @@ use core::marker::PhantomData;
 use bytes::Bytes;
 use uuid::Uuid;
 
-use super::{Block, Codec, KafkaString, LayoutOf, Nullable, Reader, Writer, null_is_a_length};
+use super::{
+    Block, Codec, KafkaString, Methods, MethodsOf, Nullable, Reader, Writer, null_is_a_length,
+};
 use crate::error::{DecodeError, EncodeError};
 use crate::schema::{DefaultValue, FieldType};
 
@@ -68,7 +70,7 @@ pub struct IntArray<'a, T> {
 }
 
 impl<'a, T: IntElement> IntArray<'a, T> {
-    const ELEMENT: usize = <T as LayoutOf<'static>>::WIDTH;
+    const ELEMENT: usize = <T as MethodsOf<'static>>::WIDTH;
 
     /// Creates an array from big-endian elements; `None` if the last one is incomplete.
     #[must_use]
@@ -102,7 +104,7 @@ impl<'a, T: IntElement> IntArray<'a, T> {
     pub fn get(self, index: usize) -> Option<T> {
         let start = index.checked_mul(Self::ELEMENT)?;
         let bytes = self.bytes.get(start..)?.get(..Self::ELEMENT)?;
-        Some(T::from_block(&mut Block::new(bytes)))
+        Some(T::FROM_BLOCK(&mut Block::new(bytes)))
     }
 
     /// The elements, from the first.
@@ -111,7 +113,7 @@ impl<'a, T: IntElement> IntArray<'a, T> {
     where
         T: 'a,
     {
-        self.bytes.chunks_exact(Self::ELEMENT).map(|bytes| T::from_block(&mut Block::new(bytes)))
+        self.bytes.chunks_exact(Self::ELEMENT).map(|bytes| T::FROM_BLOCK(&mut Block::new(bytes)))
     }
 }
 
@@ -147,6 +149,7 @@ impl<'de, T: IntElement> IntArray<'de, T> {
 
 impl<'de, T: IntElement> Codec<'de> for IntArray<'de, T> {
     const TYPE: FieldType = FieldType::Array(&<T as Codec<'static>>::TYPE);
+    const METHODS: Methods<'de, Self> = Methods { decode_flexible, ..Methods::VALUE };
 
     #[inline]
     fn min_size(_: i16, flexible: bool) -> usize {
@@ -167,12 +170,6 @@ impl<'de, T: IntElement> Codec<'de> for IntArray<'de, T> {
     }
 
     #[inline(always)]
-    fn decode_flexible(reader: &mut Reader<'de>) -> Result<Self, DecodeError> {
-        let count = reader.count_in(Self::ELEMENT, true)?;
-        Self::take(reader, count)
-    }
-
-    #[inline(always)]
     fn is_default(&self, _: DefaultValue) -> bool {
         self.is_empty()
     }
@@ -185,4 +182,12 @@ impl<'de, T: IntElement> Nullable<'de> for IntArray<'de, T> {
             None => Ok(None),
         }
     });
+}
+
+#[inline(always)]
+fn decode_flexible<'de, T: IntElement>(
+    reader: &mut Reader<'de>,
+) -> Result<IntArray<'de, T>, DecodeError> {
+    let count = reader.count_in(IntArray::<T>::ELEMENT, true)?;
+    IntArray::<T>::take(reader, count)
 }

@@ -8,7 +8,7 @@ use core::ops::Deref;
 use bytes::Bytes;
 
 use super::bytes::bytes;
-use super::{Codec, Nullable, Reader, Writer, null_is_a_length};
+use super::{Codec, Methods, Nullable, Reader, Writer, null_is_a_length};
 use crate::debug::{Brief, Length};
 use crate::error::{DecodeError, EncodeError};
 use crate::schema::{DefaultValue, FieldType};
@@ -162,8 +162,8 @@ from! {
 }
 
 bytes! {
-    impl KafkaBytes as Bytes = |bytes, reader| reader.share(bytes).map(Self),
+    impl KafkaBytes as Bytes = |bytes, reader| reader.share(bytes).map(KafkaBytes),
         |value, writer| (&value.0[..], writer.put_shared(&value.0));
-    impl SecretBytes as Bytes = |bytes, reader| reader.share(bytes).map(Self),
+    impl SecretBytes as Bytes = |bytes, reader| reader.share(bytes).map(SecretBytes),
         |value, writer| (&value.0[..], writer.put_shared(&value.0));
 }

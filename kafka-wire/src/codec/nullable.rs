@@ -1,7 +1,7 @@
 //! Types that can be null.
 
 use super::{
-    Codec, FieldReader, FieldWriter, LayoutOf, Null, Reader, Writer, field_reader, field_writer,
+    Codec, FieldReader, FieldWriter, MethodsOf, Null, Reader, Writer, field_reader, field_writer,
     one_of,
 };
 use crate::error::{DecodeError, EncodeError};
@@ -36,7 +36,7 @@ pub trait Nullable<'de>: Codec<'de> {
         }
     }
 
-    /// Same as [`Codec::decode_flexible`], for a value or null.
+    /// Same as [`decode_nullable`](Self::decode_nullable), in a flexible version.
     #[doc(hidden)]
     #[inline(always)]
     fn decode_flexible_nullable(reader: &mut Reader<'de>) -> Result<Option<Self>, DecodeError> {
@@ -44,7 +44,7 @@ pub trait Nullable<'de>: Codec<'de> {
         decode(reader)
     }
 
-    /// Same as [`Codec::encode_flexible`], for a value or null.
+    /// Same as [`encode_nullable`](Self::encode_nullable), in a flexible version.
     #[doc(hidden)]
     #[inline(always)]
     fn encode_flexible_nullable(
@@ -55,7 +55,7 @@ pub trait Nullable<'de>: Codec<'de> {
         encode(value, writer)
     }
 
-    /// Same as [`read_field`](Codec::read_field), for a value or null.
+    /// Decodes field `index` of a struct in place.
     #[doc(hidden)]
     #[inline(always)]
     fn read_nullable_field(
@@ -72,7 +72,7 @@ pub trait Nullable<'de>: Codec<'de> {
         read(place, fields, index, null);
     }
 
-    /// Same as [`write_field`](Codec::write_field), for a value or null.
+    /// Writes field `index` of a struct.
     #[doc(hidden)]
     #[inline(always)]
     fn write_nullable_field(
@@ -154,7 +154,7 @@ pub trait Nullable<'de>: Codec<'de> {
 #[inline(always)]
 fn decode_struct<'de, T: Codec<'de>>(reader: &mut Reader<'de>) -> Result<Option<T>, DecodeError> {
     match reader.presence()? {
-        true => T::decode_flexible(reader).map(Some),
+        true => T::DECODE_FLEXIBLE(reader).map(Some),
         false => Ok(None),
     }
 }
@@ -168,7 +168,7 @@ fn encode_struct<'de, T: Codec<'de>>(
     match value {
         Some(value) => {
             writer.put_array([1]);
-            value.encode_flexible(writer)
+            T::ENCODE_FLEXIBLE(value, writer)
         }
         None => {
             writer.put_array([0xff]);
@@ -203,7 +203,7 @@ macro_rules! null_is_a_length {
             writer: &mut Writer,
         ) -> Result<(), EncodeError> {
             match value {
-                Some(value) => value.encode_flexible(writer),
+                Some(value) => <Self as $crate::codec::MethodsOf>::ENCODE_FLEXIBLE(value, writer),
                 None => {
                     writer.put_array([0]);
                     Ok(())

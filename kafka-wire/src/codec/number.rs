@@ -2,27 +2,37 @@
 
 use uuid::Uuid;
 
-use super::{Block, BlockMut, Codec, IntElement, Reader, WireLayout, Writer};
+use super::{Block, BlockMut, Codec, IntElement, Methods, Reader, WireLayout, Writer};
 use crate::error::{DecodeError, EncodeError};
 use crate::schema::{DefaultValue, FieldType};
 
-/// The parts of [`Codec`] that all fixed-width types share.
+/// The parts of [`Codec`] that all fixed-width types share. `$from` and `$to` convert from and to an
+/// array of bytes.
 macro_rules! fixed_width {
-    ($type:ident) => {
+    ($rust:ty, $type:ident, $from:expr, $to:expr) => {
         const TYPE: FieldType = FieldType::$type;
-        const LAYOUT: WireLayout = WireLayout::number(FieldType::$type.width());
+        const METHODS: Methods<'de, Self> = {
+            #[inline(always)]
+            fn from_block(block: &mut Block<'_>) -> $rust {
+                $from(block.take_array())
+            }
+
+            #[inline(always)]
+            fn to_block(value: &$rust, block: &mut BlockMut<'_>) {
+                block.put_array($to(*value));
+            }
+
+            Methods::new(WireLayout::number(FieldType::$type.width()), from_block, to_block)
+        };
 
         #[inline(always)]
         fn decode(reader: &mut Reader<'de>) -> Result<Self, DecodeError> {
-            let bytes: [u8; FieldType::$type.width()] = reader.take_array()?;
-            Ok(Self::from_block(&mut Block::new(&bytes)))
+            Ok($from(reader.take_array()?))
         }
 
         #[inline(always)]
         fn encode(&self, writer: &mut Writer) -> Result<(), EncodeError> {
-            let mut bytes = [0; FieldType::$type.width()];
-            self.to_block(&mut BlockMut::new(&mut bytes));
-            writer.put_array(bytes);
+            writer.put_array($to(*self));
             Ok(())
         }
     };
@@ -31,7 +41,7 @@ macro_rules! fixed_width {
 macro_rules! integer {
     ($($rust:ty: $type:ident;)*) => {$(
         impl<'de> Codec<'de> for $rust {
-            fixed_width!($type);
+            fixed_width!($rust, $type, <$rust>::from_be_bytes, <$rust>::to_be_bytes);
 
             #[inline(always)]
             fn is_default(&self, default: DefaultValue) -> bool {
@@ -49,16 +59,6 @@ macro_rules! integer {
                     DefaultValue::Int(value) => value as Self,
                     _ => 0,
                 }
-            }
-
-            #[inline(always)]
-            fn from_block(block: &mut Block<'_>) -> Self {
-                Self::from_be_bytes(block.take_array())
-            }
-
-            #[inline(always)]
-            fn to_block(&self, block: &mut BlockMut<'_>) {
-                block.put_array(self.to_be_bytes());
             }
         }
 
@@ -85,7 +85,8 @@ macro_rules! numbers {
 pub(crate) use numbers;
 
 impl<'de> Codec<'de> for bool {
-    fixed_width!(Bool);
+    // As in Kafka, any nonzero byte is true.
+    fixed_width!(bool, Bool, |[byte]: [u8; 1]| byte != 0, |value| [u8::from(value)]);
 
     #[inline(always)]
     fn is_default(&self, default: DefaultValue) -> bool {
@@ -96,21 +97,10 @@ impl<'de> Codec<'de> for bool {
     fn from_default(default: DefaultValue) -> Self {
         matches!(default, DefaultValue::Bool(true))
     }
-
-    #[inline(always)]
-    fn from_block(block: &mut Block<'_>) -> Self {
-        // As in Kafka, any nonzero byte is true.
-        block.take_array() != [0]
-    }
-
-    #[inline(always)]
-    fn to_block(&self, block: &mut BlockMut<'_>) {
-        block.put_array([u8::from(*self)]);
-    }
 }
 
 impl<'de> Codec<'de> for f64 {
-    fixed_width!(Float64);
+    fixed_width!(f64, Float64, f64::from_be_bytes, f64::to_be_bytes);
 
     /// As in Kafka, NaN never equals the default, and -0.0 equals 0.0.
     #[inline]
@@ -128,20 +118,10 @@ impl<'de> Codec<'de> for f64 {
             _ => 0.0,
         }
     }
-
-    #[inline(always)]
-    fn from_block(block: &mut Block<'_>) -> Self {
-        Self::from_be_bytes(block.take_array())
-    }
-
-    #[inline(always)]
-    fn to_block(&self, block: &mut BlockMut<'_>) {
-        block.put_array(self.to_be_bytes());
-    }
 }
 
 impl<'de> Codec<'de> for Uuid {
-    fixed_width!(Uuid);
+    fixed_width!(Uuid, Uuid, Uuid::from_bytes, Uuid::into_bytes);
 
     #[inline(always)]
     fn is_default(&self, default: DefaultValue) -> bool {
@@ -154,16 +134,6 @@ impl<'de> Codec<'de> for Uuid {
             DefaultValue::Text(base64) => Self::from_bytes(uuid_from_base64(base64)),
             _ => Self::nil(),
         }
-    }
-
-    #[inline(always)]
-    fn from_block(block: &mut Block<'_>) -> Self {
-        Self::from_bytes(block.take_array())
-    }
-
-    #[inline(always)]
-    fn to_block(&self, block: &mut BlockMut<'_>) {
-        block.put_array(self.into_bytes());
     }
 }
 

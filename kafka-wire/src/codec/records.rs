@@ -6,7 +6,7 @@ use core::fmt;
 use bytes::Bytes;
 
 use super::bytes::bytes;
-use super::{Codec, Nullable, Reader, Writer, null_is_a_length};
+use super::{Codec, Methods, Nullable, Reader, Writer, null_is_a_length};
 use crate::debug::Brief;
 use crate::error::{DecodeError, EncodeError};
 use crate::schema::{DefaultValue, FieldType};
@@ -100,7 +100,7 @@ impl fmt::Debug for RecordsRef<'_> {
 }
 
 bytes! {
-    impl Records as Records = |bytes, reader| reader.share(bytes).map(Self),
+    impl Records as Records = |bytes, reader| reader.share(bytes).map(Records),
         |value, writer| (&value.0[..], writer.put_shared(&value.0));
     impl RecordsRef<'de> as Records = |bytes, reader| Ok(RecordsRef(bytes)),
         |value, writer| (value.0, writer.put_bytes(value.0));

@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use super::{Block, BlockMut, Codec, LayoutOf, Writer};
+use super::{Block, BlockMut, Codec, MethodsOf, Writer};
 
 /// In a run of elements of more bytes, the tag counts are tested apart from the elements.
 const LARGE: usize = 32;
@@ -27,7 +27,7 @@ macro_rules! sized {
     };
 }
 
-/// Decodes the elements in `run`, each of which takes [`FIXED`](LayoutOf::FIXED) bytes, and a tag count
+/// Decodes the elements in `run`, each of which takes [`FIXED`](MethodsOf::FIXED) bytes, and a tag count
 /// if `tagged`. The result is `None` unless all counts are 0.
 #[inline(always)]
 pub(super) fn from_run<'de, T: Codec<'de>>(run: &[u8], tagged: bool) -> Option<Vec<T>> {
@@ -47,14 +47,14 @@ fn too_long<'de, T: Codec<'de>>(_: &[u8]) -> Option<Vec<T>> {
 
 #[inline(always)]
 fn from_plain<'de, T: Codec<'de>, const N: usize>(run: &[u8]) -> Option<Vec<T>> {
-    let read = |element: &[u8; N]| T::from_block(&mut Block::new(element));
+    let read = |element: &[u8; N]| T::FROM_BLOCK(&mut Block::new(element));
     Some(run.as_chunks::<N>().0.iter().map(read).collect())
 }
 
 #[inline(always)]
 fn from_tagged<'de, T: Codec<'de>, const N: usize>(run: &[u8]) -> Option<Vec<T>> {
     let run = run.as_chunks::<N>().0;
-    let read = |element: &[u8; N]| T::from_block(&mut Block::new(element));
+    let read = |element: &[u8; N]| T::FROM_BLOCK(&mut Block::new(element));
     // LLVM compiles a long loop apart, with the counts in memory: each element would wait for the one
     // before it. For short elements, a second loop would cost more.
     if const { N > LARGE } {
@@ -97,7 +97,7 @@ fn discard<T>(elements: Vec<T>) {
     drop(elements);
 }
 
-/// Writes each element as [`FIXED`](LayoutOf::FIXED) bytes, and a tag count of 0 if `tagged`. Returns
+/// Writes each element as [`FIXED`](MethodsOf::FIXED) bytes, and a tag count of 0 if `tagged`. Returns
 /// `false` if an element has tagged fields; nothing is then written. The caller has made room.
 #[inline(always)]
 pub(super) fn to_run<'de, T: Codec<'de>>(
@@ -117,15 +117,15 @@ pub(super) fn to_run<'de, T: Codec<'de>>(
 #[inline(always)]
 fn put_structs<'de, T: Codec<'de>>(elements: &[T], writer: &mut Writer, size: usize) -> bool {
     writer.put_each_in_room(elements, size, |element, bytes| {
-        if element.has_tagged_fields() {
+        if T::HAS_TAGGED_FIELDS(element) {
             return false;
         }
-        element.to_block(&mut BlockMut::new(bytes));
+        T::TO_BLOCK(element, &mut BlockMut::new(bytes));
         true
     })
 }
 
-/// Writes elements of [`WIDTH`](LayoutOf::WIDTH) bytes. The caller has made room.
+/// Writes elements of [`WIDTH`](MethodsOf::WIDTH) bytes. The caller has made room.
 ///
 /// Four of them need one check of the room, and one new length. There is no loop over the last three,
 /// which LLVM would vectorize.
@@ -150,7 +150,7 @@ fn put_some<'de, T: Codec<'de>, const COUNT: usize>(
 ) -> bool {
     writer.put_block(const { COUNT * T::WIDTH }, |block| {
         for element in elements {
-            element.to_block(block);
+            T::TO_BLOCK(element, block);
         }
     })
 }

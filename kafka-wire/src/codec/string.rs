@@ -7,7 +7,7 @@ use core::ops::Deref;
 
 use kafka_text::{INLINE, Text};
 
-use super::{Codec, Nullable, Reader, Writer, null_is_a_length};
+use super::{Codec, Methods, Nullable, Reader, Writer, null_is_a_length};
 use crate::error::{DecodeError, EncodeError};
 use crate::schema::{DefaultValue, FieldType};
 
@@ -147,6 +147,31 @@ macro_rules! string {
     )*) => {$(
         impl<'de> Codec<'de> for $rust {
             const TYPE: FieldType = FieldType::String;
+            const METHODS: Methods<'de, Self> = {
+                #[inline(always)]
+                fn decode_flexible<'de>(
+                    $reader: &mut Reader<'de>,
+                ) -> Result<$rust, DecodeError> {
+                    let ($length, $before) = $reader.str_length(true)?;
+                    $make
+                }
+
+                #[inline(always)]
+                fn encode_flexible<'de>(
+                    $text: &$rust,
+                    writer: &mut Writer,
+                ) -> Result<(), EncodeError> {
+                    writer.$put($inner, true)
+                }
+
+                #[inline(always)]
+                fn encode_in_room<'de>($text: &$rust, writer: &mut Writer) -> bool {
+                    let flexible = writer.is_flexible();
+                    writer.$put_in_room($inner, flexible)
+                }
+
+                Methods { decode_flexible, encode_flexible, encode_in_room, ..Methods::VALUE }
+            };
 
             #[inline]
             fn min_size(_: i16, flexible: bool) -> usize {
@@ -163,24 +188,6 @@ macro_rules! string {
             fn encode(&self, writer: &mut Writer) -> Result<(), EncodeError> {
                 let ($text, flexible) = (self, writer.is_flexible());
                 writer.$put($inner, flexible)
-            }
-
-            #[inline(always)]
-            fn decode_flexible($reader: &mut Reader<'de>) -> Result<Self, DecodeError> {
-                let ($length, $before) = $reader.str_length(true)?;
-                $make
-            }
-
-            #[inline(always)]
-            fn encode_flexible(&self, writer: &mut Writer) -> Result<(), EncodeError> {
-                let $text = self;
-                writer.$put($inner, true)
-            }
-
-            #[inline(always)]
-            fn encode_in_room(&self, writer: &mut Writer) -> bool {
-                let ($text, flexible) = (self, writer.is_flexible());
-                writer.$put_in_room($inner, flexible)
             }
 
             #[inline(always)]
@@ -217,13 +224,13 @@ macro_rules! string {
 
 string! {
     impl KafkaString = |reader, length, before| match reader.inline_text(length) {
-            Some(text) => Ok(Self(text)),
+            Some(text) => Ok(KafkaString(text)),
             None => {
                 let text = reader.str_of(length, before)?;
                 if text.len() > INLINE {
                     reader.reserve(text.len() + COUNTS)?;
                 }
-                Ok(Self::from(text))
+                Ok(KafkaString::from(text))
             }
         },
         |text| (&text.0, put_text_in, put_text_in_room);

@@ -95,7 +95,35 @@ impl EncodeError {
     }
 }
 
-located!(EncodeError, EncodeErrorKind);
+located!(EncodeError, EncodeErrorKind, fill_in_versions);
+
+/// Errors about the versions of a field. Their callers know only the index of the field, so the versions
+/// are filled in when the field is added to the path.
+impl EncodeError {
+    #[cold]
+    #[inline(never)]
+    pub(crate) fn not_in_version() -> Self {
+        Self::new(EncodeErrorKind::FieldNotInVersion { versions: VersionRange::NONE })
+    }
+
+    #[cold]
+    #[inline(never)]
+    pub(crate) fn unexpected_null() -> Self {
+        Self::new(EncodeErrorKind::UnexpectedNull { versions: VersionRange::NONE })
+    }
+
+    fn fill_in_versions(&mut self, schema: &StructSchema, index: u16) {
+        let Some(field) = schema.fields.get(usize::from(index)) else { return };
+        let (versions, of_field) = match &mut self.0.kind {
+            EncodeErrorKind::FieldNotInVersion { versions } => (versions, field.versions),
+            EncodeErrorKind::UnexpectedNull { versions } => (versions, field.nullable_versions),
+            _ => return,
+        };
+        if self.0.path.is_empty() && versions.is_empty() {
+            *versions = of_field;
+        }
+    }
+}
 
 impl fmt::Display for EncodeErrorKind {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

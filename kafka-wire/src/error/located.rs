@@ -49,8 +49,10 @@ impl<K: fmt::Debug> Located<K> {
 }
 
 /// The methods that both errors have. `$error` is a box of [`Located`].
+///
+/// `$complete` is a method that fills in what only the schema of the field tells.
 macro_rules! located {
-    ($error:ident, $kind:ident) => {
+    ($error:ident, $kind:ident $(, $complete:ident)?) => {
         impl $error {
             /// What is wrong.
             #[must_use]
@@ -71,11 +73,11 @@ macro_rules! located {
             }
 
             /// Moves the error into field `index` of `schema`.
-            #[doc(hidden)]
             #[cold]
             #[inline(never)]
             #[must_use]
-            pub fn in_field(mut self, schema: &'static StructSchema, index: u16) -> Self {
+            pub(crate) fn in_field(mut self, schema: &'static StructSchema, index: u16) -> Self {
+                $(self.$complete(schema, index);)?
                 self.0.path.push_field(schema, index);
                 self
             }

@@ -6,7 +6,7 @@ use super::value::{StructValue, Value};
 use crate::codec::{FieldWriter, NO_FIELD, Null, WriteFields, entry};
 use crate::error::{EncodeError, EncodeErrorKind};
 use crate::schema::{FieldSchema, FieldType, MessageSchema, StructSchema};
-use crate::version::{ApiVersion, VersionRange};
+use crate::version::ApiVersion;
 
 /// Encodes a message, using only its schema. See [`read`](super::read).
 ///
@@ -44,7 +44,7 @@ impl WriteFields<'_> for Struct<'_> {
                     Some(tag) if field.is_tagged(version) => {
                         tagged.push((tag, index, field, value));
                     }
-                    _ => fields.absent(field.ignorable, schema, index),
+                    _ => fields.absent(field.ignorable, index),
                 }
             }
         }
@@ -70,7 +70,7 @@ fn write_field(
 ) {
     let nullable = field.is_nullable(fields.version());
     if *value == Value::Null && !nullable {
-        return fields.fail(unexpected_null(field.nullable_versions), index);
+        return fields.fail_null(index);
     }
     let null = if nullable { null } else { Null::Never };
     match field.flexible_versions {
@@ -108,7 +108,7 @@ fn write_value(fields: &mut FieldWriter, ty: &FieldType, value: &Value, index: u
             }
         }
         (_, Value::Null) if null == Null::Never => {
-            fields.fail(unexpected_null(VersionRange::NONE), index);
+            fields.fail_null(index);
         }
         (ty, Value::Null) => fields.writer.put_null_of(ty, null),
         (ty, value) => {
@@ -139,11 +139,6 @@ fn write_scalar(
         _ => return Err(mismatch()),
     }
     Ok(())
-}
-
-#[cold]
-fn unexpected_null(versions: VersionRange) -> EncodeError {
-    EncodeError::new(EncodeErrorKind::UnexpectedNull { versions })
 }
 
 #[cold]

@@ -4,12 +4,11 @@ use alloc::vec::Vec;
 
 use bytes::Bytes;
 
-use super::RecordBytes;
 use crate::codec::{Codec, Reader};
 use crate::coordinator_record::{KEY_VERSION, encode_key};
 use crate::error::{DecodeError, EncodeError};
 use crate::message::{KafkaMessage, whole};
-use crate::schema::MessageSchema;
+use crate::schema::{MessageKind, MessageSchema};
 use crate::version::ApiVersion;
 use crate::{metadata_record, version_prefixed};
 
@@ -23,36 +22,31 @@ use crate::{metadata_record, version_prefixed};
 pub trait RecordCodec<'de>: KafkaMessage + Codec<'de> {
     const MESSAGE: &'static MessageSchema = Self::SCHEMA;
 
-    fn read_alone(parts: &mut RecordParts<'de>) -> Result<Self, DecodeError> {
-        whole(&mut parts.first, parts.version)
+    /// Decodes the message in the key, or in the value of a record without a key.
+    fn decode(parts: &mut RecordParts<'de>) -> Result<Self, DecodeError> {
+        let is_key = matches!(Self::SCHEMA.kind, MessageKind::CoordinatorKey);
+        whole(&mut parts.first, if is_key { KEY_VERSION } else { parts.version })
     }
 
-    fn read_key(parts: &mut RecordParts<'de>) -> Result<Self, DecodeError> {
-        whole(&mut parts.first, KEY_VERSION)
-    }
-
-    fn read_value(parts: &mut RecordParts<'de>) -> Result<Option<Self>, DecodeError> {
+    /// Decodes the message in the value of a record with a key; `None` for a tombstone.
+    fn decode_value(parts: &mut RecordParts<'de>) -> Result<Option<Self>, DecodeError> {
         match &mut parts.value {
             Some(value) => whole(value, parts.version).map(Some),
             None => Ok(None),
         }
     }
 
-    fn write_alone(&self, version: ApiVersion) -> Result<RecordBytes, EncodeError> {
+    /// Encodes the key or the value that has this message. A key has no version.
+    fn encode(&self, version: ApiVersion) -> Result<Bytes, EncodeError> {
+        let encode: fn(&Self, ApiVersion, &mut Vec<u8>) -> _ = const {
+            match Self::SCHEMA.kind {
+                MessageKind::Metadata => metadata_record::encode,
+                MessageKind::CoordinatorKey => |key, _, buf| encode_key(key, buf),
+                _ => version_prefixed::encode,
+            }
+        };
         let mut buf = Vec::new();
-        metadata_record::encode(self, version, &mut buf)?;
-        Ok(RecordBytes { key: None, value: Some(buf.into()) })
-    }
-
-    fn write_key(&self, value: Option<Bytes>) -> Result<RecordBytes, EncodeError> {
-        let mut buf = Vec::new();
-        encode_key(self, &mut buf)?;
-        Ok(RecordBytes { key: Some(buf.into()), value })
-    }
-
-    fn write_value(&self, version: ApiVersion) -> Result<Bytes, EncodeError> {
-        let mut buf = Vec::new();
-        version_prefixed::encode(self, version, &mut buf)?;
+        encode(self, version, &mut buf)?;
         Ok(buf.into())
     }
 }

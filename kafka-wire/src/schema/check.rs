@@ -234,16 +234,17 @@ const fn kafka_type(ty: FieldType) -> Type {
     }
 }
 
-/// Checks that a request and its response have the same api key. If `R::Response` is not a response,
-/// rustc already reports it at the attribute.
+/// Checks that a request and its response have the same api key and a version in common. If
+/// `R::Response` is not a response, rustc already reports it at the attribute.
 #[track_caller]
 pub const fn check_pair<R: Request>() {
     let (request, response) = (R::SCHEMA, R::Response::SCHEMA);
     if !matches!(response.kind, MessageKind::Response) {
         return;
     }
-    let (Some(asked), Some(answered)) = (request.api_key, response.api_key) else { return };
-    if asked != answered {
+    if let (Some(asked), Some(answered)) = (request.api_key, response.api_key)
+        && asked != answered
+    {
         let text = Text::new(response.root.name).push(" has api key ").number(answered as i128);
         let text = text.push(", but ").push(request.root.name).push(" has ");
         // Either side can be wrong, and the response may belong to another crate.
@@ -267,21 +268,6 @@ pub const fn check_pair<R: Request>() {
                 .push(" there");
         }
         panic(&text.push(" if that struct is yours, or name the response of the same API"));
-    }
-}
-
-/// Checks that a request and its response have a version in common. Separate from [`check_pair`],
-/// because one evaluation reports only one mistake. A response of another API is reported there.
-#[track_caller]
-pub const fn check_pair_versions<R: Request>() {
-    let (request, response) = (R::SCHEMA, R::Response::SCHEMA);
-    if !matches!(response.kind, MessageKind::Response) {
-        return;
-    }
-    if let (Some(asked), Some(answered)) = (request.api_key, response.api_key)
-        && asked != answered
-    {
-        return;
     }
     let (asked, answered) = (request.versions, response.versions);
     if let Some(text) =

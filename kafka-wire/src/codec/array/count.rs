@@ -1,6 +1,6 @@
 //! The count of an array.
 
-use crate::codec::{Codec, LayoutOf, Reader, one_of, struct_of};
+use crate::codec::{Codec, MethodsOf, Reader, one_of, struct_of};
 use crate::error::DecodeError;
 use crate::schema::{StructSchema, largest_flexible_size, min_size};
 

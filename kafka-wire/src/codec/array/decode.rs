@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 
 use crate::codec::reader::reserve_vec;
 use crate::codec::runs::from_run;
-use crate::codec::{Codec, LayoutOf, Reader, field_reader, one_of};
+use crate::codec::{Codec, MethodsOf, Reader, field_reader, one_of};
 use crate::error::DecodeError;
 
 /// Decodes `count` elements. The caller has checked that the remaining bytes can hold them.
@@ -109,7 +109,7 @@ fn fixed_elements<'de, T: Codec<'de>>(
     count: usize,
     flexible: bool,
 ) -> Result<Option<Vec<T>>, DecodeError> {
-    let tagged = flexible && T::HAS_TAG_SECTION;
+    let tagged = flexible && T::IS_STRUCT;
     let stride = T::FIXED + usize::from(tagged);
     reader.reserve(count.saturating_mul(size_of::<T>()))?;
     let Some((run, rest)) = reader.peek().split_at_checked(count.wrapping_mul(stride)) else {
@@ -184,7 +184,7 @@ fn each_into<'de, T: Codec<'de>>(
     while elements.len() < count {
         reader.set_version(version, flexible);
         // Structs get here only in flexible versions.
-        let decode = one_of!(T::STRAIGHT, T::decode_flexible, T::decode);
+        let decode = one_of!(T::STRAIGHT, T::DECODE_FLEXIBLE, T::decode);
         match decode(reader) {
             Ok(element) if elements.len() < elements.capacity() => elements.push(element),
             // Unreachable: capacity was reserved. The check lets LLVM drop `push`'s grow path and

@@ -1,7 +1,7 @@
 //! Encodes the elements of an array.
 
 use crate::codec::runs::to_run;
-use crate::codec::{Codec, LayoutOf, Writer, field_writer, one_of};
+use crate::codec::{Codec, MethodsOf, Writer, field_writer, one_of};
 use crate::error::EncodeError;
 
 /// Encodes the elements of an array, after its count.
@@ -70,11 +70,11 @@ fn encode_fixed_elements<'de, T: Codec<'de>>(
     if writer.version() < T::FIXED_FROM {
         return encode_elements_of_any_size(elements, writer, flexible);
     }
-    let tagged = flexible && T::HAS_TAG_SECTION;
+    let tagged = flexible && T::IS_STRUCT;
     let length = elements.len().wrapping_mul(T::FIXED + usize::from(tagged));
     let put = writer.put_run(
         length,
-        || !elements.iter().any(T::has_tagged_fields),
+        || !elements.iter().any(|element| T::HAS_TAGGED_FIELDS(element)),
         |writer| to_run(elements, writer, tagged),
     );
     if put {
@@ -150,7 +150,7 @@ fn put_each<'de, T: Codec<'de>>(
     let mut result = Ok(());
     for (index, element) in elements.iter().enumerate() {
         writer.set_version(version, flexible);
-        let encode = one_of!(T::STRAIGHT, T::encode_flexible, T::encode);
+        let encode = one_of!(T::STRAIGHT, T::ENCODE_FLEXIBLE, T::encode);
         if let Err(error) = encode(element, writer) {
             result = Err(error.at_index(index));
             break;

@@ -3,9 +3,9 @@
 use alloc::vec::Vec;
 
 use super::{FieldReader, Null};
-use crate::codec::{Codec, LayoutOf, Reader, one_of};
+use crate::codec::{Codec, MethodsOf, Reader, struct_of};
 use crate::error::{DecodeError, DecodeErrorKind};
-use crate::schema::{self, StructSchema};
+use crate::schema::StructSchema;
 
 /// A struct as a trait object, so that the code for whole messages is compiled only once.
 pub(in crate::codec) trait ReadFields<'de> {
@@ -14,14 +14,8 @@ pub(in crate::codec) trait ReadFields<'de> {
 
 impl<'de, T: Codec<'de>> ReadFields<'de> for T {
     fn read_fields(&mut self, fields: &mut FieldReader<'de>) {
-        Codec::read_fields(self, fields);
+        T::READ_FIELDS(self, fields);
     }
-}
-
-/// The schema of `T`, which must be a struct.
-#[must_use]
-pub const fn struct_of<'de, T: Codec<'de>>() -> &'static StructSchema {
-    schema::struct_of(&T::TYPE)
 }
 
 /// Reads an outermost struct, and returns the cursor after it.
@@ -36,52 +30,18 @@ pub(in crate::codec) fn read_root<'de>(
     fields.finish(schema)
 }
 
-/// [`Codec::decode`] for a struct.
-///
-/// # Errors
-/// Same as [`Codec::decode`].
-#[inline(always)]
-pub fn decode_struct<'de, T: Codec<'de>>(reader: &mut Reader<'de>) -> Result<T, DecodeError> {
-    let decode = one_of!(T::STRAIGHT, decode_by_version, decode_fields);
-    decode(reader)
-}
-
-#[inline(always)]
-fn decode_by_version<'de, T: Codec<'de>>(reader: &mut Reader<'de>) -> Result<T, DecodeError> {
-    match reader.is_flexible() {
-        true => T::decode_flexible(reader),
-        false => decode_fields(reader),
-    }
-}
-
+/// [`Codec::decode`] for a struct, by the walk.
 #[inline(never)]
-fn decode_fields<'de, T: Codec<'de>>(reader: &mut Reader<'de>) -> Result<T, DecodeError> {
+pub fn decode_struct<'de, T: Codec<'de>>(reader: &mut Reader<'de>) -> Result<T, DecodeError> {
     let mut value = T::default();
     let mut fields = FieldReader::new(reader.clone());
-    Codec::read_fields(&mut value, &mut fields);
+    T::READ_FIELDS(&mut value, &mut fields);
     reader.restore(&fields.finish(const { struct_of::<T>() })?);
     Ok(value)
 }
 
-/// Reads the nonempty tag section of `value`, for straight-line code. Takes and returns the cursor by
-/// value, so that the caller's own can live in registers.
-///
-/// # Errors
-/// Same as [`Codec::decode`].
-#[cold]
-#[inline(never)]
-pub(crate) fn read_tags<'de, T: Codec<'de>>(
-    mut value: T,
-    reader: Reader<'de>,
-) -> Result<(T, Reader<'de>), DecodeError> {
-    let mut fields = FieldReader::new(reader);
-    value.read_tags(&mut fields);
-    let reader = fields.finish(const { struct_of::<T>() })?;
-    Ok((value, reader))
-}
-
 /// Reads a struct, which is field `index`.
-#[inline(never)]
+#[inline(always)]
 pub(in crate::codec) fn read_struct<'de, T: Codec<'de>>(
     value: &mut T,
     fields: &mut FieldReader<'de>,
@@ -90,14 +50,14 @@ pub(in crate::codec) fn read_struct<'de, T: Codec<'de>>(
     if fields.error.is_some() {
         return;
     }
-    Codec::read_fields(value, fields);
+    T::READ_FIELDS(value, fields);
     if fields.error.is_some() {
         fields.fail_in_struct(const { struct_of::<T>() }, index);
     }
 }
 
 /// Same as [`read_struct`], for an `Option`.
-#[inline(never)]
+#[inline(always)]
 pub(in crate::codec) fn read_nullable_struct<'de, T: Codec<'de>>(
     place: &mut Option<T>,
     fields: &mut FieldReader<'de>,
@@ -112,7 +72,7 @@ pub(in crate::codec) fn read_nullable_struct<'de, T: Codec<'de>>(
 }
 
 /// Reads an array of structs, which is field `index`.
-#[inline(never)]
+#[inline(always)]
 pub(in crate::codec) fn read_array<'de, T: Codec<'de>>(
     value: &mut Vec<T>,
     fields: &mut FieldReader<'de>,
@@ -149,7 +109,7 @@ impl FieldReader<'_> {
 }
 
 /// Same as [`read_array`], for an `Option`.
-#[inline(never)]
+#[inline(always)]
 pub(in crate::codec) fn read_nullable_array<'de, T: Codec<'de>>(
     place: &mut Option<Vec<T>>,
     fields: &mut FieldReader<'de>,
@@ -191,7 +151,7 @@ fn read_reserved<'de, T: Codec<'de>>(
     let elements = elements.as_mut_slice();
     let mut at = 0;
     while let Some(element) = elements.get_mut(at) {
-        Codec::read_fields(element, fields);
+        T::READ_FIELDS(element, fields);
         if fields.error.is_some() {
             return fields.fail_in_element(const { struct_of::<T>() }, at, index);
         }

@@ -2,21 +2,30 @@
 
 use super::{FieldReader, NO_FIELD};
 use crate::codec::reader::Known;
+use crate::codec::{Reader, Struct, struct_of};
 use crate::error::DecodeError;
 use crate::schema::StructSchema;
 use crate::tagged::TaggedFields;
 
 impl<'de> FieldReader<'de> {
+    /// Reads the tag section of a struct with known tags, if the version has one.
+    #[inline(always)]
+    pub fn tagged_fields<T: Struct<'de>>(&mut self, value: &mut T) {
+        if self.has_tagged_fields() {
+            value.read_tags(self);
+        }
+    }
+
     /// Whether the next tag section has fields. Consumes an empty one.
     #[inline(always)]
-    pub fn has_tagged_fields(&mut self) -> bool {
+    pub(in crate::codec) fn has_tagged_fields(&mut self) -> bool {
         self.reader.is_flexible() && !self.reader.no_tagged_fields()
     }
 
     /// Reads the nonempty tag section of a struct of `schema`. `read` gets the index of each known
     /// field. Unknown fields go to `unknown`, or are skipped.
     #[inline(never)]
-    pub fn tagged_fields(
+    pub(in crate::codec) fn section(
         &mut self,
         schema: &'static StructSchema,
         unknown: Option<&mut TaggedFields>,
@@ -60,23 +69,37 @@ impl<'de> FieldReader<'de> {
         Ok(())
     }
 
-    /// Reads the tag section of a struct without known tags.
+    /// Reads the nonempty tag section of a struct without known tags. Out of line, so that an empty one
+    /// needs no stack frame.
+    #[cold]
     #[inline(never)]
-    pub fn unknown_tagged_fields(&mut self, kept: &mut TaggedFields) {
-        if self.has_tagged_fields()
-            && let Err(error) = self.reader.read_unknown_tagged_fields(Some(kept))
-        {
+    pub(in crate::codec) fn unknown_section(&mut self, kept: Option<&mut TaggedFields>) {
+        if let Err(error) = self.reader.read_unknown_tagged_fields(kept) {
             self.fail(error, NO_FIELD);
         }
     }
+}
 
-    /// Same as [`unknown_tagged_fields`](Self::unknown_tagged_fields), for a struct that keeps none.
-    #[inline(never)]
-    pub fn skip_tagged_fields(&mut self) {
-        if self.has_tagged_fields()
-            && let Err(error) = self.reader.read_unknown_tagged_fields(None)
-        {
-            self.fail(error, NO_FIELD);
-        }
+impl<'de> Reader<'de> {
+    /// Reads the nonempty tag section of a struct with known tags, for straight-line code.
+    #[doc(hidden)]
+    #[inline(always)]
+    pub fn tagged_fields<T: Struct<'de>>(&mut self, value: T) -> Result<T, DecodeError> {
+        let (value, rest) = read_tags(value, self.clone())?;
+        self.restore(&rest);
+        Ok(value)
     }
+}
+
+/// Takes and returns the cursor by value, so that the caller's own can live in registers.
+#[cold]
+#[inline(never)]
+fn read_tags<'de, T: Struct<'de>>(
+    mut value: T,
+    reader: Reader<'de>,
+) -> Result<(T, Reader<'de>), DecodeError> {
+    let mut fields = FieldReader::new(reader);
+    value.read_tags(&mut fields);
+    let reader = fields.finish(const { struct_of::<T>() })?;
+    Ok((value, reader))
 }

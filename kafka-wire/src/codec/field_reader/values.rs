@@ -1,12 +1,12 @@
 //! Values other than structs and arrays of structs.
 
 use super::{FieldReader, Null};
-use crate::codec::{Block, Codec, LayoutOf, Nullable};
+use crate::codec::{Block, Codec, MethodsOf, Nullable};
 use crate::error::{DecodeError, DecodeErrorKind};
 use crate::schema::FieldType;
 
 /// Reads field `index`.
-#[inline(never)]
+#[inline(always)]
 pub(in crate::codec) fn read_value<'de, T: Codec<'de>>(
     value: &mut T,
     fields: &mut FieldReader<'de>,
@@ -16,7 +16,7 @@ pub(in crate::codec) fn read_value<'de, T: Codec<'de>>(
         && let Some((bytes, rest)) = fields.reader.peek().split_at_checked(T::WIDTH)
     {
         fields.reader.set_rest(rest);
-        *value = T::from_block(&mut Block::new(bytes));
+        *value = T::FROM_BLOCK(&mut Block::new(bytes));
         return;
     }
     match const { T::WIDTH > 0 } {
@@ -46,7 +46,7 @@ fn read_missing_value<'de, T: Codec<'de>>(
 }
 
 /// Same as [`read_value`], for an `Option`.
-#[inline(never)]
+#[inline(always)]
 pub(in crate::codec) fn read_nullable<'de, T: Nullable<'de>>(
     place: &mut Option<T>,
     fields: &mut FieldReader<'de>,

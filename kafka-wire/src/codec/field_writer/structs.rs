@@ -3,8 +3,8 @@
 use alloc::vec::Vec;
 
 use super::FieldWriter;
-use crate::codec::field_reader::{NO_FIELD, Null, struct_of};
-use crate::codec::{Codec, LayoutOf, Writer, one_of};
+use crate::codec::field_reader::{NO_FIELD, Null};
+use crate::codec::{Codec, Field, MethodsOf, Writer, struct_of};
 use crate::error::EncodeError;
 
 /// A struct as a trait object, so that the code for whole messages is compiled only once. `'de`
@@ -15,58 +15,25 @@ pub(crate) trait WriteFields<'de> {
 
 impl<'de, T: Codec<'de>> WriteFields<'de> for T {
     fn write_fields(&self, fields: &mut FieldWriter) {
-        Codec::write_fields(self, fields);
+        T::WRITE_FIELDS(self, fields);
     }
 }
 
-/// [`Codec::encode`] for a struct.
-///
-/// # Errors
-/// Same as [`Codec::encode`].
-#[inline(always)]
+/// [`Codec::encode`] for a struct, by the walk.
+#[inline(never)]
 pub fn encode_struct<'de, T: Codec<'de>>(
     value: &T,
     writer: &mut Writer,
 ) -> Result<(), EncodeError> {
-    let encode = one_of!(T::STRAIGHT, encode_by_version, encode_fields);
-    encode(value, writer)
-}
-
-#[inline(always)]
-fn encode_by_version<'de, T: Codec<'de>>(
-    value: &T,
-    writer: &mut Writer,
-) -> Result<(), EncodeError> {
-    match writer.is_flexible() {
-        true => value.encode_flexible(writer),
-        false => encode_fields(value, writer),
-    }
-}
-
-#[inline(never)]
-fn encode_fields<'de, T: Codec<'de>>(value: &T, writer: &mut Writer) -> Result<(), EncodeError> {
     let mut fields = FieldWriter::new(writer.take());
-    Codec::write_fields(value, &mut fields);
+    T::WRITE_FIELDS(value, &mut fields);
     let (rest, result) = fields.finish(const { struct_of::<T>() });
     writer.restore(rest);
     result
 }
 
-/// Writes the tag section of `value`; straight-line code calls this if it is not empty. Takes and
-/// returns the writer by value, so that the caller's own can live in registers.
-#[cold]
-#[inline(never)]
-pub(crate) fn write_tags<'de, T: Codec<'de>>(
-    value: &T,
-    writer: Writer,
-) -> (Writer, Result<(), EncodeError>) {
-    let mut fields = FieldWriter::new(writer);
-    value.write_tags(&mut fields);
-    fields.finish(const { struct_of::<T>() })
-}
-
 /// Writes a struct, which is field `index`.
-#[inline(never)]
+#[inline(always)]
 pub(in crate::codec) fn write_struct<'de, T: Codec<'de>>(
     value: &T,
     fields: &mut FieldWriter,
@@ -75,14 +42,14 @@ pub(in crate::codec) fn write_struct<'de, T: Codec<'de>>(
     if fields.failed.is_some() {
         return;
     }
-    Codec::write_fields(value, fields);
+    T::WRITE_FIELDS(value, fields);
     if fields.failed.is_some() {
         fields.fail_in_struct(const { struct_of::<T>() }, index);
     }
 }
 
 /// Same as [`write_struct`], for an `Option`.
-#[inline(never)]
+#[inline(always)]
 pub(in crate::codec) fn write_nullable_struct<'de, T: Codec<'de>>(
     value: &Option<T>,
     fields: &mut FieldWriter,
@@ -90,22 +57,21 @@ pub(in crate::codec) fn write_nullable_struct<'de, T: Codec<'de>>(
     null: Null,
 ) {
     match (value, null) {
-        (Some(value), Null::Never) => write_struct(value, fields, index),
+        (Some(value), Null::Never) => value.write(fields, index),
         (Some(value), _) => {
             fields.put_byte(1);
-            write_struct(value, fields, index);
+            value.write(fields, index);
         }
         (None, Null::Here) => fields.put_byte(0xff),
         (None, Null::Tagged) => fields.put_byte(0),
-        // `never_null` has already reported this.
-        (None, Null::Never) => {}
+        (None, Null::Never) => fields.fail_null(index),
     }
 }
 
 /// Writes an array of structs, which is field `index`.
-#[inline(never)]
+#[inline(always)]
 pub(in crate::codec) fn write_array<'de, T: Codec<'de>>(
-    elements: &[T],
+    elements: &Vec<T>,
     fields: &mut FieldWriter,
     index: u16,
 ) {
@@ -116,7 +82,7 @@ pub(in crate::codec) fn write_array<'de, T: Codec<'de>>(
 }
 
 /// Writes a nullable array of structs or of variable-width values, which is field `index`.
-#[inline(never)]
+#[inline(always)]
 pub(in crate::codec) fn write_nullable_array<'de, T: Codec<'de>>(
     value: &Option<Vec<T>>,
     fields: &mut FieldWriter,
@@ -124,9 +90,8 @@ pub(in crate::codec) fn write_nullable_array<'de, T: Codec<'de>>(
     null: Null,
 ) {
     match value {
-        Some(elements) => elements.write_field(fields, index),
-        // `never_null` has already reported this.
-        None if null == Null::Never => {}
+        Some(elements) => elements.write(fields, index),
+        None if null == Null::Never => fields.fail_null(index),
         None if fields.writer.put_null_in_room(false) => {}
         None if fields.writer.is_flexible() => fields.put_byte(0),
         None => fields.put_any(&[0xff; 4]),
@@ -140,7 +105,7 @@ fn write_elements<'de, T: Codec<'de>>(elements: &[T], fields: &mut FieldWriter, 
     }
     let mut at = 0;
     while let Some(element) = elements.get(at) {
-        Codec::write_fields(element, fields);
+        T::WRITE_FIELDS(element, fields);
         if fields.failed.is_some() {
             return fields.fail_in_element(const { struct_of::<T>() }, at, index);
         }

@@ -1,15 +1,15 @@
 //! Tag sections.
 
 use super::FieldWriter;
-use crate::codec::field_reader::{NO_FIELD, Null};
-use crate::codec::{Codec, Nullable};
+use crate::codec::field_reader::NO_FIELD;
+use crate::codec::{Struct, Writer, struct_of};
 use crate::error::{EncodeError, EncodeErrorKind};
 use crate::schema::StructSchema;
 use crate::tagged::TaggedFields;
 
 /// A tag section that is being written.
 #[derive(Debug)]
-pub struct TagSection<'a> {
+pub struct OpenSection<'a> {
     /// The position in the buffer after the placeholder byte for the count.
     start: usize,
     count: usize,
@@ -18,13 +18,22 @@ pub struct TagSection<'a> {
 }
 
 impl FieldWriter {
+    /// Writes the tag section of a struct with known tags, if the version has one.
+    #[inline(always)]
+    pub fn tagged_fields<'de, T: Struct<'de>>(&mut self, value: &T) {
+        match value.has_tagged_fields() {
+            true => value.write_tags(self),
+            false => self.no_tagged_fields(),
+        }
+    }
+
     /// Begins the tag section of a struct of `schema`; `None` if the version has no tag sections.
     #[inline(always)]
-    pub fn begin_tags<'a>(
+    pub(crate) fn begin_tags<'a>(
         &mut self,
         schema: &'static StructSchema,
         unknown: Option<&'a TaggedFields>,
-    ) -> Option<TagSection<'a>> {
+    ) -> Option<OpenSection<'a>> {
         if let Some(unknown) = unknown
             && !unknown.is_empty()
         {
@@ -35,7 +44,7 @@ impl FieldWriter {
         }
         let unknown = unknown.map_or(&[][..], TaggedFields::as_slice);
         self.put_byte(0);
-        Some(TagSection { start: self.writer.encoded(), count: 0, unknown })
+        Some(OpenSection { start: self.writer.encoded(), count: 0, unknown })
     }
 
     /// Checks that the version has tag sections, and that the unknown tags are not known in it.
@@ -68,7 +77,7 @@ impl FieldWriter {
 
     /// Begins a tagged field. Its value is whatever is written until [`end_tag`](Self::end_tag).
     #[inline(always)]
-    pub(crate) fn begin_tag(&mut self, section: &mut TagSection<'_>, tag: u32) -> (usize, usize) {
+    pub(crate) fn begin_tag(&mut self, section: &mut OpenSection<'_>, tag: u32) -> (usize, usize) {
         if !section.unknown.is_empty() {
             self.unknown_below(section, Some(tag));
         }
@@ -98,7 +107,7 @@ impl FieldWriter {
     /// Writes the unknown fields with tags below `tag`, or all remaining ones if it is `None`.
     #[cold]
     #[inline(never)]
-    fn unknown_below(&mut self, section: &mut TagSection<'_>, tag: Option<u32>) {
+    fn unknown_below(&mut self, section: &mut OpenSection<'_>, tag: Option<u32>) {
         while let Some(((other, value), rest)) = section.unknown.split_first()
             && tag.is_none_or(|tag| *other < tag)
         {
@@ -112,7 +121,7 @@ impl FieldWriter {
 
     /// Ends the tag section.
     #[inline(always)]
-    pub fn end_tags(&mut self, mut section: TagSection<'_>) {
+    pub(crate) fn end_tags(&mut self, mut section: OpenSection<'_>) {
         if !section.unknown.is_empty() {
             self.unknown_below(&mut section, None);
         }
@@ -121,57 +130,44 @@ impl FieldWriter {
         }
     }
 
-    /// Writes the tag section of a struct without known tags.
-    #[inline(never)]
-    pub fn unknown_tagged_fields(&mut self, kept: &TaggedFields) {
-        match kept.is_empty() {
-            true => self.no_tagged_fields(),
-            false => self.put_section(kept),
-        }
-    }
-
+    /// Writes the nonempty tag section of a struct without known tags.
     #[cold]
     #[inline(never)]
-    fn put_section(&mut self, kept: &TaggedFields) {
+    pub(in crate::codec) fn unknown_section(&mut self, kept: &TaggedFields) {
         if let Err(error) = self.writer.unknown_tagged_fields(kept) {
             self.fail(error, NO_FIELD);
         }
     }
 
-    /// Same as [`unknown_tagged_fields`](Self::unknown_tagged_fields), for a struct that keeps none.
+    /// Writes an empty tag section, if the version has one.
     #[inline(always)]
-    pub fn no_tagged_fields(&mut self) {
+    pub(in crate::codec) fn no_tagged_fields(&mut self) {
         if self.writer.is_flexible() {
             self.put_byte(0);
         }
     }
 }
 
-/// Writes field `index` as a tagged field. It is not nullable.
-#[inline(never)]
-pub fn write_tag<'de, T: Codec<'de>>(
-    value: &T,
-    section: &mut TagSection<'_>,
-    tag: u32,
-    fields: &mut FieldWriter,
-    index: u16,
-) {
-    let size = fields.begin_tag(section, tag);
-    value.write_field(fields, index);
-    fields.end_tag(size, index);
+impl Writer {
+    /// Writes the tag section of a struct with known tags, for straight-line code.
+    #[doc(hidden)]
+    #[inline(always)]
+    pub fn tagged_fields<'de, T: Struct<'de>>(&mut self, value: &T) -> Result<(), EncodeError> {
+        if !value.has_tagged_fields() {
+            self.no_tagged_fields();
+            return Ok(());
+        }
+        let (rest, result) = write_tags(value, self.take());
+        self.restore(rest);
+        result
+    }
 }
 
-/// Same as [`write_tag`], for an `Option`.
+/// Takes and returns the writer by value, so that the caller's own can live in registers.
+#[cold]
 #[inline(never)]
-pub fn write_nullable_tag<'de, T: Nullable<'de>>(
-    value: &Option<T>,
-    section: &mut TagSection<'_>,
-    tag: u32,
-    fields: &mut FieldWriter,
-    index: u16,
-    null: Null,
-) {
-    let size = fields.begin_tag(section, tag);
-    T::write_nullable_field(value, fields, index, null);
-    fields.end_tag(size, index);
+fn write_tags<'de, T: Struct<'de>>(value: &T, writer: Writer) -> (Writer, Result<(), EncodeError>) {
+    let mut fields = FieldWriter::new(writer);
+    value.write_tags(&mut fields);
+    fields.finish(const { struct_of::<T>() })
 }

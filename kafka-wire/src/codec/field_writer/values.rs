@@ -1,33 +1,35 @@
 //! Values other than structs and arrays of structs.
 
+use alloc::vec::Vec;
+
 use super::FieldWriter;
 use crate::codec::field_reader::Null;
-use crate::codec::{BlockMut, Codec, LayoutOf, Nullable};
+use crate::codec::{BlockMut, Codec, MethodsOf, Nullable};
 use crate::schema::FieldType;
 
 /// Writes field `index`.
-#[inline(never)]
+#[inline(always)]
 pub(in crate::codec) fn write_value<'de, T: Codec<'de>>(
     value: &T,
     fields: &mut FieldWriter,
     index: u16,
 ) {
-    if !value.encode_in_room(&mut fields.writer) {
+    if !T::ENCODE_IN_ROOM(value, &mut fields.writer) {
         write_any_value(value, fields, index);
     }
 }
 
 /// Writes an array of variable-width values, which is field `index`. Most values are short, and this
 /// loop writes them; [`Codec::encode`] of the array would move the writer to the stack and back.
-#[inline(never)]
+#[inline(always)]
 pub(in crate::codec) fn write_values<'de, T: Codec<'de>>(
-    elements: &[T],
+    elements: &Vec<T>,
     fields: &mut FieldWriter,
     index: u16,
 ) {
     fields.put_count(elements.len(), index);
     for (at, element) in elements.iter().enumerate() {
-        if !element.encode_in_room(&mut fields.writer) {
+        if !T::ENCODE_IN_ROOM(element, &mut fields.writer) {
             write_any_element(element, fields, at, index);
         }
     }
@@ -53,7 +55,7 @@ fn write_any_value<'de, T: Codec<'de>>(value: &T, fields: &mut FieldWriter, inde
         // A UUID has the largest width.
         let mut bytes = [0; 16];
         if let Some(bytes) = bytes.get_mut(..T::WIDTH) {
-            value.to_block(&mut BlockMut::new(bytes));
+            T::TO_BLOCK(value, &mut BlockMut::new(bytes));
             fields.put_any(bytes);
         }
         return;
@@ -64,7 +66,7 @@ fn write_any_value<'de, T: Codec<'de>>(value: &T, fields: &mut FieldWriter, inde
 }
 
 /// Same as [`write_value`], for an `Option`.
-#[inline(never)]
+#[inline(always)]
 pub(in crate::codec) fn write_nullable<'de, T: Nullable<'de>>(
     value: &Option<T>,
     fields: &mut FieldWriter,
@@ -73,7 +75,7 @@ pub(in crate::codec) fn write_nullable<'de, T: Nullable<'de>>(
 ) {
     if const { !matches!(T::TYPE, FieldType::Struct(_)) }
         && match value {
-            Some(value) => value.encode_in_room(&mut fields.writer),
+            Some(value) => T::ENCODE_IN_ROOM(value, &mut fields.writer),
             None => null != Null::Never && T::null_in_room(&mut fields.writer),
         }
     {
@@ -90,8 +92,7 @@ fn write_any_nullable<'de, T: Nullable<'de>>(
     null: Null,
 ) {
     let result = match (value, const { T::TYPE }, null) {
-        // `never_null` has already reported this.
-        (None, _, Null::Never) => return,
+        (None, _, Null::Never) => return fields.fail_null(index),
         (None, FieldType::Struct(_), Null::Tagged) => {
             T::encode_tagged_nullable(None, &mut fields.writer)
         }

@@ -27,7 +27,7 @@ impl<'de> Reader<'de> {
 
     /// Reads the tag section of a struct without known tags.
     #[inline(always)]
-    pub fn unknown_tagged_fields(&mut self) -> Result<TaggedFields, DecodeError> {
+    pub(in crate::codec) fn unknown_tagged_fields(&mut self) -> Result<TaggedFields, DecodeError> {
         if self.no_tagged_fields() {
             return Ok(TaggedFields::new());
         }
@@ -38,7 +38,7 @@ impl<'de> Reader<'de> {
 
     /// Same as [`unknown_tagged_fields`](Self::unknown_tagged_fields), but keeps no field.
     #[inline(always)]
-    pub fn skip_tagged_fields(&mut self) -> Result<(), DecodeError> {
+    pub(crate) fn skip_tagged_fields(&mut self) -> Result<(), DecodeError> {
         if self.no_tagged_fields() {
             return Ok(());
         }

@@ -1,23 +1,50 @@
-//! Methods that the derive's expansions call, for tag sections.
+//! Methods that the derive's expansions call, for runs of fixed-width fields and for tag sections.
 
 use bytes::Bytes;
 
 use super::Writer;
 use super::cold::{put_any_uvarint, too_large};
+use crate::codec::BlockMut;
 use crate::error::{EncodeError, EncodeErrorKind, PathSegment};
+use crate::schema::StructSchema;
 use crate::tagged::TaggedFields;
 
 #[doc(hidden)]
 impl Writer {
+    /// Writes the `WIDTH` bytes that `fill` puts into a block.
+    #[inline(always)]
+    pub fn block<const WIDTH: usize>(&mut self, fill: impl FnOnce(&mut BlockMut<'_>)) {
+        let mut bytes = [0; WIDTH];
+        fill(&mut BlockMut::new(&mut bytes));
+        self.put_array(bytes);
+    }
+
+    /// Field `index` of `schema` is not in this version, which is an error unless it `is_default`.
+    #[inline(always)]
+    pub fn absent(
+        &self,
+        is_default: bool,
+        schema: &'static StructSchema,
+        index: u16,
+    ) -> Result<(), EncodeError> {
+        match is_default {
+            true => Ok(()),
+            false => Err(EncodeError::not_in_version().in_field(schema, index)),
+        }
+    }
+
     /// Writes an empty tag section.
     #[inline(always)]
-    pub fn no_tagged_fields(&mut self) {
+    pub(in crate::codec) fn no_tagged_fields(&mut self) {
         self.put_array([0]);
     }
 
     /// Writes the tag section of a struct without known tags, in a flexible version.
     #[inline(always)]
-    pub fn unknown_tagged_fields(&mut self, fields: &TaggedFields) -> Result<(), EncodeError> {
+    pub(in crate::codec) fn unknown_tagged_fields(
+        &mut self,
+        fields: &TaggedFields,
+    ) -> Result<(), EncodeError> {
         if fields.is_empty() {
             self.no_tagged_fields();
             return Ok(());

@@ -1,0 +1,262 @@
+//! What the derive's code does with a field.
+//!
+//! The expansion reaches a field's type through only one trait, so that rustc reports a type without a
+//! codec once. The blanket impls seal the traits. `read` and `write` belong to the walk; they are out of
+//! line, so that each is compiled once for a type. `decode` and `encode` belong to straight-line code.
+
+use super::{
+    Block, BlockMut, Codec, FieldReader, FieldWriter, MethodsOf, Null, Nullable, OpenSection,
+    Reader, WireLayout, Writer,
+};
+use crate::error::{DecodeError, EncodeError};
+use crate::schema::{DefaultValue, FieldType, StructSchema};
+
+/// The type of a field that is not an `Option`. Errors name field `index` of `schema`.
+// rustc takes the text from this trait or from `Codec`, and merges two errors only if they are equal.
+#[diagnostic::on_unimplemented(
+    message = "`{Self}` is not a type of Kafka's protocol; add `#[derive(kafka_wire::KafkaMessage)]` (in place of `Default`) to `{Self}` if that is a struct or enum of yours without it, or write one of the types in the note",
+    label = "not on the wire",
+    note = "bool, i8, i16, i32, i64, u16, u32, f64, uuid::Uuid; KafkaString, String, &str; Bytes, Vec<u8>, &[u8]; Records; a Vec of them; a struct, new type or enum over an integer with the derive, not an enum of requests or records",
+    note = "Kafka's times are milliseconds in an i64, and its addresses are a KafkaString and an i32 for the port; several values are a struct with the derive"
+)]
+pub trait Field<'de>: Sized {
+    /// `Self`.
+    type Type;
+    /// Same as [`Codec::TYPE`].
+    const TYPE: FieldType;
+    /// What is known of the bytes before a value is read or written.
+    const LAYOUT: WireLayout;
+
+    /// Same as [`Codec::from_default`].
+    fn from_default(default: DefaultValue) -> Self;
+    /// Same as [`Codec::is_default`].
+    fn is_default(&self, default: DefaultValue) -> bool;
+    /// Decodes in place; `self` already holds the field's default.
+    fn read(&mut self, fields: &mut FieldReader<'de>, index: u16);
+    /// Writes the value.
+    fn write(&self, fields: &mut FieldWriter, index: u16);
+    /// Writes the tag, the size and the value.
+    fn write_tag(
+        &self,
+        section: &mut OpenSection<'_>,
+        tag: u32,
+        fields: &mut FieldWriter,
+        index: u16,
+    );
+    /// Decodes in a flexible version.
+    fn decode(
+        reader: &mut Reader<'de>,
+        schema: &'static StructSchema,
+        index: u16,
+    ) -> Result<Self, DecodeError>;
+    /// Encodes in a flexible version.
+    fn encode(
+        &self,
+        writer: &mut Writer,
+        schema: &'static StructSchema,
+        index: u16,
+    ) -> Result<(), EncodeError>;
+    /// Reads a value of fixed width.
+    fn from_block(block: &mut Block<'_>) -> Self;
+    /// Writes a value of fixed width.
+    fn to_block(&self, block: &mut BlockMut<'_>);
+}
+
+impl<'de, T: Codec<'de>> Field<'de> for T {
+    type Type = T;
+    const TYPE: FieldType = <T as Codec>::TYPE;
+    const LAYOUT: WireLayout = T::METHODS.layout;
+
+    #[inline(always)]
+    fn from_default(default: DefaultValue) -> Self {
+        Codec::from_default(default)
+    }
+
+    #[inline(always)]
+    fn is_default(&self, default: DefaultValue) -> bool {
+        Codec::is_default(self, default)
+    }
+
+    #[inline(never)]
+    fn read(&mut self, fields: &mut FieldReader<'de>, index: u16) {
+        T::READ_FIELD(self, fields, index);
+    }
+
+    #[inline(never)]
+    fn write(&self, fields: &mut FieldWriter, index: u16) {
+        T::WRITE_FIELD(self, fields, index);
+    }
+
+    #[inline(never)]
+    fn write_tag(
+        &self,
+        section: &mut OpenSection<'_>,
+        tag: u32,
+        fields: &mut FieldWriter,
+        index: u16,
+    ) {
+        let size = fields.begin_tag(section, tag);
+        Field::write(self, fields, index);
+        fields.end_tag(size, index);
+    }
+
+    #[inline(always)]
+    fn decode(
+        reader: &mut Reader<'de>,
+        schema: &'static StructSchema,
+        index: u16,
+    ) -> Result<Self, DecodeError> {
+        match T::DECODE_FLEXIBLE(reader) {
+            Ok(value) => Ok(value),
+            Err(error) => Err(error.in_field(schema, index)),
+        }
+    }
+
+    #[inline(always)]
+    fn encode(
+        &self,
+        writer: &mut Writer,
+        schema: &'static StructSchema,
+        index: u16,
+    ) -> Result<(), EncodeError> {
+        match T::ENCODE_FLEXIBLE(self, writer) {
+            Ok(()) => Ok(()),
+            Err(error) => Err(error.in_field(schema, index)),
+        }
+    }
+
+    #[inline(always)]
+    fn from_block(block: &mut Block<'_>) -> Self {
+        T::FROM_BLOCK(block)
+    }
+
+    #[inline(always)]
+    fn to_block(&self, block: &mut BlockMut<'_>) {
+        T::TO_BLOCK(self, block);
+    }
+}
+
+/// Same as [`Field`], for the type in an `Option`. `null` says whether the version allows null.
+#[allow(missing_docs, reason = "the items are those of `Field`")]
+#[diagnostic::on_unimplemented(
+    message = "`{Self}` cannot be null in Kafka's protocol; remove the `Option`, or add `#[derive(kafka_wire::KafkaMessage)]` (in place of `Default`) to `{Self}` if that is a struct of yours",
+    label = "never null",
+    note = "strings, bytes, records, arrays and structs with the derive can be null; numbers, bools and UUIDs cannot: a `default = …` can stand for what is absent"
+)]
+pub trait OptionalField<'de>: Sized {
+    const TYPE: FieldType;
+    const LAYOUT: WireLayout;
+
+    fn from_default(default: DefaultValue) -> Self;
+    fn is_default(value: &Option<Self>, default: DefaultValue) -> bool;
+    fn read(place: &mut Option<Self>, fields: &mut FieldReader<'de>, index: u16, null: Null);
+    fn write(value: &Option<Self>, fields: &mut FieldWriter, index: u16, null: Null);
+    fn write_tag(
+        value: &Option<Self>,
+        section: &mut OpenSection<'_>,
+        tag: u32,
+        fields: &mut FieldWriter,
+        index: u16,
+        null: Null,
+    );
+    fn decode(
+        reader: &mut Reader<'de>,
+        schema: &'static StructSchema,
+        index: u16,
+        null: Null,
+    ) -> Result<Option<Self>, DecodeError>;
+    fn encode(
+        value: &Option<Self>,
+        writer: &mut Writer,
+        schema: &'static StructSchema,
+        index: u16,
+        null: Null,
+    ) -> Result<(), EncodeError>;
+}
+
+impl<'de, T: Nullable<'de>> OptionalField<'de> for T {
+    const TYPE: FieldType = <T as Codec>::TYPE;
+    const LAYOUT: WireLayout = T::METHODS.layout;
+
+    #[inline(always)]
+    fn from_default(default: DefaultValue) -> Self {
+        Codec::from_default(default)
+    }
+
+    /// For a default other than null.
+    #[inline(always)]
+    fn is_default(value: &Option<Self>, default: DefaultValue) -> bool {
+        matches!(value, Some(value) if Codec::is_default(value, default))
+    }
+
+    #[inline(never)]
+    fn read(place: &mut Option<Self>, fields: &mut FieldReader<'de>, index: u16, null: Null) {
+        T::read_nullable_field(place, fields, index, null);
+    }
+
+    #[inline(never)]
+    fn write(value: &Option<Self>, fields: &mut FieldWriter, index: u16, null: Null) {
+        T::write_nullable_field(value, fields, index, null);
+    }
+
+    #[inline(never)]
+    fn write_tag(
+        value: &Option<Self>,
+        section: &mut OpenSection<'_>,
+        tag: u32,
+        fields: &mut FieldWriter,
+        index: u16,
+        null: Null,
+    ) {
+        let size = fields.begin_tag(section, tag);
+        OptionalField::write(value, fields, index, null);
+        fields.end_tag(size, index);
+    }
+
+    #[inline(always)]
+    fn decode(
+        reader: &mut Reader<'de>,
+        schema: &'static StructSchema,
+        index: u16,
+        null: Null,
+    ) -> Result<Option<Self>, DecodeError> {
+        let before = reader.remaining();
+        let result = if const { has_presence_byte::<T>() } && matches!(null, Null::Never) {
+            T::DECODE_FLEXIBLE(reader).map(Some)
+        } else {
+            T::decode_flexible_nullable(reader)
+        };
+        let error = match result {
+            Ok(None) if matches!(null, Null::Never) => reader.null_since(before),
+            Ok(value) => return Ok(value),
+            Err(error) => error,
+        };
+        Err(error.in_field(schema, index))
+    }
+
+    #[inline(always)]
+    fn encode(
+        value: &Option<Self>,
+        writer: &mut Writer,
+        schema: &'static StructSchema,
+        index: u16,
+        null: Null,
+    ) -> Result<(), EncodeError> {
+        let result = match (value, null) {
+            (None, Null::Never) => Err(EncodeError::unexpected_null()),
+            (Some(value), Null::Never) if const { has_presence_byte::<T>() } => {
+                T::ENCODE_FLEXIBLE(value, writer)
+            }
+            _ => T::encode_flexible_nullable(value.as_ref(), writer),
+        };
+        match result {
+            Ok(()) => Ok(()),
+            Err(error) => Err(error.in_field(schema, index)),
+        }
+    }
+}
+
+/// Whether a value has other bytes where it can be null. Only a struct has: one byte before it.
+const fn has_presence_byte<'de, T: Codec<'de>>() -> bool {
+    matches!(<T as Codec>::TYPE, FieldType::Struct(_))
+}

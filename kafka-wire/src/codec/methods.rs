@@ -1,0 +1,115 @@
+//! The ways to read and write a type that are faster than its `decode` and `encode`.
+//!
+//! They are a table in a constant, so that [`Codec`] has only the methods that a person writes. No table
+//! exists at run time: each call names one entry in a constant of its own, so rustc compiles only that
+//! function, and LLVM sees a direct call.
+
+use super::{
+    Block, BlockMut, Codec, FieldReader, FieldWriter, Reader, Struct, WireLayout, Writer,
+    field_reader, field_writer,
+};
+use crate::error::{DecodeError, EncodeError};
+
+type Decode<'de, T> = fn(&mut Reader<'de>) -> Result<T, DecodeError>;
+type Encode<T> = fn(&T, &mut Writer) -> Result<(), EncodeError>;
+
+/// The layout of `T`, and the functions that the runtime calls for it.
+#[derive(Debug)]
+pub struct Methods<'de, T> {
+    pub(super) layout: WireLayout,
+    /// Decodes the field with this index in place; the value already holds the field's default.
+    pub(super) read_field: fn(&mut T, &mut FieldReader<'de>, u16),
+    /// Writes the field with this index.
+    pub(super) write_field: fn(&T, &mut FieldWriter, u16),
+    /// Same as [`Struct::read`]. Called only for a struct.
+    pub(super) read_fields: fn(&mut T, &mut FieldReader<'de>),
+    /// Same as [`Struct::write`]. Called only for a struct.
+    pub(super) write_fields: fn(&T, &mut FieldWriter),
+    /// Decodes in a flexible version. Straight-line code calls this for its fields, so that only the
+    /// outermost struct also compiles code for old versions.
+    pub(super) decode_flexible: Decode<'de, T>,
+    /// Encodes in a flexible version.
+    pub(super) encode_flexible: Encode<T>,
+    /// Writes the value if enough room is ready, and returns whether it did; if not, the caller calls
+    /// `encode`. This is a short path that needs no stack frame.
+    pub(super) encode_in_room: fn(&T, &mut Writer) -> bool,
+    /// Reads the value from a block. Called only if the layout has a fixed size.
+    pub(super) from_block: fn(&mut Block<'_>) -> T,
+    /// Writes the value to a block. Called only if the layout has a fixed size.
+    pub(super) to_block: fn(&T, &mut BlockMut<'_>),
+    /// Whether the value's tag section has fields. Called only if the layout has a fixed size.
+    pub(super) has_tagged_fields: fn(&T) -> bool,
+}
+
+impl<'de, T: Codec<'de>> Methods<'de, T> {
+    /// For a type that has only `decode` and `encode`.
+    pub(super) const VALUE: Self = Self {
+        layout: WireLayout::VALUE,
+        read_field: field_reader::read_value,
+        write_field: field_writer::write_value,
+        read_fields: |_, _| {},
+        write_fields: |_, _| {},
+        decode_flexible: T::decode,
+        encode_flexible: T::encode,
+        encode_in_room: block_in_room,
+        from_block: |_| T::default(),
+        to_block: |_, _| {},
+        has_tagged_fields: |_| false,
+    };
+
+    /// For a type that is encoded like a type with `layout`, and so in a block if that is a number.
+    #[must_use]
+    pub const fn new(
+        layout: WireLayout,
+        from_block: fn(&mut Block<'_>) -> T,
+        to_block: fn(&T, &mut BlockMut<'_>),
+    ) -> Self {
+        Self { layout: layout.wrapped(), from_block, to_block, ..Self::VALUE }
+    }
+}
+
+impl<'de, T: Struct<'de>> Methods<'de, T> {
+    /// For a derived struct.
+    pub const STRUCT: Self = Self {
+        layout: T::LAYOUT,
+        read_field: field_reader::read_struct,
+        write_field: field_writer::write_struct,
+        read_fields: T::read,
+        write_fields: T::write,
+        decode_flexible: <T as Struct>::decode,
+        encode_flexible: <T as Struct>::encode,
+        encode_in_room: block_in_room,
+        from_block: T::from_block,
+        to_block: T::to_block,
+        has_tagged_fields: T::has_tagged_fields,
+    };
+}
+
+/// Writes a value of fixed width if there is room.
+#[inline(always)]
+fn block_in_room<'de, T: Codec<'de>>(value: &T, writer: &mut Writer) -> bool {
+    T::WIDTH > 0 && writer.put_block(T::WIDTH, |block| T::TO_BLOCK(value, block))
+}
+
+/// The entries of a type's [`Methods`]. Each is a constant by itself, so that a branch on it disappears
+/// before rustc compiles both arms, and a call does not bring the other functions with it.
+pub(crate) trait MethodsOf<'de>: Codec<'de> {
+    const WIDTH: usize = Self::METHODS.layout.width;
+    const FIXED: usize = Self::METHODS.layout.fixed;
+    const FIXED_FROM: i16 = Self::METHODS.layout.fixed_from;
+    const IS_STRUCT: bool = Self::METHODS.layout.is_struct;
+    const STRAIGHT: bool = Self::METHODS.layout.straight;
+    const NESTED: bool = Self::METHODS.layout.nested;
+    const READ_FIELD: fn(&mut Self, &mut FieldReader<'de>, u16) = Self::METHODS.read_field;
+    const WRITE_FIELD: fn(&Self, &mut FieldWriter, u16) = Self::METHODS.write_field;
+    const READ_FIELDS: fn(&mut Self, &mut FieldReader<'de>) = Self::METHODS.read_fields;
+    const WRITE_FIELDS: fn(&Self, &mut FieldWriter) = Self::METHODS.write_fields;
+    const DECODE_FLEXIBLE: Decode<'de, Self> = Self::METHODS.decode_flexible;
+    const ENCODE_FLEXIBLE: Encode<Self> = Self::METHODS.encode_flexible;
+    const ENCODE_IN_ROOM: fn(&Self, &mut Writer) -> bool = Self::METHODS.encode_in_room;
+    const FROM_BLOCK: fn(&mut Block<'_>) -> Self = Self::METHODS.from_block;
+    const TO_BLOCK: fn(&Self, &mut BlockMut<'_>) = Self::METHODS.to_block;
+    const HAS_TAGGED_FIELDS: fn(&Self) -> bool = Self::METHODS.has_tagged_fields;
+}
+
+impl<'de, T: Codec<'de>> MethodsOf<'de> for T {}

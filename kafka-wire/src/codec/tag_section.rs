@@ -1,0 +1,137 @@
+//! What the derive's code does with the tag section of a struct.
+
+use super::{FieldReader, FieldWriter, OpenSection, Reader, Writer};
+use crate::error::{DecodeError, EncodeError};
+use crate::schema::StructSchema;
+use crate::tagged::TaggedFields;
+
+/// Where a struct keeps unknown tagged fields. As with [`Field`](super::Field), the expansion uses the
+/// field only through this trait, because a type with the name `TaggedFields` can be another one.
+#[diagnostic::on_unimplemented(
+    message = "unknown tagged fields are kept in `kafka_wire::TaggedFields`, and this `{Self}` is another type; write `kafka_wire::TaggedFields`",
+    label = "keeps no unknown tagged fields",
+    note = "a field with your own `TaggedFields`, which is on the wire, is written `self::TaggedFields`"
+)]
+pub trait TagSection: Sized {
+    /// No unknown tagged fields.
+    fn default() -> Self;
+
+    /// The unknown tagged fields, if they are kept.
+    fn kept(&self) -> Option<&TaggedFields>;
+
+    /// Same as [`kept`](Self::kept), mutable.
+    fn kept_mut(&mut self) -> Option<&mut TaggedFields>;
+
+    /// Decodes a section without known tags, in a flexible version.
+    fn decode(reader: &mut Reader<'_>) -> Result<Self, DecodeError>;
+
+    /// Encodes a section without known tags, in a flexible version.
+    #[inline(always)]
+    fn encode(&self, writer: &mut Writer) -> Result<(), EncodeError> {
+        match self.kept() {
+            Some(kept) => writer.unknown_tagged_fields(kept),
+            None => {
+                writer.no_tagged_fields();
+                Ok(())
+            }
+        }
+    }
+
+    /// Whether there are no unknown tagged fields.
+    #[inline(always)]
+    fn is_default(&self) -> bool {
+        !matches!(self.kept(), Some(kept) if !kept.is_empty())
+    }
+
+    /// Reads a section without known tags, if the version has one.
+    #[inline(never)]
+    fn read(&mut self, fields: &mut FieldReader<'_>) {
+        if fields.has_tagged_fields() {
+            fields.unknown_section(self.kept_mut());
+        }
+    }
+
+    /// Writes a section without known tags, if the version has one.
+    #[inline(never)]
+    fn write(&self, fields: &mut FieldWriter) {
+        match self.kept() {
+            Some(kept) if !kept.is_empty() => fields.unknown_section(kept),
+            _ => fields.no_tagged_fields(),
+        }
+    }
+
+    /// Reads the nonempty section of a struct of `schema`. `known` gets the index of each known field.
+    #[inline(always)]
+    fn read_tags<'de>(
+        &mut self,
+        fields: &mut FieldReader<'de>,
+        schema: &'static StructSchema,
+        known: &mut dyn FnMut(u16, &mut FieldReader<'de>),
+    ) {
+        fields.section(schema, self.kept_mut(), known);
+    }
+
+    /// Writes the section of a struct of `schema`, if the version has one. `known` writes the known
+    /// fields, by tag.
+    #[inline(always)]
+    fn write_tags(
+        &self,
+        fields: &mut FieldWriter,
+        schema: &'static StructSchema,
+        known: impl FnOnce(&mut OpenSection<'_>, &mut FieldWriter),
+    ) {
+        if let Some(mut section) = fields.begin_tags(schema, self.kept()) {
+            known(&mut section, fields);
+            fields.end_tags(section);
+        }
+    }
+}
+
+impl TagSection for TaggedFields {
+    #[inline(always)]
+    fn default() -> Self {
+        Self::new()
+    }
+
+    #[inline(always)]
+    fn kept(&self) -> Option<&TaggedFields> {
+        Some(self)
+    }
+
+    #[inline(always)]
+    fn kept_mut(&mut self) -> Option<&mut TaggedFields> {
+        Some(self)
+    }
+
+    #[inline(always)]
+    fn decode(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
+        reader.unknown_tagged_fields()
+    }
+}
+
+/// Stands for the field in a struct that skips unknown tagged fields.
+#[derive(Debug)]
+pub struct NoTaggedFields;
+
+#[diagnostic::do_not_recommend]
+impl TagSection for NoTaggedFields {
+    #[inline(always)]
+    fn default() -> Self {
+        Self
+    }
+
+    #[inline(always)]
+    fn kept(&self) -> Option<&TaggedFields> {
+        None
+    }
+
+    #[inline(always)]
+    fn kept_mut(&mut self) -> Option<&mut TaggedFields> {
+        None
+    }
+
+    #[inline(always)]
+    fn decode(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
+        reader.skip_tagged_fields().map(|()| Self)
+    }
+}
