@@ -7,7 +7,7 @@ use proc_macro2::Ident;
 use syn::{Data, DeriveInput, Field, Fields, Path, Type};
 
 use crate::attr::{self, AttrExt, Attrs, Place};
-use crate::ctxt::Ctxt;
+use crate::ctxt::{Ctxt, Tags};
 use crate::model::{Goal, Kind, Model, Shape};
 use crate::types;
 
@@ -75,6 +75,11 @@ pub(crate) fn check(errors: &Ctxt, input: &DeriveInput) -> Analysis {
     {
         return analysis;
     }
+    if let Data::Struct(data) = &input.data {
+        let given = data.fields.iter().enumerate();
+        let given = given.filter_map(|(index, field)| Some((index, attr::tag(&field.attrs)?)));
+        errors.expect_tags(Tags::of(&given.collect::<Vec<_>>()));
+    }
     let mut attrs = Attrs::read(errors, &input.attrs, place);
     message::settle_kind(errors, &mut attrs, &input.ident.to_string());
     response::is_a_response(errors, &mut attrs, input);
@@ -88,8 +93,7 @@ pub(crate) fn check(errors: &Ctxt, input: &DeriveInput) -> Analysis {
             }
             Fields::Unit => structs::check_unit(errors, input, &attrs).map(Shape::Struct),
             Fields::Unnamed(fields) if !attrs.kinds.is_empty() => {
-                newtype::is_no_message(errors, input, &attrs, fields);
-                None
+                newtype::is_no_message(errors, input, &attrs, fields).map(Shape::Struct)
             }
             Fields::Unnamed(fields) => newtype::check(errors, input, fields).map(Shape::Newtype),
         },
@@ -205,7 +209,15 @@ fn lists(errors: &Ctxt, attrs: &Attrs, input: &DeriveInput) -> Option<Lists> {
             errors.error(&records.key, "the variants hold requests; did you mean `requests`?");
             return Some(Lists::Requests);
         }
-        (None, None) => return None,
+        (None, None) => {
+            let Data::Enum(data) = &input.data else { return None };
+            // If the names show no messages, the enum may be meant as a field.
+            let is_certain =
+                |lists: &Lists| *lists == Lists::Records || enums::holds_named(data, "Request");
+            let lists = enums::meant(input, data).filter(is_certain)?;
+            errors.error(&input.ident, enums::without_its_key(lists, data));
+            return Some(lists);
+        }
     };
     let holds = |end| matches!(&input.data, Data::Enum(data) if enums::holds_named(data, end));
     let (lists, other) = match holds("Record") && !holds("Request") {

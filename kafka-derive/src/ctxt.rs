@@ -27,8 +27,6 @@ pub(crate) struct Ctxt {
     can_be_null: Cell<bool>,
     /// Whether the field that is read can be null in only some of its versions.
     null_in_part: Cell<bool>,
-    /// Whether the field that is read can have flexible versions of its own.
-    can_be_compact: Cell<bool>,
     /// The integer of the field or enum that is read.
     integer: Cell<Option<Int>>,
     /// The name of the type.
@@ -94,7 +92,6 @@ impl Ctxt {
             place: Cell::new(0),
             can_be_null: Cell::new(true),
             null_in_part: Cell::new(false),
-            can_be_compact: Cell::new(true),
             integer: Cell::new(None),
             tags: RefCell::new(Tags::default()),
             no_tags: Cell::new(false),
@@ -125,8 +122,6 @@ impl Ctxt {
             _ => false,
         };
         self.can_be_null.set(can_be_null);
-        self.can_be_compact
-            .set(matches!(classify(ty), Kind::Str | Kind::Bytes | Kind::Other | Kind::Option(_)));
         self.integer.set(match classify(ty) {
             Kind::Int(int) => Some(int),
             _ => None,
@@ -179,12 +174,6 @@ impl Ctxt {
         self.can_be_null.get()
     }
 
-    /// Whether the field can have flexible versions of its own, as far as the spelling of its type
-    /// tells.
-    pub(crate) fn can_be_compact(&self) -> bool {
-        self.can_be_compact.get()
-    }
-
     /// Records the name of the type.
     pub(crate) fn is_of(&self, owner: &str) {
         owner.clone_into(&mut self.owner.borrow_mut());
@@ -212,9 +201,18 @@ impl Ctxt {
         *self.owner.borrow() == name
     }
 
-    /// Records the tags of the fields, and whether the message has no use for tags.
-    pub(crate) fn expect_tags(&self, tags: Tags, no_tags: bool) {
+    /// Records the tags of the fields.
+    pub(crate) fn expect_tags(&self, tags: Tags) {
         *self.tags.borrow_mut() = tags;
+    }
+
+    /// Whether a field has a tag.
+    pub(crate) fn has_tags(&self) -> bool {
+        !self.tags.borrow().is_empty()
+    }
+
+    /// Records whether the struct is a message that is never flexible.
+    pub(crate) fn forbid_tags(&self, no_tags: bool) {
         self.no_tags.set(no_tags);
     }
 

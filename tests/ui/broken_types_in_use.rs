@@ -57,7 +57,7 @@ pub struct OneResponse;
 pub struct TwoRequest;
 
 #[derive(KafkaMessage)]
-#[kafka(response, api_key = 902, versions = "0-2", flexible = "1+")]
+#[kafka(response, api_key = 901, versions = "0-2", flexible = "1+")]
 pub struct TwoResponse(i32, i32);
 
 #[derive(KafkaMessage)]
@@ -72,7 +72,7 @@ pub fn answer(frame: &Bytes, out: &mut SendBuffer) -> Result<(), Box<dyn std::er
     let Received { request, responder, .. } = Request::from_frame(frame)?;
     match request {
         Request::One(request) => responder.for_request(&request).encode(&OneResponse, out)?,
-        Request::Two(request) => responder.for_request(&*request).encode(&TwoResponse(1, 2), out)?,
+        Request::Two(request) => responder.for_request(&*request).encode(&TwoResponse::default(), out)?,
     }
     Ok(())
 }

@@ -7,7 +7,7 @@ use proc_macro2::{Ident, TokenStream};
 use quote::ToTokens;
 use syn::{Attribute, Path, Type};
 
-use super::list::{Value, items};
+use super::list::items;
 use super::{Attr, default, header_versions, listeners, number, ranges, value};
 use crate::ctxt::Ctxt;
 use crate::model::{DefaultLiteral, Entity, Goal, HeaderVersions, Kind, Listener};
@@ -98,10 +98,6 @@ macro_rules! keys {
                         // A misspelled key from another place, already reported.
                         key if !key.belongs(place) => {}
                         Key::Kind(kind) => {
-                            // A second kind is wrong as a whole, so its value is ignored.
-                            if !read.kinds.is_empty() {
-                                item.value = Value::None;
-                            }
                             let flag = value::flag(errors, item);
                             read.kinds.push(Attr { value: Some(kind), key: flag.key, tokens: flag.tokens });
                         }
@@ -245,10 +241,22 @@ keys! {
 }
 
 impl Attrs {
-    /// The keys that a struct with these attributes already has, or that its kind cannot have.
-    pub(crate) fn refused(&self) -> Vec<&'static str> {
+    /// The keys that a struct with these attributes already has, or that its kind cannot have. A
+    /// struct without a kind is nested, unless the kind is on one of its `fields` by mistake.
+    pub(crate) fn refused<'f>(
+        &self,
+        mut fields: impl Iterator<Item = &'f syn::Field>,
+    ) -> Vec<&'static str> {
         let mut refused: Vec<_> = self.given().into_iter().map(|(key, _)| key.name()).collect();
-        let Some(kind) = self.kinds.first().and_then(|kind| kind.value) else { return refused };
+        let Some(kind) = self.kinds.first().and_then(|kind| kind.value) else {
+            let has_kind = |field: &syn::Field| {
+                Kind::ALL.iter().any(|kind| super::word(&field.attrs, word(*kind)).is_some())
+            };
+            if !fields.any(has_kind) && !self.given().iter().any(|(key, _)| key.is_of_messages()) {
+                refused.extend(Key::all().filter(|key| key.is_of_messages()).map(Key::name));
+            }
+            return refused;
+        };
         refused.extend(Kind::ALL.iter().map(|kind| word(*kind)));
         if kind != Kind::Request {
             refused.extend(["response", "listeners", "latest_version_unstable"]);

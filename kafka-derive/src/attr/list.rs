@@ -11,7 +11,9 @@ use super::misspelled;
 use super::pasted;
 use super::repeated::checked;
 use super::stray_default;
-use super::tokens::{Tokens, at, is, is_comma, is_separator, joined, lexed, up_to_separator};
+use super::tokens::{
+    Tokens, at, is, is_comma, is_separator, joined, lexed, spelled, up_to_separator,
+};
 use super::unknown::Unknown;
 use super::value::{string, write_example};
 use crate::ctxt::Ctxt;
@@ -21,6 +23,8 @@ mod kinds;
 mod rewritten;
 mod strays;
 
+pub(super) use rewritten::advised;
+
 /// A key and its value. At most one mistake has been reported for an item.
 pub(super) struct Item {
     pub(super) key: Key,
@@ -29,7 +33,7 @@ pub(super) struct Item {
     pub(super) value: Value,
     /// The kind of message in the same attributes.
     pub(super) kind: Option<Kind>,
-    /// Whether the same attributes contain a tag.
+    /// Whether the field, or a field of the struct, has a tag.
     pub(super) with_tag: bool,
     /// The key as written, if it is misspelled.
     pub(super) unknown: Option<Unknown>,
@@ -83,7 +87,8 @@ pub(super) fn items(errors: &Ctxt, attrs: &[Attribute], place: Place) -> Vec<Ite
         Key::Kind(kind) => Some(kind),
         _ => None,
     });
-    let with_tag = list.items.iter().any(|item| item.key == Key::Tagged);
+    let with_tag = list.items.iter().any(|item| item.key == Key::Tagged)
+        || place == Place::Struct && errors.has_tags();
     for item in &mut list.items {
         (item.kind, item.with_tag) = (kind, with_tag);
     }
@@ -292,10 +297,7 @@ impl List<'_> {
                     None => (text, key),
                 },
             };
-            let whole = match &value {
-                Value::Is(tokens) => quote!(#ident = #tokens),
-                value => quote!(#ident #value),
-            };
+            let whole = value.after(&ident);
             self.items.extend(self.rewrite(whole, &text, key, &TokenStream::new()));
             return;
         }
@@ -317,12 +319,9 @@ impl List<'_> {
                 Lookup::Wrong(text, Some(key))
                     if key.belongs(self.place) && text.ends_with('?') =>
                 {
-                    let whole = match &value {
-                        Value::Is(tokens) => quote!(#ident = #tokens),
-                        value => quote!(#ident #value),
-                    };
+                    let whole = value.after(&ident);
                     let meant = Ident::new(key.name(), ident.span());
-                    unknown = Some(Unknown { ident, whole, text });
+                    unknown = Some(Unknown { written: quote!(#ident), whole, text });
                     (key, meant)
                 }
                 Lookup::Wrong(text, meant) => {
@@ -338,11 +337,17 @@ impl List<'_> {
                     return;
                 }
             };
-        let item = Item { value, unknown, ..self.wrong(key, ident) };
+        self.push(Item { value, unknown, ..self.wrong(key, ident) });
+    }
+
+    /// Adds an item, or reports that its key is given twice.
+    fn push(&mut self, item: Item) {
+        let key = item.key;
         match self.items.iter_mut().find(|item| item.key == key) {
             None => self.items.push(item),
             Some(first) => match first.unknown.take() {
-                Some(Unknown { ident, whole, .. }) => {
+                Some(Unknown { written, whole, .. }) => {
+                    let ident = spelled(&written);
                     let text =
                         format!("unknown key `{ident}`, and `{}` is given; remove it", key.name());
                     self.errors.error(whole, text);
@@ -354,6 +359,16 @@ impl List<'_> {
                     self.errors.error(ident, format!("`{ident}` is given twice; remove one"));
                 }
             },
+        }
+    }
+}
+
+impl Value {
+    /// The whole item: `key` and this value.
+    fn after(&self, key: &impl ToTokens) -> TokenStream {
+        match self {
+            Self::Is(tokens) => quote!(#key = #tokens),
+            value => quote!(#key #value),
         }
     }
 }

@@ -100,6 +100,10 @@ fn read_words(words: &Punctuated<Ident, Token![,]>) -> Vec<Word> {
             (None, None, [one, other]) if others == 1 => {
                 format!("write `{}` or `{}`", one.as_str(), other.as_str())
             }
+            // The list must not become empty.
+            (None, None, [_, _]) => {
+                format!("write a listener, such as `{}`", free.remove(0).as_str())
+            }
             (None, None, [one, ..]) => {
                 let write = format!("write `{}`, or remove it", one.as_str());
                 free.remove(0);

@@ -137,6 +137,7 @@ fn belongs_elsewhere(key: Key, place: Place) -> String {
         [Variant, ..] => "the variant of an enum that keeps what it does not know",
         [Field] => "a field",
         [Enum] => "an enum",
+        [Struct] if place == Field && key.is_of_messages() => "a message",
         [Struct] if place == Field => "the struct",
         [Struct] => "a struct with named fields",
         [Struct, Field, ..] if place == Enum => {

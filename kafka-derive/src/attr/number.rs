@@ -12,14 +12,11 @@ use super::apis;
 use super::list::{Item, Value};
 use super::misspelled::is_a_number;
 use super::tokens::{is, up_to_separator};
-use super::value::{int, literal, read, string};
+use super::value::{int, literal, read, read_as_advised, string};
 use crate::ctxt::Ctxt;
 
 /// A tag: 0 to 2147483647.
 pub(super) fn tag(errors: &Ctxt, item: Item) -> Attr<u32> {
-    if errors.has_no_tags() {
-        return tag_of_no_use(item);
-    }
     let meant = errors.suggested_tag();
     if matches!(item.value, Value::None) {
         let key = &item.ident;
@@ -44,25 +41,12 @@ fn is_false(tokens: &TokenStream) -> bool {
     matches!(literal(tokens), Some((false, Lit::Bool(value))) if !value.value)
 }
 
-/// A tag in a message that is never flexible. The field must lose it, so its number does not matter.
-fn tag_of_no_use(item: Item) -> Attr<u32> {
-    let tokens = match item.value {
-        Value::Is(tokens) => tokens,
-        _ => item.ident.to_token_stream(),
-    };
-    let number = match literal(&tokens) {
-        Some((false, Lit::Int(number))) => number.base10_parse().ok(),
-        _ => None,
-    };
-    Attr { key: item.ident, tokens, value: number }
-}
-
 const AN_API_KEY: &str = "an api key";
 const NO_CONSTANT: &str = "is written as a number, because a macro cannot read a constant";
 
 /// An API key: 0 to 32767.
 pub(super) fn api_key(errors: &Ctxt, item: Item) -> Attr<i16> {
-    read(errors, item, |key, tokens| {
+    read_as_advised(errors, item, |key, tokens| {
         if let Some(number) = apis::number_of(tokens) {
             return Err(match string(tokens) {
                 Some(name) => {

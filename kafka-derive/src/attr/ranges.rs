@@ -18,7 +18,10 @@ enum Accepted {
     NotNone,
     WithEnd,
     WithoutEnd,
-    WithoutEndOrNone,
+    /// The flexible versions of a message: without an end, or none.
+    Flexible {
+        has_tags: bool,
+    },
     Only(Versions),
 }
 
@@ -32,7 +35,7 @@ impl Accepted {
                 Self::Only(Versions::NONE)
             }
             (Key::Versions, Place::Struct, Some(_)) => Self::WithEnd,
-            (Key::Flexible, Place::Struct, _) => Self::WithoutEndOrNone,
+            (Key::Flexible, Place::Struct, _) => Self::Flexible { has_tags: item.with_tag },
             (Key::TaggedVersions, ..) => Self::WithoutEnd,
             (Key::Versions | Key::Nullable, Place::Field, _) if item.with_tag => Self::WithoutEnd,
             (Key::Versions | Key::Flexible, Place::Field, _) => Self::All,
@@ -47,7 +50,9 @@ impl Accepted {
             Self::NotNone => "write a range such as \"3\", \"0-4\" or \"2+\"".to_owned(),
             Self::WithEnd => "write a range such as \"3\" or \"0-4\"".to_owned(),
             Self::WithoutEnd => "write a range such as \"2+\"".to_owned(),
-            Self::WithoutEndOrNone => "write a range such as \"2+\", or \"none\"".to_owned(),
+            // With these versions, every tag is legal.
+            Self::Flexible { has_tags: true } => "write a range such as \"0+\"".to_owned(),
+            Self::Flexible { .. } => "write a range such as \"2+\", or \"none\"".to_owned(),
             Self::Only(only) => format!("write \"{only}\""),
         }
     }
@@ -57,10 +62,10 @@ impl Accepted {
         match self {
             Self::Only(only) => Some(only),
             Self::All => Some(meant),
-            Self::WithoutEndOrNone if meant.is_empty() => Some(meant),
+            Self::Flexible { .. } if meant.is_empty() => Some(meant),
             _ if meant.is_empty() => None,
             Self::NotNone | Self::WithEnd => Some(meant),
-            Self::WithoutEnd | Self::WithoutEndOrNone => Some(Versions::from(meant.min())),
+            Self::WithoutEnd | Self::Flexible { .. } => Some(Versions::from(meant.min())),
         }
     }
 
@@ -157,18 +162,7 @@ pub(super) fn versions(errors: &Ctxt, item: Item) -> Attr<Versions> {
         errors.error(&item.ident, FLEXIBLE_AS_A_FLAG);
         return Attr { key: item.ident, tokens: TokenStream::new(), value: None };
     }
-    let has_no_use = match item.key {
-        Key::TaggedVersions => errors.has_no_tags(),
-        Key::Nullable => !errors.can_be_null(),
-        Key::Flexible => place == Place::Field && !errors.can_be_compact(),
-        _ => false,
-    };
-    read(errors, item, |key, tokens| {
-        // The field must lose the key, so the versions do not matter.
-        if has_no_use {
-            let text = string(tokens).unwrap_or_default();
-            return Ok(versions::parse(&text).unwrap_or(Versions::ALL));
-        }
+    let mut attr = read(errors, item, |key, tokens| {
         let quoted = string(tokens);
         let text = quoted.clone().unwrap_or_else(|| {
             tokens.to_string().split_whitespace().collect::<String>().trim_matches('\'').to_owned()
@@ -204,10 +198,8 @@ pub(super) fn versions(errors: &Ctxt, item: Item) -> Attr<Versions> {
             return write(accepted.closest(meant).unwrap_or(meant));
         }
         let bare = bare_versions(key_of_versions, &text).and_then(|meant| accepted.closest(meant));
-        if let (
-            Accepted::WithoutEnd | Accepted::WithoutEndOrNone | Accepted::Only(_),
-            Some(meant),
-        ) = (accepted, bare)
+        if let (Accepted::WithoutEnd | Accepted::Flexible { .. } | Accepted::Only(_), Some(meant)) =
+            (accepted, bare)
         {
             return write(meant);
         }
@@ -235,7 +227,12 @@ pub(super) fn versions(errors: &Ctxt, item: Item) -> Attr<Versions> {
             }
             None => format!("a version range is text in quotes; {}", accepted.choices()),
         })
-    })
+    });
+    // Without flexible versions, the tag is wrong whatever its versions are.
+    if key_of_versions == Key::TaggedVersions && errors.has_no_tags() {
+        attr.value = versions_or_meant(&attr).or(Some(Versions::ALL));
+    }
+    attr
 }
 
 /// The range of a key, or the one that wrong tokens mean. A bare number means an open-ended range.

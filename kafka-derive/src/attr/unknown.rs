@@ -1,11 +1,12 @@
 //! A misspelled key.
 
-use proc_macro2::{Ident, TokenStream};
+use proc_macro2::TokenStream;
 
+use super::tokens::spelled;
 use crate::ctxt::Ctxt;
 
 pub(super) struct Unknown {
-    pub(super) ident: Ident,
+    pub(super) written: TokenStream,
     /// The key and its value.
     pub(super) whole: TokenStream,
     pub(super) text: String,
@@ -15,7 +16,8 @@ impl Unknown {
     /// Reports the key together with its value's mistakes, which are those after the first `count`.
     /// One error then shows the whole correction.
     pub(super) fn report(self, errors: &Ctxt, key: &str, count: usize) {
-        let Self { ident, whole, text } = self;
+        let Self { written, whole, text } = self;
+        let ident = spelled(&written);
         let found = errors.take_back(count);
         let advice = match found.as_slice() {
             [wrong] => wrong.text.split_once("; ").map(|(_, advice)| advice.to_owned()),
@@ -36,10 +38,10 @@ impl Unknown {
                 errors.error(whole, format!("unknown key `{ident}`; remove it"));
             }
             _ => {
-                errors.error(&ident, text);
+                errors.error(written, text);
                 errors.put_back(found);
             }
         }
-        errors.is_misspelled(key, &ident.to_string());
+        errors.is_misspelled(key, &ident);
     }
 }

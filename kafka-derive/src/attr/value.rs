@@ -4,9 +4,10 @@ use kafka_rules::names::{is_name, pascal_case};
 use proc_macro2::{Ident, TokenStream};
 use quote::ToTokens;
 use syn::parse::{ParseStream, Parser};
+use syn::spanned::Spanned;
 use syn::{Expr, ExprUnary, Lit, LitInt, Path, Type, UnOp};
 
-use super::list::{Item, Value};
+use super::list::{Item, Value, advised};
 use super::repeated::checked;
 use super::tokens::spelled;
 use super::{Attr, Key, Place};
@@ -87,7 +88,7 @@ pub(super) fn text(errors: &Ctxt, item: Item) -> Attr<String> {
 /// The name of a topic.
 pub(super) fn log(errors: &Ctxt, item: Item) -> Attr<String> {
     let example = kafka_rules::message::topic(item.kind);
-    read(errors, item, |key, tokens| {
+    read_as_advised(errors, item, |key, tokens| {
         string(tokens).ok_or_else(|| {
             if is_constant(tokens) {
                 return format!(
@@ -117,7 +118,7 @@ pub(super) fn entity(errors: &Ctxt, item: Item) -> Attr<Entity> {
 }
 
 pub(super) fn ty(errors: &Ctxt, item: Item) -> Attr<Type> {
-    read(errors, item, |key, tokens| {
+    read_as_advised(errors, item, |key, tokens| {
         syn::parse2(tokens.clone()).map_err(|_| {
             let meant = string(tokens).or_else(|| path_before(tokens));
             let meant = meant.unwrap_or_else(|| errors.response());
@@ -264,6 +265,25 @@ pub(super) fn read<T>(
         Value::Wrong => (TokenStream::new(), None),
     };
     Attr { key: item.ident, tokens, value }
+}
+
+/// Same as [`read`]. If the error says exactly what to write, that is the value, so that the checks
+/// between types see it in the same run.
+pub(super) fn read_as_advised<T>(
+    errors: &Ctxt,
+    item: Item,
+    read_value: impl Fn(&Ident, &TokenStream) -> Result<T, String>,
+) -> Attr<T> {
+    let (key, count) = (item.key, errors.count());
+    let mut attr = read(errors, item, &read_value);
+    let found = errors.take_back(count);
+    if let [error] = found.as_slice()
+        && let Some(Value::Is(tokens)) = advised(&error.text, key, attr.to_change().span())
+    {
+        attr.value = read_value(&attr.key, &tokens).ok();
+    }
+    errors.put_back(found);
+    attr
 }
 
 /// The advice to write a value that nobody knows, with an example.

@@ -4,7 +4,7 @@ use proc_macro2::Ident;
 use syn::{DataEnum, DeriveInput, Fields, Type, Variant};
 
 use super::field_type::{Advice, Wrong};
-use super::{Lists, names, records, repr, requests};
+use super::{names, repr, requests};
 use crate::attr::{self, Attr, Attrs, Place};
 use crate::ctxt::Ctxt;
 use crate::model::Enum;
@@ -19,30 +19,16 @@ mod union;
 
 pub(super) use integer::integer_meant;
 use integer::repr_is_an_integer_of_kafka;
-pub(super) use meant::meant;
+pub(super) use meant::{meant, without_its_key};
 use number::{fits, literal, number_of};
 
 pub(super) fn check(errors: &Ctxt, input: &DeriveInput, data: &DataEnum) -> Option<Enum> {
-    match meant(input, data) {
-        Some(Lists::Records) => {
-            let held = match data.variants.iter().any(records::holds_a_pair) {
-                true => "a key and a value",
-                false => "structs",
-            };
-            let text = format!(
-                "variants that hold {held} are the records of one log; add `#[kafka(records)]` above the enum"
-            );
-            errors.error(&input.ident, text);
-            return None;
-        }
-        Some(Lists::Requests) => {
-            let text = "variants that hold structs are the requests of a server; add `#[kafka(requests)]` above the enum";
-            errors.error(&input.ident, text);
-            // Then reports the other mistakes, as for an enum of requests.
-            let _: Option<_> = requests::check(errors, input, data);
-            return None;
-        }
-        None => {}
+    if let Some(lists) = meant(input, data) {
+        let aside = "(as a field, it needs a struct with an `Option` for each variant, because Kafka has no unions)";
+        errors.error(&input.ident, format!("{} {aside}", without_its_key(lists, data)));
+        // Then reports the other mistakes, as for an enum of requests.
+        let _: Option<_> = requests::check(errors, input, data);
+        return None;
     }
     if holds_data(input, data) {
         errors.error(&input.ident, union::text(input, data));
@@ -78,11 +64,8 @@ pub(super) fn check(errors: &Ctxt, input: &DeriveInput, data: &DataEnum) -> Opti
     if !names::are_distinct_to_rust(data.variants.iter().map(|variant| &variant.ident)) {
         return None;
     }
-    if !is_concrete {
-        return None;
-    }
     let Variants { numbered, fallback, number_of_fallback, is_wrong, .. } = variants;
-    let is_right = repr.is_some() && !is_wrong;
+    let is_right = repr.is_some() && is_concrete && !is_wrong;
     // The place of the fallback is checked with the integer that the error suggests.
     let repr = repr.unwrap_or_else(|| Ident::new(int.rust(), input.ident.span()));
     let all = Enum { repr, variants: numbered?, fallback: fallback?.clone() };

@@ -277,6 +277,13 @@ fn nested_has_no_key_of_a_message(
                 }
                 (Some(Kind::Response), _) => " (for a response: `response`, with `api_key`)",
                 (_, Some(versions)) if !versions.is_open_ended() => "",
+                (_, versions) if attrs.flexible.is_some() => {
+                    let first = versions.map_or(0, |it| it.min().min(i16::MAX - 1));
+                    let valid = Versions::new(first, fields.newest.unwrap_or(first).max(first));
+                    &format!(
+                        ", and write a range up to the newest, such as `versions = \"{valid}\"`"
+                    )
+                }
                 _ => " (with `versions` up to the newest)",
             };
         let text =

@@ -4,10 +4,10 @@ use quote::ToTokens;
 use syn::{DeriveInput, FieldsUnnamed};
 
 use super::field_type::{self, OnTheWire};
-use super::{message, names};
+use super::structs;
 use crate::attr::{self, Attrs, Place};
 use crate::ctxt::Ctxt;
-use crate::model::Newtype;
+use crate::model::{Newtype, Struct};
 use crate::types::{ends_in, holds_tagged_fields, spelled};
 
 pub(super) const WITHOUT_FIELDS: &str = "a struct without fields has no parentheses; remove them";
@@ -18,7 +18,14 @@ pub(super) fn check(errors: &Ctxt, input: &DeriveInput, fields: &FieldsUnnamed) 
     let mut types = fields.unnamed.iter().filter(|field| !ends_in(&field.ty, "PhantomData"));
     let (field, is_one) = match (types.next(), types.next(), fields.unnamed.len()) {
         (Some(field), None, _) => (field, phantoms.is_empty()),
-        (None, _, 1) => (fields.unnamed.first()?, true),
+        (None, _, 1) => {
+            let count = errors.count();
+            field_type::is_in_a_new_type(errors, &fields.unnamed.first()?.ty, input);
+            for error in errors.take_back(count) {
+                errors.error(fields, error.text.replace("the field", "it with the parentheses"));
+            }
+            return None;
+        }
         (_, _, 0) => {
             errors.error(fields, WITHOUT_FIELDS);
             return None;
@@ -71,12 +78,13 @@ pub(super) fn with_names(errors: &Ctxt, fields: &FieldsUnnamed, owner: &DeriveIn
 }
 
 /// Reports a tuple struct with the keys of a message: either those or the parentheses are wrong.
+/// Returns the message without its fields, for the checks between types.
 pub(super) fn is_no_message(
     errors: &Ctxt,
     input: &DeriveInput,
     attrs: &Attrs,
     fields: &FieldsUnnamed,
-) {
+) -> Option<Struct> {
     let keys = keys_to_remove(attrs, fields.unnamed.len());
     if let (Some(keys), Some(kind), None, None) =
         (&keys, attrs.kinds.first(), &attrs.versions, &attrs.flexible)
@@ -84,13 +92,13 @@ pub(super) fn is_no_message(
         let text =
             format!("a new type is encoded like its field, and is no message; remove {keys}");
         errors.error(&kind.key, text);
-        return;
+        return None;
     }
-    let name = names::of_struct(errors, &input.ident, attrs);
-    message::check(errors, attrs, &name, attr::mentioned(fields.unnamed.iter()));
+    let message = structs::check_unit(errors, input, attrs);
+    let message = message.map(|message| Struct { is_refused: true, ..message });
     if fields.unnamed.is_empty() {
         errors.error(fields, WITHOUT_FIELDS);
-        return;
+        return message;
     }
     let named = with_names(errors, fields, input);
     let or_remove = keys.map_or_else(String::new, |keys| {
@@ -99,6 +107,7 @@ pub(super) fn is_no_message(
     let text =
         format!("a message has named fields; write `{named}` without the semicolon{or_remove}");
     errors.error(fields, text);
+    message
 }
 
 /// What to remove from a tuple struct with the keys of a message to get a new type, if it may be one.

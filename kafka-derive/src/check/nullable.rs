@@ -4,7 +4,7 @@ use kafka_rules::tags::tagged_versions_are_nullable_or_not;
 use kafka_rules::{Change, Key, Verdict, facts};
 
 use super::fields::{FieldBuilder, Parent, is_for_rustc};
-use crate::attr::Attr;
+use crate::attr::{self, Attr};
 use crate::ctxt::Ctxt;
 use crate::types::{Kind, spelled};
 use crate::versions::Versions;
@@ -42,9 +42,10 @@ pub(super) fn is_of_an_option(errors: &Ctxt, field: &mut FieldBuilder, parent: &
             }
         }
     } else if !is_known || field.has_wrong_type() || field.kind.primitive().can_be_null() {
-        let is_partial = match (nullable.value, field.versions) {
+        let is_partial = match (attr::versions_or_meant(nullable), field.versions) {
             (Some(nullable), Some(versions)) => !nullable.contains_range(versions),
-            _ => false,
+            // `default = empty` is legal with every range.
+            (nullable, _) => nullable.is_none(),
         };
         let is_flag = matches!(&*nullable.tokens.to_string(), "" | "true");
         // The implicit default is null, which must be legal in all versions.

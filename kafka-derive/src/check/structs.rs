@@ -9,7 +9,7 @@ use super::field_type::OnTheWire;
 use super::fields::{FieldBuilder, Parent};
 use super::{entity, field_type, fields, message, names, tags};
 use crate::attr::{self, Attrs, Place};
-use crate::ctxt::{Ctxt, Tags};
+use crate::ctxt::Ctxt;
 use crate::model::{Kind, Struct};
 use crate::versions::Versions;
 
@@ -31,13 +31,8 @@ pub(super) fn check(
     let message = message::check(errors, attrs, &name, attr::mentioned(fields.iter()));
     let flexible = message::flexible(attrs);
     let is_never_flexible = attrs.kinds.iter().any(|kind| kind.value == Some(Kind::CoordinatorKey));
-    let given = fields.iter().enumerate();
-    let given = given.filter_map(|(index, field)| Some((index, attr::tag(&field.attrs)?)));
-    errors.expect_tags(
-        Tags::of(&given.collect::<Vec<_>>()),
-        flexible.is_some_and(|flexible| flexible.is_empty()),
-    );
-    errors.refuse_above(attrs.refused());
+    errors.forbid_tags(flexible.is_some_and(|flexible| flexible.is_empty()));
+    errors.refuse_above(attrs.refused(fields.iter()));
     let mut unknown_tagged_fields = Kept::among(fields);
     let (mut kept, mut types) = (Vec::new(), Vec::new());
     let mut fine = true;

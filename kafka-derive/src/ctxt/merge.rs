@@ -51,13 +51,16 @@ pub(super) fn merged(errors: Vec<Report>) -> Vec<Report> {
 
 /// Gives `first` the advice of `later`; `None` if the author can follow both.
 fn absorb(first: &mut Report, later: &Report) -> Option<()> {
-    let key = first.rewrites?;
-    if first.place != later.place || start(&first.on) != start(&later.on) {
-        return None;
-    }
+    let key = first.rewrites.or(first.value_of).filter(|_| first.place == later.place)?;
     let (syntax, rewrite) = first.text.rsplit_once("; ")?;
     let (why, advice) = later.text.rsplit_once("; ")?;
-    let advice = with_the_key(advice, key).replace(&format!("remove `{key}`"), "remove it");
+    let advice = if first.rewrites.is_some() && start(&first.on) == start(&later.on) {
+        with_the_key(advice, key).replace(&format!("remove `{key}`"), "remove it")
+    } else if later.on.to_string() == key && rewrite.starts_with(&format!("write `{key} = ")) {
+        advice.to_owned()
+    } else {
+        return None;
+    };
     if !settles(&advice, key) {
         return None;
     }
@@ -69,7 +72,9 @@ fn absorb(first: &mut Report, later: &Report) -> Option<()> {
 
 /// Whether the advice replaces or removes the item with this key.
 fn settles(advice: &str, key: &str) -> bool {
-    advice.contains(&format!("`{key} = ")) || advice.contains("remove it")
+    advice.contains(&format!("`{key} = "))
+        || advice.contains("remove it")
+        || advice.contains(&format!("remove `{key}`"))
 }
 
 /// Adds the correction of an item to each way in `advice` that would leave the item as it is.

@@ -35,6 +35,10 @@ impl Tags {
         Self(tags)
     }
 
+    pub(super) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
     pub(super) fn meant(&self, index: usize) -> Option<u32> {
         self.0.iter().find(|(field, _)| *field == index).map(|(_, tag)| *tag)
     }

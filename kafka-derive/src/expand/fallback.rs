@@ -16,6 +16,9 @@ pub(super) fn expand(ident: &Ident, generics: &Generics, checked: &Analysis) -> 
     let Analysis { kind, refused, .. } = checked;
     let refused = refused.as_ref().and_then(Refused::new);
     let impls = Impl::new(ident, generics, refused.iter().flat_map(Refused::types));
+    let asserted = refused.as_ref().map(Refused::asserted);
+    // The schema of a generic struct needs the bounds of a codec.
+    let refused = refused.filter(|_| impls.is_one_type());
     let Impl { params, ty, de, clause, .. } = &impls;
     let (own_params, _) = impls.without_de(generics);
     let schema = match &refused {
@@ -40,7 +43,6 @@ pub(super) fn expand(ident: &Ident, generics: &Generics, checked: &Analysis) -> 
         }
     });
     let checks = refused.as_ref().map(Refused::checks);
-    let asserted = refused.as_ref().map(Refused::asserted);
     let api_key = refused.as_ref().and_then(Refused::api_key).unwrap_or_default();
     let of_kind = match kind {
         Some(Kind::Request) => {
@@ -114,11 +116,10 @@ struct Refused<'m> {
 }
 
 impl<'m> Refused<'m> {
-    /// `None` for a generic struct, whose schema needs the bounds of a codec.
     fn new(model: &'m Model) -> Option<Self> {
         let Shape::Struct(shape) = &model.shape else { return None };
         let context = Context::new(model, shape);
-        context.impls.is_one_type().then_some(Self { model, shape, context })
+        Some(Self { model, shape, context })
     }
 
     /// The types that are right.
@@ -140,6 +141,7 @@ impl<'m> Refused<'m> {
     fn asserted(&self) -> TokenStream {
         let fields = self.context.fields.iter();
         let fields = fields.filter(|planned| !planned.field.is_refused);
+        let fields = fields.filter(|planned| !self.context.impls.is_generic(&planned.field.inner));
         let named =
             fields.filter(|planned| !types::is_known(&planned.field.inner)).map(|planned| {
                 let is_default = planned.item("is_default");

@@ -185,7 +185,7 @@ impl Primitive {
 
     /// The type in a syntax. In Rust, a type that may not be imported has its path.
     #[inline]
-    pub(crate) const fn word(self, syntax: Syntax) -> &'static str {
+    pub const fn word(self, syntax: Syntax) -> &'static str {
         match (syntax, self) {
             (Syntax::Attribute, Self::String) => "kafka_wire::KafkaString",
             (Syntax::Attribute, Self::Bytes) => "bytes::Bytes",

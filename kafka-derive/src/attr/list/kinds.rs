@@ -8,7 +8,7 @@ use quote::{ToTokens, quote};
 use super::super::keys::{Key, Place};
 use super::super::lookup::{Lookup, look_up};
 use super::super::misspelled::kind_of_the_name;
-use super::super::tokens::is_separator;
+use super::super::tokens::{at, is_separator, lexed};
 use super::{Item, List, Value};
 use crate::model::Kind;
 
@@ -141,16 +141,14 @@ impl List<'_> {
             "the number of a message is its `api_key`, beside its kind; write {such}`{}{key}{more}`",
             kind.name()
         );
-        let whole = match value {
-            Value::Is(tokens) => quote!(#written = #tokens),
-            value => quote!(#written #value),
-        };
-        self.errors.error(whole, text);
+        self.errors.error(value.after(written), text);
         let item = self.wrong(kind, Ident::new(kind.name(), span));
         self.items.push(Item { value: Value::None, ..item });
         if !is_given {
             let item = self.wrong(Key::ApiKey, Ident::new("api_key", span));
-            self.items.push(item);
+            let number = lexed(number).filter(|_| !refused);
+            let value = number.map_or(Value::Wrong, |number| Value::Is(at(number, span)));
+            self.items.push(Item { value, ..item });
         }
         self.read(rest);
     }

@@ -80,7 +80,7 @@ impl List<'_> {
 }
 
 /// The value that an error says to write, unless the error offers a choice or only an example.
-fn advised(text: &str, key: Key, span: Span) -> Option<Value> {
+pub(in crate::attr) fn advised(text: &str, key: Key, span: Span) -> Option<Value> {
     let item = text.split_once("; write `")?.1.strip_suffix('`').filter(|it| !it.contains('`'))?;
     match item.strip_prefix(key.name())? {
         "" => Some(Value::None),

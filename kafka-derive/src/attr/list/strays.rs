@@ -9,6 +9,7 @@ use super::super::lookup::{Lookup, look_up};
 use super::super::pasted;
 use super::super::repeated::checked;
 use super::super::tokens::{Tokens, is, is_separator, lexed, spelled, up_to_separator};
+use super::super::unknown::Unknown;
 use super::super::value::{int, literal, string, write_example};
 use super::{Item, List, Value};
 use crate::versions;
@@ -241,17 +242,17 @@ impl List<'_> {
         if let Some((kind, number)) = kind.filter(|_| self.place == Place::Struct) {
             return self.add_kind_with_its_number(kind, written, ident.span(), &value, &number);
         }
-        let (text, meant) = match look_up(name, self.place, !matches!(value, Value::None)) {
-            Lookup::Known(key) => {
-                let written = spelled(written);
-                (format!("unknown key `{written}`; did you mean `{}`?", key.name()), Some(key))
+        let key = match look_up(name, self.place, !matches!(value, Value::None)) {
+            Lookup::Known(key) => key,
+            Lookup::Wrong(text, Some(key)) if text.ends_with('?') => key,
+            Lookup::Wrong(text, meant) => {
+                self.errors.error(written, text);
+                self.items.extend(meant.map(|key| self.wrong(key, ident)));
+                return;
             }
-            Lookup::Wrong(text, meant) => (text, meant),
         };
-        self.errors.error(written, text);
-        self.items.extend(
-            meant
-                .map(|key| Item { value, ..self.wrong(key, Ident::new(key.name(), ident.span())) }),
-        );
+        let text = format!("unknown key `{}`; did you mean `{}`?", spelled(written), key.name());
+        let unknown = Some(Unknown { written: written.clone(), whole: value.after(written), text });
+        self.push(Item { value, unknown, ..self.wrong(key, Ident::new(key.name(), ident.span())) });
     }
 }

@@ -110,7 +110,7 @@ pub(in crate::check) fn fitting(text: String, attrs: &Attrs, ty: &Type) -> Strin
         let without = text.split(" if this is no ").next().unwrap_or_default();
         return without.split(", or write ").next().unwrap_or_default().to_owned();
     }
-    let rust = wanted.rust();
+    let rust = wanted.word(Syntax::Attribute);
     text.replace(&format!("`{rust}`"), &format!("`{}`", written(attrs, wanted, is_option(ty))))
 }
 

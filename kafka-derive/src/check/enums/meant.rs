@@ -20,6 +20,22 @@ pub(in crate::check) fn meant(input: &DeriveInput, data: &DataEnum) -> Option<Li
     }
 }
 
+/// The error of an enum that lacks the key for what it lists.
+pub(in crate::check) fn without_its_key(lists: Lists, data: &DataEnum) -> String {
+    let held = if data.variants.iter().any(records::holds_a_pair) {
+        "a key and a value"
+    } else {
+        "structs"
+    };
+    let (key, whose) = match lists {
+        Lists::Records => ("records", "one log"),
+        Lists::Requests => ("requests", "a server"),
+    };
+    format!(
+        "variants that hold {held} are the {key} of {whose}; add `#[kafka({key})]` above the enum"
+    )
+}
+
 /// Whether it looks like an enum of requests that lacks the key `requests`.
 fn lists_requests(input: &DeriveInput, data: &DataEnum) -> bool {
     let holds_a_struct = |variant: &Variant| match &variant.fields {

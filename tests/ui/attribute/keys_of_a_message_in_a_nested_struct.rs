@@ -1,0 +1,18 @@
+use kafka_wire::KafkaMessage;
+
+#[derive(KafkaMessage)]
+#[kafka(key = "name")]
+pub struct Topic {
+    pub name: String,
+}
+
+#[derive(KafkaMessage)]
+#[kafka(id(index))]
+pub struct Partition {
+    #[kafka(api_key = 3)]
+    pub index: i32,
+    #[kafka(listeners(broker), log = "ledger")]
+    pub leader: i32,
+}
+
+fn main() {}
