@@ -1,15 +1,16 @@
 //! Checks the advice of every error: following it to the letter gives code that compiles.
 //!
 //! Compiles each case of `ui` and `ui_rustc`, follows the advice of its errors at their spans, and
-//! compiles the result again. If an error offers several ways out, tries each.
+//! compiles the result, which must have no error left. If an error offers several ways out, tries
+//! each.
 
 mod compile;
 mod source;
 mod words;
 
-use std::fs;
-use std::ops::Range;
+use std::collections::BTreeSet;
 use std::path::Path;
+use std::{fs, slice};
 
 use compile::{Mistake, Module, errors};
 use source::{Edit, Source};
@@ -58,17 +59,29 @@ const BY_HAND: &[(&str, &str)] = &[
     ("ui_rustc/with_parameters.rs", "one default for several types"),
 ];
 
-/// After this many rounds, the mistakes hidden by the first ones of a file have been reported.
-const ROUNDS: usize = 3;
+/// Cases in which the advice leads to another error, and why the first run cannot report that error.
+const TWO_ROUNDS: &[(&str, &str)] = &[
+    ("ui/message/nested_as_data.rs", EXAMPLE),
+    ("ui/records/records_without_a_number.rs", EXAMPLE),
+    ("ui/requests/versions_none.rs", "one of two ways removes the only variant"),
+    ("ui/tagged/without_compact_length.rs", "one of two ways leaves a gap in the tags"),
+    ("ui_rustc/many_rules_of_a_nested_struct.rs", "a constant's text is full, and counts the rest"),
+    ("ui_rustc/nested_in_a_message_that_is_not_flexible.rs", "two messages share one struct"),
+    ("ui_rustc/option_behind_an_alias.rs", TYPE_ALONE),
+    ("ui_rustc/option_of_a_number_behind_an_alias.rs", TYPE_ALONE),
+    ("ui_rustc/types_of_rust_behind_an_alias.rs", TYPE_ALONE),
+    ("ui_rustc/wrong_keys_beside_wrong_pairs.rs", EXAMPLE),
+];
+const EXAMPLE: &str = "the macro gives an example, because it cannot see the other type";
+const TYPE_ALONE: &str = "the error of a trait knows the type, but not the field around it";
 
-/// A case and the advice followed so far.
+/// A case after the advice followed so far.
 struct Case {
     name: String,
     /// The index of the way out to take, if there are several.
     choice: usize,
     module: Module,
-    /// The ranges of text that advice has written.
-    written: Vec<Range<usize>>,
+    mistakes: Vec<Mistake>,
 }
 
 #[test]
@@ -82,96 +95,103 @@ fn advice_that_is_followed_compiles() {
     let found = errors(&modules);
 
     let mut cases = Vec::new();
-    let mut by_hand = Vec::new();
-    for ((name, _), (module, mistakes)) in files.into_iter().zip(modules.into_iter().zip(&found)) {
+    let mut by_hand = BTreeSet::new();
+    let mut contradictions = String::new();
+    for (((name, _), module), mistakes) in files.iter().zip(&modules).zip(&found) {
         assert!(!mistakes.is_empty(), "{name} compiles");
         let source = Source::new(&module.text);
-        let ways: Vec<_> = mistakes.iter().map(|mistake| ways(&source, mistake)).collect();
-        if ways.iter().any(Vec::is_empty) {
-            by_hand.push(name.clone());
+        if mistakes.iter().any(|mistake| ways(&source, mistake).is_empty()) {
+            by_hand.insert(name.clone());
         }
-        for choice in 0..ways.iter().map(Vec::len).max().unwrap_or(0) {
-            let (name, module) = (name.clone(), module.edited(choice, &module.text));
-            cases.push((Case { name, choice, module, written: Vec::new() }, mistakes.clone()));
+        if let Some(mistake) = contradicted(&source, mistakes) {
+            contradictions +=
+                &format!("{name}: another error contradicts this one: {}\n", mistake.text);
         }
+        cases.extend(Case::for_each_way(name, module, mistakes));
     }
 
-    let is_by_hand = |name: &str| BY_HAND.iter().any(|(case, _)| *case == name);
-    let mut wrong = String::new();
-    for round in 0..ROUNDS {
-        for (case, mistakes) in &mut cases {
-            case.follow(mistakes, round);
-        }
-        let modules: Vec<_> = cases.iter().map(|(case, _)| case.module.clone()).collect();
-        for ((case, mistakes), found) in cases.iter_mut().zip(errors(&modules)) {
-            for mistake in found.iter().filter(|mistake| case.refuses(mistake)) {
-                match is_by_hand(&case.name) {
-                    true => by_hand.push(case.name.clone()),
-                    false => wrong += &case.line(mistake),
-                }
-            }
-            *mistakes = found;
-        }
-        cases.retain(|(_, mistakes)| !mistakes.is_empty());
-    }
-    for (case, mistakes) in &cases {
-        let advised = mistakes.iter().filter(|mistake| !words::advice(&mistake.text).is_empty());
-        for mistake in advised {
-            match is_by_hand(&case.name) {
-                true => by_hand.push(case.name.clone()),
-                false => wrong += &format!("still {}", case.line(mistake)),
-            }
+    // One module can stop rustc before it finds all errors of another module. A case therefore fails
+    // only if it also fails with the errors that it has alone.
+    let failed: BTreeSet<_> = round(cases).into_iter().map(|case| case.name).collect();
+    let mut cases = Vec::new();
+    for ((name, _), module) in
+        files.iter().zip(&modules).filter(|((name, _), _)| failed.contains(name))
+    {
+        if names(BY_HAND).contains(name) {
+            by_hand.insert(name.clone());
+        } else {
+            cases.extend(Case::for_each_way(
+                name,
+                module,
+                &errors(slice::from_ref(module)).concat(),
+            ));
         }
     }
+    let (again, mut wrong): (Vec<_>, _) =
+        round(cases).into_iter().partition(|case| names(TWO_ROUNDS).contains(&case.name));
+    let two_rounds: BTreeSet<_> = again.iter().map(|case| case.name.clone()).collect();
+    wrong.extend(round(again));
+    let wrong: String = wrong.iter().flat_map(Case::lines).chain([contradictions]).collect();
     assert!(wrong.is_empty(), "advice that does not work:\n{wrong}");
-    by_hand.sort();
-    by_hand.dedup();
-    let listed: Vec<_> = BY_HAND.iter().map(|(case, _)| (*case).to_owned()).collect();
-    assert_eq!(by_hand, listed, "cases that are mended by hand");
+    assert_eq!(by_hand, names(BY_HAND), "cases that only a person can fix");
+    assert_eq!(two_rounds, names(TWO_ROUNDS), "cases that take two rounds");
+}
+
+/// Follows the advice in all cases, and returns the cases that still have errors.
+fn round(mut cases: Vec<Case>) -> Vec<Case> {
+    cases.iter_mut().for_each(Case::follow);
+    let modules: Vec<_> = cases.iter().map(|case| case.module.clone()).collect();
+    for (case, mistakes) in cases.iter_mut().zip(errors(&modules)) {
+        case.mistakes = mistakes;
+    }
+    cases.retain(|case| !case.mistakes.is_empty());
+    cases
+}
+
+fn names(list: &[(&str, &str)]) -> BTreeSet<String> {
+    list.iter().map(|(name, _)| (*name).to_owned()).collect()
+}
+
+/// Finds an error whose only advice conflicts with the only advice of another error on the same token.
+fn contradicted<'m>(source: &Source<'_>, mistakes: &'m [Mistake]) -> Option<&'m Mistake> {
+    let only = |mistake| <[_; 1]>::try_from(ways(source, mistake)).unwrap_or_default().concat();
+    mistakes.iter().find(|one| {
+        let others =
+            mistakes.iter().filter(|other| other != one && other.span.start == one.span.start);
+        others.flat_map(only).any(|edit| only(one).iter().any(|own| own.contradicts(&edit)))
+    })
 }
 
 impl Case {
+    /// Makes a case for each way out of the mistakes.
+    fn for_each_way(name: &str, module: &Module, mistakes: &[Mistake]) -> Vec<Self> {
+        let source = Source::new(&module.text);
+        let most = mistakes.iter().map(|mistake| ways(&source, mistake).len()).max();
+        let case = |choice| {
+            let module = module.edited(choice, &module.text);
+            Self { name: name.to_owned(), choice, module, mistakes: mistakes.to_vec() }
+        };
+        (0..most.unwrap_or(0)).map(case).collect()
+    }
+
     /// Follows the advice of all mistakes at once.
-    fn follow(&mut self, mistakes: &[Mistake], round: usize) {
+    fn follow(&mut self) {
         let source = Source::new(&self.module.text);
-        let chosen = mistakes.iter().filter_map(|mistake| {
+        let chosen = self.mistakes.iter().filter_map(|mistake| {
             let ways = ways(&source, mistake);
             ways.get(self.choice).or(ways.last()).cloned()
         });
-        let (text, mut written) = source.edited(&chosen.collect::<Vec<_>>().concat());
-        // A corrected key may be part of another mistake, so ignore texts that are just a key.
-        written
-            .retain(|part| !text[part.clone()].chars().all(|c| c.is_ascii_lowercase() || c == '_'));
-        self.module = self.module.edited(round, &text);
-        // The text may contain the module's name, which has become longer and shifts the ranges.
-        let grown = self.module.text.len() - text.len();
-        self.written = if grown == 0 { written } else { Vec::new() };
+        self.module.text = source.edited(&chosen.collect::<Vec<_>>().concat());
     }
 
-    /// Whether a mistake concerns text that the advice has written.
-    fn refuses(&self, mistake: &Mistake) -> bool {
-        let source = Source::new(&self.module.text);
-        let written = |part: &Range<usize>| {
-            self.written.iter().any(|own| own.start < part.end && part.start < own.end)
-        };
-        match ways(&source, mistake) {
-            ways if ways.is_empty() => written(&mistake.span),
-            ways => ways.iter().all(|way| {
-                let mut edits = way.iter();
-                match way.iter().all(Edit::is_removal) {
-                    // Another key that goes may take the written one with it.
-                    true => edits.all(|edit| written(&edit.part)),
-                    false => edits.any(|edit| written(&edit.part)),
-                }
-            }),
-        }
-    }
-
-    fn line(&self, mistake: &Mistake) -> String {
+    /// Describes each mistake, with its line of code.
+    fn lines(&self) -> impl Iterator<Item = String> {
         let text = &self.module.text;
-        let start = text[..mistake.span.start].rfind('\n').map_or(0, |at| at + 1);
-        let line = text[start..].lines().next().unwrap_or_default().trim();
-        format!("{} ({}): `{line}`: {}\n", self.name, self.choice, mistake.text)
+        self.mistakes.iter().map(move |mistake| {
+            let start = text[..mistake.span.start].rfind('\n').map_or(0, |at| at + 1);
+            let line = text[start..].lines().next().unwrap_or_default().trim();
+            format!("{} ({}): `{line}`: {}\n", self.name, self.choice, mistake.text)
+        })
     }
 }
 

@@ -1,5 +1,6 @@
 //! A source file, and the edits that advice asks for.
 
+use std::cmp::Reverse;
 use std::ops::Range;
 
 use proc_macro2::{Delimiter, TokenStream, TokenTree};
@@ -21,8 +22,9 @@ pub(crate) struct Edit {
 }
 
 impl Edit {
-    pub(crate) fn is_removal(&self) -> bool {
-        self.text.is_empty()
+    /// Whether the edits change the same text in different ways.
+    pub(crate) fn contradicts(&self, other: &Self) -> bool {
+        self != other && self.part.start < other.part.end && other.part.start < self.part.end
     }
 }
 
@@ -40,29 +42,40 @@ impl<'t> Source<'t> {
     /// Returns the edits for one way out of an error at `span`; `None` if only a person can make
     /// them.
     pub(crate) fn edits(&self, span: &Range<usize>, way: &[Action]) -> Option<Vec<Edit>> {
-        way.iter()
-            .map(|action| self.edit(span, action))
-            .collect::<Option<Vec<_>>>()
-            .map(|edits| edits.concat())
+        let mut edits: Vec<Edit> = Vec::new();
+        for action in way {
+            for edit in self.edit(span, action)? {
+                // Two keys replace one item.
+                match edits.iter_mut().find(|it| it.part == edit.part && it.contradicts(&edit)) {
+                    Some(first) if !first.text.is_empty() => {
+                        first.text += &format!(", {}", edit.text)
+                    }
+                    _ => edits.push(edit),
+                }
+            }
+        }
+        Some(edits)
     }
 
-    /// Returns the file after all `edits`, and the ranges that they wrote. If two edits overlap,
-    /// the first one wins.
-    pub(crate) fn edited(&self, edits: &[Edit]) -> (String, Vec<Range<usize>>) {
-        let mut edits: Vec<_> = edits.iter().collect();
-        edits.sort_by_key(|edit| (edit.part.start, edit.part.end));
-        let (mut text, mut written, mut end) = (String::new(), Vec::new(), 0);
+    /// Returns the file after all `edits`. As in an editor, an edit overwrites the edits inside its
+    /// range, and earlier edits of the same range.
+    pub(crate) fn edited(&self, edits: &[Edit]) -> String {
+        let mut edits: Vec<_> = edits.iter().enumerate().collect();
+        edits.sort_by_key(|(index, Edit { part, .. })| {
+            (part.start, (!part.is_empty()).then_some(Reverse((part.end, *index))))
+        });
+        let mut edits: Vec<_> = edits.into_iter().map(|(_, edit)| edit).collect();
+        let (mut text, mut end) = (String::new(), 0);
         edits.dedup();
         for edit in edits {
             if edit.part.start < end {
                 continue;
             }
             text.push_str(&self.text[end..edit.part.start]);
-            written.push(text.len()..text.len() + edit.text.len());
             text.push_str(&edit.text);
             end = edit.part.end;
         }
-        (text + &self.text[end..], written)
+        text + &self.text[end..]
     }
 
     fn edit(&self, span: &Range<usize>, action: &Action) -> Option<Vec<Edit>> {
@@ -111,6 +124,9 @@ impl<'t> Source<'t> {
                 let rest = &self.text[at + key.len()..];
                 let comma = if rest.starts_with(", ") { 2 } else { 0 };
                 Some(vec![replace(at..at + key.len() + comma, "")])
+            }
+            Action::Remove { key: Some(key), at: at @ Place::Field(..) } => {
+                self.remove_key(&self.find(span, at)?, key)
             }
             Action::Remove { key: Some(key), .. } => self.remove_key(span, key),
             Action::RemoveKeys => {
@@ -232,7 +248,8 @@ impl<'t> Source<'t> {
         }
         let owner = self.owner(span)?;
         let given = self.given(&owner, key).or_else(|| {
-            let at = self.text[span.start..].find(key)? + span.start;
+            let after = self.text[span.start..owner.end].find(key).map(|at| at + span.start);
+            let at = after.or_else(|| Some(self.text[owner.start..].find(key)? + owner.start))?;
             Some(at..at + key.len())
         })?;
         Some(vec![self.remove_part(&given)])

@@ -116,7 +116,7 @@ fn tokens(clause: &str) -> Vec<Token> {
             '`' | '"' => rest[1..].find(sign).map_or(rest.len(), |at| at + 2),
             ' ' | ',' | ':' => 1,
             // Skip an aside in parentheses.
-            '(' => rest.find(')').map_or(rest.len(), |at| at + 1),
+            '(' => end_of_aside(&rest),
             _ => rest.find([' ', ',', ':', '`']).unwrap_or(rest.len()),
         };
         let (token, after) = rest.split_at(end);
@@ -129,6 +129,16 @@ fn tokens(clause: &str) -> Vec<Token> {
         rest = after.to_owned();
     }
     tokens
+}
+
+/// The length of the aside that starts `text`, including the parentheses inside it.
+fn end_of_aside(text: &str) -> usize {
+    let mut depth = 0;
+    let closes = |sign| {
+        depth += i32::from(sign == '(') - i32::from(sign == ')');
+        depth == 0
+    };
+    text.find(closes).map_or(text.len(), |at| at + 1)
 }
 
 fn verb(token: &Token) -> Option<&str> {
