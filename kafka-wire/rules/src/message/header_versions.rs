@@ -151,13 +151,15 @@ const fn least_flexible(kind: MessageKind) -> ApiVersion {
 /// it suggests those that follow from the flexible versions.
 fn wrong(message: &Message<'_>, text: Text) -> Verdict {
     let mended = mended(message, ranges(message).unwrap_or_default());
-    Verdict::value(
-        Key::HeaderVersions,
-        match mended.is_empty() || is_pinned(message) {
-            true => follow_from_flexible(message, text),
-            false => write(message, text, &mended),
-        },
-    )
+    let usual = follow_from_flexible(message, text);
+    let kept = write(message, text, &mended);
+    let text = match message.syntax {
+        _ if mended.is_empty() || is_pinned(message) || kept.as_str() == usual.as_str() => usual,
+        Syntax::Json => kept,
+        // The headers may be pasted from another message.
+        Syntax::Attribute => kept.push(" to keep these headers, or remove it for the usual ones"),
+    };
+    Verdict::value(Key::HeaderVersions, text)
 }
 
 /// The given header versions with the fewest changes that make them legal: a version that has a header
