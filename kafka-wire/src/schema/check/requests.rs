@@ -23,10 +23,19 @@ pub const fn check_api_key(apis: &[RequestApi], variants: &[&str], index: usize)
             let text = variant(name).push(" has api key ").number(api.api_key.0 as i128);
             let text =
                 text.push(", which `").push(other_name).push("` has already; remove the variant");
-            panic(&text.push(match is_same_text(api.schema.root.name, other.schema.root.name) {
-                true => " (one variant serves all versions of an API)",
-                false => ", or correct the api key of one request and its response",
-            }));
+            if !is_same_text(api.schema.root.name, other.schema.root.name) {
+                panic(&text.push(", or correct the api key of one request and its response"));
+            }
+            let all = served_by_all(apis, api);
+            let text = match other.versions.contains_range(all) {
+                true => text,
+                false => {
+                    let text =
+                        text.push(", and write ").setting(Syntax::Attribute, Key::Versions, all);
+                    text.push(" on `").push(other_name).push("`")
+                }
+            };
+            panic(&text.push(" (one variant serves all versions of an API)"));
         }
         (before, names) = (others, other_names);
     }
@@ -71,6 +80,22 @@ pub const fn check_served(
         let text = text.setting(Syntax::Attribute, Key::Versions, newest);
         panic(&text.push(" on the variant to serve it"));
     }
+}
+
+/// The smallest range with the versions of all variants that hold the request of `api`.
+#[inline]
+const fn served_by_all(mut apis: &[RequestApi], api: &RequestApi) -> VersionRange {
+    let mut all = VersionRange::NONE;
+    while let [RequestApi { schema, versions, .. }, rest @ ..] = apis {
+        if is_same_text(schema.root.name, api.schema.root.name) && !versions.is_empty() {
+            let known = if all.is_empty() { *versions } else { all };
+            let min = if known.min() < versions.min() { known.min() } else { versions.min() };
+            let max = if known.max() > versions.max() { known.max() } else { versions.max() };
+            all = VersionRange::new(min, max);
+        }
+        apis = rest;
+    }
+    all
 }
 
 #[inline]
