@@ -94,7 +94,10 @@ pub(crate) fn tag(attrs: &[syn::Attribute]) -> Option<Given> {
             is_right: lists(attrs).any(number::is_tagged),
         }
     };
-    (is_given && !lists(attrs).any(number::is_not_tagged)).then(given)
+    (is_given
+        && !lists(attrs).any(number::is_not_tagged)
+        && !lists(attrs).any(list::is_of_protobuf))
+    .then(given)
 }
 
 /// The number of a variant that its attributes give, in `value = 3` or alone. Its error says to write it

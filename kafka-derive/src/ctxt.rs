@@ -236,18 +236,13 @@ impl Ctxt {
         *self.refused_above.borrow_mut() = keys;
     }
 
-    /// Whether a key on a field cannot be moved to the struct.
-    pub(crate) fn is_refused_above(&self, key: &str) -> bool {
-        self.refused_above.borrow().contains(&key)
-    }
-
     /// Reports one mistake, on the tokens that must change. A mistake that removes a key replaces the
     /// errors about its name and its value, because correcting these would only lead to this mistake.
     pub(crate) fn error(&self, on: impl ToTokens, text: impl Display) {
         let on = without_groups(on.to_token_stream());
         let (place, name) = (self.place.get(), on.to_string());
         let misspelled = self.misspelled.borrow();
-        let text = text.to_string();
+        let text = self.fit_to_the_struct(text.to_string());
         let removed = |meant: &str| {
             text.contains(&format!("remove `{meant}`")) || text.contains("; remove it")
         };

@@ -123,6 +123,15 @@ pub(crate) fn meant_as(text: &str, key: &str) -> Option<String> {
     })
 }
 
+/// Whether the text lists ranges that leave out a version: `0,2-3`.
+pub(crate) fn has_a_gap(text: &str) -> bool {
+    let ranges = text.split([',', ';', '|', '&']).map(|part| exact(part.trim()));
+    let mut ranges = ranges.collect::<Option<Vec<_>>>().unwrap_or_default();
+    ranges.sort_by_key(|range| range.min());
+    listed(text).is_none()
+        && ranges.windows(2).any(|pair| matches!(pair, [one, next] if next.min() - 1 > one.max()))
+}
+
 /// The range of a list of versions without gaps: `0,1,2`, `0-1|2+`.
 fn listed(text: &str) -> Option<Versions> {
     let text = text.trim_matches(|sign| "[](){}".contains(sign));

@@ -19,10 +19,12 @@ use super::value::{string, write_example};
 use crate::ctxt::Ctxt;
 use crate::model::Kind;
 
+mod foreign;
 mod kinds;
 mod rewritten;
 mod strays;
 
+pub(super) use foreign::is_of_protobuf;
 pub(super) use rewritten::advised;
 
 /// A key and its value. At most one mistake has been reported for an item.
@@ -272,6 +274,9 @@ impl List<'_> {
 
     fn add(&mut self, ident: Ident, value: Value) {
         let Some((ident, value)) = self.add_kind(ident, value) else { return };
+        if let Some(text) = self.foreign(&ident.to_string(), &value.to_token_stream()) {
+            return self.errors.error(value.after(&ident), text);
+        }
         if self.rewrite_tagged(&ident, &value) {
             return;
         }
@@ -325,9 +330,6 @@ impl List<'_> {
                     (key, meant)
                 }
                 Lookup::Wrong(text, meant) => {
-                    let moved = text.strip_suffix(&format!("; move `{ident}` to the struct"));
-                    let moved = moved.filter(|_| self.errors.is_refused_above(&ident.to_string()));
-                    let text = moved.map(|why| format!("{why}; remove it")).unwrap_or(text);
                     self.errors.error(&ident, text);
                     let Some(meant) = meant else { return };
                     let item = self.wrong(meant, ident);

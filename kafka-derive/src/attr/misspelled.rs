@@ -55,6 +55,14 @@ pub(super) fn is_a_number(snake: &str) -> bool {
     NUMBERS.contains(&snake)
 }
 
+/// Whether the word describes a type in Protobuf or in Kafka's JSON.
+pub(super) fn is_a_type(word: &str) -> bool {
+    const NUMBERS: [&str; 7] = ["int", "uint", "sint", "fixed", "sfixed", "float", "double"];
+    const OTHERS: [&str; 7] =
+        ["bool", "string", "bytes", "uuid", "message", "enumeration", "repeated"];
+    NUMBERS.contains(&word.trim_end_matches(char::is_numeric)) || OTHERS.contains(&word)
+}
+
 /// The reason why there is no such key, and what to do.
 pub(super) fn advice(
     snake: &str,
@@ -68,7 +76,13 @@ pub(super) fn advice(
     if place == Place::Variant && has_value && is_a_number(snake) {
         return Some(("a variant's number follows its name, as in `Low = 1`", "remove it"));
     }
+    if place == Place::Struct && matches!(snake, "transparent" | "newtype") {
+        let why =
+            "only a tuple struct of one field is encoded like the field, without a tag section";
+        return Some((why, "remove it, and write a tuple struct (such as `struct Id(i32);`)"));
+    }
     let snake = match snake {
+        word if place == Place::Field && is_a_type(word) => "type",
         "skip_serializing" | "skip_deserializing" | "transient" => "skip",
         "null" | "option" => "optional",
         "serialize_with" | "deserialize_with" | "codec" => "with",

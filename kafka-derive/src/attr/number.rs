@@ -11,7 +11,7 @@ use super::Attr;
 use super::apis;
 use super::list::{Item, Value};
 use super::misspelled::is_a_number;
-use super::tokens::{is, up_to_separator};
+use super::tokens::{is, is_separator, up_to_separator};
 use super::value::{int, literal, read, read_as_advised, string};
 use crate::ctxt::Ctxt;
 
@@ -135,9 +135,14 @@ fn without_fraction(literal: &LitFloat) -> Option<u16> {
     literal.base10_digits().trim_end_matches('0').strip_suffix('.')?.parse().ok()
 }
 
-/// The number in `value = 3`, or in a list that starts with it.
-pub(super) fn number_of_variant(tokens: TokenStream) -> Option<i128> {
-    let mut tokens = tokens.into_iter().collect::<Vec<_>>().into_iter().peekable();
+/// The number in `value = 3`, or a number alone, anywhere in the list.
+pub(super) fn number_of_variant(list: TokenStream) -> Option<i128> {
+    let tokens: Vec<_> = list.into_iter().collect();
+    tokens.split(is_separator).map(<[_]>::to_vec).find_map(number_in_item)
+}
+
+fn number_in_item(item: Vec<TokenTree>) -> Option<i128> {
+    let mut tokens = item.into_iter().peekable();
     if let Some(TokenTree::Ident(key)) = tokens.peek() {
         is_a_number(&key.to_string()).then_some(())?;
         tokens.next();

@@ -83,18 +83,6 @@ pub(super) fn meant(
         return Some((text, Some(Key::Versions)));
     }
     let Lookup::Wrong(_, Some(key)) = look_up(&name, place, true) else { return None };
-    // On a nested struct, `key = "name"` names a field.
-    let is_a_field =
-        value.to_string().trim_start_matches(['"', '[']).starts_with(char::is_lowercase);
-    if (key, place, of_message) == (Key::ApiKey, Place::Struct, false)
-        && is_a_field
-        && !name.contains("api")
-    {
-        let text = format!(
-            "unknown key `{name}`; remove it (a field that is the key of an array has the flag `map_key`)"
-        );
-        return Some((text, None));
-    }
     // If only the key is wrong, the value is read unchanged.
     let kept = format!("{} = {value}", key.name());
     if !key.belongs(place) || !is_of_json(key, &value) {

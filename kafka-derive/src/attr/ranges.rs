@@ -184,6 +184,15 @@ pub(super) fn versions(errors: &Ctxt, item: Item) -> Attr<Versions> {
                 Some((why, meant)) if must_end && meant.ends_with("32767\"") => {
                     format!("{why}; write \"0-1\", or another range up to the newest")
                 }
+                Some((why, _)) if versions::has_a_gap(&text) => {
+                    let aside = match (key_of_versions, place) {
+                        (Key::Versions, Place::Field) => {
+                            " (a field that returns in later versions needs a second field)"
+                        }
+                        _ => "",
+                    };
+                    format!("{why}, because it has a gap; {}{aside}", accepted.choices())
+                }
                 _ => accepted.fit(&error),
             });
         }

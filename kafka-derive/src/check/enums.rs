@@ -138,7 +138,8 @@ impl<'d> Variants<'d> {
         unmarked: Option<&Ident>,
         input: &DeriveInput,
     ) {
-        let number = variant.discriminant.as_ref().map_or(self.next, |(_, expr)| literal(expr));
+        let counted = attr::number_of_variant(&variant.attrs).or(self.next);
+        let number = variant.discriminant.as_ref().map_or(counted, |(_, expr)| literal(expr));
         errors.now_at_variant(variant, number.filter(|_| variant.fields.is_empty()), self.int);
         let attrs = Attrs::read(errors, &variant.attrs, Place::Variant);
         self.is_wrong |= variant.attrs.iter().any(attr::is_stray_default);

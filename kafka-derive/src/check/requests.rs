@@ -287,7 +287,8 @@ fn fallback_holds_the_frame(errors: &Ctxt, variant: &Variant, input: &DeriveInpu
 /// What a fallback holds: `frame`, with the path of a frame that the variant holds.
 pub(super) fn frame_in(variant: &Variant, frame: &str) -> String {
     let types = variant.fields.iter().filter_map(|field| within(&field.ty));
-    let frames = [frame, "RequestFrame", "ResponseFrame", "MetadataRecord", "CoordinatorRecord"];
+    // Only these types are in the module of `frame`.
+    let frames = [frame, &frame.replace("Request", "Response")];
     let in_its_path = |ty: &Type| {
         frames.iter().find_map(|other| renamed(ty, other, frame).filter(|_| ends_in(ty, other)))
     };

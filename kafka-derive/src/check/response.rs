@@ -14,13 +14,17 @@ pub(super) fn is_a_response(errors: &Ctxt, attrs: &mut Attrs, input: &DeriveInpu
     let owner = &input.ident;
     let Some(attr) = &mut attrs.response else { return };
     let Some(ty) = &attr.value else { return };
-    if let Some(text) = wrong(ty, owner) {
-        errors.error(&attr.tokens, text);
-        attr.value = None;
-    } else if let Some(text) = undeclared(ty, input) {
-        errors.error(&attr.tokens, text);
-        attr.value = None;
+    let Some(text) = wrong(ty, owner).or_else(|| undeclared(ty, input)) else { return };
+    let is_rewritten =
+        attr.tokens.to_string().starts_with(['"', '(']) && !spelled(ty).starts_with('(');
+    match text.split_once("; ").filter(|_| is_rewritten) {
+        Some((why, advice)) => {
+            let advice = advice.replacen('`', "`response = ", 1);
+            errors.correct(&attr.tokens, &format!("{why}; {advice}"));
+        }
+        None => errors.error(&attr.tokens, text),
     }
+    attr.value = None;
 }
 
 /// The error of a lifetime that the request does not declare.
@@ -54,6 +58,9 @@ fn wrong(ty: &Type, owner: &Ident) -> Option<String> {
             let inner = spelled(inner);
             format!("`response` names a struct, with nothing around it; write `{inner}`")
         }
-        None => format!("`{}` is not a response; write `{stem}Response`", spelled(ty)),
+        None => format!(
+            "`{}` is not a response; write a struct of the kind response, such as `{stem}Response` (every request has one, even if it has no fields)",
+            spelled(ty)
+        ),
     })
 }

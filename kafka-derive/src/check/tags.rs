@@ -29,10 +29,17 @@ pub(super) fn are_distinct_and_contiguous(errors: &Ctxt, fields: &[FieldBuilder]
         let Some(field) = fields.get(i) else { return };
         let Some(tagged) = &field.attrs.tagged else { return };
         errors.now_at_field(field.index);
-        let text = verdict.text.as_str();
+        let mut text = verdict.text.as_str().to_owned();
+        // Another error removes a tag that the author still sees.
+        for other in fields.iter().filter(|other| other.attrs.tagged.is_none()) {
+            if let Some(tag) = errors.meant_tag(other.index) {
+                let gap = format!("no tag {tag} once `{}` loses its tag;", other.ident);
+                text = text.replace(&format!("no tag {tag};"), &gap);
+            }
+        }
         match errors.take_unknown("tagged") {
             Some(written) => errors.error(tagged, format!("unknown key `{written}`: {text}")),
-            None if tagged.value.is_none() => errors.correct(tagged.to_change(), text),
+            None if tagged.value.is_none() => errors.correct(tagged.to_change(), &text),
             None => errors.error(tagged.to_change(), text),
         }
     });

@@ -30,6 +30,20 @@ impl Ctxt {
         self.error(on, both.as_deref().unwrap_or(text));
     }
 
+    /// Checks advice to move a key from a field to the struct. If the struct refuses the key, the key must
+    /// go. If the struct lacks the key, the move also corrects that mistake.
+    pub(super) fn fit_to_the_struct(&self, text: String) -> String {
+        let moved = text.strip_suffix("` to the struct").and_then(|it| it.rsplit_once("; move `"));
+        let Some((why, key)) = moved else { return text };
+        if self.refused_above.borrow().contains(&key) {
+            return format!("{why}; remove it");
+        }
+        if let Some(errors) = self.errors.borrow_mut().as_mut() {
+            errors.retain(|it| !it.text.contains(&format!("also needs `{key}`;")));
+        }
+        text
+    }
+
     /// Records that the last error says how to write `key`. The tokens of that item have the span of the
     /// error's first token.
     pub(crate) fn last_rewrites(&self, key: &'static str) {

@@ -169,7 +169,11 @@ pub const fn an_entity_has_its_type(field: &Field<'_>, parent: &Parent<'_>) -> O
         (_, Syntax::Json) => ("[]", ""),
     };
     let text = text.push(open).push(wanted.word(parent.syntax)).push(close);
-    Some(Verdict::value(Key::Entity, text.push("` as the type")))
+    let aside = match found {
+        Primitive::Struct => " (a field of the struct can have the entity instead)",
+        _ => "",
+    };
+    Some(Verdict::value(Key::Entity, text.push("` as the type").push(aside)))
 }
 
 /// The entity type of the same thing that has this type: a topic has a name and an id, and a host a

@@ -19,7 +19,7 @@ pub struct Misplaced<'de, T>(PhantomData<(&'de (), T)>);
 /// then rejects them with a text of their own.
 #[doc(hidden)]
 #[diagnostic::on_unimplemented(
-    message = "`Option<{Self}>` behind an alias or inside another type, and only a field itself can be null; write `Option<{Self}>` as the type if that can be null, or `{Self}` in its place",
+    message = "an alias or another type hides an `Option`, which must stand in the field itself; write `Option<{Self}>` as the type if that can be null, or `{Self}` in its place",
     label = "an `Option` in disguise"
 )]
 pub trait OptionInField {

@@ -15,4 +15,13 @@ pub struct Partition {
     pub leader: i32,
 }
 
+#[derive(KafkaMessage)]
+#[kafka(key: "Host")]
+pub struct Node {
+    #[kafka(apiKey = 3)]
+    pub host: String,
+    #[kafka(api_key: 3)]
+    pub port: i32,
+}
+
 fn main() {}

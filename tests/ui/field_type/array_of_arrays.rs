@@ -17,4 +17,10 @@ pub struct Row<'a> {
 #[derive(KafkaMessage)]
 pub struct Rows(Option<Vec<[i32; 2]>>);
 
+#[derive(KafkaMessage)]
+pub struct Assignment {
+    #[kafka(entity = "brokerId")]
+    pub replicas: Vec<Vec<i32>>,
+}
+
 fn main() {}

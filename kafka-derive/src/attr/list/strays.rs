@@ -140,6 +140,10 @@ impl List<'_> {
         }
         let value = up_to_separator(tokens, name == "response");
         self.separator(tokens);
+        if let Some(text) = self.foreign(name, &value) {
+            self.errors.error(key, text);
+            return Some(None);
+        }
         let (advice, meant) = match pasted::advice(name, &value, self.place) {
             (_, Some(Key::Kind(_))) if self.kind.is_some() => ("remove it".to_owned(), None),
             (_, Some(Key::Tagged)) => {
@@ -148,10 +152,11 @@ impl List<'_> {
             other => other,
         };
         let advice = checked(self.errors, advice, self.kind);
-        let known = matches!(look_up(name, self.place, true), Lookup::Known(_));
-        let (on, why) = match (quoted, known) {
+        let (on, why) = match (quoted, look_up(name, self.place, true)) {
             (true, _) => (quote!(#key), format!("`\"{name}\"` is a key of Kafka's JSON")),
-            (false, false) => (quote!(#key), format!("unknown key `{name}`")),
+            (false, Lookup::Wrong(text, _)) => {
+                (quote!(#key), text.split("; ").next().unwrap_or_default().to_owned())
+            }
             _ if advice == "remove it" => {
                 (quote!(#sign), "a flag is false where it is not given".to_owned())
             }

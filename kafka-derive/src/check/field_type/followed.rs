@@ -32,6 +32,11 @@ impl Followed<'_> {
     /// Advises the type that the field's entity has: one of the advised integers, or another type. If
     /// the field's other keys do not fit that type, the entity must go.
     pub(super) fn of_the_entity(mut self, wanted: &Wanted) -> (Self, Entity) {
+        if let Advice::ByHand(advice) = &mut self.error.advice
+            && advice.contains("a struct")
+        {
+            advice.push_str(" (`entity` then belongs on a field of that struct)");
+        }
         let choices = self.error.advice.choices();
         let is_integer = |choice: &Choice| Int::named(&choice.code).is_some();
         let first = choices.first().and_then(Choice::ty);

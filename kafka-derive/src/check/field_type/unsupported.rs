@@ -1,5 +1,6 @@
 //! Suggests what to write for a type that Kafka's protocol lacks.
 
+use kafka_rules::Primitive;
 use quote::ToTokens;
 use syn::{GenericArgument, PathArguments, PathSegment, Type, TypeReference};
 
@@ -138,6 +139,12 @@ fn millis() -> Advice {
 fn named(segment: &PathSegment) -> Option<Unsupported> {
     let name = segment.ident.to_string();
     let (_, types) = arguments(segment);
+    if let Some(ty) = Primitive::named(&name).filter(|ty| types.is_empty() && ty.rust() != name) {
+        return Some(Unsupported {
+            why: "is spelled as in Kafka's JSON",
+            advice: Advice::write(ty.rust()),
+        });
+    }
     let inner = types.first().map(|ty| spelled(ty)).unwrap_or_default();
     let of_inner = || types.first().and_then(|ty| unsupported(ty));
     let why = match (name.as_str(), types.len()) {
