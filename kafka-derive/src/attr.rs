@@ -166,7 +166,10 @@ fn lists(attrs: &[syn::Attribute]) -> impl Iterator<Item = TokenStream> {
 pub(crate) fn docs(attrs: &[syn::Attribute]) -> String {
     let lines = attrs.iter().filter(|attr| attr.path().is_ident("doc")).filter_map(|attr| {
         let value = &attr.meta.require_name_value().ok()?.value;
-        string(&value.to_token_stream())
+        match value::of(value)? {
+            (_, syn::Lit::Str(text)) => Some(text.value()),
+            _ => None,
+        }
     });
     let lines: Vec<_> =
         lines.map(|line| line.strip_prefix(' ').unwrap_or(&line).to_owned()).collect();

@@ -1,5 +1,7 @@
 //! Looks up a name in an attribute: a key that belongs there, or a mistake with its advice.
 
+use std::sync::LazyLock;
+
 use super::keys::{Key, Place};
 use super::misspelled;
 use crate::model::Kind;
@@ -104,7 +106,10 @@ impl Place {
 
 /// `response` is two keys: without a value it is the kind, and with a value the response struct.
 fn named(name: &str, has_value: bool) -> Option<Key> {
-    let mut keys = Key::all().filter(|key| key.name() == name);
+    // Cargo does not optimize macros, and each key of each field is looked up.
+    static NAMES: LazyLock<Vec<(&str, Key)>> =
+        LazyLock::new(|| Key::all().map(|key| (key.name(), key)).collect());
+    let mut keys = NAMES.iter().filter(|(of_key, _)| *of_key == name).map(|(_, key)| *key);
     if has_value { keys.next_back() } else { keys.next() }
 }
 

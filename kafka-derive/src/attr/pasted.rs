@@ -141,9 +141,6 @@ fn versions(
     place: Place,
     siblings: &[TokenStream],
 ) -> Option<Option<Versions>> {
-    let text = string(value).unwrap_or_else(|| value.to_string());
-    let number = text.trim_end_matches('+').trim_start_matches(['v', 'V']);
-    number.parse::<i16>().ok().filter(|version| *version >= 0)?;
     if !matches!(place, Place::Field | Place::Struct | Place::RequestVariant) {
         return None;
     }
@@ -151,6 +148,9 @@ fn versions(
     if !is_first && !LAST.contains(&name) && !AFTER_LAST.contains(&name) {
         return None;
     }
+    let text = string(value).unwrap_or_else(|| value.to_string());
+    let number = text.trim_end_matches('+').trim_start_matches(['v', 'V']);
+    number.parse::<i16>().ok().filter(|version| *version >= 0)?;
     let given = |names: &[&str]| {
         let numbers = siblings.iter().flat_map(|list| numbers_after(list.clone(), names));
         numbers.filter_map(|number| i16::try_from(number).ok()).next()
@@ -172,6 +172,7 @@ fn beside_versions(
     place: Place,
     siblings: &[TokenStream],
 ) -> Option<String> {
+    let range = versions(&snake_case(name), value, place, siblings)?;
     let given = siblings.iter().find_map(|list| {
         let tokens: Vec<_> = list.clone().into_iter().collect();
         tokens.windows(3).find_map(|item| match item {
@@ -182,7 +183,7 @@ fn beside_versions(
         })
     })?;
     // The first one of two such keys has their range.
-    let Some(range) = versions(&snake_case(name), value, place, siblings)? else {
+    let Some(range) = range else {
         return Some(format!("unknown key `{name}`, and `versions` is given; remove it"));
     };
     let both = given.intersect(range);

@@ -140,6 +140,9 @@ const fn check_rules(
     context.report(field::an_array_has_no_arrays(&facts, &parent), walk);
     context.report(field::an_array_has_no_records(&facts, &parent), walk);
     context.report(field::an_entity_has_its_type(&facts, &parent), walk);
+    if schema.tag.is_none() && schema.flexible_versions.is_none() {
+        return;
+    }
     context.report(field::only_strings_and_bytes_are_compact(&facts, &parent), walk);
     context.report(field::a_compact_length_is_flexible(&facts, &parent), walk);
     context.report(tags::records_are_not_tagged(&facts, &parent), walk);
