@@ -90,6 +90,20 @@ impl Buffer {
         true
     }
 
+    /// Same as [`append`](Self::append), for `prefix` followed by `bytes`.
+    #[must_use]
+    #[inline(always)]
+    pub fn append_prefixed<const N: usize>(&mut self, prefix: [u8; N], bytes: &[u8]) -> bool {
+        let Some(room) = self.first_room(N + bytes.len()) else { return false };
+        // The length comes first, so that `memcpy` can be a tail call. Nothing can see it meanwhile.
+        self.length += N + bytes.len();
+        // SAFETY: the room has at least as many bytes, and nothing else refers to it.
+        unsafe { room.copy_from_nonoverlapping(prefix.as_ptr(), N) };
+        // SAFETY: the room has as many bytes left. With this copy, all of them are initialized.
+        unsafe { room.wrapping_add(N).copy_from_nonoverlapping(bytes.as_ptr(), bytes.len()) };
+        true
+    }
+
     /// Appends `size` bytes for each item, which are 0 where `fill` writes nothing, if the capacity
     /// suffices for all, and returns whether it does. If `fill` returns `false`, or if `size` is 0 or
     /// more than [`MOST_OF_ITEM`], appends nothing and returns `false`.

@@ -1,6 +1,6 @@
 //! The string of `kafka-wire`, and checks of short ASCII text.
 //!
-//! Two things make a short string cheap to decode, and one makes every value cheap to encode. They
+//! These items make strings and arrays cheap to decode, and every value cheap to encode. They
 //! take a few lines of `unsafe` code, the only ones in the project:
 //!
 //! - [`Text`] is built from three words in registers. If a string were copied byte by byte into an
@@ -10,16 +10,19 @@
 //!   [`ascii_prefix`] and [`Text::from_ascii_prefix`] then check three words without a loop.
 //! - [`Buffer`] is a vector that is taken apart: its functions write where there is room, and contain
 //!   no path on which it grows.
+//! - [`defaults`](fn@defaults) creates the elements of an array in place, with little code to compile.
 
 #![no_std]
 
 extern crate alloc;
 
 mod buffer;
+mod defaults;
 mod prefix;
 mod text;
 mod words;
 
 pub use buffer::{Buffer, MOST_OF_ITEM, lend};
+pub use defaults::defaults;
 pub use prefix::{ascii, ascii_prefix};
 pub use text::{INLINE, Text};

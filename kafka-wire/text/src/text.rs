@@ -5,7 +5,6 @@ use alloc::sync::Arc;
 use core::cmp::Ordering;
 use core::fmt;
 use core::hash::{Hash, Hasher};
-use core::mem::transmute;
 use core::num::NonZero;
 use core::ptr::{from_ref, slice_from_raw_parts};
 
@@ -37,16 +36,32 @@ union Head {
     shared: *const u8,
 }
 
-/// A word whose last byte in memory is never 0. This leaves a niche for `None`.
+/// Seven bytes and the tag, which is last in memory: the length of inline text plus 1, or [`SHARED`]. The
+/// tag is never 0, which leaves a niche for `None`.
+///
+/// It is one integer, because LLVM stores an array and a byte in four pieces.
 #[derive(Clone, Copy)]
-#[repr(C)]
-struct Tail {
-    bytes: [u8; 7],
-    /// The length of inline text plus 1, or [`SHARED`].
-    tag: NonZero<u8>,
-}
+#[repr(transparent)]
+struct Tail(NonZero<u64>);
 
-const SHARED: NonZero<u8> = NonZero::<u8>::MAX;
+const SHARED: u8 = u8::MAX;
+
+impl Tail {
+    const EMPTY: Self = Self::of_tag(1);
+    const SHARED: Self = Self::of_tag(SHARED);
+
+    const fn of_tag(tag: u8) -> Self {
+        Self(NonZero::new(u64::from_ne_bytes([0, 0, 0, 0, 0, 0, 0, tag])).expect("a tag is not 0"))
+    }
+
+    /// Loads only the byte. Shifting the word makes encoding 3 percent slower.
+    #[inline(always)]
+    fn tag(&self) -> u8 {
+        // SAFETY: the integer consists of eight initialized bytes.
+        let [.., tag] = unsafe { &*from_ref(self).cast::<[u8; 8]>() };
+        *tag
+    }
+}
 
 const _: () = assert!(size_of::<Text>() == 24 && size_of::<Option<Text>>() == 24);
 
@@ -54,11 +69,7 @@ impl Text {
     /// Creates an empty text.
     #[must_use]
     pub const fn new() -> Self {
-        Self {
-            head: Head { bytes: 0 },
-            middle: 0,
-            tail: Tail { bytes: [0; 7], tag: NonZero::<u8>::MIN },
-        }
+        Self { head: Head { bytes: 0 }, middle: 0, tail: Tail::EMPTY }
     }
 
     /// Copies the first `length` bytes of `bytes`, if they are at most [`INLINE`] ASCII bytes and
@@ -85,6 +96,19 @@ impl Text {
         is_ascii(words).then(|| unsafe { Self::inline(words, bytes.len()) })
     }
 
+    /// Copies all of `bytes`, if they are at most [`INLINE`] bytes of UTF-8.
+    #[must_use]
+    #[inline(never)]
+    pub fn from_short_utf8(bytes: &[u8]) -> Option<Self> {
+        if bytes.len() > INLINE {
+            return None;
+        }
+        let words = all(bytes);
+        // SAFETY: `all` puts zeros after the bytes, and they are UTF-8.
+        (is_ascii(words) || str::from_utf8(bytes).is_ok())
+            .then(|| unsafe { Self::inline(words, bytes.len()) })
+    }
+
     /// Appends the text after `size`, which gets its length, if it is inline and the capacity
     /// suffices for all 24 bytes of a text. Returns whether it did.
     ///
@@ -96,18 +120,18 @@ impl Text {
         buf: &mut Buffer,
         size: impl FnOnce(u8) -> [u8; SIZE],
     ) -> bool {
-        if self.tail.tag == SHARED {
+        if self.tail.tag() == SHARED {
             return false;
         }
-        let length = self.tail.tag.get() - 1;
+        let tag = self.tail.tag();
         let Some(room) = buf.first_room(SIZE + BLOCK) else { return false };
         // SAFETY: the room has at least as many bytes, and nothing else refers to it.
-        unsafe { room.copy_from_nonoverlapping(size(length).as_ptr(), SIZE) };
+        unsafe { room.copy_from_nonoverlapping(size(tag - 1).as_ptr(), SIZE) };
         let (text, room) = (from_ref(self).cast::<u8>(), room.wrapping_add(SIZE));
         // SAFETY: the room has as many bytes left, and inline text initializes all of its bytes.
         unsafe { room.copy_from_nonoverlapping(text, BLOCK) };
         // SAFETY: the room suffices for `SIZE` and at most `INLINE` bytes, which are initialized.
-        unsafe { buf.initialized(SIZE + usize::from(length)) };
+        unsafe { buf.initialized(SIZE + usize::from(tag) - 1) };
         true
     }
 
@@ -120,8 +144,8 @@ impl Text {
         Self {
             head: Head { bytes: head.to_le() },
             middle: middle.to_le(),
-            // SAFETY: both have the same size, and the last byte, the word's highest one, is not 0.
-            tail: unsafe { transmute::<u64, Tail>(tail) },
+            // SAFETY: the tag is at least 1.
+            tail: Tail(unsafe { NonZero::new_unchecked(tail) }),
         }
     }
 
@@ -129,7 +153,7 @@ impl Text {
     fn shared(text: Arc<str>) -> Self {
         let middle = text.len() as u64;
         let shared = Arc::into_raw(text).cast();
-        Self { head: Head { shared }, middle, tail: Tail { bytes: [0; 7], tag: SHARED } }
+        Self { head: Head { shared }, middle, tail: Tail::SHARED }
     }
 
     /// The text.
@@ -139,7 +163,7 @@ impl Text {
         let text = match self.arc() {
             Some(text) => text,
             None => {
-                let length = usize::from(self.tail.tag.get()) - 1;
+                let length = usize::from(self.tail.tag()) - 1;
                 slice_from_raw_parts(from_ref(self).cast::<u8>(), length) as *const str
             }
         };
@@ -151,7 +175,7 @@ impl Text {
     /// The pointer of the `Arc<str>` of which this owns a count, if the text is shared.
     #[inline(always)]
     fn arc(&self) -> Option<*const str> {
-        if self.tail.tag != SHARED {
+        if self.tail.tag() != SHARED {
             return None;
         }
         // SAFETY: the tag says that `head` holds the pointer.

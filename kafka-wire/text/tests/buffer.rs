@@ -3,7 +3,7 @@
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use kafka_text::{Buffer, INLINE, MOST_OF_ITEM, Text, lend};
+use kafka_text::{Buffer, INLINE, MOST_OF_ITEM, Text, defaults, lend};
 
 fn with_capacity(capacity: usize) -> Buffer {
     Buffer::from(Vec::with_capacity(capacity))
@@ -23,6 +23,27 @@ fn appends_within_the_capacity_only() {
     assert!(buf.append(b""));
     assert_eq!(buf.into_vec(), [b"kafka", &too_many[1..]].concat());
     assert!(!Buffer::new().append(b"!"));
+}
+
+#[test]
+fn appends_a_prefix_with_its_bytes_or_nothing() {
+    let mut buf = with_capacity(8);
+    assert!(buf.append_prefixed([0, 2], b"ab"));
+    let too_many = vec![7; buf.room()];
+    assert!(!buf.append_prefixed([1], &too_many));
+    assert_eq!(*buf, *b"\0\x02ab");
+    assert!(buf.append_prefixed([1], &too_many[1..]));
+    assert_eq!(buf.into_vec(), [b"\0\x02ab\x01", &too_many[1..]].concat());
+    assert!(!Buffer::new().append_prefixed([0], b""));
+}
+
+#[test]
+fn creates_a_vector_of_defaults() {
+    for count in [0, 1, 5] {
+        let boxes = defaults::<Box<u16>>(count);
+        assert_eq!((boxes.capacity(), boxes), (count, vec![Box::new(0); count]));
+        assert_eq!(defaults::<()>(count).len(), count);
+    }
 }
 
 #[test]

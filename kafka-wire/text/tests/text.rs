@@ -100,6 +100,18 @@ fn ascii_before_other_bytes_is_found() {
 }
 
 #[test]
+fn short_text_must_be_utf8() {
+    for before in 0..=INLINE {
+        let text = "a".repeat(before) + "é";
+        let found = Text::from_short_utf8(text.as_bytes());
+        assert_eq!(found.as_ref().map(Text::as_str), (text.len() <= INLINE).then_some(&*text));
+        let mut cut = text.into_bytes();
+        cut.pop();
+        assert_eq!(Text::from_short_utf8(&cut), None);
+    }
+}
+
+#[test]
 fn a_length_beyond_the_bytes_is_none() {
     for length in [24, 25, 48, 49, usize::MAX] {
         assert_eq!(Text::from_ascii_prefix(&[b'a'; 23], length), None);
