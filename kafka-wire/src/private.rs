@@ -17,8 +17,8 @@ pub use crate::schema::{
 };
 
 // Public items, so that the expansion needs only one import.
-pub use core::option::Option::{self, None, Some};
-pub use core::result::Result::{self, Ok};
+pub use core::option::{Option, Option::None, Option::Some};
+pub use core::result::{Result, Result::Ok};
 
 pub use crate::coordinator_record::CoordinatorRecord;
 pub use crate::frame::RequestFrame;

@@ -35,7 +35,7 @@ impl Modules {
             let Some(paths) = self.0.get(module) else { continue };
             let exported = rest.first().and_then(|name| paths.exports.get(name));
             return match exported {
-                Some(inner) if *inner != path => {
+                Some(inner) if !path.starts_with(inner) => {
                     let inner = inner.iter().chain(rest.get(1..)?).cloned();
                     self.defining(&inner.collect::<Vec<_>>())
                 }

@@ -7,10 +7,7 @@ use std::path::{Path, PathBuf};
 use proc_macro2::{TokenStream, TokenTree};
 
 /// The upper limit for hidden names. It may only be lowered.
-const MOST: usize = 97;
-
-/// The locals that hold cursors, whose methods are runtime names.
-const CURSORS: [&str; 3] = ["cursor", "reader", "writer"];
+const MOST: usize = 69;
 
 type Sections = BTreeMap<String, BTreeSet<String>>;
 
@@ -54,12 +51,19 @@ fn used() -> Sections {
     sections
 }
 
-/// Collects the names from every `quote!` and `quote_spanned!`.
+/// Collects the names from every `quote!` and `quote_spanned!`, and those that are passed as text to the
+/// functions that write the path of a trait's item.
 fn quotes(tokens: TokenStream, sections: &mut Sections) {
     let mut before = [String::new(), String::new()];
     for tree in tokens {
         if let TokenTree::Group(group) = &tree {
             let [name, mark] = &before;
+            if let ("item" | "section" | "walk", Some(TokenTree::Literal(item))) =
+                (&**mark, group.stream().into_iter().next())
+            {
+                let item = item.to_string().trim_matches('"').to_owned();
+                sections.entry("traits".to_owned()).or_default().insert(item);
+            }
             match name.starts_with("quote") && mark == "!" {
                 true => names(&flat(group.stream()), sections),
                 false => quotes(group.stream(), sections),
@@ -89,17 +93,17 @@ fn names(tokens: &[String], sections: &mut Sections) {
     let tokens: Vec<&str> = tokens.iter().map(String::as_str).chain(end).collect();
     let mut add = |heading: &str, name: &str| {
         // The value of an interpolated `#name` is listed where it is chosen.
-        if !matches!(name, "#" | "core" | "") {
+        if !matches!(name, "#" | "core" | "" | ")") {
             sections.entry(heading.to_owned()).or_default().insert(name.to_owned());
         }
     };
     for window in tokens.windows(5) {
         match window {
-            ["private" | "__private", ":", ":", name, ..] => add("module", name),
-            ["#", cursor, ".", name, ..] if CURSORS.contains(cursor) => add("cursors", name),
+            ["__kafka", ":", ":", name, ..] => add("module", name),
+            ["__cursor" | "reader" | "writer", ".", name, ..] => add("cursors", name),
             [">", ":", ":", name, _] => add("traits", name),
             ["fn", name, "(" | "<", ..] => add("traits", name),
-            ["const", name, ":", ..] if *name != "_" => add("traits", name),
+            ["const", name, ":", ..] if !name.starts_with('_') => add("traits", name),
             _ => {}
         }
     }
@@ -126,11 +130,6 @@ fn exported() -> BTreeSet<String> {
             _ => {}
         }
     }
-    // Macro-generated traits: a name followed by the text of its error.
-    names.extend(tokens.windows(3).filter_map(|window| match window {
-        [name, comma, text] if comma == "," && text.starts_with('"') => Some(name.clone()),
-        _ => None,
-    }));
     names.retain(|name| name.starts_with(char::is_alphabetic));
     names
 }
@@ -148,7 +147,5 @@ fn all_names_are_listed() {
 /// A name that no expansion uses any more must leave the runtime too.
 #[test]
 fn the_module_exports_what_is_listed() {
-    let mut listed = listed_under("module");
-    listed.extend(listed_under("through the module"));
-    assert_eq!(listed, exported());
+    assert_eq!(listed_under("module"), exported());
 }
