@@ -22,7 +22,7 @@ pub use check::{
     check_record_key, check_served,
 };
 pub(crate) use lookup::struct_of;
-pub(crate) use size::{largest_flexible_size, min_size};
+pub(crate) use size::{largest_min_size, min_size};
 
 /// A message's schema: kind, versions and fields.
 #[derive(Debug, Clone, Copy, PartialEq)]
@@ -61,7 +61,6 @@ pub struct StructSchema {
     pub fields: &'static [FieldSchema],
     /// The struct's doc comment; empty without the feature `inspect`.
     pub docs: &'static str,
-    pub(crate) largest_min_size: usize,
 }
 
 /// A field's schema.

@@ -4,6 +4,7 @@ use alloc::boxed::Box;
 use alloc::vec::Vec;
 use core::fmt;
 use core::hash::{Hash, Hasher};
+use core::mem::ManuallyDrop;
 
 use bytes::Bytes;
 
@@ -32,7 +33,8 @@ use crate::debug::Brief;
 #[allow(clippy::derived_hash_with_manual_eq, reason = "it is what would be derived")]
 pub struct TaggedFields(
     /// Never empty, so that null is the only form of no fields.
-    Option<Box<Fields>>,
+    // Only `drop_fields` drops it, so that no struct compiles that code again.
+    ManuallyDrop<Option<Box<Fields>>>,
 );
 
 /// Boxed, so that a struct without unknown fields has one pointer instead of four words.
@@ -157,7 +159,7 @@ impl TaggedFields {
     #[must_use]
     #[inline]
     pub const fn new() -> Self {
-        Self(None)
+        Self(ManuallyDrop::new(None))
     }
 
     /// Whether there are no fields.
@@ -205,7 +207,7 @@ impl TaggedFields {
         let at = fields.find(tag).ok()?;
         let value = fields.remove(at);
         if fields.len() == 0 {
-            self.0 = None;
+            *self.0 = None;
         }
         Some(value)
     }
@@ -269,6 +271,6 @@ impl<V: Into<Bytes>> Extend<(u32, V)> for TaggedFields {
             }
             twice
         });
-        self.0 = (!all.is_empty()).then(|| Box::new(Fields { all, start: 0 }));
+        *self.0 = (!all.is_empty()).then(|| Box::new(Fields { all, start: 0 }));
     }
 }

@@ -1,6 +1,6 @@
 //! A struct with what the generators of its impls need: its fields, and their place in the bytes.
 
-use proc_macro2::{Literal, TokenStream};
+use proc_macro2::{Literal, Span, TokenStream};
 use quote::{format_ident, quote};
 use syn::{Ident, Lifetime, Type, parse_quote};
 
@@ -34,6 +34,7 @@ pub(super) struct FieldPlan<'m> {
     pub(super) index: usize,
     pub(super) field: &'m Field,
     qualified: Qualified,
+    has_codec: bool,
     pub(super) width: Width,
     pub(super) existing: Presence,
     pub(super) positional: Presence,
@@ -61,6 +62,7 @@ impl<'m> Context<'m> {
             index,
             field,
             qualified: impls.through(&field.inner, if field.optional { &optional } else { &plain }),
+            has_codec: has_codec(&field.inner) && !impls.is_generic(&field.inner),
             width: if field.optional || field.flexible_versions.is_some() {
                 Width::Variable
             } else {
@@ -81,10 +83,19 @@ impl<'m> Context<'m> {
         Self { model, shape, impls, fields, section }
     }
 
-    /// Whether the struct has straight-line code. That code knows only compact lengths.
+    /// Whether the struct has straight-line code. For a field with its own flexible versions, that code
+    /// calls the public codec, which does not know in which versions the field can be null.
     pub(super) fn is_straight(&self) -> bool {
+        let is_simple = |field: &Field| {
+            types::is_known(&field.inner)
+                && (!field.optional || field.nullable_versions.contains_range(field.versions))
+        };
         self.model.optimize_for == Goal::Speed
-            && self.fields.iter().all(|planned| planned.own_lengths.is_none())
+            && self
+                .shape
+                .fields
+                .iter()
+                .all(|field| field.flexible_versions.is_none() || is_simple(field))
     }
 
     /// Declares the locals that the statements of a function may use.
@@ -230,6 +241,14 @@ impl FieldPlan<'_> {
 
     /// An item of `Field` or `OptionalField`, for the field's type.
     pub(super) fn item(&self, name: &str) -> TokenStream {
+        // A function's arguments or result tell the type, and rustc checks the shorter path faster.
+        if self.has_codec && name.starts_with(char::is_lowercase) {
+            let name = Ident::new(name, Span::call_site());
+            return match self.field.optional {
+                true => quote!(__kafka::OptionalField::#name),
+                false => quote!(__kafka::Field::#name),
+            };
+        }
         self.qualified.item(name)
     }
 
@@ -260,6 +279,17 @@ impl FieldPlan<'_> {
             }
         }
     }
+}
+
+/// Whether the spelling leaves no doubt that the type has a codec, so that rustc has nothing to report.
+fn has_codec(ty: &Type) -> bool {
+    types::is_known(ty)
+        && match classify(ty) {
+            types::Kind::Bool | types::Kind::Int(_) | types::Kind::Float64 => true,
+            types::Kind::Str => types::ends_in(ty, "KafkaString"),
+            types::Kind::Array(element) => types::ends_in(ty, "Vec") && has_codec(element),
+            _ => false,
+        }
 }
 
 fn width(ty: &Type, impls: &Impl) -> Width {

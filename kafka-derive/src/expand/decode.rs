@@ -89,6 +89,15 @@ fn block(run: &Run<'_, '_>, width: &TokenStream) -> TokenStream {
 
 fn single(planned: &FieldPlan<'_>) -> TokenStream {
     let (local, decode) = (planned.local(), planned.item("decode"));
+    if let Some(own) = planned.own_lengths.map(Presence::test) {
+        let index = planned.number();
+        let decode = match planned.field.optional {
+            true => quote!(__kafka::Nullable::decode_nullable),
+            false => quote!(__kafka::Codec::decode),
+        };
+        let decode = quote!(#[inline(always)] |__cursor| #decode(__cursor));
+        return quote!(#local = __cursor.in_own_lengths(#own, __schema, #index, #decode)?;);
+    }
     let arguments = planned.arguments(Form::Straight);
     quote!(#local = #decode(#arguments)?;)
 }

@@ -99,7 +99,7 @@ pub(super) fn is_default(context: &Context<'_>) -> TokenStream {
     match context.model.std_traits && is_rare {
         // A call instead of a branch for each field, because every library that knows the struct has
         // this function in its metadata, and nearly no program calls it.
-        true => quote!(__kafka::FieldPairs::is_default(self)),
+        true => quote!(__kafka::Struct::is_default(self)),
         false => test_all(context, context.fields.iter().collect()),
     }
 }

@@ -61,6 +61,15 @@ fn run_of(run: &Run<'_, '_>, form: Form) -> TokenStream {
 
 fn single(planned: &FieldPlan<'_>) -> TokenStream {
     let (ident, encode) = (&planned.field.ident, planned.item("encode"));
+    if let Some(own) = planned.own_lengths.map(Presence::test) {
+        let index = planned.number();
+        let encode = match planned.field.optional {
+            true => quote!(__kafka::Nullable::encode_nullable(self.#ident.as_ref(), __cursor)),
+            false => quote!(__kafka::Codec::encode(&self.#ident, __cursor)),
+        };
+        let encode = quote!(#[inline(always)] |__cursor| #encode);
+        return quote!(__cursor.in_own_lengths(#own, __schema, #index, #encode)?;);
+    }
     let arguments = planned.arguments(Form::Straight);
     quote!(#encode(&self.#ident, #arguments)?;)
 }

@@ -20,14 +20,14 @@ pub(super) fn expand(context: &Context<'_>) -> TokenStream {
         impl #params ::core::fmt::Debug for #ty #clause {
             #[inline]
             fn fmt(&self, f: &mut ::core::fmt::Formatter<'_>) -> ::core::fmt::Result {
-                __kafka::FieldPairs::fmt(self, #name, #kept, f)
+                __kafka::Struct::fmt(self, #name, #kept, f)
             }
         }
         #[automatically_derived]
         impl #params ::core::cmp::PartialEq for #ty #clause {
             #[inline]
             fn eq(&self, other: &Self) -> ::core::primitive::bool {
-                __kafka::FieldPairs::eq(self, other)
+                __kafka::Struct::eq(self, other)
             }
         }
     }

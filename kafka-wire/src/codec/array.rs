@@ -1,5 +1,7 @@
 //! Arrays: a count and elements.
 
+#![allow(clippy::ptr_arg, reason = "the signatures are those of `Methods`")]
+
 use alloc::vec::Vec;
 
 use super::runs::put_numbers;

@@ -1,5 +1,7 @@
 //! A `Box` is encoded like its content.
 
+#![allow(clippy::borrowed_box, reason = "the signatures are those of `Methods`")]
+
 use alloc::boxed::Box;
 
 use super::{

@@ -18,6 +18,11 @@ macro_rules! bytes {
     )*) => {$(
         impl<'de> Codec<'de> for $rust {
             const TYPE: FieldType = FieldType::$type;
+            #[allow(
+                clippy::extra_unused_lifetimes,
+                clippy::ptr_arg,
+                reason = "the signatures are those of `Methods`"
+            )]
             const METHODS: Methods<'de, Self> = {
                 #[inline(always)]
                 fn decode_flexible<'de>(

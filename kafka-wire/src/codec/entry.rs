@@ -8,7 +8,7 @@ use kafka_text::lend;
 
 use super::field_reader::{ReadFields, read_root};
 use super::field_writer::WriteFields;
-use super::{Codec, FieldWriter, MethodsOf, Reader, Writer};
+use super::{Codec, FieldReader, FieldWriter, MethodsOf, Reader, Writer};
 use crate::error::{DecodeError, DecodeErrorKind, EncodeError, EncodeErrorKind};
 use crate::message::{KafkaMessage, whole};
 use crate::options::DecodeOptions;
@@ -22,11 +22,15 @@ pub(crate) fn from_bytes<'de, M: KafkaMessage + Codec<'de>>(
     version: i16,
     options: &DecodeOptions,
 ) -> Result<M, DecodeError> {
+    let reader = Reader::new(bytes, options).with_shared(shared);
+    // Without a destructor: `read_whole` takes the error, which is all that the cursor can own.
+    let mut fields = ManuallyDrop::new(FieldReader::new(
+        reader.at_version(version, M::SCHEMA.is_flexible(version)),
+    ));
     // Created in the return value, so that the message is not moved there.
     let mut result = Ok(M::default());
     if let Ok(message) = &mut result
-        && let Err(error) =
-            read_whole(M::SCHEMA, message, Reader::new(bytes, options).with_shared(shared), version)
+        && let Err(error) = read_whole(M::SCHEMA, message, &mut fields)
     {
         result = Err(error);
     }
@@ -74,7 +78,13 @@ pub(crate) fn encode_into<'de, M: KafkaMessage + Codec<'de>>(
     version: i16,
     buf: &mut Vec<u8>,
 ) -> Result<(), EncodeError> {
-    append(M::SCHEMA, message, version, buf)
+    append_by(
+        M::SCHEMA,
+        version,
+        buf,
+        #[inline(always)]
+        |fields| M::WRITE_FIELDS(message, fields),
+    )
 }
 
 /// Same as [`from_bytes`], for a message with straight-line code.
@@ -151,27 +161,26 @@ pub(crate) fn straight_encode_into<'de, M: KafkaMessage + Codec<'de>>(
     version: i16,
     buf: &mut Vec<u8>,
 ) -> Result<(), EncodeError> {
-    // Straight-line code handles only flexible versions. All other versions share one out-of-line
-    // entry point, so that no message moves the writer's state between two structs here: 52
-    // instructions less.
+    // Straight-line code handles only flexible versions. All others start the walk directly, so that the
+    // writer's state is not moved between two structs: 52 instructions less.
     if !M::SCHEMA.is_flexible(version) {
         return encode_into(message, version, buf);
     }
     Writer::append(buf, |writer| message.write(writer, version))
 }
 
+/// The caller creates the cursor, so that it is not copied here: 20 instructions less.
 #[inline(never)]
 fn read_whole<'de>(
     schema: &'static MessageSchema,
     message: &mut dyn ReadFields<'de>,
-    reader: Reader<'de>,
-    version: i16,
+    fields: &mut FieldReader<'de>,
 ) -> Result<(), DecodeError> {
-    let result = read_at(schema, message, reader, version).and_then(|reader| reader.finish());
-    match result {
-        Ok(()) => Ok(()),
-        Err(error) => Err(error.in_message(schema, version)),
-    }
+    let result = check_version(schema, &fields.reader, fields.version()).and_then(|()| {
+        message.read_fields(fields);
+        fields.finish(&schema.root)?.finish()
+    });
+    result.map_err(|error| error.in_message(schema, fields.version()))
 }
 
 #[inline(never)]
@@ -181,29 +190,25 @@ fn read_message<'de>(
     reader: &mut Reader<'de>,
     version: i16,
 ) -> Result<(), DecodeError> {
-    match read_at(schema, message, reader.clone(), version) {
-        Ok(rest) => {
-            *reader = rest;
-            Ok(())
-        }
-        Err(error) => Err(error.in_message(schema, version)),
-    }
+    let result = check_version(schema, reader, version).and_then(|()| {
+        reader.set_version(version, schema.is_flexible(version));
+        read_root(&schema.root, message, reader)
+    });
+    result.map_err(|error| error.in_message(schema, version))
 }
 
-/// Reads a message, and returns the cursor after it.
 #[inline(always)]
-fn read_at<'de>(
-    schema: &'static MessageSchema,
-    message: &mut dyn ReadFields<'de>,
-    reader: Reader<'de>,
+fn check_version(
+    schema: &MessageSchema,
+    reader: &Reader<'_>,
     version: i16,
-) -> Result<Reader<'de>, DecodeError> {
-    if !schema.versions.contains(version) {
-        let versions = schema.versions;
-        return Err(reader.error(DecodeErrorKind::UnsupportedVersion { versions }));
+) -> Result<(), DecodeError> {
+    match schema.versions.contains(version) {
+        true => Ok(()),
+        false => {
+            Err(reader.error(DecodeErrorKind::UnsupportedVersion { versions: schema.versions }))
+        }
     }
-    let reader = reader.at_version(version, schema.is_flexible(version));
-    read_root(&schema.root, message, reader)
 }
 
 #[inline(never)]
@@ -229,9 +234,6 @@ fn write_message<'de>(
 }
 
 /// Appends a message to `buf`, which stays unchanged if there is an error.
-///
-/// Small messages spend most of their instructions here. So whatever only an error needs is out of
-/// line: 44 instructions instead of 89.
 #[inline(never)]
 pub(crate) fn append<'de>(
     schema: &'static MessageSchema,
@@ -239,21 +241,37 @@ pub(crate) fn append<'de>(
     version: i16,
     buf: &mut Vec<u8>,
 ) -> Result<(), EncodeError> {
+    append_by(schema, version, buf, |fields| message.write_fields(fields))
+}
+
+/// Small messages spend most of their instructions here. So whatever only an error needs is out of line,
+/// and [`encode_into`] has its own copy, in which the versions are constants.
+#[inline(always)]
+fn append_by(
+    schema: &'static MessageSchema,
+    version: i16,
+    buf: &mut Vec<u8>,
+    write: impl FnOnce(&mut FieldWriter),
+) -> Result<(), EncodeError> {
     if !schema.versions.contains(version) {
         return Err(unsupported(schema, version));
     }
-    lend(buf, |buf| {
-        let mut writer = Writer::over_memory(buf);
-        writer.set_version(version, schema.is_flexible(version));
-        // Without a destructor, which would keep the error's address beyond the call below.
-        let mut fields = ManuallyDrop::new(FieldWriter::new(writer));
-        message.write_fields(&mut fields);
-        let result = match fields.failed {
-            None => Ok(()),
-            Some(_) => failed(&mut fields, schema),
-        };
-        (fields.writer.take_buffer(), result)
-    })
+    lend(
+        buf,
+        #[inline(always)]
+        |buf| {
+            let mut writer = Writer::over_memory(buf);
+            writer.set_version(version, schema.is_flexible(version));
+            // Without a destructor, which would keep the error's address beyond the call below.
+            let mut fields = ManuallyDrop::new(FieldWriter::new(writer));
+            write(&mut fields);
+            let result = match fields.failed {
+                None => Ok(()),
+                Some(_) => failed(&mut fields, schema),
+            };
+            (fields.writer.take_buffer(), result)
+        },
+    )
 }
 
 /// Takes the error of `fields`.

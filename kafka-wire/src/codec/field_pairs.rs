@@ -6,7 +6,6 @@
 
 use core::fmt;
 
-use super::{Struct, struct_of};
 use crate::schema::StructSchema;
 
 /// What is done with the fields of two structs of one type.
@@ -21,30 +20,26 @@ enum Task<'f> {
 }
 
 impl FieldPairs<'_> {
-    /// Whether two structs have equal fields.
-    #[inline(never)]
-    pub fn eq<'de, T: Struct<'de>>(one: &T, other: &T) -> bool {
+    /// Whether all pairs that `list` gives are equal.
+    #[inline(always)]
+    pub(super) fn compare(list: impl FnOnce(&mut FieldPairs<'_>)) -> bool {
         let mut pairs = FieldPairs(Task::Compare(true));
-        one.pair(other, &mut pairs);
+        list(&mut pairs);
         matches!(pairs.0, Task::Compare(true))
     }
 
-    /// Whether a struct equals its default.
-    #[inline(never)]
-    pub fn is_default<'de, T: Struct<'de>>(value: &T) -> bool {
-        Self::eq(value, &T::default())
-    }
-
-    /// Prints a struct as `#[derive(Debug)]` does. The schema has the names of all fields but the one
-    /// with unknown tagged fields, which is `last`.
-    #[inline(never)]
-    pub fn fmt<'de, T: Struct<'de>>(
-        value: &T,
-        name: &str,
+    /// Prints the first of each pair, with the names in `schema`, and then with the name `last`.
+    pub(super) fn print(
+        mut to: fmt::DebugStruct<'_, '_>,
+        schema: &StructSchema,
         last: &str,
-        f: &mut fmt::Formatter<'_>,
+        list: &dyn Fn(&mut FieldPairs<'_>),
     ) -> fmt::Result {
-        print(f.debug_struct(name), struct_of::<T>(), last, &|pairs| value.pair(value, pairs))
+        let mut fields = schema.fields.iter();
+        list(&mut FieldPairs(Task::Print(&mut |value| {
+            to.field(fields.next().map_or(last, |field| field.name), value);
+        })));
+        to.finish()
     }
 
     /// The next field of both structs.
@@ -55,18 +50,4 @@ impl FieldPairs<'_> {
             Task::Print(print) => print(one),
         }
     }
-}
-
-/// The part of [`FieldPairs::fmt`] that is compiled only once.
-fn print(
-    mut to: fmt::DebugStruct<'_, '_>,
-    schema: &StructSchema,
-    last: &str,
-    list: &dyn Fn(&mut FieldPairs<'_>),
-) -> fmt::Result {
-    let mut fields = schema.fields.iter();
-    list(&mut FieldPairs(Task::Print(&mut |value| {
-        to.field(fields.next().map_or(last, |field| field.name), value);
-    })));
-    to.finish()
 }

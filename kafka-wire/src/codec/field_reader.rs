@@ -8,16 +8,17 @@ use super::Reader;
 use crate::error::DecodeError;
 use crate::schema::StructSchema;
 
+mod arrays;
 mod runs;
 mod structs;
 mod tags;
 mod values;
 
-pub use structs::decode_struct;
-pub(super) use structs::{
-    ReadFields, read_array, read_nullable_array, read_nullable_struct, read_reserved_elements,
-    read_root, read_struct, read_walked_elements,
+pub(super) use arrays::{
+    read_array, read_nullable_array, read_reserved_elements, read_walked_elements,
 };
+pub use structs::decode_struct;
+pub(super) use structs::{ReadFields, read_nullable_struct, read_root, read_struct};
 pub(super) use values::{read_nullable, read_value};
 
 /// The index for an error that is in the struct, not in one of its fields.
@@ -94,11 +95,14 @@ impl<'de> FieldReader<'de> {
         self.error = self.error.take().map(|error| error.at_index(element));
     }
 
-    /// Returns the reader or the error. `schema` is the schema of the outermost struct.
+    /// Returns the reader, or takes the error. `schema` is the schema of the outermost struct.
     #[inline(always)]
-    fn finish(self, schema: &'static StructSchema) -> Result<Reader<'de>, DecodeError> {
-        match self.error {
-            None => Ok(self.reader),
+    pub(super) fn finish(
+        &mut self,
+        schema: &'static StructSchema,
+    ) -> Result<&Reader<'de>, DecodeError> {
+        match self.error.take() {
+            None => Ok(&self.reader),
             Some(error) => Err(error.in_field(schema, self.field)),
         }
     }

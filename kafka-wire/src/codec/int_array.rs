@@ -165,7 +165,10 @@ impl<'de, T: IntElement> Codec<'de> for IntArray<'de, T> {
     #[inline(always)]
     fn encode(&self, writer: &mut Writer) -> Result<(), EncodeError> {
         writer.put_length(self.len())?;
-        writer.put_bytes(self.bytes);
+        // Many arrays are empty, and this saves them a call to `memcpy`.
+        if !self.bytes.is_empty() {
+            writer.put_bytes(self.bytes);
+        }
         Ok(())
     }
 

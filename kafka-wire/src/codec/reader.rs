@@ -265,6 +265,14 @@ impl<'de> Reader<'de> {
         self.memory = self.memory.saturating_add(bytes);
     }
 
+    /// Same as [`reserve`](Self::reserve), without an error.
+    #[inline(always)]
+    pub(super) fn try_reserve(&mut self, bytes: usize) -> bool {
+        let Some(memory) = self.memory.checked_sub(bytes) else { return false };
+        self.memory = memory;
+        true
+    }
+
     /// The bytes whose parts can be shared.
     pub(crate) fn whole(&self) -> Option<&'de Bytes> {
         self.shared

@@ -131,8 +131,13 @@ fn put_structs<'de, T: Codec<'de>>(elements: &[T], writer: &mut Writer, size: us
 /// which LLVM would vectorize.
 #[inline(always)]
 pub(super) fn put_numbers<'de, T: Codec<'de>>(elements: &[T], writer: &mut Writer) -> bool {
-    let (fours, mut rest) = elements.as_chunks::<4>();
-    let mut put = fours.iter().all(|elements| put_some(elements, writer));
+    let (mut rest, mut put) = (elements, true);
+    while let Some((four, others)) = rest.split_first_chunk::<4>() {
+        if !put_some(four, writer) {
+            return false;
+        }
+        rest = others;
+    }
     if let Some((two, one)) = rest.split_first_chunk::<2>() {
         put = put && put_some(two, writer);
         rest = one;

@@ -5,7 +5,7 @@ use alloc::string::String;
 use core::fmt;
 use core::ops::Deref;
 
-use kafka_text::{INLINE, Text};
+use kafka_text::Text;
 
 use super::{Codec, Methods, Nullable, Reader, Writer, null_is_a_length};
 use crate::error::{DecodeError, EncodeError};
@@ -147,6 +147,11 @@ macro_rules! string {
     )*) => {$(
         impl<'de> Codec<'de> for $rust {
             const TYPE: FieldType = FieldType::String;
+            #[allow(
+                clippy::extra_unused_lifetimes,
+                clippy::ptr_arg,
+                reason = "the signatures are those of `Methods`"
+            )]
             const METHODS: Methods<'de, Self> = {
                 #[inline(always)]
                 fn decode_flexible<'de>(
@@ -226,10 +231,8 @@ string! {
     impl KafkaString = |reader, length, before| match reader.inline_text(length) {
             Some(text) => Ok(KafkaString(text)),
             None => {
-                let text = reader.str_of(length, before)?;
-                if text.len() > INLINE {
-                    reader.reserve(text.len() + COUNTS)?;
-                }
+                let text = reader.long_str_of(length, before)?;
+                reader.reserve(text.len() + COUNTS)?;
                 Ok(KafkaString::from(text))
             }
         },

@@ -1,5 +1,7 @@
 //! What the derive implements for a struct.
 
+use core::fmt;
+
 use super::{
     Block, BlockMut, Codec, FieldPairs, FieldReader, FieldWriter, Reader, WireLayout, Writer,
 };
@@ -51,6 +53,26 @@ pub trait Struct<'de>: Codec<'de> {
 
     /// With the key `std_traits`: lists the fields of two structs, for `Debug` and `PartialEq`.
     fn pair(&self, _: &Self, _: &mut FieldPairs<'_>) {}
+
+    /// Whether two structs have equal fields, by `pair`.
+    #[inline(never)]
+    fn eq(&self, other: &Self) -> bool {
+        FieldPairs::compare(|pairs| self.pair(other, pairs))
+    }
+
+    /// Whether the struct equals its default, by `pair`.
+    #[inline(never)]
+    fn is_default(&self) -> bool {
+        self.eq(&Self::default())
+    }
+
+    /// Prints the struct as `#[derive(Debug)]` does, by `pair`. The field `kept` has the unknown tagged fields.
+    #[inline(never)]
+    fn fmt(&self, name: &str, kept: &str, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        FieldPairs::print(f.debug_struct(name), struct_of::<Self>(), kept, &|pairs| {
+            self.pair(self, pairs)
+        })
+    }
 }
 
 /// The schema of `T`, which must be a struct.

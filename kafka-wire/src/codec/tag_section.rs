@@ -26,16 +26,7 @@ pub trait TagSection: Sized {
     fn decode(reader: &mut Reader<'_>) -> Result<Self, DecodeError>;
 
     /// Encodes a section without known tags, in a flexible version.
-    #[inline(always)]
-    fn encode(&self, writer: &mut Writer) -> Result<(), EncodeError> {
-        match self.kept() {
-            Some(kept) => writer.unknown_tagged_fields(kept),
-            None => {
-                writer.no_tagged_fields();
-                Ok(())
-            }
-        }
-    }
+    fn encode(&self, writer: &mut Writer) -> Result<(), EncodeError>;
 
     /// Whether there are no unknown tagged fields.
     #[inline(always)]
@@ -52,13 +43,7 @@ pub trait TagSection: Sized {
     }
 
     /// Writes a section without known tags, if the version has one.
-    #[inline(never)]
-    fn write(&self, fields: &mut FieldWriter) {
-        match self.kept() {
-            Some(kept) if !kept.is_empty() => fields.unknown_section(kept),
-            _ => fields.no_tagged_fields(),
-        }
-    }
+    fn write(&self, fields: &mut FieldWriter);
 
     /// Reads the nonempty section of a struct of `schema`. `known` gets the index of each known field.
     #[inline(always)]
@@ -107,6 +92,19 @@ impl TagSection for TaggedFields {
     fn decode(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         reader.unknown_tagged_fields()
     }
+
+    #[inline(always)]
+    fn encode(&self, writer: &mut Writer) -> Result<(), EncodeError> {
+        writer.unknown_tagged_fields(self)
+    }
+
+    #[inline(never)]
+    fn write(&self, fields: &mut FieldWriter) {
+        match self.is_empty() {
+            true => fields.no_tagged_fields(),
+            false => fields.unknown_section(self),
+        }
+    }
 }
 
 /// Stands for the field in a struct that skips unknown tagged fields.
@@ -133,5 +131,16 @@ impl TagSection for NoTaggedFields {
     #[inline(always)]
     fn decode(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         reader.skip_tagged_fields().map(|()| Self)
+    }
+
+    #[inline(always)]
+    fn encode(&self, writer: &mut Writer) -> Result<(), EncodeError> {
+        writer.no_tagged_fields();
+        Ok(())
+    }
+
+    #[inline(always)]
+    fn write(&self, fields: &mut FieldWriter) {
+        fields.no_tagged_fields();
     }
 }

@@ -124,16 +124,18 @@ impl Writer {
     /// Writes `bytes`.
     #[inline(always)]
     pub fn put_slice(&mut self, bytes: &[u8]) {
-        while !self.put_in_room(bytes) {
-            self.grow(bytes.len());
-        }
+        self.reserve(bytes.len());
+        let is_put = self.put_in_room(bytes);
+        debug_assert!(is_put);
     }
 
-    /// Makes room for `length` more bytes.
+    /// Makes room for `length` more bytes. LLVM merges this check with that of the next write.
     #[inline(always)]
-    fn grow(&mut self, length: usize) {
-        let roomy = grow(self.take(), length);
-        self.restore(roomy);
+    fn reserve(&mut self, length: usize) {
+        if !self.has_room(length) {
+            let roomy = grow(self.take(), length);
+            self.restore(roomy);
+        }
     }
 
     /// Writes `bytes` and a text without its length.
@@ -195,9 +197,7 @@ impl Writer {
             }
             return fixed;
         }
-        if !self.has_room(length) {
-            self.grow(length);
-        }
+        self.reserve(length);
         write(self)
     }
 

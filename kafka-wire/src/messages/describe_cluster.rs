@@ -6,7 +6,7 @@ use crate::{ErrorCode, KafkaMessage, KafkaString, TaggedFields};
 
 /// Sent by an admin client to learn the cluster id, the controller, and all brokers or controllers.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(inline, std_traits)]
 #[kafka(request, api_key = 60, versions = "0-2", flexible = "0+")]
 #[kafka(listeners(broker, controller), response = DescribeClusterResponse)]
 pub struct DescribeClusterRequest {
@@ -24,7 +24,7 @@ pub struct DescribeClusterRequest {
 
 /// The cluster and its nodes.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(inline, std_traits)]
 #[kafka(response, api_key = 60, versions = "0-2", flexible = "0+")]
 pub struct DescribeClusterResponse {
     /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
@@ -56,7 +56,7 @@ pub struct DescribeClusterResponse {
 
 /// One broker or controller of the cluster.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(inline, std_traits)]
 pub struct DescribeClusterBroker {
     /// Node id of the broker or controller.
     #[kafka(map_key, entity = "brokerId")]

@@ -152,13 +152,14 @@ impl core::error::Error for RequestError {}
 /// The version of the response that every client can decode.
 #[derive(KafkaMessage)]
 #[kafka(response, api_key = 18, versions = "0", flexible = "none", name = "ApiVersionsResponse")]
+#[kafka(optimize_for = code_size, inline)]
 struct ApiVersionsV0 {
     error_code: ErrorCode,
     api_keys: Vec<ApiVersionV0>,
 }
 
 #[derive(KafkaMessage)]
-#[kafka(name = "ApiVersion")]
+#[kafka(name = "ApiVersion", optimize_for = code_size, inline)]
 struct ApiVersionV0 {
     #[kafka(map_key)]
     api_key: ApiKey,

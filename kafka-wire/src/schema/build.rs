@@ -1,6 +1,5 @@
 //! The builder functions with which the derive writes a schema. Each call states one attribute.
 
-use super::lookup::largest_min_size;
 use super::{
     DefaultValue, EntityType, FieldSchema, FieldType, HeaderVersion, Listener, MessageKind,
     MessageSchema, StructSchema,
@@ -67,8 +66,7 @@ impl StructSchema {
     #[must_use]
     #[inline]
     pub const fn new(name: &'static str, fields: &'static [FieldSchema]) -> Self {
-        let largest_min_size = largest_min_size(fields);
-        Self { name, versions: VersionRange::ALL, fields, docs: "", largest_min_size }
+        Self { name, versions: VersionRange::ALL, fields, docs: "" }
     }
 
     #[must_use]

@@ -18,11 +18,14 @@ pub(crate) const fn min_size(schema: &StructSchema, version: i16, flexible: bool
     size
 }
 
-/// A size that no minimum of the struct exceeds in any flexible version, and whether it is the minimum
-/// in all of them.
+/// A size that no minimum of the struct exceeds in any version that is `flexible`, or in any that is not,
+/// and whether it is the minimum in all of them. If the struct may have no bytes, the size is the largest
+/// number, because a count of such elements needs more than a check: see `Reader::nullable_count`.
 #[must_use]
-pub(crate) const fn largest_flexible_size(schema: &StructSchema) -> (usize, bool) {
-    let (mut size, mut exact) = (1, true);
+#[inline]
+pub(crate) const fn largest_min_size(schema: &StructSchema, flexible: bool) -> (u32, bool) {
+    // The byte for the number of tagged fields.
+    let (mut size, mut exact, mut has_bytes) = (flexible as u32, true, flexible);
     let mut rest = schema.fields;
     while let [field, others @ ..] = rest {
         rest = others;
@@ -30,21 +33,24 @@ pub(crate) const fn largest_flexible_size(schema: &StructSchema) -> (usize, bool
         if field.tag.is_some() && field.tagged_versions.min() <= field.versions.min() {
             continue;
         }
-        let always = field.versions.min() == 0 && field.versions.is_open_ended();
-        exact &= always && field.tag.is_none();
-        size += match &field.ty {
+        let always =
+            field.tag.is_none() && field.versions.min() == 0 && field.versions.is_open_ended();
+        has_bytes |= always;
+        #[allow(clippy::cast_possible_truncation, reason = "at most the width of a UUID")]
+        let (of_field, is_constant) = match &field.ty {
             FieldType::Struct(schema) => {
-                let (size, always) = largest_flexible_size(schema);
-                exact &= always && field.nullable_versions.is_empty();
-                size
+                let (size, exact) = largest_min_size(schema, flexible);
+                (size, exact && field.nullable_versions.is_empty())
             }
             ty => {
-                exact &= field.flexible_versions.is_none();
-                ty.primitive().min_size(field.flexible_versions.is_none())
+                let follows = field.flexible_versions.is_none();
+                (ty.primitive().min_size(flexible && follows) as u32, follows)
             }
         };
+        size = size.saturating_add(of_field);
+        exact &= always && is_constant;
     }
-    (size, exact)
+    if has_bytes { (size, exact) } else { (u32::MAX, false) }
 }
 
 impl FieldType {

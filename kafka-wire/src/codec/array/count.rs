@@ -2,7 +2,7 @@
 
 use crate::codec::{Codec, MethodsOf, Reader, one_of, struct_of};
 use crate::error::DecodeError;
-use crate::schema::{StructSchema, largest_flexible_size, min_size};
+use crate::schema::{StructSchema, largest_min_size, min_size};
 
 /// Reads the count of an array of `T`, and checks that the remaining bytes can hold the elements.
 #[inline(always)]
@@ -48,7 +48,8 @@ fn count_of_structs<'de, T: Codec<'de>>(
     }
     let before = reader.remaining();
     let Some(count) = reader.length_in(true)? else { return Ok(None) };
-    let (size, exact) = const { largest_flexible_size(struct_of::<T>()) };
+    let (size, exact) = const { largest_min_size(struct_of::<T>(), true) };
+    let size = size as usize;
     if count.checked_mul(size).is_some_and(|bytes| bytes <= reader.remaining()) {
         return Ok(Some(count));
     }

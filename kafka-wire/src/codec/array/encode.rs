@@ -67,6 +67,9 @@ fn encode_fixed_elements<'de, T: Codec<'de>>(
     writer: &mut Writer,
     flexible: bool,
 ) -> Result<(), EncodeError> {
+    if elements.is_empty() {
+        return Ok(());
+    }
     if writer.version() < T::FIXED_FROM {
         return encode_elements_of_any_size(elements, writer, flexible);
     }
@@ -148,12 +151,18 @@ fn put_each<'de, T: Codec<'de>>(
         }
     };
     let mut result = Ok(());
-    for (index, element) in elements.iter().enumerate() {
-        writer.set_version(version, flexible);
-        let encode = one_of!(T::STRAIGHT, T::ENCODE_FLEXIBLE, T::encode);
-        if let Err(error) = encode(element, writer) {
-            result = Err(error.at_index(index));
-            break;
+    // The test for the end comes last, so that LLVM turns each error into a jump out of the loop.
+    let mut rest = elements.iter();
+    if let Some(mut element) = rest.next() {
+        loop {
+            writer.set_version(version, flexible);
+            let encode = one_of!(T::STRAIGHT, T::ENCODE_FLEXIBLE, T::encode);
+            if let Err(error) = encode(element, writer) {
+                result = Err(error.at_index(index_of(element, elements)));
+                break;
+            }
+            let Some(next) = rest.next() else { break };
+            element = next;
         }
     }
     if !T::NESTED {
@@ -161,4 +170,12 @@ fn put_each<'de, T: Codec<'de>>(
         outer.restore(end);
     }
     result
+}
+
+/// The index of an element, from its address, so that the loop needs no counter.
+#[inline(always)]
+fn index_of<T>(element: &T, elements: &[T]) -> usize {
+    let offset = core::ptr::from_ref(element).addr() - elements.as_ptr().addr();
+    // Elements without a size are all equal, so the first one fails.
+    offset.checked_div(size_of::<T>()).unwrap_or_default()
 }

@@ -1,10 +1,8 @@
-//! Structs and arrays of them.
-
-use alloc::vec::Vec;
+//! Structs.
 
 use super::{FieldReader, Null};
 use crate::codec::{Codec, MethodsOf, Reader, struct_of};
-use crate::error::{DecodeError, DecodeErrorKind};
+use crate::error::DecodeError;
 use crate::schema::StructSchema;
 
 /// A struct as a trait object, so that the code for whole messages is compiled only once.
@@ -18,16 +16,17 @@ impl<'de, T: Codec<'de>> ReadFields<'de> for T {
     }
 }
 
-/// Reads an outermost struct, and returns the cursor after it.
-#[inline(always)]
+/// Reads an outermost struct.
+#[inline]
 pub(in crate::codec) fn read_root<'de>(
     schema: &'static StructSchema,
     value: &mut dyn ReadFields<'de>,
-    reader: Reader<'de>,
-) -> Result<Reader<'de>, DecodeError> {
-    let mut fields = FieldReader::new(reader);
+    reader: &mut Reader<'de>,
+) -> Result<(), DecodeError> {
+    let mut fields = FieldReader::new(reader.clone());
     value.read_fields(&mut fields);
-    fields.finish(schema)
+    reader.restore(fields.finish(schema)?);
+    Ok(())
 }
 
 /// [`Codec::decode`] for a struct, by the walk.
@@ -36,7 +35,7 @@ pub fn decode_struct<'de, T: Codec<'de>>(reader: &mut Reader<'de>) -> Result<T, 
     let mut value = T::default();
     let mut fields = FieldReader::new(reader.clone());
     T::READ_FIELDS(&mut value, &mut fields);
-    reader.restore(&fields.finish(const { struct_of::<T>() })?);
+    reader.restore(fields.finish(const { struct_of::<T>() })?);
     Ok(value)
 }
 
@@ -69,118 +68,4 @@ pub(in crate::codec) fn read_nullable_struct<'de, T: Codec<'de>>(
         Ok(false) => *place = None,
         Err(error) => fields.fail(error, index),
     }
-}
-
-/// Reads an array of structs, which is field `index`.
-#[inline(always)]
-pub(in crate::codec) fn read_array<'de, T: Codec<'de>>(
-    value: &mut Vec<T>,
-    fields: &mut FieldReader<'de>,
-    index: u16,
-) {
-    if let Some(count) = fields.struct_count(const { struct_of::<T>() }, index, Null::Never) {
-        read_elements(value, count, fields, index);
-    }
-}
-
-impl FieldReader<'_> {
-    /// Reads the count of an array of structs, which is field `index`. `None` is null, or an error
-    /// that is kept. This is compiled only once, so each array adds little more than its loop.
-    #[inline(never)]
-    fn struct_count(
-        &mut self,
-        schema: &'static StructSchema,
-        index: u16,
-        null: Null,
-    ) -> Option<usize> {
-        let offset = self.reader.offset();
-        match self.reader.struct_count(schema) {
-            Ok(None) if null == Null::Never => {
-                self.fail(DecodeError::new(DecodeErrorKind::UnexpectedNull, offset), index);
-                None
-            }
-            Ok(count) => count,
-            Err(error) => {
-                self.fail(error, index);
-                None
-            }
-        }
-    }
-}
-
-/// Same as [`read_array`], for an `Option`.
-#[inline(always)]
-pub(in crate::codec) fn read_nullable_array<'de, T: Codec<'de>>(
-    place: &mut Option<Vec<T>>,
-    fields: &mut FieldReader<'de>,
-    index: u16,
-    null: Null,
-) {
-    *place = fields.struct_count(const { struct_of::<T>() }, index, null).map(|count| {
-        let mut elements = Vec::new();
-        read_elements(&mut elements, count, fields, index);
-        elements
-    });
-}
-
-/// Reads `count` structs into an empty array. The caller has checked that the bytes can hold them.
-#[inline(always)]
-fn read_elements<'de, T: Codec<'de>>(
-    elements: &mut Vec<T>,
-    count: usize,
-    fields: &mut FieldReader<'de>,
-    index: u16,
-) {
-    if let Err(error) = fields.reader.reserve(count.saturating_mul(size_of::<T>())) {
-        return fields.fail(error, index);
-    }
-    read_reserved(elements, count, fields, index);
-}
-
-/// Same as [`read_elements`], after the memory was charged.
-#[inline(always)]
-fn read_reserved<'de, T: Codec<'de>>(
-    elements: &mut Vec<T>,
-    count: usize,
-    fields: &mut FieldReader<'de>,
-    index: u16,
-) {
-    // Creates all elements in their final place, so that no `push` checks the capacity.
-    elements.reserve_exact(count);
-    elements.extend((0..count).map(|_| T::default()));
-    let elements = elements.as_mut_slice();
-    let mut at = 0;
-    while let Some(element) = elements.get_mut(at) {
-        T::READ_FIELDS(element, fields);
-        if fields.error.is_some() {
-            return fields.fail_in_element(const { struct_of::<T>() }, at, index);
-        }
-        at += 1;
-    }
-}
-
-/// Same as [`read_elements`], for a caller with a `Reader` instead of a `FieldReader`.
-#[inline(always)]
-pub(in crate::codec) fn read_walked_elements<'de, T: Codec<'de>>(
-    reader: &mut Reader<'de>,
-    count: usize,
-) -> Result<Vec<T>, DecodeError> {
-    reader.reserve(count.saturating_mul(size_of::<T>()))?;
-    read_reserved_elements(reader, count)
-}
-
-/// Same as [`read_walked_elements`], after the memory was charged.
-#[inline(never)]
-pub(in crate::codec) fn read_reserved_elements<'de, T: Codec<'de>>(
-    reader: &mut Reader<'de>,
-    count: usize,
-) -> Result<Vec<T>, DecodeError> {
-    let mut elements = Vec::new();
-    let mut fields = FieldReader::new(reader.clone());
-    read_reserved(&mut elements, count, &mut fields, super::NO_FIELD);
-    match fields.error {
-        None => reader.restore(&fields.reader),
-        Some(error) => return Err(error),
-    }
-    Ok(elements)
 }

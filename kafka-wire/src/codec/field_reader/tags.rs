@@ -101,5 +101,5 @@ fn read_tags<'de, T: Struct<'de>>(
     let mut fields = FieldReader::new(reader);
     value.read_tags(&mut fields);
     let reader = fields.finish(const { struct_of::<T>() })?;
-    Ok((value, reader))
+    Ok((value, reader.clone()))
 }

@@ -1,5 +1,7 @@
 //! Structs and arrays of them.
 
+#![allow(clippy::ptr_arg, reason = "the signatures are those of `Methods`")]
+
 use alloc::vec::Vec;
 
 use super::FieldWriter;
@@ -103,13 +105,14 @@ fn write_elements<'de, T: Codec<'de>>(elements: &[T], fields: &mut FieldWriter, 
     if fields.failed.is_some() {
         return;
     }
-    let mut at = 0;
-    while let Some(element) = elements.get(at) {
+    let mut rest = elements;
+    while let [element, others @ ..] = rest {
         T::WRITE_FIELDS(element, fields);
         if fields.failed.is_some() {
+            let at = elements.len() - rest.len();
             return fields.fail_in_element(const { struct_of::<T>() }, at, index);
         }
-        at += 1;
+        rest = others;
     }
 }
 

@@ -27,24 +27,36 @@ pub(in crate::codec) fn write_values<'de, T: Codec<'de>>(
     fields: &mut FieldWriter,
     index: u16,
 ) {
-    fields.put_count(elements.len(), index);
-    for (at, element) in elements.iter().enumerate() {
+    if !fields.writer.put_short_length(elements.len()) {
+        return write_any_values(elements, fields, index, None);
+    }
+    let mut rest = elements.as_slice();
+    while let [element, others @ ..] = rest {
         if !T::ENCODE_IN_ROOM(element, &mut fields.writer) {
-            write_any_element(element, fields, at, index);
+            return write_any_values(elements, fields, index, Some(elements.len() - rest.len()));
         }
+        rest = others;
     }
 }
 
-#[cold]
+/// Writes the rest of an array, after the count and some elements if these are `written`. Out of line,
+/// so that the caller needs no stack frame.
 #[inline(never)]
-fn write_any_element<'de, T: Codec<'de>>(
-    element: &T,
+fn write_any_values<'de, T: Codec<'de>>(
+    elements: &[T],
     fields: &mut FieldWriter,
-    at: usize,
     index: u16,
+    written: Option<usize>,
 ) {
-    if let Err(error) = element.encode(&mut fields.writer) {
-        fields.fail(error.at_index(at), index);
+    if written.is_none() {
+        fields.put_count(elements.len(), index);
+    }
+    let mut at = written.unwrap_or_default();
+    while let Some(element) = elements.get(at) {
+        if let Err(error) = element.encode(&mut fields.writer) {
+            return fields.fail(error.at_index(at), index);
+        }
+        at += 1;
     }
 }
 

@@ -184,19 +184,34 @@ impl<'de> Reader<'de> {
         Ok(text)
     }
 
-    /// Same as [`str_of`](Self::str_of), if the text is ASCII and short enough for an inline string.
+    /// Same as [`str_of`](Self::str_of), if the text is valid and short enough for an inline string.
     /// Otherwise, nothing is read.
     #[inline(always)]
     pub(in crate::codec) fn inline_text(&mut self, length: usize) -> Option<Text> {
         if length == 0 {
             return Some(Text::new());
         }
-        let text = match Text::from_ascii_prefix(self.rest, length) {
-            Some(text) => text,
-            None => near_end(self.rest, length)?,
-        };
-        self.rest = self.rest.get(length..).unwrap_or_default();
+        // Each path advances by itself: here LLVM knows that the bytes suffice.
+        if let Some(text) = Text::from_ascii_prefix(self.rest, length) {
+            self.rest = self.rest.get(length..).unwrap_or_default();
+            return Some(text);
+        }
+        let (bytes, rest) = self.rest.split_at_checked(length)?;
+        let text = Text::from_short_utf8(bytes)?;
+        self.rest = rest;
         Some(text)
+    }
+
+    /// Same as [`str_of`](Self::str_of), without the inlined code for short text.
+    #[inline(always)]
+    pub(in crate::codec) fn long_str_of(
+        &mut self,
+        length: usize,
+        before: usize,
+    ) -> Result<&'de str, DecodeError> {
+        let text = any_text(self.rest, length, before, self.end)?;
+        self.rest = self.rest.get(length..).unwrap_or_default();
+        Ok(text)
     }
 
     /// Reads a string that cannot be null.
@@ -238,8 +253,19 @@ impl<'de> Reader<'de> {
         element: usize,
         flexible: bool,
     ) -> Result<Option<usize>, DecodeError> {
+        self.nullable_count_by(|_| element, flexible)
+    }
+
+    /// Same as [`nullable_count`](Self::nullable_count). Null needs no size of an `element`.
+    #[inline(always)]
+    pub(in crate::codec) fn nullable_count_by(
+        &mut self,
+        element: impl FnOnce(&Self) -> usize,
+        flexible: bool,
+    ) -> Result<Option<usize>, DecodeError> {
         let before = self.rest.len();
         let Some(count) = self.length_in(flexible)? else { return Ok(None) };
+        let element = element(self);
         // An element without bytes counts as one byte, as in Kafka, so that a count is never free.
         let smallest = element.max(1);
         match count.checked_mul(smallest) {
@@ -334,10 +360,4 @@ fn any_text(rest: &[u8], length: usize, before: usize, end: usize) -> Result<&st
         Some(text) => Ok(text),
         None => core::str::from_utf8(bytes).map_err(|error| not_utf8(error, before, end)),
     }
-}
-
-/// Reads short ASCII text with few bytes after it.
-#[inline(never)]
-fn near_end(rest: &[u8], length: usize) -> Option<Text> {
-    Text::from_ascii(rest.get(..length)?)
 }

@@ -9,6 +9,22 @@ use crate::tagged::TaggedFields;
 
 #[doc(hidden)]
 impl<'de> Reader<'de> {
+    /// Decodes field `index` of `schema`, which has its own flexible versions. `compact` says if this
+    /// version is one of them.
+    #[inline(always)]
+    pub fn in_own_lengths<T>(
+        &mut self,
+        compact: bool,
+        schema: &'static StructSchema,
+        index: u16,
+        decode: impl FnOnce(&mut Self) -> Result<T, DecodeError>,
+    ) -> Result<T, DecodeError> {
+        self.flexible = compact;
+        let result = decode(self);
+        self.flexible = true;
+        result.map_err(|error| error.in_field(schema, index))
+    }
+
     /// Takes the next `WIDTH` bytes. They hold the fixed-width fields of `schema` from `first` on.
     #[inline(always)]
     pub fn block<const WIDTH: usize>(

@@ -92,8 +92,22 @@ impl<'de> Reader<'de> {
     }
 
     /// Reads the next tag and its value. `previous` is the tag before it.
-    #[inline]
+    #[inline(always)]
     fn tagged_field(&mut self, previous: Option<u32>) -> Result<(u32, &'de [u8]), DecodeError> {
+        // Nearly every tag and size takes one byte.
+        if let [tag @ ..0x80, size @ ..0x80, ref rest @ ..] = *self.rest
+            && previous.is_none_or(|previous| previous < tag.into())
+            && let Some((value, rest)) = rest.split_at_checked(size.into())
+        {
+            self.rest = rest;
+            return Ok((tag.into(), value));
+        }
+        self.any_tagged_field(previous)
+    }
+
+    #[cold]
+    #[inline(never)]
+    fn any_tagged_field(&mut self, previous: Option<u32>) -> Result<(u32, &'de [u8]), DecodeError> {
         let tag = match self.tag(previous) {
             Ok(tag) => tag,
             Err(error) => return Err(error.inside(PathSegment::TaggedFields)),

@@ -65,7 +65,7 @@ impl Writer {
             self.put_array(length.to_be_bytes());
             return Ok(());
         }
-        if self.put_short_uvarint(length.saturating_add(1)) {
+        if length < usize::MAX && self.put_short_uvarint(length + 1) {
             return Ok(());
         }
         let (writer, result) = put_any_length(self.take(), length);
@@ -99,12 +99,12 @@ impl Writer {
         match self.flexible {
             _ if length >= 0x7f => false,
             true => self.put_in_room(&[low + 1]),
-            false => self.put_in_room(&[0, 0, 0, low]),
+            false => self.put_in_room(&u32::from(low).to_be_bytes()),
         }
     }
 
     /// Writes bytes after their length, if they are short and there is room. The length takes one
-    /// byte if `flexible`, else `OLD`.
+    /// byte if `flexible`, else `OLD`, which is 2 or 4.
     #[inline(always)]
     pub(in crate::codec) fn put_short<const OLD: usize>(
         &mut self,
@@ -113,20 +113,12 @@ impl Writer {
     ) -> bool {
         // For up to 126 bytes, the last byte of the length is its whole value.
         let [length, ..] = bytes.len().to_le_bytes();
-        if bytes.len() >= 0x7f || !self.has_room(OLD + bytes.len()) {
-            return false;
+        match (flexible, OLD) {
+            _ if bytes.len() >= 0x7f => false,
+            (true, _) => self.buf.append_prefixed([length + 1], bytes),
+            (false, 2) => self.buf.append_prefixed(u16::from(length).to_be_bytes(), bytes),
+            (false, _) => self.buf.append_prefixed(u32::from(length).to_be_bytes(), bytes),
         }
-        let prefixed = match flexible {
-            true => self.put_in_room(&[length + 1]),
-            false => {
-                let mut size = [0; OLD];
-                if let Some(last) = size.last_mut() {
-                    *last = length;
-                }
-                self.put_in_room(&size)
-            }
-        };
-        prefixed && self.put_in_room(bytes)
     }
 
     /// Writes a string: its length, an int16 or in flexible versions a uvarint of it plus 1, and
@@ -245,9 +237,22 @@ impl Writer {
         self.insert_count(start, count)
     }
 
-    #[cold]
+    /// Nearly every larger count takes two bytes, for which this makes one call instead of three.
     #[inline(never)]
     fn insert_count(&mut self, start: usize, count: usize) -> Result<(), EncodeError> {
+        if count >= 0x4000 || !matches!(self.target, Target::Buffer) || !self.put_in_room(&[0]) {
+            return self.insert_any_count(start, count);
+        }
+        let [low, high, ..] = count.to_le_bytes();
+        let end = self.buf.len() - 1;
+        self.buf.copy_within(start..end, start + 1);
+        self.patch(start - 1, &[low | 0x80, high << 1 | low >> 7]);
+        Ok(())
+    }
+
+    #[cold]
+    #[inline(never)]
+    fn insert_any_count(&mut self, start: usize, count: usize) -> Result<(), EncodeError> {
         let Ok(count) = i32::try_from(count) else { return Err(too_large(count)) };
         let count = count.cast_unsigned();
         let more = uvarint_len(count) - 1;

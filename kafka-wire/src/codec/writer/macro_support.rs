@@ -11,12 +11,31 @@ use crate::tagged::TaggedFields;
 
 #[doc(hidden)]
 impl Writer {
+    /// Encodes field `index` of `schema`, which has its own flexible versions. `compact` says if this
+    /// version is one of them.
+    #[inline(always)]
+    pub fn in_own_lengths(
+        &mut self,
+        compact: bool,
+        schema: &'static StructSchema,
+        index: u16,
+        encode: impl FnOnce(&mut Self) -> Result<(), EncodeError>,
+    ) -> Result<(), EncodeError> {
+        self.flexible = compact;
+        let result = encode(self);
+        self.flexible = true;
+        result.map_err(|error| error.in_field(schema, index))
+    }
+
     /// Writes the `WIDTH` bytes that `fill` puts into a block.
     #[inline(always)]
     pub fn block<const WIDTH: usize>(&mut self, fill: impl FnOnce(&mut BlockMut<'_>)) {
+        // First, so that no field occupies a register during the call that grows the buffer.
+        self.reserve(WIDTH);
         let mut bytes = [0; WIDTH];
         fill(&mut BlockMut::new(&mut bytes));
-        self.put_array(bytes);
+        let is_put = self.put_in_room(&bytes);
+        debug_assert!(is_put);
     }
 
     /// Field `index` of `schema` is not in this version, which is an error unless it `is_default`.

@@ -1,0 +1,144 @@
+//! Arrays of structs.
+
+use alloc::vec::Vec;
+
+use super::{FieldReader, NO_FIELD, Null};
+use crate::codec::{Codec, MethodsOf, Reader, struct_of};
+use crate::error::DecodeError;
+use crate::schema::{StructSchema, largest_min_size, min_size};
+
+/// What is needed to check a count of structs, so that this code is compiled only once.
+struct Element {
+    schema: &'static StructSchema,
+    /// For old versions and for flexible ones: if a count fits into the bytes with this size, it fits
+    /// with the smallest size in each such version.
+    sizes: [u32; 2],
+    memory: usize,
+}
+
+impl Element {
+    const fn of<'de, T: Codec<'de>>() -> Self {
+        let schema = struct_of::<T>();
+        let sizes = [largest_min_size(schema, false).0, largest_min_size(schema, true).0];
+        Self { schema, sizes, memory: size_of::<T>() }
+    }
+}
+
+/// Reads an array of structs, which is field `index`.
+#[inline(always)]
+pub(in crate::codec) fn read_array<'de, T: Codec<'de>>(
+    value: &mut Vec<T>,
+    fields: &mut FieldReader<'de>,
+    index: u16,
+) {
+    if let Some(count @ 1..) = fields.count(const { &Element::of::<T>() }, index, Null::Never) {
+        read_elements(value, count, fields, index);
+    }
+}
+
+/// Same as [`read_array`], for an `Option`.
+#[inline(always)]
+pub(in crate::codec) fn read_nullable_array<'de, T: Codec<'de>>(
+    place: &mut Option<Vec<T>>,
+    fields: &mut FieldReader<'de>,
+    index: u16,
+    null: Null,
+) {
+    match fields.count(const { &Element::of::<T>() }, index, null) {
+        Some(count) => read_elements(place.get_or_insert_default(), count, fields, index),
+        None => *place = None,
+    }
+}
+
+impl FieldReader<'_> {
+    /// Reads the count of field `index`, and charges the memory of the elements. `None` is null, or an
+    /// error that is kept. Nearly every count is small and passes a check that needs no stack frame.
+    #[inline(never)]
+    fn count(&mut self, element: &Element, index: u16, null: Null) -> Option<usize> {
+        let [old, flexible] = element.sizes;
+        let (count, size, rest) = match (self.reader.is_flexible(), self.reader.peek()) {
+            (true, [count @ 1..0x80, rest @ ..]) => (*count - 1, flexible, rest),
+            (false, [0, 0, 0, count, rest @ ..]) => (*count, old, rest),
+            _ => return self.any_count(element, index, null),
+        };
+        if u64::from(count) * u64::from(size) <= rest.len() as u64
+            && self.reader.try_reserve(element.memory.saturating_mul(count.into()))
+        {
+            self.reader.set_rest(rest);
+            return Some(count.into());
+        }
+        self.any_count(element, index, null)
+    }
+
+    /// Same as [`count`](Self::count), with the smallest size in this version.
+    #[inline(never)]
+    fn any_count(&mut self, element: &Element, index: u16, null: Null) -> Option<usize> {
+        let reader = &mut self.reader;
+        let before = reader.remaining();
+        let smallest =
+            |reader: &Reader<'_>| min_size(element.schema, reader.version(), reader.is_flexible());
+        let error = match reader.nullable_count_by(smallest, reader.is_flexible()) {
+            Ok(None) if null == Null::Never => reader.null_since(before),
+            Ok(None) => return None,
+            Ok(Some(count)) => match reader.reserve(count.saturating_mul(element.memory)) {
+                Ok(()) => return Some(count),
+                Err(error) => error,
+            },
+            Err(error) => error,
+        };
+        self.fail(error, index);
+        None
+    }
+}
+
+/// Reads `count` structs into an array without memory. The caller has checked that the bytes can hold
+/// them, and has charged their memory.
+#[inline(always)]
+fn read_elements<'de, T: Codec<'de>>(
+    place: &mut Vec<T>,
+    count: usize,
+    fields: &mut FieldReader<'de>,
+    index: u16,
+) {
+    // The old array is the field's default. Dropping it would compile a loop over its elements here.
+    debug_assert!(place.is_empty());
+    core::mem::forget(core::mem::replace(place, kafka_text::defaults(count)));
+    let mut elements = place.as_mut_slice();
+    while let [element, rest @ ..] = elements {
+        T::READ_FIELDS(element, fields);
+        if fields.error.is_some() {
+            return fields.fail_in_element(
+                const { struct_of::<T>() },
+                count - rest.len() - 1,
+                index,
+            );
+        }
+        elements = rest;
+    }
+}
+
+/// Reads `count` structs, for a caller with a `Reader` instead of a `FieldReader`.
+#[inline(always)]
+pub(in crate::codec) fn read_walked_elements<'de, T: Codec<'de>>(
+    reader: &mut Reader<'de>,
+    count: usize,
+) -> Result<Vec<T>, DecodeError> {
+    reader.reserve(count.saturating_mul(size_of::<T>()))?;
+    read_reserved_elements(reader, count)
+}
+
+/// Same as [`read_walked_elements`], after the memory was charged.
+#[inline(never)]
+pub(in crate::codec) fn read_reserved_elements<'de, T: Codec<'de>>(
+    reader: &mut Reader<'de>,
+    count: usize,
+) -> Result<Vec<T>, DecodeError> {
+    let mut elements = Vec::new();
+    let mut fields = FieldReader::new(reader.clone());
+    read_elements(&mut elements, count, &mut fields, NO_FIELD);
+    match fields.error {
+        None => reader.restore(&fields.reader),
+        Some(error) => return Err(error),
+    }
+    Ok(elements)
+}
