@@ -48,6 +48,10 @@ impl<T: RequestCodec<'static>> Known<T> {
     pub const SCHEMAS: (&'static MessageSchema, &'static MessageSchema) = T::SCHEMAS;
 }
 
+impl<T: RecordCodec<'static>> Known<T> {
+    pub const MESSAGE: &'static MessageSchema = T::MESSAGE;
+}
+
 impl<T> Known<Option<T>> {
     pub const IS_PLACED: bool = true;
 }
@@ -76,6 +80,8 @@ pub trait Unknown {
             &MessageSchema::new(MessageKind::Data, VersionRange::NONE, StructSchema::EMPTY);
         (NONE, NONE)
     };
+    /// The schema of a record's message; a message without a name for any other type.
+    const MESSAGE: &'static MessageSchema = Self::SCHEMAS.0;
     /// Whether the type has the derive.
     const IS_DERIVED: bool = false;
     /// Whether a pair is one of two equal types.

@@ -1,12 +1,12 @@
 //! Enums of records.
 
-use proc_macro2::TokenStream;
-use quote::quote;
+use proc_macro2::{Span, TokenStream};
+use quote::{ToTokens, quote};
 use syn::spanned::Spanned;
-use syn::{Generics, Ident, Type};
+use syn::{Generics, Ident, Lifetime, Type};
 
-use super::const_checks::{at, statically};
-use super::generics::Impl;
+use super::const_checks::at;
+use super::generics::{Impl, replace};
 use crate::model::{Framing, Model, RecordVariant, Records};
 
 pub(super) fn expand(model: &Model, shape: &Records) -> TokenStream {
@@ -22,22 +22,21 @@ pub(super) fn expand(model: &Model, shape: &Records) -> TokenStream {
         })
         .collect();
     let clause = impls.with(&bounds);
-    let rows = shape.variants.iter().map(|variant| {
-        let value = impls.ty(&variant.value);
-        let value = quote!(<#value as #codec>::MESSAGE);
-        match variant.key.as_ref().map(|key| impls.ty(key)) {
-            Some(key) => quote!(__kafka::RecordType::pair(<#key as #codec>::MESSAGE, #value)),
-            None => quote!(__kafka::RecordType::alone(#value)),
-        }
+    let rows = table(shape, |ty| {
+        let ty = impls.ty(ty);
+        quote!(<#ty as #codec>::MESSAGE)
     });
-    let rows = quote!(&[#(#rows),*]);
     // A generic enum is checked for each concrete type where it is used.
     let (rows, use_rows, checks) = match impls.is_one_type() {
         true => {
-            let own = statically(model);
-            let all = quote!(<#own as __kafka::LogRecords<'static>>::TYPES);
-            let checks = checks(&all, shape);
-            (rows, None, quote!(#(const _: () = #checks;)*))
+            // `TYPES` has no value if one of the types is not a record's message.
+            let known = known(model, shape);
+            let checks = checks(&quote!(__KNOWN_TYPES), shape);
+            let checks = quote! {
+                const __KNOWN_TYPES: &[__kafka::RecordType] = #known;
+                #(const _: () = #checks;)*
+            };
+            (rows, None, checks)
         }
         false => {
             let checks = checks(&rows, shape);
@@ -99,6 +98,28 @@ pub(super) fn expand(model: &Model, shape: &Records) -> TokenStream {
         }
         #checks
     }
+}
+
+/// The record types of the variants. `schema` gives the schema of a message.
+fn table(shape: &Records, schema: impl Fn(&Type) -> TokenStream) -> TokenStream {
+    let rows = shape.variants.iter().map(|variant| {
+        let value = schema(&variant.value);
+        match variant.key.as_ref().map(&schema) {
+            Some(key) => quote!(__kafka::RecordType::pair(#key, #value)),
+            None => quote!(__kafka::RecordType::alone(#value)),
+        }
+    });
+    quote!(&[#(#rows),*])
+}
+
+/// The record types of the variants, as far as rustc knows the messages.
+fn known(model: &Model, shape: &Records) -> TokenStream {
+    let lifetimes: Vec<_> = model.generics.lifetimes().map(|it| it.lifetime.clone()).collect();
+    let of_all = Lifetime::new("'static", Span::call_site());
+    table(shape, |ty| {
+        let ty = replace(ty.to_token_stream(), &lifetimes, &of_all);
+        quote!(__kafka::Known::<#ty>::MESSAGE)
+    })
 }
 
 /// The message types in the variant.

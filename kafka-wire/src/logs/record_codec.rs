@@ -16,7 +16,7 @@ use crate::{metadata_record, version_prefixed};
 /// everything, so that rustc reports a wrong type only once.
 #[doc(hidden)]
 #[diagnostic::on_unimplemented(
-    message = "`{Self}` is not a record's message; remove the variant, or, if that is a struct of yours and meant as one, derive `KafkaMessage` (in place of `Default`) with `#[kafka(metadata, …)]`, or `coordinator_key` and `coordinator_value` (if an alias hides a `Box`, spell it out instead)",
+    message = "`{Self}` is not a record's message; remove the variant, or make it such a message (derive `KafkaMessage` in place of `Default`, with an `api_key` and the kind `metadata`, `coordinator_key` or `coordinator_value`, not `data`; if an alias hides a `Box`, spell it out)",
     label = "not a record's message"
 )]
 pub trait RecordCodec<'de>: KafkaMessage + Codec<'de> {

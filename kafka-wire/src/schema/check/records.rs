@@ -7,7 +7,7 @@ use crate::logs::RecordType;
 use crate::schema::{MessageKind, MessageSchema};
 
 /// Checks the value message of variant `index`: its kind, that no earlier variant has the same record
-/// type, and that it is in the same log as the first variant.
+/// type, and that it is in the same log as the other variants.
 #[track_caller]
 #[inline]
 pub const fn check_record(types: &[RecordType], variants: &[&str], index: usize) {
@@ -27,17 +27,15 @@ pub const fn check_record(types: &[RecordType], variants: &[&str], index: usize)
         }
     }
     let taken = taken_by(types, variants, index);
-    let log = match types {
-        [first, ..] => log_of(first.value, value, taken.is_some()),
-        [] => None,
+    let log = match first_with_a_log(types) {
+        Some(first) => log_of(first, value, taken.is_some()),
+        None => None,
     };
     let (text, other) = match (log, taken) {
         (None, None) => return,
         (None, Some(other)) => (Text::new("`"), other),
         // With the missing log, the record type would be refused next.
-        (Some(wrong), Some(other)) if matches!(types, [first, ..] if first.value.log.is_none() || value.log.is_none()) => {
-            (wrong.push("\n`"), other)
-        }
+        (Some(wrong), Some(other)) if value.log.is_none() => (wrong.push("\n`"), other),
         (Some(wrong), _) => panic(&wrong),
     };
     let text = text.push(name).push("` has record type ");
@@ -47,6 +45,19 @@ pub const fn check_record(types: &[RecordType], variants: &[&str], index: usize)
             "` has already; remove the variant, or correct the api key if the records differ",
         ),
     );
+}
+
+/// The first message that names its log. All others are compared with it, so that one run reports each.
+#[inline]
+const fn first_with_a_log(mut types: &[RecordType]) -> Option<&'static MessageSchema> {
+    while let [row, rest @ ..] = types {
+        match row.key {
+            _ if row.value.log.is_some() => return Some(row.value),
+            Some(key) if key.log.is_some() => return Some(key),
+            _ => types = rest,
+        }
+    }
+    None
 }
 
 /// The earlier variant with the record type of variant `index`.
@@ -77,7 +88,7 @@ pub const fn check_record_key(types: &[RecordType], variants: &[&str], index: us
     if let Some(key) = row.key {
         is_of_kind(key, MessageKind::CoordinatorKey, name, Some(row.value));
         if is_kind(row.value, MessageKind::CoordinatorValue)
-            && let Some(wrong) = log_of_key(key, row.value)
+            && let Some(wrong) = log_of_key(types, key, row.value)
         {
             panic(&wrong);
         }
@@ -112,9 +123,9 @@ const fn is_of_kind(
     });
     let text = text.push(", and ").push(schema.root.name).push(" is a `");
     let text = text.push(schema.kind.word(Syntax::Attribute)).push("`");
-    panic(&match (kind, other) {
+    let text = match (kind, other) {
         (_, Some(other)) if is_kind(other, kind) => {
-            text.push("; write `").push(other.root.name).push("`")
+            panic(&text.push("; write `").push(other.root.name).push("`"))
         }
         // Only the kind may be wrong.
         (MessageKind::CoordinatorValue, Some(key))
@@ -122,7 +133,7 @@ const fn is_of_kind(
                 && is_kind(schema, MessageKind::Metadata) =>
         {
             let text = text.push("; write `coordinator_value` on `").push(schema.root.name);
-            text.push("`, or write the value of ").push(key.root.name)
+            panic(&text.push("`, or write the value of ").push(key.root.name))
         }
         (MessageKind::CoordinatorValue, Some(key)) if is_kind(key, MessageKind::CoordinatorKey) => {
             text.push("; remove the variant, or write the value of ").push(key.root.name)
@@ -138,7 +149,16 @@ const fn is_of_kind(
         }
         (_, Some(_)) => text.push("; remove the variant"),
         _ => text.push("; remove the variant, or write the message of a record without a key"),
-    });
+    };
+    let text = text
+        .push(" (or give ")
+        .push(schema.root.name)
+        .push(" the kind `")
+        .push(kind.word(Syntax::Attribute));
+    panic(&text.push(match kind {
+        MessageKind::CoordinatorKey => "`, which has only version 0 and is not flexible)",
+        _ => "`)",
+    }));
 }
 
 #[inline]
@@ -190,8 +210,16 @@ const fn stem<'a>(name: &'a str, end: &str) -> Option<&'a str> {
 
 /// Checks that a key and its value are in one log.
 #[inline]
-const fn log_of_key(key: &MessageSchema, value: &MessageSchema) -> Option<Text> {
-    let (Some(log), Some(other)) = (key.log, value.log) else { return log_of(key, value, false) };
+const fn log_of_key(
+    types: &[RecordType],
+    key: &MessageSchema,
+    value: &MessageSchema,
+) -> Option<Text> {
+    let (log, other) = match (key.log, value.log, first_with_a_log(types)) {
+        (Some(log), Some(other), _) => (log, other),
+        (_, _, Some(first)) => return log_of(first, key, false),
+        _ => return None,
+    };
     if is_same_text(log, other) || is_unknown(log) || is_unknown(other) {
         return None;
     }
@@ -223,10 +251,10 @@ const fn log_of(first: &MessageSchema, schema: &MessageSchema, is_taken: bool) -
             }
             let text = text.push("write ");
             let text = text.text_setting(Syntax::Attribute, Key::Log, log).push(" on `");
-            text.push(name).push("` if that is its log, or remove the variant")
+            let text = text.push(name).push("` if that is its log, or remove the variant");
+            text.push(" (or correct the `log` of ").push(other).push(")")
         }
         (Some(log), None) => lacks_log(other, log, name),
-        (None, Some(log)) => lacks_log(name, log, other),
         _ => return None,
     })
 }
