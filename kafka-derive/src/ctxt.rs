@@ -231,6 +231,11 @@ impl Ctxt {
         self.tags.borrow().meant(index)
     }
 
+    /// Whether the tags have a gap if the field at `index` loses its tag.
+    pub(crate) fn has_tags_after(&self, index: usize) -> bool {
+        self.tags.borrow().go_on_after(index)
+    }
+
     /// Records keys that the enclosing struct does not accept.
     pub(crate) fn refuse_above(&self, keys: Vec<&'static str>) {
         *self.refused_above.borrow_mut() = keys;
@@ -254,10 +259,12 @@ impl Ctxt {
                 let unknown = format!("unknown key `{written}`");
                 errors.retain(|it| it.place != place || !it.text.starts_with(&unknown));
                 text = text.replacen(&format!("remove `{meant}`"), "remove it", 1);
-                text = format!("{unknown}: {text}");
-                if text.contains(", or ") {
-                    text += &format!(" (if the key stays, also write `{meant}` for `{written}`)");
-                }
+                text = match text.contains(", or ") {
+                    true => format!(
+                        "{unknown}, which is called `{meant}` here: {text} (if the key stays, also write `{meant}` for `{written}`)"
+                    ),
+                    false => format!("{unknown}: {text}"),
+                };
             }
             if only_removes(&text, &name) {
                 errors.retain(|it| it.place != place || it.value_of != Some(&*name));

@@ -50,10 +50,14 @@ pub(super) fn report(
             spelled(field.inner)
         );
     }
+    if text.contains("remove `tagged`, or remove ") && errors.has_tags_after(field.index) {
+        text = text.replace("remove `tagged`, or ", "")
+            + " (to remove `tagged` instead, also renumber the higher tags)";
+    }
     // Only rustc knows whether the type in the `Option` can be null.
     if text.ends_with("`default = empty`") && matches!(field.kind, Kind::Other) {
         text.push_str(
-            " (unless the type is a number or an enum: then `nullable` goes with the `Option`)",
+            " (unless the type is a number or an enum: then it can have neither `nullable` nor the `Option`)",
         );
     }
     let is_text = matches!(

@@ -39,6 +39,11 @@ impl Tags {
         self.0.is_empty()
     }
 
+    /// Whether another field has a higher tag than the field at `index`.
+    pub(super) fn go_on_after(&self, index: usize) -> bool {
+        self.meant(index).is_some_and(|own| self.0.iter().any(|(_, tag)| *tag > own))
+    }
+
     pub(super) fn meant(&self, index: usize) -> Option<u32> {
         self.0.iter().find(|(field, _)| *field == index).map(|(_, tag)| *tag)
     }

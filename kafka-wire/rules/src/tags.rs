@@ -30,6 +30,10 @@ pub(crate) const OF_FIELD: Group<FieldRule> = Group {
     },
 };
 
+/// Follows advice that gives a tagged field more versions than its author wrote.
+const NEVER_RETIRED: &str =
+    " (a tag cannot be retired: later versions send the field unless it has its default)";
+
 /// `tagged_versions` has no effect without a tag.
 #[must_use]
 #[inline]
@@ -170,7 +174,7 @@ pub const fn tagged_versions_have_no_end(
     let meant = from_later(meant.min(), field.versions);
     let text = Text::new("tagged versions have no end, and ").range(tagged).push(" has; write ");
     if matches!(key, Key::Versions) && meant.min() > tagged.min() {
-        let text = tagged_later(text, meant, field, parent);
+        let text = tagged_later(text, meant, field, parent).push(NEVER_RETIRED);
         return Some(Verdict::range(key, text, Key::TaggedVersions, meant));
     }
     let text = text.setting(parent.syntax, key, meant);
@@ -182,7 +186,7 @@ pub const fn tagged_versions_have_no_end(
         }
         _ => text,
     };
-    Some(Verdict::range(key, text, key, meant))
+    Some(Verdict::range(key, text.push(NEVER_RETIRED), key, meant))
 }
 
 /// A field can only be tagged in versions in which it exists.
@@ -222,6 +226,7 @@ pub const fn tagged_versions_lie_within_versions(
         }
         _ => text,
     };
+    let text = if versions.is_open_ended() { text } else { text.push(NEVER_RETIRED) };
     Some(Verdict::range(Key::TaggedVersions, text, key, meant))
 }
 

@@ -37,9 +37,9 @@ pub fn of_struct<'n>(
     let is_whole = known.len() == tags.len();
     known.sort_unstable();
     let mut renumbered = Vec::new();
-    for pair in known.windows(2) {
-        let &[(tag, first), (other, field)] = pair else { continue };
-        if tag == other {
+    for same in known.chunk_by(|one, other| one.0 == other.0) {
+        let Some((&(tag, first), others)) = same.split_first() else { continue };
+        for &(_, field) in others {
             let next = i128::from(free_tag(field));
             let text = Text::new("tag ").number(tag.into()).push(" is already taken by `");
             let text = text.push(name(first)).push("`; write ");
