@@ -116,7 +116,7 @@ misplaced! {
 #[diagnostic::on_unimplemented(
     message = "`{T}` is never null in Kafka's protocol; remove the `Option`",
     label = "never null",
-    note = "a `default = …` can stand for what is absent; `nullable` and a default of null must go with the `Option`; for a parameter of a generic type, write another argument"
+    note = "a `default = …` can stand for what is absent; also remove `nullable` and a default of null; for a parameter of a generic type, write another argument"
 )]
 pub trait NumberInOption<T> {}
 

@@ -41,7 +41,7 @@ pub trait OnTheWire<T, I> {}
 #[diagnostic::on_unimplemented(
     message = "`{T}` is not on the wire, and the number in its place is never null; write `{I}` as the type",
     label = "not on the wire",
-    note = "a `default = …` can stand for what is absent; `nullable` and a default of null must go with the `Option`"
+    note = "a `default = …` can stand for what is absent; also remove `nullable` and a default of null"
 )]
 pub trait NumberOnTheWire<T, I>: OnTheWire<T, I> {}
 
