@@ -150,10 +150,12 @@ fn message_as_an_enum(errors: &Ctxt, input: &DeriveInput) -> Option<Analysis> {
     unread.discard();
     let kind = attrs.kinds.first()?.value;
     let has_more = attrs.given().into_iter().any(|(key, _)| key.is_of_messages());
-    if !has_more || !repr::words(&input.attrs).is_empty() {
+    let has_its_key =
+        ["requests", "records"].iter().any(|key| attr::word(&input.attrs, key).is_some());
+    if !has_more || has_its_key || enums::shows_its_purpose(input, data) {
         return None;
     }
-    let text = "a message is a struct with named fields, and this is an enum; write a struct";
+    let text = "a message is a struct with named fields, and this is an enum; write a struct (an enum that a field holds needs none of these keys)";
     errors.error(data.enum_token, text);
     Some(without_a_shape(attrs, kind))
 }

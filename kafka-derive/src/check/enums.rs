@@ -19,7 +19,7 @@ mod union;
 
 pub(super) use integer::integer_meant;
 use integer::repr_is_an_integer_of_kafka;
-pub(super) use meant::{meant, without_its_key};
+pub(super) use meant::{meant, shows_its_purpose, without_its_key};
 use number::{fits, literal, number_of};
 
 pub(super) fn check(errors: &Ctxt, input: &DeriveInput, data: &DataEnum) -> Option<Enum> {
@@ -44,6 +44,7 @@ pub(super) fn check(errors: &Ctxt, input: &DeriveInput, data: &DataEnum) -> Opti
     }
     let (repr, int) = repr_is_an_integer_of_kafka(errors, input, data);
     let is_concrete = parameters::are_none(errors, input, data);
+    let count = errors.count();
     let mut variants = Variants::new(Some(int));
     let unmarked = unmarked_fallback(data);
     for variant in &data.variants {
@@ -61,6 +62,7 @@ pub(super) fn check(errors: &Ctxt, input: &DeriveInput, data: &DataEnum) -> Opti
         );
         errors.error(&input.ident, text);
     }
+    integer::mark_as_an_example(errors, count, input, data);
     if !names::are_distinct_to_rust(data.variants.iter().map(|variant| &variant.ident)) {
         return None;
     }
@@ -159,7 +161,12 @@ impl<'d> Variants<'d> {
                     "only the fallback holds a value, which is the unknown number; {advice}"
                 );
                 errors.error(name, text);
-                if place.is_some() {
+                if place.is_some()
+                    || matches!(
+                        fallback_holds_the_number(errors, variant, self.int, input),
+                        Held::Nothing
+                    )
+                {
                     self.numbered = None;
                 }
                 self.is_wrong = true;
@@ -253,12 +260,9 @@ fn unmarked_fallback(data: &DataEnum) -> Option<&Ident> {
     let mut holding = data.variants.iter().filter(|variant| !variant.fields.is_empty());
     let (Some(variant), None) = (holding.next(), holding.next()) else { return None };
     let mut fields = variant.fields.iter();
-    match (&variant.fields, fields.next(), fields.next()) {
-        (Fields::Unnamed(_), Some(field), None) => {
-            matches!(classify(&field.ty), Kind::Int(_)).then_some(&variant.ident)
-        }
-        _ => None,
-    }
+    let (Some(field), None) = (fields.next(), fields.next()) else { return None };
+    let is_of_rust = ["u8", "u64", "usize", "isize"].iter().any(|int| ends_in(&field.ty, int));
+    (is_of_rust || matches!(classify(&field.ty), Kind::Int(_))).then_some(&variant.ident)
 }
 
 /// Whether this is not an enum over an integer: it has no `repr`, and its variants have data.

@@ -39,7 +39,7 @@ pub(super) fn check(errors: &Ctxt, input: &DeriveInput, data: &DataEnum) -> Opti
             }
             continue;
         }
-        let is_served = is_served(errors, &attrs);
+        let is_served = is_served(errors, &attrs, data);
         if let Some(request) = holds_a_request(errors, variant, input)
             && is_served
             && field_type::borrows_from_the_bytes(errors, request, input)
@@ -66,10 +66,14 @@ fn has_no_number(errors: &Ctxt, variant: &Variant) {
     }
 }
 
-fn is_served(errors: &Ctxt, attrs: &Attrs) -> bool {
+fn is_served(errors: &Ctxt, attrs: &Attrs, data: &DataEnum) -> bool {
     let Some(attr) = &attrs.versions else { return true };
     if attr.value == Some(Versions::NONE) {
-        let text = "a request in no version is not served; remove the variant, or write versions that are served";
+        // The enum needs a variant.
+        let what = if data.variants.len() == 1 { "`versions` to serve all" } else { "the variant" };
+        let text = format!(
+            "a request in no version is not served; remove {what}, or write versions that are served"
+        );
         errors.error(attr.to_change(), text);
     }
     attr.value.is_some_and(|versions| !versions.is_empty())

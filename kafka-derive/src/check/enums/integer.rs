@@ -22,6 +22,7 @@ pub(super) fn repr_is_an_integer_of_kafka(
     }
     let int = stated(input, data).unwrap_or_else(|| narrowest(data));
     let name = int.rust();
+    let such = if is_a_guess(input, data) { "the schema's integer, such as " } else { "" };
     match words.iter().find(|word| word.to_string().starts_with(['i', 'u'])) {
         Some(word) => {
             let width = match word == "u8" && name != "i8" {
@@ -32,11 +33,9 @@ pub(super) fn repr_is_an_integer_of_kafka(
             };
             let why =
                 format!("`{word}` is not an integer of Kafka's (i8, i16, i32, i64, u16, u32)");
-            errors.error(word, format!("{why}; write `{name}`{width}"));
+            errors.error(word, format!("{why}; write {such}`{name}`{width}"));
         }
         None => {
-            let such =
-                if stated(input, data).is_some() { "" } else { "the schema's integer, such as " };
             let text = format!(
                 "an enum says which integer it is on the wire; add {such}`#[repr({name})]`"
             );
@@ -44,6 +43,35 @@ pub(super) fn repr_is_an_integer_of_kafka(
         }
     }
     (None, int)
+}
+
+/// If the suggested integer is a guess, says so in each error after the first `count` that repeats it.
+pub(super) fn mark_as_an_example(
+    errors: &Ctxt,
+    count: usize,
+    input: &DeriveInput,
+    data: &DataEnum,
+) {
+    if !is_a_guess(input, data) {
+        return;
+    }
+    let int = narrowest(data).rust();
+    let mut found = errors.take_back(count);
+    for report in &mut found {
+        if [format!("({int})`"), format!("write `{int}`")].iter().any(|it| report.text.contains(it))
+        {
+            report.text += " (if `repr` gets another integer, the fallback holds that integer)";
+        }
+    }
+    errors.put_back(found);
+}
+
+/// Whether only the author knows how wide the enum is on the wire.
+fn is_a_guess(input: &DeriveInput, data: &DataEnum) -> bool {
+    let is_a_byte = || {
+        repr::words(&input.attrs).iter().any(|word| word == "u8") && narrowest(data).rust() == "i8"
+    };
+    stated(input, data).is_none() && !is_a_byte()
 }
 
 /// The integer that the enum has, or that its error suggests; `None` if the enum is not meant as a number.
