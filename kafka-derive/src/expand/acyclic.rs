@@ -72,6 +72,8 @@ pub(super) fn expand<'t>(
     });
     let bounds: Vec<_> = bounds.collect();
     let span = ident.span();
+    // Without brackets of ours, rustc advises making an unknown type a parameter of the user's struct.
+    let proven = if proven.is_empty() { quote!(<>) } else { proven };
     let impls = quote_spanned! {span=>
         impl #declared __kafka::Derived for #own where #(#clause,)* {}
         #[allow(single_use_lifetimes, trivial_bounds)]

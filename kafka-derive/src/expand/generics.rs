@@ -34,7 +34,9 @@ impl Impl {
         let lifetimes: Vec<_> = generics.lifetimes().map(|param| param.lifetime.clone()).collect();
         let de = lifetimes.first().cloned().unwrap_or_else(|| lifetime_of_bytes(generics, types));
         let mut params = generics.clone();
-        params.params = std::iter::once(parse_quote!(#de))
+        // After a lifetime with the user's span, rustc advises making an unknown type a parameter.
+        let declared = Lifetime::new(&de.to_string(), Span::mixed_site());
+        params.params = std::iter::once(parse_quote!(#declared))
             .chain(params.params.into_iter().filter(|p| !matches!(p, GenericParam::Lifetime(_))))
             .collect();
         let arguments = generics.params.iter().map(|param| match param {

@@ -54,6 +54,7 @@ const BY_HAND: &[(&str, &str)] = &[
     ("ui_rustc/struct_in_itself_by_path.rs", "what ends the recursion"),
     ("ui_rustc/struct_in_itself_through_a_new_type.rs", "what ends the recursion"),
     ("ui_rustc/struct_in_itself_through_a_parameter_or_an_alias.rs", "what ends the recursion"),
+    ("ui_rustc/type_not_in_scope.rs", "an error of rustc's own"),
     ("ui_rustc/undeclared_lifetime.rs", "an error of rustc's own"),
     ("ui_rustc/variant_beside_one_that_is_no_request.rs", "a message is to be written"),
     ("ui_rustc/with_parameters.rs", "one default for several types"),
@@ -63,8 +64,6 @@ const BY_HAND: &[(&str, &str)] = &[
 const TWO_ROUNDS: &[(&str, &str)] = &[
     ("ui/message/nested_as_data.rs", EXAMPLE),
     ("ui/records/records_without_a_number.rs", EXAMPLE),
-    ("ui/requests/versions_none.rs", "one of two ways removes the only variant"),
-    ("ui/tagged/without_compact_length.rs", "one of two ways leaves a gap in the tags"),
     ("ui_rustc/many_rules_of_a_nested_struct.rs", "a constant's text is full, and counts the rest"),
     ("ui_rustc/nested_in_a_message_that_is_not_flexible.rs", "two messages share one struct"),
     ("ui_rustc/option_behind_an_alias.rs", TYPE_ALONE),
