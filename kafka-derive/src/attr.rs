@@ -30,7 +30,7 @@ pub(crate) use apis::number_of_message;
 pub(crate) use default::{kafkas_int, value as default_of};
 pub(crate) use keys::{Attrs, Key, Place};
 pub(crate) use mentioned::{Mentioned, mentioned};
-pub(crate) use misspelled::{distance, kind_of_the_name};
+pub(crate) use misspelled::{NO_SKIPPING, distance, kind_of_the_name};
 pub(crate) use null_in_part::is_null_in_part;
 pub(crate) use ranges::versions_or_meant;
 pub(crate) use stray_default::is_stray_default;

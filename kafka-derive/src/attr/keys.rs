@@ -158,7 +158,7 @@ keys! {
         [RequestVariant], "versions = \"3-9\"", "variant that holds a request",
             "the versions that the server decodes and advertises";
     }
-    Flexible flexible: Versions = ranges::versions, aliases ["flexible_versions", "flex", "compact"], {
+    Flexible flexible: Versions = ranges::versions, aliases ["flexible_versions", "flex", "compact", "first_flexible"], {
         [Struct], "flexible = \"1+\"", "message",
             "the versions with compact lengths and tag sections, or `\"none\"`";
         [Field], "flexible = \"none\"", "string or bytes field",
@@ -212,7 +212,7 @@ keys! {
     Entity entity: Entity = value::entity, aliases ["entity_type"], {
         [Field], "entity = \"brokerId\"", "field", "what the value identifies";
     }
-    UnknownTaggedFields unknown_tagged_fields: () = value::flag, aliases ["unknown_tags", "unknown"], {
+    UnknownTaggedFields unknown_tagged_fields: () = value::flag, aliases ["unknown_tags", "unknown", "tagged_fields"], {
         [Field], "unknown_tagged_fields", "field",
             "keeps unknown tagged fields; implied by the type `TaggedFields`";
     }

@@ -343,17 +343,16 @@ impl List<'_> {
     }
 
     /// Adds an item, or reports that its key is given twice.
-    fn push(&mut self, item: Item) {
+    fn push(&mut self, mut item: Item) {
         let key = item.key;
         match self.items.iter_mut().find(|item| item.key == key) {
             None => self.items.push(item),
-            Some(first) => match first.unknown.take() {
+            Some(first) => match misspelled_one(first, &mut item) {
                 Some(Unknown { written, whole, .. }) => {
                     let ident = spelled(&written);
                     let text =
                         format!("unknown key `{ident}`, and `{}` is given; remove it", key.name());
                     self.errors.error(whole, text);
-                    *first = item;
                 }
                 None if matches!(item.value, Value::Wrong) => {}
                 None => {
@@ -363,6 +362,14 @@ impl List<'_> {
             },
         }
     }
+}
+
+/// Of two items with one key, takes a misspelled key, and leaves the other item in `first`.
+fn misspelled_one(first: &mut Item, second: &mut Item) -> Option<Unknown> {
+    if first.unknown.is_some() {
+        std::mem::swap(first, second);
+    }
+    second.unknown.take()
 }
 
 impl Value {

@@ -22,6 +22,10 @@ pub(super) fn look_up(name: &str, place: Place, has_value: bool) -> Lookup {
         let text = "every field has a default, and the derive implements `Default`; remove it";
         return Lookup::Wrong(text.to_owned(), None);
     }
+    if matches!((name, place, has_value), ("fallback" | "value", Field, true)) {
+        let text = format!("unknown key `{name}`; did you mean `default`?");
+        return Lookup::Wrong(text, Some(Key::Default));
+    }
     if let Some(key) = named(name, has_value) {
         if (key, place) == (Key::Kind(Kind::Request), Enum) {
             let text = "an enum lists the requests of a server; did you mean `requests`?";
@@ -133,9 +137,13 @@ fn belongs_elsewhere(key: Key, place: Place) -> String {
         && (matches!(place, Newtype | NewtypeField) || place == Enum && places == [Field])
     {
         let whose = if place == Enum { "the enum" } else { "the new type" };
-        return format!(
-            "`{name}` belongs on a field that holds {whose}; remove it here, and write it on each such field{}",
+        let needs = if (key, place) == (Key::Default, Enum) {
+            " (with the variant's number)"
+        } else {
             needs(key)
+        };
+        return format!(
+            "`{name}` belongs on a field that holds {whose}; remove it here, and write it on each such field{needs}"
         );
     }
     let home = match *places {
@@ -145,7 +153,7 @@ fn belongs_elsewhere(key: Key, place: Place) -> String {
         [Struct] if place == Field && key.is_of_messages() => "a message",
         [Struct] if place == Field => "the struct",
         [Struct] => "a struct with named fields",
-        [Struct, Field, ..] if place == Enum => {
+        [Struct, Field, ..] if place == Enum && key == Key::Versions => {
             "a struct, a field or a variant that holds a request"
         }
         [Struct, Field, ..] => "a struct with named fields or on a field",
@@ -153,10 +161,10 @@ fn belongs_elsewhere(key: Key, place: Place) -> String {
     };
     let advice = match (place, places.as_slice()) {
         (Struct | Newtype, [Enum]) if key == Key::Records => {
-            "write an enum, with a variant such as `Topic(TopicRecord)` for each record".to_owned()
+            "write an enum, with a variant such as `Topic(TopicRecord)` for each record (a single record has a kind such as `metadata`)".to_owned()
         }
         (Struct | Newtype, [Enum]) => {
-            "write an enum, with a variant such as `Foo(FooRequest)` for each request".to_owned()
+            "write an enum, with a variant such as `Foo(FooRequest)` for each request (a single request has the kind `request`)".to_owned()
         }
         (Struct, [Field]) if key == Key::UnknownTaggedFields => {
             "remove it, and add the field `unknown_tagged_fields: TaggedFields`".to_owned()
@@ -167,6 +175,7 @@ fn belongs_elsewhere(key: Key, place: Place) -> String {
         _ if key == Key::StdTraits && place != Field => {
             "remove it (and derive `Debug` and `PartialEq` instead)".to_owned()
         }
+        (Field, _) if key == Key::Inline => "remove it (it is a hint for the optimizer, and does not flatten a nested struct)".to_owned(),
         (Field, [Struct]) => format!("move `{name}` to the struct"),
         (Struct, [Field]) => {
             format!("remove it, or move it to the field that it is about{}", needs(key))
@@ -213,5 +222,8 @@ fn choices(place: Place) -> String {
         _ => {}
     }
     let last = names.pop().unwrap_or_default();
+    if place == Struct {
+        return format!("the keys of structs are {} and {last}", names.join(", "));
+    }
     format!("{it} has {} and {last}", names.join(", "))
 }

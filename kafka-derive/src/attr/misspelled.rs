@@ -16,11 +16,19 @@ const NO_KEYS: &[(&str, &str, &str)] = &[
         "the type says what can be absent",
         "remove it (a string, bytes, an array or a struct can be in an `Option`, and a number has a default instead)",
     ),
+    ("skip", NO_SKIPPING, "remove the field (a struct of your own can hold it beside the message)"),
+    ("skip_if_default", "only a tagged field is left out when it has its default", "remove it"),
     (
-        "skip",
-        "every field is on the wire",
-        "remove the field, or remove only this key to encode it",
+        "required",
+        "a field can be null if its type is an `Option`",
+        "remove it (and use no `Option`)",
     ),
+    (
+        "order",
+        "fields are encoded in declaration order",
+        "remove it (and declare the fields in that order; only a field in the tag section has a number, in `tagged`)",
+    ),
+    ("rename_all", "schema names are in PascalCase already", "remove it"),
     (
         "flatten",
         "a nested struct has a tag section of its own",
@@ -33,6 +41,9 @@ const NO_KEYS: &[(&str, &str, &str)] = &[
     ("repr", "it is an attribute of Rust's own", "remove it"),
 ];
 
+/// The reason in the error of a field that is meant to stay off the wire.
+pub(crate) const NO_SKIPPING: &str = "every field is on the wire";
+
 const OWN_CODEC: &str =
     "remove it (another encoding needs a type of yours that implements `Codec`)";
 
@@ -40,6 +51,7 @@ const OWN_CODEC: &str =
 const KINDS: &[(&str, Kind)] = &[
     ("req", Kind::Request),
     ("rsp", Kind::Response),
+    ("headers", Kind::Header),
     ("request_header", Kind::Header),
     ("response_header", Kind::Header),
     ("metadata_record", Kind::Metadata),
@@ -48,7 +60,7 @@ const KINDS: &[(&str, Kind)] = &[
 ];
 
 /// Words for a number, which a variant has after its name.
-const NUMBERS: [&str; 6] = ["value", "tag", "number", "id", "code", "discriminant"];
+const NUMBERS: [&str; 7] = ["value", "tag", "tagged", "number", "id", "code", "discriminant"];
 
 /// Whether the word means the number of a variant.
 pub(super) fn is_a_number(snake: &str) -> bool {
@@ -71,7 +83,11 @@ pub(super) fn advice(
 ) -> Option<(&'static str, &'static str)> {
     let holds_a_message = matches!(place, Place::RequestVariant | Place::RecordVariant);
     if (holds_a_message || place == Place::Variant) && snake == "skip" {
-        return Some(("the enum has no variants that it skips", "remove the variant"));
+        let advice = match holds_a_message {
+            true => "remove the variant",
+            false => "remove the variant (Rust then renumbers later variants without a number)",
+        };
+        return Some(("the enum has no variants that it skips", advice));
     }
     if place == Place::Variant && has_value && is_a_number(snake) {
         return Some(("a variant's number follows its name, as in `Low = 1`", "remove it"));
@@ -83,7 +99,13 @@ pub(super) fn advice(
     }
     let snake = match snake {
         word if place == Place::Field && is_a_type(word) => "type",
-        "skip_serializing" | "skip_deserializing" | "transient" => "skip",
+        "skip_serializing" | "skip_deserializing" | "skip_encoding" | "skip_decoding"
+        | "skipped" | "transient" => "skip",
+        "skip_serializing_if" | "skip_if" | "omit_default" | "omitempty" => "skip_if_default",
+        "non_null" | "not_null" | "non_nullable" | "not_nullable" => "required",
+        "id" | "index" | "position" | "number" if place == Place::Field && has_value => "order",
+        "as" | "wire_type" | "ty" => "type",
+        "little_endian" | "endian" | "length" | "length_prefix" | "encoding" => "with",
         "null" | "option" => "optional",
         "serialize_with" | "deserialize_with" | "codec" => "with",
         "doc" | "docs" | "description" => "about",

@@ -78,6 +78,12 @@ pub(super) fn meant(
                     "unknown key `{name}`; write `versions = \"{first}\"`, or a range up to the newest"
                 )
             }
+            // The macro cannot see where the versions of the request start.
+            false if place == Place::RequestVariant && !FIRST.contains(&&*snake_case(&name)) => {
+                format!(
+                    "unknown key `{name}`; write a range from the request's oldest version, such as `versions = \"{versions}\"`"
+                )
+            }
             false => format!("unknown key `{name}`; write `versions = \"{versions}\"`"),
         };
         return Some((text, Some(Key::Versions)));
@@ -118,7 +124,9 @@ fn is_of_json(key: Key, value: &TokenStream) -> bool {
     }
 }
 
-const FIRST: [&str; 11] = [
+const FIRST: [&str; 13] = [
+    "since_version",
+    "from_version",
     "since",
     "added",
     "added_in",
@@ -131,7 +139,17 @@ const FIRST: [&str; 11] = [
     "introduced",
     "introduced_in",
 ];
-const LAST: [&str; 7] = ["until", "to", "last", "max", "max_version", "maxVersion", "last_version"];
+const LAST: [&str; 9] = [
+    "until_version",
+    "to_version",
+    "until",
+    "to",
+    "last",
+    "max",
+    "max_version",
+    "maxVersion",
+    "last_version",
+];
 const AFTER_LAST: [&str; 3] = ["removed", "removed_in", "before"];
 
 /// `since = 1` and `until = 3` are a range, alone or together; reported at the first one.

@@ -164,8 +164,12 @@ fn rules_hold(
             if let Some(number) = attr::number_of_message(name) {
                 text = text.replace("`api_key = 54`", &format!("`api_key = {number}`"));
             }
+            let may_be_nested = attrs.given().iter().all(|(key, _)| *key == attr::Key::Versions)
+                && attr::kind_of_the_name(name).is_none();
             if attrs.given().is_empty() && wrong.is_empty() {
                 text += " (a struct that only other structs hold needs no kind, and none of these keys)";
+            } else if may_be_nested && wrong.is_empty() {
+                text += " (a struct that only other structs hold needs no kind, and no key but `versions`)";
             }
             if tokens_are_missing && verdict.at.key() == Key::Name {
                 text = text.replace("; write `name", "; add `name");

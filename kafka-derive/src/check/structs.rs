@@ -5,7 +5,7 @@ use proc_macro2::Ident;
 use syn::punctuated::Punctuated;
 use syn::{DeriveInput, Field, GenericParam, Generics, Token};
 
-use super::field_type::OnTheWire;
+use super::field_type::{Advice, OnTheWire, Wrong};
 use super::fields::{FieldBuilder, Parent};
 use super::{entity, field_type, fields, message, names, tags};
 use crate::attr::{self, Attrs, Place};
@@ -43,6 +43,10 @@ pub(super) fn check(
         errors.expect_null_in_part(attr::is_null_in_part(&field.attrs));
         let count = errors.count();
         let mut field_attrs = Attrs::read(errors, &field.attrs, Place::Field);
+        if is_skipped(errors, count, field, input) {
+            fine = false;
+            continue;
+        }
         if unknown_tagged_fields.is_meant(ident, &field.ty, &field_attrs) {
             let field = (ident, &field.ty);
             fine &= unknown_tagged_fields.check(errors, field, &field_attrs, count);
@@ -105,6 +109,22 @@ pub(super) fn check(
         unknown_tagged_fields: unknown_tagged_fields.into_field(),
         is_refused: !fine || !is_right,
     })
+}
+
+/// Whether an error after the first `count` says that the field cannot be skipped. The field must then
+/// go, so this drops its other errors.
+fn is_skipped(errors: &Ctxt, count: usize, field: &Field, input: &DeriveInput) -> bool {
+    let found = errors.take_back(count);
+    let Some(mut skip) = found.iter().find(|it| it.text.contains(attr::NO_SKIPPING)).cloned()
+    else {
+        errors.put_back(found);
+        return false;
+    };
+    // The field may be the only use of a parameter.
+    let removal = Wrong { at: &field.ty, why: String::new(), advice: Advice::RemoveField };
+    skip.text = skip.text.replace("; remove the field", &removal.text(input));
+    errors.put_back(vec![skip]);
+    true
 }
 
 fn params(generics: &Generics) -> Vec<Ident> {

@@ -4,7 +4,7 @@ use proc_macro2::{TokenStream, TokenTree};
 
 use super::super::apis;
 use super::super::keys::Place;
-use super::super::misspelled::{is_a_type, snake_case};
+use super::super::misspelled::{NO_SKIPPING, is_a_type, snake_case};
 use super::super::tokens::is_separator;
 use super::super::value::truth;
 use super::List;
@@ -20,6 +20,18 @@ impl List<'_> {
             let why = "unknown key `tag`: unlike Protobuf, Kafka encodes fields in their order";
             return Some(format!(
                 "{why}; remove it (only a field in the tag section has a number, in `tagged`)"
+            ));
+        }
+        if name == "skip" && truth(value) == Some(false) {
+            return Some("unknown key `skip`: nothing is skipped; remove it".to_owned());
+        }
+        // Beside other keys, the field is meant to be on the wire.
+        if matches!(name, "ignore" | "ignored")
+            && self.place == Place::Field
+            && self.lists.iter().cloned().flatten().count() == 1
+        {
+            return Some(format!(
+                "unknown key `{name}`: {NO_SKIPPING}; remove the field, or write `ignorable` if versions without it may drop its value"
             ));
         }
         let is_of_a_map = match &*snake_case(name) {

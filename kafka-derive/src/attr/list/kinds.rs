@@ -7,7 +7,7 @@ use quote::{ToTokens, quote};
 
 use super::super::keys::{Key, Place};
 use super::super::lookup::{Lookup, look_up};
-use super::super::misspelled::kind_of_the_name;
+use super::super::misspelled::{kind_of_the_name, snake_case};
 use super::super::tokens::{at, is_separator, lexed};
 use super::{Item, List, Value};
 use crate::model::Kind;
@@ -28,7 +28,9 @@ impl List<'_> {
             self.items.push(Item { value, ..item });
             return None;
         }
-        if matches!(value, Value::None) && self.add_word_for_a_kind(&ident) {
+        if matches!(value, Value::None)
+            && (self.add_key_of_an_enum(&ident) || self.add_word_for_a_kind(&ident))
+        {
             return None;
         }
         let (name, group) = match &value {
@@ -48,6 +50,30 @@ impl List<'_> {
             }
             _ => Some((ident, value)),
         }
+    }
+
+    /// Reports `requests` or `records` beside the keys of a message. Returns whether the word is either.
+    fn add_key_of_an_enum(&mut self, ident: &Ident) -> bool {
+        let (such, kind) =
+            match (&*snake_case(&ident.to_string()), kind_of_the_name(&self.errors.owner())) {
+                ("requests", _) => ("", Kind::Request),
+                ("records", Some(kind)) if !matches!(kind, Kind::Request | Kind::Response) => {
+                    ("", kind)
+                }
+                ("records", _) => ("its kind, such as ", Kind::Metadata),
+                _ => return false,
+            };
+        let why = format!("`{ident}` belongs on an enum, and this struct is one message");
+        if self.kind.is_some() {
+            self.errors.error(ident, format!("{why}; remove it"));
+        } else if ["api_key", "versions", "flexible", "response"].iter().any(|key| self.has(key)) {
+            let kind = Key::Kind(kind);
+            let text = format!("{why}; write {such}`{}`", kind.name());
+            self.items.extend(self.rewrite(ident, &text, Some(kind), &TokenStream::new()));
+        } else {
+            return false;
+        }
+        true
     }
 
     /// Reports a word such as `message`, whose advice depends on the other keys. Returns whether it is one.

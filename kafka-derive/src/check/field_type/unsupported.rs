@@ -163,7 +163,8 @@ fn named(segment: &PathSegment) -> Option<Unsupported> {
     let advice = match (name.as_str(), types.len()) {
         ("usize" | "isize", 0) => Advice::write_one_of(Int::of_rust().map(Int::rust)),
         ("u8", 0) => Advice::write_one_of(["i8", "bool"]).or("Vec<u8>", " for bytes"),
-        ("u64" | "u128" | "i128", 0) => Advice::write("i64"),
+        ("u64" | "i128", 0) => Advice::write("i64"),
+        ("u128", 0) => Advice::write("i64").or("Uuid", " for an id of 16 bytes"),
         ("f32", 0) => Advice::write("f64"),
         ("char", 0) => Advice::write("KafkaString"),
         ("str", 0) => Advice::write_one_of(["KafkaString", "String"]),

@@ -90,6 +90,12 @@ fn settle_kind_with_an_api_key(errors: &Ctxt, attrs: &mut Attrs, name: &str) {
         (_, Kind::Request) if !name.ends_with("Request") => return,
         (Kind::Data | Kind::Header, _) => "has no api key",
         (Kind::CoordinatorKey, Kind::CoordinatorValue) if is_flexible => "is never flexible",
+        (Kind::Metadata | Kind::CoordinatorKey | Kind::CoordinatorValue, Kind::Request)
+            if attrs.response.is_some() =>
+        {
+            "has no response"
+        }
+        (Kind::Request, Kind::Metadata) if attrs.name.is_none() => "needs a response",
         _ => return,
     };
     let (kind, word) = (kind.word(Syntax::Attribute), meant.word(Syntax::Attribute));
