@@ -243,3 +243,21 @@ fn keeps_unknown_tags_of_a_nested_struct() {
     both!(speed, LargeOuter, LargeInner);
     both!(code_size, SmallOuter, SmallInner);
 }
+
+#[test]
+fn blanket_method_named_absent_does_not_break_the_expansion() {
+    trait Attendance {
+        fn absent(&self) {}
+    }
+    impl<T> Attendance for T {}
+
+    #[derive(Debug, KafkaMessage)]
+    #[kafka(data, versions = "0-1", flexible = "0+")]
+    struct Late {
+        #[kafka(versions = "1+")]
+        number: i8,
+    }
+    let late = Late { number: 1 };
+    late.absent();
+    late.to_bytes(0).expect_err("version 0 lacks the field");
+}

@@ -39,9 +39,10 @@ impl Writer {
     }
 
     /// Field `index` of `schema` is not in this version, which is an error unless it `is_default`.
+    // With `&self`, rustc would prefer a method of this name in a user's trait with a blanket impl.
     #[inline(always)]
     pub fn absent(
-        &self,
+        &mut self,
         is_default: bool,
         schema: &'static StructSchema,
         index: u16,
