@@ -3,6 +3,7 @@
 mod attributes;
 #[path = "../../support/both_ways.rs"]
 mod both_ways;
+mod boundaries;
 mod bytes;
 #[path = "../../support/counting.rs"]
 mod counting;
