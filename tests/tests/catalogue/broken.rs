@@ -112,6 +112,7 @@ fn read(message: &Derived, bytes: &Bytes, version: i16) -> bool {
     let (result, usage) = usage(|| (message.from_bytes)(bytes, version));
     let most = bytes.len() * A_BYTE + ERROR;
     assert!(usage.peak <= most, "{} {version}: {usage:?}", message.schema.name());
+    message.check_walk(bytes, version, result.as_deref());
     match result {
         Err(error) => {
             assert!(error.offset() <= bytes.len(), "{error}");

@@ -86,6 +86,7 @@ fn agree(message: &Derived, bytes: &Bytes, version: i16) {
     });
     let value = (message.from_bytes)(bytes, version).unwrap_or_else(|e| panic!("{}: {e}", place()));
     assert_eq!(written(&*value, version), bytes, "{}", place());
+    message.check_walk(bytes, version, Ok(&*value));
     assert_eq!(
         inspect::write(message.schema, &by_schema, version).expect("it was read"),
         bytes[..]

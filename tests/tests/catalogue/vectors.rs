@@ -23,6 +23,7 @@ fn bytes_and_json_round_trip() {
             panic!("{}: {error}", place());
         });
         assert_eq!(written(&*value, version), bytes, "{}", place());
+        message.check_walk(&bytes, version, Ok(&*value));
         let copied = (message.from_slice)(&bytes, version).expect("as above");
         assert!(value.is(&*copied), "{}", place());
 
