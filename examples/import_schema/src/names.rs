@@ -2,6 +2,7 @@
 
 use std::collections::HashMap;
 
+use kafka_rules::Primitive;
 pub(crate) use kafka_rules::names::pascal_case;
 use kafka_rules::names::snake_case as kafkas_snake_case;
 pub(crate) use kafka_wire::schemas::file::names::{first_upper, snake_case};
@@ -20,10 +21,9 @@ const KEYWORDS: &[&str] = &[
 /// Keywords that `r#` does not make a name.
 const PATHS: &[&str] = &["self", "super", "crate"];
 
-/// Types with a meaning in a file of messages, so that no struct there may have the name.
-pub(crate) const TYPES: &[&str] = &[
+/// Names with a meaning in a file of messages, other than those in the table of Kafka's types.
+const TYPES: &[&str] = &[
     "Box",
-    "Bytes",
     "Clone",
     "Cow",
     "Debug",
@@ -31,24 +31,25 @@ pub(crate) const TYPES: &[&str] = &[
     "IntArray",
     "KafkaBytes",
     "KafkaMessage",
-    "KafkaString",
     "LazyArray",
     "Option",
     "PartialEq",
-    "Records",
     "RecordsRef",
     "SecretBytes",
     "Self",
     "String",
     "TaggedFields",
-    "Uuid",
-    "Vec",
 ];
+
+/// Whether `name` has a meaning in a file of messages, so that no struct there may have it.
+pub(crate) fn is_taken(name: &str) -> bool {
+    TYPES.contains(&name) || Primitive::ALL.iter().any(|ty| ty.rust() == name)
+}
 
 /// The Rust name of a message.
 pub(crate) fn of_message(message: &Message) -> String {
     let name = first_upper(&plain(&message.name));
-    match TYPES.contains(&name.as_str()) {
+    match is_taken(&name) {
         true => name + "Message",
         false => name,
     }

@@ -146,7 +146,7 @@ fn rename(items: &mut [Item<'_>]) {
     let mut taken: BTreeSet<String> = BTreeSet::new();
     for item in items.iter_mut() {
         let collides = count.get(&item.rust_name).is_some_and(|&count| count > 1)
-            || names::TYPES.contains(&item.rust_name.as_str());
+            || names::is_taken(&item.rust_name);
         while (collides && item.message.is_none() && item.rust_name == item.name)
             || taken.contains(&item.rust_name)
         {
