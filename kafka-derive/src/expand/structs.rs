@@ -48,8 +48,18 @@ fn codec(context: &Context<'_>) -> TokenStream {
     let mut encode = quote!(__kafka::encode_struct(self, writer));
     let mut inline = quote!(#[inline]);
     if context.is_straight() {
-        decode = quote!(match reader.is_flexible() { true => __kafka::Struct::decode(reader), false => #decode });
-        encode = quote!(match writer.is_flexible() { true => __kafka::Struct::encode(self, writer), false => #encode });
+        decode = quote! {
+            match reader.is_flexible() {
+                true => __kafka::Struct::decode(reader),
+                false => #decode,
+            }
+        };
+        encode = quote! {
+            match writer.is_flexible() {
+                true => __kafka::Struct::encode(self, writer),
+                false => #encode,
+            }
+        };
         // A message's straight-line code is compiled in the crate that defines the message. Without
         // `inline`, the functions that call this code are compiled there too.
         if context.shape.message.as_ref().is_some_and(|message| message.kind != Kind::Header) {
