@@ -40,6 +40,7 @@ const BY_HAND: &[(&str, &str)] = &[
     ("ui_rustc/map_behind_an_alias.rs", "a struct is to be written"),
     ("ui_rustc/mutually_recursive_structs.rs", "what ends the recursion"),
     ("ui_rustc/name_twice.rs", "an error of rustc's own"),
+    ("ui_rustc/nested_struct_as_a_message.rs", "an error of rustc's own"),
     ("ui_rustc/not_derived.rs", "a type of another crate, and one that derives `Default` itself"),
     ("ui_rustc/not_derived_for_code_size.rs", "the same"),
     ("ui_rustc/number_in_the_option_of_a_parameter.rs", "an argument that can be null"),
