@@ -11,6 +11,7 @@ use crate::ctxt::{Ctxt, Tags};
 use crate::model::{Goal, Kind, Model, Shape};
 use crate::types;
 
+mod arithmetic;
 mod asides;
 mod defaults;
 mod entity;

@@ -1,25 +1,27 @@
-//! The versions that the fields of a struct mention, for advice that is given before the fields are
-//! read.
+//! What the fields of a struct mention, for advice that is given before the fields are read.
 
 use proc_macro2::TokenTree;
 use syn::Field;
 
-use super::{lists, string, tag};
+use super::{lists, string, tag, word};
 use crate::versions::{self, Versions};
 
-/// What the fields of a struct say about its versions.
+/// What the fields of a struct say about its versions and its kind.
 #[derive(Clone, Copy)]
 pub(crate) struct Mentioned {
     /// The newest version at which a range starts or ends.
     pub(crate) newest: Option<i16>,
     /// The first version in which a field is tagged.
     pub(crate) first_tagged: Option<i16>,
+    /// Whether a field has `map_key`, which is only valid in a nested struct.
+    pub(crate) map_key: bool,
 }
 
 /// Collects the versions in the attributes of the fields. Wrong ranges are left out.
 pub(crate) fn mentioned<'f>(fields: impl Iterator<Item = &'f Field>) -> Mentioned {
-    let mut mentioned = Mentioned { newest: None, first_tagged: None };
+    let mut mentioned = Mentioned { newest: None, first_tagged: None, map_key: false };
     for field in fields {
+        mentioned.map_key |= word(&field.attrs, "map_key").is_some();
         let ranges = ranges(field);
         let newest = ranges.iter().map(|(_, range)| newest(*range)).max();
         mentioned.newest = mentioned.newest.max(newest);

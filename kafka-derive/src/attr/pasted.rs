@@ -67,7 +67,9 @@ pub(super) fn meant(
     }
     if let Some(versions) = versions(&snake_case(&name), &value, place, siblings) {
         let Some(versions) = versions else {
-            let text = format!("unknown key `{name}`, which the versions say; remove it");
+            let text = format!(
+                "unknown key `{name}`: one range in `versions` gives both the first and the last version; remove it"
+            );
             return Some((text, None));
         };
         // The versions of a message have an end.

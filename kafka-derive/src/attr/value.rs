@@ -37,7 +37,12 @@ pub(super) fn flag(errors: &Ctxt, item: Item) -> Attr<()> {
         return Attr { key: item.ident, tokens: item.value.to_token_stream(), value: None };
     }
     let value = (!matches!(item.value, Value::Wrong)).then_some(());
-    Attr { key: item.ident, tokens: TokenStream::new(), value }
+    // On a response, `request = FooRequest` is not meant as a kind, and has its own error.
+    let tokens = match (item.key, item.value) {
+        (Key::Kind(Kind::Request), Value::Is(tokens)) => tokens,
+        _ => TokenStream::new(),
+    };
+    Attr { key: item.ident, tokens, value }
 }
 
 /// Whether the value of a flag says yes or no, in any spelling.

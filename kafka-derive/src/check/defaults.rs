@@ -7,6 +7,7 @@ use kafka_rules::{Primitive, Syntax};
 use quote::ToTokens;
 use syn::{Expr, ExprCall, Lit};
 
+use super::arithmetic;
 use super::facts::{kafka_type, value};
 use super::fields::{FieldBuilder, Parent, is_for_rustc};
 use crate::attr::{self, kafkas_int, literal_of};
@@ -215,8 +216,13 @@ fn wrong(field: &FieldBuilder, why: &str) -> String {
                 false => format!("{why}; write {example}"),
             }
         }
-        (Kind::Other | Kind::Int(_) | Kind::Float64, Expr::Call(call)) => {
-            let Some(value) = converted(call) else { return format!("{why}; write {example}") };
+        (Kind::Other | Kind::Int(_) | Kind::Float64, expr) => {
+            let value = match expr {
+                Expr::Call(call) => converted(call),
+                Expr::Binary(_) => arithmetic::value(expr).map(|value| value.to_string()),
+                _ => None,
+            };
+            let Some(value) = value else { return format!("{why}; write {example}") };
             let tokens = value.parse().unwrap_or_default();
             let literal = attr::default_of(&tokens).ok();
             let literal = literal.filter(|_| !matches!(field.kind, Kind::Other));

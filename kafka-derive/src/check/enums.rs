@@ -173,7 +173,7 @@ impl<'d> Variants<'d> {
                 self.fallback = Some(name);
                 self.count_the_fallback(variant);
             }
-            None => self.add_numbered(errors, variant),
+            None => self.add_numbered(errors, input, variant),
         }
     }
 
@@ -208,7 +208,7 @@ impl<'d> Variants<'d> {
         self.next = own.or(self.next).and_then(|number| number.checked_add(1));
     }
 
-    fn add_numbered(&mut self, errors: &Ctxt, variant: &Variant) {
+    fn add_numbered(&mut self, errors: &Ctxt, input: &DeriveInput, variant: &Variant) {
         if !matches!(variant.fields, Fields::Unit) {
             let text = "only the `fallback` variant holds a value; remove this value";
             errors.error(&variant.fields, text);
@@ -219,7 +219,7 @@ impl<'d> Variants<'d> {
             return;
         };
         self.next = number.checked_add(1);
-        if !fits(errors, variant, number, self.int) {
+        if !fits(errors, input, variant, number, self.int) {
             // The number to write is unknown, and so is that of the next variant.
             (self.next, self.is_wrong) = (None, true);
         }
@@ -346,7 +346,12 @@ fn fallback_holds_the_number(
         (Fields::Unnamed(_), Some(field), None) => {
             let kafkas = int;
             let (int, held) = (int.rust(), spelled(&field.ty));
-            let why = format!("the enum is an `{int}`, and its fallback holds `{held}`");
+            let why = match repr::words(&input.attrs).iter().any(|word| word == int) {
+                true => format!("the enum is an `{int}`, and its fallback holds `{held}`"),
+                false => {
+                    format!("the fallback holds `{held}`, and must match the corrected `repr`")
+                }
+            };
             if let Some(other) = place::of_this_one(input, variant, kafkas) {
                 errors.error(
                     &field.ty,

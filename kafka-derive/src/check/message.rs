@@ -272,6 +272,11 @@ fn nested_has_no_key_of_a_message(
     };
     let word = given.name();
     let why = format!("`{word}` belongs on a message, and no kind of message is given");
+    if may_be_nested(attrs) && fields.map_key {
+        let why = format!("`{word}` belongs on a message, and a struct with a `map_key` is nested");
+        errors.error(key, format!("{why}; remove `{key}`"));
+        return false;
+    }
     if may_be_nested(attrs) {
         let kind = if attrs.flexible.is_some() { "its kind, such as `data`" } else { "`request`" };
         let needs =
@@ -350,6 +355,10 @@ fn has_one_kind(errors: &Ctxt, attrs: &Attrs, name: &str) {
         let text = if is_response_without_a_type(attrs) && second.value == Some(Kind::Response) {
             let stem = name.strip_suffix("Request").unwrap_or(name);
             format!("`response` names the struct that answers; write `response = {stem}Response`")
+        } else if (first.value, second.value) == (Some(Kind::Response), Some(Kind::Request))
+            && syn::parse2::<syn::TypePath>(second.tokens.clone()).is_ok()
+        {
+            format!("a response does not name its request; remove `{}`", second.key)
         } else {
             format!(
                 "a message has one kind, and this one is already a `{}`; remove `{}`",

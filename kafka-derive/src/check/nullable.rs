@@ -59,11 +59,12 @@ pub(super) fn is_of_an_option(errors: &Ctxt, field: &mut FieldBuilder, parent: &
             errors.assert_option(field.ty, "nullable", also, &nullable.key);
             return;
         }
-        let text = format!(
-            "only an `Option` can be null; remove `nullable` if this is never null, or else {}{also}",
-            field.write_an_option()
-        );
-        errors.error(&nullable.key, text);
+        let write = field.write_an_option();
+        let advice = match is_flag {
+            true => format!("remove `nullable`, and {write} if this can be null"),
+            false => format!("remove `nullable` if this is never null, or else {write}{also}"),
+        };
+        errors.error(&nullable.key, format!("only an `Option` can be null; {advice}"));
     }
 }
 

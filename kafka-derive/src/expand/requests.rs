@@ -127,11 +127,15 @@ fn given(variant: &RequestVariant) -> TokenStream {
 /// The checks that only const evaluation can make: versions at their literal, others at the request.
 fn checks(apis: &TokenStream, shape: &Requests) -> Vec<TokenStream> {
     let variants: Vec<_> = shape.variants.iter().map(|v| v.ident.to_string()).collect();
+    // Without any range, no error has ranges to merge.
+    let has_ranges = shape.variants.iter().any(|variant| variant.versions.is_some());
+    let open = shape.variants.iter().filter(|_| has_ranges);
+    let open: Vec<_> = open.map(|v| v.versions.is_none_or(|(it, _)| it.is_open_ended())).collect();
     let checks = shape.variants.iter().enumerate().map(|(index, variant)| {
         let given = given(variant);
         let names = quote!(&[#(#variants),*]);
         let versions = quote!(__kafka::check_served(#apis, #names, #index, #given));
-        let key = quote!(__kafka::check_api_key(#apis, #names, #index));
+        let key = quote!(__kafka::check_api_key(#apis, #names, #index, &[#(#open),*]));
         let ty = variant.request.span();
         let span = variant.versions.map_or(ty, |(_, span)| span);
         [at(key, ty), at(versions, span)]

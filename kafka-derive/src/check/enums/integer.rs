@@ -20,7 +20,7 @@ pub(super) fn repr_is_an_integer_of_kafka(
     {
         return (Some(word.clone()), int);
     }
-    let int = stated(input, data).unwrap_or_else(|| narrowest(data));
+    let int = stated(input, data).unwrap_or_else(|| narrowest(input, data));
     let name = int.rust();
     let such = if is_a_guess(input, data) { "the schema's integer, such as " } else { "" };
     match words.iter().find(|word| word.to_string().starts_with(['i', 'u'])) {
@@ -55,7 +55,7 @@ pub(super) fn mark_as_an_example(
     if !is_a_guess(input, data) {
         return;
     }
-    let int = narrowest(data).rust();
+    let int = narrowest(input, data).rust();
     let mut found = errors.take_back(count);
     for report in &mut found {
         if [format!("({int})`"), format!("write `{int}`")].iter().any(|it| report.text.contains(it))
@@ -66,18 +66,21 @@ pub(super) fn mark_as_an_example(
     errors.put_back(found);
 }
 
+/// Whether the enum has `#[repr(u8)]`.
+pub(super) fn is_u8(input: &DeriveInput) -> bool {
+    repr::words(&input.attrs).iter().any(|word| word == "u8")
+}
+
 /// Whether only the author knows how wide the enum is on the wire.
 fn is_a_guess(input: &DeriveInput, data: &DataEnum) -> bool {
-    let is_a_byte = || {
-        repr::words(&input.attrs).iter().any(|word| word == "u8") && narrowest(data).rust() == "i8"
-    };
+    let is_a_byte = || is_u8(input) && narrowest(input, data).rust() == "i8";
     stated(input, data).is_none() && !is_a_byte()
 }
 
 /// The integer that the enum has, or that its error suggests; `None` if the enum is not meant as a number.
 pub(in crate::check) fn integer_meant(input: &DeriveInput, data: &DataEnum) -> Option<Int> {
     let is_a_number = !holds_data(input, data) && text_in_the_fallback(input, data).is_none();
-    is_a_number.then(|| stated(input, data).unwrap_or_else(|| narrowest(data)))
+    is_a_number.then(|| stated(input, data).unwrap_or_else(|| narrowest(input, data)))
 }
 
 /// The integer that the author has stated, even in the wrong place or with the wrong sign.
@@ -90,7 +93,7 @@ fn stated(input: &DeriveInput, data: &DataEnum) -> Option<Int> {
 }
 
 /// The first of Kafka's integers that can hold the numbers of all variants.
-fn narrowest(data: &DataEnum) -> Int {
+fn narrowest(input: &DeriveInput, data: &DataEnum) -> Int {
     let mut next = Some(0);
     let numbers = data.variants.iter().filter_map(|variant| {
         let number = match &variant.discriminant {
@@ -105,6 +108,13 @@ fn narrowest(data: &DataEnum) -> Int {
         number
     });
     let numbers: Vec<_> = numbers.collect();
+    // A `u8` stays one byte on the wire, unless Rust may have to count from 127 to 128.
+    let stays_a_byte = is_u8(input)
+        && numbers.iter().all(|number| u8::try_from(*number).is_ok())
+        && !numbers.windows(2).any(|pair| pair == [127, 128]);
+    if let Some(byte) = Int::named("i8").filter(|_| stays_a_byte) {
+        return byte;
+    }
     let holds = |int: &Int| numbers.iter().all(|number| int.range().contains(number));
     // Rust has no `repr` for Kafka's other integers, which are structs.
     let mut reprs = Int::of_rust();

@@ -1,7 +1,8 @@
 //! The numbers of an enum's variants.
 
-use syn::{Expr, Lit, Variant};
+use syn::{DeriveInput, Expr, Lit, Variant};
 
+use super::integer::is_u8;
 use crate::attr;
 use crate::ctxt::Ctxt;
 use crate::types::Int;
@@ -39,13 +40,26 @@ pub(super) fn number_of(
 }
 
 /// Whether the variant's number, if it has one of its own, fits the integer.
-pub(super) fn fits(errors: &Ctxt, variant: &Variant, number: i128, int: Option<Int>) -> bool {
+pub(super) fn fits(
+    errors: &Ctxt,
+    input: &DeriveInput,
+    variant: &Variant,
+    number: i128,
+    int: Option<Int>,
+) -> bool {
     let Some((_, expr)) = &variant.discriminant else {
         // The error of the attribute says that the number does not fit.
         let given = attr::number_of_variant(&variant.attrs);
         return given.and_then(|given| misfit(given, int)).is_none();
     };
     let Some(text) = misfit(number, int) else { return true };
+    let text = match number {
+        128..=255 if is_u8(input) => format!(
+            "Kafka's one-byte integer is `i8`, which cannot hold {number}; write `{}` (the same byte on the wire)",
+            number - 256
+        ),
+        _ => text,
+    };
     errors.error(expr, text);
     false
 }

@@ -6,6 +6,7 @@ use std::collections::HashSet;
 use proc_macro2::Ident;
 use syn::{Data, DataEnum, DeriveInput, Lit, Variant};
 
+use super::integer::is_u8;
 use super::is_marked;
 use crate::attr;
 use crate::ctxt::Ctxt;
@@ -76,7 +77,9 @@ pub(super) fn of_this_one<'d>(
     let before: Vec<_> = before.filter(|it| !is_marked(it)).collect();
     let number = numbers(&before)?.last().map_or(0, |last| last + 1);
     let is_counted = all.find(|it| !is_marked(it)).is_some_and(|next| next.discriminant.is_none());
-    let is_free = int.range().contains(&number) && !numbers(&others)?.contains(&number);
+    // The number before the fallback becomes negative when a `u8` is corrected to `i8`.
+    let fits = int.range().contains(&number) || is_u8(input) && (129..=255).contains(&number);
+    let is_free = fits && !numbers(&others)?.contains(&number);
     if is_free && !is_counted { None } else { fitting(&others, int) }
 }
 

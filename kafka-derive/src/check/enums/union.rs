@@ -9,12 +9,12 @@ use crate::check::field_type::never_null;
 pub(super) fn text(input: &DeriveInput, data: &DataEnum) -> String {
     let never = data.variants.iter().filter(|it| only_field(it).and_then(never_null).is_some());
     let never: Vec<_> = never.map(|variant| format!("`{}`", variant.ident)).collect();
-    let or_default = match never.as_slice() {
+    let except = match never.as_slice() {
         [] => String::new(),
-        never => format!(", or a default for what is never null ({})", never.join(", ")),
+        never => format!(" (without `Option` for {}, which cannot be null)", never.join(", ")),
     };
     format!(
-        "the variants of `{}` hold data, and Kafka has no unions, only structs with an `Option` for each{or_default}; write such a struct",
+        "the variants of `{}` hold data, and Kafka has no unions; write a struct with an optional field for each variant{except}",
         input.ident
     )
 }

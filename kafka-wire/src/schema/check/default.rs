@@ -25,6 +25,14 @@ pub const fn check_default(schema: &StructSchema, index: usize, also: &str) {
                 DefaultValue::Empty => Value::Empty,
             };
             let Some(ty) = kafka_type(field.ty).outer() else { return };
+            // The advice keeps a number that is only wrong because of its quotes.
+            if let Value::Text(quoted) = value
+                && let Ok(number) = i128::from_str_radix(quoted, 10)
+                && defaults::misfit(ty, &Value::Int(number), Syntax::Attribute).is_none()
+            {
+                let text = defaults::mismatch(ty, &value, Syntax::Attribute);
+                panic(&text.push("`default = ").number(number).push("`").push(also));
+            }
             if let Some(text) = defaults::misfit(ty, &value, Syntax::Attribute) {
                 panic(&text.push(also));
             }

@@ -6,10 +6,11 @@ use super::{is_same_text, panic};
 use crate::requests::RequestApi;
 use crate::version::VersionRange;
 
-/// Checks that no earlier variant has the api key of variant `index`.
+/// Checks that no earlier variant has the api key of variant `index`. `open` says for each variant
+/// whether its versions have no end; it is empty if no variant has `versions`.
 #[track_caller]
 #[inline]
-pub const fn check_api_key(apis: &[RequestApi], variants: &[&str], index: usize) {
+pub const fn check_api_key(apis: &[RequestApi], variants: &[&str], index: usize, open: &[bool]) {
     let ([api, ..], [name, ..]) = (apis.split_at(index).1, variants.split_at(index).1) else {
         return;
     };
@@ -30,6 +31,7 @@ pub const fn check_api_key(apis: &[RequestApi], variants: &[&str], index: usize)
             let text = match other.versions.contains_range(all) {
                 true => text,
                 false => {
+                    let all = with_open_end(all, apis, open, api);
                     let text =
                         text.push(", and write ").setting(Syntax::Attribute, Key::Versions, all);
                     text.push(" on `").push(other_name).push("`")
@@ -94,6 +96,23 @@ const fn served_by_all(mut apis: &[RequestApi], api: &RequestApi) -> VersionRang
             all = VersionRange::new(min, max);
         }
         apis = rest;
+    }
+    all
+}
+
+/// Removes the end of `all` if a variant without an end serves that version of `api`.
+#[inline]
+const fn with_open_end(
+    all: VersionRange,
+    mut apis: &[RequestApi],
+    mut open: &[bool],
+    api: &RequestApi,
+) -> VersionRange {
+    while let ([other, others @ ..], [is_open, rest @ ..]) = (apis, open) {
+        if *is_open && other.api_key.0 == api.api_key.0 && other.versions.contains(all.max()) {
+            return VersionRange::new(all.min(), i16::MAX);
+        }
+        (apis, open) = (others, rest);
     }
     all
 }
