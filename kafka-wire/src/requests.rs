@@ -170,7 +170,7 @@ pub trait Requests<'de>: Sized {
         let Some((position, api)) = position.and_then(|at| Some((at, Self::APIS.get(at)?))) else {
             return unknown(reader, start, None);
         };
-        let header_version = api.schema.request_header_layout(version);
+        let header_version = api.header_layout(version);
         match frame::read_request_header(reader, header_version) {
             Ok(header) if api.versions.contains(version) => {
                 Self::read_variant(position, header, reader)

@@ -17,6 +17,8 @@ pub struct RequestApi {
     pub schema: &'static MessageSchema,
     /// The response's schema.
     pub response: &'static MessageSchema,
+    /// All versions after this one have header version 2.
+    before_flexible_header: i16,
 }
 
 impl RequestApi {
@@ -31,7 +33,23 @@ impl RequestApi {
             Some(api_key) => ApiKey(api_key),
             None => ApiKey(-1),
         };
-        Self { api_key, versions: served(request, response, given), schema: request, response }
+        let first = request.flexible.min();
+        let follows = request.header_versions.is_empty() && request.flexible.is_open_ended();
+        let before_flexible_header = match follows && request.request_header_layout(first) == 2 {
+            true => first.saturating_sub(1),
+            false => i16::MAX,
+        };
+        let versions = served(request, response, given);
+        Self { api_key, versions, schema: request, response, before_flexible_header }
+    }
+
+    /// The layout of the header before `version`. Asking the schema takes 18 instructions.
+    #[inline(always)]
+    pub(super) fn header_layout(&self, version: i16) -> i16 {
+        match version > self.before_flexible_header {
+            true => 2,
+            false => self.schema.request_header_layout(version),
+        }
     }
 
     /// The versions to advertise in an ApiVersions response.
