@@ -20,6 +20,9 @@ use crate::debug::Brief;
 /// 2147483647; the size of its value in bytes, a uvarint; and the value. An empty section is the
 /// byte `00`.
 ///
+/// Dropping the fields never unwinds: if a value comes from `Bytes::from_owner`, and the owner's destructor
+/// panics, the process aborts.
+///
 /// ```
 /// use kafka_wire::TaggedFields;
 ///
@@ -148,9 +151,11 @@ impl PartialEq for TaggedFields {
     }
 }
 
+/// `extern "C"` tells other crates that this cannot unwind, so that the destructors of structs and of their
+/// arrays have no second path that drops the rest.
 #[cold]
 #[inline(never)]
-fn drop_fields(fields: Option<Box<Fields>>) {
+extern "C" fn drop_fields(fields: Option<Box<Fields>>) {
     drop(fields);
 }
 

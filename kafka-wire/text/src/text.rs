@@ -201,10 +201,14 @@ impl Drop for Text {
     }
 }
 
+/// `extern "C"` tells other crates that this cannot unwind. Otherwise, the destructor of each struct has a
+/// second path after each string, which drops the remaining fields.
+///
 /// # Safety
 /// Same as [`Arc::decrement_strong_count`].
 #[inline(never)]
-unsafe fn release(text: *const str) {
+#[allow(improper_ctypes_definitions, reason = "only Rust calls it")]
+unsafe extern "C" fn release(text: *const str) {
     // SAFETY: the caller guarantees it.
     unsafe { Arc::decrement_strong_count(text) };
 }
