@@ -150,19 +150,14 @@ impl SendBuffer {
         write: impl FnOnce(&mut Writer) -> Result<(), EncodeError>,
     ) -> Result<(), EncodeError> {
         self.writer.keep_segments();
-        let (at, (count, length)) = (self.writer.encoded(), self.shared_so_far());
+        let at = self.writer.encoded();
         let unfinished = Unfinished(self);
         let result = write(&mut unfinished.0.writer);
         if result.is_err() {
-            unfinished.0.writer.rewind(at, count, length);
+            unfinished.0.writer.rewind(at);
         }
         mem::forget(unfinished);
         result
-    }
-
-    #[inline(always)]
-    fn shared_so_far(&self) -> (usize, usize) {
-        self.writer.shared().map_or((0, 0), |segments| (segments.shared.len(), segments.length))
     }
 
     /// The next shared bytes, with their positions among the encoded ones.
@@ -244,7 +239,7 @@ impl Drop for Unfinished<'_> {
 impl Buf for SendBuffer {
     #[inline]
     fn remaining(&self) -> usize {
-        let (_, shared) = self.shared_so_far();
+        let shared = self.writer.shared().map_or(0, |segments| segments.length);
         self.writer.encoded() - self.written + shared
     }
 

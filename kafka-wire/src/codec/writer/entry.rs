@@ -128,14 +128,14 @@ impl Writer {
         self.buf.get(start..end).unwrap_or_default()
     }
 
-    /// Forgets what was written since `encoded` was `at`, and all large bytes after the first `count`,
-    /// which have `length` bytes.
+    /// Removes what was written since the buffer had `at` bytes. Shared bytes at that very position stay:
+    /// they are older, because a frame starts with its size.
     #[cold]
-    pub(crate) fn rewind(&mut self, at: usize, count: usize, length: usize) {
+    pub(crate) fn rewind(&mut self, at: usize) {
         self.buf.truncate(at);
-        if let Some(segments) = self.shared_mut() {
-            segments.shared.truncate(count);
-            segments.length = length;
+        let Some(segments) = self.shared_mut() else { return };
+        while let Some((_, bytes)) = segments.shared.pop_if(|(position, _)| *position > at) {
+            segments.length -= bytes.len();
         }
     }
 
