@@ -54,6 +54,7 @@ impl SupportedVersions {
     /// The versions that both sides support. The result omits APIs that only one side has, and so
     /// every API that is unknown here.
     #[must_use]
+    #[inline]
     pub fn intersect(&self, other: &Self) -> Self {
         self.iter().map(|(key, versions)| (key, versions.intersect(other.get(key)))).collect()
     }
@@ -84,6 +85,7 @@ impl FromIterator<(ApiKey, VersionRange)> for SupportedVersions {
 }
 
 /// Not generic, so that it is compiled once instead of for each iterator.
+#[inline]
 fn sorted(mut apis: Vec<(ApiKey, VersionRange)>) -> SupportedVersions {
     apis.sort_by_key(|(key, _)| *key);
     apis.dedup_by_key(|(key, _)| *key);
@@ -97,6 +99,7 @@ mod messages {
     use crate::messages::api_versions::ApiVersion;
 
     impl From<&ApiVersionsResponse> for SupportedVersions {
+        #[inline]
         fn from(response: &ApiVersionsResponse) -> Self {
             let apis = response.api_keys.iter();
             let ranges = apis.map(|api| {
@@ -107,6 +110,7 @@ mod messages {
     }
 
     impl From<&SupportedVersions> for Vec<ApiVersion> {
+        #[inline]
         fn from(versions: &SupportedVersions) -> Self {
             let apis = versions.iter().map(|(api_key, versions)| ApiVersion {
                 api_key: api_key.0,

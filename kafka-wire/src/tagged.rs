@@ -66,6 +66,7 @@ impl Fields {
     }
 
     /// Inserts a field in order, and moves the fields before or after it, whichever are fewer.
+    #[inline]
     fn insert(&mut self, at: usize, field: (u32, Bytes)) {
         let count = self.len();
         if count < MANY || at >= count / 2 {
@@ -86,6 +87,7 @@ impl Fields {
         }
     }
 
+    #[inline]
     fn remove(&mut self, at: usize) -> Bytes {
         let count = self.len();
         if count < MANY || at >= count / 2 {
@@ -192,6 +194,7 @@ impl TaggedFields {
     ///
     /// It is fast for tags in ascending or descending order. Insert many tags in another order with
     /// `collect` or `extend`, which sort once.
+    #[inline]
     pub fn insert(&mut self, tag: u32, value: impl Into<Bytes>) -> Option<Bytes> {
         let fields = self.0.get_or_insert_default();
         match fields.find(tag) {
@@ -207,6 +210,7 @@ impl TaggedFields {
     }
 
     /// Removes and returns the value of `tag`.
+    #[inline]
     pub fn remove(&mut self, tag: u32) -> Option<Bytes> {
         let fields = self.0.as_mut()?;
         let at = fields.find(tag).ok()?;

@@ -18,6 +18,7 @@ impl Client {
     ///
     /// # Errors
     /// If the request cannot be encoded in that version.
+    #[inline]
     pub fn enqueue_api_versions(
         &mut self,
         request: &ApiVersionsRequest,
@@ -46,6 +47,7 @@ impl Client {
     ///
     /// # Errors
     /// If the response has a different error, or no version of ApiVersions to try.
+    #[inline]
     pub fn handle_api_versions(
         &mut self,
         asked: ApiVersion,

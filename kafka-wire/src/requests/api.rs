@@ -25,6 +25,7 @@ impl RequestApi {
     /// Creates the API of a request and its response, with the versions `given` by the variant.
     #[doc(hidden)]
     #[must_use]
+    #[inline]
     pub const fn new(
         (request, response): (&'static MessageSchema, &'static MessageSchema),
         given: Option<VersionRange>,
@@ -59,6 +60,7 @@ impl RequestApi {
     /// does, because librdkafka otherwise does not compress (KAFKA-18659). No client that supports
     /// newer versions sends 0 to 2.
     #[must_use]
+    #[inline]
     pub const fn advertised(&self) -> VersionRange {
         match (self.api_key, self.versions.min()) {
             (ApiKey::PRODUCE, 1..=3) => VersionRange::new(0, self.versions.max()),
@@ -68,6 +70,7 @@ impl RequestApi {
 }
 
 /// The versions that a server advertises.
+#[inline]
 pub(super) fn advertised(apis: &[RequestApi]) -> SupportedVersions {
     apis.iter().map(|api| (api.api_key, api.advertised())).collect()
 }

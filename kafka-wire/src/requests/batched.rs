@@ -1,7 +1,8 @@
 //! Converts requests that newer versions batch into their batched form.
 //!
 //! Newer versions of these requests can name several things, in new fields; older ones name one.
-//! With these functions, a server needs only the new fields.
+//! With these functions, a server needs only the new fields. They are `#[inline]`, so that only such a
+//! server compiles the clones and destructors of these messages.
 
 use alloc::borrow::Cow;
 use alloc::vec;
@@ -24,6 +25,7 @@ impl DeleteTopicsRequest {
     /// Returns the request in the form of version 6 or later: `topic_names` of older versions are
     /// moved into `topics`.
     #[must_use]
+    #[inline]
     pub fn batched(&self) -> Cow<'_, Self> {
         if self.topic_names.is_empty() {
             return Cow::Borrowed(self);
@@ -41,6 +43,7 @@ impl FindCoordinatorRequest {
     /// Returns the request in the form of version 4 or later (KIP-699): the `key` of an older
     /// `version` is moved into `coordinator_keys`.
     #[must_use]
+    #[inline]
     pub fn batched(&self, version: ApiVersion) -> Cow<'_, Self> {
         match version {
             4.. => Cow::Borrowed(self),
@@ -53,6 +56,7 @@ impl FindCoordinatorResponse {
     /// Returns the response for a request of this `version`: before version 4, the first of
     /// `coordinators` is moved into the response itself.
     #[must_use]
+    #[inline]
     pub fn for_version(mut self, version: ApiVersion) -> Self {
         if version >= 4 || self.coordinators.is_empty() {
             return self;
@@ -75,6 +79,7 @@ impl OffsetFetchRequest {
     /// assert!(request.batched(8).groups.is_empty());
     /// ```
     #[must_use]
+    #[inline]
     pub fn batched(&self, version: ApiVersion) -> Cow<'_, Self> {
         if version >= 8 {
             return Cow::Borrowed(self);
@@ -98,6 +103,7 @@ impl OffsetFetchResponse {
     /// Returns the response for a request of this `version`: before version 8, the first of
     /// `groups` is moved into the response itself.
     #[must_use]
+    #[inline]
     pub fn for_version(mut self, version: ApiVersion) -> Self {
         if version >= 8 || self.groups.is_empty() {
             return self;
@@ -114,6 +120,7 @@ impl OffsetFetchResponse {
     }
 }
 
+#[inline]
 fn older_partition(partition: OffsetFetchResponsePartitions) -> OffsetFetchResponsePartition {
     OffsetFetchResponsePartition {
         partition_index: partition.partition_index,

@@ -86,6 +86,7 @@ impl RequestError {
     /// 00 00 00 07  00 23  00 00 00 01  00 12 00 00 00 05
     /// ```
     #[must_use = "without an answer the connection is to be closed"]
+    #[inline]
     pub fn answer(&self, out: &mut SendBuffer) -> bool {
         let (RequestErrorKind::UnsupportedVersion { .. }, Some(header)) =
             (&self.0.kind, &self.0.header)
