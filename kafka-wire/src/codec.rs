@@ -35,15 +35,16 @@ pub(crate) mod varint;
 mod writer;
 
 pub use block::{Block, BlockMut};
+pub use entry::{decode_struct, encode_struct};
 pub use field::{Field, OptionalField};
 pub use field_pairs::FieldPairs;
 #[cfg(feature = "inspect")]
 pub(crate) use field_reader::NO_FIELD;
-pub use field_reader::{FieldReader, Null, decode_struct};
+pub use field_reader::{FieldReader, Null};
+pub use field_writer::FieldWriter;
 use field_writer::OpenSection;
 #[cfg(feature = "inspect")]
 pub(crate) use field_writer::WriteFields;
-pub use field_writer::{FieldWriter, encode_struct};
 pub use int_array::{DebugElement, IntArray, IntElement};
 pub use kafka_bytes::{KafkaBytes, SecretBytes};
 pub use layout::WireLayout;

@@ -39,6 +39,7 @@ pub trait KafkaMessage: Sized {
     ///
     /// # Errors
     /// If the message does not have `version`, or if `bytes` are not exactly one such message.
+    #[inline]
     fn from_bytes<'de>(bytes: &'de Bytes, version: i16) -> Result<Self, DecodeError>
     where
         Self: Codec<'de>,
@@ -50,6 +51,7 @@ pub trait KafkaMessage: Sized {
     ///
     /// # Errors
     /// Same as `from_bytes`, and if a limit is exceeded.
+    #[inline]
     fn from_bytes_with<'de>(
         bytes: &'de Bytes,
         version: i16,
@@ -66,6 +68,7 @@ pub trait KafkaMessage: Sized {
     ///
     /// # Errors
     /// Same as [`from_bytes`](Self::from_bytes).
+    #[inline]
     fn from_slice<'de>(bytes: &'de [u8], version: i16) -> Result<Self, DecodeError>
     where
         Self: Codec<'de>,
@@ -77,6 +80,7 @@ pub trait KafkaMessage: Sized {
     ///
     /// # Errors
     /// Same as `from_slice`, and if a limit is exceeded.
+    #[inline]
     fn from_slice_with<'de>(
         bytes: &'de [u8],
         version: i16,
@@ -120,6 +124,7 @@ pub trait KafkaMessage: Sized {
     ///
     /// # Errors
     /// If the message does not have `version`, or if a value cannot be encoded in it.
+    #[inline]
     fn to_bytes<'de>(&self, version: i16) -> Result<Bytes, EncodeError>
     where
         Self: Codec<'de>,

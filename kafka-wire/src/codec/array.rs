@@ -17,9 +17,9 @@ mod decode;
 mod encode;
 
 use count::{count, nullable_count};
-use decode::{decode_elements, decode_flexible_elements};
+use decode::{decode_elements, decoder};
 pub(super) use encode::encode_elements;
-use encode::encode_flexible_elements;
+use encode::encoder;
 
 impl<'de, T: Codec<'de>> Codec<'de> for Vec<T> {
     const TYPE: FieldType = FieldType::Array(&T::TYPE);
@@ -99,7 +99,7 @@ impl<'de, T: Codec<'de>> Nullable<'de> for Vec<T> {
 #[inline(always)]
 fn decode_flexible<'de, T: Codec<'de>>(reader: &mut Reader<'de>) -> Result<Vec<T>, DecodeError> {
     let count = count::<T>(reader, true)?;
-    decode_flexible_elements(reader, count)
+    (const { decoder::<T>() })(reader, count, true)
 }
 
 #[inline(always)]
@@ -108,7 +108,7 @@ fn encode_flexible<'de, T: Codec<'de>>(
     writer: &mut Writer,
 ) -> Result<(), EncodeError> {
     writer.put_length_in(array.len(), true)?;
-    encode_flexible_elements(array, writer)
+    (const { encoder::<T>() })(array, writer, true)
 }
 
 #[inline(always)]

@@ -1,4 +1,4 @@
-//! Whole messages. Without straight-line code, everything that is not generic is compiled once.
+//! Whole messages and structs. Without straight-line code, everything that is not generic is compiled once.
 
 use alloc::vec::Vec;
 use core::mem::ManuallyDrop;
@@ -6,13 +6,34 @@ use core::mem::ManuallyDrop;
 use bytes::Bytes;
 use kafka_text::lend;
 
-use super::field_reader::{ReadFields, read_root};
-use super::field_writer::WriteFields;
+use super::field_reader::{self, ReadFields, read_root};
+use super::field_writer::{self, WriteFields};
 use super::{Codec, FieldReader, FieldWriter, MethodsOf, Reader, Writer};
 use crate::error::{DecodeError, DecodeErrorKind, EncodeError, EncodeErrorKind};
 use crate::message::{KafkaMessage, whole};
 use crate::options::DecodeOptions;
 use crate::schema::MessageSchema;
+
+/// [`Codec::decode`] for a struct.
+#[inline(never)]
+pub fn decode_struct<'de, T: Codec<'de>>(reader: &mut Reader<'de>) -> Result<T, DecodeError> {
+    match T::STRAIGHT && reader.is_flexible() {
+        true => T::DECODE_FLEXIBLE(reader),
+        false => field_reader::walk(reader),
+    }
+}
+
+/// [`Codec::encode`] for a struct.
+#[inline(never)]
+pub fn encode_struct<'de, T: Codec<'de>>(
+    value: &T,
+    writer: &mut Writer,
+) -> Result<(), EncodeError> {
+    match T::STRAIGHT && writer.is_flexible() {
+        true => T::ENCODE_FLEXIBLE(value, writer),
+        false => field_writer::walk(value, writer),
+    }
+}
 
 /// Decodes all of `bytes`. `shared` contains them if their parts can be shared.
 #[inline(always)]
@@ -32,7 +53,7 @@ pub(crate) fn from_bytes<'de, M: KafkaMessage + Codec<'de>>(
     if let Ok(message) = &mut result
         && let Err(error) = read_whole(M::SCHEMA, message, &mut fields)
     {
-        result = Err(error);
+        fail(&mut result, error);
     }
     result
 }
@@ -47,7 +68,7 @@ pub(crate) fn read<'de, M: KafkaMessage + Codec<'de>>(
     if let Ok(message) = &mut result
         && let Err(error) = read_message(M::SCHEMA, message, reader, version)
     {
-        result = Err(error);
+        fail(&mut result, error);
     }
     result
 }
@@ -105,14 +126,13 @@ pub(crate) fn straight_read<'de, M: KafkaMessage + Codec<'de>>(
     version: i16,
 ) -> Result<M, DecodeError> {
     let schema = M::SCHEMA;
-    if !schema.versions.contains(version) {
-        let kind = DecodeErrorKind::UnsupportedVersion { versions: schema.versions };
-        return Err(reader.error(kind).in_message(schema, version));
+    if let Err(error) = check_version(schema, reader, version) {
+        return Err(error.in_message(schema, version));
     }
     reader.set_version(version, schema.is_flexible(version));
     let message = match reader.is_flexible() {
         true => M::DECODE_FLEXIBLE(reader),
-        false => M::decode(reader),
+        false => field_reader::walk(reader),
     };
     match message {
         Ok(message) => Ok(message),
@@ -129,13 +149,12 @@ pub(crate) fn straight_write<'de, M: KafkaMessage + Codec<'de>>(
 ) -> Result<(), EncodeError> {
     let schema = M::SCHEMA;
     if !schema.versions.contains(version) {
-        let kind = EncodeErrorKind::UnsupportedVersion { versions: schema.versions };
-        return Err(EncodeError::new(kind).in_message(schema, version));
+        return Err(unsupported(schema, version));
     }
     writer.set_version(version, schema.is_flexible(version));
     let encoded = match writer.is_flexible() {
         true => M::ENCODE_FLEXIBLE(message, writer),
-        false => message.encode(writer),
+        false => field_writer::walk(message, writer),
     };
     match encoded {
         Ok(()) => Ok(()),
@@ -167,6 +186,14 @@ pub(crate) fn straight_encode_into<'de, M: KafkaMessage + Codec<'de>>(
         return encode_into(message, version, buf);
     }
     Writer::append(buf, |writer| message.write(writer, version))
+}
+
+/// Replaces a message with the error in it. Cold, so that LLVM does not copy the message's destructor
+/// into each caller; `inline`, so that it shares that destructor with the caller's codegen unit.
+#[cold]
+#[inline]
+fn fail<M>(result: &mut Result<M, DecodeError>, error: DecodeError) {
+    drop(core::mem::replace(result, Err(error)));
 }
 
 /// The caller creates the cursor, so that it is not copied here: 20 instructions less.

@@ -257,6 +257,6 @@ impl<'de, T: Nullable<'de>> OptionalField<'de> for T {
 }
 
 /// Whether a value has other bytes where it can be null. Only a struct has: one byte before it.
-const fn has_presence_byte<'de, T: Codec<'de>>() -> bool {
+pub(super) const fn has_presence_byte<'de, T: Codec<'de>>() -> bool {
     matches!(<T as Codec>::TYPE, FieldType::Struct(_))
 }

@@ -14,11 +14,8 @@ mod structs;
 mod tags;
 mod values;
 
-pub(super) use arrays::{
-    read_array, read_nullable_array, read_reserved_elements, read_walked_elements,
-};
-pub use structs::decode_struct;
-pub(super) use structs::{ReadFields, read_nullable_struct, read_root, read_struct};
+pub(super) use arrays::{read_array, read_nullable_array, read_reserved_elements};
+pub(super) use structs::{ReadFields, read_nullable_struct, read_root, read_struct, walk};
 pub(super) use values::{read_nullable, read_value};
 
 /// The index for an error that is in the struct, not in one of its fields.

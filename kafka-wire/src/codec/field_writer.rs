@@ -13,9 +13,9 @@ mod tags;
 mod values;
 
 pub(crate) use structs::WriteFields;
-pub use structs::encode_struct;
 pub(super) use structs::{
-    write_array, write_nullable_array, write_nullable_struct, write_struct, write_walked_elements,
+    walk, write_array, write_nullable_array, write_nullable_struct, write_struct,
+    write_walked_elements,
 };
 pub(super) use tags::OpenSection;
 pub(super) use values::{write_nullable, write_value, write_values};

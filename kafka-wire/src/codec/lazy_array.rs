@@ -7,7 +7,9 @@ use core::marker::PhantomData;
 use bytes::Bytes;
 use uuid::Uuid;
 
-use super::{Codec, KafkaString, Methods, Nullable, Reader, WireLayout, Writer, null_is_a_length};
+use super::{
+    Codec, KafkaString, Methods, MethodsOf, Nullable, Reader, WireLayout, Writer, null_is_a_length,
+};
 use crate::error::{DecodeError, EncodeError};
 use crate::options::DecodeOptions;
 use crate::schema::{DefaultValue, FieldType};
@@ -88,7 +90,7 @@ impl<'a, T: Codec<'a>> LazyArray<'a, T> {
         let start = reader.peek();
         for index in 0..count {
             let before = reader.clone();
-            match T::decode(reader) {
+            match element::<T>(reader) {
                 Ok(element) => drop(element),
                 Err(error) => return Err(error.at_index(index)),
             }
@@ -143,7 +145,7 @@ pub trait LazyElement<'a>: Sized {
 impl<'a, T: Codec<'a>> LazyElement<'a> for T {
     #[inline(always)]
     fn next(reader: &mut Reader<'a>) -> Option<Self> {
-        T::decode(reader).ok()
+        element(reader).ok()
     }
 }
 
@@ -240,4 +242,13 @@ impl<'de, T: Codec<'de>> Nullable<'de> for LazyArray<'de, T> {
             None => Ok(None),
         }
     });
+}
+
+/// Same as [`Codec::decode`], but inlines a struct's straight-line code into the loop over the elements.
+#[inline(always)]
+fn element<'de, T: Codec<'de>>(reader: &mut Reader<'de>) -> Result<T, DecodeError> {
+    match T::STRAIGHT && reader.is_flexible() {
+        true => T::DECODE_FLEXIBLE(reader),
+        false => T::decode(reader),
+    }
 }

@@ -96,6 +96,8 @@ fn block_in_room<'de, T: Codec<'de>>(value: &T, writer: &mut Writer) -> bool {
 pub(crate) trait MethodsOf<'de>: Codec<'de> {
     const WIDTH: usize = Self::METHODS.layout.width;
     const FIXED: usize = Self::METHODS.layout.fixed;
+    /// The size of an element in a run. A struct ends with its tag count.
+    const STRIDE: usize = Self::FIXED + Self::IS_STRUCT as usize;
     const FIXED_FROM: i16 = Self::METHODS.layout.fixed_from;
     const IS_STRUCT: bool = Self::METHODS.layout.is_struct;
     const STRAIGHT: bool = Self::METHODS.layout.straight;

@@ -1,6 +1,5 @@
 //! The cursor for decoding.
 
-use alloc::vec::Vec;
 use bytes::Bytes;
 use core::fmt;
 
@@ -12,6 +11,7 @@ mod errors;
 mod lengths;
 mod macro_support;
 mod tags;
+mod text;
 
 use errors::{over_limit, short};
 pub(crate) use tags::Known;
@@ -190,12 +190,9 @@ impl<'de> Reader<'de> {
     /// If less memory remains.
     #[inline(always)]
     pub fn reserve(&mut self, bytes: usize) -> Result<(), DecodeError> {
-        match self.memory.checked_sub(bytes) {
-            Some(memory) => {
-                self.memory = memory;
-                Ok(())
-            }
-            None => Err(over_limit(bytes, self.memory, self.limit, self.offset())),
+        match self.try_reserve(bytes) {
+            true => Ok(()),
+            false => Err(over_limit(bytes, self.memory, self.limit, self.offset())),
         }
     }
 
@@ -328,10 +325,4 @@ impl<'de> Reader<'de> {
 pub(crate) struct Outer<'de> {
     rest: &'de [u8],
     end: usize,
-}
-
-/// Reserves memory for `count` elements.
-pub(crate) fn reserve_vec<T>(reader: &mut Reader<'_>, count: usize) -> Result<Vec<T>, DecodeError> {
-    reader.reserve(count.saturating_mul(size_of::<T>()))?;
-    Ok(Vec::with_capacity(count))
 }

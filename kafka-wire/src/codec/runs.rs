@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use super::{Block, BlockMut, Codec, MethodsOf, Writer};
+use super::{Block, BlockMut, Codec, MethodsOf, Writer, one_of};
 
 /// In a run of elements of more bytes, the tag counts are tested apart from the elements.
 const LARGE: usize = 32;
@@ -18,23 +18,18 @@ macro_rules! sized {
         }
     };
     ($size:expr, $of:ident, $($number:literal)*) => {
-        const {
-            match $size {
-                $($number => $of::<T, $number>,)*
-                _ => too_long::<T>,
-            }
+        match $size {
+            $($number => $of::<T, $number>,)*
+            _ => too_long::<T>,
         }
     };
 }
 
-/// Decodes the elements in `run`, each of which takes [`FIXED`](MethodsOf::FIXED) bytes, and a tag count
-/// if `tagged`. The result is `None` unless all counts are 0.
+/// Decodes the elements in `run`, each of which takes [`STRIDE`](MethodsOf::STRIDE) bytes. The result is
+/// `None` unless all tag counts are 0.
 #[inline(always)]
-pub(super) fn from_run<'de, T: Codec<'de>>(run: &[u8], tagged: bool) -> Option<Vec<T>> {
-    match tagged {
-        true => sized!(T::FIXED + 1, from_tagged)(run),
-        false => sized!(T::FIXED, from_plain)(run),
-    }
+pub(super) fn from_run<'de, T: Codec<'de>>(run: &[u8]) -> Option<Vec<T>> {
+    one_of!(T::IS_STRUCT, sized!(T::STRIDE, from_tagged), sized!(T::STRIDE, from_plain))(run)
 }
 
 /// Never called: the [`WireLayout`](super::WireLayout) of longer elements has no fixed size.
@@ -97,26 +92,16 @@ fn discard<T>(elements: Vec<T>) {
     drop(elements);
 }
 
-/// Writes each element as [`FIXED`](MethodsOf::FIXED) bytes, and a tag count of 0 if `tagged`. Returns
+/// Writes each element as [`STRIDE`](MethodsOf::STRIDE) bytes, a struct with a tag count of 0. Returns
 /// `false` if an element has tagged fields; nothing is then written. The caller has made room.
 #[inline(always)]
-pub(super) fn to_run<'de, T: Codec<'de>>(
-    elements: &[T],
-    writer: &mut Writer,
-    tagged: bool,
-) -> bool {
-    if const { T::WIDTH > 0 } {
-        return put_numbers(elements, writer);
-    }
-    match tagged {
-        true => put_structs(elements, writer, const { T::FIXED + 1 }),
-        false => put_structs(elements, writer, T::FIXED),
-    }
+pub(super) fn to_run<'de, T: Codec<'de>>(elements: &[T], writer: &mut Writer) -> bool {
+    one_of!(T::IS_STRUCT, put_structs, put_numbers)(elements, writer)
 }
 
 #[inline(always)]
-fn put_structs<'de, T: Codec<'de>>(elements: &[T], writer: &mut Writer, size: usize) -> bool {
-    writer.put_each_in_room(elements, size, |element, bytes| {
+fn put_structs<'de, T: Codec<'de>>(elements: &[T], writer: &mut Writer) -> bool {
+    writer.put_each_in_room(elements, T::STRIDE, |element, bytes| {
         if T::HAS_TAGGED_FIELDS(element) {
             return false;
         }

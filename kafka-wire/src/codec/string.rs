@@ -5,7 +5,7 @@ use alloc::string::String;
 use core::fmt;
 use core::ops::Deref;
 
-use kafka_text::Text;
+use kafka_text::{INLINE, Text};
 
 use super::{Codec, Methods, Nullable, Reader, Writer, null_is_a_length};
 use crate::error::{DecodeError, EncodeError};
@@ -40,9 +40,6 @@ impl Clone for KafkaString {
 // message keeps a quarter to a third less memory, a name that outlives it does not keep its frame
 // alive, and the type has 24 bytes instead of 32.
 
-/// The memory of a longer text beyond its bytes: two counts, and rounding up to a whole word.
-const COUNTS: usize = 3 * size_of::<usize>();
-
 impl KafkaString {
     /// Creates an empty string.
     #[must_use]
@@ -59,12 +56,13 @@ impl KafkaString {
 }
 
 impl KafkaString {
-    /// Copies the first `length` bytes if they are short ASCII. `None` does not mean an error.
+    /// Copies the first `length` bytes if they are short UTF-8. `None` does not mean an error.
     #[inline(always)]
-    pub(crate) fn from_ascii(bytes: &[u8], length: usize) -> Option<Self> {
+    pub(crate) fn from_short(bytes: &[u8], length: usize) -> Option<Self> {
         match Text::from_ascii_prefix(bytes, length) {
             Some(text) => Some(Self(text)),
-            None => Text::from_ascii(bytes.get(..length)?).map(Self),
+            None if length > INLINE => None,
+            None => Text::from_utf8(bytes.get(..length)?).map(Self),
         }
     }
 
@@ -228,14 +226,7 @@ macro_rules! string {
 }
 
 string! {
-    impl KafkaString = |reader, length, before| match reader.inline_text(length) {
-            Some(text) => Ok(KafkaString(text)),
-            None => {
-                let text = reader.long_str_of(length, before)?;
-                reader.reserve(text.len() + COUNTS)?;
-                Ok(KafkaString::from(text))
-            }
-        },
+    impl KafkaString = |reader, length, before| reader.text_of(length, before).map(KafkaString),
         |text| (&text.0, put_text_in, put_text_in_room);
     impl String = |reader, length, before| {
             let text = reader.str_of(length, before)?;

@@ -206,8 +206,7 @@ impl Writer {
     pub fn put_shared(&mut self, bytes: &Bytes) {
         match &mut self.target {
             Target::Segments(segments) if bytes.len() >= LONG => {
-                segments.length += bytes.len();
-                segments.shared.push((self.buf.len(), bytes.clone()));
+                segments.push(self.buf.len(), bytes);
             }
             _ => self.put_bytes(bytes),
         }

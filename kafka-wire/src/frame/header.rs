@@ -38,7 +38,7 @@ fn read_any(reader: &mut Reader<'_>, version: i16) -> Result<RequestHeader, Deco
     RequestHeader::read(reader, version)
 }
 
-/// Reads a header of version 1 or 2 without tagged fields, whose client id is null or short ASCII. For
+/// Reads a header of version 1 or 2 without tagged fields, whose client id is null or short. For
 /// any other header, even a malformed one, returns `None` and reads nothing.
 #[inline(always)]
 fn read_plain(reader: &mut Reader<'_>, version: i16) -> Option<RequestHeader> {
@@ -47,7 +47,7 @@ fn read_plain(reader: &mut Reader<'_>, version: i16) -> Option<RequestHeader> {
         -1 => (None, rest),
         length => {
             let length = usize::try_from(length).ok()?;
-            (Some(KafkaString::from_ascii(rest, length)?), rest.get(length..)?)
+            (Some(KafkaString::from_short(rest, length)?), rest.get(length..)?)
         }
     };
     let ((1, rest) | (2, [0, rest @ ..])) = (version, rest) else { return None };

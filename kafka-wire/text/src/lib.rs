@@ -10,19 +10,20 @@
 //!   [`ascii_prefix`] and [`Text::from_ascii_prefix`] then check three words without a loop.
 //! - [`Buffer`] is a vector that is taken apart: its functions write where there is room, and contain
 //!   no path on which it grows.
-//! - [`defaults`](fn@defaults) creates the elements of an array in place, with little code to compile.
+//! - [`fill_defaults`] and [`push_in_capacity`] create the elements of an array in place, with little
+//!   code to compile.
 
 #![no_std]
 
 extern crate alloc;
 
 mod buffer;
-mod defaults;
+mod elements;
 mod prefix;
 mod text;
 mod words;
 
 pub use buffer::{Buffer, MOST_OF_ITEM, lend};
-pub use defaults::defaults;
+pub use elements::{fill_defaults, push_in_capacity};
 pub use prefix::{ascii, ascii_prefix};
 pub use text::{INLINE, Text};

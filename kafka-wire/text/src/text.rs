@@ -9,6 +9,7 @@ use core::num::NonZero;
 use core::ptr::{from_ref, slice_from_raw_parts};
 
 use crate::buffer::Buffer;
+use crate::prefix::ascii;
 use crate::words::{BLOCK, all, is_ascii, prefix};
 
 /// The maximum length of inline text, in bytes.
@@ -85,23 +86,12 @@ impl Text {
         is_ascii(words).then(|| unsafe { Self::inline(words, length) })
     }
 
-    /// Copies all of `bytes`, if they are at most [`INLINE`] ASCII bytes.
-    #[must_use]
-    pub fn from_ascii(bytes: &[u8]) -> Option<Self> {
-        if bytes.len() > INLINE {
-            return None;
-        }
-        let words = all(bytes);
-        // SAFETY: `all` puts zeros after the bytes, and each byte is a character.
-        is_ascii(words).then(|| unsafe { Self::inline(words, bytes.len()) })
-    }
-
-    /// Copies all of `bytes`, if they are at most [`INLINE`] bytes of UTF-8.
+    /// Copies all of `bytes`, if they are UTF-8.
     #[must_use]
     #[inline(never)]
-    pub fn from_short_utf8(bytes: &[u8]) -> Option<Self> {
+    pub fn from_utf8(bytes: &[u8]) -> Option<Self> {
         if bytes.len() > INLINE {
-            return None;
+            return Self::from_long_utf8(bytes);
         }
         let words = all(bytes);
         // SAFETY: `all` puts zeros after the bytes, and they are UTF-8.
@@ -149,7 +139,14 @@ impl Text {
         }
     }
 
+    /// Out of line, so that short text saves no registers for it.
     #[inline(never)]
+    fn from_long_utf8(bytes: &[u8]) -> Option<Self> {
+        let text = ascii(bytes).or_else(|| str::from_utf8(bytes).ok())?;
+        Some(Self::shared(text.into()))
+    }
+
+    #[inline]
     fn shared(text: Arc<str>) -> Self {
         let middle = text.len() as u64;
         let shared = Arc::into_raw(text).cast();

@@ -3,7 +3,7 @@
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use kafka_text::{Buffer, INLINE, MOST_OF_ITEM, Text, defaults, lend};
+use kafka_text::{Buffer, INLINE, MOST_OF_ITEM, Text, fill_defaults, lend, push_in_capacity};
 
 fn with_capacity(capacity: usize) -> Buffer {
     Buffer::from(Vec::with_capacity(capacity))
@@ -38,12 +38,30 @@ fn appends_a_prefix_with_its_bytes_or_nothing() {
 }
 
 #[test]
-fn creates_a_vector_of_defaults() {
-    for count in [0, 1, 5] {
-        let boxes = defaults::<Box<u16>>(count);
-        assert_eq!((boxes.capacity(), boxes), (count, vec![Box::new(0); count]));
-        assert_eq!(defaults::<()>(count).len(), count);
+fn fills_defaults_until_one_fails() {
+    for (count, filled) in [(0, 0), (1, 1), (2, 2), (3, 3), (5, 3)] {
+        let (mut boxes, mut next) = (Vec::<Box<usize>>::new(), 0);
+        let is_whole = fill_defaults(&mut boxes, count, |element| {
+            next += 1;
+            **element += next;
+            next < 3
+        });
+        assert_eq!((is_whole, boxes.capacity()), (count < 3, count));
+        assert_eq!(boxes, (1..=filled).map(Box::new).collect::<Vec<_>>());
+
+        let mut units = Vec::new();
+        assert!(fill_defaults(&mut units, count, |()| true));
+        assert_eq!(units.len(), count);
     }
+}
+
+#[test]
+fn pushes_until_the_capacity_is_used() {
+    let mut numbers = Vec::with_capacity(2);
+    push_in_capacity(&mut numbers, 7_u16);
+    push_in_capacity(&mut numbers, 8);
+    catch_unwind(AssertUnwindSafe(|| push_in_capacity(&mut numbers, 9))).expect_err("full");
+    assert_eq!(numbers, [7, 8]);
 }
 
 #[test]

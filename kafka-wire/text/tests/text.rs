@@ -92,22 +92,21 @@ fn ascii_before_other_bytes_is_found() {
                 assert_eq!(ascii_prefix(&bytes, text.len()), borrowed);
             }
         }
-        let short = text.is_ascii() && text.len() <= INLINE;
-        let found = Text::from_ascii(text.as_bytes());
-        assert_eq!(found, short.then(|| Text::from(text.as_str())));
+        let found = Text::from_utf8(text.as_bytes());
+        assert_eq!(found, Some(Text::from(text.as_str())));
         assert_eq!(ascii(text.as_bytes()), text.is_ascii().then_some(text.as_str()));
     }
 }
 
 #[test]
-fn short_text_must_be_utf8() {
-    for before in 0..=INLINE {
+fn text_must_be_utf8() {
+    for before in 0..=2 * INLINE {
         let text = "a".repeat(before) + "é";
-        let found = Text::from_short_utf8(text.as_bytes());
-        assert_eq!(found.as_ref().map(Text::as_str), (text.len() <= INLINE).then_some(&*text));
+        let found = Text::from_utf8(text.as_bytes());
+        assert_eq!(found.as_ref().map(Text::as_str), Some(&*text));
         let mut cut = text.into_bytes();
         cut.pop();
-        assert_eq!(Text::from_short_utf8(&cut), None);
+        assert_eq!(Text::from_utf8(&cut), None);
     }
 }
 

@@ -44,7 +44,7 @@ fn count_of_structs<'de, T: Codec<'de>>(
 ) -> Result<Option<usize>, DecodeError> {
     let schema = const { struct_of::<T>() };
     if !flexible {
-        return reader.nullable_count_in(min_size(schema, reader.version(), false), false);
+        return count_in_old_version(reader, schema);
     }
     let before = reader.remaining();
     let Some(count) = reader.length_in(true)? else { return Ok(None) };
@@ -61,6 +61,15 @@ fn count_of_structs<'de, T: Codec<'de>>(
         None => Ok(Some(count)),
         Some(smallest) => Err(reader.count_too_large(count, smallest, before)),
     }
+}
+
+/// Out of line, because straight-line code does not get here.
+#[inline(never)]
+fn count_in_old_version(
+    reader: &mut Reader<'_>,
+    schema: &StructSchema,
+) -> Result<Option<usize>, DecodeError> {
+    reader.nullable_count_in(min_size(schema, reader.version(), false), false)
 }
 
 /// The size of the smallest element, if the elements do not fit into the remaining bytes. Takes no

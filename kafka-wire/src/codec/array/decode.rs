@@ -2,10 +2,13 @@
 
 use alloc::vec::Vec;
 
-use crate::codec::reader::reserve_vec;
+use kafka_text::push_in_capacity;
+
 use crate::codec::runs::from_run;
 use crate::codec::{Codec, MethodsOf, Reader, field_reader, one_of};
 use crate::error::DecodeError;
+
+type Decode<'de, T> = fn(&mut Reader<'de>, usize, bool) -> Result<Vec<T>, DecodeError>;
 
 /// Decodes `count` elements. The caller has checked that the remaining bytes can hold them.
 #[inline(always)]
@@ -14,191 +17,145 @@ pub(super) fn decode_elements<'de, T: Codec<'de>>(
     count: usize,
     flexible: bool,
 ) -> Result<Vec<T>, DecodeError> {
-    let decode: fn(&mut Reader<'de>, usize, bool) -> Result<Vec<T>, DecodeError> = one_of!(
-        T::IS_STRUCT,
-        one_of!(T::STRAIGHT, decode_by_version, decode_walked_elements),
-        decode_straight_elements,
-    );
+    let decode = one_of!(T::STRAIGHT, by_version, decoder::<T>());
     decode(reader, count, flexible)
 }
 
-/// Same as [`decode_elements`], for flexible versions. Structs with straight-line code use only
-/// that, so the schema-driven code is not compiled for them.
-#[inline(always)]
-pub(super) fn decode_flexible_elements<'de, T: Codec<'de>>(
-    reader: &mut Reader<'de>,
-    count: usize,
-) -> Result<Vec<T>, DecodeError> {
-    let decode =
-        one_of!(T::IS_STRUCT && !T::STRAIGHT, decode_walked_elements, decode_straight_elements);
-    decode(reader, count, true)
+/// The function for elements of this type; for a struct with straight-line code, only in flexible versions.
+/// Callers choose it in a constant, so that rustc compiles none of the others.
+pub(super) const fn decoder<'de, T: Codec<'de>>() -> Decode<'de, T> {
+    match T::FIXED {
+        _ if T::IS_STRUCT && !T::STRAIGHT => walked,
+        0 if T::NESTED => nested,
+        0 => flat,
+        _ if T::FIXED_FROM == i16::MIN => fixed,
+        _ => fixed_in_later_versions,
+    }
 }
 
 #[inline(always)]
-fn decode_by_version<'de, T: Codec<'de>>(
+fn by_version<'de, T: Codec<'de>>(
     reader: &mut Reader<'de>,
     count: usize,
     flexible: bool,
 ) -> Result<Vec<T>, DecodeError> {
     match flexible {
-        true => decode_straight_elements(reader, count, true),
-        false => field_reader::read_walked_elements(reader, count),
+        true => (const { decoder::<T>() })(reader, count, true),
+        false => walked(reader, count, false),
     }
 }
 
 #[inline(always)]
-fn decode_walked_elements<'de, T: Codec<'de>>(
+fn walked<'de, T: Codec<'de>>(
     reader: &mut Reader<'de>,
     count: usize,
     _: bool,
 ) -> Result<Vec<T>, DecodeError> {
-    field_reader::read_walked_elements(reader, count)
+    reader.reserve(count.saturating_mul(size_of::<T>()))?;
+    field_reader::read_reserved_elements(reader, count)
 }
 
+/// Elements that contain loops. Each such loop is a function of its own.
 #[inline(always)]
-fn decode_straight_elements<'de, T: Codec<'de>>(
-    reader: &mut Reader<'de>,
-    count: usize,
-    flexible: bool,
-) -> Result<Vec<T>, DecodeError> {
-    let decode = one_of!(T::FIXED > 0, decode_fixed_elements, decode_elements_of_any_size);
-    decode(reader, count, flexible)
-}
-
-#[inline(always)]
-fn decode_fixed_elements<'de, T: Codec<'de>>(
-    reader: &mut Reader<'de>,
-    count: usize,
-    flexible: bool,
-) -> Result<Vec<T>, DecodeError> {
-    if reader.version() < T::FIXED_FROM {
-        return decode_elements_of_any_size(reader, count, flexible);
-    }
-    match fixed_elements(reader, count, flexible)? {
-        Some(elements) => Ok(elements),
-        None => {
-            // By value, so that the caller's own cursor can live in registers.
-            let (elements, rest) = tagged_elements(reader.clone(), count)?;
-            reader.restore(&rest);
-            Ok(elements)
-        }
-    }
-}
-
-#[inline(always)]
-fn decode_elements_of_any_size<'de, T: Codec<'de>>(
+fn nested<'de, T: Codec<'de>>(
     reader: &mut Reader<'de>,
     count: usize,
     flexible: bool,
 ) -> Result<Vec<T>, DecodeError> {
     let version = reader.version();
-    let elements = match flexible {
-        true if T::NESTED && count == 0 => Ok(Vec::new()),
-        true if T::NESTED => flexible_elements(reader, count),
-        _ => each(reader, count, version, flexible),
-    };
+    let elements = if count == 0 { Ok(Vec::new()) } else { each_out_of_line(reader, count) };
     // No-op at run time. Tells LLVM that the elements left version and flexibility unchanged.
     reader.set_version(version, flexible);
     elements
 }
 
-/// Charges the memory, and decodes all elements as one run; `None` if that is impossible.
-#[inline(always)]
-fn fixed_elements<'de, T: Codec<'de>>(
-    reader: &mut Reader<'de>,
-    count: usize,
-    flexible: bool,
-) -> Result<Option<Vec<T>>, DecodeError> {
-    let tagged = flexible && T::IS_STRUCT;
-    let stride = T::FIXED + usize::from(tagged);
-    reader.reserve(count.saturating_mul(size_of::<T>()))?;
-    let Some((run, rest)) = reader.peek().split_at_checked(count.wrapping_mul(stride)) else {
-        return Ok(None);
-    };
-    let elements = from_run(run, tagged);
-    if elements.is_some() {
-        reader.set_rest(rest);
-    }
-    Ok(elements)
-}
-
-/// For flexible versions only, so that the code handles only compact lengths.
 #[inline(never)]
-fn flexible_elements<'de, T: Codec<'de>>(
+fn each_out_of_line<'de, T: Codec<'de>>(
     reader: &mut Reader<'de>,
     count: usize,
 ) -> Result<Vec<T>, DecodeError> {
-    let version = reader.version();
-    each(reader, count, version, true)
+    reader.reserve(count.saturating_mul(size_of::<T>()))?;
+    each(reader, count, T::STRAIGHT || reader.is_flexible())
+}
+
+/// Elements without loops, decoded inline. Only a local cursor can live in registers.
+#[inline(always)]
+fn flat<'de, T: Codec<'de>>(
+    reader: &mut Reader<'de>,
+    count: usize,
+    flexible: bool,
+) -> Result<Vec<T>, DecodeError> {
+    reader.reserve(count.saturating_mul(size_of::<T>()))?;
+    let (version, mut own) = (reader.version(), reader.clone());
+    let elements = each(&mut own, count, flexible)?;
+    reader.restore(&own);
+    // No-op at run time, as in `nested`.
+    reader.set_version(version, flexible);
+    Ok(elements)
+}
+
+#[inline(always)]
+fn fixed_in_later_versions<'de, T: Codec<'de>>(
+    reader: &mut Reader<'de>,
+    count: usize,
+    flexible: bool,
+) -> Result<Vec<T>, DecodeError> {
+    match reader.version() < T::FIXED_FROM {
+        true => flat(reader, count, flexible),
+        false => fixed(reader, count, flexible),
+    }
+}
+
+/// Elements of a fixed size, as one run unless they have tagged fields or are cut.
+#[inline(always)]
+fn fixed<'de, T: Codec<'de>>(
+    reader: &mut Reader<'de>,
+    count: usize,
+    _: bool,
+) -> Result<Vec<T>, DecodeError> {
+    reader.reserve(count.saturating_mul(size_of::<T>()))?;
+    if let Some((run, rest)) = reader.peek().split_at_checked(count.wrapping_mul(T::STRIDE))
+        && let Some(elements) = from_run(run)
+    {
+        reader.set_rest(rest);
+        return Ok(elements);
+    }
+    // By value, so that the caller's own cursor can live in registers.
+    let (elements, rest) = one_by_one(reader.clone(), count)?;
+    reader.restore(&rest);
+    Ok(elements)
 }
 
 #[cold]
 #[inline(never)]
-fn tagged_elements<'de, T: Codec<'de>>(
+fn one_by_one<'de, T: Codec<'de>>(
     mut reader: Reader<'de>,
     count: usize,
 ) -> Result<(Vec<T>, Reader<'de>), DecodeError> {
-    // `fixed_elements` has already charged the memory.
-    let read = one_of!(T::IS_STRUCT, field_reader::read_reserved_elements, each_reserved);
-    let elements = read(&mut reader, count)?;
-    Ok((elements, reader))
+    let read: fn(&mut Reader<'de>, usize) -> _ = one_of!(
+        T::IS_STRUCT,
+        field_reader::read_reserved_elements,
+        |reader, count| each(reader, count, reader.is_flexible())
+    );
+    Ok((read(&mut reader, count)?, reader))
 }
 
-#[inline(always)]
-fn each_reserved<'de, T: Codec<'de>>(
-    reader: &mut Reader<'de>,
-    count: usize,
-) -> Result<Vec<T>, DecodeError> {
-    let (version, flexible) = (reader.version(), reader.is_flexible());
-    each_into(Vec::with_capacity(count), reader, count, version, flexible)
-}
-
+/// The loop over elements whose memory is charged. Structs get here only in flexible versions.
 #[inline(always)]
 fn each<'de, T: Codec<'de>>(
-    outer: &mut Reader<'de>,
+    reader: &mut Reader<'de>,
     count: usize,
-    version: i16,
     flexible: bool,
 ) -> Result<Vec<T>, DecodeError> {
-    let elements = reserve_vec(outer, count)?;
-    each_into(elements, outer, count, version, flexible)
-}
-
-#[inline(always)]
-fn each_into<'de, T: Codec<'de>>(
-    mut elements: Vec<T>,
-    outer: &mut Reader<'de>,
-    count: usize,
-    version: i16,
-    flexible: bool,
-) -> Result<Vec<T>, DecodeError> {
-    // Only a local cursor can live in registers. Inner loops need its address, so they get `outer`.
-    let mut own;
-    let reader = match T::NESTED {
-        true => &mut *outer,
-        false => {
-            own = outer.clone();
-            &mut own
-        }
-    };
+    let version = reader.version();
+    let mut elements = Vec::with_capacity(count);
     while elements.len() < count {
         reader.set_version(version, flexible);
-        // Structs get here only in flexible versions.
         let decode = one_of!(T::STRAIGHT, T::DECODE_FLEXIBLE, T::decode);
         match decode(reader) {
-            Ok(element) if elements.len() < elements.capacity() => elements.push(element),
-            // Unreachable: capacity was reserved. The check lets LLVM drop `push`'s grow path and
-            // build the element in place.
-            Ok(element) => {
-                core::mem::forget(element);
-                break;
-            }
+            Ok(element) => push_in_capacity(&mut elements, element),
             Err(error) => return Err(error.at_index(elements.len())),
         }
-    }
-    if !T::NESTED {
-        let end = reader.clone();
-        outer.restore(&end);
     }
     Ok(elements)
 }

@@ -1,8 +1,11 @@
 //! Encodes the elements of an array.
 
+use crate::codec::field_writer::write_walked_elements;
 use crate::codec::runs::to_run;
-use crate::codec::{Codec, MethodsOf, Writer, field_writer, one_of};
+use crate::codec::{Codec, MethodsOf, Writer, one_of};
 use crate::error::EncodeError;
+
+type Encode<T> = fn(&[T], &mut Writer, bool) -> Result<(), EncodeError>;
 
 /// Encodes the elements of an array, after its count.
 #[inline(always)]
@@ -10,146 +13,128 @@ pub(in crate::codec) fn encode_elements<'de, T: Codec<'de>>(
     elements: &[T],
     writer: &mut Writer,
 ) -> Result<(), EncodeError> {
-    let encode: fn(&[T], &mut Writer, bool) -> Result<(), EncodeError> = one_of!(
-        T::IS_STRUCT,
-        one_of!(T::STRAIGHT, encode_by_version, encode_walked_elements),
-        encode_straight_elements,
-    );
+    let encode = one_of!(T::STRAIGHT, by_version, encoder::<T>());
     encode(elements, writer, writer.is_flexible())
 }
 
+/// The function for elements of this type; for a struct with straight-line code, only in flexible versions.
+/// Callers choose it in a constant, so that rustc compiles none of the others.
+pub(super) const fn encoder<'de, T: Codec<'de>>() -> Encode<T> {
+    match T::FIXED {
+        _ if T::IS_STRUCT && !T::STRAIGHT => {
+            |elements, writer, _| write_walked_elements(elements, writer)
+        }
+        0 if T::NESTED => nested,
+        0 => flat,
+        _ if T::FIXED_FROM == i16::MIN => fixed,
+        _ => fixed_in_later_versions,
+    }
+}
+
 #[inline(always)]
-fn encode_by_version<'de, T: Codec<'de>>(
+fn by_version<'de, T: Codec<'de>>(
     elements: &[T],
     writer: &mut Writer,
     flexible: bool,
 ) -> Result<(), EncodeError> {
     match flexible {
-        true => encode_straight_elements(elements, writer, true),
-        false => field_writer::write_walked_elements(elements, writer),
+        true => (const { encoder::<T>() })(elements, writer, true),
+        false => write_walked_elements(elements, writer),
     }
 }
 
+/// Elements that contain loops. Each such loop is a function of its own.
 #[inline(always)]
-fn encode_walked_elements<'de, T: Codec<'de>>(
-    elements: &[T],
-    writer: &mut Writer,
-    _: bool,
-) -> Result<(), EncodeError> {
-    field_writer::write_walked_elements(elements, writer)
-}
-
-/// Same as [`encode_elements`], for flexible versions. Structs with straight-line code use only
-/// that, so the schema-driven code is not compiled for them.
-#[inline(always)]
-pub(super) fn encode_flexible_elements<'de, T: Codec<'de>>(
-    elements: &[T],
-    writer: &mut Writer,
-) -> Result<(), EncodeError> {
-    let encode =
-        one_of!(T::IS_STRUCT && !T::STRAIGHT, encode_walked_elements, encode_straight_elements);
-    encode(elements, writer, true)
-}
-
-#[inline(always)]
-fn encode_straight_elements<'de, T: Codec<'de>>(
-    elements: &[T],
-    writer: &mut Writer,
-    flexible: bool,
-) -> Result<(), EncodeError> {
-    let encode = one_of!(T::FIXED > 0, encode_fixed_elements, encode_elements_of_any_size);
-    encode(elements, writer, flexible)
-}
-
-#[inline(always)]
-fn encode_fixed_elements<'de, T: Codec<'de>>(
-    elements: &[T],
-    writer: &mut Writer,
-    flexible: bool,
-) -> Result<(), EncodeError> {
-    if elements.is_empty() {
-        return Ok(());
-    }
-    if writer.version() < T::FIXED_FROM {
-        return encode_elements_of_any_size(elements, writer, flexible);
-    }
-    let tagged = flexible && T::IS_STRUCT;
-    let length = elements.len().wrapping_mul(T::FIXED + usize::from(tagged));
-    let put = writer.put_run(
-        length,
-        || !elements.iter().any(|element| T::HAS_TAGGED_FIELDS(element)),
-        |writer| to_run(elements, writer, tagged),
-    );
-    if put {
-        return Ok(());
-    }
-    // Passed by value, so that the caller's own cursor can live in registers.
-    let (rest, result) = put_tagged_elements(elements, writer.take());
-    writer.restore(rest);
-    result
-}
-
-#[inline(always)]
-fn encode_elements_of_any_size<'de, T: Codec<'de>>(
+fn nested<'de, T: Codec<'de>>(
     elements: &[T],
     writer: &mut Writer,
     flexible: bool,
 ) -> Result<(), EncodeError> {
     let version = writer.version();
-    let result = match flexible {
-        true if T::NESTED && elements.is_empty() => Ok(()),
-        true if T::NESTED => put_flexible_elements(elements, writer),
-        _ => put_each(elements, writer, version, flexible),
-    };
+    let result = if elements.is_empty() { Ok(()) } else { each_out_of_line(elements, writer) };
     // No-op at run time. Tells LLVM that the elements left version and flexibility unchanged.
     writer.set_version(version, flexible);
     result
 }
 
 #[inline(never)]
-fn put_flexible_elements<'de, T: Codec<'de>>(
+fn each_out_of_line<'de, T: Codec<'de>>(
     elements: &[T],
     writer: &mut Writer,
 ) -> Result<(), EncodeError> {
-    let version = writer.version();
-    put_each(elements, writer, version, true)
+    each(elements, writer, T::STRAIGHT || writer.is_flexible())
+}
+
+/// Elements without loops, encoded inline. Only a local cursor can live in registers.
+#[inline(always)]
+fn flat<'de, T: Codec<'de>>(
+    elements: &[T],
+    writer: &mut Writer,
+    flexible: bool,
+) -> Result<(), EncodeError> {
+    let (version, mut own) = (writer.version(), writer.take());
+    let result = each(elements, &mut own, flexible);
+    writer.restore(own);
+    // No-op at run time, as in `nested`.
+    writer.set_version(version, flexible);
+    result
+}
+
+#[inline(always)]
+fn fixed_in_later_versions<'de, T: Codec<'de>>(
+    elements: &[T],
+    writer: &mut Writer,
+    flexible: bool,
+) -> Result<(), EncodeError> {
+    match writer.version() < T::FIXED_FROM {
+        true => flat(elements, writer, flexible),
+        false => fixed(elements, writer, flexible),
+    }
+}
+
+/// Elements of a fixed size, as one run unless they have tagged fields.
+#[inline(always)]
+fn fixed<'de, T: Codec<'de>>(
+    elements: &[T],
+    writer: &mut Writer,
+    _: bool,
+) -> Result<(), EncodeError> {
+    if elements.is_empty() {
+        return Ok(());
+    }
+    let put = writer.put_run(
+        elements.len().wrapping_mul(T::STRIDE),
+        || !elements.iter().any(|element| T::HAS_TAGGED_FIELDS(element)),
+        |writer| to_run(elements, writer),
+    );
+    if put {
+        return Ok(());
+    }
+    // Passed by value, so that the caller's own cursor can live in registers.
+    let (rest, result) = one_by_one(elements, writer.take());
+    writer.restore(rest);
+    result
 }
 
 #[cold]
 #[inline(never)]
-fn put_tagged_elements<'de, T: Codec<'de>>(
+fn one_by_one<'de, T: Codec<'de>>(
     elements: &[T],
     mut writer: Writer,
 ) -> (Writer, Result<(), EncodeError>) {
-    let write = one_of!(T::IS_STRUCT, field_writer::write_walked_elements, put_each_as_is);
+    let write = one_of!(T::IS_STRUCT, write_walked_elements, each_out_of_line);
     let result = write(elements, &mut writer);
     (writer, result)
 }
 
+/// The loop over the elements. Structs get here only in flexible versions.
 #[inline(always)]
-fn put_each_as_is<'de, T: Codec<'de>>(
+fn each<'de, T: Codec<'de>>(
     elements: &[T],
     writer: &mut Writer,
-) -> Result<(), EncodeError> {
-    let (version, flexible) = (writer.version(), writer.is_flexible());
-    put_each(elements, writer, version, flexible)
-}
-
-#[inline(always)]
-fn put_each<'de, T: Codec<'de>>(
-    elements: &[T],
-    outer: &mut Writer,
-    version: i16,
     flexible: bool,
 ) -> Result<(), EncodeError> {
-    let mut own;
-    let writer = match T::NESTED {
-        true => &mut *outer,
-        false => {
-            own = outer.take();
-            &mut own
-        }
-    };
+    let version = writer.version();
     let mut result = Ok(());
     // The test for the end comes last, so that LLVM turns each error into a jump out of the loop.
     let mut rest = elements.iter();
@@ -164,10 +149,6 @@ fn put_each<'de, T: Codec<'de>>(
             let Some(next) = rest.next() else { break };
             element = next;
         }
-    }
-    if !T::NESTED {
-        let end = writer.take();
-        outer.restore(end);
     }
     result
 }

@@ -70,13 +70,20 @@ impl FieldReader<'_> {
         self.any_count(element, index, null)
     }
 
-    /// Same as [`count`](Self::count), with the smallest size in this version.
+    /// Same as [`count`](Self::count), for any count. Only if the constant size does not fit, it computes
+    /// the smallest size in this version.
     #[inline(never)]
     fn any_count(&mut self, element: &Element, index: u16, null: Null) -> Option<usize> {
         let reader = &mut self.reader;
         let before = reader.remaining();
-        let smallest =
-            |reader: &Reader<'_>| min_size(element.schema, reader.version(), reader.is_flexible());
+        let [old, flexible] = element.sizes;
+        let size = if reader.is_flexible() { flexible } else { old };
+        let smallest = |reader: &Reader<'_>, count: usize| match count as u64 * u64::from(size)
+            <= reader.remaining() as u64
+        {
+            true => size as usize,
+            false => min_size(element.schema, reader.version(), reader.is_flexible()),
+        };
         let error = match reader.nullable_count_by(smallest, reader.is_flexible()) {
             Ok(None) if null == Null::Never => reader.null_since(before),
             Ok(None) => return None,
@@ -100,34 +107,21 @@ fn read_elements<'de, T: Codec<'de>>(
     fields: &mut FieldReader<'de>,
     index: u16,
 ) {
-    // The old array is the field's default. Dropping it would compile a loop over its elements here.
-    debug_assert!(place.is_empty());
-    core::mem::forget(core::mem::replace(place, kafka_text::defaults(count)));
-    let mut elements = place.as_mut_slice();
-    while let [element, rest @ ..] = elements {
-        T::READ_FIELDS(element, fields);
-        if fields.error.is_some() {
-            return fields.fail_in_element(
-                const { struct_of::<T>() },
-                count - rest.len() - 1,
-                index,
-            );
-        }
-        elements = rest;
+    let is_whole = kafka_text::fill_defaults(
+        place,
+        count,
+        #[inline(always)]
+        |element| {
+            T::READ_FIELDS(element, fields);
+            fields.error.is_none()
+        },
+    );
+    if !is_whole {
+        fields.fail_in_element(const { struct_of::<T>() }, place.len() - 1, index);
     }
 }
 
-/// Reads `count` structs, for a caller with a `Reader` instead of a `FieldReader`.
-#[inline(always)]
-pub(in crate::codec) fn read_walked_elements<'de, T: Codec<'de>>(
-    reader: &mut Reader<'de>,
-    count: usize,
-) -> Result<Vec<T>, DecodeError> {
-    reader.reserve(count.saturating_mul(size_of::<T>()))?;
-    read_reserved_elements(reader, count)
-}
-
-/// Same as [`read_walked_elements`], after the memory was charged.
+/// Same as [`read_elements`], for a caller with a `Reader` instead of a `FieldReader`.
 #[inline(never)]
 pub(in crate::codec) fn read_reserved_elements<'de, T: Codec<'de>>(
     reader: &mut Reader<'de>,

@@ -17,7 +17,7 @@ impl<'de, T: Codec<'de>> ReadFields<'de> for T {
 }
 
 /// Reads an outermost struct.
-#[inline]
+#[inline(always)]
 pub(in crate::codec) fn read_root<'de>(
     schema: &'static StructSchema,
     value: &mut dyn ReadFields<'de>,
@@ -30,12 +30,12 @@ pub(in crate::codec) fn read_root<'de>(
 }
 
 /// [`Codec::decode`] for a struct, by the walk.
-#[inline(never)]
-pub fn decode_struct<'de, T: Codec<'de>>(reader: &mut Reader<'de>) -> Result<T, DecodeError> {
+#[inline]
+pub(in crate::codec) fn walk<'de, T: Codec<'de>>(
+    reader: &mut Reader<'de>,
+) -> Result<T, DecodeError> {
     let mut value = T::default();
-    let mut fields = FieldReader::new(reader.clone());
-    T::READ_FIELDS(&mut value, &mut fields);
-    reader.restore(fields.finish(const { struct_of::<T>() })?);
+    read_root(const { struct_of::<T>() }, &mut value, reader)?;
     Ok(value)
 }
 

@@ -8,6 +8,7 @@ use super::FieldWriter;
 use crate::codec::field_reader::{NO_FIELD, Null};
 use crate::codec::{Codec, Field, MethodsOf, Writer, struct_of};
 use crate::error::EncodeError;
+use crate::schema::StructSchema;
 
 /// A struct as a trait object, so that the code for whole messages is compiled only once. `'de`
 /// selects one of the type's codecs.
@@ -22,14 +23,24 @@ impl<'de, T: Codec<'de>> WriteFields<'de> for T {
 }
 
 /// [`Codec::encode`] for a struct, by the walk.
-#[inline(never)]
-pub fn encode_struct<'de, T: Codec<'de>>(
+#[inline(always)]
+pub(in crate::codec) fn walk<'de, T: Codec<'de>>(
     value: &T,
     writer: &mut Writer,
 ) -> Result<(), EncodeError> {
+    write_root(const { struct_of::<T>() }, value, writer)
+}
+
+/// Writes an outermost struct.
+#[inline(never)]
+fn write_root(
+    schema: &'static StructSchema,
+    value: &dyn WriteFields<'_>,
+    writer: &mut Writer,
+) -> Result<(), EncodeError> {
     let mut fields = FieldWriter::new(writer.take());
-    T::WRITE_FIELDS(value, &mut fields);
-    let (rest, result) = fields.finish(const { struct_of::<T>() });
+    value.write_fields(&mut fields);
+    let (rest, result) = fields.finish(schema);
     writer.restore(rest);
     result
 }

@@ -3,6 +3,7 @@
 use alloc::vec::Vec;
 
 use super::FieldWriter;
+use crate::codec::field::has_presence_byte;
 use crate::codec::field_reader::Null;
 use crate::codec::{BlockMut, Codec, MethodsOf, Nullable};
 use crate::schema::FieldType;
@@ -85,7 +86,7 @@ pub(in crate::codec) fn write_nullable<'de, T: Nullable<'de>>(
     index: u16,
     null: Null,
 ) {
-    if const { !matches!(T::TYPE, FieldType::Struct(_)) }
+    if const { !has_presence_byte::<T>() }
         && match value {
             Some(value) => T::ENCODE_IN_ROOM(value, &mut fields.writer),
             None => null != Null::Never && T::null_in_room(&mut fields.writer),

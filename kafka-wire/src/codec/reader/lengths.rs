@@ -4,7 +4,6 @@ use super::Reader;
 use super::errors::{count_too_large, negative, not_utf8, null, string_too_long, too_large};
 use crate::codec::{Null, varint};
 use crate::error::{DecodeError, DecodeErrorKind};
-use kafka_text::Text;
 
 impl<'de> Reader<'de> {
     /// Reads a uvarint (KIP-482): an unsigned number of up to 32 bits in one to five bytes of seven
@@ -184,36 +183,6 @@ impl<'de> Reader<'de> {
         Ok(text)
     }
 
-    /// Same as [`str_of`](Self::str_of), if the text is valid and short enough for an inline string.
-    /// Otherwise, nothing is read.
-    #[inline(always)]
-    pub(in crate::codec) fn inline_text(&mut self, length: usize) -> Option<Text> {
-        if length == 0 {
-            return Some(Text::new());
-        }
-        // Each path advances by itself: here LLVM knows that the bytes suffice.
-        if let Some(text) = Text::from_ascii_prefix(self.rest, length) {
-            self.rest = self.rest.get(length..).unwrap_or_default();
-            return Some(text);
-        }
-        let (bytes, rest) = self.rest.split_at_checked(length)?;
-        let text = Text::from_short_utf8(bytes)?;
-        self.rest = rest;
-        Some(text)
-    }
-
-    /// Same as [`str_of`](Self::str_of), without the inlined code for short text.
-    #[inline(always)]
-    pub(in crate::codec) fn long_str_of(
-        &mut self,
-        length: usize,
-        before: usize,
-    ) -> Result<&'de str, DecodeError> {
-        let text = any_text(self.rest, length, before, self.end)?;
-        self.rest = self.rest.get(length..).unwrap_or_default();
-        Ok(text)
-    }
-
     /// Reads a string that cannot be null.
     ///
     /// # Errors
@@ -253,19 +222,19 @@ impl<'de> Reader<'de> {
         element: usize,
         flexible: bool,
     ) -> Result<Option<usize>, DecodeError> {
-        self.nullable_count_by(|_| element, flexible)
+        self.nullable_count_by(|_, _| element, flexible)
     }
 
     /// Same as [`nullable_count`](Self::nullable_count). Null needs no size of an `element`.
     #[inline(always)]
     pub(in crate::codec) fn nullable_count_by(
         &mut self,
-        element: impl FnOnce(&Self) -> usize,
+        element: impl FnOnce(&Self, usize) -> usize,
         flexible: bool,
     ) -> Result<Option<usize>, DecodeError> {
         let before = self.rest.len();
         let Some(count) = self.length_in(flexible)? else { return Ok(None) };
-        let element = element(self);
+        let element = element(self, count);
         // An element without bytes counts as one byte, as in Kafka, so that a count is never free.
         let smallest = element.max(1);
         match count.checked_mul(smallest) {
@@ -351,7 +320,12 @@ impl<'de> Reader<'de> {
 
 /// Reads text that is long, not ASCII, or at the end of the input.
 #[inline(never)]
-fn any_text(rest: &[u8], length: usize, before: usize, end: usize) -> Result<&str, DecodeError> {
+pub(super) fn any_text(
+    rest: &[u8],
+    length: usize,
+    before: usize,
+    end: usize,
+) -> Result<&str, DecodeError> {
     let Some(bytes) = rest.get(..length) else {
         let kind = DecodeErrorKind::UnexpectedEnd { needed: length, remaining: rest.len() };
         return Err(DecodeError::new(kind, end - before));

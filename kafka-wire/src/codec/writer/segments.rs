@@ -14,6 +14,14 @@ pub(crate) struct Segments {
 }
 
 impl Segments {
+    /// Keeps `bytes`, which belong at `position` of the buffer. Out of line, so that not every field of bytes
+    /// contains the code that grows the list.
+    #[inline(never)]
+    pub(super) fn push(&mut self, position: usize, bytes: &Bytes) {
+        self.length += bytes.len();
+        self.shared.push((position, bytes.clone()));
+    }
+
     /// Interleaves the pieces with the parts of `buf` between them.
     pub(super) fn interleave(self, buf: Vec<u8>) -> Vec<Bytes> {
         let mut rest = Bytes::from(buf);

@@ -1,0 +1,53 @@
+//! Vectors whose elements are created and filled in place.
+
+use alloc::vec::Vec;
+use core::mem::{ManuallyDrop, forget, replace};
+
+/// Replaces `place`, a vector without memory, with `count` defaults. Calls `fill` for each element right
+/// after creating it. If `fill` returns false, that element is the last one, and this returns false.
+///
+/// `push` does the same with a path that grows the vector and one that drops the element, which rustc and
+/// LLVM would compile for each of the hundreds of structs in Kafka's arrays.
+#[must_use]
+#[inline(always)]
+pub fn fill_defaults<T: Default>(
+    place: &mut Vec<T>,
+    count: usize,
+    mut fill: impl FnMut(&mut T) -> bool,
+) -> bool {
+    // Dropping the old vector would compile a loop over its elements here.
+    debug_assert!(place.is_empty());
+    forget(replace(place, Vec::with_capacity(count)));
+    let start = place.as_mut_ptr();
+    let mut length = 0;
+    while length < count {
+        // SAFETY: the capacity is at least `count`.
+        let element = unsafe { start.add(length) };
+        // SAFETY: the place is aligned, within the capacity, and holds no element yet.
+        unsafe { element.write(T::default()) };
+        length += 1;
+        // SAFETY: the loop has initialized so many elements.
+        unsafe { place.set_len(length) };
+        // SAFETY: the element is initialized, and `fill` cannot reach the vector.
+        if !fill(unsafe { &mut *element }) {
+            return false;
+        }
+    }
+    true
+}
+
+/// Same as `push`, without a path that grows the vector, so that LLVM builds the element in place.
+///
+/// # Panics
+/// If the vector is full. The element is then leaked, so that its destructor is not compiled here.
+#[inline(always)]
+pub fn push_in_capacity<T>(elements: &mut Vec<T>, element: T) {
+    let (element, length) = (ManuallyDrop::new(element), elements.len());
+    assert!(length < elements.capacity());
+    // SAFETY: the capacity exceeds the length.
+    let place = unsafe { elements.as_mut_ptr().add(length) };
+    // SAFETY: the place is aligned, within the capacity, and holds no element yet.
+    unsafe { place.write(ManuallyDrop::into_inner(element)) };
+    // SAFETY: one more element is initialized.
+    unsafe { elements.set_len(length + 1) };
+}
