@@ -162,8 +162,11 @@ fn lists(attrs: &[syn::Attribute]) -> impl Iterator<Item = TokenStream> {
     lists.filter_map(|attr| Some(attr.meta.require_list().ok()?.tokens.clone()))
 }
 
-/// The lines of a doc comment.
+/// The lines of a doc comment, if schemas keep them.
 pub(crate) fn docs(attrs: &[syn::Attribute]) -> String {
+    if !cfg!(feature = "doc-comments") {
+        return String::new();
+    }
     let lines = attrs.iter().filter(|attr| attr.path().is_ident("doc")).filter_map(|attr| {
         let value = &attr.meta.require_name_value().ok()?.value;
         match value::of(value)? {

@@ -14,6 +14,7 @@ use crate::types;
 
 mod acyclic;
 mod block;
+mod codec;
 mod const_checks;
 mod context;
 #[cfg(test)]
@@ -36,9 +37,12 @@ mod requests;
 #[cfg(test)]
 mod runtime;
 mod schema;
+mod spans;
 mod std_traits;
 mod structs;
 mod tags;
+mod variants;
+mod wrapper;
 
 /// Generates the impls of the derive's input.
 pub(crate) fn expand(model: &Model) -> TokenStream {
@@ -46,8 +50,8 @@ pub(crate) fn expand(model: &Model) -> TokenStream {
         Shape::Struct(shape) => structs::expand(model, shape),
         Shape::Newtype(shape) => newtype::expand(model, shape),
         Shape::Enum(shape) => enums::expand(model, shape),
-        Shape::Requests(shape) => requests::expand(model, shape),
-        Shape::Records(shape) => records::expand(model, shape),
+        Shape::Requests(shape) => requests::expand(&model.ident, &model.generics, shape),
+        Shape::Records(shape) => records::expand(&model.ident, &model.generics, shape),
     }
 }
 
@@ -82,10 +86,9 @@ pub(crate) fn assertions(assertions: &[Assertion]) -> TokenStream {
         let check = quote! {
             __kafka::check_option(#known::TYPE, #known::IS_PLACED, (#key, #written, #also))
         };
-        let check = const_checks::at(check, on.span());
-        quote!(const _: () = #check;)
+        spans::at(check, on.span())
     });
-    all.collect()
+    const_checks::evaluated(all)
 }
 
 /// Puts `impls` into a block that imports the runtime, or its re-export in `crate = …`. If the path leads

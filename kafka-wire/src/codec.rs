@@ -65,7 +65,7 @@ pub(crate) use reader::{Known, Tags};
 pub use records::{Records, RecordsRef};
 pub use string::KafkaString;
 pub use structs::{Struct, struct_of};
-pub use tag_section::{NoTaggedFields, TagSection};
+pub use tag_section::TagSection;
 pub use writer::Writer;
 
 /// A type that a field of a message can have: it can be encoded and decoded.

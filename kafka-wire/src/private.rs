@@ -4,9 +4,9 @@
 use core::marker::PhantomData;
 
 pub use crate::codec::{
-    Block, BlockMut, Field, FieldPairs, FieldReader, FieldWriter, Methods, Misplaced,
-    NoTaggedFields, Null, NumberInOption, OptionalField, Struct, TagSection, WireLayout,
-    decode_struct, encode_struct, struct_of,
+    Block, BlockMut, Field, FieldPairs, FieldReader, FieldWriter, Methods, Misplaced, Null,
+    NumberInOption, OptionalField, Struct, TagSection, WireLayout, decode_struct, encode_struct,
+    struct_of,
 };
 pub use crate::logs::Framing;
 pub use crate::logs::record_codec::{RecordCodec, RecordParts};

@@ -64,7 +64,9 @@ impl<'p, 'm> Run<'p, 'm> {
                 Width::Unknown => planned.item("Type"),
                 _ => quote!(_),
             });
-            quote!(__cursor.#run::<#(#types),*>(#places, #first);)
+            let is_known = fields.iter().all(|planned| planned.width != Width::Unknown);
+            let types = (!is_known).then(|| quote!(::<#(#types),*>));
+            quote!(__cursor.#run #types(#places, #first);)
         };
         self.fields.chunks(self.fields.len().div_ceil(calls)).map(call).collect()
     }

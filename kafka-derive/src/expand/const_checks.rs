@@ -1,45 +1,37 @@
 //! The checks that only const evaluation can make, over the schemas of a message and its fields.
 
-use proc_macro2::{Group, Span, TokenStream, TokenTree};
+use proc_macro2::TokenStream;
 use quote::{ToTokens, quote};
 use syn::Type;
 use syn::spanned::Spanned;
 
-use super::acyclic;
 use super::context::{Context, FieldPlan, Width};
-use crate::model::Model;
+use super::spans::at;
 use crate::types::{self, classify};
 
 /// The checks that only const evaluation can make, each at the type that it checks. For a generic
 /// type, the constants of its impls contain them, so that rustc evaluates them where it is used.
 pub(super) fn checks(context: &Context<'_>) -> TokenStream {
-    let own = statically(context.model);
+    let own = context.impls.statically(&context.impls.ty);
     let fields = field_checks(context, &quote!(<#own as __kafka::KafkaMessage>::SCHEMA));
     let pair = pair_check(context, &own);
-    let all = fields.into_iter().chain(pair);
-    evaluated(all.collect())
+    evaluated(fields.into_iter().chain(pair))
 }
 
-/// How many errors report the mistakes of the structs in one field: the last one lists the rest.
-const REPORTED: usize = 2;
-
 /// Wraps each check in a constant, which rustc evaluates at its definition.
-pub(super) fn evaluated(checks: Vec<TokenStream>) -> TokenStream {
-    quote!(#(const _: () = #checks;)*)
+pub(super) fn evaluated(checks: impl IntoIterator<Item = TokenStream>) -> TokenStream {
+    checks.into_iter().map(|check| quote!(const _: () = #check;)).collect()
 }
 
 /// The checks of the fields of `schema`, a message schema.
 pub(super) fn field_checks(context: &Context<'_>, schema: &TokenStream) -> Vec<TokenStream> {
     let fields = context.fields.iter();
     let fields = fields.filter(|planned| context.shape.has_versions && may_be_wrong(planned));
-    let checks = |planned: &FieldPlan<'_>| {
-        let (index, inner) = (planned.index, innermost(&planned.field.inner));
-        let most = if types::is_known(inner) { 1 } else { REPORTED };
-        let span = inner.span();
-        let check = |skip: usize| at(quote!(__kafka::check_field(#schema, #index, #skip)), span);
-        (0..most).map(check).collect::<Vec<_>>()
+    let check = |planned: &FieldPlan<'_>| {
+        let index = planned.number();
+        at(quote!(__kafka::check_field(#schema, #index)), innermost(&planned.field.inner).span())
     };
-    fields.flat_map(checks).collect()
+    fields.map(check).collect()
 }
 
 /// The check that the request `own` matches its response.
@@ -70,13 +62,13 @@ pub(super) fn default_checks(context: &Context<'_>) -> TokenStream {
     if !context.impls.is_one_type() {
         return TokenStream::new();
     }
-    let own = statically(context.model);
+    let own = context.impls.statically(&context.impls.ty);
     let schema = quote!(__kafka::struct_of::<#own>());
     let boxes = context.fields.iter().filter_map(|planned| {
         let index = planned.index;
         box_check(&planned.field.inner, &quote!(#schema.fields[#index].ty))
     });
-    evaluated(defaults_of(context, &schema).into_iter().chain(boxes).collect())
+    evaluated(defaults_of(context, &schema).into_iter().chain(boxes))
 }
 
 /// Checks that a `Box` in the type of a field holds a struct, if the macro does not know that type.
@@ -112,7 +104,6 @@ pub(super) fn box_check(ty: &Type, schema: &TokenStream) -> Option<TokenStream> 
 
 /// The checks of the defaults in `schema`, a struct schema.
 pub(super) fn defaults_of(context: &Context<'_>, schema: &TokenStream) -> Vec<TokenStream> {
-    let params = acyclic::params(&context.model.generics);
     let check = |planned: &FieldPlan<'_>| {
         let default = planned.field.default.as_ref()?;
         let index = planned.index;
@@ -125,7 +116,7 @@ pub(super) fn defaults_of(context: &Context<'_>, schema: &TokenStream) -> Vec<To
         // With a name of Kafka's, the macro goes by the name, and would refuse the right default.
         let also = match (is_unknown, field.optional) {
             // Another argument of the generic type may need another default.
-            (true, _) if types::mentions(&field.inner, &params) => {
+            (true, _) if context.impls.has_params(&field.inner) => {
                 format!(", or remove `default` (it must fit every `{written}`)")
             }
             (true, _) => String::new(),
@@ -138,32 +129,10 @@ pub(super) fn defaults_of(context: &Context<'_>, schema: &TokenStream) -> Vec<To
     context.fields.iter().filter_map(check).collect()
 }
 
-/// Moves `tokens` to `span`, where rustc then shows errors in them.
-pub(super) fn at(tokens: TokenStream, span: Span) -> TokenStream {
-    let moved = tokens.into_iter().map(|mut tree| {
-        if let TokenTree::Group(group) = &tree {
-            tree = Group::new(group.delimiter(), at(group.stream(), span)).into();
-        }
-        tree.set_span(tree.span().located_at(span));
-        tree
-    });
-    moved.collect()
-}
-
 /// The type inside boxes and arrays.
 fn innermost(ty: &Type) -> &Type {
     match classify(ty) {
         types::Kind::Array(inner) | types::Kind::Box(inner) => innermost(inner),
         _ => ty,
-    }
-}
-
-/// The type, with `'static` for each lifetime.
-pub(super) fn statically(model: &Model) -> TokenStream {
-    let ident = &model.ident;
-    let lifetimes: Vec<_> = model.generics.lifetimes().map(|_| quote!('static)).collect();
-    match lifetimes.is_empty() {
-        true => quote!(#ident),
-        false => quote!(#ident<#(#lifetimes),*>),
     }
 }

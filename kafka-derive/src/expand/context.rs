@@ -78,7 +78,7 @@ impl<'m> Context<'m> {
         let section = quote!(__kafka::TagSection);
         let section = match &shape.unknown_tagged_fields {
             Some((_, ty)) => impls.through(ty, &section),
-            None => impls.through(&parse_quote!(__kafka::NoTaggedFields), &section),
+            None => impls.through(&parse_quote!(()), &section),
         };
         Self { model, shape, impls, fields, section }
     }
@@ -124,7 +124,7 @@ impl<'m> Context<'m> {
 
     /// That field of `self`, or its substitute.
     pub(super) fn kept_place(&self) -> TokenStream {
-        self.kept().map_or_else(|| quote!(__kafka::NoTaggedFields), |ident| quote!(self.#ident))
+        self.kept().map_or_else(|| quote!(()), |ident| quote!(self.#ident))
     }
 
     /// A struct expression with the `value` of each field. Without `kept`, it has no unknown tagged fields.
@@ -224,6 +224,12 @@ impl FieldPlan<'_> {
         !matches!(default, None | Some(DefaultLiteral::Null | DefaultLiteral::Empty))
     }
 
+    /// Whether the field is a number or a bool. The expansion then has literals instead of calls, which rustc
+    /// would have to resolve and inline.
+    pub(super) fn is_primitive(&self) -> bool {
+        self.has_codec && matches!(self.width, Width::Bytes(_))
+    }
+
     /// Whether the type is spelled like a UUID and not optional.
     pub(super) fn is_uuid(&self) -> bool {
         self.width == Width::Unknown && matches!(classify(&self.field.inner), types::Kind::Uuid)
@@ -231,7 +237,7 @@ impl FieldPlan<'_> {
 
     /// The field's index, which errors contain.
     pub(super) fn number(&self) -> Literal {
-        Literal::u16_suffixed(u16::try_from(self.index).unwrap_or(u16::MAX))
+        Literal::u16_unsuffixed(u16::try_from(self.index).unwrap_or(u16::MAX))
     }
 
     /// The local that holds the field.

@@ -4,27 +4,15 @@ use proc_macro2::TokenStream;
 use quote::quote;
 use syn::Type;
 
+use super::codec;
 use super::context::{Context, FieldPlan};
 use crate::model::{DefaultLiteral, FieldDefault};
 use crate::types::{self, Kind, classify, ends_in};
 
 /// The impl of `Default`.
 pub(super) fn expand(context: &Context<'_>) -> TokenStream {
-    let Context { impls, model, .. } = context;
-    let (params, _) = impls.without_de(&model.generics);
-    let ty = &impls.ty;
-    let clause = impls.with(&bounds(context));
     let value = context.construct(|planned| value(context, planned), None);
-    quote! {
-        #[automatically_derived]
-        impl #params ::core::default::Default for #ty #clause {
-            // Inlined so that an array can create its elements in place.
-            #[inline]
-            fn default() -> Self {
-                #value
-            }
-        }
-    }
+    codec::default(&context.impls, &bounds(context), &value)
 }
 
 /// The bounds on the type parameters for `Default`.
@@ -48,11 +36,29 @@ fn is_some(planned: &FieldPlan<'_>) -> bool {
     planned.field.optional && !matches!(default, None | Some(DefaultLiteral::Null))
 }
 
+/// The default of an integer or a bool. Because of the suffix, rustc rejects another type with that name.
+fn literal(planned: &FieldPlan<'_>) -> Option<TokenStream> {
+    let default = planned.field.default.as_ref().map(|default| &default.value);
+    match (classify(&planned.field.inner), default) {
+        _ if !planned.is_primitive() => None,
+        (Kind::Int(int), None) => format!("0{}", int.rust()).parse().ok(),
+        (Kind::Int(int), Some(DefaultLiteral::Int(value))) => {
+            format!("{value}{}", int.rust()).parse().ok()
+        }
+        (Kind::Bool, None) => Some(quote!(false)),
+        (Kind::Bool, Some(DefaultLiteral::Bool(value))) => Some(quote!(#value)),
+        _ => None,
+    }
+}
+
 /// The schema's default of a field.
 pub(super) fn value(context: &Context<'_>, planned: &FieldPlan<'_>) -> TokenStream {
     let (ty, optional) = (&planned.field.inner, planned.field.optional);
     if optional && !is_some(planned) {
         return quote!(__kafka::None);
+    }
+    if let Some(literal) = literal(planned) {
+        return literal;
     }
     // The impl of `Default` has only the bounds that each of these calls needs.
     let is_generic = context.impls.is_generic(ty);
@@ -81,6 +87,9 @@ pub(super) fn test(planned: &FieldPlan<'_>) -> TokenStream {
     if planned.field.optional && !is_some(planned) {
         return quote!(self.#ident.is_none());
     }
+    if let Some(literal) = literal(planned) {
+        return quote!((self.#ident == #literal));
+    }
     let (is_default, default) =
         (planned.item("is_default"), in_schema(planned.field.default.as_ref()));
     quote!(#is_default(&self.#ident, #default))
@@ -95,7 +104,9 @@ pub(super) fn test_all(context: &Context<'_>, fields: Vec<&FieldPlan<'_>>) -> To
 
 /// Whether the struct holds its default.
 pub(super) fn is_default(context: &Context<'_>) -> TokenStream {
-    let is_rare = context.model.inline || context.shape.message.is_some();
+    // A struct of numbers is often in a tagged field, and comparing them takes no call.
+    let is_small = context.fields.iter().all(FieldPlan::is_primitive);
+    let is_rare = context.model.inline && !is_small || context.shape.message.is_some();
     match context.model.std_traits && is_rare {
         // A call instead of a branch for each field, because every library that knows the struct has
         // this function in its metadata, and nearly no program calls it.

@@ -2,17 +2,20 @@
 
 use proc_macro2::{Literal, TokenStream};
 use quote::quote;
+use syn::parse_quote;
 
-use super::generics::{self, Impl};
+use super::generics::Impl;
+use super::{codec, wrapper};
 use crate::model::{Enum, Model};
 
 pub(super) fn expand(model: &Model, shape: &Enum) -> TokenStream {
     let Enum { repr, variants, fallback } = shape;
     let ident = &model.ident;
     let impls = Impl::new(ident, &model.generics, []);
-    let never_null = generics::never_null(&impls, ident.span());
-    let repr = quote!(::core::primitive::#repr);
-    let own = quote!(<#repr as __kafka::Codec<'de>>);
+    let never_null = codec::never_null(&impls, ident.span());
+    let repr = parse_quote!(::core::primitive::#repr);
+    let codec =
+        wrapper::expand(&impls, &repr, &quote!(from_number), |value| quote!(&number_of(#value)));
     let (from, to): (Vec<_>, Vec<_>) = variants
         .iter()
         .map(|(variant, value)| {
@@ -37,44 +40,6 @@ pub(super) fn expand(model: &Model, shape: &Enum) -> TokenStream {
             }
         }
 
-        #[automatically_derived]
-        impl ::core::default::Default for #ident {
-            fn default() -> Self {
-                from_number(0)
-            }
-        }
-
-        #never_null
-
-        #[automatically_derived]
-        impl<'de> __kafka::Codec<'de> for #ident {
-            const TYPE: __kafka::FieldType = #own::TYPE;
-            const METHODS: __kafka::Methods<'de, Self> = __kafka::Methods::new(
-                <#repr as __kafka::Field<'de>>::LAYOUT,
-                |__block| from_number(__kafka::Field::from_block(__block)),
-                |__value, __block| __kafka::Field::to_block(&number_of(__value), __block),
-            );
-            #[inline(always)]
-            fn decode(
-                reader: &mut __kafka::Reader<'de>,
-            ) -> __kafka::Result<Self, __kafka::DecodeError> {
-                #own::decode(reader).map(from_number)
-            }
-            #[inline(always)]
-            fn encode(
-                &self,
-                writer: &mut __kafka::Writer,
-            ) -> __kafka::Result<(), __kafka::EncodeError> {
-                #own::encode(&number_of(self), writer)
-            }
-            #[inline(always)]
-            fn is_default(&self, default: __kafka::DefaultValue) -> ::core::primitive::bool {
-                #own::is_default(&number_of(self), default)
-            }
-            #[inline(always)]
-            fn from_default(default: __kafka::DefaultValue) -> Self {
-                from_number(#own::from_default(default))
-            }
-        }
+        #codec #never_null
     }
 }

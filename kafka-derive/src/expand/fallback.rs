@@ -1,161 +1,92 @@
 //! Empty impls next to errors, so that code that uses the type does not fail too.
 
 use proc_macro2::TokenStream;
-use quote::quote;
-use syn::{Generics, Ident, Type};
+use quote::{ToTokens, format_ident, quote};
+use syn::{Generics, Ident};
 
+use super::codec::{self, Codec};
 use super::const_checks::{checks, default_checks};
-use super::context::Context;
+use super::context::{Context, FieldPlan};
 use super::generics::Impl;
-use super::{acyclic, message, schema};
+use super::message::Traits;
+use super::{acyclic, schema};
 use crate::check::Analysis;
-use crate::model::{Kind, Model, Shape, Struct};
+use crate::model::Shape;
 use crate::types;
 
 pub(super) fn expand(ident: &Ident, generics: &Generics, checked: &Analysis) -> TokenStream {
-    let Analysis { kind, refused, .. } = checked;
-    let refused = refused.as_ref().and_then(Refused::new);
-    let impls = Impl::new(ident, generics, refused.iter().flat_map(Refused::types));
-    let asserted = refused.as_ref().map(Refused::asserted);
-    // The schema of a generic struct needs the bounds of a codec.
-    let refused = refused.filter(|_| impls.is_one_type());
-    let Impl { params, ty, de, clause, .. } = &impls;
-    let (own_params, _) = impls.without_de(generics);
-    let schema = match &refused {
-        Some(refused) => schema::of_struct(&refused.context),
-        None => quote!(&__kafka::StructSchema::new("", &[])),
-    };
-    let message_impl = kind.map(|_| {
-        let schema = match refused.as_ref().and_then(Refused::of_message) {
-            Some(schema) => schema,
-            None => quote! {
-                __kafka::MessageSchema::new(
-                    __kafka::MessageKind::Data,
-                    __kafka::VersionRange::ALL,
-                    *#schema,
-                )
-            },
-        };
-        quote! {
-            impl #own_params __kafka::KafkaMessage for #ty #clause {
-                const SCHEMA: &'static __kafka::MessageSchema = &#schema;
-            }
-        }
-    });
-    let checks = refused.as_ref().map(Refused::checks);
-    let api_key = refused.as_ref().and_then(Refused::api_key).unwrap_or_default();
-    let of_kind = match kind {
-        Some(Kind::Request) => {
-            let response = message::response(&impls, checked.response.as_ref());
-            Some(quote! {
-                impl #own_params __kafka::Request for #ty #clause {
-                    const API_KEY: __kafka::ApiKey = __kafka::ApiKey(#api_key);
-                    type Response = #response;
-                }
-                impl #params __kafka::RequestCodec<#de> for #ty #clause {}
-            })
-        }
-        Some(Kind::Response) => Some(quote! {
-            impl #own_params __kafka::Response for #ty #clause {
-                const API_KEY: __kafka::ApiKey = __kafka::ApiKey(#api_key);
-            }
-        }),
-        Some(Kind::Metadata | Kind::CoordinatorKey | Kind::CoordinatorValue) => Some(quote! {
-            impl #params __kafka::RecordCodec<#de> for #ty #clause {}
-        }),
+    // A struct with a mistake that leaves its schema known. The checks between types show what else is wrong.
+    let refused = checked.refused.as_ref().and_then(|model| match &model.shape {
+        Shape::Struct(shape) => Some(Context::new(model, shape)),
         _ => None,
-    };
-    let (field_type, nullable) = match checked.integer {
-        Some(int) => {
-            let int = quote::format_ident!("{}", int.rust());
-            let never_null = super::generics::never_null(&impls, ident.span());
-            (quote!(<::core::primitive::#int as __kafka::Codec<#de>>::TYPE), never_null)
-        }
+    });
+    let types = refused.iter().flat_map(right_fields).map(|planned| &planned.field.inner);
+    let impls = &Impl::new(ident, generics, types);
+    let asserted = refused.as_ref().map(asserted);
+    // The schema of a generic struct needs the bounds of a codec.
+    let refused = refused.as_ref().filter(|_| impls.is_one_type());
+    let root =
+        refused.map_or_else(|| quote!(&__kafka::StructSchema::new("", &[])), schema::of_struct);
+
+    let (ty, nullable) = match checked.integer.map(|int| format_ident!("{}", int.rust())) {
+        Some(int) => (
+            quote!(<::core::primitive::#int as __kafka::Codec<'_>>::TYPE),
+            codec::never_null(impls, ident.span()),
+        ),
         None => (
-            quote!(__kafka::FieldType::Struct(#schema)),
-            quote!(impl #params __kafka::Nullable<#de> for #ty #clause {}),
+            quote!(__kafka::FieldType::Struct(#root)),
+            impls.with_de(quote!(__kafka::Nullable), &[], quote!()),
         ),
     };
-    quote! {
-        impl #own_params ::core::default::Default for #ty #clause {
-            fn default() -> Self {
-                ::core::unimplemented!()
-            }
-        }
-        impl #params __kafka::Codec<#de> for #ty #clause {
-            const TYPE: __kafka::FieldType = #field_type;
-            fn decode(
-                _: &mut __kafka::Reader<#de>,
-            ) -> __kafka::Result<Self, __kafka::DecodeError> {
-                #asserted
-                ::core::unimplemented!()
-            }
-            fn encode(
-                &self,
-                _: &mut __kafka::Writer,
-            ) -> __kafka::Result<(), __kafka::EncodeError> {
-                ::core::unimplemented!()
-            }
-            fn is_default(&self, _: __kafka::DefaultValue) -> ::core::primitive::bool {
-                ::core::unimplemented!()
-            }
-        }
-        #nullable
-        #message_impl
-        #of_kind
-        #checks
-    }
+    let never = quote!(::core::unimplemented!());
+    let (default, decode) = (codec::default(impls, &[], &never), quote!(#asserted #never));
+    let codec = Codec {
+        ty,
+        inline: quote!(),
+        decode,
+        encode: never.clone(),
+        is_default: (quote!(_), never),
+    };
+    let codec = codec.expand(impls, &[], quote!());
+    let message = message(checked, refused, &root).map(|traits| traits.expand(impls, &[]));
+    let (schema, checks) = (refused.and_then(schema::item), refused.map(between_types));
+    quote!(#schema #default #codec #nullable #message #checks)
 }
 
-/// A struct with a mistake that leaves its schema known. The checks between types show what else is
-/// wrong.
-struct Refused<'m> {
-    model: &'m Model,
-    shape: &'m Struct,
-    context: Context<'m>,
+/// What is known of a message whose struct has the schema `root`.
+fn message<'m>(
+    checked: &'m Analysis,
+    refused: Option<&Context<'_>>,
+    root: &TokenStream,
+) -> Option<Traits<'m>> {
+    let message = refused.and_then(|context| context.shape.message.as_ref());
+    let schema = match refused.zip(message) {
+        Some((context, message)) => schema::of_message(context, message),
+        None => quote! {
+            __kafka::MessageSchema::new(__kafka::MessageKind::Data, __kafka::VersionRange::ALL, *#root)
+        },
+    };
+    let api_key =
+        message.and_then(|message| message.api_key).unwrap_or_default().into_token_stream();
+    Some(Traits { kind: checked.kind?, schema, api_key, response: checked.response.as_ref() })
 }
 
-impl<'m> Refused<'m> {
-    fn new(model: &'m Model) -> Option<Self> {
-        let Shape::Struct(shape) = &model.shape else { return None };
-        let context = Context::new(model, shape);
-        Some(Self { model, shape, context })
-    }
+fn right_fields<'c, 'm>(context: &'c Context<'m>) -> impl Iterator<Item = &'c FieldPlan<'m>> {
+    context.fields.iter().filter(|planned| !planned.field.is_refused)
+}
 
-    /// The types that are right.
-    fn types(&self) -> impl Iterator<Item = &'m Type> + use<'m> {
-        let fields = self.shape.fields.iter().filter(|field| !field.is_refused);
-        fields.map(|field| &field.inner)
-    }
+/// Names each type that only rustc knows, so that rustc reports one without a codec.
+fn asserted(context: &Context<'_>) -> TokenStream {
+    let is_unknown = |ty| !context.impls.is_generic(ty) && !types::is_known(ty);
+    let fields = right_fields(context).filter(|planned| is_unknown(&planned.field.inner));
+    let named = fields.map(|planned| planned.item("is_default"));
+    quote!(#(_ = #named;)*)
+}
 
-    fn api_key(&self) -> Option<i16> {
-        self.shape.message.as_ref()?.api_key
-    }
-
-    fn of_message(&self) -> Option<TokenStream> {
-        let message = self.shape.message.as_ref()?;
-        Some(schema::of_message(&self.context, message))
-    }
-
-    /// Names each type that only rustc knows, so that rustc reports one without a codec.
-    fn asserted(&self) -> TokenStream {
-        let fields = self.context.fields.iter();
-        let fields = fields.filter(|planned| !planned.field.is_refused);
-        let fields = fields.filter(|planned| !self.context.impls.is_generic(&planned.field.inner));
-        let named =
-            fields.filter(|planned| !types::is_known(&planned.field.inner)).map(|planned| {
-                let is_default = planned.item("is_default");
-                quote!(_ = #is_default;)
-            });
-        named.collect()
-    }
-
-    fn checks(&self) -> TokenStream {
-        let Self { model, shape, context } = self;
-        let defaults = default_checks(context);
-        let checks = shape.message.as_ref().map(|_| checks(context));
-        let acyclic =
-            acyclic::expand(&model.ident, &model.generics, shape.message.is_some(), self.types());
-        quote!(#defaults #checks #acyclic)
-    }
+fn between_types(context: &Context<'_>) -> TokenStream {
+    let is_message = context.shape.message.is_some();
+    let (defaults, checks) = (default_checks(context), is_message.then(|| checks(context)));
+    let types = right_fields(context).map(|planned| &planned.field.inner);
+    let acyclic = acyclic::expand(&context.impls, is_message, types);
+    quote!(#defaults #checks #acyclic)
 }

@@ -3,23 +3,25 @@
 use proc_macro2::{Group, Span, TokenStream, TokenTree};
 use quote::{ToTokens, quote, quote_spanned};
 use syn::{
-    GenericParam, Generics, Ident, Lifetime, Type, TypeParamBound, WherePredicate, parse_quote,
+    ConstParam, GenericParam, Generics, Ident, Lifetime, Type, TypeParam, TypeParamBound,
+    WherePredicate,
 };
 
-use crate::types::mentions;
+use crate::types::{Kind, classify, ends_in, mentions};
 
-/// The generic parts of an impl whose trait has the lifetime of the bytes.
+/// The generic parts of a type's impls.
 pub(super) struct Impl {
-    /// `<'de, T>`
-    pub(super) params: TokenStream,
     /// The type, with its arguments.
     pub(super) ty: TokenStream,
-    pub(super) clause: TokenStream,
     /// The lifetime of the bytes: the struct's own, for which its fields borrow, or a new one.
     pub(super) de: Lifetime,
+    /// The type and const parameters, as an impl declares them.
+    pub(super) params: TokenStream,
+    /// The predicates of the where clause, each with a comma.
+    pub(super) predicates: TokenStream,
     lifetimes: Vec<Lifetime>,
     type_params: Vec<Ident>,
-    has_const_params: bool,
+    const_params: Vec<Ident>,
     /// Types for which the struct itself requires a codec for all lifetimes.
     bounded: Vec<String>,
 }
@@ -31,62 +33,96 @@ impl Impl {
         generics: &Generics,
         types: impl IntoIterator<Item = &'t Type>,
     ) -> Self {
+        let types: Vec<_> = types.into_iter().collect();
         let lifetimes: Vec<_> = generics.lifetimes().map(|param| param.lifetime.clone()).collect();
-        let de = lifetimes.first().cloned().unwrap_or_else(|| lifetime_of_bytes(generics, types));
-        let mut params = generics.clone();
-        // After a lifetime with the user's span, rustc advises making an unknown type a parameter.
-        let declared = Lifetime::new(&de.to_string(), Span::mixed_site());
-        params.params = std::iter::once(parse_quote!(#declared))
-            .chain(params.params.into_iter().filter(|p| !matches!(p, GenericParam::Lifetime(_))))
-            .collect();
-        let arguments = generics.params.iter().map(|param| match param {
-            GenericParam::Lifetime(_) => quote!(#de),
-            GenericParam::Type(param) => param.ident.to_token_stream(),
+        let de = lifetimes.first().cloned().unwrap_or_else(|| lifetime_of_bytes(generics, &types));
+        let each = generics.params.iter().map(|param| match param {
+            GenericParam::Lifetime(_) => (quote!(), quote!(#de)),
+            GenericParam::Type(TypeParam { attrs, ident, colon_token, bounds, .. }) => {
+                (quote!(#(#attrs)* #ident #colon_token #bounds,), quote!(#ident))
+            }
             // In braces it is a constant, even if a type has the same name.
-            GenericParam::Const(param) => {
-                let ident = &param.ident;
-                quote!({ #ident })
+            GenericParam::Const(ConstParam { attrs, const_token, ident, ty, .. }) => {
+                (quote!(#(#attrs)* #const_token #ident: #ty,), quote!({ #ident }))
             }
         });
-        let ty = match generics.params.is_empty() {
-            true => quote!(#ident),
-            false => quote!(#ident<#(#arguments),*>),
-        };
-        let type_params = generics.type_params().map(|param| param.ident.clone()).collect();
-        let has_const_params = generics.const_params().next().is_some();
-        let (params, _, clause) = params.split_for_impl();
-        let mut all = Self {
-            params: quote!(#params),
-            ty,
-            clause: TokenStream::new(),
+        let (params, arguments): (TokenStream, Vec<_>) = each.unzip();
+        let predicates = generics.where_clause.iter().flat_map(|clause| &clause.predicates);
+        Self {
+            ty: if arguments.is_empty() { quote!(#ident) } else { quote!(#ident<#(#arguments),*>) },
+            params: replace(params, &lifetimes, &de),
+            predicates: replace(quote!(#(#predicates,)*), &lifetimes, &de),
             de,
             lifetimes,
-            type_params,
-            has_const_params,
-            bounded: bounded(generics),
-        };
-        all.params = all.one_lifetime(all.params.clone());
-        all.clause = all.one_lifetime(clause.to_token_stream());
-        all
+            type_params: generics.type_params().map(|param| param.ident.clone()).collect(),
+            const_params: generics.const_params().map(|param| param.ident.clone()).collect(),
+            bounded: types.into_iter().filter_map(int_element).chain(bounded(generics)).collect(),
+        }
     }
 
-    /// The where clause with more bounds.
-    pub(super) fn with(&self, bounds: &[TokenStream]) -> TokenStream {
-        let Self { clause, .. } = self;
-        match (clause.is_empty(), bounds) {
-            (_, []) => clause.clone(),
-            (true, _) => quote!(where #(#bounds),*),
-            (false, _) => {
-                let comma = clause.to_string().trim_end().ends_with(',');
-                let comma = (!comma).then(|| quote!(,));
-                quote!(#clause #comma #(#bounds),*)
-            }
+    /// An impl of a trait that has the lifetime of the bytes.
+    pub(super) fn with_de(
+        &self,
+        of: TokenStream,
+        bounds: &[TokenStream],
+        items: TokenStream,
+    ) -> TokenStream {
+        let de = &self.de;
+        self.declaring(true, quote!(#of<#de>), bounds, items)
+    }
+
+    /// An impl of a trait without a lifetime.
+    pub(super) fn plain(
+        &self,
+        of: TokenStream,
+        bounds: &[TokenStream],
+        items: TokenStream,
+    ) -> TokenStream {
+        self.declaring(self.has_lifetimes(), of, bounds, items)
+    }
+
+    fn declaring(
+        &self,
+        has_de: bool,
+        of: TokenStream,
+        bounds: &[TokenStream],
+        items: TokenStream,
+    ) -> TokenStream {
+        let Self { ty, de, params, predicates, .. } = self;
+        // After a lifetime with the user's span, rustc advises making an unknown type a parameter.
+        let de = has_de.then(|| Lifetime::new(&de.to_string(), Span::mixed_site())).into_iter();
+        let params = (has_de || !params.is_empty()).then(|| quote!(<#(#de,)* #params>));
+        quote! {
+            #[automatically_derived]
+            impl #params #of for #ty where #predicates #(#bounds),* { #items }
         }
+    }
+
+    /// The lifetime of the bytes in the bounds of a [`plain`](Self::plain) impl.
+    pub(super) fn plain_de(&self) -> Lifetime {
+        self.lifetimes
+            .first()
+            .cloned()
+            .unwrap_or_else(|| Lifetime::new("'static", Span::mixed_site()))
+    }
+
+    /// Replaces each lifetime of the type in `tokens` with `lifetime`.
+    pub(super) fn with_lifetime(&self, tokens: impl ToTokens, lifetime: &str) -> TokenStream {
+        replace(
+            tokens.into_token_stream(),
+            &self.lifetimes,
+            &Lifetime::new(lifetime, Span::call_site()),
+        )
+    }
+
+    /// `tokens` as an item outside the impls can write them.
+    pub(super) fn statically(&self, tokens: impl ToTokens) -> TokenStream {
+        self.with_lifetime(tokens, "'static")
     }
 
     /// `ty` as the impl names it: the lifetime of the bytes replaces all lifetimes of the struct.
     pub(super) fn ty(&self, ty: &Type) -> TokenStream {
-        self.one_lifetime(ty.to_token_stream())
+        replace(ty.to_token_stream(), self.lifetimes.get(1..).unwrap_or_default(), &self.de)
     }
 
     /// `ty` as the impls reach it, through the runtime's trait `through`.
@@ -98,16 +134,14 @@ impl Impl {
         Qualified { path, end: spans.last().unwrap_or(first) }
     }
 
-    fn one_lifetime(&self, tokens: TokenStream) -> TokenStream {
-        match self.lifetimes.len() {
-            0 | 1 => tokens,
-            _ => replace(tokens, &self.lifetimes, &self.de),
-        }
-    }
-
     /// Whether `ty` mentions a type parameter, so that its traits are unknown at the definition.
     pub(super) fn is_generic(&self, ty: &Type) -> bool {
         mentions(ty, &self.type_params)
+    }
+
+    /// Whether `ty` mentions a type or const parameter.
+    pub(super) fn has_params(&self, ty: &Type) -> bool {
+        self.is_generic(ty) || mentions(ty, &self.const_params)
     }
 
     pub(super) fn has_lifetimes(&self) -> bool {
@@ -117,19 +151,7 @@ impl Impl {
     /// Whether there is only one type, apart from lifetimes, so that constants can be evaluated at
     /// the definition.
     pub(super) fn is_one_type(&self) -> bool {
-        self.type_params.is_empty() && !self.has_const_params
-    }
-
-    /// The parameters for a trait without the lifetime of the bytes, and the lifetime that its impl
-    /// uses for the bytes: the struct's own, or else `'static`.
-    pub(super) fn without_de(&self, generics: &Generics) -> (TokenStream, Lifetime) {
-        match self.lifetimes.is_empty() {
-            false => (self.params.clone(), self.de.clone()),
-            true => {
-                let (params, ..) = generics.split_for_impl();
-                (quote!(#params), Lifetime::new("'static", Span::mixed_site()))
-            }
-        }
+        self.params.is_empty()
     }
 
     /// `T: for<'any> Codec<'any>`, or `Nullable`: for a type parameter whose default is in the
@@ -174,13 +196,10 @@ impl Qualified {
 /// A new lifetime for the bytes: `'de`, as in the traits and in rustdoc. If the user's tokens already
 /// contain this name, as in `T: for<'de> Deserialize<'de>`, it is `'__de`: an impl may not declare a
 /// lifetime twice.
-fn lifetime_of_bytes<'t>(
-    generics: &Generics,
-    types: impl IntoIterator<Item = &'t Type>,
-) -> Lifetime {
+fn lifetime_of_bytes(generics: &Generics, types: &[&Type]) -> Lifetime {
     let mut tokens = generics.params.to_token_stream();
     generics.where_clause.to_tokens(&mut tokens);
-    types.into_iter().for_each(|ty| ty.to_tokens(&mut tokens));
+    types.iter().for_each(|ty| ty.to_tokens(&mut tokens));
     let name = if has_lifetime(tokens, "de") { "'__de" } else { "'de" };
     Lifetime::new(name, Span::mixed_site())
 }
@@ -196,6 +215,12 @@ fn has_lifetime(tokens: TokenStream, name: &str) -> bool {
             _ => false,
         }
     })
+}
+
+/// The element of an `IntArray`. It is an `IntElement`, which has a codec for all lifetimes.
+fn int_element(ty: &Type) -> Option<String> {
+    let Kind::Array(element) = classify(ty) else { return None };
+    ends_in(ty, "IntArray").then(|| element.to_token_stream().to_string())
 }
 
 /// The types with a bound `for<'any> Codec<'any>`, or `Nullable`.
@@ -222,7 +247,10 @@ fn bounded(generics: &Generics) -> Vec<String> {
 }
 
 /// Replaces lifetimes, each of which is two tokens: a tick and a name.
-pub(super) fn replace(tokens: TokenStream, lifetimes: &[Lifetime], by: &Lifetime) -> TokenStream {
+fn replace(tokens: TokenStream, lifetimes: &[Lifetime], by: &Lifetime) -> TokenStream {
+    if lifetimes.is_empty() {
+        return tokens;
+    }
     let mut after_tick = false;
     tokens
         .into_iter()
@@ -249,38 +277,4 @@ pub(super) fn replace(tokens: TokenStream, lifetimes: &[Lifetime], by: &Lifetime
             }
         })
         .collect()
-}
-
-impl Impl {
-    /// Replaces each lifetime of the struct in `tokens` with `'__any`.
-    pub(super) fn any_lifetime(&self, tokens: TokenStream) -> TokenStream {
-        replace(tokens, &self.lifetimes, &Lifetime::new("'__any", Span::call_site()))
-    }
-}
-
-/// The impl for a number, whose bound nothing meets. The bound names the type itself, so that rustc's
-/// error does too.
-pub(super) fn never_null(impls: &Impl, span: Span) -> TokenStream {
-    let Impl { params, ty, de, .. } = impls;
-    let clause = impls.with(&[quote! {
-        __kafka::Misplaced<#de, #ty>: __kafka::NumberInOption<#ty>
-    }]);
-    let written = quote! {
-        #[automatically_derived]
-        impl #params __kafka::Nullable<#de> for #ty #clause {}
-    };
-    as_written(written, span)
-}
-
-/// Gives `tokens` the span of user code. In generated code, rustc would advise the user to write the
-/// impl by hand.
-pub(super) fn as_written(tokens: TokenStream, span: Span) -> TokenStream {
-    let written = tokens.into_iter().map(|mut tree| {
-        if let TokenTree::Group(group) = &tree {
-            tree = Group::new(group.delimiter(), as_written(group.stream(), span)).into();
-        }
-        tree.set_span(span);
-        tree
-    });
-    written.collect()
 }

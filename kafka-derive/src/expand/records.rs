@@ -1,52 +1,25 @@
 //! Enums of records.
 
-use proc_macro2::{Span, TokenStream};
-use quote::{ToTokens, quote};
+use proc_macro2::TokenStream;
+use quote::quote;
 use syn::spanned::Spanned;
-use syn::{Generics, Ident, Lifetime, Type};
+use syn::{Generics, Ident, Type};
 
-use super::const_checks::at;
-use super::generics::{Impl, replace};
-use crate::model::{Framing, Model, RecordVariant, Records};
+use super::spans::at;
+use super::variants::Variants;
+use crate::model::{Framing, RecordVariant, Records};
 
-pub(super) fn expand(model: &Model, shape: &Records) -> TokenStream {
-    let impls = Impl::new(&model.ident, &model.generics, shape.variants.iter().flat_map(types));
-    let Impl { params, ty, de, .. } = &impls;
-    let codec = quote!(__kafka::RecordCodec<#de>);
-    let types: Vec<_> = shape.variants.iter().flat_map(types).collect();
-    let bounds = types.iter().filter(|ty| impls.is_generic(ty));
-    let bounds: Vec<_> = bounds
-        .map(|ty| {
-            let ty = impls.ty(ty);
-            quote!(#ty: #codec)
-        })
-        .collect();
-    let clause = impls.with(&bounds);
-    let rows = table(shape, |ty| {
-        let ty = impls.ty(ty);
-        quote!(<#ty as #codec>::MESSAGE)
-    });
-    // A generic enum is checked for each concrete type where it is used.
-    let (rows, use_rows, checks) = match impls.is_one_type() {
-        true => {
-            // `TYPES` has no value if one of the types is not a record's message.
-            let known = known(model, shape);
-            let checks = checks(&quote!(__KNOWN_TYPES), shape);
-            let checks = quote! {
-                const __KNOWN_TYPES: &[__kafka::RecordType] = #known;
-                #(const _: () = #checks;)*
-            };
-            (rows, None, checks)
-        }
-        false => {
-            let checks = checks(&rows, shape);
-            let use_rows = quote!(const { _ = <Self as __kafka::LogRecords<#de>>::TYPES.len() });
-            (quote!({ #(#checks;)* #rows }), Some(use_rows), TokenStream::new())
-        }
-    };
-    let index = 0..shape.variants.len();
-    let reads = shape.variants.iter().map(|variant| read(&impls, variant));
-    let writes = shape.variants.iter().map(|variant| write(&impls, variant));
+pub(super) fn expand(ident: &Ident, generics: &Generics, shape: &Records) -> TokenStream {
+    let messages: Vec<_> = shape.variants.iter().flat_map(types).collect();
+    let variants = Variants::new(ident, generics, &messages, quote!(__kafka::RecordCodec));
+    let (rows, checks) = variants.table(
+        quote!(__kafka::RecordType),
+        |path| table(shape, path),
+        |rows| checks(rows, shape),
+    );
+    let (de, index) = (&variants.impls.de, 0..shape.variants.len());
+    let reads = shape.variants.iter().map(|variant| read(&variants, variant));
+    let writes = shape.variants.iter().map(|variant| write(&variants, variant));
     let (framing, frame, keep) = match shape.framing {
         Framing::Metadata => {
             (quote!(Metadata), quote!(__kafka::MetadataRecord), quote!(keep_metadata))
@@ -55,71 +28,51 @@ pub(super) fn expand(model: &Model, shape: &Records) -> TokenStream {
             (quote!(Coordinator), quote!(__kafka::CoordinatorRecord), quote!(keep_coordinator))
         }
     };
-    let write_fallback = shape.fallback.as_ref().map(
-        |fallback| quote!(Self::#fallback(__record) => __kafka::RecordBytes::#keep(__record),),
-    );
+    let fallback = shape.fallback.as_slice();
     let missing = shape.is_partial.then(|| quote!(_ => ::core::unimplemented!(),));
-    let fallback = shape.fallback.as_ref().map(|fallback| {
-        quote! {
-            fn #keep(__record: #frame) -> __kafka::Option<Self> {
-                __kafka::Some(Self::#fallback(__record))
+    let items = quote! {
+        const TYPES: &'static [__kafka::RecordType] = #rows;
+        const FRAMING: __kafka::Framing = __kafka::Framing::#framing;
+        // Inlined so that a library with the enum has no code of the messages in it.
+        #[inline]
+        fn read_variant(
+            __position: ::core::primitive::usize,
+            __parts: &mut __kafka::RecordParts<#de>,
+        ) -> __kafka::Result<Self, __kafka::DecodeError> {
+            match __position {
+                #(#index => __kafka::Ok(#reads),)*
+                _ => ::core::unreachable!(),
             }
         }
-    });
-    quote! {
-        #[automatically_derived]
-        impl #params __kafka::LogRecords<#de> for #ty #clause {
-            const TYPES: &'static [__kafka::RecordType] = #rows;
-            const FRAMING: __kafka::Framing = __kafka::Framing::#framing;
-            // Inlined so that a library with the enum has no code of the messages in it.
-            #[inline]
-            fn read_variant(
-                __position: ::core::primitive::usize,
-                __parts: &mut __kafka::RecordParts<#de>,
-            ) -> __kafka::Result<Self, __kafka::DecodeError> {
-                #use_rows
-                match __position {
-                    #(#index => __kafka::Ok(#reads),)*
-                    _ => ::core::unreachable!(),
-                }
+        #[inline]
+        fn to_bytes(
+            &self,
+            api_version: __kafka::ApiVersion,
+        ) -> __kafka::Result<__kafka::RecordBytes, __kafka::EncodeError> {
+            match self {
+                #(#writes)*
+                #(Self::#fallback(__record) => __kafka::RecordBytes::#keep(__record),)*
+                #missing
             }
-            #[inline]
-            fn to_bytes(
-                &self,
-                api_version: __kafka::ApiVersion,
-            ) -> __kafka::Result<__kafka::RecordBytes, __kafka::EncodeError> {
-                match self {
-                    #(#writes)*
-                    #write_fallback
-                    #missing
-                }
-            }
-            #fallback
         }
-        #checks
-    }
+        #(fn #keep(__record: #frame) -> __kafka::Option<Self> {
+            __kafka::Some(Self::#fallback(__record))
+        })*
+    };
+    let records = variants.impls.with_de(quote!(__kafka::LogRecords), &variants.bounds, items);
+    quote!(#records #checks)
 }
 
-/// The record types of the variants. `schema` gives the schema of a message.
-fn table(shape: &Records, schema: impl Fn(&Type) -> TokenStream) -> TokenStream {
+/// The record types of the variants.
+fn table(shape: &Records, path: &dyn Fn(&Type) -> TokenStream) -> TokenStream {
     let rows = shape.variants.iter().map(|variant| {
-        let value = schema(&variant.value);
-        match variant.key.as_ref().map(&schema) {
-            Some(key) => quote!(__kafka::RecordType::pair(#key, #value)),
-            None => quote!(__kafka::RecordType::alone(#value)),
+        let value = path(&variant.value);
+        match variant.key.as_ref().map(path) {
+            Some(key) => quote!(__kafka::RecordType::pair(#key::MESSAGE, #value::MESSAGE)),
+            None => quote!(__kafka::RecordType::alone(#value::MESSAGE)),
         }
     });
     quote!(&[#(#rows),*])
-}
-
-/// The record types of the variants, as far as rustc knows the messages.
-fn known(model: &Model, shape: &Records) -> TokenStream {
-    let lifetimes: Vec<_> = model.generics.lifetimes().map(|it| it.lifetime.clone()).collect();
-    let of_all = Lifetime::new("'static", Span::call_site());
-    table(shape, |ty| {
-        let ty = replace(ty.to_token_stream(), &lifetimes, &of_all);
-        quote!(__kafka::Known::<#ty>::MESSAGE)
-    })
 }
 
 /// The message types in the variant.
@@ -128,41 +81,37 @@ fn types(variant: &RecordVariant) -> impl Iterator<Item = &Type> {
 }
 
 /// Decodes the variant from the parts of a record.
-fn read(impls: &Impl, variant: &RecordVariant) -> TokenStream {
-    let de = &impls.de;
-    let codec = quote!(__kafka::RecordCodec<#de>);
-    let (ident, value) = (&variant.ident, impls.ty(&variant.value));
+fn read(variants: &Variants, variant: &RecordVariant) -> TokenStream {
+    let (ident, value) = (&variant.ident, variants.message(&variant.value));
     let from = quote!(::core::convert::From::from);
-    match variant.key.as_ref().map(|key| impls.ty(key)) {
+    match variant.key.as_ref().map(|key| variants.message(key)) {
         Some(key) => quote! {
             Self::#ident(
-                #from(<#key as #codec>::decode(__parts)?),
-                ::core::option::Option::map(<#value as #codec>::decode_value(__parts)?, #from),
+                #from(#key::decode(__parts)?),
+                ::core::option::Option::map(#value::decode_value(__parts)?, #from),
             )
         },
-        None => quote!(Self::#ident(#from(<#value as #codec>::decode(__parts)?))),
+        None => quote!(Self::#ident(#from(#value::decode(__parts)?))),
     }
 }
 
 /// The match arm that encodes the variant.
-fn write(impls: &Impl, variant: &RecordVariant) -> TokenStream {
-    let de = &impls.de;
-    let codec = quote!(__kafka::RecordCodec<#de>);
-    let (ident, value) = (&variant.ident, impls.ty(&variant.value));
-    match variant.key.as_ref().map(|key| impls.ty(key)) {
+fn write(variants: &Variants, variant: &RecordVariant) -> TokenStream {
+    let (ident, value) = (&variant.ident, variants.message(&variant.value));
+    match variant.key.as_ref().map(|key| variants.message(key)) {
         Some(key) => quote! {
             Self::#ident(__key, __value) => __kafka::Ok(__kafka::RecordBytes {
                 value: match __value {
-                    __kafka::Some(__value) => __kafka::Some(<#value as #codec>::encode(__value, api_version)?),
+                    __kafka::Some(__value) => __kafka::Some(#value::encode(__value, api_version)?),
                     __kafka::None => __kafka::None,
                 },
-                key: __kafka::Some(<#key as #codec>::encode(__key, api_version)?),
+                key: __kafka::Some(#key::encode(__key, api_version)?),
             }),
         },
         None => quote! {
             Self::#ident(__value) => __kafka::Ok(__kafka::RecordBytes {
                 key: __kafka::None,
-                value: __kafka::Some(<#value as #codec>::encode(__value, api_version)?),
+                value: __kafka::Some(#value::encode(__value, api_version)?),
             }),
         },
     }
@@ -186,23 +135,6 @@ fn checks(rows: &TokenStream, shape: &Records) -> Vec<TokenStream> {
 
 /// An empty impl next to errors, so that code that uses the enum does not fail too.
 pub(super) fn fallback(ident: &Ident, generics: &Generics) -> TokenStream {
-    let Impl { params, ty, de, clause, .. } = &Impl::new(ident, generics, []);
-    quote! {
-        impl #params __kafka::LogRecords<#de> for #ty #clause {
-            const TYPES: &'static [__kafka::RecordType] = &[];
-            const FRAMING: __kafka::Framing = __kafka::Framing::Metadata;
-            fn read_variant(
-                _: ::core::primitive::usize,
-                _: &mut __kafka::RecordParts<#de>,
-            ) -> __kafka::Result<Self, __kafka::DecodeError> {
-                ::core::unimplemented!()
-            }
-            fn to_bytes(
-                &self,
-                _: __kafka::ApiVersion,
-            ) -> __kafka::Result<__kafka::RecordBytes, __kafka::EncodeError> {
-                ::core::unimplemented!()
-            }
-        }
-    }
+    let (framing, variants) = (Framing::Metadata, Vec::new());
+    expand(ident, generics, &Records { framing, variants, fallback: None, is_partial: true })
 }

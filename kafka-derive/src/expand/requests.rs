@@ -1,116 +1,60 @@
 //! Enums of requests.
 
-use proc_macro2::{Span, TokenStream};
-use quote::{ToTokens, quote};
+use proc_macro2::TokenStream;
+use quote::quote;
 use syn::spanned::Spanned;
-use syn::{Generics, Ident, Lifetime};
+use syn::{Generics, Ident, Type};
 
-use super::const_checks::at;
-use super::generics::{Impl, replace};
 use super::schema;
-use crate::model::{Model, RequestVariant, Requests};
+use super::spans::at;
+use super::variants::Variants;
+use crate::model::{RequestVariant, Requests};
 
-pub(super) fn expand(model: &Model, shape: &Requests) -> TokenStream {
-    let impls = Impl::new(
-        &model.ident,
-        &model.generics,
-        shape.variants.iter().map(|variant| &variant.request),
+pub(super) fn expand(ident: &Ident, generics: &Generics, shape: &Requests) -> TokenStream {
+    let requests: Vec<_> = shape.variants.iter().map(|variant| &variant.request).collect();
+    let variants = Variants::new(ident, generics, &requests, quote!(__kafka::RequestCodec));
+    let (apis, checks) = variants.table(
+        quote!(__kafka::RequestApi),
+        |path| table(shape, path),
+        |apis| checks(apis, shape),
     );
-    let Impl { params, ty, de, .. } = &impls;
-    let codec = quote!(__kafka::RequestCodec);
-    let requests: Vec<_> =
-        shape.variants.iter().map(|variant| impls.ty(&variant.request)).collect();
+    let (de, index) = (&variants.impls.de, Vec::from_iter(0..requests.len()));
+    let requests: Vec<_> = requests.iter().map(|request| variants.message(request)).collect();
     let idents = shape.variants.iter().map(|variant| &variant.ident);
-    let given = shape.variants.iter().map(given);
-    let index: Vec<_> = (0..requests.len()).collect();
-    let bounds = shape.variants.iter().filter(|variant| impls.is_generic(&variant.request));
-    let bounds: Vec<_> = bounds
-        .map(|variant| {
-            let request = impls.ty(&variant.request);
-            quote!(#request: #codec<#de>)
-        })
-        .collect();
-    let clause = impls.with(&bounds);
-    let fallback = shape.fallback.as_ref().map(|fallback| {
-        quote! {
-            fn fallback(
-                __value: __kafka::RequestFrame,
-            ) -> __kafka::Option<Self> {
-                __kafka::Some(Self::#fallback(__value))
+    let fallback = shape.fallback.iter();
+    let items = quote! {
+        const APIS: &'static [__kafka::RequestApi] = #apis;
+        #[inline]
+        fn position(__value: __kafka::ApiKey) -> __kafka::Option<::core::primitive::usize> {
+            #(if __value.0 == #requests::KEY { return __kafka::Some(#index); })*
+            __kafka::None
+        }
+        #[inline]
+        fn read_variant(
+            __position: ::core::primitive::usize,
+            __header: __kafka::RequestHeader,
+            __cursor: &mut __kafka::Reader<#de>,
+        ) -> __kafka::Result<__kafka::Received<Self>, __kafka::RequestError> {
+            match __position {
+                #(#index => #requests::read_variant(__header, __cursor, |__value| {
+                    Self::#idents(::core::convert::From::from(__value))
+                }),)*
+                _ => ::core::unreachable!(),
             }
         }
-    });
-    let apis = quote! {
-        &[#(__kafka::RequestApi::new(<#requests as #codec<#de>>::SCHEMAS, #given),)*]
+        #(fn fallback(__value: __kafka::RequestFrame) -> __kafka::Option<Self> {
+            __kafka::Some(Self::#fallback(__value))
+        })*
     };
-    // A generic enum is checked for each concrete type where it is used.
-    let (apis, use_apis, checks) = match impls.is_one_type() {
-        true => {
-            // `APIS` has no value if one of the types is not a request.
-            let known = known(model, shape);
-            let checks = checks(&quote!(__KNOWN_APIS), shape);
-            let checks = quote! {
-                const __KNOWN_APIS: &[__kafka::RequestApi] = &[#known];
-                #(const _: () = #checks;)*
-            };
-            (apis, None, checks)
-        }
-        false => {
-            let checks = checks(&apis, shape);
-            let use_apis = quote!(const { _ = <Self as __kafka::Requests<#de>>::APIS.len() });
-            (quote!({ #(#checks;)* #apis }), Some(use_apis), TokenStream::new())
-        }
-    };
-    quote! {
-        #[automatically_derived]
-        impl #params __kafka::Requests<#de> for #ty #clause {
-            const APIS: &'static [__kafka::RequestApi] = #apis;
-            #[inline]
-            fn position(
-                __value: __kafka::ApiKey,
-            ) -> __kafka::Option<::core::primitive::usize> {
-                #use_apis
-                #(
-                    if __value.0 == <#requests as #codec<#de>>::KEY {
-                        return __kafka::Some(#index);
-                    }
-                )*
-                __kafka::None
-            }
-            #[inline]
-            fn read_variant(
-                __position: ::core::primitive::usize,
-                __header: __kafka::RequestHeader,
-                __cursor: &mut __kafka::Reader<#de>,
-            ) -> __kafka::Result<
-                __kafka::Received<Self>,
-                __kafka::RequestError,
-            > {
-                match __position {
-                    #(#index => <#requests as #codec<#de>>::read_variant(
-                        __header,
-                        __cursor,
-                        |__value| Self::#idents(::core::convert::From::from(__value)),
-                    ),)*
-                    _ => ::core::unreachable!(),
-                }
-            }
-            #fallback
-        }
-        #checks
-    }
+    let requests = variants.impls.with_de(quote!(__kafka::Requests), &variants.bounds, items);
+    quote!(#requests #checks)
 }
 
-/// The APIs of the variants, as far as rustc knows the requests.
-fn known(model: &Model, shape: &Requests) -> TokenStream {
-    let lifetimes: Vec<_> = model.generics.lifetimes().map(|it| it.lifetime.clone()).collect();
-    let of_all = Lifetime::new("'static", Span::call_site());
-    let apis = shape.variants.iter().map(|variant| {
-        let request = replace(variant.request.to_token_stream(), &lifetimes, &of_all);
-        let given = given(variant);
-        quote!(__kafka::RequestApi::new(__kafka::Known::<#request>::SCHEMAS, #given),)
-    });
-    apis.collect()
+/// The APIs of the variants.
+fn table(shape: &Requests, path: &dyn Fn(&Type) -> TokenStream) -> TokenStream {
+    let requests = shape.variants.iter().map(|variant| path(&variant.request));
+    let given = shape.variants.iter().map(given);
+    quote!(&[#(__kafka::RequestApi::new(#requests::SCHEMAS, #given)),*])
 }
 
 /// The versions that the variant declares.
@@ -145,23 +89,5 @@ fn checks(apis: &TokenStream, shape: &Requests) -> Vec<TokenStream> {
 
 /// An empty impl next to errors, so that code that uses the enum does not fail too.
 pub(super) fn fallback(ident: &Ident, generics: &Generics) -> TokenStream {
-    let Impl { params, ty, de, clause, .. } = &Impl::new(ident, generics, []);
-    quote! {
-        impl #params __kafka::Requests<#de> for #ty #clause {
-            const APIS: &'static [__kafka::RequestApi] = &[];
-            fn position(_: __kafka::ApiKey) -> __kafka::Option<::core::primitive::usize> {
-                ::core::unimplemented!()
-            }
-            fn read_variant(
-                _: ::core::primitive::usize,
-                _: __kafka::RequestHeader,
-                _: &mut __kafka::Reader<#de>,
-            ) -> __kafka::Result<
-                __kafka::Received<Self>,
-                __kafka::RequestError,
-            > {
-                ::core::unimplemented!()
-            }
-        }
-    }
+    expand(ident, generics, &Requests { variants: Vec::new(), fallback: None })
 }

@@ -93,7 +93,7 @@ fn names(tokens: &[String], sections: &mut Sections) {
     let tokens: Vec<&str> = tokens.iter().map(String::as_str).chain(end).collect();
     let mut add = |heading: &str, name: &str| {
         // The value of an interpolated `#name` is listed where it is chosen.
-        if !matches!(name, "#" | "core" | "" | ")") {
+        if !matches!(name, "#" | "core" | "__kafka_wire" | ":" | "" | ")") {
             sections.entry(heading.to_owned()).or_default().insert(name.to_owned());
         }
     };
@@ -101,7 +101,7 @@ fn names(tokens: &[String], sections: &mut Sections) {
         match window {
             ["__kafka", ":", ":", name, ..] => add("module", name),
             ["__cursor" | "reader" | "writer", ".", name, ..] => add("cursors", name),
-            [">", ":", ":", name, _] => add("traits", name),
+            [">", ":", ":", name, _] | ["#", _, ":", ":", name] => add("traits", name),
             ["fn", name, "(" | "<", ..] => add("traits", name),
             ["const", name, ":", ..] if !name.starts_with('_') => add("traits", name),
             _ => {}

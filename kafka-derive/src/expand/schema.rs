@@ -2,12 +2,13 @@
 
 use proc_macro2::TokenStream;
 use quote::{format_ident, quote};
+use syn::Type;
 use syn::ext::IdentExt;
-use syn::{Generics, Type};
 
 use super::const_checks::defaults_of;
 use super::context::{Context, FieldPlan};
-use super::{acyclic, default};
+use super::default;
+use super::generics::Impl;
 use crate::model::Message;
 use crate::types::{self, Kind, classify};
 use crate::versions::Versions;
@@ -53,13 +54,9 @@ fn field(context: &Context<'_>, planned: &FieldPlan<'_>) -> TokenStream {
         quote!(.entity(__kafka::EntityType::#entity))
     });
     let docs = docs(&field.docs);
-    let ty = match field.is_refused {
+    let ty = match field.is_refused || planned.is_primitive() {
         true => type_meant(&field.inner),
-        false if may_have_no_codec(&context.model.generics, &field.inner) => {
-            let ty = &field.inner;
-            quote!(__kafka::Known::<#ty>::TYPE)
-        }
-        false => planned.item("TYPE"),
+        false => if_known(&context.impls, &field.inner).unwrap_or_else(|| planned.item("TYPE")),
     };
     quote! {
         __kafka::FieldSchema::new(#name, #schema_name, #ty)
@@ -67,15 +64,15 @@ fn field(context: &Context<'_>, planned: &FieldPlan<'_>) -> TokenStream {
     }
 }
 
-/// Whether only rustc knows the type of a field, and whether it has a codec: a type of the user's,
-/// without parameters of the struct.
-pub(super) fn may_have_no_codec(generics: &Generics, ty: &Type) -> bool {
-    !types::is_known(ty)
-        && !types::mentions(ty, &acyclic::params(generics))
-        && types::lifetimes(ty).is_some_and(|names| names.is_empty())
+/// The `FieldType` of a type of the user's, without parameters of the struct. It has a value even if
+/// the type has no codec, which only rustc knows.
+pub(super) fn if_known(impls: &Impl, ty: &Type) -> Option<TokenStream> {
+    let is_plain = || types::lifetimes(ty).is_some_and(|names| names.is_empty());
+    (!types::is_known(ty) && !impls.has_params(ty) && is_plain())
+        .then(|| quote!(__kafka::Known::<#ty>::TYPE))
 }
 
-/// The `FieldType` of a type that replaces a wrong one. Its name may not be in scope.
+/// The `FieldType` by the spelling of a type. The name of one that replaces a wrong type may not be in scope.
 fn type_meant(ty: &Type) -> TokenStream {
     match classify(ty) {
         Kind::Option(inner) | Kind::Box(inner) => type_meant(inner),
@@ -91,21 +88,29 @@ fn type_meant(ty: &Type) -> TokenStream {
     }
 }
 
-/// `&StructSchema::new(…)`: a static where possible, so that a program contains it once, not once for
-/// each codegen unit that mentions it.
-pub(super) fn of_struct(context: &Context<'_>) -> TokenStream {
+/// `StructSchema::new(…)`
+fn root(context: &Context<'_>) -> TokenStream {
     let name = &context.shape.name;
     let versions = (context.shape.versions != Versions::ALL)
         .then(|| with_range(quote!(versions), context.shape.versions));
     let docs = docs(&context.model.docs);
     let fields = fields(context);
-    let schema = quote!(__kafka::StructSchema::new(#name, #fields) #versions #docs);
+    quote!(__kafka::StructSchema::new(#name, #fields) #versions #docs)
+}
+
+/// The struct's schema as a static where possible, so that a program contains it once, not once for each
+/// codegen unit that mentions it.
+pub(super) fn item(context: &Context<'_>) -> Option<TokenStream> {
+    let schema = is_static(context).then(|| root(context))?;
+    Some(quote!(static __STRUCT: __kafka::StructSchema = #schema;))
+}
+
+/// A reference to the struct's schema.
+pub(super) fn of_struct(context: &Context<'_>) -> TokenStream {
     if is_static(context) {
-        return quote!({
-            static STRUCT: __kafka::StructSchema = #schema;
-            &STRUCT
-        });
+        return quote!(&__STRUCT);
     }
+    let schema = root(context);
     let checks = defaults_of(context, &quote!(&__schema));
     // For a type that is not generic, rustc evaluates the checks next to the impls.
     match context.impls.is_one_type() || checks.is_empty() {

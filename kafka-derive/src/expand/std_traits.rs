@@ -10,27 +10,23 @@ use super::context::Context;
 
 /// The impls of both traits.
 pub(super) fn expand(context: &Context<'_>) -> TokenStream {
-    let (params, de) = context.impls.without_de(&context.model.generics);
-    let ty = &context.impls.ty;
-    let clause = context.impls.with(&context.bounds(&de));
+    let impls = &context.impls;
+    let bounds = &context.bounds(&impls.plain_de());
     let name = context.model.ident.unraw().to_string();
     let kept = context.kept().map(|ident| ident.unraw().to_string()).unwrap_or_default();
-    quote! {
-        #[automatically_derived]
-        impl #params ::core::fmt::Debug for #ty #clause {
-            #[inline]
-            fn fmt(&self, f: &mut ::core::fmt::Formatter<'_>) -> ::core::fmt::Result {
-                __kafka::Struct::fmt(self, #name, #kept, f)
-            }
+    let fmt = quote! {
+        #[inline]
+        fn fmt(&self, f: &mut ::core::fmt::Formatter<'_>) -> ::core::fmt::Result {
+            __kafka::Struct::fmt(self, #name, #kept, f)
         }
-        #[automatically_derived]
-        impl #params ::core::cmp::PartialEq for #ty #clause {
-            #[inline]
-            fn eq(&self, other: &Self) -> ::core::primitive::bool {
-                __kafka::Struct::eq(self, other)
-            }
-        }
-    }
+    };
+    let eq = quote! {
+        #[inline]
+        fn eq(&self, other: &Self) -> ::core::primitive::bool { __kafka::Struct::eq(self, other) }
+    };
+    let debug = impls.plain(quote!(::core::fmt::Debug), bounds, fmt);
+    let partial_eq = impls.plain(quote!(::core::cmp::PartialEq), bounds, eq);
+    quote!(#debug #partial_eq)
 }
 
 /// The list of the fields in the order of the definition, except that unknown tagged fields are last.

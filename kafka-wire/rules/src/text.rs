@@ -4,9 +4,9 @@ use crate::VersionRange;
 use crate::facts::Place;
 use crate::syntax::{Key, Syntax};
 
-const CAPACITY: usize = 1000;
+const CAPACITY: usize = 1280;
 
-/// A text of up to 1000 bytes; a longer one ends in `…`.
+/// A text of up to 1280 bytes; a longer one ends in `…`.
 #[derive(Debug, Clone, Copy)]
 pub struct Text {
     bytes: [u8; CAPACITY],

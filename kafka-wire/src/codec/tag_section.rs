@@ -108,15 +108,10 @@ impl TagSection for TaggedFields {
 }
 
 /// Stands for the field in a struct that skips unknown tagged fields.
-#[derive(Debug)]
-pub struct NoTaggedFields;
-
 #[diagnostic::do_not_recommend]
-impl TagSection for NoTaggedFields {
+impl TagSection for () {
     #[inline(always)]
-    fn default() -> Self {
-        Self
-    }
+    fn default() -> Self {}
 
     #[inline(always)]
     fn kept(&self) -> Option<&TaggedFields> {
@@ -130,7 +125,7 @@ impl TagSection for NoTaggedFields {
 
     #[inline(always)]
     fn decode(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
-        reader.skip_tagged_fields().map(|()| Self)
+        reader.skip_tagged_fields()
     }
 
     #[inline(always)]

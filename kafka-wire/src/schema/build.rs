@@ -1,4 +1,6 @@
 //! The builder functions with which the derive writes a schema. Each call states one attribute.
+//!
+//! They assign to `self`: with `..self`, const evaluation would copy each of the other fields by itself.
 
 use super::{
     DefaultValue, EntityType, FieldSchema, FieldType, HeaderVersion, Listener, MessageKind,
@@ -26,38 +28,44 @@ impl MessageSchema {
 
     #[must_use]
     #[inline]
-    pub const fn api_key(self, api_key: i16) -> Self {
-        Self { api_key: Some(api_key), ..self }
+    pub const fn api_key(mut self, api_key: i16) -> Self {
+        self.api_key = Some(api_key);
+        self
     }
 
     #[must_use]
     #[inline]
-    pub const fn flexible(self, flexible: VersionRange) -> Self {
-        Self { flexible, ..self }
+    pub const fn flexible(mut self, flexible: VersionRange) -> Self {
+        self.flexible = flexible;
+        self
     }
 
     #[must_use]
     #[inline]
-    pub const fn listeners(self, listeners: &'static [Listener]) -> Self {
-        Self { listeners, ..self }
+    pub const fn listeners(mut self, listeners: &'static [Listener]) -> Self {
+        self.listeners = listeners;
+        self
     }
 
     #[must_use]
     #[inline]
-    pub const fn latest_version_unstable(self) -> Self {
-        Self { latest_version_unstable: true, ..self }
+    pub const fn latest_version_unstable(mut self) -> Self {
+        self.latest_version_unstable = true;
+        self
     }
 
     #[must_use]
     #[inline]
-    pub const fn header_versions(self, header_versions: &'static [HeaderVersion]) -> Self {
-        Self { header_versions, ..self }
+    pub const fn header_versions(mut self, header_versions: &'static [HeaderVersion]) -> Self {
+        self.header_versions = header_versions;
+        self
     }
 
     #[must_use]
     #[inline]
-    pub const fn log(self, log: &'static str) -> Self {
-        Self { log: Some(log), ..self }
+    pub const fn log(mut self, log: &'static str) -> Self {
+        self.log = Some(log);
+        self
     }
 }
 
@@ -71,14 +79,16 @@ impl StructSchema {
 
     #[must_use]
     #[inline]
-    pub const fn versions(self, versions: VersionRange) -> Self {
-        Self { versions, ..self }
+    pub const fn versions(mut self, versions: VersionRange) -> Self {
+        self.versions = versions;
+        self
     }
 
     #[must_use]
     #[inline]
-    pub const fn docs(self, docs: &'static str) -> Self {
-        Self { docs: if cfg!(feature = "inspect") { docs } else { "" }, ..self }
+    pub const fn docs(mut self, docs: &'static str) -> Self {
+        self.docs = if cfg!(feature = "inspect") { docs } else { "" };
+        self
     }
 }
 
@@ -107,61 +117,72 @@ impl FieldSchema {
 
     #[must_use]
     #[inline]
-    pub const fn versions(self, versions: VersionRange) -> Self {
-        Self { versions, ..self }
+    pub const fn versions(mut self, versions: VersionRange) -> Self {
+        self.versions = versions;
+        self
     }
 
     #[must_use]
     #[inline]
-    pub const fn tagged(self, tag: u32, tagged_versions: VersionRange) -> Self {
-        Self { tag: Some(tag), tagged_versions, ..self }
+    pub const fn tagged(mut self, tag: u32, tagged_versions: VersionRange) -> Self {
+        self.tag = Some(tag);
+        self.tagged_versions = tagged_versions;
+        self
     }
 
     #[must_use]
     #[inline]
-    pub const fn repeats_versions(self) -> Self {
-        Self { repeats_versions: true, ..self }
+    pub const fn repeats_versions(mut self) -> Self {
+        self.repeats_versions = true;
+        self
     }
 
     #[must_use]
     #[inline]
-    pub const fn nullable(self, nullable_versions: VersionRange) -> Self {
-        Self { nullable_versions, ..self }
+    pub const fn nullable(mut self, nullable_versions: VersionRange) -> Self {
+        self.nullable_versions = nullable_versions;
+        self
     }
 
     #[must_use]
     #[inline]
-    pub const fn flexible(self, flexible_versions: VersionRange) -> Self {
-        Self { flexible_versions: Some(flexible_versions), ..self }
+    pub const fn flexible(mut self, flexible_versions: VersionRange) -> Self {
+        self.flexible_versions = Some(flexible_versions);
+        self
     }
 
     #[must_use]
     #[inline]
-    pub const fn default(self, default: DefaultValue) -> Self {
-        Self { default, ..self }
+    pub const fn default(mut self, default: DefaultValue) -> Self {
+        self.default = default;
+        self
     }
 
     #[must_use]
     #[inline]
-    pub const fn ignorable(self) -> Self {
-        Self { ignorable: true, ..self }
+    pub const fn ignorable(mut self) -> Self {
+        self.ignorable = true;
+        self
     }
 
     #[must_use]
     #[inline]
-    pub const fn map_key(self) -> Self {
-        Self { map_key: true, ..self }
+    pub const fn map_key(mut self) -> Self {
+        self.map_key = true;
+        self
     }
 
     #[must_use]
     #[inline]
-    pub const fn entity(self, entity_type: EntityType) -> Self {
-        Self { entity_type: Some(entity_type), ..self }
+    pub const fn entity(mut self, entity_type: EntityType) -> Self {
+        self.entity_type = Some(entity_type);
+        self
     }
 
     #[must_use]
     #[inline]
-    pub const fn docs(self, docs: &'static str) -> Self {
-        Self { docs: if cfg!(feature = "inspect") { docs } else { "" }, ..self }
+    pub const fn docs(mut self, docs: &'static str) -> Self {
+        self.docs = if cfg!(feature = "inspect") { docs } else { "" };
+        self
     }
 }

@@ -20,24 +20,23 @@ pub use option::check_option;
 pub use records::{check_record, check_record_key};
 pub use requests::{check_api_key, check_served};
 
-/// Checks field `index` of a message and the structs in it. One evaluation reports one error, so the
-/// expansion asks for the first mistake and, with `skip` 1, for all others.
+/// Checks field `index` of a message and the structs in it. The error has a line for each mistake.
 #[track_caller]
 #[inline]
-pub const fn check_field(message: &MessageSchema, index: usize, skip: usize) {
-    let mut walk = Walk::new(index, skip, None);
+pub const fn check_field(message: &MessageSchema, index: usize) {
+    let mut walk = Walk::new(index, None);
     walk_field(message, index, &mut walk);
-    match walk.others {
-        Some(others) if walk.more > 0 => {
-            panic(&others.push("\nand ").number(walk.more as i128).push(" more"));
+    match &walk.mistakes {
+        Some(mistakes) if walk.more > 0 => {
+            panic(&mistakes.push("\nand ").number(walk.more as i128).push(" more"));
         }
-        Some(others) => panic(&others),
+        Some(mistakes) => panic(mistakes),
         None => {}
     }
 }
 
 /// How long the list of a field's mistakes may become.
-const ROOM: usize = 960;
+const ROOM: usize = 1240;
 
 /// A walk over the mistakes of one field.
 struct Walk<'w> {
@@ -45,13 +44,9 @@ struct Walk<'w> {
     index: usize,
     /// How many mistakes of the field were found, including this one.
     ordinal: usize,
-    /// Whether to report the first mistake alone.
-    is_first: bool,
-    /// How many mistakes to skip.
-    skip: usize,
-    /// The mistakes after the first one, a line for each.
-    others: Option<Text>,
-    /// How many mistakes `others` has no room for.
+    /// The mistakes, a line for each.
+    mistakes: Option<Text>,
+    /// How many mistakes there is no room for.
     more: usize,
     /// Instead of reporting: the text to find, and the ordinal of the first mistake with this text.
     sought: Option<&'w Text>,
@@ -60,13 +55,11 @@ struct Walk<'w> {
 
 impl<'w> Walk<'w> {
     #[inline]
-    const fn new(index: usize, skip: usize, sought: Option<&'w Text>) -> Self {
-        let is_first = skip == 0;
-        Self { index, ordinal: 0, is_first, skip, others: None, more: 0, sought, first: None }
+    const fn new(index: usize, sought: Option<&'w Text>) -> Self {
+        Self { index, ordinal: 0, mistakes: None, more: 0, sought, first: None }
     }
 }
 
-#[track_caller]
 #[inline]
 const fn walk_field(message: &MessageSchema, index: usize, walk: &mut Walk<'_>) {
     let mut fields = message.root.fields;
@@ -92,7 +85,6 @@ struct Context<'m> {
 }
 
 /// Checks a field of a struct that exists in `versions`.
-#[track_caller]
 #[inline]
 const fn check(
     context: Context<'_>,
@@ -118,7 +110,6 @@ const fn is_plain(schema: &FieldSchema) -> bool {
         && !matches!(schema.ty, FieldType::Array(FieldType::Array(_) | FieldType::Records))
 }
 
-#[track_caller]
 #[inline]
 const fn check_rules(
     context: Context<'_>,
@@ -149,7 +140,6 @@ const fn check_rules(
     context.report(tags::tagged_versions_are_flexible(&facts, &parent), walk);
 }
 
-#[track_caller]
 #[inline]
 const fn check_struct(
     context: Context<'_>,
@@ -281,7 +271,6 @@ pub const fn check_pair<R: Request>() {
 }
 
 impl<'m> Context<'m> {
-    #[track_caller]
     #[inline]
     const fn report(&self, verdict: Option<Verdict>, walk: &mut Walk<'_>) {
         let Some(verdict) = verdict else { return };
@@ -296,17 +285,10 @@ impl<'m> Context<'m> {
             return;
         }
         let text = self.path(Text::new("`")).push("`: ").push(verdict.text.as_str());
-        match walk.skip {
-            // Only one mistake is asked for.
-            0 if walk.is_first => panic(&self.if_shared(text, verdict.at.key())),
-            0 => match walk.others {
-                Some(others) if others.as_str().len() + text.as_str().len() > ROOM => {
-                    walk.more += 1;
-                }
-                Some(others) => walk.others = Some(others.push("\n").push(text.as_str())),
-                None => walk.others = Some(text),
-            },
-            _ => walk.skip -= 1,
+        match walk.mistakes {
+            None => walk.mistakes = Some(self.if_shared(text, verdict.at.key())),
+            Some(all) if all.as_str().len() + text.as_str().len() > ROOM => walk.more += 1,
+            Some(all) => walk.mistakes = Some(all.push("\n").push(text.as_str())),
         }
     }
 
@@ -344,7 +326,7 @@ impl<'m> Context<'m> {
 const fn is_told_before(message: &MessageSchema, walk: &Walk<'_>, text: &Text) -> bool {
     let mut index = 0;
     while index <= walk.index {
-        let mut search = Walk::new(index, 0, Some(text));
+        let mut search = Walk::new(index, Some(text));
         walk_field(message, index, &mut search);
         if let Some(first) = search.first {
             return index < walk.index || first < walk.ordinal;

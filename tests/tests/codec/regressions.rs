@@ -2,11 +2,13 @@
 
 use std::fmt::Debug;
 
-use bytes::Bytes;
+use bytes::{Buf, Bytes};
+use kafka_wire::frame::SendBuffer;
 use kafka_wire::inspect;
 use kafka_wire::{
     Codec, DecodeError, DecodeErrorKind, DecodeOptions, DefaultValue, EncodeError, FieldType,
-    KafkaMessage, KafkaString, LazyArray, Nullable, Reader, TaggedFields, Writer,
+    IntArray, IntElement, KafkaMessage, KafkaString, LazyArray, Nullable, Reader, TaggedFields,
+    Writer,
 };
 
 mod by_hand;
@@ -260,4 +262,43 @@ fn blanket_method_named_absent_does_not_break_the_expansion() {
     let late = Late { number: 1 };
     late.absent();
     late.to_bytes(0).expect_err("version 0 lacks the field");
+}
+
+#[test]
+fn type_parameter_can_be_a_field_and_the_element_of_an_int_array() {
+    #[derive(Debug, KafkaMessage)]
+    #[kafka(data, versions = "0", flexible = "0+")]
+    struct Replicas<'a, T: IntElement> {
+        leader: T,
+        all: IntArray<'a, T>,
+    }
+    let replicas = Replicas::<i16>::from_slice(b"\0\x07\x02\0\x09\0", 0).unwrap();
+    assert_eq!((replicas.leader, replicas.all.iter().collect()), (7, vec![9]));
+}
+
+#[test]
+#[deny(non_camel_case_types)]
+fn lowercase_names_of_the_user_do_not_break_the_expansion() {
+    #[allow(non_upper_case_globals)]
+    static default: i8 = 7;
+
+    #[derive(KafkaMessage)]
+    #[kafka(data, versions = "0", flexible = "none")]
+    struct Holder<#[allow(non_camel_case_types)] t> {
+        value: t,
+    }
+    assert_eq!(Holder { value: default }.to_bytes(0).unwrap(), &[7][..]);
+}
+
+#[test]
+fn failed_frame_takes_only_its_own_shared_bytes_out_of_a_send_buffer() {
+    let mut out = SendBuffer::new();
+    out.put_bytes(&vec![1; 2000].into());
+    let failed = out.put_frame(|writer| {
+        writer.put_shared(&vec![2; 3000].into());
+        writer.put_shared(&vec![3; 4000].into());
+        writer.put_length(usize::MAX)
+    });
+    failed.expect_err("no such length");
+    assert_eq!(out.copy_to_bytes(out.remaining()), vec![1; 2000]);
 }

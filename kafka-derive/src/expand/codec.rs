@@ -1,0 +1,62 @@
+//! The items of `Default` and `Codec`, which every type on the wire has.
+
+use proc_macro2::{Span, TokenStream};
+use quote::quote;
+
+use super::generics::Impl;
+use super::spans::as_written;
+
+/// The impl of `Default`. It is inlined so that an array can create its elements in place.
+pub(super) fn default(impls: &Impl, bounds: &[TokenStream], value: &TokenStream) -> TokenStream {
+    let default = quote!(#[inline] fn default() -> Self { #value });
+    impls.plain(quote!(::core::default::Default), bounds, default)
+}
+
+/// The bodies of the required items of `Codec`. They can use `reader` and `writer`.
+pub(super) struct Codec {
+    pub(super) ty: TokenStream,
+    /// The attribute of the three methods.
+    pub(super) inline: TokenStream,
+    pub(super) decode: TokenStream,
+    pub(super) encode: TokenStream,
+    /// The pattern of the parameter, and the body.
+    pub(super) is_default: (TokenStream, TokenStream),
+}
+
+impl Codec {
+    /// The impl, with `more` items.
+    pub(super) fn expand(
+        self,
+        impls: &Impl,
+        bounds: &[TokenStream],
+        more: TokenStream,
+    ) -> TokenStream {
+        let Self { ty, inline, decode, encode, is_default: (default, is_default) } = self;
+        let de = &impls.de;
+        let items = quote! {
+            const TYPE: __kafka::FieldType = #ty;
+            #more
+            #inline
+            fn decode(reader: &mut __kafka::Reader<#de>) -> __kafka::Result<Self, __kafka::DecodeError> {
+                #decode
+            }
+            #inline
+            fn encode(&self, writer: &mut __kafka::Writer) -> __kafka::Result<(), __kafka::EncodeError> {
+                #encode
+            }
+            #inline
+            fn is_default(&self, #default: __kafka::DefaultValue) -> ::core::primitive::bool {
+                #is_default
+            }
+        };
+        impls.with_de(quote!(__kafka::Codec), bounds, items)
+    }
+}
+
+/// The impl of `Nullable` for a number, whose bound nothing meets. The bound names the type itself, so that
+/// rustc's error does too.
+pub(super) fn never_null(impls: &Impl, span: Span) -> TokenStream {
+    let Impl { ty, de, .. } = impls;
+    let bound = quote!(__kafka::Misplaced<#de, #ty>: __kafka::NumberInOption<#ty>);
+    as_written(impls.with_de(quote!(__kafka::Nullable), &[bound], quote!()), span)
+}

@@ -1,0 +1,25 @@
+//! Moves generated tokens to where rustc is to report errors in them.
+
+use proc_macro2::{Group, Span, TokenStream, TokenTree};
+
+/// Moves `tokens` to `span`. They remain generated code.
+pub(super) fn at(tokens: TokenStream, span: Span) -> TokenStream {
+    respan(tokens, &|own| own.located_at(span))
+}
+
+/// Gives `tokens` the span of user code. In generated code, rustc would advise the user to write an
+/// impl by hand.
+pub(super) fn as_written(tokens: TokenStream, span: Span) -> TokenStream {
+    respan(tokens, &|_| span)
+}
+
+fn respan(tokens: TokenStream, span: &dyn Fn(Span) -> Span) -> TokenStream {
+    let moved = tokens.into_iter().map(|mut tree| {
+        if let TokenTree::Group(group) = &tree {
+            tree = Group::new(group.delimiter(), respan(group.stream(), span)).into();
+        }
+        tree.set_span(span(tree.span()));
+        tree
+    });
+    moved.collect()
+}

@@ -1,0 +1,58 @@
+//! What enums of requests and enums of records share: a table with a row for each variant, and its checks.
+
+use proc_macro2::TokenStream;
+use quote::quote;
+use syn::{Generics, Ident, Type};
+
+use super::const_checks::evaluated;
+use super::generics::Impl;
+
+/// An enum whose variants hold messages.
+pub(super) struct Variants {
+    pub(super) impls: Impl,
+    /// The trait through which the impl reaches each message.
+    codec: TokenStream,
+    pub(super) bounds: Vec<TokenStream>,
+}
+
+impl Variants {
+    pub(super) fn new(
+        ident: &Ident,
+        generics: &Generics,
+        messages: &[&Type],
+        codec: TokenStream,
+    ) -> Self {
+        let impls = Impl::new(ident, generics, messages.iter().copied());
+        let de = &impls.de;
+        let codec = quote!(#codec<#de>);
+        let generic = messages.iter().filter(|ty| impls.is_generic(ty)).map(|ty| impls.ty(ty));
+        let bounds = generic.map(|ty| quote!(#ty: #codec)).collect();
+        Self { impls, codec, bounds }
+    }
+
+    /// `<Message as Trait>`
+    pub(super) fn message(&self, ty: &Type) -> TokenStream {
+        let (ty, codec) = (self.impls.ty(ty), &self.codec);
+        quote!(<#ty as #codec>)
+    }
+
+    /// The table of `row`s, and the items that check it. `rows` writes the table, given the path that has
+    /// the schemas of a message. `checks` gets an expression for the table.
+    pub(super) fn table(
+        &self,
+        row: TokenStream,
+        rows: impl Fn(&dyn Fn(&Type) -> TokenStream) -> TokenStream,
+        checks: impl Fn(&TokenStream) -> Vec<TokenStream>,
+    ) -> (TokenStream, TokenStream) {
+        let table = rows(&|ty| self.message(ty));
+        // A generic enum is checked for each concrete type where it is used.
+        if !self.impls.is_one_type() {
+            let checks = checks(&table);
+            return (quote!({ #(#checks;)* #table }), TokenStream::new());
+        }
+        // The table itself has no value if one of the types is not such a message.
+        let known = rows(&|ty| self.impls.statically(quote!(__kafka::Known::<#ty>)));
+        let checks = evaluated(checks(&quote!(__KNOWN)));
+        (table, quote!(const __KNOWN: &[#row] = #known; #checks))
+    }
+}

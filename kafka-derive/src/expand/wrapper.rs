@@ -1,0 +1,66 @@
+//! Types that are encoded like another one: tuple structs and enums.
+
+use proc_macro2::TokenStream;
+use quote::quote;
+use syn::Type;
+
+use super::codec::{self, Codec};
+use super::generics::Impl;
+use super::schema;
+use crate::types::{Kind, classify};
+
+/// The impls of `Default` and `Codec`. The function `wrap` takes a value of the type `inner`, and `unwrap`
+/// gives the expression that borrows such a value from a reference to the wrapper.
+pub(super) fn expand(
+    impls: &Impl,
+    inner: &Type,
+    wrap: &TokenStream,
+    unwrap: impl Fn(TokenStream) -> TokenStream,
+) -> TokenStream {
+    let (de, is_generic) = (&impls.de, impls.is_generic(inner));
+    let field = impls.through(inner, &quote!(__kafka::Field<'_>));
+    let asserted = if is_generic { impls.ty(inner) } else { field.item("Type") };
+
+    let bound = is_generic.then(|| quote!(#asserted: ::core::default::Default));
+    let value = quote!(#wrap(<#asserted as ::core::default::Default>::default()));
+    let default = codec::default(impls, bound.as_slice(), &value);
+
+    let own = quote!(<#asserted as __kafka::Codec<#de>>);
+    let (of_self, of_value) = (unwrap(quote!(self)), unwrap(quote!(__value)));
+    let codec = Codec {
+        ty: schema::if_known(impls, inner).unwrap_or_else(|| quote!(#own::TYPE)),
+        inline: quote!(#[inline(always)]),
+        decode: quote!(#own::decode(reader).map(#wrap)),
+        encode: quote!(#own::encode(#of_self, writer)),
+        is_default: (quote!(default), quote!(#own::is_default(#of_self, default))),
+    };
+    let [layout, from_block, to_block] =
+        ["LAYOUT", "from_block", "to_block"].map(|name| field.item(name));
+    // For an integer, the provided method returns its width.
+    let min_size = (!matches!(classify(inner), Kind::Int(_))).then(|| {
+        quote! {
+            #[inline(always)]
+            fn min_size(
+                api_version: ::core::primitive::i16,
+                is_flexible: ::core::primitive::bool,
+            ) -> ::core::primitive::usize {
+                #own::min_size(api_version, is_flexible)
+            }
+        }
+    });
+    let more = quote! {
+        const METHODS: __kafka::Methods<#de, Self> = __kafka::Methods::new(
+            #layout,
+            |__block| #wrap(#from_block(__block)),
+            |__value, __block| #to_block(#of_value, __block),
+        );
+        #min_size
+        #[inline(always)]
+        fn from_default(default: __kafka::DefaultValue) -> Self {
+            #wrap(#own::from_default(default))
+        }
+    };
+    let bound = is_generic.then(|| impls.bound(inner, de, false));
+    let codec = codec.expand(impls, bound.as_slice(), more);
+    quote!(#default #codec)
+}
