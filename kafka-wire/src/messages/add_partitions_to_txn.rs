@@ -8,7 +8,7 @@ use crate::{ErrorCode, KafkaMessage, KafkaString, TaggedFields};
 /// Sent to the transaction coordinator: by a producer before it first writes to a partition in a
 /// transaction, or from version 4 by the partition's leader that verifies or adds it (KIP-890).
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(request, api_key = 24, versions = "0-5", flexible = "3+")]
 #[kafka(listeners(broker), response = AddPartitionsToTxnResponse)]
 pub struct AddPartitionsToTxnRequest {
@@ -33,7 +33,7 @@ pub struct AddPartitionsToTxnRequest {
 
 /// One transaction with the partitions that a broker verifies or adds.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(versions = "4+")]
 pub struct AddPartitionsToTxnTransaction {
     /// Transactional id that wrote to the broker.
@@ -54,7 +54,7 @@ pub struct AddPartitionsToTxnTransaction {
 
 /// Partitions of one topic that a transaction writes to.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct AddPartitionsToTxnTopic {
     /// Topic name.
     #[kafka(map_key, entity = "topicName")]
@@ -67,7 +67,7 @@ pub struct AddPartitionsToTxnTopic {
 
 /// Outcome for each partition: per transaction from version 4, for the only transaction before.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 24, versions = "0-5", flexible = "3+")]
 pub struct AddPartitionsToTxnResponse {
     /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
@@ -87,7 +87,7 @@ pub struct AddPartitionsToTxnResponse {
 
 /// Outcome for one transaction.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(versions = "4+")]
 pub struct AddPartitionsToTxnResult {
     /// Transactional id from the request.
@@ -101,7 +101,7 @@ pub struct AddPartitionsToTxnResult {
 
 /// Outcome for the partitions of one topic.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct AddPartitionsToTxnTopicResult {
     /// Topic name.
     #[kafka(map_key, entity = "topicName")]
@@ -114,7 +114,7 @@ pub struct AddPartitionsToTxnTopicResult {
 
 /// Whether one partition is in the transaction now.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct AddPartitionsToTxnPartitionResult {
     /// Partition index.
     #[kafka(map_key)]

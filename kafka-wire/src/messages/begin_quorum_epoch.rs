@@ -9,7 +9,7 @@ use crate::{ErrorCode, KafkaMessage, KafkaString, TaggedFields};
 
 /// Sent by a newly elected leader of the KRaft quorum to each voter until it answers or fetches.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(request, api_key = 53, versions = "0-1", flexible = "1+")]
 #[kafka(listeners(controller), response = BeginQuorumEpochResponse)]
 pub struct BeginQuorumEpochRequest {
@@ -30,7 +30,7 @@ pub struct BeginQuorumEpochRequest {
 
 /// Partitions of a topic that have a new leader.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(name = "TopicData")]
 pub struct RequestTopicData {
     /// Topic name.
@@ -44,7 +44,7 @@ pub struct RequestTopicData {
 
 /// The new leader of one partition.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(name = "PartitionData")]
 pub struct RequestPartitionData {
     /// Partition index.
@@ -63,7 +63,7 @@ pub struct RequestPartitionData {
 
 /// One address of the new leader.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(versions = "1+")]
 pub struct LeaderEndpoint {
     /// Name of the leader's listener, such as `CONTROLLER`.
@@ -79,7 +79,7 @@ pub struct LeaderEndpoint {
 
 /// Whether the voter follows the new leader.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 53, versions = "0-1", flexible = "1+")]
 pub struct BeginQuorumEpochResponse {
     /// Error of the whole request, such as INCONSISTENT_CLUSTER_ID; 0 for none.
@@ -95,7 +95,7 @@ pub struct BeginQuorumEpochResponse {
 
 /// The voter's answer for the partitions of one topic.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(name = "TopicData")]
 pub struct ResponseTopicData {
     /// Topic name.
@@ -109,7 +109,7 @@ pub struct ResponseTopicData {
 
 /// The leader and epoch that the voter knows for one partition.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(name = "PartitionData")]
 pub struct ResponsePartitionData {
     /// Partition index.
@@ -127,7 +127,7 @@ pub struct ResponsePartitionData {
 
 /// Address of a leader that the answering voter knows.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(versions = "1+")]
 pub struct NodeEndpoint {
     /// Node id of that leader.

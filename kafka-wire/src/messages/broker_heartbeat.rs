@@ -10,7 +10,7 @@ use crate::{ErrorCode, KafkaMessage, TaggedFields};
 /// Sent by each broker to the active controller at regular intervals; a broker that misses them is
 /// fenced.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(request, api_key = 63, versions = "0-2", flexible = "0+")]
 #[kafka(listeners(controller), response = BrokerHeartbeatResponse)]
 pub struct BrokerHeartbeatRequest {
@@ -39,7 +39,7 @@ pub struct BrokerHeartbeatRequest {
 
 /// What the controller decides about the states that the broker asked for.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 63, versions = "0-2", flexible = "0+")]
 pub struct BrokerHeartbeatResponse {
     /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.

@@ -11,7 +11,7 @@ use crate::{ErrorCode, KafkaMessage, KafkaString, TaggedFields};
 /// Sent by each member of a consumer group to the group coordinator: to join, at every heartbeat
 /// interval, when something changes, and to leave.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(request, api_key = 68, versions = "0-1", flexible = "0+")]
 #[kafka(listeners(broker), response = ConsumerGroupHeartbeatResponse)]
 pub struct ConsumerGroupHeartbeatRequest {
@@ -54,7 +54,7 @@ pub struct ConsumerGroupHeartbeatRequest {
 
 /// Partitions of one topic that the member holds.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(name = "TopicPartitions")]
 pub struct RequestTopicPartitions {
     /// Topic id (KIP-516).
@@ -67,7 +67,7 @@ pub struct RequestTopicPartitions {
 
 /// The member's epoch and, after a change, its new assignment.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 68, versions = "0-1", flexible = "0+")]
 pub struct ConsumerGroupHeartbeatResponse {
     /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
@@ -94,7 +94,7 @@ pub struct ConsumerGroupHeartbeatResponse {
 
 /// Partitions that the coordinator assigns to the member.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct Assignment {
     /// Topics with the partitions to read.
     pub topic_partitions: Vec<ResponseTopicPartitions>,
@@ -104,7 +104,7 @@ pub struct Assignment {
 
 /// Partitions of one topic to read.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(name = "TopicPartitions")]
 pub struct ResponseTopicPartitions {
     /// Topic id (KIP-516).

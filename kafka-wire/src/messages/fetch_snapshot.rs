@@ -9,7 +9,7 @@ use crate::{ErrorCode, KafkaMessage, KafkaString, Records, TaggedFields};
 /// Sent by a node to the KRaft leader, one piece at a time, after a Fetch response has told it to
 /// load a snapshot.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(request, api_key = 59, versions = "0-1", flexible = "0+")]
 #[kafka(listeners(controller), response = FetchSnapshotResponse)]
 pub struct FetchSnapshotRequest {
@@ -30,7 +30,7 @@ pub struct FetchSnapshotRequest {
 
 /// Snapshots of one topic's partitions to read.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(name = "TopicSnapshot")]
 pub struct RequestTopicSnapshot {
     /// Topic name.
@@ -44,7 +44,7 @@ pub struct RequestTopicSnapshot {
 
 /// Which piece of which snapshot to read.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(name = "PartitionSnapshot")]
 pub struct RequestPartitionSnapshot {
     /// Partition index.
@@ -64,7 +64,7 @@ pub struct RequestPartitionSnapshot {
 
 /// Snapshot to read, named by where it ends.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(name = "SnapshotId")]
 pub struct RequestSnapshotId {
     /// End of the snapshot that is read: the first offset it does not cover.
@@ -77,7 +77,7 @@ pub struct RequestSnapshotId {
 
 /// A piece of each snapshot.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 59, versions = "0-1", flexible = "0+")]
 pub struct FetchSnapshotResponse {
     /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
@@ -96,7 +96,7 @@ pub struct FetchSnapshotResponse {
 
 /// Pieces of the snapshots of one topic.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(name = "TopicSnapshot")]
 pub struct ResponseTopicSnapshot {
     /// Topic name.
@@ -110,7 +110,7 @@ pub struct ResponseTopicSnapshot {
 
 /// A piece of one partition's snapshot.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(name = "PartitionSnapshot")]
 pub struct ResponsePartitionSnapshot {
     /// Index of the partition that the snapshot belongs to.
@@ -134,7 +134,7 @@ pub struct ResponsePartitionSnapshot {
 
 /// Snapshot that a piece is from, named by where it ends.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(name = "SnapshotId")]
 pub struct ResponseSnapshotId {
     /// End of the snapshot: the first offset that it does not cover.
@@ -147,7 +147,7 @@ pub struct ResponseSnapshotId {
 
 /// KRaft leader as the answering node knows it.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct LeaderIdAndEpoch {
     /// Node id of the KRaft leader; -1 if unknown.
     #[kafka(entity = "brokerId")]
@@ -160,7 +160,7 @@ pub struct LeaderIdAndEpoch {
 
 /// Address of the KRaft leader.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(versions = "1+")]
 pub struct NodeEndpoint {
     /// Node id of the leader to fetch the snapshot from.

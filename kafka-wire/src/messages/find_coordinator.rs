@@ -7,7 +7,7 @@ use crate::{ErrorCode, KafkaMessage, KafkaString, TaggedFields};
 
 /// Sent by a client to any broker, before requests that only a coordinator answers.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(request, api_key = 10, versions = "0-6", flexible = "3+")]
 #[kafka(listeners(broker), response = FindCoordinatorResponse)]
 pub struct FindCoordinatorRequest {
@@ -27,7 +27,7 @@ pub struct FindCoordinatorRequest {
 
 /// Coordinator of each key of the request, which has a single key up to version 3.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 10, versions = "0-6", flexible = "3+")]
 pub struct FindCoordinatorResponse {
     /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
@@ -58,7 +58,7 @@ pub struct FindCoordinatorResponse {
 
 /// Coordinator of one key.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(versions = "4+")]
 pub struct Coordinator {
     /// Group id, transactional id or share-partition from the request.

@@ -7,7 +7,7 @@ use crate::{ErrorCode, KafkaMessage, KafkaString, TaggedFields};
 /// Sent by consumers, followers and admin clients to the leaders of partitions to find offsets by
 /// time.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(request, api_key = 2, versions = "1-11", flexible = "6+")]
 #[kafka(listeners(broker), response = ListOffsetsResponse)]
 pub struct ListOffsetsRequest {
@@ -29,7 +29,7 @@ pub struct ListOffsetsRequest {
 
 /// Partitions of one topic to look up.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct ListOffsetsTopic {
     /// Topic name.
     #[kafka(entity = "topicName")]
@@ -42,7 +42,7 @@ pub struct ListOffsetsTopic {
 
 /// What to look for in one partition.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct ListOffsetsPartition {
     /// Partition index.
     pub partition_index: i32,
@@ -60,7 +60,7 @@ pub struct ListOffsetsPartition {
 
 /// Offsets that were found.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 2, versions = "1-11", flexible = "6+")]
 pub struct ListOffsetsResponse {
     /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
@@ -74,7 +74,7 @@ pub struct ListOffsetsResponse {
 
 /// Offsets that were found in one topic.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct ListOffsetsTopicResponse {
     /// Topic name.
     #[kafka(entity = "topicName")]
@@ -87,7 +87,7 @@ pub struct ListOffsetsTopicResponse {
 
 /// Offset that was found in one partition.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct ListOffsetsPartitionResponse {
     /// Partition index.
     pub partition_index: i32,

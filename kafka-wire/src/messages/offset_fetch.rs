@@ -10,7 +10,7 @@ use crate::{ErrorCode, KafkaMessage, KafkaString, TaggedFields};
 /// Sent by a consumer or an admin client to the group coordinator to get the committed offsets of
 /// groups.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(request, api_key = 9, versions = "1-10", flexible = "6+")]
 #[kafka(listeners(broker), response = OffsetFetchResponse)]
 pub struct OffsetFetchRequest {
@@ -33,7 +33,7 @@ pub struct OffsetFetchRequest {
 
 /// Partitions of one topic to look up, up to version 7.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(versions = "0-7")]
 pub struct OffsetFetchRequestTopic {
     /// Topic name.
@@ -47,7 +47,7 @@ pub struct OffsetFetchRequestTopic {
 
 /// One consumer group to look up, from version 8.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(versions = "8+")]
 pub struct OffsetFetchRequestGroup {
     /// Consumer group whose committed offsets are read.
@@ -69,7 +69,7 @@ pub struct OffsetFetchRequestGroup {
 
 /// Partitions of one topic to look up, from version 8.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(versions = "8+")]
 pub struct OffsetFetchRequestTopics {
     /// Topic name.
@@ -86,7 +86,7 @@ pub struct OffsetFetchRequestTopics {
 
 /// Committed offsets of the groups; up to version 7 of the one group.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 9, versions = "1-10", flexible = "6+")]
 pub struct OffsetFetchResponse {
     /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
@@ -107,7 +107,7 @@ pub struct OffsetFetchResponse {
 
 /// Committed offsets in one topic, up to version 7.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(versions = "0-7")]
 pub struct OffsetFetchResponseTopic {
     /// Topic name.
@@ -121,7 +121,7 @@ pub struct OffsetFetchResponseTopic {
 
 /// Committed offset in one partition, up to version 7.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(versions = "0-7")]
 pub struct OffsetFetchResponsePartition {
     /// Partition index.
@@ -143,7 +143,7 @@ pub struct OffsetFetchResponsePartition {
 
 /// Committed offsets of one group, from version 8.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(versions = "8+")]
 pub struct OffsetFetchResponseGroup {
     /// Consumer group that the offsets belong to.
@@ -159,7 +159,7 @@ pub struct OffsetFetchResponseGroup {
 
 /// Committed offsets in one topic, from version 8.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(versions = "8+")]
 pub struct OffsetFetchResponseTopics {
     /// Topic name.
@@ -176,7 +176,7 @@ pub struct OffsetFetchResponseTopics {
 
 /// Committed offset in one partition, from version 8.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(versions = "8+")]
 pub struct OffsetFetchResponsePartitions {
     /// Partition index.

@@ -10,7 +10,7 @@ use crate::{ErrorCode, KafkaMessage, KafkaString, Records, TaggedFields};
 /// A member of a share group asks the leaders of its partitions for records. The broker locks them
 /// for this member until it acknowledges them or a timeout passes.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(request, api_key = 78, versions = "1-2", flexible = "0+")]
 #[kafka(listeners(broker), response = ShareFetchResponse)]
 pub struct ShareFetchRequest {
@@ -54,7 +54,7 @@ pub struct ShareFetchRequest {
 
 /// Partitions of one topic to fetch or acknowledge.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct FetchTopic {
     /// Topic id (KIP-516).
     #[kafka(map_key)]
@@ -67,7 +67,7 @@ pub struct FetchTopic {
 
 /// One partition to fetch from, with acknowledgements for it.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct FetchPartition {
     /// Partition index.
     #[kafka(map_key)]
@@ -83,7 +83,7 @@ pub struct FetchPartition {
 
 /// Consecutive offsets that are acknowledged along with the fetch.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct AcknowledgementBatch {
     /// First acknowledged offset.
     pub first_offset: i64,
@@ -98,7 +98,7 @@ pub struct AcknowledgementBatch {
 
 /// Partitions of one topic that leave the session.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct ForgottenTopic {
     /// Topic id (KIP-516).
     pub topic_id: Uuid,
@@ -110,7 +110,7 @@ pub struct ForgottenTopic {
 
 /// Records that the member has acquired, and the outcome of its acknowledgements.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 78, versions = "1-2", flexible = "0+")]
 pub struct ShareFetchResponse {
     /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
@@ -134,7 +134,7 @@ pub struct ShareFetchResponse {
 
 /// Records and outcomes for one topic.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct ShareFetchableTopicResponse {
     /// Topic id (KIP-516).
     #[kafka(map_key)]
@@ -147,7 +147,7 @@ pub struct ShareFetchableTopicResponse {
 
 /// Records acquired from one partition, and the outcome of its acknowledgements.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct PartitionData {
     /// Partition index.
     pub partition_index: i32,
@@ -176,7 +176,7 @@ pub struct PartitionData {
 
 /// The broker from which the partition is fetched now.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct LeaderIdAndEpoch {
     /// Node id of the leader; -1 if unknown.
     pub leader_id: i32,
@@ -188,7 +188,7 @@ pub struct LeaderIdAndEpoch {
 
 /// Consecutive offsets that the member has acquired.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct AcquiredRecords {
     /// First acquired offset.
     pub first_offset: i64,
@@ -203,7 +203,7 @@ pub struct AcquiredRecords {
 
 /// Address of a broker that leads one of the partitions now.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct NodeEndpoint {
     /// Node id of the broker.
     #[kafka(map_key, entity = "brokerId")]

@@ -10,7 +10,7 @@ use crate::{ErrorCode, KafkaMessage, KafkaString, TaggedFields};
 /// A member of a share group reports to its group coordinator at the interval of the last response.
 /// The first one joins the group.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(request, api_key = 76, versions = "1", flexible = "0+")]
 #[kafka(listeners(broker), response = ShareGroupHeartbeatResponse)]
 pub struct ShareGroupHeartbeatRequest {
@@ -33,7 +33,7 @@ pub struct ShareGroupHeartbeatRequest {
 
 /// The epoch and, if it has changed, the assignment of the member.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 76, versions = "1", flexible = "0+")]
 pub struct ShareGroupHeartbeatResponse {
     /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
@@ -59,7 +59,7 @@ pub struct ShareGroupHeartbeatResponse {
 
 /// All partitions that the member may fetch from.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct Assignment {
     /// Partitions to fetch from, by topic.
     pub topic_partitions: Vec<TopicPartitions>,
@@ -69,7 +69,7 @@ pub struct Assignment {
 
 /// Partitions of one topic that the member may fetch from.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct TopicPartitions {
     /// Topic id (KIP-516).
     pub topic_id: Uuid,

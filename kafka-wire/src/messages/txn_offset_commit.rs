@@ -9,7 +9,7 @@ use crate::{ErrorCode, KafkaMessage, KafkaString, TaggedFields};
 /// A transactional producer commits the offsets of its input to the group coordinator. They become
 /// visible when the transaction commits.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(request, api_key = 28, versions = "0-6", flexible = "3+")]
 #[kafka(listeners(broker), response = TxnOffsetCommitResponse)]
 pub struct TxnOffsetCommitRequest {
@@ -42,7 +42,7 @@ pub struct TxnOffsetCommitRequest {
 
 /// Offsets of one topic.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct TxnOffsetCommitRequestTopic {
     /// Name of the committed topic; version 6 and later have the topic id.
     #[kafka(versions = "0-5", ignorable, entity = "topicName")]
@@ -58,7 +58,7 @@ pub struct TxnOffsetCommitRequestTopic {
 
 /// Offset of one partition.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct TxnOffsetCommitRequestPartition {
     /// Partition index.
     pub partition_index: i32,
@@ -76,7 +76,7 @@ pub struct TxnOffsetCommitRequestPartition {
 
 /// Which offsets the group coordinator keeps for the transaction.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 28, versions = "0-6", flexible = "3+")]
 pub struct TxnOffsetCommitResponse {
     /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
@@ -89,7 +89,7 @@ pub struct TxnOffsetCommitResponse {
 
 /// Outcome of the commit for one topic.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct TxnOffsetCommitResponseTopic {
     /// Name of the topic of the results; version 6 and later have the topic id.
     #[kafka(versions = "0-5", ignorable, entity = "topicName")]
@@ -105,7 +105,7 @@ pub struct TxnOffsetCommitResponseTopic {
 
 /// Whether the offset of one partition was accepted.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct TxnOffsetCommitResponsePartition {
     /// Partition index.
     pub partition_index: i32,

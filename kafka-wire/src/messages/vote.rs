@@ -10,7 +10,7 @@ use crate::{ErrorCode, KafkaMessage, KafkaString, TaggedFields};
 /// A candidate, or a replica before it becomes one, asks each voter whether it would make it
 /// leader.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(request, api_key = 52, versions = "0-2", flexible = "0+")]
 #[kafka(listeners(controller), response = VoteResponse)]
 pub struct VoteRequest {
@@ -29,7 +29,7 @@ pub struct VoteRequest {
 
 /// Elections in one topic.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(name = "TopicData")]
 pub struct RequestTopicData {
     /// Name of the topic of the election: `__cluster_metadata`.
@@ -43,7 +43,7 @@ pub struct RequestTopicData {
 
 /// One election.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(name = "PartitionData")]
 pub struct RequestPartitionData {
     /// Index of the partition: 0.
@@ -77,7 +77,7 @@ pub struct RequestPartitionData {
 
 /// The vote of one voter, or the leader that it knows.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 52, versions = "0-2", flexible = "0+")]
 pub struct VoteResponse {
     /// Error of the whole request; 0 for none.
@@ -93,7 +93,7 @@ pub struct VoteResponse {
 
 /// Votes in one topic.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(name = "TopicData")]
 pub struct ResponseTopicData {
     /// Topic name.
@@ -107,7 +107,7 @@ pub struct ResponseTopicData {
 
 /// The vote in one election.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(name = "PartitionData")]
 pub struct ResponsePartitionData {
     /// Index of the partition voted on: 0.
@@ -128,7 +128,7 @@ pub struct ResponsePartitionData {
 
 /// Address of a leader of the quorum.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(versions = "1+")]
 pub struct NodeEndpoint {
     /// Node id of the leader at this address.

@@ -6,7 +6,7 @@ use crate::{ErrorCode, KafkaMessage, KafkaString, TaggedFields};
 
 /// The transaction coordinator asks the leaders of partitions to append commit or abort markers.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(request, api_key = 27, versions = "1-2", flexible = "1+")]
 #[kafka(listeners(broker), response = WriteTxnMarkersResponse)]
 pub struct WriteTxnMarkersRequest {
@@ -18,7 +18,7 @@ pub struct WriteTxnMarkersRequest {
 
 /// One transaction to end.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct WritableTxnMarker {
     /// Producer id whose transaction ends.
     #[kafka(entity = "producerId")]
@@ -41,7 +41,7 @@ pub struct WritableTxnMarker {
 
 /// Partitions of one topic that get a marker.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct WritableTxnMarkerTopic {
     /// Topic name.
     #[kafka(entity = "topicName")]
@@ -54,7 +54,7 @@ pub struct WritableTxnMarkerTopic {
 
 /// Which markers were appended.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 27, versions = "1-2", flexible = "1+")]
 pub struct WriteTxnMarkersResponse {
     /// Outcome of the markers by transaction.
@@ -65,7 +65,7 @@ pub struct WriteTxnMarkersResponse {
 
 /// Outcome of ending one transaction.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct WritableTxnMarkerResult {
     /// Producer id of the transaction.
     #[kafka(entity = "producerId")]
@@ -78,7 +78,7 @@ pub struct WritableTxnMarkerResult {
 
 /// Outcome of the markers in one topic.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct WritableTxnMarkerTopicResult {
     /// Topic name.
     #[kafka(entity = "topicName")]
@@ -91,7 +91,7 @@ pub struct WritableTxnMarkerTopicResult {
 
 /// Whether the marker of one partition was appended.
 #[derive(Clone, KafkaMessage)]
-#[kafka(optimize_for = code_size, std_traits)]
+#[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct WritableTxnMarkerPartitionResult {
     /// Partition index.
     pub partition_index: i32,
