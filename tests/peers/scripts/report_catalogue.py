@@ -3,7 +3,7 @@ import os
 import subprocess
 
 from document import line, num, ratio, table
-from results import PEERS, RESULTS
+from results import PEERS, RESULTS, lines
 
 
 def every_message():
@@ -22,17 +22,13 @@ def every_message():
     table(["", "best", "geometric mean", "worst"], rows)
     daily()
     clients()
-    allocated()
 
 
 def times():
     """Compares what `catalogue times` measured."""
     rows = []
     for versions, name in [("newest", "times-samples.tsv"), ("oldest", "times-oldest.tsv")]:
-        path = os.path.join(RESULTS, name)
-        compare = subprocess.run([os.path.join(PEERS, "catalogue", "compare"), path, path],
-                                 check=True, capture_output=True, text=True)
-        found = compared(compare.stdout.splitlines())
+        found = timed(name)
         for op in ["decode", "encode"]:
             for size_of in ["small", "mid"]:
                 rows.append([f"{versions}, {size_of}, {op}"] + ratios(found, op, size_of))
@@ -40,6 +36,13 @@ def times():
          "turns. Parentheses show the nanoseconds of the worst message.")
     line()
     table(["", "best", "geometric mean", "worst"], rows)
+
+
+def timed(name):
+    path = os.path.join(RESULTS, name)
+    compare = subprocess.run([os.path.join(PEERS, "catalogue", "compare"), path, path],
+                             check=True, capture_output=True, text=True)
+    return compared(compare.stdout.splitlines())
 
 
 def means(name):
@@ -77,16 +80,20 @@ def clients():
 
 
 def allocated():
-    with open(os.path.join(PEERS, "catalogue", "allocations.tsv")) as f:
-        found = [row.split() for row in f]
     line("Allocations of decoding each of the 181 messages once, in all, where every string has 8 or 40 "
          "bytes. `KafkaString` keeps up to 23 bytes in place and copies longer text, so that a name does "
          "not keep its frame alive; kafka-protocol's strings share the frame. Encoding allocates nothing "
-         "in either, into a buffer that has room.")
+         "in either, into a buffer that has room. The last columns divide our time to decode by theirs.")
     line()
-    rows = [[f"{length} bytes, {size_of}", num(int(ours)), num(int(theirs)), ratio(int(ours), int(theirs))]
-            for length, size_of, ours, theirs in found]
-    table(["", "ours", "kafka-protocol", "ratio"], rows)
+    rows = []
+    for length in [8, 40]:
+        found, taken = lines(f"allocations-{length}.tsv"), timed(f"times-{length}.tsv")
+        for size_of in ["small", "mid"]:
+            ours, theirs = (sum(int(row[4]) for row in found if row[2:4] == [size_of, peer])
+                            for peer in ["ours", "kafka-protocol"])
+            rows.append([f"{length} bytes, {size_of}", num(ours), num(theirs), ratio(ours, theirs)]
+                        + ratios(taken, "decode", size_of))
+    table(["", "ours", "kafka-protocol", "ratio", "time, best", "geometric mean", "worst"], rows)
 
 
 def ratios(found, op, of):

@@ -1,13 +1,9 @@
-//! Decodes a Produce, Fetch or Metadata body from standard input and encodes it to standard output:
-//! three request|response KEY VERSION
+// This library's part of the programs `three` and `client`, which include it.
 
 use std::error::Error;
-use std::io::{Read, Write};
 
 use bytes::{Bytes, BytesMut};
-use kafka_protocol::messages::{
-    FetchRequest, FetchResponse, MetadataRequest, MetadataResponse, ProduceRequest, ProduceResponse,
-};
+use kafka_protocol::messages;
 use kafka_protocol::protocol::{Decodable, Encodable};
 
 fn again<M: Decodable + Encodable>(
@@ -18,5 +14,3 @@ fn again<M: Decodable + Encodable>(
     M::decode(&mut bytes, version)?.encode(&mut out, version)?;
     Ok(out)
 }
-
-include!("../../../three.rs");
