@@ -88,6 +88,8 @@ def allocated():
     rows = []
     for length in [8, 40]:
         found, taken = lines(f"allocations-{length}.tsv"), timed(f"times-{length}.tsv")
+        common = {row[0] for row in found if row[3] == "kafka-protocol"}
+        found = [row for row in found if row[0] in common]
         for size_of in ["small", "mid"]:
             ours, theirs = (sum(int(row[4]) for row in found if row[2:4] == [size_of, peer])
                             for peer in ["ours", "kafka-protocol"])
