@@ -14,8 +14,8 @@ pub(super) fn expand(model: &Model, shape: &Enum) -> TokenStream {
     let impls = Impl::new(ident, &model.generics, []);
     let never_null = codec::never_null(&impls, ident.span());
     let repr = parse_quote!(::core::primitive::#repr);
-    let codec =
-        wrapper::expand(&impls, &repr, &quote!(from_number), |value| quote!(&number_of(#value)));
+    let unwrap = |value| quote!(&number_of(#value));
+    let codec = wrapper::expand(&impls, &repr, &quote!(from_number), unwrap, |_| quote!());
     let (from, to): (Vec<_>, Vec<_>) = variants
         .iter()
         .map(|(variant, value)| {

@@ -11,7 +11,8 @@ use crate::types::{self, classify};
 
 pub(super) fn expand(model: &Model, Newtype { ty }: &Newtype) -> TokenStream {
     let impls = &Impl::new(&model.ident, &model.generics, [ty]);
-    let codec = wrapper::expand(impls, ty, &quote!(Self), |value| quote!(&#value.0));
+    let min_size = |own: &_| size_of_inner(own, &quote!(min_size));
+    let codec = wrapper::expand(impls, ty, &quote!(Self), |value| quote!(&#value.0), min_size);
     let nullable = match is_number(ty) {
         true => codec::never_null(impls, model.ident.span()),
         false => nullable(impls, ty),
@@ -31,17 +32,21 @@ fn nullable(impls: &Impl, ty: &Type) -> TokenStream {
     };
     let own = quote!(<#inner as __kafka::Nullable<#de>>);
     let each = ["nullable", "tagged_nullable"].map(|of| null_or_inner(de, &own, of));
-    let items = quote! {
+    let min_size = size_of_inner(&own, &quote!(min_nullable_size));
+    impls.with_de(quote!(__kafka::Nullable), &[bound], quote!(#min_size #(#each)*))
+}
+
+/// `min_size` or `min_nullable_size`.
+fn size_of_inner(own: &TokenStream, method: &TokenStream) -> TokenStream {
+    quote! {
         #[inline(always)]
-        fn min_nullable_size(
+        fn #method(
             api_version: ::core::primitive::i16,
             is_flexible: ::core::primitive::bool,
         ) -> ::core::primitive::usize {
-            #own::min_nullable_size(api_version, is_flexible)
+            #own::#method(api_version, is_flexible)
         }
-        #(#each)*
-    };
-    impls.with_de(quote!(__kafka::Nullable), &[bound], items)
+    }
 }
 
 /// Whether the type is one of Kafka's that are never null, as its spelling tells.

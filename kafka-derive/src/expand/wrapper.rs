@@ -7,15 +7,16 @@ use syn::Type;
 use super::codec::{self, Codec};
 use super::generics::Impl;
 use super::schema;
-use crate::types::{Kind, classify};
 
 /// The impls of `Default` and `Codec`. The function `wrap` takes a value of the type `inner`, and `unwrap`
-/// gives the expression that borrows such a value from a reference to the wrapper.
+/// gives the expression that borrows such a value from a reference to the wrapper. `more` makes further items
+/// from the path of the inner codec.
 pub(super) fn expand(
     impls: &Impl,
     inner: &Type,
     wrap: &TokenStream,
     unwrap: impl Fn(TokenStream) -> TokenStream,
+    more: impl FnOnce(&TokenStream) -> TokenStream,
 ) -> TokenStream {
     let (de, is_generic) = (&impls.de, impls.is_generic(inner));
     let field = impls.through(inner, &quote!(__kafka::Field<'_>));
@@ -36,25 +37,14 @@ pub(super) fn expand(
     };
     let [layout, from_block, to_block] =
         ["LAYOUT", "from_block", "to_block"].map(|name| field.item(name));
-    // For an integer, the provided method returns its width.
-    let min_size = (!matches!(classify(inner), Kind::Int(_))).then(|| {
-        quote! {
-            #[inline(always)]
-            fn min_size(
-                api_version: ::core::primitive::i16,
-                is_flexible: ::core::primitive::bool,
-            ) -> ::core::primitive::usize {
-                #own::min_size(api_version, is_flexible)
-            }
-        }
-    });
+    let more = more(&own);
     let more = quote! {
         const METHODS: __kafka::Methods<#de, Self> = __kafka::Methods::new(
             #layout,
             |__block| #wrap(#from_block(__block)),
             |__value, __block| #to_block(#of_value, __block),
         );
-        #min_size
+        #more
         #[inline(always)]
         fn from_default(default: __kafka::DefaultValue) -> Self {
             #wrap(#own::from_default(default))
