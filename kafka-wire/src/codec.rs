@@ -35,7 +35,6 @@ pub(crate) mod varint;
 mod writer;
 
 pub use block::{Block, BlockMut};
-pub use entry::{decode_struct, encode_struct};
 pub use field::{Field, OptionalField};
 pub use field_pairs::FieldPairs;
 #[cfg(feature = "inspect")]
@@ -64,7 +63,7 @@ pub use reader::Reader;
 pub(crate) use reader::{Known, Tags};
 pub use records::{Records, RecordsRef};
 pub use string::KafkaString;
-pub use structs::{Struct, struct_of};
+pub use structs::{Struct, decode_struct, encode_struct, struct_of};
 pub use tag_section::TagSection;
 pub use writer::Writer;
 

@@ -194,7 +194,6 @@ impl TaggedFields {
     ///
     /// It is fast for tags in ascending or descending order. Insert many tags in another order with
     /// `collect` or `extend`, which sort once.
-    #[inline]
     pub fn insert(&mut self, tag: u32, value: impl Into<Bytes>) -> Option<Bytes> {
         let fields = self.0.get_or_insert_default();
         match fields.find(tag) {

@@ -1,4 +1,4 @@
-//! Whole messages and structs. Without straight-line code, everything that is not generic is compiled once.
+//! Whole messages. Without straight-line code, everything that is not generic is compiled once.
 
 use alloc::vec::Vec;
 use core::mem::ManuallyDrop;
@@ -6,34 +6,14 @@ use core::mem::ManuallyDrop;
 use bytes::Bytes;
 use kafka_text::lend;
 
-use super::field_reader::{self, ReadFields, read_root};
-use super::field_writer::{self, WriteFields};
+use super::field_reader::{ReadFields, read_root};
+use super::field_writer::{WriteFields, write_root};
+use super::structs::{decode_inline, encode_inline};
 use super::{Codec, FieldReader, FieldWriter, MethodsOf, Reader, Writer};
 use crate::error::{DecodeError, DecodeErrorKind, EncodeError, EncodeErrorKind};
 use crate::message::{KafkaMessage, whole};
 use crate::options::DecodeOptions;
 use crate::schema::MessageSchema;
-
-/// [`Codec::decode`] for a struct.
-#[inline(never)]
-pub fn decode_struct<'de, T: Codec<'de>>(reader: &mut Reader<'de>) -> Result<T, DecodeError> {
-    match T::STRAIGHT && reader.is_flexible() {
-        true => T::DECODE_FLEXIBLE(reader),
-        false => field_reader::walk(reader),
-    }
-}
-
-/// [`Codec::encode`] for a struct.
-#[inline(never)]
-pub fn encode_struct<'de, T: Codec<'de>>(
-    value: &T,
-    writer: &mut Writer,
-) -> Result<(), EncodeError> {
-    match T::STRAIGHT && writer.is_flexible() {
-        true => T::ENCODE_FLEXIBLE(value, writer),
-        false => field_writer::walk(value, writer),
-    }
-}
 
 /// Decodes all of `bytes`. `shared` contains them if their parts can be shared.
 #[inline(always)]
@@ -130,11 +110,7 @@ pub(crate) fn straight_read<'de, M: KafkaMessage + Codec<'de>>(
         return Err(error.in_message(schema, version));
     }
     reader.set_version(version, schema.is_flexible(version));
-    let message = match reader.is_flexible() {
-        true => M::DECODE_FLEXIBLE(reader),
-        false => field_reader::walk(reader),
-    };
-    match message {
+    match decode_inline(reader) {
         Ok(message) => Ok(message),
         Err(error) => Err(error.in_message(schema, version)),
     }
@@ -152,11 +128,7 @@ pub(crate) fn straight_write<'de, M: KafkaMessage + Codec<'de>>(
         return Err(unsupported(schema, version));
     }
     writer.set_version(version, schema.is_flexible(version));
-    let encoded = match writer.is_flexible() {
-        true => M::ENCODE_FLEXIBLE(message, writer),
-        false => field_writer::walk(message, writer),
-    };
-    match encoded {
+    match encode_inline(message, writer) {
         Ok(()) => Ok(()),
         Err(error) => Err(error.in_message(schema, version)),
     }
@@ -248,16 +220,8 @@ fn write_message<'de>(
     if !schema.versions.contains(version) {
         return Err(unsupported(schema, version));
     }
-    let mut own = writer.take();
-    own.set_version(version, schema.is_flexible(version));
-    let mut fields = FieldWriter::new(own);
-    message.write_fields(&mut fields);
-    let failed = fields.failed;
-    writer.restore(fields.writer);
-    match failed {
-        None => Ok(()),
-        Some((error, field)) => Err(in_message(error, field, schema, version)),
-    }
+    writer.set_version(version, schema.is_flexible(version));
+    write_root(&schema.root, message, writer).map_err(|error| error.in_message(schema, version))
 }
 
 /// Appends a message to `buf`, which stays unchanged if there is an error.
@@ -309,7 +273,9 @@ fn failed(fields: &mut FieldWriter, schema: &'static MessageSchema) -> Result<()
     let version = fields.version();
     match fields.failed.take() {
         None => Ok(()),
-        Some((error, field)) => Err(in_message(error, field, schema, version)),
+        Some((error, field)) => {
+            Err(error.in_field(&schema.root, field).in_message(schema, version))
+        }
     }
 }
 
@@ -322,18 +288,6 @@ fn bytes_of<'de>(
     let mut buf = Vec::new();
     append(schema, message, version, &mut buf)?;
     Ok(Bytes::from(buf))
-}
-
-/// Adds the path and the message to an error in a field.
-#[cold]
-#[inline(never)]
-fn in_message(
-    error: EncodeError,
-    field: u16,
-    schema: &'static MessageSchema,
-    version: i16,
-) -> EncodeError {
-    error.in_field(&schema.root, field).in_message(schema, version)
 }
 
 #[cold]

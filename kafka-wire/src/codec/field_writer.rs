@@ -14,7 +14,7 @@ mod values;
 
 pub(crate) use structs::WriteFields;
 pub(super) use structs::{
-    walk, write_array, write_nullable_array, write_nullable_struct, write_struct,
+    walk, write_array, write_nullable_array, write_nullable_struct, write_root, write_struct,
     write_walked_elements,
 };
 pub(super) use tags::OpenSection;

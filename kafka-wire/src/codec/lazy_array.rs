@@ -7,8 +7,10 @@ use core::marker::PhantomData;
 use bytes::Bytes;
 use uuid::Uuid;
 
+use super::structs::decode_inline;
 use super::{
     Codec, KafkaString, Methods, MethodsOf, Nullable, Reader, WireLayout, Writer, null_is_a_length,
+    one_of,
 };
 use crate::error::{DecodeError, EncodeError};
 use crate::options::DecodeOptions;
@@ -247,8 +249,6 @@ impl<'de, T: Codec<'de>> Nullable<'de> for LazyArray<'de, T> {
 /// Same as [`Codec::decode`], but inlines a struct's straight-line code into the loop over the elements.
 #[inline(always)]
 fn element<'de, T: Codec<'de>>(reader: &mut Reader<'de>) -> Result<T, DecodeError> {
-    match T::STRAIGHT && reader.is_flexible() {
-        true => T::DECODE_FLEXIBLE(reader),
-        false => T::decode(reader),
-    }
+    let decode = one_of!(T::IS_STRUCT, decode_inline, T::decode);
+    decode(reader)
 }

@@ -51,7 +51,7 @@ fn walked<'de, T: Codec<'de>>(
     count: usize,
     _: bool,
 ) -> Result<Vec<T>, DecodeError> {
-    reader.reserve(count.saturating_mul(size_of::<T>()))?;
+    charge::<T>(reader, count)?;
     field_reader::read_reserved_elements(reader, count)
 }
 
@@ -74,7 +74,7 @@ fn each_out_of_line<'de, T: Codec<'de>>(
     reader: &mut Reader<'de>,
     count: usize,
 ) -> Result<Vec<T>, DecodeError> {
-    reader.reserve(count.saturating_mul(size_of::<T>()))?;
+    charge::<T>(reader, count)?;
     each(reader, count, T::STRAIGHT || reader.is_flexible())
 }
 
@@ -85,7 +85,7 @@ fn flat<'de, T: Codec<'de>>(
     count: usize,
     flexible: bool,
 ) -> Result<Vec<T>, DecodeError> {
-    reader.reserve(count.saturating_mul(size_of::<T>()))?;
+    charge::<T>(reader, count)?;
     let (version, mut own) = (reader.version(), reader.clone());
     let elements = each(&mut own, count, flexible)?;
     reader.restore(&own);
@@ -113,7 +113,7 @@ fn fixed<'de, T: Codec<'de>>(
     count: usize,
     _: bool,
 ) -> Result<Vec<T>, DecodeError> {
-    reader.reserve(count.saturating_mul(size_of::<T>()))?;
+    charge::<T>(reader, count)?;
     if let Some((run, rest)) = reader.peek().split_at_checked(count.wrapping_mul(T::STRIDE))
         && let Some(elements) = from_run(run)
     {
@@ -138,6 +138,12 @@ fn one_by_one<'de, T: Codec<'de>>(
         |reader, count| each(reader, count, reader.is_flexible())
     );
     Ok((read(&mut reader, count)?, reader))
+}
+
+/// Charges the memory of the elements. Each decoder calls this itself, so that [`nested`] does so out of line.
+#[inline(always)]
+fn charge<T>(reader: &mut Reader<'_>, count: usize) -> Result<(), DecodeError> {
+    reader.reserve(count.saturating_mul(size_of::<T>()))
 }
 
 /// The loop over elements whose memory is charged. Structs get here only in flexible versions.

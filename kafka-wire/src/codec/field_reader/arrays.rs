@@ -22,6 +22,17 @@ impl Element {
         let sizes = [largest_min_size(schema, false).0, largest_min_size(schema, true).0];
         Self { schema, sizes, memory: size_of::<T>() }
     }
+
+    /// The size with which `count` is checked: the constant if the count fits with it, or else the
+    /// smallest size in this version, which takes a pass over the schema.
+    #[inline(always)]
+    fn size(&self, reader: &Reader<'_>, count: usize) -> usize {
+        let size = self.sizes[usize::from(reader.is_flexible())];
+        match count as u64 * u64::from(size) <= reader.remaining() as u64 {
+            true => size as usize,
+            false => min_size(self.schema, reader.version(), reader.is_flexible()),
+        }
+    }
 }
 
 /// Reads an array of structs, which is field `index`.
@@ -70,21 +81,13 @@ impl FieldReader<'_> {
         self.any_count(element, index, null)
     }
 
-    /// Same as [`count`](Self::count), for any count. Only if the constant size does not fit, it computes
-    /// the smallest size in this version.
+    /// Same as [`count`](Self::count), for any count.
     #[inline(never)]
     fn any_count(&mut self, element: &Element, index: u16, null: Null) -> Option<usize> {
         let reader = &mut self.reader;
         let before = reader.remaining();
-        let [old, flexible] = element.sizes;
-        let size = if reader.is_flexible() { flexible } else { old };
-        let smallest = |reader: &Reader<'_>, count: usize| match count as u64 * u64::from(size)
-            <= reader.remaining() as u64
-        {
-            true => size as usize,
-            false => min_size(element.schema, reader.version(), reader.is_flexible()),
-        };
-        let error = match reader.nullable_count_by(smallest, reader.is_flexible()) {
+        let size = |reader: &Reader<'_>, count| element.size(reader, count);
+        let error = match reader.nullable_count_by(size, reader.is_flexible()) {
             Ok(None) if null == Null::Never => reader.null_since(before),
             Ok(None) => return None,
             Ok(Some(count)) => match reader.reserve(count.saturating_mul(element.memory)) {

@@ -33,7 +33,7 @@ pub(in crate::codec) fn walk<'de, T: Codec<'de>>(
 
 /// Writes an outermost struct.
 #[inline(never)]
-fn write_root(
+pub(in crate::codec) fn write_root(
     schema: &'static StructSchema,
     value: &dyn WriteFields<'_>,
     writer: &mut Writer,
