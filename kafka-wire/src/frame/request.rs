@@ -70,6 +70,7 @@ impl RequestFrame {
     ///
     /// # Errors
     /// If the size does not match the bytes, or if the header is malformed.
+    #[inline]
     pub fn from_bytes(frame: &Bytes) -> Result<Self, DecodeError> {
         Self::from_bytes_with(frame, &DecodeOptions::new())
     }
@@ -79,7 +80,7 @@ impl RequestFrame {
     /// # Errors
     /// Same as `from_bytes`, and if a limit is exceeded.
     pub fn from_bytes_with(frame: &Bytes, options: &DecodeOptions) -> Result<Self, DecodeError> {
-        Self::read(&mut reader(frame, options)?)
+        Self::split(&mut reader(frame, options)?)
     }
 
     /// Splits a request without a size, which must be all that `reader` has left. The
@@ -88,6 +89,12 @@ impl RequestFrame {
     /// # Errors
     /// If the header is malformed.
     pub fn read(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
+        Self::split(reader)
+    }
+
+    /// Inline, so that the header is built in its final place.
+    #[inline(always)]
+    fn split(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         let offset = reader.offset();
         let header = read_header(reader)?;
         let body_offset = reader.offset();
@@ -275,6 +282,7 @@ pub(super) fn write_header<M: Request>(
 }
 
 /// Reads the header before a request, in the version that follows from its own api key and version.
+#[inline(always)]
 pub(crate) fn read_header(reader: &mut Reader<'_>) -> Result<RequestHeader, DecodeError> {
     // If the bytes are too few for a version, the read below fails.
     let version = peek_api(reader).map_or(0, |(key, version)| header_version(key, version));
