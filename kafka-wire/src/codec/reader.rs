@@ -285,6 +285,19 @@ impl<'de> Reader<'de> {
         self.rest = rest;
     }
 
+    /// Reads with a copy of the cursor, for a call out of line. The address of this one is then never taken,
+    /// so that it can live in registers. After an error, this one has not advanced.
+    #[inline(always)]
+    pub(super) fn with_copy<T>(
+        &mut self,
+        read: impl FnOnce(&mut Self) -> Result<T, DecodeError>,
+    ) -> Result<T, DecodeError> {
+        let mut copy = self.clone();
+        let value = read(&mut copy)?;
+        self.restore(&copy);
+        Ok(value)
+    }
+
     /// Continues where `other`, a copy of this cursor, stopped. The version stays unchanged, so
     /// that the compiler can remember it.
     #[inline(always)]

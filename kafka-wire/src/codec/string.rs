@@ -136,11 +136,11 @@ impl fmt::Display for KafkaString {
     }
 }
 
-/// Implements [`Codec`] and [`Nullable`] for a type of text. `make` reads a text after its length, which
-/// began when `before` bytes remained. `put` writes a text, and `put_in_room` only if room is ready.
+/// Implements [`Codec`] and [`Nullable`] for a type of text. `make` converts what `read` or
+/// `read_nullable` has found. `put` writes a text, and `put_in_room` only if room is ready.
 macro_rules! string {
     ($(
-        impl $rust:ty = |$reader:ident, $length:ident, $before:ident| $make:expr,
+        impl $rust:ty = ($read:ident, $read_nullable:ident), |$reader:ident, $found:ident| $make:expr,
             |$text:ident| ($inner:expr, $put:ident, $put_in_room:ident);
     )*) => {$(
         impl<'de> Codec<'de> for $rust {
@@ -155,7 +155,7 @@ macro_rules! string {
                 fn decode_flexible<'de>(
                     $reader: &mut Reader<'de>,
                 ) -> Result<$rust, DecodeError> {
-                    let ($length, $before) = $reader.str_length(true)?;
+                    let $found = $reader.$read(true)?;
                     $make
                 }
 
@@ -183,7 +183,7 @@ macro_rules! string {
 
             #[inline(always)]
             fn decode($reader: &mut Reader<'de>) -> Result<Self, DecodeError> {
-                let ($length, $before) = $reader.str_length($reader.is_flexible())?;
+                let $found = $reader.$read($reader.is_flexible())?;
                 $make
             }
 
@@ -214,9 +214,8 @@ macro_rules! string {
             null_is_a_length!(
                 put_null_str,
                 |$reader, flexible| {
-                    let $before = $reader.remaining();
-                    match $reader.nullable_str_length(flexible)? {
-                        Some($length) => $make.map(Some),
+                    match $reader.$read_nullable(flexible)? {
+                        Some($found) => $make.map(Some),
                         None => Ok(None),
                     }
                 }
@@ -226,18 +225,15 @@ macro_rules! string {
 }
 
 string! {
-    impl KafkaString = |reader, length, before| reader.text_of(length, before).map(KafkaString),
+    impl KafkaString = (text, nullable_text), |reader, text| Ok(KafkaString(text)),
         |text| (&text.0, put_text_in, put_text_in_room);
-    impl String = |reader, length, before| {
-            let text = reader.str_of(length, before)?;
+    impl String = (str_in, nullable_str_in), |reader, text| {
             reader.reserve(text.len())?;
             Ok(text.to_owned())
         },
         |text| (text, put_str_in, put_str_in_room);
-    impl &'de str = |reader, length, before| reader.str_of(length, before),
+    impl &'de str = (str_in, nullable_str_in), |reader, text| Ok(text),
         |text| (text, put_str_in, put_str_in_room);
-    impl Cow<'de, str> = |reader, length, before| {
-            reader.str_of(length, before).map(Cow::Borrowed)
-        },
+    impl Cow<'de, str> = (str_in, nullable_str_in), |reader, text| Ok(Cow::Borrowed(text)),
         |text| (text, put_str_in, put_str_in_room);
 }

@@ -110,6 +110,21 @@ fn rejects_malformed_text_at_its_offset() {
     }
 }
 
+/// With enough bytes after it, the first byte of a longer length must not pass for a whole one.
+#[test]
+fn lengths_that_are_padded_negative_or_too_large() {
+    let text = vec![1; 70_000];
+    let lengths: [&[u8]; 7] =
+        [&[0], &[0x80, 0], &[0x81, 0], &[0x80, 1], &[0x81, 0x80, 2], &[0xff, 0xfe], &[0xff, 0xff]];
+    for length in lengths {
+        for (version, before) in [(0, &[][..]), (0, &[0, 0]), (1, &[]), (1, &[1])] {
+            alike(&[before, length, &text].concat(), version);
+        }
+    }
+    let padded_null = Inline::from_slice(&[1, 0x80, 0, 1, 0], 1).expect("Kafka accepts it");
+    assert_eq!(padded_null.second, None);
+}
+
 /// Checks that all types decode the same text, or return the same error.
 fn alike(bytes: &[u8], version: i16) {
     fn told(value: &impl std::fmt::Debug, name: &str) -> String {

@@ -86,9 +86,11 @@ fn flat<'de, T: Codec<'de>>(
     flexible: bool,
 ) -> Result<Vec<T>, DecodeError> {
     charge::<T>(reader, count)?;
-    let (version, mut own) = (reader.version(), reader.clone());
-    let elements = each(&mut own, count, flexible)?;
-    reader.restore(&own);
+    let version = reader.version();
+    let elements = reader.with_copy(
+        #[inline(always)]
+        |reader| each(reader, count, flexible),
+    )?;
     // No-op at run time, as in `nested`.
     reader.set_version(version, flexible);
     Ok(elements)
@@ -120,24 +122,21 @@ fn fixed<'de, T: Codec<'de>>(
         reader.set_rest(rest);
         return Ok(elements);
     }
-    // By value, so that the caller's own cursor can live in registers.
-    let (elements, rest) = one_by_one(reader.clone(), count)?;
-    reader.restore(&rest);
-    Ok(elements)
+    reader.with_copy(|reader| one_by_one(reader, count))
 }
 
 #[cold]
 #[inline(never)]
 fn one_by_one<'de, T: Codec<'de>>(
-    mut reader: Reader<'de>,
+    reader: &mut Reader<'de>,
     count: usize,
-) -> Result<(Vec<T>, Reader<'de>), DecodeError> {
+) -> Result<Vec<T>, DecodeError> {
     let read: fn(&mut Reader<'de>, usize) -> _ = one_of!(
         T::IS_STRUCT,
         field_reader::read_reserved_elements,
         |reader, count| each(reader, count, reader.is_flexible())
     );
-    Ok((read(&mut reader, count)?, reader))
+    read(reader, count)
 }
 
 /// Charges the memory of the elements. Each decoder calls this itself, so that [`nested`] does so out of line.

@@ -27,7 +27,8 @@ impl Element {
     /// smallest size in this version, which takes a pass over the schema.
     #[inline(always)]
     fn size(&self, reader: &Reader<'_>, count: usize) -> usize {
-        let size = self.sizes[usize::from(reader.is_flexible())];
+        let [old, flexible] = self.sizes;
+        let size = if reader.is_flexible() { flexible } else { old };
         match count as u64 * u64::from(size) <= reader.remaining() as u64 {
             true => size as usize,
             false => min_size(self.schema, reader.version(), reader.is_flexible()),

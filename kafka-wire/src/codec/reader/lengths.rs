@@ -136,8 +136,17 @@ impl<'de> Reader<'de> {
     /// If it is incomplete, longer than 32767 bytes, or not UTF-8.
     #[inline(always)]
     pub fn nullable_str(&mut self) -> Result<Option<&'de str>, DecodeError> {
+        self.nullable_str_in(self.flexible)
+    }
+
+    /// Same as [`nullable_str`](Self::nullable_str), where `flexible` may be a constant.
+    #[inline(always)]
+    pub(in crate::codec) fn nullable_str_in(
+        &mut self,
+        flexible: bool,
+    ) -> Result<Option<&'de str>, DecodeError> {
         let before = self.rest.len();
-        match self.nullable_str_length(self.flexible)? {
+        match self.nullable_str_length(flexible)? {
             Some(length) => self.str_of(length, before).map(Some),
             None => Ok(None),
         }
@@ -145,10 +154,7 @@ impl<'de> Reader<'de> {
 
     /// Reads the length of a string. `None` is null.
     #[inline(always)]
-    pub(in crate::codec) fn nullable_str_length(
-        &mut self,
-        flexible: bool,
-    ) -> Result<Option<usize>, DecodeError> {
+    fn nullable_str_length(&mut self, flexible: bool) -> Result<Option<usize>, DecodeError> {
         let before = self.rest.len();
         if flexible {
             match self.uvarint()?.wrapping_sub(1) {
@@ -167,17 +173,13 @@ impl<'de> Reader<'de> {
 
     /// Reads the text after a string's length, which began when `before` bytes remained.
     #[inline(always)]
-    pub(in crate::codec) fn str_of(
-        &mut self,
-        length: usize,
-        before: usize,
-    ) -> Result<&'de str, DecodeError> {
+    fn str_of(&mut self, length: usize, before: usize) -> Result<&'de str, DecodeError> {
         if length == 0 {
             return Ok("");
         }
         let text = match kafka_text::ascii_prefix(self.rest, length) {
             Some(text) => text,
-            None => any_text(self.rest, length, before, self.end)?,
+            None => any_str(self.rest, length, before, self.end)?,
         };
         self.rest = self.rest.get(length..).unwrap_or_default();
         Ok(text)
@@ -189,19 +191,15 @@ impl<'de> Reader<'de> {
     /// Same as [`nullable_str`](Self::nullable_str), and if it is null.
     #[inline(always)]
     pub fn str(&mut self) -> Result<&'de str, DecodeError> {
-        let (length, before) = self.str_length(self.flexible)?;
-        self.str_of(length, before)
+        self.str_in(self.flexible)
     }
 
-    /// Reads a string's length, which cannot be null. Also returns how many bytes remained before it.
+    /// Same as [`str`](Self::str), where `flexible` may be a constant.
     #[inline(always)]
-    pub(in crate::codec) fn str_length(
-        &mut self,
-        flexible: bool,
-    ) -> Result<(usize, usize), DecodeError> {
+    pub(in crate::codec) fn str_in(&mut self, flexible: bool) -> Result<&'de str, DecodeError> {
         let before = self.rest.len();
         match self.nullable_str_length(flexible)? {
-            Some(length) => Ok((length, before)),
+            Some(length) => self.str_of(length, before),
             None => Err(null(before, self.end)),
         }
     }
@@ -320,12 +318,7 @@ impl<'de> Reader<'de> {
 
 /// Reads text that is long, not ASCII, or at the end of the input.
 #[inline(never)]
-pub(super) fn any_text(
-    rest: &[u8],
-    length: usize,
-    before: usize,
-    end: usize,
-) -> Result<&str, DecodeError> {
+fn any_str(rest: &[u8], length: usize, before: usize, end: usize) -> Result<&str, DecodeError> {
     let Some(bytes) = rest.get(..length) else {
         let kind = DecodeErrorKind::UnexpectedEnd { needed: length, remaining: rest.len() };
         return Err(DecodeError::new(kind, end - before));

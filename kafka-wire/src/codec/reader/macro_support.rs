@@ -47,9 +47,7 @@ impl<'de> Reader<'de> {
         if self.no_tagged_fields() {
             return Ok(TaggedFields::new());
         }
-        let (fields, rest) = unknown_section(self.clone())?;
-        self.restore(&rest);
-        Ok(fields)
+        self.with_copy(unknown_section)
     }
 
     /// Same as [`unknown_tagged_fields`](Self::unknown_tagged_fields), but keeps no field.
@@ -58,24 +56,14 @@ impl<'de> Reader<'de> {
         if self.no_tagged_fields() {
             return Ok(());
         }
-        self.restore(&skipped_section(self.clone())?);
-        Ok(())
+        self.with_copy(|reader| reader.read_unknown_tagged_fields(None))
     }
 }
 
-// Both take and return the cursor by value, so that the caller's own can live in registers.
-
 #[cold]
 #[inline(never)]
-fn unknown_section(mut reader: Reader<'_>) -> Result<(TaggedFields, Reader<'_>), DecodeError> {
+fn unknown_section(reader: &mut Reader<'_>) -> Result<TaggedFields, DecodeError> {
     let mut fields = TaggedFields::new();
     reader.read_unknown_tagged_fields(Some(&mut fields))?;
-    Ok((fields, reader))
-}
-
-#[cold]
-#[inline(never)]
-fn skipped_section(mut reader: Reader<'_>) -> Result<Reader<'_>, DecodeError> {
-    reader.read_unknown_tagged_fields(None)?;
-    Ok(reader)
+    Ok(fields)
 }

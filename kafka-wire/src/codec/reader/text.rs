@@ -3,56 +3,87 @@
 use kafka_text::{INLINE, Text};
 
 use super::Reader;
-use super::errors::over_limit;
-use super::lengths::any_text;
 use crate::error::DecodeError;
 
 /// The memory that a shared text takes beside its bytes: two reference counts, and padding.
 const COUNTS: usize = 3 * size_of::<usize>();
 
 impl Reader<'_> {
-    /// Reads the text after a string's length, which began when `before` bytes remained.
+    /// Reads a string that cannot be null. `flexible` is the same as the reader's, but may be a constant.
     #[inline(always)]
-    pub(in crate::codec) fn text_of(
+    pub(in crate::codec) fn text(&mut self, flexible: bool) -> Result<Text, DecodeError> {
+        if let Some(text) = self.usual_text(flexible) {
+            return Ok(text);
+        }
+        self.with_copy(Self::any_text)
+    }
+
+    /// Same as [`text`](Self::text), for a string that can be null.
+    #[inline(always)]
+    pub(in crate::codec) fn nullable_text(
         &mut self,
-        length: usize,
-        before: usize,
-    ) -> Result<Text, DecodeError> {
-        match self.try_text(length) {
-            Some(text) => Ok(text),
-            None => Err(wrong_text(self.clone(), length, before)),
+        flexible: bool,
+    ) -> Result<Option<Text>, DecodeError> {
+        if let (true, [0, rest @ ..]) | (false, [0xff, 0xff, rest @ ..]) = (flexible, self.rest) {
+            self.rest = rest;
+            return Ok(None);
+        }
+        if let Some(text) = self.usual_text(flexible) {
+            return Ok(Some(text));
+        }
+        // Without the `match`, LLVM merges all cases with conditional moves, which costs
+        // `OffsetCommitRequest` 8 percent more instructions.
+        match self.with_copy(Self::any_nullable_text)? {
+            Some(text) => Ok(Some(text)),
+            None => Ok(None),
         }
     }
 
-    /// Reads `length` bytes of UTF-8 and charges their memory. If that fails, it reads and charges nothing.
-    /// Only the code for short ASCII is inlined.
+    /// Reads a valid string, unless its length is a varint of several bytes. Otherwise, it reads and
+    /// charges nothing.
     #[inline(always)]
-    fn try_text(&mut self, length: usize) -> Option<Text> {
+    fn usual_text(&mut self, flexible: bool) -> Option<Text> {
+        let (length, rest) = match (flexible, self.rest) {
+            // Null wraps to a length that fails every test below.
+            (true, [length, rest @ ..]) => (usize::from(*length).wrapping_sub(1), rest),
+            (false, [high, low, rest @ ..]) => (u16::from_be_bytes([*high, *low]).into(), rest),
+            _ => return None,
+        };
         if length == 0 {
+            self.rest = rest;
             return Some(Text::new());
         }
         // Each path advances by itself: here LLVM knows that the bytes suffice.
-        if let Some(text) = Text::from_ascii_prefix(self.rest, length) {
-            self.rest = self.rest.get(length..).unwrap_or_default();
+        if let Some(text) = Text::from_ascii_prefix(rest, length) {
+            self.rest = rest.get(length..).unwrap_or_default();
             return Some(text);
         }
-        let (bytes, rest) = self.rest.split_at_checked(length)?;
-        let memory = match length {
-            ..=INLINE => self.memory,
-            _ => self.memory.checked_sub(length + COUNTS)?,
-        };
+        let longest = if flexible { 0x7e } else { 0x7fff };
+        let (bytes, rest) = rest.split_at_checked(length).filter(|_| length <= longest)?;
+        let memory = self.memory.checked_sub(memory_of(length))?;
         let text = Text::from_utf8(bytes)?;
         (self.rest, self.memory) = (rest, memory);
         Some(text)
     }
+
+    #[cold]
+    #[inline(never)]
+    fn any_text(&mut self) -> Result<Text, DecodeError> {
+        let before = self.remaining();
+        self.any_nullable_text()?.ok_or_else(|| self.null_since(before))
+    }
+
+    #[cold]
+    #[inline(never)]
+    fn any_nullable_text(&mut self) -> Result<Option<Text>, DecodeError> {
+        let Some(text) = self.nullable_str()? else { return Ok(None) };
+        self.reserve(memory_of(text.len()))?;
+        Ok(Some(text.into()))
+    }
 }
 
-/// The reason why [`Reader::try_text`] has failed.
-#[cold]
-#[inline(never)]
-fn wrong_text(reader: Reader<'_>, length: usize, before: usize) -> DecodeError {
-    match any_text(reader.rest, length, before, reader.end) {
-        Ok(_) => over_limit(length + COUNTS, reader.memory, reader.limit, reader.offset() + length),
-        Err(error) => error,
-    }
+/// The memory that a text of `length` bytes allocates.
+#[inline(always)]
+fn memory_of(length: usize) -> usize {
+    if length > INLINE { length + COUNTS } else { 0 }
 }
