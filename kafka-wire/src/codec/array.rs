@@ -15,6 +15,7 @@ use crate::schema::{DefaultValue, FieldType};
 mod count;
 mod decode;
 mod encode;
+mod numbers;
 
 use count::{count, nullable_count};
 use decode::{decode_elements, decoder};
@@ -32,7 +33,7 @@ impl<'de, T: Codec<'de>> Codec<'de> for Vec<T> {
             (false, _) => field_writer::write_value,
         },
         decode_flexible,
-        encode_flexible,
+        encode_flexible: if T::WIDTH > 0 { numbers::encode } else { encode_flexible },
         encode_in_room,
         ..Methods::VALUE
     };

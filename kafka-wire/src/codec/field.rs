@@ -4,9 +4,10 @@
 //! codec once. The blanket impls seal the traits. `read` and `write` belong to the walk; they are out of
 //! line, so that each is compiled once for a type. `decode` and `encode` belong to straight-line code.
 
+use super::field_writer::{write_tagged_number, write_tagged_value};
 use super::{
     Block, BlockMut, Codec, FieldReader, FieldWriter, MethodsOf, Null, Nullable, OpenSection,
-    Reader, WireLayout, Writer,
+    Reader, WireLayout, Writer, one_of,
 };
 use crate::error::{DecodeError, EncodeError};
 use crate::schema::{DefaultValue, FieldType, StructSchema};
@@ -95,9 +96,8 @@ impl<'de, T: Codec<'de>> Field<'de> for T {
         fields: &mut FieldWriter,
         index: u16,
     ) {
-        let size = fields.begin_tag(section, tag);
-        Field::write(self, fields, index);
-        fields.end_tag(size, index);
+        let write = one_of!(T::WIDTH > 0, write_tagged_number, write_tagged_value);
+        write(self, section, tag, fields, index);
     }
 
     #[inline(always)]

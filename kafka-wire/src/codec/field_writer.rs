@@ -18,6 +18,7 @@ pub(super) use structs::{
     write_walked_elements,
 };
 pub(super) use tags::OpenSection;
+pub(super) use tags::{write_tagged_number, write_tagged_value};
 pub(super) use values::{write_nullable, write_value, write_values};
 
 /// Writes the fields of structs, one after another.
@@ -75,9 +76,7 @@ impl FieldWriter {
 
     #[inline(never)]
     fn put_any_count(&mut self, count: usize, index: u16) {
-        let (writer, result) = put_any_length(self.writer.take(), count);
-        self.writer.restore(writer);
-        if let Err(error) = result {
+        if let Err(error) = put_any_length(&mut self.writer, count) {
             self.fail(error, index);
         }
     }

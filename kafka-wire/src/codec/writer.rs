@@ -133,8 +133,7 @@ impl Writer {
     #[inline(always)]
     fn reserve(&mut self, length: usize) {
         if !self.has_room(length) {
-            let roomy = grow(self.take(), length);
-            self.restore(roomy);
+            self.with_moved(|writer| grow(writer, length));
         }
     }
 
@@ -180,6 +179,15 @@ impl Writer {
         self.put_in_room(bytes)
     }
 
+    /// If the writer only counts: the number of bytes beside those in its buffer.
+    #[inline(always)]
+    pub(super) fn counted(&mut self) -> Option<&mut usize> {
+        match &mut self.target {
+            Target::Counter(counted) => Some(counted),
+            Target::Buffer | Target::Segments(_) => None,
+        }
+    }
+
     /// Writes a run of `length` bytes with `write`, after making room for all of it. `write` writes
     /// either all of them or nothing, and returns which. When only counting, `check` says what it
     /// would return.
@@ -190,7 +198,7 @@ impl Writer {
         check: impl FnOnce() -> bool,
         write: impl FnOnce(&mut Self) -> bool,
     ) -> bool {
-        if let Target::Counter(counted) = &mut self.target {
+        if let Some(counted) = self.counted() {
             let fixed = check();
             if fixed {
                 *counted += length;
@@ -219,6 +227,16 @@ impl Writer {
             Target::Counter(counted) if bytes.len() >= LONG => *counted += bytes.len(),
             _ => self.put_slice(bytes),
         }
+    }
+
+    /// Moves the writer to another place for a call out of line, and back. Its own address is then never
+    /// taken, so that it can live in registers.
+    #[inline(always)]
+    pub(super) fn with_moved<R>(&mut self, write: impl FnOnce(&mut Self) -> R) -> R {
+        let mut own = self.take();
+        let result = write(&mut own);
+        self.restore(own);
+        result
     }
 
     /// Takes the writer and leaves an empty one, like `mem::take`.

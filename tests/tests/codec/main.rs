@@ -1,6 +1,7 @@
 //! Tests the derived codec: bytes, limits, errors, ownership, old versions.
 
 mod attributes;
+mod blocks;
 #[path = "../../support/both_ways.rs"]
 mod both_ways;
 mod boundaries;

@@ -72,9 +72,11 @@ fn flat<'de, T: Codec<'de>>(
     writer: &mut Writer,
     flexible: bool,
 ) -> Result<(), EncodeError> {
-    let (version, mut own) = (writer.version(), writer.take());
-    let result = each(elements, &mut own, flexible);
-    writer.restore(own);
+    let version = writer.version();
+    let result = writer.with_moved(
+        #[inline(always)]
+        |writer| each(elements, writer, flexible),
+    );
     // No-op at run time, as in `nested`.
     writer.set_version(version, flexible);
     result
@@ -110,21 +112,14 @@ fn fixed<'de, T: Codec<'de>>(
     if put {
         return Ok(());
     }
-    // Passed by value, so that the caller's own cursor can live in registers.
-    let (rest, result) = one_by_one(elements, writer.take());
-    writer.restore(rest);
-    result
+    writer.with_moved(|writer| one_by_one(elements, writer))
 }
 
 #[cold]
 #[inline(never)]
-fn one_by_one<'de, T: Codec<'de>>(
-    elements: &[T],
-    mut writer: Writer,
-) -> (Writer, Result<(), EncodeError>) {
+fn one_by_one<'de, T: Codec<'de>>(elements: &[T], writer: &mut Writer) -> Result<(), EncodeError> {
     let write = one_of!(T::IS_STRUCT, write_walked_elements, each_out_of_line);
-    let result = write(elements, &mut writer);
-    (writer, result)
+    write(elements, writer)
 }
 
 /// The loop over the elements. Structs get here only in flexible versions.

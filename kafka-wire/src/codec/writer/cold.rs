@@ -1,5 +1,4 @@
-//! Code that is rare or long. Its functions take and return writers by value, so that the caller's
-//! own can live in registers.
+//! Code that is rare or long. Inlined code calls it through [`Writer::with_moved`].
 
 use super::{COUNTED_ROOM, FIRST_ROOM, Target, Writer};
 use crate::codec::varint::uvarint_bytes;
@@ -8,7 +7,7 @@ use crate::error::{EncodeError, EncodeErrorKind};
 /// Makes room for `length` more bytes. A counter restarts its buffer.
 #[cold]
 #[inline(never)]
-pub(super) fn grow(mut writer: Writer, length: usize) -> Writer {
+pub(super) fn grow(writer: &mut Writer, length: usize) {
     let least = match &mut writer.target {
         Target::Counter(counted) => {
             *counted += writer.buf.len();
@@ -18,53 +17,51 @@ pub(super) fn grow(mut writer: Writer, length: usize) -> Writer {
         Target::Buffer | Target::Segments(_) => FIRST_ROOM,
     };
     writer.buf.with_vec(|buf| buf.reserve(length.max(least)));
-    writer
 }
 
 #[cold]
 #[inline(never)]
-fn put_any(mut writer: Writer, bytes: &[u8]) -> Writer {
+fn put_any(writer: &mut Writer, bytes: &[u8]) {
     writer.put_slice(bytes);
-    writer
 }
 
 #[cold]
 #[inline(never)]
-pub(super) fn put_any_uvarint(writer: Writer, value: u64) -> Writer {
+pub(super) fn put_any_uvarint(writer: &mut Writer, value: u64) {
     let (bytes, length) = uvarint_bytes(value);
-    put_any(writer, bytes.get(..length).unwrap_or_default())
+    put_any(writer, bytes.get(..length).unwrap_or_default());
 }
 
 /// Writes a length of any size, compact in flexible versions.
 #[cold]
 #[inline(never)]
 pub(in crate::codec) fn put_any_length(
-    writer: Writer,
+    writer: &mut Writer,
     length: usize,
-) -> (Writer, Result<(), EncodeError>) {
-    let writer = match i32::try_from(length) {
+) -> Result<(), EncodeError> {
+    match i32::try_from(length) {
         Ok(length) if writer.flexible => {
-            put_any_uvarint(writer, u64::from(length.cast_unsigned()) + 1)
+            put_any_uvarint(writer, u64::from(length.cast_unsigned()) + 1);
         }
         Ok(length) => put_any(writer, &length.to_be_bytes()),
-        Err(_) => return (writer, Err(too_large(length))),
-    };
-    (writer, Ok(()))
+        Err(_) => return Err(too_large(length)),
+    }
+    Ok(())
 }
 
 #[cold]
 #[inline(never)]
-pub(super) fn put_any_str(mut writer: Writer, text: &str) -> (Writer, Result<(), EncodeError>) {
+pub(super) fn put_any_str(writer: &mut Writer, text: &str) -> Result<(), EncodeError> {
     let Ok(length) = i16::try_from(text.len()) else {
-        return (writer, Err(string_too_long(text.len())));
+        return Err(string_too_long(text.len()));
     };
     if !writer.flexible {
         writer.put_array(length.to_be_bytes());
     } else if !writer.put_short_uvarint(text.len() + 1) {
-        writer = put_any_uvarint(writer, text.len() as u64 + 1);
+        put_any_uvarint(writer, text.len() as u64 + 1);
     }
     writer.put_bytes(text.as_bytes());
-    (writer, Ok(()))
+    Ok(())
 }
 
 #[cold]

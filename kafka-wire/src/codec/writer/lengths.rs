@@ -12,8 +12,7 @@ impl Writer {
     #[inline(always)]
     pub fn put_uvarint(&mut self, value: u32) {
         if !self.put_short_uvarint(value as usize) {
-            let written = put_any_uvarint(self.take(), value.into());
-            self.restore(written);
+            self.with_moved(|writer| put_any_uvarint(writer, value.into()));
         }
     }
 
@@ -38,8 +37,7 @@ impl Writer {
     /// Writes a zig-zag varlong, one to ten bytes.
     #[inline]
     pub fn put_varlong(&mut self, value: i64) {
-        let written = put_any_uvarint(self.take(), zigzag64(value));
-        self.restore(written);
+        self.with_moved(|writer| put_any_uvarint(writer, zigzag64(value)));
     }
 
     /// Writes the length of bytes or the count of an array: an int32, or in flexible versions a
@@ -68,9 +66,7 @@ impl Writer {
         if length < usize::MAX && self.put_short_uvarint(length + 1) {
             return Ok(());
         }
-        let (writer, result) = put_any_length(self.take(), length);
-        self.restore(writer);
-        result
+        self.with_moved(|writer| put_any_length(writer, length))
     }
 
     /// Writes null in place of a length: the int32 -1, or in flexible versions `00`.
@@ -140,9 +136,7 @@ impl Writer {
         if self.put_str_in_room(text, flexible) {
             return Ok(());
         }
-        let (writer, result) = put_any_str(self.take(), text);
-        self.restore(writer);
-        result
+        self.with_moved(|writer| put_any_str(writer, text))
     }
 
     /// Same as [`put_str_in`](Self::put_str_in), if the text is short and there is room.
@@ -256,7 +250,7 @@ impl Writer {
         let Ok(count) = i32::try_from(count) else { return Err(too_large(count)) };
         let count = count.cast_unsigned();
         let more = uvarint_len(count) - 1;
-        if let Target::Counter(counted) = &mut self.target {
+        if let Some(counted) = self.counted() {
             *counted += more;
             return Ok(());
         }

@@ -69,9 +69,7 @@ impl Writer {
             self.no_tagged_fields();
             return Ok(());
         }
-        let (writer, result) = put_unknown(self.take(), fields);
-        self.restore(writer);
-        result
+        self.with_moved(|writer| put_unknown(writer, fields))
     }
 
     /// Writes a tag section with only unknown fields.
@@ -97,9 +95,8 @@ impl Writer {
             return Err(too_large(value.len()).inside(PathSegment::UnknownTag(tag)));
         };
         // Out of line, because unknown tags are rare.
-        let writer = put_any_uvarint(self.take(), tag.into());
-        let writer = put_any_uvarint(writer, length.cast_unsigned().into());
-        self.restore(writer);
+        put_any_uvarint(self, tag.into());
+        put_any_uvarint(self, length.cast_unsigned().into());
         self.put_shared(value);
         Ok(())
     }
@@ -120,10 +117,9 @@ impl Writer {
 
 #[cold]
 #[inline(never)]
-fn put_unknown(mut writer: Writer, fields: &TaggedFields) -> (Writer, Result<(), EncodeError>) {
-    let result = match writer.flexible {
+fn put_unknown(writer: &mut Writer, fields: &TaggedFields) -> Result<(), EncodeError> {
+    match writer.flexible {
         true => writer.put_unknown_tagged_fields(fields),
         false => writer.refuse_tagged_fields(fields),
-    };
-    (writer, result)
+    }
 }
