@@ -225,6 +225,7 @@ impl TaggedFields {
         self.as_slice().iter().map(|(tag, value)| (*tag, value))
     }
 
+    #[inline]
     pub(crate) fn as_slice(&self) -> &[(u32, Bytes)] {
         self.0.as_deref().map_or(&[], Fields::as_slice)
     }

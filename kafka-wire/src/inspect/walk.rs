@@ -269,7 +269,7 @@ impl<'a> Walker<'a> {
         if count == 0 {
             return self.leaf(reader, Role::TaggedFields, read_count).map(|_| ());
         }
-        let content = Content::Array(count as usize);
+        let content = Content::Array(count);
         self.group(reader, Role::TaggedFields, content, |walker, reader| {
             walker.leaf(reader, Role::TagCount, read_count)?;
             let depth = walker.depth();

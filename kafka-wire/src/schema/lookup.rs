@@ -6,14 +6,16 @@ impl StructSchema {
     /// Looks up the field with this tag and its index, even if it is tagged only in some versions.
     /// Starts at field `first`, because tags are mostly in field order.
     #[inline(always)]
-    pub(crate) fn field_of_tag(&self, tag: u32, first: u16) -> Option<(u16, &'static FieldSchema)> {
-        let has_it = |field: &FieldSchema| field.tag == Some(tag);
-        let (before, after) = self.fields.split_at_checked(first.into())?;
-        let index = match after.iter().position(has_it) {
-            Some(at) => before.len() + at,
-            None => before.iter().position(has_it)?,
-        };
-        Some((index.try_into().ok()?, self.fields.get(index)?))
+    pub(crate) fn field_of_tag(
+        &self,
+        tag: u32,
+        first: usize,
+    ) -> Option<(u16, &'static FieldSchema)> {
+        let has_it = |(_, field): &(usize, &FieldSchema)| field.tag == Some(tag);
+        let mut later = (first..).zip(self.fields.get(first..)?);
+        let (index, field) =
+            later.find(has_it).or_else(|| (0..first).zip(self.fields).find(has_it))?;
+        Some((index.try_into().ok()?, field))
     }
 }
 

@@ -10,11 +10,13 @@ use crate::tagged::TaggedFields;
 #[derive(Debug)]
 pub(crate) struct Tags {
     /// The number of fields that are still to be read.
-    left: u32,
-    previous: Option<u32>,
+    // With two `u32` fields, LLVM packs both into one register and unpacks them for each tag.
+    left: usize,
+    /// The lowest tag that can follow, because tags must ascend.
+    lowest: u32,
     /// The index of the field after the last known one. Tags are mostly in field order, so the
     /// search for the next one starts there.
-    next: u16,
+    next: usize,
 }
 
 /// A field of a tag section.
@@ -78,11 +80,12 @@ impl<'de> Reader<'de> {
         }
         tags.left -= 1;
         let offset = self.offset();
-        let (tag, value) = self.tagged_field(tags.previous)?;
-        tags.previous = Some(tag);
+        let (tag, value) = self.tagged_field(tags.lowest)?;
+        // Tags are at most `i32::MAX`.
+        tags.lowest = tag + 1;
         let known = match schema.field_of_tag(tag, tags.next) {
             Some((index, field)) if field.is_tagged(self.version) => {
-                tags.next = index + 1;
+                tags.next = usize::from(index) + 1;
                 Known::Field(index, field)
             }
             Some(_) if !self.keep_misplaced_tags => Known::Misplaced(offset),
@@ -93,16 +96,16 @@ impl<'de> Reader<'de> {
 
     /// Reads the next tag and its value. `previous` is the tag before it.
     #[inline(always)]
-    fn tagged_field(&mut self, previous: Option<u32>) -> Result<(u32, &'de [u8]), DecodeError> {
+    fn tagged_field(&mut self, lowest: u32) -> Result<(u32, &'de [u8]), DecodeError> {
         // Nearly every tag and size takes one byte.
         if let [tag @ ..0x80, size @ ..0x80, ref rest @ ..] = *self.rest
-            && previous.is_none_or(|previous| previous < tag.into())
+            && lowest <= tag.into()
             && let Some((value, rest)) = rest.split_at_checked(size.into())
         {
             self.rest = rest;
             return Ok((tag.into(), value));
         }
-        self.any_tagged_field(previous)
+        self.any_tagged_field(lowest.checked_sub(1))
     }
 
     #[cold]
@@ -171,12 +174,12 @@ impl<'de> Reader<'de> {
 
 impl Tags {
     pub(crate) fn new(count: u32) -> Self {
-        Self { left: count, previous: None, next: 0 }
+        Self { left: count as usize, lowest: 0, next: 0 }
     }
 
     /// The number of fields that are still to be read.
     #[cfg(feature = "inspect")]
-    pub(crate) fn left(&self) -> u32 {
+    pub(crate) fn left(&self) -> usize {
         self.left
     }
 }
