@@ -20,7 +20,12 @@ def every_message():
          "Parentheses show the counts of the worst message; the worst to encode have only a few bytes.")
     line()
     table(["", "best", "geometric mean", "worst"], rows)
-    daily()
+    subset("expected_daily.tsv",
+           "The same for the requests and responses of 32 APIs of daily traffic (`catalogue/daily.txt`), in "
+           "their newest versions.")
+    subset("expected_records.tsv",
+           "The same for 84 records of KRaft, the coordinators and storage. kafka-protocol does not publish "
+           "them; the counts are those of code from its generator (`catalogue/README.md`).")
     clients()
 
 
@@ -33,7 +38,7 @@ def times():
             for size_of in ["small", "mid"]:
                 rows.append([f"{versions}, {size_of}, {op}"] + ratios(found, op, size_of))
     line("The ratios of the section above in thread CPU time, each the median of five rounds in which both take "
-         "turns. Parentheses show the nanoseconds of the worst message.")
+         "turns. Both are built in one codegen unit. Parentheses show the nanoseconds of the worst message.")
     line()
     table(["", "best", "geometric mean", "worst"], rows)
 
@@ -59,10 +64,9 @@ def compared(rows):
     return found
 
 
-def daily():
-    found = means("expected_daily.tsv")
-    line("The same for the requests and responses of 32 APIs of daily traffic (`catalogue/daily.txt`), in "
-         "their newest versions.")
+def subset(name, caption):
+    found = means(name)
+    line(caption)
     line()
     rows = [[f"{size_of}, {op}"] + ratios(found, op, size_of)
             for op in ["decode", "encode"] for size_of in ["small", "mid"]]
