@@ -108,6 +108,8 @@ pub trait KafkaMessage: Sized {
 
     /// Encodes the message and appends it to what `writer` has written.
     ///
+    /// Afterwards, the writer has this version, and is flexible if the message is.
+    ///
     /// # Errors
     /// If the message does not have `version`, or if a value cannot be encoded in it. The writer
     /// then contains a part of the message.

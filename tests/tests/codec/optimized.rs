@@ -224,3 +224,26 @@ fn both_goals_agree_on_many_fields() {
         agree::<large::Wide, small::Wide>(bytes, version);
     });
 }
+
+#[test]
+fn write_leaves_the_writer_at_the_version_of_the_message() {
+    #[derive(KafkaMessage)]
+    #[kafka(data, versions = "0-1", flexible = "1+", optimize_for = speed)]
+    struct Fast {
+        id: i8,
+    }
+    #[derive(KafkaMessage)]
+    #[kafka(data, versions = "0-1", flexible = "1+", optimize_for = code_size)]
+    struct Small {
+        id: i8,
+    }
+
+    let written = kafka_wire::Writer::count(|writer| {
+        Fast::default().write(writer, 1)?;
+        assert_eq!((writer.version(), writer.is_flexible()), (1, true));
+        Small::default().write(writer, 0)?;
+        assert_eq!((writer.version(), writer.is_flexible()), (0, false));
+        Ok(())
+    });
+    assert_eq!(written, Ok(3));
+}

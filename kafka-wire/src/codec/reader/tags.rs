@@ -94,7 +94,7 @@ impl<'de> Reader<'de> {
         Ok(Some(Tag { tag, value, known }))
     }
 
-    /// Reads the next tag and its value. `previous` is the tag before it.
+    /// Reads a tag, which must be at least `lowest`, and its size and value.
     #[inline(always)]
     fn tagged_field(&mut self, lowest: u32) -> Result<(u32, &'de [u8]), DecodeError> {
         // Nearly every tag and size takes one byte.
