@@ -41,6 +41,8 @@ fn literal(planned: &FieldPlan<'_>) -> Option<TokenStream> {
     let default = planned.field.default.as_ref().map(|default| &default.value);
     match (classify(&planned.field.inner), default) {
         _ if !planned.is_primitive() => None,
+        // An integer that Rust does not have is a struct, and has no literals.
+        (Kind::Int(int), _) if int.rust().starts_with(char::is_uppercase) => None,
         (Kind::Int(int), None) => format!("0{}", int.rust()).parse().ok(),
         (Kind::Int(int), Some(DefaultLiteral::Int(value))) => {
             format!("{value}{}", int.rust()).parse().ok()
