@@ -10,6 +10,7 @@ mod block;
 mod boxed;
 #[cfg(any(feature = "inspect", feature = "gateway"))]
 pub(crate) mod by_schema;
+mod by_version;
 mod bytes;
 pub(crate) mod entry;
 mod field;
@@ -35,6 +36,7 @@ pub(crate) mod varint;
 mod writer;
 
 pub use block::{Block, BlockMut};
+pub use by_version::{decode_struct, encode_struct};
 pub use field::{Field, OptionalField};
 pub use field_pairs::FieldPairs;
 #[cfg(feature = "inspect")]
@@ -63,7 +65,7 @@ pub use reader::Reader;
 pub(crate) use reader::{Known, Tags};
 pub use records::{Records, RecordsRef};
 pub use string::KafkaString;
-pub use structs::{Struct, decode_struct, encode_struct, struct_of};
+pub use structs::{Struct, struct_of};
 pub use tag_section::TagSection;
 pub use writer::Writer;
 

@@ -6,9 +6,9 @@ use core::mem::ManuallyDrop;
 use bytes::Bytes;
 use kafka_text::lend;
 
+use super::by_version::{decode_inline, encode_inline};
 use super::field_reader::{ReadFields, read_root};
 use super::field_writer::{WriteFields, write_root};
-use super::structs::{decode_inline, encode_inline};
 use super::{Codec, FieldReader, FieldWriter, MethodsOf, Reader, Writer};
 use crate::error::{DecodeError, DecodeErrorKind, EncodeError, EncodeErrorKind};
 use crate::message::{KafkaMessage, whole};

@@ -4,10 +4,9 @@
 //! codec once. The blanket impls seal the traits. `read` and `write` belong to the walk; they are out of
 //! line, so that each is compiled once for a type. `decode` and `encode` belong to straight-line code.
 
-use super::field_writer::{write_tagged_number, write_tagged_value};
 use super::{
     Block, BlockMut, Codec, FieldReader, FieldWriter, MethodsOf, Null, Nullable, OpenSection,
-    Reader, WireLayout, Writer, one_of,
+    Reader, WireLayout, Writer,
 };
 use crate::error::{DecodeError, EncodeError};
 use crate::schema::{DefaultValue, FieldType, StructSchema};
@@ -96,8 +95,11 @@ impl<'de, T: Codec<'de>> Field<'de> for T {
         fields: &mut FieldWriter,
         index: u16,
     ) {
-        let write = one_of!(T::WIDTH > 0, write_tagged_number, write_tagged_value);
-        write(self, section, tag, fields, index);
+        if const { T::WIDTH == 0 } {
+            write_tagged_value(self, section, tag, fields, index);
+        } else if !fields.put_tagged_number(section, tag, self) {
+            write_any_tagged_number(self, section, tag, fields, index);
+        }
     }
 
     #[inline(always)]
@@ -134,6 +136,32 @@ impl<'de, T: Codec<'de>> Field<'de> for T {
     fn to_block(&self, block: &mut BlockMut<'_>) {
         T::TO_BLOCK(self, block);
     }
+}
+
+#[inline(always)]
+fn write_tagged_value<'de, T: Codec<'de>>(
+    value: &T,
+    section: &mut OpenSection<'_>,
+    tag: u32,
+    fields: &mut FieldWriter,
+    index: u16,
+) {
+    let size = fields.begin_tag(section, tag);
+    Field::write(value, fields, index);
+    fields.end_tag(size, index);
+}
+
+/// Out of line, so that a number in one block needs no stack frame.
+#[cold]
+#[inline(never)]
+fn write_any_tagged_number<'de, T: Codec<'de>>(
+    value: &T,
+    section: &mut OpenSection<'_>,
+    tag: u32,
+    fields: &mut FieldWriter,
+    index: u16,
+) {
+    write_tagged_value(value, section, tag, fields, index);
 }
 
 /// Same as [`Field`], for the type in an `Option`. `null` says whether the version allows null.

@@ -18,7 +18,6 @@ pub(super) use structs::{
     write_walked_elements,
 };
 pub(super) use tags::OpenSection;
-pub(super) use tags::{write_tagged_number, write_tagged_value};
 pub(super) use values::{write_nullable, write_value, write_values};
 
 /// Writes the fields of structs, one after another.

@@ -7,7 +7,7 @@ use core::marker::PhantomData;
 use bytes::Bytes;
 use uuid::Uuid;
 
-use super::structs::decode_inline;
+use super::by_version::decode_inline;
 use super::{
     Codec, KafkaString, Methods, MethodsOf, Nullable, Reader, WireLayout, Writer, null_is_a_length,
     one_of,

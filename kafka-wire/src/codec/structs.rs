@@ -3,8 +3,7 @@
 use core::fmt;
 
 use super::{
-    Block, BlockMut, Codec, FieldPairs, FieldReader, FieldWriter, MethodsOf, Reader, WireLayout,
-    Writer, field_reader, field_writer,
+    Block, BlockMut, Codec, FieldPairs, FieldReader, FieldWriter, Reader, WireLayout, Writer,
 };
 use crate::error::{DecodeError, EncodeError};
 use crate::schema::{self, StructSchema};
@@ -81,42 +80,4 @@ pub trait Struct<'de>: Codec<'de> {
 #[inline(always)]
 pub const fn struct_of<'de, T: Codec<'de>>() -> &'static StructSchema {
     schema::struct_of(&T::TYPE)
-}
-
-/// [`Codec::decode`] for a struct.
-#[inline(never)]
-pub fn decode_struct<'de, T: Codec<'de>>(reader: &mut Reader<'de>) -> Result<T, DecodeError> {
-    decode_inline(reader)
-}
-
-/// [`Codec::encode`] for a struct.
-#[inline(never)]
-pub fn encode_struct<'de, T: Codec<'de>>(
-    value: &T,
-    writer: &mut Writer,
-) -> Result<(), EncodeError> {
-    encode_inline(value, writer)
-}
-
-/// Decodes a struct with its straight-line code if it has such code for this version, or else by the walk.
-#[inline(always)]
-pub(super) fn decode_inline<'de, T: Codec<'de>>(
-    reader: &mut Reader<'de>,
-) -> Result<T, DecodeError> {
-    match T::STRAIGHT && reader.is_flexible() {
-        true => T::DECODE_FLEXIBLE(reader),
-        false => field_reader::walk(reader),
-    }
-}
-
-/// Same as [`decode_inline`], for encoding.
-#[inline(always)]
-pub(super) fn encode_inline<'de, T: Codec<'de>>(
-    value: &T,
-    writer: &mut Writer,
-) -> Result<(), EncodeError> {
-    match T::STRAIGHT && writer.is_flexible() {
-        true => T::ENCODE_FLEXIBLE(value, writer),
-        false => field_writer::walk(value, writer),
-    }
 }

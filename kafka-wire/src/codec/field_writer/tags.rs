@@ -2,7 +2,7 @@
 
 use super::FieldWriter;
 use crate::codec::field_reader::NO_FIELD;
-use crate::codec::{Codec, Field, MethodsOf, Struct, Writer, struct_of};
+use crate::codec::{Codec, MethodsOf, Struct, Writer, struct_of};
 use crate::error::{EncodeError, EncodeErrorKind};
 use crate::schema::StructSchema;
 use crate::tagged::TaggedFields;
@@ -15,55 +15,6 @@ pub struct OpenSection<'a> {
     count: usize,
     /// Unknown fields that are still to be written.
     unknown: &'a [(u32, bytes::Bytes)],
-}
-
-/// Writes the tag, the size and the value of field `index`.
-#[inline(always)]
-pub(in crate::codec) fn write_tagged_value<'de, T: Codec<'de>>(
-    value: &T,
-    section: &mut OpenSection<'_>,
-    tag: u32,
-    fields: &mut FieldWriter,
-    index: u16,
-) {
-    let size = fields.begin_tag(section, tag);
-    Field::write(value, fields, index);
-    fields.end_tag(size, index);
-}
-
-/// Same as [`write_tagged_value`], for a value of fixed width. Its size is known, so all three are one block.
-#[inline(always)]
-pub(in crate::codec) fn write_tagged_number<'de, T: Codec<'de>>(
-    value: &T,
-    section: &mut OpenSection<'_>,
-    tag: u32,
-    fields: &mut FieldWriter,
-    index: u16,
-) {
-    let ([low, ..], [size, ..]) = (tag.to_le_bytes(), T::WIDTH.to_le_bytes());
-    let is_put = tag < 0x80
-        && section.unknown.is_empty()
-        && fields.writer.put_block(2 + T::WIDTH, |block| {
-            block.put_array([low, size]);
-            T::TO_BLOCK(value, block);
-        });
-    match is_put {
-        true => section.count += 1,
-        false => write_any_tagged_number(value, section, tag, fields, index),
-    }
-}
-
-/// Out of line, so that the block needs no stack frame.
-#[cold]
-#[inline(never)]
-fn write_any_tagged_number<'de, T: Codec<'de>>(
-    value: &T,
-    section: &mut OpenSection<'_>,
-    tag: u32,
-    fields: &mut FieldWriter,
-    index: u16,
-) {
-    write_tagged_value(value, section, tag, fields, index);
 }
 
 impl FieldWriter {
@@ -122,6 +73,27 @@ impl FieldWriter {
             }
         }
         Ok(())
+    }
+
+    /// Writes a tag, a size and a value of fixed width as one block, if that is possible. Returns whether it did.
+    #[inline(always)]
+    pub(crate) fn put_tagged_number<'de, T: Codec<'de>>(
+        &mut self,
+        section: &mut OpenSection<'_>,
+        tag: u32,
+        value: &T,
+    ) -> bool {
+        let ([low, ..], [size, ..]) = (tag.to_le_bytes(), T::WIDTH.to_le_bytes());
+        let is_put = tag < 0x80
+            && section.unknown.is_empty()
+            && self.writer.put_block(2 + T::WIDTH, |block| {
+                block.put_array([low, size]);
+                T::TO_BLOCK(value, block);
+            });
+        if is_put {
+            section.count += 1;
+        }
+        is_put
     }
 
     /// Begins a tagged field. Its value is whatever is written until [`end_tag`](Self::end_tag).
