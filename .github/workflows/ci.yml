@@ -8,7 +8,7 @@ jobs:
     runs-on: ubuntu-latest
     steps:
       - uses: actions/checkout@v4
-        with: { fetch-depth: 0 } # with the tags of releases
+        with: { fetch-depth: 0 } # with the released commit
       - run: .ci/run
   compilers:
     strategy:

@@ -19,6 +19,7 @@ mod message;
 #[path = "../../support/random.rs"]
 mod random;
 mod record_framings;
+mod released;
 mod rename;
 mod rename_logs;
 mod traffic;

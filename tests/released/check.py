@@ -1,0 +1,152 @@
+#!/usr/bin/env python3
+"""Checks that the programs in BIN keep what the released ones offered; README.md has the details."""
+
+import argparse
+import contextlib
+import json
+import re
+import shlex
+import shutil
+import signal
+import subprocess
+import sys
+import tempfile
+import time
+from pathlib import Path
+
+import nodes
+
+HERE = Path(__file__).resolve().parent
+FILES = HERE / "files"
+EXPECTED = HERE / "expected.jsonl"
+# Only stops what hangs.
+PATIENCE_SECONDS = 120
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("bin", type=Path, help="the folder of the programs")
+    parser.add_argument("programs", nargs="*", help="check only these")
+    parser.add_argument("--record", action="store_true", help="BIN has the released programs: write expected.jsonl")
+    args = parser.parse_args()
+    lines = (HERE / "cases.txt").read_text(encoding="utf-8").splitlines()
+    cases = [line for line in lines if line and not line.startswith("#")]
+    if args.record:
+        recorded = [{"case": case, **observe(args.bin.resolve(), case)} for case in cases]
+        EXPECTED.write_text("".join(json.dumps(line) + "\n" for line in recorded), encoding="utf-8")
+        return 0
+    expected = {line["case"]: line for line in map(json.loads, EXPECTED.read_text(encoding="utf-8").splitlines())}
+    cases = [case for case in cases if not args.programs or case.split()[0] in args.programs]
+    failed = 0
+    for case in cases:
+        faults = list(differences(expected[case], observe(args.bin.resolve(), case)))
+        failed += bool(faults)
+        for fault in faults:
+            print(f"{case}: {fault}")
+    print(f"released: {len(cases) - failed} passed, {failed} failed")
+    return 1 if failed or not cases else 0
+
+
+def differences(released, today):
+    if today["status"] != released["status"]:
+        yield f"exit status {today['status']}, released {released['status']}"
+    for kind in ("flags", "keys", "lines", "intact", "written"):
+        if lost := [item for item in released.get(kind, []) if item not in today.get(kind, [])]:
+            yield f"no longer among the {kind}: {lost}"
+
+
+def observe(folder, case):
+    """Runs a case in a copy of `files`, and returns what a user could rely on."""
+    with tempfile.TemporaryDirectory() as scratch, contextlib.ExitStack() as stack:
+        work = shutil.copytree(FILES, Path(scratch) / "files")
+        command, _, stdin = case.partition(" < ")
+        port = nodes.free_port()
+        places = {"port": port, "closed": nodes.free_port()}
+        if "{quorum}" in command:
+            places["quorum"] = stack.enter_context(nodes.Quorum(sibling(folder, "convert"))).port
+        if "{broker}" in command:
+            places["broker"] = nodes.free_port()
+            broker = stack.enter_context(
+                started([sibling(folder, "broker"), "--listen", f"127.0.0.1:{places['broker']}"], work)
+            )
+            wait_until_served(broker, places["broker"])
+        name, *arguments = shlex.split(command.format(**places))
+        with started([folder / name, *arguments], work) as program:
+            if "{port}" in command:
+                wait_until_served(program, port)
+                program.send_signal(signal.SIGINT)
+            output, _ = program.communicate((work / stdin).read_bytes() if stdin else b"", PATIENCE_SECONDS)
+        text = output.decode()
+        values = [] if "--help" in arguments else list(json_values(text))
+        seen = {
+            "status": program.returncode,
+            "flags": sorted(set(re.findall(r"(?<![\w-])--?[a-z][a-z-]*", options_of(text)))) * ("--help" in arguments),
+            "keys": sorted({path for value in values for path in key_paths(value)}),
+            # What `convert` wrote must come out as it went in.
+            "lines": values if stdin == "converted.jsonl" else [],
+            "intact": [name for name in names_in(FILES) if name.split("/")[0] in arguments and is_intact(name, work)],
+            "written": [name for name in names_in(work) if not (FILES / name).exists()],
+        }
+        return {kind: value for kind, value in seen.items() if value != []}
+
+
+def sibling(folder, name):
+    """A program that a case needs beside the one that it checks: from BIN, or else from the PATH."""
+    return folder / name if (folder / name).exists() else name
+
+
+@contextlib.contextmanager
+def started(command, work):
+    pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "stderr": subprocess.DEVNULL}
+    with subprocess.Popen(command, cwd=work, **pipes) as program:
+        try:
+            yield program
+        finally:
+            program.kill()
+
+
+def wait_until_served(program, port):
+    deadline = time.monotonic() + PATIENCE_SECONDS
+    while program.poll() is None and time.monotonic() < deadline:
+        with contextlib.suppress(ConnectionError):
+            return nodes.ask_for_metadata(port)
+        time.sleep(0.05)
+
+
+def options_of(help_text):
+    """The starts of the lines that define options, without descriptions and examples."""
+    return "\n".join(re.findall(r"^ +(-(?:\w, -)?-[\w-]+)", help_text, re.MULTILINE))
+
+
+def json_values(text):
+    """The output as one JSON value, or else those of its lines that are JSON objects."""
+    try:
+        yield json.loads(text)
+    except ValueError:
+        yield from (json.loads(line) for line in text.splitlines() if line.startswith("{"))
+
+
+def key_paths(value, path=""):
+    if isinstance(value, dict):
+        for key, inner in value.items():
+            yield f"{path}.{key}"
+            yield from key_paths(inner, f"{path}.{key}")
+    elif isinstance(value, list):
+        for inner in value:
+            yield from key_paths(inner, f"{path}[]")
+
+
+def names_in(folder):
+    return sorted(path.relative_to(folder).as_posix() for path in folder.rglob("*") if path.is_file())
+
+
+def is_intact(name, work):
+    """Whether all lines of a stored file are still there, in their order. Lines may be added."""
+    if not (work / name).exists():
+        return False
+    remaining = iter((work / name).read_bytes().splitlines())
+    return all(line in remaining for line in (FILES / name).read_bytes().splitlines())
+
+
+if __name__ == "__main__":
+    sys.exit(main())

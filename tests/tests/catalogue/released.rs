@@ -1,0 +1,26 @@
+//! Tests that Rust which the released importer wrote compiles, and still means the same.
+
+#[path = "../../released/files/imported/mod.rs"]
+#[allow(missing_docs, unreachable_pub)]
+#[rustfmt::skip]
+mod imported;
+
+use imported::stock::Shelf;
+use imported::{StockRequest, StockResponse};
+use kafka_wire::KafkaMessage;
+use kafka_wire::evolution::assert_compatible;
+
+#[test]
+fn imported_structs_match_the_schemas_that_they_came_from() {
+    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/released/files/schemas");
+    assert_compatible(folder, &[StockRequest::SCHEMA, StockResponse::SCHEMA]);
+}
+
+#[test]
+fn imported_structs_keep_their_bytes() {
+    let shelf = Shelf { name: "a".into(), rows: None, ..Default::default() };
+    let request = StockRequest { shelves: vec![shelf], reason: "r".into(), ..Default::default() };
+    let bytes = b"\x02\x02a\0\0\xff\xff\xff\xff\x01\0\x02\x02r";
+    assert_eq!(request.to_bytes(1).expect("version 1 has all fields"), &bytes[..]);
+    assert_eq!(StockRequest::from_slice(bytes, 1), Ok(request));
+}
