@@ -16,7 +16,7 @@ use std::io::{self, ErrorKind, Read, Write};
 use std::process::ExitCode;
 
 use examples::colors::Colors;
-use examples::hex;
+use examples::{hex, text};
 use kafka_wire::inspect::{Part, Tree, sample_frame, schema_json};
 use kafka_wire::messages::{EndQuorumEpochRequest, EndQuorumEpochResponse};
 use kafka_wire::{ApiVersion, DecodeOptions, KafkaMessage};
@@ -210,18 +210,12 @@ fn version(text: &str) -> Result<ApiVersion, String> {
 }
 
 /// The bytes of a frame, from hex. `-` reads standard input, in hex or raw.
-fn frame(text: &str) -> Result<Vec<u8>, String> {
-    let hex = |text| hex::read(text).map_err(|error| format!("--frame: {error}"));
-    if text != "-" {
-        return hex(text);
+fn frame(argument: &str) -> Result<Vec<u8>, String> {
+    let hex = |text: &str| hex::read(text).map_err(|error| format!("--frame: {error}"));
+    if argument != "-" {
+        return hex(argument);
     }
     let mut bytes = Vec::new();
     io::stdin().read_to_end(&mut bytes).map_err(|error| format!("standard input: {error}"))?;
-    // Raw bytes start with the frame's size, whose first byte is 0; text contains no such byte.
-    match str::from_utf8(&bytes) {
-        Ok(text) if text.trim_start().starts_with(|char: char| char.is_ascii_hexdigit()) => {
-            hex(text)
-        }
-        _ => Ok(bytes),
-    }
+    text::sniff(&bytes).map_or(Ok(bytes), |text| hex(&text))
 }

@@ -1,10 +1,27 @@
-//! The exit code and the output of a program.
+//! The arguments, the exit code and the output of a program.
 //!
-//! Unlike `println!` and `eprintln!`, these functions do not panic if the reader has closed the pipe.
+//! Unlike `println!` and `eprintln!`, these functions do not panic if the reader has closed the pipe,
+//! and they [escape](crate::escape) what they print.
 
 use std::fmt::Display;
-use std::io::{self, Write as _};
+use std::io::{self, ErrorKind, Write as _};
+use std::path::Path;
 use std::process::ExitCode;
+
+use crate::escape;
+
+/// Parses the arguments of the process. Unlike `Parser::parse`, it exits with 2 if the help cannot be
+/// written.
+#[cfg(feature = "arguments")]
+pub fn parse<Args: clap::Parser>() -> Args {
+    Args::try_parse().unwrap_or_else(|error| {
+        if let Err(error) = written(error.print().and_then(|()| io::stdout().flush())) {
+            complain(&format!("{}: {error}", Args::command().get_name()));
+            std::process::exit(2);
+        }
+        std::process::exit(error.exit_code())
+    })
+}
 
 /// Returns the exit code of the program `name`: 0 for `true`, 1 for `false`, and 2 for an error, which it prints.
 pub fn exit_code(name: &str, result: Result<bool, impl Display>) -> ExitCode {
@@ -19,13 +36,51 @@ pub fn exit_code(name: &str, result: Result<bool, impl Display>) -> ExitCode {
 }
 
 /// Prints lines on standard output; nothing if there are none.
-pub fn say(lines: &str) {
-    if !lines.is_empty() {
-        let _ = writeln!(io::stdout(), "{lines}");
+///
+/// # Errors
+/// Same as [`written`].
+pub fn say(lines: &str) -> io::Result<()> {
+    if lines.is_empty() {
+        return Ok(());
+    }
+    let mut out = io::stdout().lock();
+    written(writeln!(out, "{}", escape::lines(lines)).and_then(|()| out.flush()))
+}
+
+/// Prints lines on standard error.
+pub fn complain(lines: &str) {
+    let _ = writeln!(io::stderr(), "{}", escape::lines(lines));
+}
+
+/// Checks the result of writing and flushing standard output.
+///
+/// # Errors
+/// If the write failed, unless the reader closed the pipe, as `head` does.
+pub fn written(result: io::Result<()>) -> io::Result<()> {
+    match result {
+        Err(error) if error.kind() == ErrorKind::BrokenPipe => Ok(()),
+        result => result.map_err(about(Path::new("standard output"))),
     }
 }
 
-/// Prints a line on standard error.
-pub fn complain(line: &str) {
-    let _ = writeln!(io::stderr(), "{line}");
+/// Returns a function that adds the name of a file to an error.
+pub fn about(path: &Path) -> impl Fn(io::Error) -> io::Error {
+    move |error| {
+        let path = path.to_string_lossy();
+        io::Error::new(error.kind(), format!("{}: {error}", escape::line(&path)))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::io::{Error, ErrorKind};
+
+    use super::written;
+
+    #[test]
+    fn only_a_closed_pipe_is_no_error() {
+        assert!(written(Err(ErrorKind::BrokenPipe.into())).is_ok());
+        let error = written(Err(Error::other("full"))).expect_err("the output is lost");
+        assert_eq!(error.to_string(), "standard output: full");
+    }
 }

@@ -20,7 +20,7 @@ fn main() -> ExitCode {
     let run = || match Arguments::read(lexopt::Parser::from_env())? {
         Some(arguments) => compare(&arguments),
         None => {
-            say(USAGE);
+            say(USAGE).map_err(|error| error.to_string())?;
             Ok(true)
         }
     };
@@ -53,6 +53,7 @@ fn compare(arguments: &Arguments) -> Result<bool, String> {
         Format::Json => say(&report.json()),
         Format::Github => say(&report.github()),
     }
+    .map_err(|error| error.to_string())?;
     for line in accepted.unused(&differences) {
         complain(&format!("evolution: `{line}` matches no change; remove the line"));
     }

@@ -18,7 +18,7 @@ fn main() -> ExitCode {
     let run = || match Arguments::read(lexopt::Parser::from_env())? {
         Some(arguments) => import(&arguments),
         None => {
-            say(USAGE);
+            say(USAGE)?;
             Ok(true)
         }
     };
@@ -51,24 +51,24 @@ fn import(Arguments { folder, options, check, prune, strict, errors }: &Argument
     }
     let left = schemas.left_over(options)?;
     if *check {
-        return Ok(compare(&files, &left));
+        return compare(&files, &left);
     }
     write(&files, if *prune { &[] } else { &left })?;
     if *prune {
         for path in &left {
             output::remove(path)?;
-            say(&format!("{}: removed", path.display()));
+            say(&format!("{}: removed", path.display()))?;
         }
     }
     Ok(true)
 }
 
 /// Prints the differences, and returns whether there are none.
-fn compare(files: &[File], left: &[PathBuf]) -> bool {
+fn compare(files: &[File], left: &[PathBuf]) -> Result<bool> {
     let differing: Vec<_> = files.iter().filter(|file| file.differs()).collect();
-    differing.iter().for_each(|file| say(file.diff().trim_end()));
-    left.iter().for_each(|path| say(&without_schema(path)));
-    differing.is_empty() && left.is_empty()
+    differing.iter().try_for_each(|file| say(file.diff().trim_end()))?;
+    left.iter().try_for_each(|path| say(&without_schema(path)))?;
+    Ok(differing.is_empty() && left.is_empty())
 }
 
 /// Writes the files that differ, and reports what remains to do by hand.
@@ -76,11 +76,11 @@ fn write(files: &[File], left: &[PathBuf]) -> Result<()> {
     let written = output::write(files)?;
     for file in files {
         for docs in &file.lost_docs {
-            say(&format!("{}: docs without a place: {docs}", file.path.display()));
+            say(&format!("{}: docs without a place: {docs}", file.path.display()))?;
         }
     }
-    left.iter().for_each(|path| say(&format!("{}; remove it", without_schema(path))));
-    say(&format!("{written} of {} files written; the others are unchanged", files.len()));
+    left.iter().try_for_each(|path| say(&format!("{}; remove it", without_schema(path))))?;
+    say(&format!("{written} of {} files written; the others are unchanged", files.len()))?;
     Ok(())
 }
 

@@ -1,0 +1,57 @@
+//! Escapes the characters with which a text could control a terminal or reorder what it shows.
+
+use std::borrow::Cow;
+use std::fmt::Write as _;
+
+/// Escapes a value or a single line; newlines are escaped too.
+pub fn line(text: &str) -> Cow<'_, str> {
+    escape(text, &[])
+}
+
+/// Escapes several lines; newlines stay.
+pub fn lines(text: &str) -> Cow<'_, str> {
+    escape(text, &['\n'])
+}
+
+/// Returns the same JSON with more escapes. JSON itself requires them only below U+0020, and allows
+/// the other characters only in strings.
+pub fn json(json: &str) -> Cow<'_, str> {
+    escape(json, &['\n', '\r', '\t'])
+}
+
+/// Writes control characters, bidi marks and line separators as `\u001b`, except those in `kept`.
+fn escape<'t>(text: &'t str, kept: &[char]) -> Cow<'t, str> {
+    let needs_escape = |c: char| {
+        let is_layout = matches!(
+            c,
+            '\u{61c}' | '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}'
+        );
+        (c.is_control() || is_layout) && !kept.contains(&c)
+    };
+    if !text.contains(needs_escape) {
+        return Cow::Borrowed(text);
+    }
+    let mut escaped = String::with_capacity(text.len());
+    for c in text.chars() {
+        match needs_escape(c) {
+            true => _ = write!(escaped, "\\u{:04x}", u32::from(c)),
+            false => escaped.push(c),
+        }
+    }
+    Cow::Owned(escaped)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{json, line, lines};
+
+    #[test]
+    fn controls_and_bidi_marks_are_escaped_and_letters_stay() {
+        assert_eq!(
+            line("\x1b[2J\u{9b}\u{7f}\u{202e}é日\n"),
+            r"\u001b[2J\u009b\u007f\u202eé日\u000a"
+        );
+        assert_eq!(lines("a\r\n\u{2066}b"), "a\\u000d\n\\u2066b");
+        assert_eq!(json("{\r\n\t\"a\": \"\u{200f}\\n\"}"), "{\r\n\t\"a\": \"\\u200f\\n\"}");
+    }
+}

@@ -1,0 +1,30 @@
+//! Shows the progress of long work on standard error, if that is a terminal.
+//!
+//! A bar disappears when it is dropped.
+
+use std::io::{self, IsTerminal as _};
+
+pub use indicatif::ProgressBar;
+use indicatif::{ProgressDrawTarget, ProgressFinish, ProgressStyle};
+
+/// A bar for `total` steps, followed by its message.
+pub fn steps(total: u64) -> ProgressBar {
+    bar(Some(total), "{bar:30} {pos}/{len} {wide_msg}")
+}
+
+/// A bar for a program that prints while it reads `total` bytes. It is hidden if the output goes to
+/// the terminal too, where the two would mix.
+pub fn bytes(total: Option<u64>) -> ProgressBar {
+    match total {
+        _ if io::stdout().is_terminal() => ProgressBar::hidden(),
+        Some(_) => bar(total, "{bar:30} {bytes}/{total_bytes}, {eta} left {wide_msg}"),
+        None => bar(total, "{spinner} {bytes} {wide_msg}"),
+    }
+}
+
+fn bar(total: Option<u64>, template: &str) -> ProgressBar {
+    let style = ProgressStyle::with_template(template).expect("the templates above are valid");
+    ProgressBar::with_draw_target(total, ProgressDrawTarget::stderr())
+        .with_style(style)
+        .with_finish(ProgressFinish::AndClear)
+}
