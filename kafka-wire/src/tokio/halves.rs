@@ -58,6 +58,8 @@ struct Link<S> {
     read_ahead_limit: usize,
     reading: Direction,
     writing: Direction,
+    /// Whether the stream may still hold written bytes in a buffer of its own, as TLS does.
+    unflushed: bool,
     /// Whether the receiving half was dropped, so that frames are discarded.
     unheard: bool,
 }
@@ -89,6 +91,7 @@ pub(super) fn halves<S>(
         read_ahead_limit,
         reading: Direction::Open,
         writing: Direction::Open,
+        unflushed: true,
         unheard: false,
     });
     let shared = Arc::new(Shared { link, wakers: Arc::default() });
@@ -115,7 +118,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin> ReceiveHalf<S> {
             let waker = self.shared.wakers.register(Half::Receive, context);
             let mut link = self.shared.lock();
             let context = &mut Context::from_waker(&waker);
-            if link.out.has_remaining()
+            if link.has_unsent()
                 && let Poll::Ready(written) = link.poll_write(context)
             {
                 if let Err(error) = written {
@@ -143,7 +146,9 @@ impl<S: AsyncRead + AsyncWrite + Unpin> SendHalf<S> {
     ///
     /// They are sent by [`flush`](Self::flush), or while the other half waits for a frame.
     pub fn put<R>(&mut self, put: impl FnOnce(&mut SendBuffer) -> R) -> R {
-        put(&mut self.shared.lock().out)
+        let result = put(&mut self.shared.lock().out);
+        self.shared.wakers.wake_half(Half::Receive);
+        result
     }
 
     /// Writes the buffered frames. While the peer does not read, it reads what the peer sends, for
@@ -190,6 +195,11 @@ impl<S: AsyncRead + AsyncWrite + Unpin> SendHalf<S> {
 }
 
 impl<S: AsyncRead + AsyncWrite + Unpin> Link<S> {
+    /// Whether writing still works and has something to do.
+    fn has_unsent(&self) -> bool {
+        matches!(self.writing, Direction::Open) && (self.out.has_remaining() || self.unflushed)
+    }
+
     /// Writes all buffered frames. An error stays for the sending half.
     fn poll_write(&mut self, context: &mut Context<'_>) -> Poll<io::Result<()>> {
         if !matches!(self.writing, Direction::Open) {
@@ -199,11 +209,13 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Link<S> {
         while self.out.has_remaining() {
             match poll_write_buf(stream.as_mut(), context, &mut self.out)? {
                 Poll::Ready(0) => return Poll::Ready(Err(ErrorKind::WriteZero.into())),
-                Poll::Ready(_) => {}
+                Poll::Ready(_) => self.unflushed = true,
                 Poll::Pending => return Poll::Pending,
             }
         }
-        stream.poll_flush(context)
+        let flushed = stream.poll_flush(context);
+        self.unflushed = flushed.is_pending();
+        flushed
     }
 
     fn poll_next(&mut self, context: &mut Context<'_>) -> Poll<io::Result<Option<Bytes>>> {

@@ -1,6 +1,8 @@
 //! Tests the two halves of a connection: a half that waits also serves the other direction.
 #![allow(clippy::indexing_slicing, clippy::unwrap_used, reason = "tests fail by panicking")]
 
+mod buffered;
+
 use std::future::Future;
 use std::io::ErrorKind;
 use std::pin::{Pin, pin};
