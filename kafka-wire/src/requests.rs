@@ -46,8 +46,6 @@ use bytes::Bytes;
 
 use crate::api_key::ApiKey;
 use crate::codec::Reader;
-#[cfg(feature = "messages")]
-use crate::error_code::ErrorCode;
 use crate::frame::{self, RequestFrame};
 use crate::header::RequestHeader;
 #[cfg(feature = "messages")]
@@ -60,11 +58,15 @@ mod api;
 #[cfg(feature = "messages")]
 mod batched;
 mod error;
+#[cfg(feature = "messages")]
+mod identity;
 mod request_codec;
 mod responder;
 
 pub use api::RequestApi;
 pub use error::{RequestError, RequestErrorKind};
+#[cfg(feature = "messages")]
+pub use identity::{NodeIdentity, check_api_versions};
 #[doc(hidden)]
 pub use request_codec::RequestCodec;
 pub use responder::{Responder, ResponseTo};
@@ -112,22 +114,28 @@ pub trait Requests<'de>: Sized {
     }
 
     /// The response to an ApiVersions request: [`api_versions`](Self::api_versions), or
-    /// `INVALID_REQUEST` if its version is 3 or later and the name or version of the client's
-    /// software is malformed (KIP-511).
+    /// `INVALID_REQUEST` if [`check_api_versions`] finds the request malformed.
     #[cfg(feature = "messages")]
     #[must_use]
     fn answer_api_versions(
         request: &ApiVersionsRequest,
         version: ApiVersion,
     ) -> ApiVersionsResponse {
-        let names = [&request.client_software_name, &request.client_software_version];
-        if version < 3 || names.into_iter().all(|name| is_software_name(name)) {
-            return Self::api_versions();
-        }
-        ApiVersionsResponse {
-            error_code: ErrorCode::INVALID_REQUEST,
-            ..ApiVersionsResponse::default()
-        }
+        check_api_versions(request, version, None)
+            .map_or_else(identity::refusal, |()| Self::api_versions())
+    }
+
+    /// Same as [`answer_api_versions`](Self::answer_api_versions), and `REBOOTSTRAP_REQUIRED` if the
+    /// client expects another cluster or node than `node` (KIP-1242).
+    #[cfg(feature = "messages")]
+    #[must_use]
+    fn answer_api_versions_as(
+        request: &ApiVersionsRequest,
+        version: ApiVersion,
+        node: &NodeIdentity,
+    ) -> ApiVersionsResponse {
+        check_api_versions(request, version, Some(node))
+            .map_or_else(identity::refusal, |()| Self::api_versions())
     }
 
     /// Decodes a whole frame, including its size.
@@ -195,15 +203,6 @@ pub struct Received<R> {
     /// check, so clients get away with it: librdkafka 2.16 has 3 after Metadata when it lists all
     /// topics. A server for real clients ignores them too.
     pub trailing_bytes: usize,
-}
-
-/// Letters and digits, and `-` and `.` between them.
-#[cfg(feature = "messages")]
-fn is_software_name(text: &str) -> bool {
-    let inner = |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'.');
-    let outer = [text.as_bytes().first(), text.as_bytes().last()];
-    outer.into_iter().all(|byte| byte.is_some_and(u8::is_ascii_alphanumeric))
-        && text.bytes().all(inner)
 }
 
 /// Handles a request that no variant holds, from `start` on.

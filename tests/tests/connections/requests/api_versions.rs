@@ -43,6 +43,31 @@ fn a_client_names_its_software_well_or_learns_no_versions() {
     }
 }
 
+/// KIP-1242, with the verdicts of Kafka's broker.
+#[test]
+fn a_client_that_expects_another_node_learns_no_versions() {
+    let node = kafka_wire::requests::NodeIdentity::new("ours", 1);
+    let errors = |cluster_id: Option<&str>, node_id, version| {
+        let request = ApiVersionsRequest {
+            client_software_name: "a".into(),
+            client_software_version: "1".into(),
+            cluster_id: cluster_id.map(Into::into),
+            node_id,
+            ..Default::default()
+        };
+        let known = Request::answer_api_versions_as(&request, version, &node);
+        assert_eq!(known.error_code.is_error(), known.api_keys.is_empty());
+        (known.error_code.0, Request::answer_api_versions(&request, version).error_code.0)
+    };
+    assert_eq!(errors(None, -1, 5), (0, 0));
+    assert_eq!(errors(Some("ours"), 1, 5), (0, 0));
+    assert_eq!(errors(Some("ours"), -1, 5), (42, 42));
+    assert_eq!(errors(None, 1, 5), (42, 42));
+    assert_eq!(errors(Some("ours"), 2, 5), (129, 0));
+    assert_eq!(errors(Some("theirs"), 1, 5), (129, 0));
+    assert_eq!(errors(Some("theirs"), -1, 4), (0, 0));
+}
+
 #[test]
 fn api_versions_is_answered_with_the_ranges() {
     let response = Request::api_versions();
