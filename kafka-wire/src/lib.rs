@@ -82,6 +82,8 @@ pub mod guide;
 mod header;
 #[cfg(feature = "inspect")]
 pub mod inspect;
+#[cfg(feature = "std")]
+mod io_error;
 #[cfg(feature = "json")]
 pub mod json;
 pub mod logs;
@@ -108,6 +110,11 @@ pub mod tokio;
 pub mod values;
 mod version;
 pub mod version_prefixed;
+
+/// The version of `bytes` that this crate uses.
+pub use bytes;
+/// The version of `uuid` that this crate uses.
+pub use uuid;
 
 pub use api_key::ApiKey;
 pub use codec::{

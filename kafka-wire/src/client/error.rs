@@ -37,7 +37,7 @@ pub enum ClientError {
         received: i32,
     },
     /// The connection failed or ended.
-    #[cfg(feature = "tokio")]
+    #[cfg(feature = "std")]
     Io(std::io::Error),
 }
 
@@ -61,7 +61,7 @@ impl fmt::Display for ClientError {
                 f,
                 "response to another request: correlation id {received}; expected {expected}"
             ),
-            #[cfg(feature = "tokio")]
+            #[cfg(feature = "std")]
             Self::Io(error) => error.fmt(f),
         }
     }
@@ -70,7 +70,7 @@ impl fmt::Display for ClientError {
 impl core::error::Error for ClientError {
     fn source(&self) -> Option<&(dyn core::error::Error + 'static)> {
         match self {
-            #[cfg(feature = "tokio")]
+            #[cfg(feature = "std")]
             Self::Io(error) => error.source(),
             _ => None,
         }
@@ -98,7 +98,7 @@ impl From<DecodeError> for ClientError {
     }
 }
 
-#[cfg(feature = "tokio")]
+#[cfg(feature = "std")]
 impl From<std::io::Error> for ClientError {
     fn from(error: std::io::Error) -> Self {
         Self::Io(error)

@@ -106,6 +106,14 @@ impl From<String> for KafkaString {
     }
 }
 
+impl core::str::FromStr for KafkaString {
+    type Err = core::convert::Infallible;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        Ok(text.into())
+    }
+}
+
 impl From<KafkaString> for String {
     fn from(text: KafkaString) -> Self {
         text.0.into()

@@ -8,6 +8,7 @@ mod client_identity;
 mod counting;
 mod frames;
 mod halves;
+mod io_errors;
 mod pairing;
 mod refusals;
 mod rename;

@@ -1,0 +1,83 @@
+//! Converts this crate's errors into `io::Error`, so that `?` works beside a socket.
+//!
+//! The `io::Error` holds the original error: `get_ref` and `downcast` return it.
+
+use std::io::{self, ErrorKind};
+
+use crate::client::ClientError;
+use crate::error::{DecodeError, DecodeErrorKind, EncodeError};
+use crate::pairing::PairingError;
+use crate::requests::{RequestError, RequestErrorKind};
+#[cfg(feature = "messages")]
+use crate::sasl::SaslError;
+
+/// `UnexpectedEof` if the bytes end inside a value, otherwise `InvalidData`.
+impl From<DecodeError> for io::Error {
+    fn from(error: DecodeError) -> Self {
+        let kind = match error.kind() {
+            DecodeErrorKind::UnexpectedEnd { .. } => ErrorKind::UnexpectedEof,
+            _ => ErrorKind::InvalidData,
+        };
+        Self::new(kind, error)
+    }
+}
+
+/// `InvalidInput`.
+impl From<EncodeError> for io::Error {
+    fn from(error: EncodeError) -> Self {
+        Self::new(ErrorKind::InvalidInput, error)
+    }
+}
+
+/// `Unsupported` for an unknown API or version. A malformed request is `InvalidData`, even if it is
+/// too short, because its frame has arrived whole.
+impl From<RequestError> for io::Error {
+    fn from(error: RequestError) -> Self {
+        let kind = match error.kind() {
+            RequestErrorKind::Broken(_) => ErrorKind::InvalidData,
+            _ => ErrorKind::Unsupported,
+        };
+        Self::new(kind, error)
+    }
+}
+
+/// `InvalidData`.
+impl From<PairingError> for io::Error {
+    fn from(error: PairingError) -> Self {
+        Self::new(ErrorKind::InvalidData, error)
+    }
+}
+
+/// The connection's own error; otherwise `InvalidInput` for a request that cannot be encoded,
+/// `Unsupported` without a common version, `InvalidData` for a wrong response, and `Other` if the
+/// server refuses ApiVersions.
+impl From<ClientError> for io::Error {
+    fn from(error: ClientError) -> Self {
+        let kind = match error {
+            ClientError::Io(error) => return error,
+            ClientError::Encode(_) => ErrorKind::InvalidInput,
+            ClientError::NotSupported { .. } => ErrorKind::Unsupported,
+            ClientError::Decode(_)
+            | ClientError::Pairing(_)
+            | ClientError::CorrelationId { .. } => ErrorKind::InvalidData,
+            ClientError::Refused(_) => ErrorKind::Other,
+        };
+        Self::new(kind, error)
+    }
+}
+
+/// `PermissionDenied` if the peer is not admitted, `InvalidData` if it breaks the protocol, and
+/// `InvalidInput` for a wrong call. A [`ClientError`] converts as it does alone.
+#[cfg(feature = "messages")]
+impl From<SaslError> for io::Error {
+    fn from(error: SaslError) -> Self {
+        let kind = match error {
+            SaslError::Client(error) => return error.into(),
+            SaslError::Encode(_) | SaslError::WrongState(_) => ErrorKind::InvalidInput,
+            SaslError::Decode(_) | SaslError::FrameTooLarge { .. } => ErrorKind::InvalidData,
+            SaslError::UnsupportedVersion { .. } => ErrorKind::Unsupported,
+            _ => ErrorKind::PermissionDenied,
+        };
+        Self::new(kind, error)
+    }
+}
