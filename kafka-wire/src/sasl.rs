@@ -1,8 +1,11 @@
 //! The states of SASL: what a connection may carry before, during and after authentication.
 //!
-//! [`Server`] and [`Client`] enforce the order of Kafka's protocol. You implement the mechanism:
-//! [`ServerMechanism`] or [`ClientMechanism`]. Both are sans-I/O. After an error, send what is in
-//! the buffer and close the connection.
+//! [`Server`] and [`Client`] enforce the order of Kafka's protocol. Both are sans-I/O. After an
+//! error, send what is in the buffer and close the connection.
+//!
+//! The feature `sasl-mechanisms` has PLAIN, SCRAM-SHA-256 and SCRAM-SHA-512: `Passwords` for a
+//! server and `Login` for a client. For another mechanism, implement [`ServerMechanism`] or
+//! [`ClientMechanism`].
 //!
 //! - Before authentication, a client may send only ApiVersions, SaslHandshake and SaslAuthenticate.
 //! - After SaslHandshake version 0 come raw tokens: a size and the token, without header or message
@@ -11,7 +14,7 @@
 //!   connection, with the same mechanism and as the same principal (KIP-368), at most once a
 //!   second.
 //!
-//! PLAIN, on both sides (RFC 4616):
+//! A mechanism of your own, here a bare PLAIN (RFC 4616), on both sides:
 //!
 //! ```
 //! use bytes::{Buf, Bytes};
@@ -100,11 +103,18 @@
 mod client;
 mod error;
 mod mechanism;
+#[cfg(feature = "sasl-mechanisms")]
+mod password;
 mod server;
 
 pub use client::{Client, Progress};
 pub use error::SaslError;
 pub use mechanism::{ClientMechanism, Mechanisms, Rejected, ServerMechanism, ServerStep};
+#[cfg(feature = "sasl-mechanisms")]
+pub use password::{
+    Credentials, Login, PasswordMechanism, Passwords, ScramCredential, ScramHash, UnknownMechanism,
+    Users,
+};
 pub use server::{Server, ServerEvent, Session};
 
 /// The largest frame that a [`Server`] accepts before authentication, without its size prefix: 512

@@ -2,6 +2,7 @@
 #![allow(clippy::indexing_slicing, clippy::unwrap_used, reason = "tests fail by panicking")]
 
 mod mechanisms;
+mod passwords;
 mod properties;
 mod sessions;
 

@@ -1,0 +1,136 @@
+//! What a server knows about its users.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use super::hash::{ScramHash, random_text};
+use crate::codec::SecretBytes;
+use crate::messages::UserScramCredentialRecord;
+
+/// The source of a server's credentials, in the form that Kafka stores: the password for PLAIN, and
+/// derived keys for SCRAM.
+///
+/// The methods run while a frame is handled, so answer from memory. Take as long for an unknown
+/// user as for a known one.
+pub trait Credentials: Send + Sync + 'static {
+    /// The user's password for PLAIN; `None` if the user cannot log in that way.
+    fn password(&self, user: &str) -> Option<SecretBytes>;
+
+    /// The user's credential for SCRAM with `hash`; `None` if the user cannot log in that way.
+    fn scram(&self, user: &str, hash: ScramHash) -> Option<ScramCredential>;
+}
+
+impl<C: Credentials + ?Sized> Credentials for Arc<C> {
+    fn password(&self, user: &str) -> Option<SecretBytes> {
+        (**self).password(user)
+    }
+
+    fn scram(&self, user: &str, hash: ScramHash) -> Option<ScramCredential> {
+        (**self).scram(user, hash)
+    }
+}
+
+/// What a server stores in place of a password, for one hash (RFC 5802). It has the fields of
+/// Kafka's [`UserScramCredentialRecord`], and converts from it.
+#[derive(Debug, Clone)]
+pub struct ScramCredential {
+    /// The salt with which the password was hashed.
+    pub salt: SecretBytes,
+    /// The hash of the client key, by which the server checks the client's proof.
+    pub stored_key: SecretBytes,
+    /// The key with which the server proves itself to the client.
+    pub server_key: SecretBytes,
+    /// The iterations of the hash over the password. Kafka allows 4096 to 16384.
+    pub iterations: u32,
+}
+
+impl ScramCredential {
+    /// Kafka's default number of iterations, which is also the least that it allows.
+    pub const DEFAULT_ITERATIONS: u32 = 4096;
+
+    /// Derives the credential of a password, with a random salt and the default iterations.
+    ///
+    /// # Panics
+    /// If the operating system has no random numbers.
+    #[must_use]
+    pub fn new(hash: ScramHash, password: &str) -> Self {
+        let (salt, iterations) = (random_text().into_bytes(), Self::DEFAULT_ITERATIONS);
+        let salted_password = hash.salted_password(password, &salt, iterations);
+        Self::from_salted_password(hash, &salted_password, &salt, iterations)
+    }
+
+    /// Derives the credential from the fields of an AlterUserScramCredentials request.
+    #[must_use]
+    pub fn from_salted_password(
+        hash: ScramHash,
+        salted_password: &[u8],
+        salt: &[u8],
+        iterations: u32,
+    ) -> Self {
+        Self {
+            salt: salt.to_vec().into(),
+            stored_key: hash.digest(&hash.client_key(salted_password)).into(),
+            server_key: hash.hmac(salted_password, b"Server Key").into(),
+            iterations,
+        }
+    }
+}
+
+impl From<&UserScramCredentialRecord> for ScramCredential {
+    fn from(record: &UserScramCredentialRecord) -> Self {
+        Self {
+            salt: record.salt.clone(),
+            stored_key: record.stored_key.clone(),
+            server_key: record.server_key.clone(),
+            iterations: record.iterations.try_into().unwrap_or(0),
+        }
+    }
+}
+
+/// A fixed set of users in memory. Each can log in with every mechanism.
+#[derive(Debug, Clone, Default)]
+pub struct Users(BTreeMap<String, User>);
+
+#[derive(Debug, Clone)]
+struct User {
+    password: SecretBytes,
+    sha256: ScramCredential,
+    sha512: ScramCredential,
+}
+
+impl Users {
+    /// Creates a set without users.
+    #[must_use]
+    pub fn new() -> Self {
+        Self::default()
+    }
+
+    /// Adds a user, or replaces a user's password. This derives the keys for SCRAM, which is slow
+    /// on purpose.
+    ///
+    /// # Panics
+    /// If the operating system has no random numbers.
+    #[must_use]
+    pub fn with(mut self, user: &str, password: &str) -> Self {
+        let credentials = User {
+            password: password.as_bytes().to_vec().into(),
+            sha256: ScramCredential::new(ScramHash::Sha256, password),
+            sha512: ScramCredential::new(ScramHash::Sha512, password),
+        };
+        self.0.insert(user.into(), credentials);
+        self
+    }
+}
+
+impl Credentials for Users {
+    fn password(&self, user: &str) -> Option<SecretBytes> {
+        self.0.get(user).map(|user| user.password.clone())
+    }
+
+    fn scram(&self, user: &str, hash: ScramHash) -> Option<ScramCredential> {
+        self.0.get(user).map(|user| match hash {
+            ScramHash::Sha256 => user.sha256.clone(),
+            ScramHash::Sha512 => user.sha512.clone(),
+        })
+    }
+}

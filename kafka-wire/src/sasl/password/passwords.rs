@@ -1,0 +1,154 @@
+//! The server's side of PLAIN and SCRAM.
+
+use std::sync::Arc;
+use std::time::Duration;
+use std::{fmt, mem};
+
+use super::hash::{random_text, text_of};
+use super::scram::{Challenged, ClientFirst};
+use super::{Credentials, PasswordMechanism, ScramCredential, ScramHash, plain};
+use crate::codec::KafkaString;
+use crate::sasl::{Mechanisms, Rejected, ServerMechanism, ServerStep};
+
+/// PLAIN, SCRAM-SHA-256 and SCRAM-SHA-512 for a server. The principal is the user's name.
+///
+/// ```
+/// use std::time::Duration;
+/// use kafka_wire::sasl::{PasswordMechanism, Passwords, Server, Users};
+///
+/// let passwords = Passwords::new(Users::new().with("alice", "secret"))
+///     .with_mechanisms([PasswordMechanism::SCRAM_SHA_512])
+///     .with_session_lifetime(Duration::from_secs(3600));
+/// let connection = Server::new(passwords.clone()); // one for each connection
+/// assert!(connection.session().is_none());
+/// ```
+///
+/// Passwords and proofs are compared in constant time. An unknown user gets the same answers as a
+/// wrong password: SCRAM challenges that user with a [decoy](Self::with_decoys). Delegation tokens
+/// are refused, and so is a SCRAM message of more than 4096 bytes.
+#[derive(Clone)]
+pub struct Passwords {
+    credentials: Arc<dyn Credentials>,
+    mechanisms: Arc<[PasswordMechanism]>,
+    lifetime_ms: Option<u64>,
+    decoy_secret: Arc<[u8]>,
+    decoy_iterations: u32,
+}
+
+impl Passwords {
+    /// Offers all three mechanisms, with sessions that never end.
+    ///
+    /// # Panics
+    /// If the operating system has no random numbers.
+    #[must_use]
+    pub fn new(credentials: impl Credentials) -> Self {
+        Self {
+            credentials: Arc::new(credentials),
+            mechanisms: PasswordMechanism::ALL.into(),
+            lifetime_ms: None,
+            decoy_secret: random_text().as_bytes().into(),
+            decoy_iterations: ScramCredential::DEFAULT_ITERATIONS,
+        }
+    }
+
+    /// Offers only these mechanisms, like Kafka's `sasl.enabled.mechanisms`.
+    #[must_use]
+    pub fn with_mechanisms(self, mechanisms: impl IntoIterator<Item = PasswordMechanism>) -> Self {
+        Self { mechanisms: mechanisms.into_iter().collect(), ..self }
+    }
+
+    /// Ends a session after `lifetime` unless the client authenticates again, like Kafka's
+    /// `connections.max.reauth.ms`. As there, zero means never.
+    #[must_use]
+    pub fn with_session_lifetime(self, lifetime: Duration) -> Self {
+        let ms = u64::try_from(lifetime.as_nanos().div_ceil(1_000_000)).unwrap_or(u64::MAX);
+        Self { lifetime_ms: (ms > 0).then_some(ms), ..self }
+    }
+
+    /// Sets what SCRAM shows to unknown users: a salt that is derived from `secret` and the name,
+    /// and `iterations`. The defaults are a random secret and 4096.
+    ///
+    /// If your credentials outlive the process or serve several nodes, use one secret for all of
+    /// them. Otherwise a client can tell unknown users by their changing salts.
+    #[must_use]
+    pub fn with_decoys(self, secret: &[u8], iterations: u32) -> Self {
+        Self { decoy_secret: secret.into(), decoy_iterations: iterations, ..self }
+    }
+
+    fn decoy(&self, user: &str, hash: ScramHash) -> ScramCredential {
+        let random = hash.hmac(&self.decoy_secret, user.as_bytes());
+        ScramCredential {
+            salt: text_of(&random).into_bytes().into(),
+            stored_key: random.clone().into(),
+            server_key: random.into(),
+            iterations: self.decoy_iterations,
+        }
+    }
+
+    fn admit(&self, user: &str) -> ServerStep {
+        match self.lifetime_ms {
+            Some(lifetime_ms) => ServerStep::done(user).with_lifetime_ms(lifetime_ms),
+            None => ServerStep::done(user),
+        }
+    }
+}
+
+/// Leaves out the credentials and the secret.
+impl fmt::Debug for Passwords {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Passwords")
+            .field("mechanisms", &self.mechanisms)
+            .field("lifetime_ms", &self.lifetime_ms)
+            .finish_non_exhaustive()
+    }
+}
+
+impl Mechanisms for Passwords {
+    type Mechanism = Box<dyn ServerMechanism + Send>;
+
+    fn names(&self) -> Vec<KafkaString> {
+        self.mechanisms.iter().map(|mechanism| mechanism.name().into()).collect()
+    }
+
+    fn start(&self, name: &str) -> Option<Self::Mechanism> {
+        let mechanism = self.mechanisms.iter().find(|mechanism| mechanism.name() == name)?;
+        Some(Box::new(Exchange { passwords: self.clone(), state: State::First(*mechanism) }))
+    }
+}
+
+struct Exchange {
+    passwords: Passwords,
+    state: State,
+}
+
+enum State {
+    First(PasswordMechanism),
+    Proof(Box<Challenged>),
+    /// The client was admitted or rejected. It gets no second attempt.
+    Ended,
+}
+
+impl ServerMechanism for Exchange {
+    fn step(&mut self, token: &[u8]) -> Result<ServerStep, Rejected> {
+        let passwords = &self.passwords;
+        match mem::replace(&mut self.state, State::Ended) {
+            State::First(PasswordMechanism::Plain) => {
+                Ok(passwords.admit(plain::verify(token, &*passwords.credentials)?))
+            }
+            State::First(PasswordMechanism::Scram(hash)) => {
+                let first = ClientFirst::parse(token)?;
+                // Computed for known users too, so that both take equally long.
+                let decoy = passwords.decoy(&first.user, hash);
+                let credential = passwords.credentials.scram(&first.user, hash);
+                let (message, challenged) = first.challenge(hash, credential, decoy);
+                self.state = State::Proof(Box::new(challenged));
+                Ok(ServerStep::next(message))
+            }
+            State::Proof(challenged) => {
+                let (user, message) = challenged.verify(token)?;
+                Ok(passwords.admit(&user).with_token(message))
+            }
+            State::Ended => Err(Rejected::new("the exchange has ended")),
+        }
+    }
+}

@@ -1,0 +1,38 @@
+//! PLAIN (RFC 4616): one token with an identity to act as, a user and a password.
+
+use subtle::ConstantTimeEq;
+
+use super::{Credentials, ScramHash, check_identity, wrong_credentials};
+use crate::sasl::Rejected;
+
+/// The client's token.
+pub(super) fn token(user: &str, password: &str) -> Result<String, Rejected> {
+    match user.contains('\0') || password.contains('\0') {
+        true => Err(Rejected::new("PLAIN cannot carry a NUL in a user or password")),
+        false => Ok(format!("\0{user}\0{password}")),
+    }
+}
+
+/// Returns the user of a token that has the right password.
+pub(super) fn verify<'t>(
+    token: &'t [u8],
+    credentials: &dyn Credentials,
+) -> Result<&'t str, Rejected> {
+    let malformed = || Rejected::new("malformed PLAIN token; expected identity, user and password");
+    let mut parts = str::from_utf8(token).map_err(|_| malformed())?.split('\0');
+    let (Some(identity), Some(user), Some(password), None) =
+        (parts.next(), parts.next(), parts.next(), parts.next())
+    else {
+        return Err(malformed());
+    };
+    if user.is_empty() || password.is_empty() {
+        return Err(malformed());
+    }
+    check_identity(identity, user)?;
+    // An unknown user has the empty password, which no token has. Comparing digests hides the
+    // password's length.
+    let stored = credentials.password(user).unwrap_or_default();
+    let [stored, given] =
+        [stored.expose(), password.as_bytes()].map(|bytes| ScramHash::Sha256.digest(bytes));
+    bool::from(stored.ct_eq(&given)).then_some(user).ok_or_else(wrong_credentials)
+}
