@@ -38,4 +38,4 @@ pub use embedded::Embedded;
 pub use form::Form;
 pub use guess::{Guess, guess};
 pub use inside::{Context, Inside, What, inside};
-pub use secret::is_secret;
+pub use secret::{Secrets, carries_secrets, is_secret, is_secret_config};

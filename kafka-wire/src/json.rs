@@ -69,6 +69,8 @@ pub use error::{Error, ErrorKind};
 #[cfg(feature = "messages")]
 pub use log_record::{LogRecordJson, control_record, log_record};
 pub use read::read;
+#[cfg(feature = "explain")]
+pub(crate) use scalar::key;
 pub use unknown_tagged_fields::UnknownTaggedField;
 pub use write::write;
 

@@ -1,11 +1,36 @@
-//! Fields that hold secrets.
+//! Decides what is secret.
 
-use crate::schema::{FieldSchema, FieldType};
+use alloc::vec::Vec;
+use core::ops::Range;
 
-/// Whether a field holds one of Kafka's secrets: a SASL token, the HMAC of a delegation token, or a SCRAM
-/// credential. Show its length instead of its bytes.
+use crate::api_key::ApiKey;
+use crate::frame::SIZE_LENGTH;
+use crate::inspect::{Content, Node, Tree};
+use crate::messages::{request_schema, response_schema};
+use crate::schema::{FieldSchema, FieldType, MessageSchema, StructSchema};
+use crate::version::ApiVersion;
+
+#[cfg(feature = "json")]
+mod json;
+mod search;
+
+use search::Search;
+
+/// A config is secret if its name contains one of these words.
+const SECRET_WORDS: [&str; 3] = ["password", "secret", "jaas"];
+/// Kafka's other configs of type password. A listener's or a provider's prefix may precede them.
+const PASSWORD_CONFIGS: [&str; 5] = [
+    "delegation.token.master.key",
+    "sasl.oauthbearer.assertion.private.key.passphrase",
+    "ssl.keystore.certificate.chain",
+    "ssl.keystore.key",
+    "ssl.truststore.certificates",
+];
+
+/// Whether a field always holds a secret: a SASL token, the HMAC of a delegation token, or a SCRAM
+/// credential.
 ///
-/// Configs and records can also contain secrets, but nothing distinguishes these from other values.
+/// Whether a config's value is secret depends on other fields; [`Secrets`] finds both kinds.
 #[must_use]
 pub fn is_secret(field: &FieldSchema) -> bool {
     matches!(field.ty, FieldType::Bytes)
@@ -13,4 +38,216 @@ pub fn is_secret(field: &FieldSchema) -> bool {
             field.name,
             "auth_bytes" | "hmac" | "salt" | "salted_password" | "stored_key" | "server_key"
         )
+}
+
+/// Whether the value of the config `name` is secret: Kafka gives it the type password, or the name
+/// contains `password`, `secret` or `jaas` in any case.
+#[must_use]
+pub fn is_secret_config(name: &str) -> bool {
+    let name = name.to_ascii_lowercase();
+    SECRET_WORDS.iter().any(|word| name.contains(word))
+        || PASSWORD_CONFIGS.iter().any(|config| name.trim_end().ends_with(config))
+}
+
+/// Whether a message can hold a secret: in a field, a config, an enveloped message or a snapshot of the
+/// metadata log.
+#[must_use]
+pub fn carries_secrets(schema: &MessageSchema) -> bool {
+    fn carries(schema: &StructSchema) -> bool {
+        is_config(schema)
+            || schema.fields.iter().any(|field| {
+                is_secret(field)
+                    || matches!(field.name, "request_data" | "response_data" | "unaligned_records")
+                    || field.ty.nested().is_some_and(carries)
+            })
+    }
+    carries(&schema.root)
+}
+
+/// Whether a struct is a config: a name and a value, both text.
+fn is_config(schema: &StructSchema) -> bool {
+    let has = |name| {
+        schema.fields.iter().any(|field| field.name == name && field.ty == FieldType::String)
+    };
+    has("value") && (has("name") || has("key"))
+}
+
+/// The places of the secrets in some bytes. The default has none.
+///
+/// Secrets are SASL tokens, the HMACs of delegation tokens, SCRAM salts and keys, and the values of
+/// configs that are marked sensitive, have the type password or have [such a name](is_secret_config).
+/// Bytes that do not decode count as secret if they [may hold one](carries_secrets).
+///
+/// ```
+/// use kafka_wire::explain::Secrets;
+/// use kafka_wire::inspect::Tree;
+/// use kafka_wire::messages::ConfigRecord;
+/// use kafka_wire::{DecodeOptions, KafkaMessage};
+///
+/// let (name, value) = ("ssl.key.password".into(), Some("hunter2".into()));
+/// let bytes = ConfigRecord { name, value, ..Default::default() }.to_bytes(0)?;
+/// let tree = Tree::body(ConfigRecord::SCHEMA, &bytes, 0, &DecodeOptions::new());
+/// let secrets = Secrets::in_tree(&tree, None, None);
+/// assert_eq!(&bytes[secrets.ranges()[0].clone()], b"hunter2");
+/// assert!(secrets.mask(&bytes).ends_with(b"password\x08\0\0\0\0\0\0\0\0"));
+/// # Ok::<(), kafka_wire::EncodeError>(())
+/// ```
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Secrets {
+    ranges: Vec<Range<usize>>,
+}
+
+impl Secrets {
+    /// The text that stands for a secret in JSON.
+    pub const HIDDEN: &'static str = "(hidden)";
+
+    /// Finds the secrets in the bytes of a tree, including those in Envelopes and in records.
+    ///
+    /// If a compressed batch holds a secret, all its compressed bytes are secret. If a message that can
+    /// hold one does not decode, its body is secret from the first string on, because a wrong length
+    /// moves a secret into any later field.
+    ///
+    /// `log` is the topic of the records, if the message does not name it. For the response to an
+    /// Envelope, `enveloped` is the request inside; without it, the whole response inside is secret.
+    #[must_use]
+    pub fn in_tree(
+        tree: &Tree<'_>,
+        log: Option<&str>,
+        enveloped: Option<(ApiKey, ApiVersion)>,
+    ) -> Self {
+        let mut search = Search::default();
+        search.tree(tree, 0, log, enveloped);
+        Self::new(search.ranges)
+    }
+
+    /// Finds the secrets in the value of a record of the topic `log`.
+    ///
+    /// Kafka's own records are recognized whatever the topic, because files get copied. In the metadata
+    /// log, a record of an unknown type is secret.
+    #[must_use]
+    pub fn in_record(log: Option<&str>, key: Option<&[u8]>, value: &[u8]) -> Self {
+        let mut search = Search::default();
+        search.record(log, key, value, 0);
+        Self::new(search.ranges)
+    }
+
+    /// Same as [`in_record`](Self::in_record) for a record in a batch with a wrong checksum. The damage
+    /// may be in a record's type or a config's name, so a value of the metadata log is secret as a whole.
+    #[must_use]
+    pub fn in_damaged_record(log: Option<&str>, key: Option<&[u8]>, value: &[u8]) -> Self {
+        match search::may_hold_records(log, value) {
+            true => Self::new(core::iter::once(0..value.len()).collect()),
+            false => Self::in_record(log, key, value),
+        }
+    }
+
+    /// Finds what may be secret in a frame that has no tree. `frame` begins with the size prefix.
+    ///
+    /// Without an `api`, the frame may be a raw SASL token, so all after the size is secret.
+    #[must_use]
+    pub fn in_undecoded(frame: &[u8], api: Option<ApiKey>) -> Self {
+        let start = match api {
+            None => SIZE_LENGTH,
+            Some(key) => {
+                let schemas = [request_schema(key), response_schema(key)];
+                let carries = schemas.into_iter().any(|schema| schema.is_none_or(carries_secrets));
+                if !carries && !(key == ApiKey::FETCH && search::may_hold_records(None, frame)) {
+                    return Self::default();
+                }
+                // A request's key and version, or a response's correlation id.
+                SIZE_LENGTH + 4
+            }
+        };
+        Self::new(core::iter::once(start..frame.len()).collect())
+    }
+
+    fn new(mut ranges: Vec<Range<usize>>) -> Self {
+        ranges.retain(|range| !range.is_empty());
+        ranges.sort_unstable_by_key(|range| range.start);
+        ranges.dedup_by(|next, kept| {
+            let joins = next.start <= kept.end;
+            if joins {
+                kept.end = kept.end.max(next.end);
+            }
+            joins
+        });
+        Self { ranges }
+    }
+
+    /// The secret bytes, as ascending ranges without overlap.
+    #[must_use]
+    pub fn ranges(&self) -> &[Range<usize>] {
+        &self.ranges
+    }
+
+    /// Whether nothing is secret.
+    #[must_use]
+    pub fn is_empty(&self) -> bool {
+        self.ranges.is_empty()
+    }
+
+    /// Whether the byte at `offset` is secret.
+    #[must_use]
+    pub fn contains(&self, offset: usize) -> bool {
+        self.overlaps(offset..offset.saturating_add(1))
+    }
+
+    /// Whether a row's value has a secret byte. Structs and arrays have no value of their own.
+    #[must_use]
+    pub fn hides(&self, node: &Node<'_>) -> bool {
+        self.overlaps(value_range(node))
+    }
+
+    fn overlaps(&self, range: Range<usize>) -> bool {
+        let first = self.ranges.partition_point(|secret| secret.end <= range.start);
+        !range.is_empty() && self.ranges.get(first).is_some_and(|secret| secret.start < range.end)
+    }
+
+    /// Copies `bytes`, with zeros for the secrets.
+    #[must_use]
+    pub fn mask(&self, bytes: &[u8]) -> Vec<u8> {
+        let mut masked = bytes.to_vec();
+        for range in &self.ranges {
+            let end = range.end.min(bytes.len());
+            masked.get_mut(range.start..end).unwrap_or_default().fill(0);
+        }
+        masked
+    }
+
+    /// Copies a tree, with zeros for the secrets. `masked` is the [mask](Self::mask) of the tree's bytes.
+    ///
+    /// The rows, the error and the checksums stay those of the original bytes.
+    #[must_use]
+    pub fn mask_tree<'m>(&self, tree: &Tree<'_>, masked: &'m [u8]) -> Tree<'m> {
+        tree.map_contents(masked, |node| {
+            let bytes = masked.get(value_range(node)).unwrap_or_default();
+            let shown = !self.hides(node);
+            match node.content() {
+                Content::Text(_) => Content::Text(core::str::from_utf8(bytes).unwrap_or_default()),
+                Content::Bytes(_) => Content::Bytes(bytes),
+                Content::Bool(value) => Content::Bool(shown && value),
+                Content::Int(value) => Content::Int(if shown { value } else { 0 }),
+                Content::Float(value) => Content::Float(if shown { value } else { 0.0 }),
+                Content::Uuid(value) => {
+                    Content::Uuid(if shown { value } else { uuid::Uuid::nil() })
+                }
+                Content::Array(count) => Content::Array(count),
+                Content::Null => Content::Null,
+                Content::Rows => Content::Rows,
+                Content::Struct => Content::Struct,
+            }
+        })
+    }
+}
+
+/// The bytes of a row's value, without a length prefix.
+fn value_range(node: &Node<'_>) -> Range<usize> {
+    let length = match node.content() {
+        Content::Text(text) => text.len(),
+        Content::Bytes(bytes) => bytes.len(),
+        Content::Bool(_) | Content::Int(_) | Content::Float(_) | Content::Uuid(_) => node.size(),
+        Content::Rows | Content::Null | Content::Array(_) | Content::Struct => 0,
+    };
+    let end = node.offset() + node.size();
+    end.saturating_sub(length)..end
 }

@@ -185,6 +185,21 @@ impl<'a> Tree<'a> {
         self.error.as_ref().map(|(_, depth)| *depth)
     }
 
+    /// The same rows and error over other bytes of the same length.
+    #[cfg(feature = "explain")]
+    pub(crate) fn map_contents<'b>(
+        &self,
+        bytes: &'b [u8],
+        content: impl Fn(&Node<'a>) -> Content<'b>,
+    ) -> Tree<'b> {
+        let nodes = self.nodes.iter().map(|node| {
+            let Node { depth, part, compact, offset, size, role, .. } = *node;
+            Node { depth, part, compact, offset, size, role, content: content(node) }
+        });
+        let Self { schema, version, read, .. } = *self;
+        Tree { schema, version, bytes, nodes: nodes.collect(), read, error: self.error.clone() }
+    }
+
     /// Builds the rows below a row for all bytes, and returns the error that ended them.
     fn walk(
         purpose: Purpose,

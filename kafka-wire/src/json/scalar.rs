@@ -21,7 +21,7 @@ const UUID: GeneralPurpose =
 const SHOWN: usize = 40;
 
 /// The key of a field: the schema's name with a lower-case first letter.
-pub(super) fn key(field: &FieldSchema) -> String {
+pub(crate) fn key(field: &FieldSchema) -> String {
     let mut key = String::from(field.schema_name);
     if let Some(first) = key.get_mut(..1) {
         first.make_ascii_lowercase();

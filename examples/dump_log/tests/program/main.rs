@@ -1,5 +1,7 @@
 //! Runs the program on files that the tests write.
 
+mod what_is_secret;
+
 use std::fs;
 use std::io::Write as _;
 use std::path::{Path, PathBuf};

@@ -1,0 +1,213 @@
+//! Tests the library's decision what is secret, which all programs share.
+
+use bytes::Bytes;
+use kafka_wire::explain::{Secrets, carries_secrets, is_secret_config};
+use kafka_wire::frame::encode_request;
+use kafka_wire::inspect::{Content, Role, Tree};
+use kafka_wire::logs::{CLUSTER_METADATA, CLUSTER_METADATA_ID};
+use kafka_wire::messages::describe_configs::{
+    DescribeConfigsResourceResult, DescribeConfigsResult, DescribeConfigsSynonym,
+};
+use kafka_wire::messages::fetch::{FetchableTopicResponse, PartitionData};
+use kafka_wire::messages::{
+    ConfigRecord, CreateTopicsRequest, DescribeConfigsResponse, EnvelopeRequest, FetchResponse,
+    MetadataRequest, SaslAuthenticateRequest, create_topics,
+};
+use kafka_wire::records::{BatchOptions, Compression, RecordBatchBuilder};
+use kafka_wire::{
+    ApiKey, Codec, DecodeOptions, KafkaMessage, Request, RequestHeader, json, metadata_record,
+};
+use serde_json::Value;
+
+const OPTIONS: DecodeOptions = DecodeOptions::new();
+const SECRET: &str = "QZXJ-QZXJ-QZXJ";
+
+fn shows(bytes: &[u8], text: &str) -> bool {
+    bytes.windows(text.len()).any(|window| window == text.as_bytes())
+}
+
+/// The bytes that may be printed, after checking that the masked tree has no more than these.
+fn shown(tree: &Tree<'_>, log: Option<&str>) -> Vec<u8> {
+    let secrets = Secrets::in_tree(tree, log, None);
+    let masked = secrets.mask(tree.bytes());
+    let copy = secrets.mask_tree(tree, &masked);
+    assert_eq!((copy.nodes().len(), copy.error()), (tree.nodes().len(), tree.error()));
+    for node in copy.nodes() {
+        let value = match node.content() {
+            Content::Text(text) => text.as_bytes(),
+            Content::Bytes(bytes) => bytes,
+            _ => continue,
+        };
+        assert!(
+            masked
+                .get(node.offset()..node.offset() + node.size())
+                .expect("inside")
+                .ends_with(value)
+        );
+    }
+    masked
+}
+
+fn frame<M: Request + for<'de> Codec<'de>>(request: &M, version: i16) -> Vec<u8> {
+    let header = RequestHeader {
+        request_api_key: M::API_KEY,
+        request_api_version: version,
+        client_id: Some("admin".into()),
+        ..Default::default()
+    };
+    let mut bytes = Vec::new();
+    encode_request(&header, request, &mut bytes).expect("a frame");
+    bytes
+}
+
+fn create_topics() -> CreateTopicsRequest {
+    let config = |name: &str, value: &str| create_topics::CreatableTopicConfig {
+        name: name.into(),
+        value: Some(value.into()),
+        ..Default::default()
+    };
+    let topic = create_topics::CreatableTopic {
+        name: "secret-plans".into(),
+        configs: vec![config("cleanup.policy", "compact"), config("sasl.jaas.config", SECRET)],
+        ..Default::default()
+    };
+    CreateTopicsRequest { topics: vec![topic], ..Default::default() }
+}
+
+fn hidden_json(tree: &Tree<'_>) -> Value {
+    let (value, version) = (tree.to_value().expect("a value"), tree.version().expect("a version"));
+    let mut json = json::write(tree.schema(), &value, version).expect("JSON").value;
+    Secrets::in_tree(tree, None, None).hide_json(tree, &mut json);
+    json
+}
+
+/// The value of a record that sets a config.
+pub(crate) fn config_record(name: &str, value: &str) -> Vec<u8> {
+    let record =
+        ConfigRecord { name: name.into(), value: Some(value.into()), ..Default::default() };
+    let mut bytes = Vec::new();
+    metadata_record::encode(&record, 0, &mut bytes).expect("a record");
+    bytes
+}
+
+#[test]
+fn names_of_configs() {
+    for name in ["ssl.key.password", "X.SECRET.y", "listener.name.in.ssl.keystore.key", "jaas"] {
+        assert!(is_secret_config(name), "{name}");
+    }
+    for name in ["ssl.keystore.location", "ssl.keymanager.algorithm", "cleanup.policy", ""] {
+        assert!(!is_secret_config(name), "{name}");
+    }
+}
+
+#[test]
+fn only_the_secret_of_a_valid_message_is_hidden() {
+    for version in [2, 7] {
+        let bytes = frame(&create_topics(), version);
+        let tree = Tree::request_frame(CreateTopicsRequest::SCHEMA, &bytes, &OPTIONS);
+        let secrets = Secrets::in_tree(&tree, None, None);
+        let [range] = secrets.ranges() else { panic!("{secrets:?}") };
+        assert_eq!(bytes.get(range.clone()), Some(SECRET.as_bytes()));
+        let json = hidden_json(&tree);
+        let value = |index| json.pointer(&format!("/topics/0/configs/{index}/value")).cloned();
+        assert_eq!([value(0), value(1)], [Some("compact".into()), Some("(hidden)".into())]);
+    }
+    assert!(!carries_secrets(MetadataRequest::SCHEMA));
+}
+
+#[test]
+fn a_marked_config_is_hidden_with_its_synonyms() {
+    for (is_sensitive, config_type, is_hidden) in
+        [(true, 2, true), (false, 9, true), (false, 2, false)]
+    {
+        let synonym = DescribeConfigsSynonym { value: Some(SECRET.into()), ..Default::default() };
+        let config = DescribeConfigsResourceResult {
+            name: "custom".into(),
+            value: Some(SECRET.into()),
+            synonyms: vec![synonym],
+            is_sensitive,
+            config_type,
+            ..Default::default()
+        };
+        let result = DescribeConfigsResult { configs: vec![config], ..Default::default() };
+        let response = DescribeConfigsResponse { results: vec![result], ..Default::default() };
+        let bytes = response.to_bytes(4).expect("bytes");
+        let tree = Tree::body(DescribeConfigsResponse::SCHEMA, &bytes, 4, &OPTIONS);
+        assert_eq!(shows(&shown(&tree, None), SECRET), !is_hidden);
+        assert_eq!(hidden_json(&tree).to_string().contains(SECRET), !is_hidden);
+    }
+}
+
+#[test]
+fn no_cut_and_no_damage_that_fails_to_decode_shows_a_secret() {
+    let auth_bytes = Bytes::from_static(SECRET.as_bytes()).into();
+    let authenticate = SaslAuthenticateRequest { auth_bytes, ..Default::default() };
+    let request_data = Bytes::from(frame(&create_topics(), 7)).slice(4..).into();
+    let envelope = EnvelopeRequest { request_data, ..Default::default() };
+    for (schema, bytes) in [
+        (SaslAuthenticateRequest::SCHEMA, frame(&authenticate, 1)),
+        (SaslAuthenticateRequest::SCHEMA, frame(&authenticate, 2)),
+        (CreateTopicsRequest::SCHEMA, frame(&create_topics(), 2)),
+        (CreateTopicsRequest::SCHEMA, frame(&create_topics(), 7)),
+        (EnvelopeRequest::SCHEMA, frame(&envelope, 0)),
+    ] {
+        for at in 0..=bytes.len() {
+            let tree = Tree::request_frame(schema, bytes.split_at(at).0, &OPTIONS);
+            assert!(!shows(&shown(&tree, None), "QZ"), "{} cut at {at}", schema.name());
+            for byte in [0, 1, 9, 30, 60, 0xff] {
+                let mut damaged = bytes.clone();
+                damaged.get_mut(at).into_iter().for_each(|place| *place = byte);
+                let tree = Tree::request_frame(schema, &damaged, &OPTIONS);
+                let leaks = tree.error().is_some() && shows(&shown(&tree, None), "QZ");
+                assert!(!leaks, "{} with {byte} at {at}", schema.name());
+            }
+        }
+    }
+}
+
+#[test]
+fn frames_without_a_tree() {
+    let token = b"\0\0\0\x0a\0bob\0QZXJ!";
+    let hidden = |api| Secrets::in_undecoded(token, api).ranges().first().cloned();
+    assert_eq!(hidden(None), Some(4..14));
+    assert_eq!(hidden(Some(ApiKey::SASL_AUTHENTICATE)), Some(8..14));
+    assert_eq!(hidden(Some(ApiKey(12_345))), Some(8..14));
+    assert_eq!(hidden(Some(ApiKey::METADATA)), None);
+}
+
+#[test]
+fn records_are_searched_whole_cut_and_compressed() {
+    let batch = |compression, name| {
+        let options = BatchOptions::new().with_compression(compression);
+        let mut batch = RecordBatchBuilder::new(options).expect("options");
+        batch.append(0, None, Some(&config_record(name, SECRET)), &[]).expect("a record");
+        batch.build().expect("a batch").to_vec()
+    };
+    let plain = batch(Compression::NONE, "ssl.key.password");
+    let partition = PartitionData { records: Some(plain.clone().into()), ..Default::default() };
+    let topic = FetchableTopicResponse {
+        topic_id: CLUSTER_METADATA_ID,
+        partitions: vec![partition],
+        ..Default::default()
+    };
+    let fetch = FetchResponse { responses: vec![topic], ..Default::default() };
+    let fetch = fetch.to_bytes(17).expect("bytes");
+    for at in 0..=fetch.len() {
+        let tree = Tree::body(FetchResponse::SCHEMA, fetch.split_at(at).0, 17, &OPTIONS);
+        assert!(!shows(&shown(&tree, None), "QZ"), "cut at {at}");
+    }
+    for log in [None, Some(CLUSTER_METADATA)] {
+        for at in 0..=plain.len() {
+            let tree = Tree::batches(plain.split_at(at).0, &OPTIONS);
+            assert!(!shows(&shown(&tree, log), "QZ"), "cut at {at}");
+        }
+        assert!(shows(&shown(&Tree::batches(&plain, &OPTIONS), log), "ssl.key.password"));
+        for (name, is_hidden) in [("ssl.key.password", true), ("cleanup.policy", false)] {
+            let bytes = batch(Compression::GZIP, name);
+            let tree = Tree::batches(&bytes, &OPTIONS);
+            let payload = tree.nodes().last().expect("rows");
+            assert!(matches!(payload.role(), Role::CompressedRecords(_)));
+            assert_eq!(Secrets::in_tree(&tree, log, None).hides(payload), is_hidden);
+        }
+    }
+}

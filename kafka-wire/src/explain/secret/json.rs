@@ -1,0 +1,59 @@
+//! Hides secrets in Kafka's JSON.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use serde_json::Value;
+
+use super::{Secrets, search};
+use crate::inspect::{Role, Tree};
+use crate::json::LogRecordJson;
+use crate::options::DecodeOptions;
+
+impl Secrets {
+    /// Replaces each value with a secret byte by [`HIDDEN`](Self::HIDDEN). `json` is Kafka's JSON of the
+    /// message in `tree`.
+    pub fn hide_json(&self, tree: &Tree<'_>, json: &mut Value) {
+        if self.is_empty() {
+            return;
+        }
+        let mut pointer = String::new();
+        // The depth of each row in the pointer, and the pointer's length before it.
+        let mut open: Vec<(usize, usize)> = Vec::new();
+        for node in tree.nodes() {
+            while let Some((_, length)) = open.pop_if(|(depth, _)| *depth >= node.depth()) {
+                pointer.truncate(length);
+            }
+            let step = match node.role() {
+                Role::Field(field) => crate::json::key(field),
+                Role::Element(_, index) => format!("{index}"),
+                _ => continue,
+            };
+            open.push((node.depth(), pointer.len()));
+            pointer.extend(["/", &step]);
+            if self.hides(node)
+                && let Some(value) = json.pointer_mut(&pointer)
+            {
+                *value = Self::HIDDEN.into();
+            }
+        }
+    }
+
+    /// Hides the secrets in `record`, which is the [JSON](crate::json::log_record) of this key and value.
+    pub fn hide_log_record(
+        log: Option<&str>,
+        key: Option<&[u8]>,
+        value: &[u8],
+        record: &mut LogRecordJson,
+    ) {
+        if !Self::in_record(log, key, value).is_empty()
+            && let (Some((message, _)), Some(json)) =
+                (search::message(log, key, value), &mut record.value)
+        {
+            let tree = message.tree(&DecodeOptions::new());
+            Self::in_tree(&tree, None, None).hide_json(&tree, &mut json.value);
+            json.unknown_tagged_fields.clear();
+        }
+    }
+}

@@ -1,0 +1,247 @@
+//! Searches trees and records for secrets.
+
+use alloc::vec::Vec;
+use core::ops::Range;
+
+use super::{carries_secrets, is_config, is_secret, is_secret_config, value_range};
+use crate::api_key::ApiKey;
+use crate::explain::embedded::Embedded;
+use crate::explain::log_record::Log;
+use crate::inspect::{Content, Node, Role, Tree};
+use crate::logs::{CLUSTER_METADATA, CLUSTER_METADATA_ID, CONSUMER_OFFSETS};
+use crate::message::KafkaMessage;
+use crate::messages::{
+    ConfigRecord, FetchResponse, UserScramCredentialRecord, request_schema, response_schema,
+};
+use crate::options::DecodeOptions;
+use crate::records::{Decompressor, RecordBatch};
+use crate::schema::MessageSchema;
+use crate::version::ApiVersion;
+
+/// `ConfigType` of a password in DescribeConfigs (KIP-569).
+const PASSWORD_TYPE: i64 = 9;
+/// The flag of control batches in a batch's attributes.
+const CONTROL: i64 = 0x20;
+
+/// The secrets found so far, in any order.
+#[derive(Default)]
+pub(super) struct Search {
+    pub(super) ranges: Vec<Range<usize>>,
+    decompressor: Option<Decompressor>,
+}
+
+impl Search {
+    fn add(&mut self, range: Range<usize>, start: usize) {
+        self.ranges.push(start + range.start..start + range.end);
+    }
+
+    /// Searches a tree whose bytes begin at `start`.
+    pub(super) fn tree(
+        &mut self,
+        tree: &Tree<'_>,
+        start: usize,
+        log: Option<&str>,
+        enveloped: Option<(ApiKey, ApiVersion)>,
+    ) {
+        if !carries_secrets(tree.schema()) {
+            return self.records(tree, start, log);
+        }
+        if tree.error().is_some() {
+            let first = tree.nodes().iter().find(|node| may_be_shifted(node));
+            let first = first.map_or(tree.read(), |node| value_range(node).start);
+            return self.add(first..tree.bytes().len(), start);
+        }
+        let mut rest = tree.nodes();
+        while let Some((node, after)) = rest.split_first() {
+            rest = after;
+            match (node.role(), node.content()) {
+                (Role::UnknownValue, _) => self.add(value_range(node), start),
+                (Role::Field(field), _) if is_secret(field) => self.add(value_range(node), start),
+                (Role::Field(field), Content::Bytes(bytes))
+                    if matches!(field.name, "request_data" | "response_data") =>
+                {
+                    let start = start + value_range(node).start;
+                    match in_envelope(field.name == "request_data", bytes, enveloped) {
+                        Some(tree) => self.tree(&tree, start, None, None),
+                        None => self.add(0..bytes.len(), start),
+                    }
+                }
+                (role, Content::Struct) => {
+                    let schema = match role {
+                        Role::Body(message) => Some(&message.root),
+                        Role::Field(field) => field.ty.nested(),
+                        Role::Element(ty, _) => ty.nested(),
+                        _ => None,
+                    };
+                    if schema.is_some_and(is_config) {
+                        self.config(node, after, start);
+                    }
+                }
+                _ => {}
+            }
+        }
+        self.records(tree, start, log);
+    }
+
+    /// Adds the values of a config and of its synonyms, if the config is sensitive.
+    fn config(&mut self, config: &Node<'_>, after: &[Node<'_>], start: usize) {
+        let below = after.iter().take_while(|node| node.depth() > config.depth());
+        let fields = below.filter_map(|node| Some((node.field()?.name, node)));
+        let is_sensitive = fields.clone().any(|(name, node)| match (name, node.content()) {
+            ("name" | "key", Content::Text(name)) => is_secret_config(name),
+            ("is_sensitive", Content::Bool(marked)) => marked,
+            ("config_type", Content::Int(ty)) => ty == PASSWORD_TYPE,
+            _ => false,
+        });
+        if is_sensitive {
+            for (_, value) in fields.filter(|(name, _)| *name == "value") {
+                self.add(value_range(value), start);
+            }
+        }
+    }
+
+    /// Searches the record batches in a tree.
+    fn records(&mut self, tree: &Tree<'_>, start: usize, given: Option<&str>) {
+        let (mut log, mut batch, mut key) = (given, 0..0, None);
+        let (mut has_data, mut is_damaged) = (false, false);
+        for node in tree.nodes() {
+            match (node.role(), node.content()) {
+                (Role::Field(field), content) if given.is_none() => match (field.name, content) {
+                    ("topic" | "name", Content::Text(name)) => log = Some(name),
+                    // Any other id stands for a topic whose name does not matter.
+                    ("topic_id", Content::Uuid(id)) => {
+                        log = Some(if id == CLUSTER_METADATA_ID { CLUSTER_METADATA } else { "" });
+                    }
+                    _ => {}
+                },
+                (Role::RecordBatch(_), _) => batch = node.offset()..node.offset() + node.size(),
+                (Role::RecordsCrc { computed }, Content::Int(crc)) => {
+                    is_damaged = crc != i64::from(computed);
+                }
+                (Role::BatchAttributes { magic }, Content::Int(bits)) => {
+                    has_data = magic < 2 || bits & CONTROL == 0;
+                }
+                (Role::RecordsField("Key", "bytes"), content) => {
+                    key = Some(if let Content::Bytes(key) = content { Some(key) } else { None });
+                }
+                // The record's value takes the key, so the values of its headers find none.
+                (Role::RecordsField("Value", _), content) => {
+                    if let (Some(key), Content::Bytes(value), true) =
+                        (key.take(), content, has_data)
+                    {
+                        match is_damaged && may_hold_records(log, value) {
+                            true => self.add(value_range(node), start),
+                            false => self.record(log, key, value, start + value_range(node).start),
+                        }
+                    }
+                }
+                (Role::CompressedRecords(_), _) => {
+                    let bytes = tree.bytes().get(batch.clone()).unwrap_or_default();
+                    if self.is_compressed_secret(log, bytes) {
+                        self.add(value_range(node), start);
+                    }
+                }
+                (Role::UnreadRecords(_), Content::Bytes(bytes)) if may_hold_records(log, bytes) => {
+                    self.add(value_range(node), start);
+                }
+                _ => {}
+            }
+        }
+        let unread = tree.bytes().get(tree.read()..).unwrap_or_default();
+        if tree.schema().name() == FetchResponse::SCHEMA.name() && may_hold_records(log, unread) {
+            self.add(tree.read()..tree.bytes().len(), start);
+        }
+    }
+
+    fn is_compressed_secret(&mut self, log: Option<&str>, batch: &[u8]) -> bool {
+        if !matches!(log, None | Some(CLUSTER_METADATA | CONSUMER_OFFSETS)) {
+            return false;
+        }
+        let Ok(batch) = RecordBatch::from_slice(batch) else { return true };
+        let batch = batch.without_crc_check();
+        let Ok(mut records) = batch.records(self.decompressor.get_or_insert_default()) else {
+            return true;
+        };
+        records.any(|record| {
+            let Ok(record) = record else { return true };
+            let mut search = Self::default();
+            search.record(log, record.key, record.value.unwrap_or_default(), 0);
+            search.ranges.iter().any(|range| !range.is_empty())
+        })
+    }
+
+    /// Searches the value of a record, which begins at `start`.
+    pub(super) fn record(
+        &mut self,
+        log: Option<&str>,
+        key: Option<&[u8]>,
+        value: &[u8],
+        start: usize,
+    ) {
+        let Some((message, own_log)) = message(log, key, value) else {
+            if log == Some(CLUSTER_METADATA) {
+                self.add(0..value.len(), start);
+            }
+            return;
+        };
+        if !carries_secrets(message.schema) {
+            return;
+        }
+        let tree = message.tree(&DecodeOptions::new());
+        // Another topic's value can begin like one of Kafka's records by chance.
+        if tree.error().is_none() || log.is_none_or(|log| log == own_log) {
+            self.tree(&tree, start + message.prefix(), None, None);
+        }
+    }
+}
+
+/// The message in a record's value, if it is of a log that has secrets, and that log.
+pub(super) fn message<'a>(
+    log: Option<&str>,
+    key: Option<&[u8]>,
+    value: &'a [u8],
+) -> Option<(Embedded<'a>, &'static str)> {
+    let own_log = match (log, key) {
+        (Some(CLUSTER_METADATA), _) | (_, None) => CLUSTER_METADATA,
+        _ => CONSUMER_OFFSETS,
+    };
+    Some((Log::of(own_log)?.value(key, value)?, own_log))
+}
+
+/// Whether bytes of a log that do not decode may hold records with secrets.
+pub(super) fn may_hold_records(log: Option<&str>, bytes: &[u8]) -> bool {
+    let schemas: [&MessageSchema; 2] = [ConfigRecord::SCHEMA, UserScramCredentialRecord::SCHEMA];
+    // A metadata record begins with the frame version 1, its type and its version.
+    let begins_record = |head: &[u8]| match *head {
+        [1, ty, 0] => schemas.iter().any(|schema| schema.api_key == Some(ty.into())),
+        _ => false,
+    };
+    log.map_or_else(|| bytes.windows(3).any(begins_record), |log| log == CLUSTER_METADATA)
+}
+
+/// Whether a wrong length can have moved a secret into this row.
+fn may_be_shifted(node: &Node<'_>) -> bool {
+    match (node.role(), node.content()) {
+        // A client id that reaches into the body has the zero of a length or of a tag count.
+        (Role::HeaderField(..), Content::Text(client_id)) => client_id.contains(char::is_control),
+        (_, content) => matches!(content, Content::Text(_) | Content::Bytes(_)),
+    }
+}
+
+/// The tree of the request or response in an Envelope, if its API is known.
+fn in_envelope(
+    is_request: bool,
+    bytes: &[u8],
+    enveloped: Option<(ApiKey, ApiVersion)>,
+) -> Option<Tree<'_>> {
+    let options = DecodeOptions::new();
+    let tree = match is_request {
+        true => {
+            let key = ApiKey(i16::from_be_bytes(*bytes.first_chunk()?));
+            Tree::request(request_schema(key)?, bytes, &options)
+        }
+        false => Tree::response(response_schema(enveloped?.0)?, bytes, enveloped?.1, &options),
+    };
+    // Kafka refuses an Envelope in an Envelope. Here that also limits the recursion.
+    Some(tree).filter(|tree| tree.schema().api_key != Some(ApiKey::ENVELOPE.0))
+}
