@@ -153,7 +153,7 @@ pub(crate) fn straight_encode_into<'de, M: KafkaMessage + Codec<'de>>(
     buf: &mut Vec<u8>,
 ) -> Result<(), EncodeError> {
     // Straight-line code handles only flexible versions. All others start the walk directly, so that the
-    // writer's state is not moved between two structs: 52 instructions less.
+    // writer's state is not moved between two structs.
     if !M::SCHEMA.is_flexible(version) {
         return encode_into(message, version, buf);
     }
@@ -168,7 +168,7 @@ fn fail<M>(result: &mut Result<M, DecodeError>, error: DecodeError) {
     drop(core::mem::replace(result, Err(error)));
 }
 
-/// The caller creates the cursor, so that it is not copied here: 20 instructions less.
+/// Borrows the caller's cursor, because copying it is a large part of decoding a small message.
 #[inline(never)]
 fn read_whole<'de>(
     schema: &'static MessageSchema,

@@ -84,8 +84,7 @@ fn has_no_tags<const N: usize>(run: &[[u8; N]]) -> bool {
     rest.iter().map(tag_count).fold(tags, |tags, count| tags | count) == 0
 }
 
-/// Out of line: if this is inlined, LLVM keeps the counters of the drop loop in the reading loop,
-/// which costs `ApiVersionsResponse` 10 percent more instructions.
+/// Out of line: if this is inlined, LLVM keeps the counters of the drop loop in the reading loop.
 #[cold]
 #[inline(never)]
 fn discard<T>(elements: Vec<T>) {

@@ -35,10 +35,8 @@ impl Clone for KafkaString {
     }
 }
 
-// Compared with a slice of the frame, in instructions: with 17-byte names, both are within 2
-// percent. With 40-byte names, decoding costs 4 to 6 percent more and dropping up to 26. In return, a
-// message keeps a quarter to a third less memory, a name that outlives it does not keep its frame
-// alive, and the type has 24 bytes instead of 32.
+// Unlike a slice of the frame, long text costs an allocation. In return, a name that outlives its
+// message does not keep the frame alive, and the type has 24 bytes instead of 32.
 
 impl KafkaString {
     /// Creates an empty string.

@@ -27,8 +27,8 @@ fn refused<'de, M: KafkaMessage + Codec<'de> + Debug>(
 }
 
 /// The loop over an array's elements runs at the earliest version with the same layout. For a
-/// struct whose fields are all as old as the struct, that used to be version 0, in which the schema
-/// says that they are absent.
+/// struct whose fields are all as old as the struct, that must not be version 0, in which the
+/// schema says that they are absent.
 #[test]
 fn explains_a_cut_element_of_a_later_struct() {
     #[derive(Debug, Clone, PartialEq, KafkaMessage)]
@@ -60,8 +60,8 @@ fn explains_a_cut_element_of_a_later_struct() {
     );
 }
 
-/// The message around a struct decides whether the struct ends with a tag section. A struct that is
-/// also a never flexible message of its own used to omit it.
+/// The message around a struct decides whether the struct ends with a tag section. That holds
+/// even for a struct that is also a never flexible message of its own.
 #[test]
 fn an_inflexible_message_nests_in_a_flexible_one() {
     #[derive(Debug, Clone, PartialEq, KafkaMessage)]
@@ -87,7 +87,7 @@ fn an_inflexible_message_nests_in_a_flexible_one() {
     assert_eq!(inspect::write(Outer::SCHEMA, &value, 1).expect("as above"), bytes);
 }
 
-/// The tag of a field that becomes tagged only after the last version used to count as unknown.
+/// The tag of a field that becomes tagged only after the last version is not unknown.
 #[test]
 fn rejects_a_tag_beyond_the_messages_versions() {
     #[derive(Debug, Clone, PartialEq, KafkaMessage)]
@@ -106,7 +106,7 @@ fn rejects_a_tag_beyond_the_messages_versions() {
     assert_eq!(kept.to_bytes(1).expect("no tag is taken"), &b"\x07\x01\x00\x01\x07"[..]);
 }
 
-/// A boxed null takes no memory, but used to count against the memory limit like a full box.
+/// A boxed null takes no memory, so it does not count against the memory limit.
 #[test]
 fn a_null_in_a_box_takes_no_memory() {
     #[derive(Debug, Clone, PartialEq, KafkaMessage)]
@@ -137,7 +137,7 @@ fn a_null_in_a_box_takes_no_memory() {
     }
 }
 
-/// The array's memory used to count twice if an element of a fixed width had tagged fields.
+/// The array's memory counts once, even if an element of a fixed width has tagged fields.
 #[test]
 fn the_memory_of_an_array_counts_once() {
     #[derive(Debug, Clone, PartialEq, KafkaMessage)]
@@ -208,8 +208,8 @@ fn a_lazy_array_of_elements_without_bytes_is_bounded() {
     over_limit(LazyRows::from_slice(&bytes, 0).expect_err("far too many"));
 }
 
-/// A struct without unknown tags used to take over the unknown tags of a nested struct if one of
-/// them preceded a known tag.
+/// A struct without unknown tags leaves those of a nested struct alone, even if one of them
+/// precedes a known tag.
 #[test]
 fn keeps_unknown_tags_of_a_nested_struct() {
     macro_rules! both {

@@ -45,7 +45,7 @@ fn insert_and_remove_behave_like_a_map() {
     }
 }
 
-/// Each of these orders used to take seconds, in quadratic time.
+/// Inserting the tags one by one in these orders would take quadratic time.
 #[test]
 fn a_hundred_thousand_tags_in_any_order_are_sorted_once() {
     const COUNT: u32 = 100_000;

@@ -15,8 +15,7 @@ macro_rules! runs {
             $($value: &mut $type,)*
             index: u16,
         ) {
-            // Out of line, so that the run needs no stack frame: two fields take 13 instructions
-            // instead of 24.
+            // Out of line, so that the run needs no stack frame.
             #[cold]
             #[inline(never)]
             fn one_by_one<'de, $first: Codec<'de>, $($type: Codec<'de>),*>(

@@ -20,7 +20,7 @@ pub(in crate::codec) fn read_value<'de, T: Codec<'de>>(
         return;
     }
     match const { T::WIDTH > 0 } {
-        // Out of line, so that a number takes 10 instructions and no stack frame instead of 17.
+        // Out of line, so that a number needs no stack frame.
         true => read_missing_value(value, fields, index),
         false => read_any_value(value, fields, index),
     }

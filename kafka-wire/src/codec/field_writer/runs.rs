@@ -15,8 +15,7 @@ macro_rules! runs {
             $($value: &$type,)*
             index: u16,
         ) {
-            // Out of line, so that the run needs no stack frame: two fields take 11 instructions
-            // instead of 22.
+            // Out of line, so that the run needs no stack frame.
             #[cold]
             #[inline(never)]
             fn one_by_one<'de, $first: Codec<'de>, $($type: Codec<'de>),*>(

@@ -31,8 +31,8 @@ impl Reader<'_> {
         if let Some(text) = self.usual_text(flexible) {
             return Ok(Some(text));
         }
-        // Without the `match`, LLVM merges all cases with conditional moves, which costs
-        // `OffsetCommitRequest` 8 percent more instructions.
+        // Without the `match`, LLVM merges all cases with conditional moves, which the usual
+        // case then pays for.
         match self.with_copy(Self::any_nullable_text)? {
             Some(text) => Ok(Some(text)),
             None => Ok(None),

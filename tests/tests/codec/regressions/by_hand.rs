@@ -3,7 +3,7 @@
 use super::*;
 
 /// Nothing is known about a hand-written codec, so it must not be run at another version than the
-/// requested one. Arrays of it used to be decoded and encoded as in version 0.
+/// requested one, in an array either.
 #[test]
 fn a_hand_written_codec_can_wrap_a_struct() {
     #[derive(Debug, Clone, PartialEq, Default)]
@@ -48,8 +48,8 @@ fn a_hand_written_codec_can_wrap_a_struct() {
     assert_eq!(Rows::from_bytes(&bytes, 3).expect("it was written"), rows);
 }
 
-/// A hand-written type decides how it encodes null. In versions that are not flexible, and in tags,
-/// it used to be treated like a struct, which has a byte before it.
+/// A hand-written type decides how it encodes null. Unlike a struct, it has no byte before it, in
+/// versions that are not flexible and in tags too.
 #[test]
 fn a_hand_written_codec_can_be_null() {
     #[derive(Debug, Clone, Default, PartialEq)]
