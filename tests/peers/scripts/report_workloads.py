@@ -53,7 +53,7 @@ def least(workload, op, names):
 
 def by_hand():
     line("The aim is 1.10 times its instructions, or 100 more; **bold** marks a missed aim. The last"
-         " column shows the fastest hand-written encoder.")
+         " column shows the fastest baseline encoder.")
     line()
     rows = []
     for workload in workloads:
@@ -70,7 +70,7 @@ def by_hand():
                     f"**{times}**" if missed else times,
                     time_ratio(workload, ours, hand, op),
                     f"{ratio(i, best)} `{name}`" if op == "encode" else ""])
-    table(["", "ours", "instructions", "by hand", "ratio", "of times", "to the fastest"], rows)
+    table(["", "ours", "instructions", "baseline", "ratio", "of times", "to the fastest"], rows)
 
 
 def writer_or_reader(workload, op):
@@ -81,7 +81,7 @@ def writer_or_reader(workload, op):
 
 def beside_libraries():
     line("Instructions of `ours` and of the best library. The aim is half of that wherever the"
-         " hand-written codec reaches it, and fewer everywhere; **bold** marks a missed aim.")
+         " single-version baseline reaches it, and fewer everywhere; **bold** marks a missed aim.")
     line()
     rows = []
     for workload in workloads:

@@ -1,8 +1,8 @@
-//! The times of our code as parts of the hand-written code's: medians of the ratios within a round.
+//! The times of our code as parts of the baseline's: medians of the ratios within a round.
 //!
 //! usage: ratios ROWS [--check]
 //!
-//! ROWS is a file of tab-separated rows: workload, operation, our peer, the hand-written one, and what
+//! ROWS is a file of tab-separated rows: workload, operation, our peer, the baseline, and what
 //! the ratio was. Prints the rows with the ratio that is measured now. With --check, a ratio that is
 //! more than 25 percent and 0.1 above the one in the file is measured again, three times as long; if
 //! both are above, prints the row and exits with 1.

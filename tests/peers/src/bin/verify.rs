@@ -40,7 +40,7 @@ fn main() {
                     println!("size\t{}\t{}\t{}", workload.name(), entry.peer, bytes.len());
                     let bytes = bytes::Bytes::from(bytes);
                     let readers = registry.entries.iter().filter(|e| {
-                        // Of the hand-written codecs, one is enough.
+                        // Of the baselines, one is enough.
                         e.workload == workload
                             && (e.peer == "hand/bytes" || !e.peer.starts_with("hand/"))
                             && e.peer != "memcpy"

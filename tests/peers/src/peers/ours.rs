@@ -1,4 +1,4 @@
-//! This project, with the same ways of holding values as the hand-written codec.
+//! This project, with the same ways of holding values as the single-version baseline.
 //!
 //! | peer            | strings       | integer lists | unknown tagged fields |
 //! |-----------------|---------------|---------------|-----------------------|
@@ -9,7 +9,7 @@
 //! | `ours/owned`    | `String`      | `Vec`         | skipped               |
 //!
 //! For Produce, Fetch, JoinGroup and OffsetCommit, `ours/shared` has only the fields of the
-//! hand-written codec. Record batches are in `records`.
+//! single-version baseline. Record batches are in `records`.
 
 mod messages;
 mod paths;

@@ -1,4 +1,4 @@
-//! A server's path and a client's, by hand: a server reads a request and writes its response, a client
+//! A server's path and a client's in the baseline: a server reads a request and writes its response, a client
 //! writes a request and reads its response.
 
 use std::hint::black_box;

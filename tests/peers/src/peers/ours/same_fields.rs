@@ -1,4 +1,4 @@
-//! The catalogue's hot messages, reduced to the fields and the version of the hand-written codec:
+//! The catalogue's hot messages, reduced to the fields and the version of the single-version baseline:
 //! without unknown or other tagged fields, and without fields of other versions. The remaining
 //! difference is the cost of the derive.
 

@@ -1,4 +1,4 @@
-//! The primitives of the hand-written codec: a cursor over `&[u8]`, and
+//! The primitives of the single-version baseline: a cursor over `&[u8]`, and
 //! writers.
 //!
 //! What makes it fast, so that a library can be measured against it:
