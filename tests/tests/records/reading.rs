@@ -215,11 +215,6 @@ fn compare(case: &Value, read: &Value, bytes: &[u8]) {
         for (expected, read) in expected.iter().zip(read) {
             for (name, value) in expected.as_object().expect("fields") {
                 match name.as_str() {
-                    // Other tests check the content of metadata records.
-                    "metadata" => {}
-                    // The case has the timestamp in the record, but the batch uses the broker's
-                    // time, which is its highest timestamp, for all records.
-                    "timestamp" if id == "REC-08" => assert_eq!(read["timestamp"], -1),
                     "headers" => assert_eq!(*value, with_hex_keys(&read[name]), "{id}"),
                     _ => assert!(is_same(value, &read[name]), "{id}: {name} {}", read[name]),
                 }

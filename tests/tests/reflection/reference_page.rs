@@ -52,9 +52,9 @@ fn trees_match_row_by_row() {
         })
     };
     let ours = [rows("request", REQUEST), rows("response", RESPONSE)].concat();
-    let seeds = data("seed_trees.jsonl");
-    let seeds = seeds.lines().map(|line| serde_json::from_str(line).expect("a line of JSON"));
-    assert_eq!(ours, seeds.collect::<Vec<Value>>());
+    let layout = data("reference_layout.jsonl");
+    let layout = layout.lines().map(|line| serde_json::from_str(line).expect("a line of JSON"));
+    assert_eq!(ours, layout.collect::<Vec<Value>>());
     assert_eq!(ours.len(), 59);
 }
 

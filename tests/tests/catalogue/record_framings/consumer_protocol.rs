@@ -12,7 +12,7 @@ fn subscription(bytes: &Bytes) -> Result<ConsumerProtocolSubscription, DecodeErr
 }
 
 #[test]
-fn decodes_subscriptions_of_real_members() {
+fn decodes_subscriptions_of_the_oldest_and_newest_version() {
     for (id, version) in [("CP-05", 3), ("CP-06", 0)] {
         let (_, bytes) = case(id);
         let value = subscription(&bytes).expect(id);
@@ -29,7 +29,7 @@ fn rejects_malformed_subscriptions() {
     let assignment = VersionPrefixed::from_bytes(&case("CP-02").1)
         .and_then(|prefixed| prefixed.newest().map(|value: ConsumerProtocolAssignment| value));
     let partitions = assignment.expect("an assignment").assigned_partitions;
-    assert_eq!(partitions[0].topic, KafkaString::from("test-writer-0"));
+    assert_eq!(partitions[0].topic, KafkaString::from("sales-of-may"));
 }
 
 #[test]

@@ -18,11 +18,11 @@ fn both_ways<M: KafkaMessage + for<'de> Codec<'de>>(bytes: &Bytes) -> M {
 }
 
 #[test]
-fn decodes_records_of_a_real_log() {
+fn decodes_records_in_their_frames() {
     let feature: FeatureLevelRecord = both_ways(&case("KR-03").1);
-    assert_eq!((feature.name.as_str(), feature.feature_level), ("metadata.version", 20));
+    assert_eq!((feature.name.as_str(), feature.feature_level), ("metadata.version", 27));
     let partition: PartitionRecord = both_ways(&case("KR-05").1);
-    assert_eq!((partition.replicas.as_slice(), partition.directories.len()), (&[1][..], 1));
+    assert_eq!((partition.replicas.as_slice(), partition.directories.len()), (&[2][..], 1));
 }
 
 #[test]
