@@ -168,14 +168,33 @@ const checks = {
     await press('ArrowRight');
     assert.match(await focused(), /^Frame/);
     await press('ArrowDown', 'ArrowDown');
-    assert.match(await focused(), /^RequestHeader: v2 0x04, 11B/);
+    assert.match(await focused(), /^RequestHeader: v2, at 0x04, 11B/);
     assert.deepEqual(await lit(), ['RequestHeader']);
-    await press('ArrowLeft');
+    await press('ArrowLeft', 'ArrowDown');
+    assert.match(await focused(), /^EndQuorumEpochRequest: struct/);
+    await press('ArrowUp', 'ArrowLeft');
     assert.match(await focused(), /^EndQuorumEpochRequest: message v1/);
     await press('Tab');
     assert.deepEqual(await lit(), []);
     await press('Shift+Tab', 'Shift+Tab');
     assert.equal(await focused(), '00 00 00 3a');
+    await page.close();
+  },
+
+  async 'nodes stand in columns, and collapse'() {
+    const page = await open('EndQuorumEpoch', { hash: '#m0,v1,s0' });
+    const view = page.locator('.view:visible');
+    for (const cell of ['i', 'samp', 'small', 'span']) {
+      const edges = await view.locator(`.tree p > ${cell}`).evaluateAll(cells => cells.map(cell => cell.getBoundingClientRect().left));
+      assert.equal(new Set(edges).size, 1, cell);
+    }
+    const header = view.locator('.tree b', { hasText: /^RequestHeader$/ }), key = view.locator('.tree b', { hasText: 'request_api_key' });
+    await header.click();
+    assert.ok(await key.isHidden());
+    await view.locator('.hex i', { hasText: /^00 36$/ }).hover();
+    assert.deepEqual(await view.locator('.tree .lit > p > b').allTextContents(), ['RequestHeader']);
+    await header.click();
+    assert.ok(await key.isVisible());
     await page.close();
   },
 
@@ -186,7 +205,7 @@ const checks = {
       /^- listbox "Bytes":$/m,
       /^ +- option "00 00 00 1b"$/m,
       /^- tree "Nodes":$/m,
-      /^ +- 'treeitem "ErrorCode: int16 = 0 0x09, 2B/m,
+      /^ +- 'treeitem "ErrorCode: int16 = 0, at 0x09, 2B/m,
     ]) assert.match(heard, line);
     await page.close();
   },

@@ -5,8 +5,8 @@ use maud::{DOCTYPE, Markup, PreEscaped, html};
 /// Style sheet of all pages.
 pub const STYLE: &str = include_str!("assets/pages.css");
 
-/// Script of all pages. It highlights the bytes of a node and the node of bytes; without it, the pages
-/// are still readable.
+/// Script of all pages. It highlights the bytes of a node and the node of bytes, and collapses
+/// nodes; without it, the pages are still readable.
 pub const SCRIPT: &str = include_str!("assets/pages.js");
 
 /// Returns a page that contains its style sheet and script, so it needs no other file.

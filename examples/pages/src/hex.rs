@@ -1,9 +1,9 @@
 //! Renders the bytes of a tree, sixteen a row.
 
-use kafka_wire::inspect::{Part, Tree};
+use kafka_wire::inspect::Tree;
 use maud::{Markup, html};
 
-use crate::parts::{NAMES, class};
+use crate::parts::{Class, Classes, NAMES, UNREAD};
 
 /// Bytes in a row.
 const WIDTH: usize = 16;
@@ -11,7 +11,7 @@ const WIDTH: usize = 16;
 /// Bytes of one leaf, or bytes without a node.
 #[derive(Clone, Copy)]
 struct Run {
-    part: Option<Part>,
+    class: Class,
     is_offending: bool,
     start: usize,
     end: usize,
@@ -19,23 +19,26 @@ struct Run {
 
 /// Renders the rows. Each run of bytes that belong to one leaf of the tree becomes an element, split
 /// where a row ends. The script derives offsets by counting bytes, which keeps the HTML small.
-pub(crate) fn bytes(tree: &Tree<'_>) -> Markup {
+pub(crate) fn bytes(tree: &Tree<'_>, classes: &Classes) -> Markup {
     let bytes = tree.bytes();
-    let runs = runs(tree);
+    let runs = runs(tree, classes);
     let rows = bytes.chunks(WIDTH).enumerate().map(|(row, bytes)| {
         let start = row * WIDTH;
         (start, cut(&runs, start, start + bytes.len()))
     });
-    let legend = NAMES.iter().filter(|(part, _)| runs.iter().any(|run| run.part == Some(*part)));
+    let legend = NAMES.iter().filter(|(class, _)| runs.iter().any(|run| run.class == *class));
+    let digits = format!("{:04x}", bytes.len().saturating_sub(1)).len();
+    let heads: String = (0..WIDTH).map(|column| format!("{column:3X}")).collect();
     html! {
         div.bytes {
-            p.legend { @for (part, name) in legend { span class=(class(Some(*part))) { (name) } " " } }
+            p.legend { @for (class, name) in legend { span class=(class) { (name) } " " } }
             pre.hex {
+                small.heads aria-hidden="true" { (" ".repeat(digits)) (heads) "\n" }
                 @for (start, runs) in rows {
-                    small { (format!("{start:04x}")) }
+                    small { (format!("{start:0digits$x}")) }
                     @for run in runs {
                         " "
-                        i class=(class(run.part)) data-bad[run.is_offending] {
+                        i class=(run.class) data-bad[run.is_offending] {
                             (text(bytes.get(run.start..run.end).unwrap_or_default()))
                         }
                     }
@@ -47,21 +50,23 @@ pub(crate) fn bytes(tree: &Tree<'_>) -> Markup {
 }
 
 /// Splits all bytes into runs: one for each leaf, then the unread bytes. Marks the run with the error.
-fn runs(tree: &Tree<'_>) -> Vec<Run> {
+fn runs(tree: &Tree<'_>, classes: &Classes) -> Vec<Run> {
     let end = tree.bytes().len();
     let offending = tree.error().map(|error| error.offset());
-    let run = |part, start: usize, end: usize| {
+    let run = |class, start: usize, end: usize| {
         let is_offending = offending.is_some_and(|at| (start..end).contains(&at));
-        Run { part, is_offending, start, end }
+        Run { class, is_offending, start, end }
     };
     let leaves =
-        tree.leaves().map(|leaf| (leaf.part(), leaf.offset(), leaf.offset() + leaf.size()));
-    let mut runs: Vec<Run> = leaves.map(|(part, start, end)| run(Some(part), start, end)).collect();
+        tree.leaves().map(|leaf| (classes.of(leaf), leaf.offset(), leaf.offset() + leaf.size()));
+    let mut runs: Vec<Run> = leaves.map(|(class, start, end)| run(class, start, end)).collect();
     let read = runs.last().map_or(0, |run| run.end);
     // Among unread bytes, the offending byte is a run of its own.
     let at = offending.map_or(end, |at| at.clamp(read, end));
     let after = at.saturating_add(1).min(end);
-    runs.extend([(read, at), (at, after), (after, end)].map(|(start, end)| run(None, start, end)));
+    runs.extend(
+        [(read, at), (at, after), (after, end)].map(|(start, end)| run(UNREAD, start, end)),
+    );
     runs.retain(|run| run.start < run.end);
     runs
 }

@@ -47,10 +47,11 @@ use maud::html;
 /// error's offset and shows the bytes after the last node as unread.
 #[must_use]
 pub fn bytes_and_tree(tree: &Tree<'_>) -> Markup {
+    let classes = parts::Classes::new(tree);
     html! {
         div.view {
-            (hex::bytes(tree))
-            (nodes::tree(tree))
+            (hex::bytes(tree, &classes))
+            (nodes::tree(tree, &classes))
         }
     }
 }

@@ -1,22 +1,66 @@
-//! CSS classes of the parts of a frame.
+//! The colors of bytes and nodes: one for each part of a frame, for batches and for records.
 
-use kafka_wire::inspect::Part;
+use std::ops::Range;
 
-/// Returns the CSS class of a part. It is one letter because a page contains it hundreds of times.
-pub(crate) fn class(part: Option<Part>) -> &'static str {
-    match part {
-        Some(Part::Frame) => "f",
-        Some(Part::Header) => "h",
-        Some(Part::Body) => "b",
-        Some(Part::TaggedFields) => "t",
-        _ => "e",
+use kafka_wire::inspect::{Node, Part, Role, Tree};
+
+/// A CSS class. It is one letter because a page contains it hundreds of times.
+pub(crate) type Class = &'static str;
+
+/// The class of an error, and of bytes that were not read.
+pub(crate) const UNREAD: Class = "e";
+const BATCH: Class = "a";
+const RECORD: Class = "r";
+
+/// The classes with their names in the legend.
+pub(crate) const NAMES: [(Class, &str); 6] = [
+    ("f", "frame"),
+    ("h", "header"),
+    ("b", "body"),
+    ("t", "tagged fields"),
+    (BATCH, "record batch"),
+    (RECORD, "record"),
+];
+
+/// The classes of the nodes of one tree.
+pub(crate) struct Classes {
+    batches: Vec<Range<usize>>,
+    records: Vec<Range<usize>>,
+}
+
+impl Classes {
+    pub(crate) fn new(tree: &Tree<'_>) -> Self {
+        let ranges = |is_wanted: fn(Role) -> bool| {
+            tree.nodes().iter().filter(|node| is_wanted(node.role())).map(range).collect()
+        };
+        Self {
+            batches: ranges(|role| matches!(role, Role::RecordBatch(_))),
+            records: ranges(|role| {
+                matches!(role, Role::Record { .. } | Role::CompressedRecords(_))
+            }),
+        }
+    }
+
+    pub(crate) fn of(&self, node: &Node<'_>) -> Class {
+        match node.part() {
+            _ if is_inside(&self.records, node) => RECORD,
+            _ if is_inside(&self.batches, node) => BATCH,
+            Part::Frame => "f",
+            Part::Header => "h",
+            Part::Body => "b",
+            Part::TaggedFields => "t",
+            _ => UNREAD,
+        }
     }
 }
 
-/// Names of the parts for the legend.
-pub(crate) const NAMES: [(Part, &str); 4] = [
-    (Part::Frame, "frame"),
-    (Part::Header, "header"),
-    (Part::Body, "body"),
-    (Part::TaggedFields, "tagged fields"),
-];
+fn range(node: &Node<'_>) -> Range<usize> {
+    node.offset()..node.offset() + node.size()
+}
+
+/// Whether one of the sorted, disjoint `ranges` holds all bytes of `node`.
+fn is_inside(ranges: &[Range<usize>], node: &Node<'_>) -> bool {
+    let node = range(node);
+    let first = ranges.get(ranges.partition_point(|range| range.end <= node.start));
+    first.is_some_and(|range| range.start <= node.start && node.end <= range.end)
+}

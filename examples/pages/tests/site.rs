@@ -60,7 +60,7 @@ fn messages_of_ones_own() {
         "<h3>Changes from version 0</h3><ul><li>Flexible: ",
         "<h3>Changes from version 1</h3><ul><li><code>Shelves</code> is new: []int32.</li></ul>",
         "<h3>Message with values in version 2</h3>",
-        "<b>Room</b>: <i>string</i> = &quot;room&quot; (compact, len+1=5)",
+        "<b>Room</b> <i>string</i> <samp>&quot;room&quot; (compact, len+1=5)</samp>",
         "{&quot;name&quot;: &quot;Shelves&quot;, &quot;type&quot;: &quot;[]int32&quot;",
     ] {
         assert!(page.contains(text), "{text}\n{page}");

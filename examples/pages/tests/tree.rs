@@ -4,6 +4,7 @@
 
 use kafka_wire::inspect::{Tree, sample_frame};
 use kafka_wire::messages::{EndQuorumEpochRequest, EndQuorumEpochResponse};
+use kafka_wire::records::{BatchOptions, RecordBatchBuilder};
 use kafka_wire::{DecodeOptions, KafkaMessage};
 
 /// Extracts the text of each node.
@@ -35,24 +36,24 @@ fn a_request_has_its_bytes_and_its_nodes() {
     assert_eq!(nodes.len(), tree.nodes().len());
     assert_eq!(
         nodes[11],
-        "Topics: []TopicData = 1 element 0x10, 39B Topics of the log that loses its leader: only \
+        "Topics []TopicData 1 element 0x10, 39B Topics of the log that loses its leader: only \
          __cluster_metadata in Kafka"
     );
 
     let (_, hex) = html.split_once("<pre class=\"hex\">").expect("bytes");
     let (hex, _) = hex.split_once("</pre>").expect("their end");
     let rows: Vec<String> = text(hex).lines().map(str::to_owned).collect();
-    assert_eq!(rows.len(), 4);
-    assert_eq!(rows[0], "0000 00 00 00 3a 00 36 00 01 00 00 00 00 00 00 00 01");
+    assert_eq!(rows.len(), 5);
+    assert_eq!(rows[0], "      0  1  2  3  4  5  6  7  8  9  A  B  C  D  E  F");
+    assert_eq!(rows[1], "0000 00 00 00 3a 00 36 00 01 00 00 00 00 00 00 00 01");
     assert!(hex.contains("<i class=\"f\">00 00 00 3a</i> <i class=\"h\">00 36</i>"), "{hex}");
 }
 
-/// The nodes equal those of the seed's page.
 #[test]
-fn nodes_are_the_seeds() {
-    let seeds = include_str!("../../../tests/data/seed_trees.jsonl");
-    let seeds = seeds.lines().map(|line| serde_json::from_str(line).expect("a line of JSON"));
-    let seeds: Vec<serde_json::Value> = seeds.collect();
+fn nodes_match_the_reference_layout() {
+    let layout = include_str!("../../../tests/data/reference_layout.jsonl");
+    let layout = layout.lines().map(|line| serde_json::from_str(line).expect("a line of JSON"));
+    let layout: Vec<serde_json::Value> = layout.collect();
     let (request, response) = (EndQuorumEpochRequest::SCHEMA, EndQuorumEpochResponse::SCHEMA);
     let frames = [request, response].map(|schema| sample_frame(schema, 1).expect("a version"));
     let options = DecodeOptions::default();
@@ -62,16 +63,15 @@ fn nodes_are_the_seeds() {
     ];
     let html = trees.iter().map(|tree| pages::bytes_and_tree(tree).into_string());
     let ours: Vec<String> = html.flat_map(|html| nodes(&html)).collect();
-    assert_eq!((ours.len(), seeds.len()), (59, 59));
-    for (ours, seed) in ours.iter().zip(&seeds) {
+    assert_eq!((ours.len(), layout.len()), (59, 59));
+    for (ours, row) in ours.iter().zip(&layout) {
         let part = |key: &str, before: &str| {
-            seed[key].as_str().map(|text| format!("{before}{text}")).unwrap_or_default()
+            row[key].as_str().map(|text| format!("{before}{text}")).unwrap_or_default()
         };
         let place =
-            format!(" 0x{:02x}, {}B", seed["offset"].as_u64().expect("a number"), seed["size"]);
-        let seed =
-            format!("{}{}{}{place}", part("name", ""), part("type", ": "), part("value", " = "));
-        assert!(ours.starts_with(&seed), "{ours}\n{seed}");
+            format!(" 0x{:02x}, {}B", row["offset"].as_u64().expect("a number"), row["size"]);
+        let row = format!("{}{}{}{place}", part("name", ""), part("type", " "), part("value", " "));
+        assert!(ours.starts_with(&row), "{ours}\n{row}");
     }
 }
 
@@ -85,7 +85,7 @@ fn broken_bytes_show_their_error_where_it_occurred() {
     let nodes = nodes(&html);
     let error = format!("error: {}", tree.error().expect("it is cut short"));
     assert_eq!(nodes.last(), Some(&error));
-    assert!(html.contains("<ul><li class=\"e\"><p>") || html.contains("</li><li class=\"e\"><p>"));
+    assert!(html.contains("><li class=\"e\"><p>error: "));
     assert!(html.contains("<i class=\"t\" data-bad>01</i>"), "{html}");
 
     let tree = Tree::body(schema, &[0, 74, 2, 2, 0xff, 1, 0], 1, &DecodeOptions::default());
@@ -93,6 +93,23 @@ fn broken_bytes_show_their_error_where_it_occurred() {
     let unread = "<i class=\"e\" data-bad>02</i> <i class=\"e\">ff 01 00</i>";
     assert!(html.contains(unread), "{html}");
     assert_eq!(html.matches("<ul").count(), html.matches("</ul>").count());
+}
+
+#[test]
+fn batches_and_records_have_colors_of_their_own() {
+    let mut batch = RecordBatchBuilder::new(BatchOptions::new()).expect("options");
+    batch.append(0, None, Some(b"\xca\xfe"), &[]).expect("a record");
+    let bytes = batch.build().expect("a batch");
+    let html =
+        pages::bytes_and_tree(&Tree::batches(&bytes, &DecodeOptions::default())).into_string();
+    for expected in [
+        r#"<span class="a">record batch</span> <span class="r">record</span>"#,
+        r#"<li class="a"><p><b>Magic</b>"#,
+        r#"<li class="r"><p><b>Value</b>"#,
+        r#"<i class="r">04 ca fe</i>"#,
+    ] {
+        assert!(html.contains(expected), "{expected} in {html}");
+    }
 }
 
 #[test]

@@ -3,7 +3,7 @@
   // The offset and size that follow a node's value.
   const PLACE = /^0x([0-9a-f]+), (\d+)B$/;
 
-  // Highlights the bytes of a node and the node of bytes, and adds keyboard navigation and ARIA roles.
+  // Highlights the bytes of a node and the node of bytes, collapses nodes, and adds keyboard navigation and ARIA roles.
   function link(view) {
     if (view.linked) return;
     view.linked = true;
@@ -20,7 +20,7 @@
       return { element, start, end: place ? start + Number(place[2]) : -1 };
     });
     // Nodes are in the order of their bytes, so the last match is the innermost.
-    const nodeOf = run => nodes.findLast(node => node.start <= run.start && run.start < node.end);
+    const nodeOf = run => nodes.findLast(node => isShown(node) && node.start <= run.start && run.start < node.end);
     const status = document.createElement('p');
     status.className = 'status';
     status.setAttribute('role', 'status');
@@ -34,7 +34,7 @@
       for (const other of nodes) other.element.classList.toggle('lit', other === node);
     }
     function say(node) {
-      const text = node ? node.element.querySelector('p').textContent : 'not read';
+      const text = node ? label(node.element) : 'not read';
       if (status.textContent !== text) status.textContent = text;
     }
     let focused = null;
@@ -72,9 +72,12 @@
       element.setAttribute('role', 'treeitem');
       element.firstElementChild.setAttribute('role', 'presentation');
       const below = element.querySelector('ul');
-      if (below) below.setAttribute('role', 'group');
+      if (below) {
+        below.setAttribute('role', 'group');
+        element.setAttribute('aria-expanded', true);
+      }
       // Without a label, the name would include all child nodes.
-      element.setAttribute('aria-label', element.firstElementChild.textContent);
+      element.setAttribute('aria-label', label(element));
     }
     for (const list of [runs, nodes]) {
       list.forEach(({ element }, index) => { element.tabIndex = index ? -1 : 0; });
@@ -83,11 +86,34 @@
       ArrowRight: 1, ArrowLeft: -1,
       ArrowDown: runs => below(runs, event.target, 1), ArrowUp: runs => below(runs, event.target, -1),
     }));
-    tree.addEventListener('keydown', event => move(event, nodes, {
+    tree.addEventListener('keydown', event => move(event, nodes.filter(isShown), {
       ArrowDown: 1, ArrowUp: -1,
-      ArrowLeft: nodes => nodes.findIndex(node => node.element === event.target.parentElement.closest('li')),
-      ArrowRight: nodes => nodes.findIndex(node => node.element.parentElement.parentElement === event.target),
+      ArrowLeft: nodes => toggle(event.target, 'true') ?? nodes.findIndex(node => node.element === event.target.parentElement.closest('li')),
+      ArrowRight: nodes => toggle(event.target, 'false') ?? nodes.findIndex(node => node.element.parentElement.parentElement === event.target),
+      Enter: () => toggle(event.target),
     }));
+    tree.addEventListener('click', event => {
+      const item = event.target.closest('li');
+      // Dragging selects text, and must not collapse the row.
+      if (!item || !getSelection().isCollapsed) return;
+      toggle(item);
+      for (const { element } of nodes) element.tabIndex = element === item ? 0 : -1;
+    });
+  }
+
+  const isShown = node => !node.element.parentElement.closest('[aria-expanded=false]');
+
+  // Collapses or expands a node with children whose `aria-expanded` is `from`. Returns -1, the index of no node, if it did.
+  function toggle(item, from = item.ariaExpanded) {
+    if (!from || item.ariaExpanded !== from) return;
+    item.ariaExpanded = from === 'false';
+    return -1;
+  }
+
+  // The columns of a node as one line: `size: int32 = 58, at 0x00, 4B; bytes after this one number`.
+  function label(item) {
+    const before = { B: '', I: ': ', SAMP: ' = ', SMALL: ', at ', SPAN: '; ' }, row = item.firstElementChild;
+    return [...row.children].map(cell => before[cell.tagName] + cell.textContent).join('') || row.textContent;
   }
 
   function move(event, list, keys) {
