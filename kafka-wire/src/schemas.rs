@@ -7,6 +7,8 @@
 //! that work on bytes take a `&'static MessageSchema`, because their errors outlive them;
 //! [`OwnedMessage::leak`] creates one.
 //!
+//! A file of more than 16 MiB, and a message that nests more than 63 structs, are errors.
+//!
 //! ```
 //! use kafka_wire::schemas::OwnedMessage;
 //!
@@ -31,6 +33,7 @@ mod leak;
 mod owned;
 mod resolve;
 
+use std::collections::HashSet;
 use std::io;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
@@ -67,7 +70,7 @@ impl Schemas {
     /// # Errors
     /// If a file or folder cannot be read.
     pub fn read(folder: &Path, strict: bool) -> io::Result<Self> {
-        let texts = disk::texts(folder)?;
+        let texts = disk::texts(folder, disk::read)?;
         Ok(Self::parse_as(borrowed(&texts), strict))
     }
 
@@ -77,7 +80,7 @@ impl Schemas {
     /// # Errors
     /// If a file or folder cannot be read.
     pub fn read_each(path: &Path) -> io::Result<Self> {
-        let texts = disk::texts(path)?;
+        let texts = disk::texts(path, disk::read)?;
         Ok(Self::parse_each(borrowed(&texts)))
     }
 
@@ -139,10 +142,8 @@ impl Schemas {
     /// version.
     #[must_use]
     pub fn messages(&self) -> Vec<OwnedMessage> {
-        let is_right = |message: &&Message| {
-            let file = &message.place.at.file;
-            !self.errors.iter().any(|error| error.file.as_path() == &**file)
-        };
+        let wrong: HashSet<&Path> = self.errors.iter().map(|error| error.file.as_path()).collect();
+        let is_right = |message: &&Message| !wrong.contains(&*message.place.at.file);
         self.files.iter().filter(is_right).filter_map(resolve::message).collect()
     }
 

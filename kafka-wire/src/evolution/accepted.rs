@@ -1,6 +1,7 @@
 //! Breaking changes that are intended.
 
 use core::fmt;
+use std::collections::{HashMap, HashSet};
 
 use super::difference::{Difference, Rule};
 use crate::version::VersionRange;
@@ -24,6 +25,8 @@ use crate::version::VersionRange;
 pub struct Accepted {
     /// The key of a difference and the reason.
     lines: Vec<(String, String)>,
+    /// The index of the first line with each key.
+    by_key: HashMap<String, usize>,
 }
 
 /// A line that is not an accepted change.
@@ -49,10 +52,13 @@ impl Accepted {
     /// # Errors
     /// If a line has a different form or no reason.
     pub fn parse(text: &str) -> Result<Self, AcceptedError> {
+        let text = text.strip_prefix('\u{feff}').unwrap_or(text);
         let lines = text.lines().enumerate().map(|(index, line)| (index + 1, line.trim()));
         let lines = lines.filter(|(_, line)| !line.is_empty() && !line.starts_with('#'));
         let read = |(line, text)| read(text).map_err(|reason| AcceptedError { line, reason });
-        Ok(Self { lines: lines.map(read).collect::<Result<_, _>>()? })
+        let lines: Vec<(String, String)> = lines.map(read).collect::<Result<_, _>>()?;
+        let by_key = lines.iter().enumerate().rev().map(|(i, (key, _))| (key.clone(), i)).collect();
+        Ok(Self { lines, by_key })
     }
 
     /// The number of accepted changes.
@@ -70,14 +76,14 @@ impl Accepted {
     /// The reason why a difference is accepted; `None` if it is not accepted.
     #[must_use]
     pub fn reason(&self, difference: &Difference) -> Option<&str> {
-        let key = difference.key();
-        self.lines.iter().find(|(known, _)| *known == key).map(|(_, reason)| reason.as_str())
+        let (_, reason) = self.lines.get(*self.by_key.get(&difference.key())?)?;
+        Some(reason)
     }
 
     /// The lines that match none of these differences and can be removed.
     pub fn unused<'a>(&'a self, differences: &'a [Difference]) -> impl Iterator<Item = &'a str> {
-        let keys = self.lines.iter().map(|(key, _)| key.as_str());
-        keys.filter(|key| !differences.iter().any(|difference| difference.key() == *key))
+        let used: HashSet<String> = differences.iter().map(Difference::key).collect();
+        self.lines.iter().map(|(key, _)| key.as_str()).filter(move |key| !used.contains(*key))
     }
 }
 

@@ -26,9 +26,52 @@ pub(super) fn moved(old_numbers: &[usize]) -> Vec<usize> {
     (0..old_numbers.len()).filter(|&place| stays.get(place) == Some(&false)).collect()
 }
 
+/// Finds the fields that a field has passed, without reading beyond the farthest one.
+pub(super) struct Inversions<'n> {
+    old_numbers: &'n [usize],
+    /// For each place, the highest number up to it.
+    highest: Vec<usize>,
+    /// For each place, the lowest number from it on.
+    lowest: Vec<usize>,
+}
+
+impl<'n> Inversions<'n> {
+    /// Takes the old number for each place in the new order.
+    pub(super) fn new(old_numbers: &'n [usize]) -> Self {
+        let running = |pick: fn(usize, usize) -> usize| {
+            move |so_far: &mut usize, number: &usize| {
+                *so_far = pick(*so_far, *number);
+                Some(*so_far)
+            }
+        };
+        let highest = old_numbers.iter().scan(0, running(usize::max)).collect();
+        let mut lowest: Vec<usize> =
+            old_numbers.iter().rev().scan(usize::MAX, running(usize::min)).collect();
+        lowest.reverse();
+        Self { old_numbers, highest, lowest }
+    }
+
+    /// The places of the fields that were on the other side of the field at `place`.
+    pub(super) fn of(&self, place: usize) -> impl Iterator<Item = usize> {
+        let own = self.old_numbers.get(place);
+        let before = (0..place).rev().take_while(move |&other| self.highest.get(other) > own);
+        let after = (place + 1..self.old_numbers.len())
+            .take_while(move |&other| self.lowest.get(other) < own);
+        let is_passed =
+            move |&other: &usize| (other < place) == (self.old_numbers.get(other) > own);
+        before.chain(after).filter(is_passed)
+    }
+}
+
 #[cfg(test)]
 mod tests {
-    use super::moved;
+    use super::{Inversions, moved};
+
+    #[test]
+    fn a_field_has_passed_those_that_were_on_its_other_side() {
+        let passed = |place| Inversions::new(&[0, 4, 1, 3, 2, 5]).of(place).collect::<Vec<_>>();
+        assert_eq!([0, 1, 3, 5].map(passed), [vec![], vec![2, 3, 4], vec![1, 4], vec![]]);
+    }
 
     #[test]
     fn as_few_fields_as_possible_move() {

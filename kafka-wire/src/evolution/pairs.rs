@@ -1,5 +1,8 @@
 //! Matches the fields of an old struct with those of the new one.
 
+use std::collections::{HashMap, HashSet};
+use std::hash::Hash;
+
 use super::range::without;
 use crate::schemas::{OwnedField, OwnedStruct, OwnedType};
 use crate::version::{ApiVersion, VersionRange};
@@ -24,59 +27,89 @@ pub(super) fn pairs<'m>(
     new: &'m OwnedStruct,
     versions: VersionRange,
 ) -> Vec<Pair<'m>> {
-    let mut pairs = Vec::new();
-    add(&mut pairs, old, new, |pair| {
+    let mut pairs = Pairs { old, new, found: Vec::new() };
+    let by_name = |_, _, field: &OwnedField| Some(json_name(&field.schema_name));
+    pairs.add(by_name, |pair| {
         let (was, is) = (pair.old.versions, pair.new.versions);
         let (was, is) = (was.intersect(versions), is.intersect(versions));
-        pair.has_one_name() && (was.is_empty() && is.is_empty() || !was.intersect(is).is_empty())
+        was.is_empty() && is.is_empty() || !was.intersect(is).is_empty()
     });
-    add(&mut pairs, old, new, |pair| {
-        let (from, to) = pair.numbers;
-        let (was, is) = (positional(pair.old, versions), positional(pair.new, versions));
-        let stands_there = |version| place(old, from, version) == place(new, to, version);
-        !is.is_empty()
-            && was == is
-            && pair.old.tag.is_none()
-            && pair.new.tag.is_none()
-            && same_type(&pair.old.ty, &pair.new.ty)
-            && stands_there(is.min())
-            && stands_there(is.max())
-    });
-    add(&mut pairs, old, new, Pair::has_one_name);
-    pairs
+    let (mut old_places, mut new_places) = (Places::new(old), Places::new(new));
+    let by_place = |side, number, field: &OwnedField| {
+        let places = if side == Side::Old { &mut old_places } else { &mut new_places };
+        let here = positional(field, versions);
+        (!here.is_empty() && field.tag.is_none())
+            .then(|| (here, places.of(number, here.min()), places.of(number, here.max())))
+    };
+    pairs.add(by_place, |pair| same_type(&pair.old.ty, &pair.new.ty));
+    pairs.add(by_name, |_| true);
+    pairs.found
 }
 
-/// Adds pairs of fields that have no partner yet.
-fn add<'m>(
-    pairs: &mut Vec<Pair<'m>>,
+#[derive(Clone, Copy, PartialEq)]
+enum Side {
+    Old,
+    New,
+}
+
+struct Pairs<'m> {
     old: &'m OwnedStruct,
     new: &'m OwnedStruct,
-    is_one: impl Fn(&Pair<'m>) -> bool,
-) {
-    for (to, field) in new.fields.iter().enumerate() {
-        if pairs.iter().any(|pair| pair.numbers.1 == to) {
-            continue;
+    found: Vec<Pair<'m>>,
+}
+
+impl<'m> Pairs<'m> {
+    /// Pairs the fields without a partner that have equal keys, if `is_one` agrees. `key` takes a
+    /// field and its number.
+    fn add<K: Eq + Hash>(
+        &mut self,
+        mut key: impl FnMut(Side, usize, &OwnedField) -> Option<K>,
+        is_one: impl Fn(&Pair<'m>) -> bool,
+    ) {
+        let (old_paired, new_paired): (HashSet<usize>, HashSet<usize>) =
+            self.found.iter().map(|pair| pair.numbers).unzip();
+        let mut left: HashMap<K, Vec<(usize, &OwnedField)>> = HashMap::new();
+        for (from, old) in self.old.fields.iter().enumerate() {
+            if !old_paired.contains(&from)
+                && let Some(key) = key(Side::Old, from, old)
+            {
+                left.entry(key).or_default().push((from, old));
+            }
         }
-        let before = old.fields.iter().enumerate();
-        let left = before.filter(|(from, _)| !pairs.iter().any(|pair| pair.numbers.0 == *from));
-        let mut candidates =
-            left.map(|(from, before)| Pair { numbers: (from, to), old: before, new: field });
-        let found = candidates.find(&is_one);
-        pairs.extend(found);
+        for (to, new) in self.new.fields.iter().enumerate() {
+            let pair = |(from, old)| Pair { numbers: (from, to), old, new };
+            if !new_paired.contains(&to)
+                && let Some(candidates) = key(Side::New, to, new).and_then(|key| left.get_mut(&key))
+                && let Some(at) = candidates.iter().position(|old| is_one(&pair(*old)))
+            {
+                self.found.push(pair(candidates.remove(at)));
+            }
+        }
     }
 }
 
-impl Pair<'_> {
-    fn has_one_name(&self) -> bool {
-        same_name(&self.old.schema_name, &self.new.schema_name)
-    }
+/// Counts the fields before a field. Each version keeps its count so far, so the numbers of the
+/// fields must not decrease from call to call.
+struct Places<'m> {
+    fields: &'m [OwnedField],
+    /// For each version: the number of fields seen, and how many of them are inline.
+    counted: HashMap<ApiVersion, (usize, usize)>,
 }
 
-/// The number of fields before this one in `version`.
-fn place(schema: &OwnedStruct, number: usize, version: ApiVersion) -> usize {
-    let here = VersionRange::new(version, version);
-    let before = schema.fields.iter().take(number);
-    before.filter(|field| !positional(field, here).is_empty()).count()
+impl<'m> Places<'m> {
+    fn new(schema: &'m OwnedStruct) -> Self {
+        Self { fields: &schema.fields, counted: HashMap::new() }
+    }
+
+    /// The number of inline fields before field `number` in `version`.
+    fn of(&mut self, number: usize, version: ApiVersion) -> usize {
+        let (seen, inline) = self.counted.entry(version).or_default();
+        let here = VersionRange::new(version, version);
+        let between = self.fields.get(*seen..number).unwrap_or_default();
+        *inline += between.iter().filter(|field| !positional(field, here).is_empty()).count();
+        *seen = number;
+        *inline
+    }
 }
 
 /// The versions in which a field is encoded inline. Tagged versions have no end, so this is one
@@ -88,12 +121,13 @@ pub(super) fn positional(field: &OwnedField, versions: VersionRange) -> VersionR
 
 /// Whether both have the same name in JSON, where the first letter is lower case.
 pub(super) fn same_name(one: &str, other: &str) -> bool {
-    let json = |name: &str| {
-        let mut letters = name.chars();
-        let first = letters.next().map(|first| first.to_ascii_lowercase());
-        first.into_iter().chain(letters).collect::<String>()
-    };
-    json(one) == json(other)
+    json_name(one) == json_name(other)
+}
+
+fn json_name(name: &str) -> String {
+    let mut letters = name.chars();
+    let first = letters.next().map(|first| first.to_ascii_lowercase());
+    first.into_iter().chain(letters).collect()
 }
 
 /// Whether values have the same encoding, whatever the names and fields of structs.

@@ -1,5 +1,7 @@
 //! Compares two sets of schemas.
 
+use std::collections::{HashMap, HashSet};
+
 use super::difference::{Affected, Difference, Level, Rule};
 use super::message;
 use crate::schema::MessageKind;
@@ -11,16 +13,17 @@ use crate::schemas::OwnedMessage;
 pub fn compare_all(old: &[OwnedMessage], new: &[OwnedMessage]) -> Vec<Difference> {
     let mut found = Vec::new();
     let mut matched = vec![false; old.len()];
+    let index = Index::new(old, new);
     for message in new {
-        let partner = partner(message, old, new);
+        let partner = index.partner(message);
         if let Some(is_matched) = partner.and_then(|number| matched.get_mut(number)) {
             *is_matched = true;
         }
         match partner.and_then(|number| old.get(number)) {
             Some(before) => {
-                found.extend(message::compare(before, message, is_unstable(before, old)));
+                found.extend(message::compare(before, message, is_unstable(before, &index)));
             }
-            None => found.extend(added(message, old)),
+            None => found.extend(added(message, &index)),
         }
     }
     let gone =
@@ -33,11 +36,12 @@ pub fn compare_all(old: &[OwnedMessage], new: &[OwnedMessage]) -> Vec<Difference
     found
 }
 
-fn added(message: &OwnedMessage, old: &[OwnedMessage]) -> Option<Difference> {
+fn added(message: &OwnedMessage, index: &Index<'_>) -> Option<Difference> {
     if !is_alive(message) {
         return None;
     }
-    let owner = old.iter().find(|before| !is_alive(before) && same_key(before, message));
+    let mut candidates = index.with_key(message).map(|(_, before)| before);
+    let owner = candidates.find(|before| !is_alive(before) && same_key(before, message));
     Some(match owner {
         Some(owner) => {
             let text =
@@ -48,16 +52,42 @@ fn added(message: &OwnedMessage, old: &[OwnedMessage]) -> Option<Difference> {
     })
 }
 
-/// The number of the old message that matches.
-fn partner(message: &OwnedMessage, old: &[OwnedMessage], new: &[OwnedMessage]) -> Option<usize> {
-    old.iter().position(|before| before.name() == message.name()).or_else(|| {
-        old.iter().position(|before| {
+/// The old messages with their numbers, by name and by API key.
+struct Index<'m> {
+    by_name: HashMap<&'m str, usize>,
+    by_key: HashMap<Option<i16>, Vec<(usize, &'m OwnedMessage)>>,
+    new_names: HashSet<&'m str>,
+}
+
+impl<'m> Index<'m> {
+    fn new(old: &'m [OwnedMessage], new: &'m [OwnedMessage]) -> Self {
+        let new_names = new.iter().map(OwnedMessage::name).collect();
+        let mut index = Self { by_name: HashMap::new(), by_key: HashMap::new(), new_names };
+        for (number, message) in old.iter().enumerate() {
+            index.by_name.entry(message.name()).or_insert(number);
+            if message.api_key.is_some() {
+                index.by_key.entry(message.api_key).or_default().push((number, message));
+            }
+        }
+        index
+    }
+
+    /// The old messages of any kind that have the API key of `message`.
+    fn with_key(&self, message: &OwnedMessage) -> impl Iterator<Item = (usize, &'m OwnedMessage)> {
+        self.by_key.get(&message.api_key).into_iter().flatten().copied()
+    }
+
+    /// The number of the old message that matches.
+    fn partner(&self, message: &OwnedMessage) -> Option<usize> {
+        let is_renamed = |(_, before): &(usize, &OwnedMessage)| {
             is_alive(before)
                 && is_alive(message)
                 && same_key(before, message)
-                && !new.iter().any(|other| other.name() == before.name())
-        })
-    })
+                && !self.new_names.contains(before.name())
+        };
+        let by_key = || self.with_key(message).find(is_renamed).map(|(number, _)| number);
+        self.by_name.get(message.name()).copied().or_else(by_key)
+    }
 }
 
 /// Whether the API keys match; they are unique only among requests, responses and metadata records.
@@ -68,15 +98,14 @@ fn same_key(one: &OwnedMessage, other: &OwnedMessage) -> bool {
 }
 
 /// Whether the newest version was allowed to change. A response follows its request.
-fn is_unstable(message: &OwnedMessage, old: &[OwnedMessage]) -> bool {
+fn is_unstable(message: &OwnedMessage, index: &Index<'_>) -> bool {
     let is_its_request = |other: &&OwnedMessage| {
-        other.kind == MessageKind::Request
-            && other.api_key == message.api_key
-            && other.versions.max() == message.versions.max()
+        other.kind == MessageKind::Request && other.versions.max() == message.versions.max()
     };
+    let mut others = index.with_key(message).map(|(_, other)| other);
     message.latest_version_unstable
         || message.kind == MessageKind::Response
-            && old.iter().find(is_its_request).is_some_and(|it| it.latest_version_unstable)
+            && others.find(is_its_request).is_some_and(|it| it.latest_version_unstable)
 }
 
 fn is_alive(message: &OwnedMessage) -> bool {

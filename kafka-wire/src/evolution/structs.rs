@@ -1,10 +1,11 @@
 //! Compares two versions of a struct.
 
+use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
 use super::difference::{Affected, Level, Rule};
 use super::message::{Comparison, Within};
-use super::order;
+use super::order::{self, Inversions};
 use super::pairs::{Pair, pairs, positional, same_name};
 use super::range::{merged, without};
 use crate::schemas::{OwnedField, OwnedStruct};
@@ -24,24 +25,31 @@ impl Comparison<'_> {
             return;
         }
         let pairs = pairs(old, new, versions);
-        let is_old = |number: usize| pairs.iter().any(|pair| pair.numbers.0 == number);
-        let is_new = |number: usize| pairs.iter().any(|pair| pair.numbers.1 == number);
+        let old_paired: HashSet<usize> = pairs.iter().map(|pair| pair.numbers.0).collect();
+        let partners: HashMap<usize, &OwnedField> =
+            pairs.iter().map(|pair| (pair.numbers.1, pair.old)).collect();
+        let (old_tags, new_tags) = (by_tag(old), by_tag(new));
         let at = |name: &str| match place.is_empty() {
             true => name.to_owned(),
             false => format!("{place}.{name}"),
         };
-        for (_, field) in old.fields.iter().enumerate().filter(|(number, _)| !is_old(*number)) {
-            let successor = new.fields.iter().find(|it| has_its_tag(field, it, versions));
+        for (_, field) in old.fields.iter().enumerate().filter(|(it, _)| !old_paired.contains(it)) {
+            let successor = with_its_tag(field, &new_tags, versions);
             self.gone(field, successor, versions, &at(&field.schema_name));
         }
         self.moved(&pairs, versions, &at);
         for (number, field) in new.fields.iter().enumerate() {
             let name = at(&field.schema_name);
-            match pairs.iter().find(|pair| pair.numbers.1 == number) {
-                Some(pair) => self.field(pair.old, field, within, &at(&pair.old.schema_name)),
+            let partner = partners.get(&number);
+            match partner {
+                Some(old) => self.field(old, field, within, &at(&old.schema_name)),
                 None => self.added(field, versions, &name),
             }
-            self.tag_of_another(field, old, new, versions, &name, &is_new);
+            if let Some(owner) = with_its_tag(field, &old_tags, versions)
+                && !(partner.is_some() && same_name(&owner.schema_name, &field.schema_name))
+            {
+                self.tag_of_another(field, owner, versions, &name);
+            }
         }
     }
 
@@ -87,29 +95,21 @@ impl Comparison<'_> {
         }
     }
 
-    /// Whether a field took another field's tag.
+    /// Reports that a field took the tag of `owner`.
     fn tag_of_another(
         &mut self,
         field: &OwnedField,
-        old: &OwnedStruct,
-        new: &OwnedStruct,
+        owner: &OwnedField,
         versions: VersionRange,
         place: &str,
-        is_paired: &impl Fn(usize) -> bool,
     ) {
-        let owner = old.fields.iter().find(|other| has_its_tag(other, field, versions));
-        let (Some(owner), Some(tag)) = (owner, field.tag) else { return };
-        let number = new.fields.iter().position(|other| core::ptr::eq(other, field));
-        let is_the_owner =
-            number.is_some_and(is_paired) && same_name(&owner.schema_name, &field.schema_name);
-        if !is_the_owner {
-            let text = format!(
-                "has tag {tag}, which was {}'s; if it is that field under another name, accept it",
-                owner.schema_name
-            );
-            let tagged = owner.tagged_versions.intersect(field.tagged_versions);
-            self.wire(Rule::TagReused, place, tagged.intersect(versions), Affected::Both, text);
-        }
+        let Some(tag) = field.tag else { return };
+        let text = format!(
+            "has tag {tag}, which was {}'s; if it is that field under another name, accept it",
+            owner.schema_name
+        );
+        let tagged = owner.tagged_versions.intersect(field.tagged_versions);
+        self.wire(Rule::TagReused, place, tagged.intersect(versions), Affected::Both, text);
     }
 
     fn moved(&mut self, pairs: &[Pair<'_>], versions: VersionRange, at: &impl Fn(&str) -> String) {
@@ -122,23 +122,30 @@ impl Comparison<'_> {
             .collect();
         in_line.sort_by_key(|(pair, _)| pair.numbers.1);
         let numbers: Vec<usize> = in_line.iter().map(|(pair, _)| pair.numbers.0).collect();
+        let inversions = Inversions::new(&numbers);
         for place in order::moved(&numbers) {
             let Some((pair, versions)) = in_line.get(place) else { continue };
-            let inverted = |(other, _): &&(Pair<'_>, VersionRange)| {
-                let before = |(one, two): (usize, usize)| one < two;
-                before((pair.numbers.0, other.numbers.0))
-                    != before((pair.numbers.1, other.numbers.1))
-            };
-            let passed = in_line.iter().filter(|other| other.0.numbers != pair.numbers);
-            let passed: Vec<&(Pair<'_>, VersionRange)> = passed.filter(inverted).collect();
-            let ranges = passed.iter().map(|(_, others)| others.intersect(*versions)).collect();
-            let names: Vec<&str> = passed
-                .iter()
-                .filter(|(_, others)| !others.intersect(*versions).is_empty())
-                .map(|(other, _)| other.new.schema_name.as_str())
-                .collect();
-            for run in merged(ranges) {
-                let text = format!("has changed places with {}", names.join(", "));
+            let (mut names, mut runs) = (Vec::new(), Vec::new());
+            for (other, others) in inversions.of(place).filter_map(|other| in_line.get(other)) {
+                let both = others.intersect(*versions);
+                if both.is_empty() {
+                    continue;
+                }
+                if names.len() <= MOST_NAMED {
+                    names.push((other.numbers.1, other.new.schema_name.as_str()));
+                }
+                runs.push(both);
+                runs = merged(runs);
+                if names.len() > MOST_NAMED && runs == [*versions] {
+                    break;
+                }
+            }
+            let more = if names.len() > MOST_NAMED { " and others" } else { "" };
+            names.truncate(MOST_NAMED);
+            names.sort_unstable();
+            let names: Vec<&str> = names.into_iter().map(|(_, name)| name).collect();
+            for run in runs {
+                let text = format!("has changed places with {}{more}", names.join(", "));
                 let place = at(&pair.old.schema_name);
                 self.wire(Rule::FieldMoved, &place, run, Affected::Both, text);
             }
@@ -146,8 +153,20 @@ impl Comparison<'_> {
     }
 }
 
-/// Whether the new field has the old field's tag in some version.
-fn has_its_tag(old: &OwnedField, new: &OwnedField, versions: VersionRange) -> bool {
-    let tagged = old.tagged_versions.intersect(new.tagged_versions).intersect(versions);
-    old.tag.is_some() && old.tag == new.tag && !tagged.is_empty()
+/// How many of the fields that a moved field has passed are named.
+const MOST_NAMED: usize = 16;
+
+fn by_tag(schema: &OwnedStruct) -> HashMap<u32, &OwnedField> {
+    schema.fields.iter().filter_map(|field| Some((field.tag?, field))).collect()
+}
+
+/// The field among `others` that has the tag of `field` in some version.
+fn with_its_tag<'m>(
+    field: &OwnedField,
+    others: &HashMap<u32, &'m OwnedField>,
+    versions: VersionRange,
+) -> Option<&'m OwnedField> {
+    let other = others.get(&field.tag?)?;
+    let tagged = field.tagged_versions.intersect(other.tagged_versions).intersect(versions);
+    (!tagged.is_empty()).then_some(*other)
 }

@@ -1,8 +1,12 @@
 //! Reads schema files and folders. Each error names its file.
 
+use std::collections::HashSet;
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
+
+/// The size of the largest schema file. Kafka's largest has less than 20 KB.
+const LARGEST_MIB: u64 = 16;
 
 /// Reads the text of a file.
 ///
@@ -24,21 +28,44 @@ pub fn entries(folder: &Path) -> io::Result<Vec<PathBuf>> {
     Ok(paths)
 }
 
-/// The `.json` files in a folder and its subfolders, or one file, with their texts.
-pub(super) fn texts(path: &Path) -> io::Result<Vec<(PathBuf, String)>> {
-    if path.is_file() {
-        return Ok(Vec::from([(path.into(), read(path)?)]));
-    }
-    let mut files = Vec::new();
-    find(path, &mut files)?;
-    files.into_iter().map(|path| Ok((path.clone(), read(&path)?))).collect()
+/// Whether the name ends in `.json`, in any case.
+#[must_use]
+pub fn is_schema(path: &Path) -> bool {
+    path.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("json"))
 }
 
-fn find(folder: &Path, files: &mut Vec<PathBuf>) -> io::Result<()> {
+/// The schema files in a folder and its subfolders, or one file, with the texts that `read` gives.
+///
+/// # Errors
+/// If reading fails, or a file is too large for a schema.
+pub fn texts(
+    path: &Path,
+    read: impl Fn(&Path) -> io::Result<String>,
+) -> io::Result<Vec<(PathBuf, String)>> {
+    let mut files = Vec::new();
+    match path.is_dir() {
+        true => find(path, &mut HashSet::new(), &mut files)?,
+        false => files.push(path.into()),
+    }
+    let text = |path: PathBuf| {
+        if fs::metadata(&path).map_err(about(&path))?.len() > LARGEST_MIB << 20 {
+            let reason = format!("a schema file can have at most {LARGEST_MIB} MiB");
+            return Err(about(&path)(io::Error::new(io::ErrorKind::FileTooLarge, reason)));
+        }
+        read(&path).map(|text| (path, text))
+    };
+    files.into_iter().map(text).collect()
+}
+
+/// Visits each folder once, however many links lead to it.
+fn find(folder: &Path, seen: &mut HashSet<PathBuf>, files: &mut Vec<PathBuf>) -> io::Result<()> {
+    if !seen.insert(folder.canonicalize().map_err(about(folder))?) {
+        return Ok(());
+    }
     for path in entries(folder)? {
         if path.is_dir() {
-            find(&path, files)?;
-        } else if path.extension().is_some_and(|extension| extension == "json") {
+            find(&path, seen, files)?;
+        } else if is_schema(&path) {
             files.push(path);
         }
     }

@@ -13,9 +13,9 @@ use super::owned::{OwnedDefault, OwnedField, OwnedMessage, OwnedStruct, OwnedTyp
 use crate::schema::{EntityType, Listener};
 use crate::version::VersionRange;
 
-/// The message in a file; `None` if the file has a mistake.
+/// The message in a file that passed the checks, which also limit the depth of this recursion.
 pub(super) fn message(message: &Message) -> Option<OwnedMessage> {
-    let mut structs = Structs { common: message.common_by_name(), known: HashMap::new(), depth: 0 };
+    let mut structs = Structs { common: message.common_by_name(), known: HashMap::new() };
     let fields = structs.fields(&message.fields)?;
     Some(OwnedMessage {
         kind: message.kind.value?,
@@ -38,25 +38,14 @@ pub(super) fn message(message: &Message) -> Option<OwnedMessage> {
     })
 }
 
-/// The deepest nesting of structs. Kafka's are four deep. There is a limit because code that walks
-/// a schema recurses.
-const DEEPEST: usize = 64;
-
 struct Structs<'m> {
     common: Common<'m>,
     known: HashMap<&'m str, Arc<OwnedStruct>>,
-    depth: usize,
 }
 
 impl<'m> Structs<'m> {
     fn fields(&mut self, fields: &'m [Field]) -> Option<Vec<OwnedField>> {
-        if self.depth == DEEPEST {
-            return None;
-        }
-        self.depth += 1;
-        let fields = fields.iter().map(|field| self.field(field)).collect();
-        self.depth -= 1;
-        fields
+        fields.iter().map(|field| self.field(field)).collect()
     }
 
     fn field(&mut self, field: &'m Field) -> Option<OwnedField> {

@@ -11,6 +11,7 @@ mod facts;
 mod fields;
 mod folder;
 mod message;
+mod nesting;
 mod structs;
 mod versions;
 
@@ -18,6 +19,7 @@ mod versions;
 pub(crate) fn each(messages: &[Message], errors: &Errors) {
     for message in messages {
         structs::check(message, errors);
+        nesting::check(message, errors);
         message::api(message, errors);
         // Kafka's generator checks no more of a message that Kafka dropped.
         if !message.is_gone() {

@@ -1,5 +1,7 @@
 //! Turns schema files into facts for the shared rules.
 
+use std::collections::HashSet;
+
 use crate::schema::MessageKind;
 use kafka_rules::facts::{self, Fact, Parent};
 use kafka_rules::{At, EntityType, Syntax, Verdict, VersionRange};
@@ -48,7 +50,6 @@ pub(super) fn message(message: &Message) -> Option<facts::Message<'_>> {
 
 /// The facts of the message or struct that contains `fields`.
 pub(super) fn parent(message: &Message, is_message: bool, fields: &[Field]) -> Parent<'static> {
-    let taken = |tag: &u32| fields.iter().any(|field| field.tag == Some(i64::from(*tag)));
     let tagged = fields.iter().filter(|it| it.tag.is_some()).filter_map(|it| field(it).tagged_in());
     Parent {
         syntax: Syntax::Json,
@@ -57,9 +58,15 @@ pub(super) fn parent(message: &Message, is_message: bool, fields: &[Field]) -> P
         flexible: message.flexible(),
         is_never_flexible: message.kind.value == Some(MessageKind::CoordinatorKey),
         first_tagged: tagged.filter(|it| !it.is_empty()).map(|it| it.min()).min(),
-        next_tag: (0..).find(|tag| !taken(tag)).unwrap_or_default(),
+        next_tag: free_tags(fields).next().unwrap_or_default(),
         place: None,
     }
+}
+
+/// The tags that none of `fields` has, in ascending order.
+pub(super) fn free_tags(fields: &[Field]) -> impl Iterator<Item = u32> {
+    let taken: HashSet<i64> = fields.iter().filter_map(|field| field.tag).collect();
+    (0..).filter(move |tag| !taken.contains(&i64::from(*tag)))
 }
 
 pub(super) fn field(field: &Field) -> facts::Field<'_> {

@@ -1,6 +1,8 @@
 //! Rules between the messages of a folder, which holds the schemas of one of Kafka's modules.
 
+use std::collections::HashMap;
 use std::path::Path;
+use std::ptr;
 use std::rc::Rc;
 
 use crate::schema::MessageKind;
@@ -13,43 +15,49 @@ use super::super::written::Message;
 
 /// Dropped messages keep their `apiKey`, but not their name.
 pub(super) fn check(messages: &[Message], broken: &[Rc<Path>], errors: &Errors) {
-    for (i, message) in messages.iter().enumerate() {
-        let before = || messages.iter().take(i);
-        let living = |other: &&Message| !message.is_gone() && !other.is_gone();
-        if let Some(other) = before().filter(living).find(|other| same_name(other, message)) {
+    let mut by_key: HashMap<_, Vec<&Message>> = HashMap::new();
+    for message in messages {
+        by_key.entry((message.folder(), message.api_key)).or_default().push(message);
+    }
+    // Names that differ only in case would get the same file.
+    let mut by_name = HashMap::new();
+    for message in messages {
+        let with_its_key = message.api_key.and(by_key.get(&(message.folder(), message.api_key)));
+        let with_its_key = with_its_key.map_or(&[][..], Vec::as_slice);
+        let first = || *by_name.entry(message.name.to_ascii_lowercase()).or_insert(message);
+        if let Some(other) = (!message.is_gone()).then(first).filter(|it| !ptr::eq(*it, message)) {
             let reason = format!("{} has the name, too", other.place.at.file.display());
             errors.at(&message.place.of("name"), reason);
         }
-        if let Some(other) = before().find(|other| same_key(other, message)) {
+        let mut before = with_its_key.iter().take_while(|other| !ptr::eq(**other, message));
+        if let Some(other) = before.find(|other| collide(other, message)) {
             let reason = format!(
                 "{} has the `apiKey`, too; the schemas of another of Kafka's modules go into another folder",
                 other.name
             );
             errors.at(&message.place.of("apiKey"), reason);
         }
-        pair(message, messages, broken, errors);
+        pair(message, with_its_key, messages, broken, errors);
     }
 }
 
-fn same_key(one: &Message, other: &Message) -> bool {
+/// Whether two messages with one `apiKey` in one folder collide.
+fn collide(one: &Message, other: &Message) -> bool {
     let with_key = other
         .kind
         .value
         .is_some_and(|kind| !matches!(kind, MessageKind::Header | MessageKind::Data));
-    with_key
-        && other.api_key.is_some()
-        && one.kind.value == other.kind.value
-        && one.api_key == other.api_key
-        && one.folder() == other.folder()
-}
-
-/// Whether both would get the same type or file name.
-fn same_name(one: &Message, other: &Message) -> bool {
-    one.name.eq_ignore_ascii_case(&other.name)
+    with_key && one.kind.value == other.kind.value
 }
 
 /// Checks that a request has its response, and a coordinator's key its value.
-fn pair(message: &Message, messages: &[Message], broken: &[Rc<Path>], errors: &Errors) {
+fn pair(
+    message: &Message,
+    with_its_key: &[&Message],
+    messages: &[Message],
+    broken: &[Rc<Path>],
+    errors: &Errors,
+) {
     let wanted = match message.kind.value {
         Some(MessageKind::Request) => "response",
         Some(MessageKind::Response) => "request",
@@ -58,7 +66,7 @@ fn pair(message: &Message, messages: &[Message], broken: &[Rc<Path>], errors: &E
         _ => return,
     };
     let Some(key) = message.api_key else { return };
-    let partners = messages
+    let partners = with_its_key
         .iter()
         .filter(|other| pairs::pairs(message, other) || pairs::pairs(other, message));
     let found = partners.min_by_key(|other| other.is_gone());

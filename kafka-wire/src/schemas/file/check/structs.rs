@@ -1,9 +1,10 @@
 //! Rules for the structs of a message and their names.
 
 use std::collections::{HashMap, HashSet};
+use std::hash::Hash;
 
 use crate::schema::MessageKind;
-use kafka_rules::names::{are_distinct, not_a_name, not_a_struct_name};
+use kafka_rules::names::{are_distinct, not_a_name, not_a_struct_name, snake_case};
 use kafka_rules::{Key, Syntax, between, tags};
 
 use super::super::error::{At, Errors};
@@ -21,9 +22,6 @@ pub(super) fn check(message: &Message, errors: &Errors) {
     checker.fields(&message.fields, true, false);
     for common in &message.common {
         checker.fields(&common.fields, false, true);
-        if checker.reaches(&common.fields, &common.name) {
-            errors.at(&common.place.at, "the struct contains itself; that cannot be written");
-        }
     }
 }
 
@@ -120,6 +118,7 @@ impl<'m> Checker<'m> {
     /// Checks that names and tags are distinct.
     fn together(&self, fields: &[Field]) {
         let names = fields.iter().map(|field| field.name.as_str()).enumerate();
+        let names = with_few_repeats(names, |(_, name)| snake_case(name));
         let at = |i: usize, key: Key| fields.get(i).map(|it| it.place.of(key.name(Syntax::Json)));
         are_distinct(
             names,
@@ -132,37 +131,24 @@ impl<'m> Checker<'m> {
             },
         );
         let given = fields.iter().enumerate().filter(|(_, field)| field.tag.is_some());
-        let given: Vec<_> =
-            given.map(|(i, field)| (i, field.tag.filter(|tag| *tag >= 0))).collect();
+        let given = given.map(|(i, field)| (i, field.tag.filter(|tag| *tag >= 0)));
+        let given: Vec<_> = with_few_repeats(given, |(_, tag)| *tag).collect();
         let name = |i: usize| fields.get(i).map_or("", |field| field.name.as_str());
-        let mut used: Vec<_> = fields.iter().filter_map(|field| field.tag).collect();
-        let free_tag = |_| {
-            let free = (0..).find(|tag| !used.contains(&i64::from(*tag))).unwrap_or_default();
-            used.push(free.into());
-            free
-        };
+        let mut free = facts::free_tags(fields);
+        let free_tag = |_| free.next().unwrap_or_default();
         tags::of_struct(Syntax::Json, &given, name, free_tag, |i, verdict| {
             if let Some(at) = at(i, verdict.at.key()) {
                 self.errors.at(&at, verdict.text);
             }
         });
     }
+}
 
-    /// Whether a struct with `fields` contains `name` at any depth.
-    fn reaches(&self, fields: &[Field], name: &str) -> bool {
-        let mut seen = HashSet::new();
-        let mut rest = vec![fields];
-        while let Some(fields) = rest.pop() {
-            for field in fields {
-                let Some(nested) = field.ty.nested() else { continue };
-                match (&field.fields, self.common.get(nested)) {
-                    (Some(fields), _) => rest.push(fields),
-                    (None, Some(_)) if nested == name => return true,
-                    (None, Some(common)) if seen.insert(nested) => rest.push(&common.fields),
-                    (None, _) => {}
-                }
-            }
-        }
-        false
-    }
+/// Leaves out repeated items after the first few, because the advice for each reads all the others.
+fn with_few_repeats<T, K: Eq + Hash>(
+    items: impl Iterator<Item = T>,
+    key: impl Fn(&T) -> K,
+) -> impl Iterator<Item = T> {
+    let (mut seen, mut repeats) = (HashSet::new(), 0..20);
+    items.filter(move |item| seen.insert(key(item)) || repeats.next().is_some())
 }

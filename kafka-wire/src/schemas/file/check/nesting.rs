@@ -1,0 +1,66 @@
+//! Checks that no struct contains itself, and that structs do not nest too deeply.
+
+use std::collections::{HashMap, HashSet};
+
+use super::super::error::{At, Errors};
+use super::super::written::{Common, Field, Message, Struct};
+
+/// The most structs inside each other, without the message. Kafka's are four deep. There is a limit
+/// because code that walks a schema recurses.
+const DEEPEST: usize = 63;
+
+pub(super) fn check(message: &Message, errors: &Errors) {
+    let common = message.common_by_name();
+    let mut walk = Walk { common, heights: HashMap::new(), circular: HashSet::new() };
+    let checked = walk.height(&message.fields, 0).and_then(|_| {
+        message.common.iter().try_for_each(|common| walk.of_common(common, 1).map(drop))
+    });
+    if let Err(at) = checked {
+        let reason = format!("structs can be nested at most {DEEPEST} deep; flatten the message");
+        errors.at(at, reason);
+    }
+    for common in message.common.iter().filter(|it| walk.circular.contains(it.name.as_str())) {
+        errors.at(&common.place.at, "the struct contains itself; that cannot be written");
+    }
+}
+
+struct Walk<'m> {
+    common: Common<'m>,
+    /// The levels of structs inside each common struct; `None` while the walk is inside it.
+    heights: HashMap<&'m str, Option<usize>>,
+    circular: HashSet<&'m str>,
+}
+
+impl<'m> Walk<'m> {
+    /// The levels of structs inside `fields`, which belong to a struct at `depth`. The error is the
+    /// field that passes the limit.
+    fn height(&mut self, fields: &'m [Field], depth: usize) -> Result<usize, &'m At> {
+        let mut height = 0;
+        for field in fields {
+            let Some(name) = field.ty.nested() else { continue };
+            let inside = match (&field.fields, self.common.get(name).copied()) {
+                _ if depth == DEEPEST => return Err(&field.place.at),
+                (Some(fields), _) => self.height(fields, depth + 1)?,
+                (None, Some(common)) => self.of_common(common, depth + 1)?,
+                (None, None) => 0,
+            };
+            if depth + 1 + inside > DEEPEST {
+                return Err(&field.place.at);
+            }
+            height = height.max(1 + inside);
+        }
+        Ok(height)
+    }
+
+    fn of_common(&mut self, common: &'m Struct, depth: usize) -> Result<usize, &'m At> {
+        let name = common.name.as_str();
+        if let Some(&known) = self.heights.get(name) {
+            self.circular.extend(known.is_none().then_some(name));
+            return Ok(known.unwrap_or(0));
+        }
+        self.heights.insert(name, None);
+        let height = self.height(&common.fields, depth)?;
+        self.heights.insert(name, Some(height));
+        Ok(height)
+    }
+}
