@@ -9,28 +9,36 @@ use kafka_wire::{ApiVersion, DecodeOptions, inspect};
 use serde::de::DeserializeOwned;
 use serde_json::value::RawValue;
 
-use crate::object::{Object, strict, without_place};
+use crate::object::{Object, hex_bytes, strict, without_place};
 use crate::tags;
 
 type Result<T> = std::result::Result<T, Box<dyn Error>>;
 type Line = Object<Box<RawValue>>;
 
-/// Returns the output line for an input line.
-pub(crate) fn answer(text: &[u8]) -> String {
-    let mut line = Line::default();
-    let done = serde_json::from_slice(text).map_err(no_object).and_then(|read| {
-        line = read;
-        convert(&mut line)
-    });
-    match done {
+/// Returns the output line for an input line, as `Err` if it has the key "error".
+pub(crate) fn answer(text: &str) -> std::result::Result<String, String> {
+    let mut line: Line = serde_json::from_str(text).map_err(|error| no_object(text, &error))?;
+    let done = convert(&mut line);
+    match &done {
         Ok(()) => line.remove("error"),
         Err(error) => set(&mut line, "error", error.to_string()),
     }
-    serde_json::to_string(&line).unwrap_or_default()
+    let line = serde_json::to_string(&line).unwrap_or_default();
+    if done.is_ok() { Ok(line) } else { Err(line) }
 }
 
-fn no_object(error: serde_json::Error) -> Box<dyn Error> {
-    format!("{}, in column {}", without_place(&error), error.column()).into()
+/// The output line for input that has no keys to keep.
+pub(crate) fn only_error(error: &impl ToString) -> String {
+    serde_json::json!({ "error": error.to_string() }).to_string()
+}
+
+fn no_object(text: &str, error: &serde_json::Error) -> String {
+    // A part of indented JSON, an array of objects, or more than one object.
+    let is_laid_out = error.is_eof()
+        || text.trim_start().starts_with(['"', '[', ']', '}'])
+        || without_place(error) == "trailing characters";
+    let advice = if is_laid_out { "; write one object per line, as `jq -c` does" } else { "" };
+    only_error(&format!("{}, in column {}{advice}", without_place(error), error.column()))
 }
 
 fn convert(line: &mut Line) -> Result<()> {
@@ -55,7 +63,7 @@ fn convert(line: &mut Line) -> Result<()> {
         return Err("there is neither a key \"hex\" nor a key \"json\"".into());
     }
     let hex: String = value(line, "hex")?;
-    let bytes = hex::decode(hex).map_err(|error| format!("hex: {error}"))?;
+    let bytes = hex_bytes(&hex).map_err(|error| format!("hex: {error}"))?;
     let (json, again) = decode(message, version, &bytes.into())?;
     set(line, "json", json.value);
     line.remove("tags");

@@ -1,4 +1,4 @@
-//! JSON objects that keep the order of keys and detect duplicate keys.
+//! Reads the values of a line. Its objects keep the order of keys and detect duplicate keys.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -106,6 +106,11 @@ fn within(text: &str, depth: usize) -> Result<Value, String> {
         }
         _ => serde_json::from_str(text).map_err(said),
     }
+}
+
+/// Reads hex digits, which white space may separate.
+pub(crate) fn hex_bytes(hex: &str) -> Result<Vec<u8>, hex::FromHexError> {
+    hex::decode(hex.split_whitespace().collect::<String>())
 }
 
 /// The text of an error, without the line, which is always 1, and without the column, which counts

@@ -5,7 +5,7 @@ use kafka_wire::json::UnknownTaggedField;
 use serde_json::value::RawValue;
 use serde_json::{Value, json};
 
-use crate::object::without_place;
+use crate::object::{hex_bytes, without_place};
 
 pub(crate) fn read(raw: &RawValue) -> Result<Vec<UnknownTaggedField>, String> {
     let tags: Vec<Value> = serde_json::from_str(raw.get())
@@ -25,7 +25,7 @@ fn field(tag: &Value) -> Option<UnknownTaggedField> {
     Some(UnknownTaggedField {
         path: path.into(),
         tag: tag.as_u64()?.try_into().ok()?,
-        value: hex::decode(value.as_str()?).ok()?.into(),
+        value: hex_bytes(value.as_str()?).ok()?.into(),
     })
 }
 

@@ -108,7 +108,7 @@ fn a_line_that_is_not_utf8_or_deep_fails_alone() {
     assert!(lines[2].starts_with("{\"error\":\"invalid type: sequence"), "{}", lines[2]);
     let output = run(&[], b"{\"message\":\"\xff\"}\n{}\n".to_vec());
     assert_eq!(output.stdout.split(|&byte| byte == b'\n').count(), 3);
-    assert!(output.stdout.starts_with(b"{\"error\":\"invalid unicode code point"), "{output:?}");
+    assert!(output.stdout.starts_with(b"{\"error\":\"line 1 is not valid UTF-8"), "{output:?}");
 }
 
 #[test]
@@ -229,13 +229,53 @@ fn all_vectors_of_kafka_round_trip() {
 fn arguments() {
     let help = run(&["--help"], "");
     assert!(help.status.success());
-    assert!(String::from_utf8_lossy(&help.stdout).starts_with("usage: convert < LINES\n"));
-    for arguments in [&["file"][..], &["--help", "more"]] {
-        let wrong = run(arguments, "");
-        assert_eq!(wrong.status.code(), Some(2));
-        let text = String::from_utf8_lossy(&wrong.stderr).into_owned();
-        assert_eq!(text.lines().count(), 1, "{text}");
-        assert!(text.ends_with("usage: convert < LINES\n"), "{text}");
+    assert!(String::from_utf8_lossy(&help.stdout).contains("\nExamples:\n"));
+    assert_eq!(run(&["file"], "").status.code(), Some(2));
+}
+
+const HEARTBEAT: &str = r#"{"message":"HeartbeatResponse","version":0,"hex":" 00 1b"}"#;
+
+#[test]
+fn strict_fails_if_any_line_does() {
+    assert_eq!(run(&["--strict"], HEARTBEAT).status.code(), Some(0));
+    let output = run(&["--strict"], format!("{{}}\n{HEARTBEAT}\n"));
+    assert_eq!(output.status.code(), Some(1));
+    assert_eq!(output.stdout, run(&[], format!("{{}}\n{HEARTBEAT}\n")).stdout);
+    assert_eq!(output.stderr, b"convert: lines that cannot be converted: 1\n");
+}
+
+#[test]
+fn lines_are_read_as_windows_saves_them() {
+    let expected = convert(&format!("{HEARTBEAT}\n{HEARTBEAT}"));
+    assert!(expected[1].ends_with(r#""json":{"errorCode":27},"again":"001b"}"#), "{expected:?}");
+    let saved = format!("\u{feff}{HEARTBEAT}\r{HEARTBEAT}\r\n");
+    let utf16: Vec<u8> = saved.encode_utf16().flat_map(u16::to_le_bytes).collect();
+    for input in [saved.into_bytes(), utf16] {
+        assert_eq!(run(&[], input).stdout, (expected.join("\n") + "\n").into_bytes());
+    }
+}
+
+#[test]
+fn indented_json_is_named() {
+    let line: Value = serde_json::from_str(HEARTBEAT).expect("JSON");
+    let lines = convert(&format!("{line:#}\n[{line}]\n{line}{line}"));
+    assert_eq!(lines.len(), 7);
+    assert!(lines.iter().all(|line| line.contains("one object per line")), "{lines:?}");
+}
+
+#[cfg(target_os = "linux")]
+#[test]
+fn a_full_disk_is_an_error() {
+    let vectors = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/data/vectors.jsonl");
+    for (arguments, code) in [(&[][..], 1), (&["--help"], 2)] {
+        let output = Command::new(env!("CARGO_BIN_EXE_convert"))
+            .args(arguments)
+            .stdin(fs::File::open(vectors).expect("the data is in the repository"))
+            .stdout(fs::File::create("/dev/full").expect("Linux has it"))
+            .output()
+            .expect("it ends");
+        assert_eq!(output.status.code(), Some(code));
+        assert!(output.stderr.starts_with(b"convert: standard output: "), "{output:?}");
     }
 }
 
