@@ -3,9 +3,10 @@
 use std::collections::HashMap;
 use std::path::PathBuf;
 
+use examples::escape;
 use kafka_wire::evolution::{Accepted, Difference, Level};
 use kafka_wire::schemas::Schemas;
-use kafka_wire::schemas::file::written::{Field, Message};
+use kafka_wire::schemas::file::written::{Common, Field, Message};
 use serde_json::{Value, json};
 
 /// The differences of one run.
@@ -37,6 +38,7 @@ impl Report<'_> {
         let mut out = String::new();
         let mut section = |title: &str, lines: Vec<String>| {
             if !lines.is_empty() {
+                let lines: Vec<_> = lines.iter().map(|line| escape::line(line)).collect();
                 out.push_str(&format!("{title}\n    {}\n", lines.join("\n    ")));
             }
         };
@@ -125,24 +127,22 @@ impl Places {
         let mut places = Self::default();
         for message in schemas.files() {
             places.add(message.name.clone(), message);
-            places.fields(&message.fields, &message.name, message, 0);
+            places.fields(&message.fields, &message.name, &message.common_by_name(), 0);
         }
         places
     }
 
-    fn fields(&mut self, fields: &[Field], place: &str, message: &Message, depth: usize) {
+    fn fields(&mut self, fields: &[Field], place: &str, common: &Common<'_>, depth: usize) {
         for field in fields {
             let place = format!("{place}.{}", field.name);
-            let file = message.place.at.file.to_path_buf();
+            let file = field.place.at.file.to_path_buf();
             self.0.entry(place.clone()).or_insert((file, field.place.at.line));
-            let common =
-                || message.common.iter().find(|it| Some(it.name.as_str()) == field.ty.nested());
             match &field.fields {
-                Some(fields) => self.fields(fields, &place, message, depth),
+                Some(fields) => self.fields(fields, &place, common, depth),
                 // Shared structs can nest, and each use has its own location.
                 None if depth < DEEPEST && self.0.len() < MOST => {
-                    if let Some(common) = common() {
-                        self.fields(&common.fields, &place, message, depth + 1);
+                    if let Some(shared) = field.ty.nested().and_then(|name| common.get(name)) {
+                        self.fields(&shared.fields, &place, common, depth + 1);
                     }
                 }
                 None => {}

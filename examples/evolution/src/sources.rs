@@ -1,53 +1,47 @@
 //! Reads schemas from files, a commit or a crate.
 
-use std::fs;
+use std::collections::HashSet;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 
-use kafka_wire::schemas::Schemas;
+use examples::{escape, progress, text};
+use kafka_wire::schemas::{OwnedMessage, Schemas, disk};
 
-use crate::arguments::{New, Old};
+use crate::arguments::Source;
 use crate::of_crate;
 
 type Texts = Vec<(PathBuf, String)>;
 
-/// Reads both sides.
-pub(crate) fn read(old: &Old, new: &New) -> Result<(Schemas, Schemas), String> {
-    let new_schemas = match new {
-        New::Path(path) => files(path)?,
-        New::Crate { folder, schemas } => parse(&of_crate::exports(folder, schemas)?, "the crate")?,
-    };
-    let old_schemas = match (old, new) {
-        (Old::Path(path), _) => files(path)?,
-        (Old::Git(commit), New::Path(path)) => {
-            parse(&committed(commit, path)?, &format!("{} in {commit}", path.display()))?
+/// Reads one side: its files, and a message for each of them.
+pub(crate) fn read(source: &Source<'_>) -> Result<(Schemas, Vec<OwnedMessage>), String> {
+    let (name, texts) = match *source {
+        Source::Path(path) => {
+            let texts = disk::texts(path, text::read).map_err(|error| error.to_string());
+            (path.display().to_string(), texts?)
         }
-        (Old::Git(_), New::Crate { .. }) => return Err(String::from("a crate has no commit")),
+        Source::Git { commit, path } => {
+            (format!("{} in {commit}", path.display()), committed(commit, path)?)
+        }
+        Source::Crate { folder, schemas } => {
+            (String::from("the crate"), of_crate::exports(folder, schemas)?)
+        }
     };
-    Ok((old_schemas, new_schemas))
-}
-
-fn files(path: &Path) -> Result<Schemas, String> {
-    let schemas = Schemas::read_each(path).map_err(|error| error.to_string())?;
-    right(schemas, &path.display().to_string())
-}
-
-fn parse(texts: &Texts, name: &str) -> Result<Schemas, String> {
-    let texts = texts.iter().map(|(path, text)| (path.as_path(), text.as_str()));
-    right(Schemas::parse_each(texts), name)
-}
-
-fn right(schemas: Schemas, name: &str) -> Result<Schemas, String> {
+    let schemas =
+        Schemas::parse_each(texts.iter().map(|(path, text)| (path.as_path(), text.as_str())));
     if schemas.is_empty() {
         return Err(format!("{name} has no schema; a schema is a .json file"));
     }
-    match schemas.errors() {
-        [] => Ok(schemas),
-        errors => {
-            let lines: Vec<String> = errors.iter().map(ToString::to_string).collect();
-            Err(format!("{name} has schemas that Kafka would refuse:\n{}", lines.join("\n")))
-        }
+    if !schemas.errors().is_empty() {
+        let lines: Vec<String> = schemas.errors().iter().map(ToString::to_string).collect();
+        return Err(format!("{name} has schemas that cannot be compared:\n{}", lines.join("\n")));
     }
+    let messages = schemas.messages();
+    // Each file has a message unless a check is missing, and a report must not hide that.
+    let resolved: HashSet<&str> = messages.iter().map(OwnedMessage::name).collect();
+    if let Some(file) = schemas.files().iter().find(|file| !resolved.contains(&*file.name)) {
+        return Err(format!("{name}: {} cannot be read", escape::line(&file.name)));
+    }
+    Ok((schemas, messages))
 }
 
 /// Reads the schemas under `path` in a commit.
@@ -67,25 +61,38 @@ fn committed(commit: &str, path: &Path) -> Result<Texts, String> {
         folder,
         &["ls-tree", "-r", "-z", "--full-name", "--name-only", commit_id, "--", inside],
     )?;
-    let names = names.split('\0').filter(|name| name.ends_with(".json"));
-    names
-        .map(|name| {
-            let text = git(folder, &["show", &format!("{commit_id}:{name}")])?;
-            Ok((PathBuf::from(name), text))
-        })
-        .collect()
+    let is_wanted =
+        |name: &&str| disk::is_schema(name.as_ref()) || !name.is_empty() && path.is_file();
+    let names: Vec<&str> = names.split('\0').filter(is_wanted).collect();
+    let read = |name: &&str| {
+        let bytes = git_bytes(folder, &["show", &format!("{commit_id}:{name}")])?;
+        let text = text::decode(&bytes).map_err(|error| format!("{name} in {commit}: {error}"))?;
+        Ok((PathBuf::from(name), text))
+    };
+    progress::steps(names.len() as u64).wrap_iter(names.iter()).map(read).collect()
 }
 
 fn git(folder: &Path, arguments: &[&str]) -> Result<String, String> {
+    utf8("git", git_bytes(folder, arguments)?)
+}
+
+fn git_bytes(folder: &Path, arguments: &[&str]) -> Result<Vec<u8>, String> {
     let output = Command::new("git").arg("-C").arg(folder).args(arguments).output();
-    succeeded("git", output.map_err(|error| format!("git cannot be started: {error}"))?)
+    stdout("git", output.map_err(|error| format!("git cannot be started: {error}"))?)
 }
 
 /// The output of a program, or the reason why it failed.
 pub(crate) fn succeeded(program: &str, output: Output) -> Result<String, String> {
+    utf8(program, stdout(program, output)?)
+}
+
+fn utf8(program: &str, bytes: Vec<u8>) -> Result<String, String> {
+    String::from_utf8(bytes).map_err(|_| format!("{program} printed something other than UTF-8"))
+}
+
+fn stdout(program: &str, output: Output) -> Result<Vec<u8>, String> {
     match output.status.success() {
-        true => String::from_utf8(output.stdout)
-            .map_err(|_| format!("{program} printed something other than UTF-8")),
+        true => Ok(output.stdout),
         false => {
             let text = String::from_utf8_lossy(&output.stderr);
             Err(match text.trim() {
@@ -94,9 +101,4 @@ pub(crate) fn succeeded(program: &str, output: Output) -> Result<String, String>
             })
         }
     }
-}
-
-/// The text of a file.
-pub(crate) fn text(path: &Path) -> Result<String, String> {
-    fs::read_to_string(path).map_err(|error| format!("{}: {error}", path.display()))
 }

@@ -3,6 +3,7 @@
 #![allow(clippy::indexing_slicing, clippy::unwrap_used, reason = "a test fails by its panic")]
 
 mod layouts;
+mod limits;
 mod program;
 mod releases;
 mod run_time;

@@ -237,35 +237,26 @@ fn a_crate_can_be_the_new_side() {
 fn wrong_usage_says_what_to_write() {
     let sets = Sets::new("usage");
     for (arguments, text) in [
-        (vec![], "OLD is missing; see --help"),
-        (vec!["old"], "NEW is missing; see --help"),
-        (vec!["old", "new", "newer"], "unexpected argument \"newer\"; see --help"),
-        (vec!["old", "new", "--levl", "json"], "there is no option --levl; did you mean --level?"),
-        (vec!["old", "new", "--xyz"], "there is no option --xyz; see --help"),
-        (
-            vec!["old", "new", "--level", "bytes"],
-            "there is no level \"bytes\"; it is wire, json or source",
-        ),
-        (
-            vec!["old", "new", "--format", "xml"],
-            "there is no format \"xml\"; it is text, json or github",
-        ),
+        (vec![], "<OLD>"),
+        (vec!["old"], "<NEW>"),
+        (vec!["old", "new", "newer"], "unexpected argument 'newer'"),
+        (vec!["old", "new", "--levl", "json"], "'--level'"),
+        (vec!["old", "new", "--level", "bytes"], "it is wire, json or source"),
+        (vec!["old", "new", "--format", "xml"], "text, json, github"),
         (
             vec!["old", "new", "--only", "PingRequst"],
             "there is no message \"PingRequst\"; the nearest are PingRequest",
         ),
-        (vec!["--against", "v1"], "PATH is missing; see --help"),
-        (
-            vec!["old", "--crate", "x"],
-            "--schemas is missing; it says where the crate lists them, such as my_crate::SCHEMAS",
-        ),
-        (vec!["old", "new", "--schemas", "x"], "--schemas belongs to --crate; add --crate DIR"),
+        (vec!["--against", "v1"], "<OLD>"),
+        (vec!["--against", "v1", "old", "new"], "cannot be used with"),
+        (vec!["old", "--crate", "x"], "--schemas <PATH>"),
+        (vec!["old", "new", "--schemas", "x"], "--schemas <PATH>"),
         (vec!["old", "none"], "none: No such file or directory"),
     ] {
         let output = program().args(&arguments).current_dir(&sets.0).output().unwrap();
         let (code, out, err) = split(output);
         assert_eq!((code, out.as_str()), (Some(2), ""), "{arguments:?}");
-        assert!(err.starts_with(&format!("evolution: {text}")), "{arguments:?}: {err}");
+        assert!(err.contains(text), "{arguments:?}: {err}");
     }
     let (code, out, _) = split(program().arg("--help").output().unwrap());
     assert_eq!(code, Some(0));
@@ -284,4 +275,70 @@ fn a_malformed_schema_is_reported_by_file_and_line() {
         ),
         "{err}"
     );
+}
+
+#[test]
+fn files_are_read_as_windows_saves_them() {
+    let sets = Sets::new("windows");
+    let save = |name: &str, text: &str| {
+        let text = format!("\u{feff}// Ours.\r{}", text.replace('\n', "\r\n"));
+        let bytes: Vec<u8> = text.encode_utf16().flat_map(u16::to_le_bytes).collect();
+        fs::write(sets.0.join(name), bytes).unwrap();
+    };
+    fs::remove_file(sets.0.join("new/deeper/PingRequest.json")).unwrap();
+    save("new/PING.JSON", &PING.replace("int32", "string"));
+    let (code, out, _) = sets.run(&["--format", "github"]);
+    assert_eq!(code, Some(1));
+    assert!(out.starts_with("::error file=new/PING.JSON,line=7,title=type::"), "{out}");
+    fs::write(sets.0.join("accepted"), "\u{feff}# Ours.\rPingRequest.Times type 1: a\r").unwrap();
+    assert_eq!(sets.run(&["--accepted", "accepted"]).0, Some(0));
+}
+
+#[test]
+fn no_format_prints_control_characters() {
+    let sets = Sets::new("controls");
+    sets.replace("int32", "int64");
+    fs::rename(sets.0.join("new/deeper"), sets.0.join("new/\u{202e}")).unwrap();
+    let accepted = "PingRequest.Times type 1: \x1b[2J\u{9b}\nGone\u{2066} type 1: a";
+    fs::write(sets.0.join("accepted"), accepted).unwrap();
+    for format in ["text", "json", "github"] {
+        let (_, out, err) = sets.run(&["--accepted", "accepted", "--format", format]);
+        let is_plain = |c: char| c == '\n' || c == ' ' || c.is_ascii_graphic();
+        assert!(out.chars().chain(err.chars()).all(is_plain), "{out:?}{err:?}");
+        if format == "json" {
+            let all: Value = serde_json::from_str(&out).unwrap();
+            assert_eq!(all["violations"][0]["accepted"], "\x1b[2J\u{9b}");
+        }
+    }
+}
+
+#[cfg(target_os = "linux")]
+#[test]
+fn a_full_disk_is_an_error_and_a_closed_pipe_is_none() {
+    let sets = Sets::new("full");
+    let run = |stdout: std::process::Stdio| {
+        split(program().current_dir(&sets.0).args(["old", "new"]).stdout(stdout).output().unwrap())
+    };
+    let (code, _, err) = run(fs::File::create("/dev/full").unwrap().into());
+    assert!(code == Some(2) && err.starts_with("evolution: standard output: "), "{err}");
+    let (_, writer) = std::io::pipe().unwrap();
+    assert_eq!(run(writer.into()), (Some(0), String::new(), String::new()));
+}
+
+#[cfg(unix)]
+#[test]
+fn a_folder_that_links_to_itself_is_read_once() {
+    let sets = Sets::new("links");
+    for name in ["old/a", "old/b"] {
+        std::os::unix::fs::symlink(".", sets.0.join(name)).unwrap();
+    }
+    assert_eq!(sets.run(&[]).1, "0 broken, 0 accepted, 0 other differences (level wire)\n");
+}
+
+#[test]
+fn a_file_past_the_limit_is_refused() {
+    let sets = Sets::new("large");
+    fs::File::create(sets.0.join("new/Large.json")).unwrap().set_len((16 << 20) + 1).unwrap();
+    let (code, _, err) = sets.run(&[]);
+    assert!(code == Some(2) && err.contains("Large.json: a schema file can have at most"), "{err}");
 }
