@@ -1,102 +1,89 @@
 //! The command line.
 
-use std::fmt;
 use std::path::PathBuf;
 
-use import_schema::Options;
-use lexopt::Parser;
-use lexopt::prelude::{Long, Short, Value, ValueExt as _};
+use crate::Options;
 
-pub(crate) const USAGE: &str = "\
-usage: import_schema DIR --out DIR [--check] [--prune] [--strict] [--only NAME,...] [--borrowed]
-                     [--no-about] [--crate PATH] [--errors FILE]
+const DETAILS: &str = "\
+Writes one file for each API, and mod.rs. If a schema has a mistake, it lists the mistakes and writes
+nothing. In the files that it wrote, it keeps doc comments (/// and //!) and updates the rest. It
+leaves all other files alone, also its own once you add code to them.
 
-Reads Kafka's message schemas (all .json files in DIR and its subfolders) and writes them as
-Rust: one file for each API, and mod.rs. If a schema has a mistake, it writes nothing and lists
-the mistakes. Each folder has the schemas of one of Kafka's modules (jars), where API keys are
-unique. In existing files, it keeps doc comments (/// and //!) and replaces everything else.
+Examples:
+  kafka-wire import-schema schemas --out src/messages
+  kafka-wire import-schema schemas --out src/messages --check
+  kafka-wire import-schema fork/ --base kafka-4.4/ --out src/fork
 
-  --out DIR      the folder for the files, in a crate's sources; nothing else should be in it.
-                 In kafka-wire, its tables are written too
-  --check        write nothing; show the differences, and exit with 1 if there are any
-  --prune        remove the files of messages that no longer have a schema
-  --strict       reject what only Kafka's newest generator rejects: the listener zkBroker, other
-                 entity types, no flexibleVersions, text after the schema. By default, these are
-                 read with a note
-  --only NAMES   write only these APIs or messages: Fetch,Metadata,TopicRecord
-  --borrowed     use types with a lifetime: &'a str, &'a [u8], RecordsRef<'a>, IntArray<'a, i32>
-  --no-about     do not write the schemas' `about` as doc comments
-  --crate PATH   the path of kafka-wire in your crate, if not kafka_wire
-  --errors FILE  Kafka's error codes for kafka-wire's table, in lines such as
-                 {\"code\": 6, \"name\": \"NOT_LEADER_OR_FOLLOWER\", \"retriable\": true}
+Limits: each subfolder has the schemas of one of Kafka's modules (jars), where API keys are unique.
+A file of more than 16 MiB, and a message that nests more than 63 structs, are refused. --base
+trusts that its folder has the schemas of --base-module.
 
-exit status: 0 success; 1 something was rejected or differs; 2 wrong usage or unreadable input";
+Exit status: 0 success; 1 something was rejected or differs; 2 wrong usage, unreadable input, or a
+file cannot be written";
 
-pub(crate) struct Arguments {
+/// Writes Kafka's message schemas as Rust, annotated for the derive
+#[derive(Debug, clap::Parser)]
+#[command(name = "import_schema", version, after_help = DETAILS, args_override_self = true)]
+pub struct Args {
+    /// The schemas: all .json files in this folder and its subfolders
+    #[arg(value_name = "DIR")]
     pub(crate) folder: PathBuf,
-    pub(crate) options: Options,
+    /// The folder for the files, in a crate's sources. In kafka-wire, its tables
+    /// are written too
+    #[arg(long, value_name = "DIR", verbatim_doc_comment)]
+    out: PathBuf,
+    /// Write nothing; show the differences, and exit with 1 if there are any
+    #[arg(long)]
     pub(crate) check: bool,
+    /// Remove the files of messages that no longer have a schema
+    #[arg(long)]
     pub(crate) prune: bool,
+    /// Replace and prune files of messages that this program did not write
+    #[arg(long)]
+    pub(crate) force: bool,
+    /// Reject what only Kafka's newest generator rejects: the listener zkBroker,
+    /// other entity types, no flexibleVersions, text after the schema. By
+    /// default, these are read with a note
+    #[arg(long, verbatim_doc_comment)]
     pub(crate) strict: bool,
+    /// Write only these APIs or messages: Fetch,Metadata,TopicRecord
+    #[arg(long, value_name = "NAMES", value_delimiter = ',')]
+    only: Vec<String>,
+    /// Use types with a lifetime: `&'a str`, `&'a [u8]`, `RecordsRef<'a>`
+    #[arg(long)]
+    borrowed: bool,
+    /// Do not write the schemas' `about` as doc comments
+    #[arg(long)]
+    no_about: bool,
+    /// The path of kafka-wire in your crate, if not kafka_wire
+    #[arg(long = "crate", value_name = "PATH", value_parser = rust_path)]
+    runtime: Option<String>,
+    /// The schemas of an earlier release. Only the APIs and records that differ
+    /// from it are written; the others are re-exported
+    #[arg(long, value_name = "DIR", verbatim_doc_comment)]
+    pub(crate) base: Option<PathBuf>,
+    /// The module with the messages of --base, if not kafka_wire::messages
+    #[arg(long, value_name = "PATH", value_parser = rust_path, requires = "base")]
+    pub(crate) base_module: Option<String>,
+    /// Kafka's error codes for kafka-wire's table, in lines such as
+    /// {"code": 6, "name": "NOT_LEADER_OR_FOLLOWER", "retriable": true}
+    #[arg(long, value_name = "FILE", verbatim_doc_comment)]
     pub(crate) errors: Option<PathBuf>,
 }
 
-impl Arguments {
-    /// Returns `None` if only help is wanted.
-    pub(crate) fn read(parser: Parser) -> Result<Option<Self>, String> {
-        let usage = |error: &dyn fmt::Display| format!("{error}; see --help");
-        let given = Given::read(parser).map_err(|error| usage(&error))?;
-        let Given { help, folder, out, errors, check, prune, strict, mut options } = given;
-        if help {
-            return Ok(None);
+impl Args {
+    pub(crate) fn options(&self) -> Options {
+        Options {
+            out: self.out.clone(),
+            only: self.only.iter().map(|name| name.trim().to_owned()).collect(),
+            borrowed: self.borrowed,
+            no_about: self.no_about,
+            runtime: self.runtime.clone(),
         }
-        options.out = out.ok_or_else(|| usage(&"--out is missing"))?;
-        let folder = folder.ok_or_else(|| usage(&"the folder of schemas is missing"))?;
-        Ok(Some(Self { folder, options, check, prune, strict, errors }))
     }
 }
 
-/// The arguments, before they are combined.
-#[derive(Default)]
-struct Given {
-    help: bool,
-    folder: Option<PathBuf>,
-    out: Option<PathBuf>,
-    errors: Option<PathBuf>,
-    check: bool,
-    prune: bool,
-    strict: bool,
-    options: Options,
-}
-
-impl Given {
-    fn read(mut parser: Parser) -> Result<Self, lexopt::Error> {
-        let mut given = Self::default();
-        while let Some(argument) = parser.next()? {
-            match argument {
-                Short('h') | Long("help") => return Ok(Self { help: true, ..given }),
-                Long("check") => given.check = true,
-                Long("prune") => given.prune = true,
-                Long("strict") => given.strict = true,
-                Long("no-about") => given.options.no_about = true,
-                Long("borrowed") => given.options.borrowed = true,
-                Long("out") => given.out = Some(parser.value()?.into()),
-                Long("errors") => given.errors = Some(parser.value()?.into()),
-                Long("crate") => given.options.runtime = Some(parser.value()?.parse_with(path)?),
-                Long("only") => {
-                    let names = parser.value()?.string()?;
-                    given.options.only.extend(names.split(',').map(|name| name.trim().to_owned()));
-                }
-                Value(value) if given.folder.is_none() => given.folder = Some(value.into()),
-                other => return Err(other.unexpected()),
-            }
-        }
-        Ok(given)
-    }
-}
-
-/// Parses a Rust path.
-fn path(text: &str) -> Result<String, &'static str> {
+fn rust_path(text: &str) -> Result<String, &'static str> {
     let is_name = |name: &str| {
         !name.starts_with(|c: char| c.is_ascii_digit())
             && !name.is_empty()

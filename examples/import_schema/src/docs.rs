@@ -2,7 +2,7 @@
 //! them again at items with the same names. It also keeps how the structs are compiled.
 
 use std::collections::BTreeMap;
-use std::mem;
+use std::{iter, mem};
 
 use crate::schema::KINDS;
 
@@ -41,13 +41,14 @@ impl Item {
 }
 
 impl Docs {
-    /// Reads a file formatted by rustfmt: one item, field or comment per line.
+    /// Reads a file formatted by rustfmt.
     pub(crate) fn read(text: &str) -> Self {
+        let statements: Vec<String> = statements(text).collect();
         let mut docs = Self::default();
         let mut pending = Vec::new();
         let mut attributes = Vec::new();
         let mut place = Item::default();
-        for line in text.lines().map(str::trim) {
+        for line in &statements {
             if let Some(doc) = line.strip_prefix("//!") {
                 docs.module.push(unpad(doc));
             } else if let Some(doc) = line.strip_prefix("///") {
@@ -56,9 +57,6 @@ impl Docs {
                 docs.how_compiled = Some(line.to_owned());
             } else if let Some(keys) = line.strip_prefix("#[kafka(") {
                 attributes.push(keys);
-            } else if line.starts_with("name = ") {
-                // A long attribute has its own line.
-                attributes.push(line);
             } else if let Some(name) = after(line, "pub struct ") {
                 docs.structs = true;
                 place.within = schema_name(&attributes).unwrap_or(name).to_owned();
@@ -115,6 +113,30 @@ impl Docs {
     }
 }
 
+/// The trimmed lines that are not empty. What rustfmt may wrap is joined: an attribute, a `use`, a field
+/// and an array.
+pub(crate) fn statements(text: &str) -> impl Iterator<Item = String> {
+    let mut lines = text.lines().map(str::trim).filter(|line| !line.is_empty());
+    iter::from_fn(move || {
+        let mut statement = lines.next()?.to_owned();
+        let starts = |starts: &[&str]| starts.iter().any(|start| statement.starts_with(start));
+        let end = match () {
+            // A comment at the end of the line hides where the statement ends.
+            () if statement.contains("//") => "",
+            () if starts(&["#[kafka("]) => ")]",
+            () if starts(&["use ", "pub use ", "pub static "]) => ";",
+            () if starts(&["pub "]) && statement.ends_with(':') => ",",
+            () => "",
+        };
+        while !statement.ends_with(end)
+            && let Some(line) = lines.next()
+        {
+            statement.push_str(line);
+        }
+        Some(statement)
+    })
+}
+
 fn says_how_compiled(line: &str) -> bool {
     let keys = line.strip_prefix("#[kafka(").and_then(|rest| rest.strip_suffix(")]"));
     keys.is_some_and(|keys| keys.split(", ").all(|key| HOW_COMPILED.contains(&key)))
@@ -142,7 +164,7 @@ fn row(line: &str) -> Option<&str> {
 }
 
 /// The name after `keyword`.
-fn after<'l>(line: &'l str, keyword: &str) -> Option<&'l str> {
+pub(crate) fn after<'l>(line: &'l str, keyword: &str) -> Option<&'l str> {
     let rest = line.strip_prefix(keyword)?;
     let end = rest.find(|c: char| !(c.is_alphanumeric() || c == '_' || c == '#'))?;
     rest.get(..end)

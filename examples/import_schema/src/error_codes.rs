@@ -5,7 +5,7 @@ use std::path::Path;
 use std::rc::Rc;
 
 use crate::error::{Error, Errors};
-use crate::{disk, json};
+use crate::{disk, json, names};
 
 /// The codes in a file.
 #[derive(Debug)]
@@ -52,6 +52,9 @@ fn code(object: &json::Object<'_>) -> Option<ErrorCode> {
     let (code, name) = (object.number("code"), object.text("name"));
     if code.is_none() || name.is_none() {
         object.errors().at(&object.here(), "an error has a `code` and a `name`");
+    }
+    if name.as_ref().is_some_and(|name| name.is_empty() || names::plain(name) != *name) {
+        object.errors().at(&object.here(), "a `name` has letters, digits and underscores");
     }
     Some(ErrorCode { code: code?, name: name?, retriable: object.flag("retriable") })
 }

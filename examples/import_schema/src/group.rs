@@ -1,6 +1,8 @@
 //! Groups messages into files: request and response of an API, key and value of a coordinator's
 //! record, and every other message alone.
 
+use std::collections::HashMap;
+
 use kafka_wire::MessageKind;
 pub(crate) use kafka_wire::schemas::file::pairs::{base, pairs};
 
@@ -33,12 +35,16 @@ pub(crate) fn all<'m>(messages: impl Iterator<Item = &'m Message>) -> Vec<Group<
         !matches!(kind, Some(MessageKind::Response | MessageKind::CoordinatorValue))
     });
     let alone = |message: &'m Message| Group { module: module(message), messages: vec![message] };
-    let mut groups: Vec<Group<'m>> = first.into_iter().map(alone).collect();
+    let mut groups: Vec<Group<'m>> = first.iter().copied().map(alone).collect();
+    let key = |message: &'m Message| (message.folder(), message.api_key);
+    let mut by_key: HashMap<_, Vec<(usize, &Message)>> = HashMap::new();
+    for (number, &message) in first.iter().enumerate() {
+        by_key.entry(key(message)).or_default().push((number, message));
+    }
     for message in second {
-        let pair = |group: &&mut Group<'_>| {
-            group.messages.first().is_some_and(|first| pairs(first, message))
-        };
-        match groups.iter_mut().find(pair) {
+        let mut candidates = by_key.get(&key(message)).into_iter().flatten();
+        let partner = candidates.find(|(_, first)| pairs(first, message));
+        match partner.and_then(|(number, _)| groups.get_mut(*number)) {
             Some(group) => group.messages.push(message),
             None => groups.push(alone(message)),
         }

@@ -1,16 +1,53 @@
 //! Writes the module that declares the files of messages.
 
+use crate::base::Inherited;
 use crate::docs::{self, Docs};
 use crate::group::Group;
 use crate::names;
 
+/// The first line of a new index.
+pub(crate) const MESSAGES_HEAD: &str = "Messages, imported from their schemas.";
+
+/// The start of the list of schemas in a module over a base.
+pub(crate) const SCHEMAS: &str = "pub static SCHEMAS: ";
+
 /// The module for a user's crate.
 pub(crate) fn module(groups: &[Group<'_>], docs: &Docs) -> String {
-    let head = docs.module_or("Messages, imported from their schemas.");
+    let head = docs.module_or(MESSAGES_HEAD);
     if groups.is_empty() {
         return head;
     }
-    format!("{head}\n{}\n{}", modules(groups, docs), exports(groups))
+    format!("{head}\n{}\n{}", modules(groups, docs), exports(groups.iter()))
+}
+
+/// The module of a release over a base, which also lists its schemas for lookups by API key.
+pub(crate) fn over_base(
+    groups: &[Group<'_>],
+    inherited: &Inherited<'_>,
+    runtime: &str,
+    docs: &Docs,
+) -> String {
+    let from = &inherited.from;
+    let head = docs.module_or(&format!("The messages of `{from}`, with those that changed since."));
+    let reexport =
+        |group: &Group<'_>| format!("pub use {from}::{};\n", names::ident(&group.module));
+    let mut all: Vec<&Group<'_>> = groups.iter().chain(&inherited.groups).collect();
+    all.sort_by_key(|group| &group.module);
+    let about = match docs.of(&docs::Item::row("static")) {
+        [] => String::from("/// The schemas of all messages in this module.\n"),
+        lines => docs::lines("", "///", lines),
+    };
+    let rows = all.iter().flat_map(|group| names_of(group));
+    let rows: String = rows.map(|name| format!("    {name}::SCHEMA,\n")).collect();
+    let blocks = [
+        head,
+        format!("use {runtime}::KafkaMessage as _;\n"),
+        modules(groups, docs),
+        inherited.groups.iter().map(reexport).collect(),
+        exports(all.iter().copied()),
+        format!("{about}#[rustfmt::skip]\n{SCHEMAS}&[&{runtime}::MessageSchema] = &[\n{rows}];\n"),
+    ];
+    blocks.into_iter().filter(|block| !block.is_empty()).collect::<Vec<_>>().join("\n")
 }
 
 /// The module for kafka-wire. It also has a macro from which `messages.rs` generates code for each
@@ -29,7 +66,7 @@ fn modules(groups: &[Group<'_>], docs: &Docs) -> String {
     groups.iter().map(module).collect()
 }
 
-fn exports(groups: &[Group<'_>]) -> String {
+fn exports<'g>(groups: impl Iterator<Item = &'g Group<'g>>) -> String {
     let mut out = String::new();
     for group in groups {
         let module = names::ident(&group.module);

@@ -1,11 +1,16 @@
 //! Converts Kafka's message schemas (JSON) into annotated Rust.
 //!
 //! [`Schemas::read`] reads and checks a folder, [`Schemas::files`] writes it as Rust, and
-//! [`output`] stores the result or compares it with existing files.
+//! [`output`] stores the result or compares it with existing files. [`run`] does all of it, as the
+//! program does.
 
+use std::collections::HashSet;
 use std::io;
 use std::path::{Path, PathBuf};
 
+mod arguments;
+mod base;
+mod command;
 mod disk;
 mod docs;
 mod error_codes;
@@ -14,13 +19,17 @@ mod index;
 mod logs;
 mod names;
 pub mod output;
+mod owner;
 mod tables;
 mod target;
 mod write;
 
+pub use arguments::Args;
+pub use command::run;
 pub use error_codes::ErrorCodes;
 pub use output::File;
 
+use base::{Base, Inherited};
 use group::Group;
 use kafka_wire::schemas::Error;
 use kafka_wire::schemas::file::{default, error, json, written as schema};
@@ -29,7 +38,10 @@ use target::Target;
 
 /// The schemas in a set of files.
 #[derive(Debug)]
-pub struct Schemas(kafka_wire::schemas::Schemas);
+pub struct Schemas {
+    own: kafka_wire::schemas::Schemas,
+    base: Option<Box<Base>>,
+}
 
 /// The options for writing schemas.
 #[derive(Debug, Clone, Default)]
@@ -56,7 +68,8 @@ impl Schemas {
     /// # Errors
     /// If a file or folder cannot be read.
     pub fn read(folder: &Path, strict: bool) -> io::Result<Self> {
-        kafka_wire::schemas::Schemas::read(folder, strict).map(Self)
+        let texts = disk::texts(folder, disk::read)?;
+        Ok(Self::parse_as(texts.iter().map(|(path, text)| (path.as_path(), text.as_str())), strict))
     }
 
     /// Reads the texts of files, including those of older generators and of forks.
@@ -69,63 +82,73 @@ impl Schemas {
         files: impl IntoIterator<Item = (&'t Path, &'t str)>,
         strict: bool,
     ) -> Self {
-        Self(kafka_wire::schemas::Schemas::parse_as(files, strict))
+        Self { own: kafka_wire::schemas::Schemas::parse_as(files, strict), base: None }
+    }
+
+    /// Makes these schemas a release over `base`: only the APIs and records that differ from it get
+    /// files. The others are re-exported from `module`, by default kafka-wire's `messages`.
+    #[must_use]
+    pub fn over(self, base: Self, module: Option<String>) -> Self {
+        Self { base: Some(Box::new(Base { schemas: base, module })), ..self }
+    }
+
+    /// The names of the messages that only the [base](Self::over) has.
+    #[must_use]
+    pub fn removed(&self) -> Vec<&str> {
+        self.base.as_ref().map(|base| base.missing_in(self)).unwrap_or_default()
+    }
+
+    /// The messages that have a version.
+    fn living(&self) -> impl Iterator<Item = &Message> {
+        self.messages().iter().filter(|message| !message.is_gone())
     }
 
     fn messages(&self) -> &[Message] {
-        self.0.files()
+        self.own.files()
     }
 
     /// The mistakes in the schemas, by file and line.
     #[must_use]
     pub fn errors(&self) -> &[Error] {
-        self.0.errors()
+        self.own.errors()
     }
 
-    /// The mistakes in the schemas that `only` selects; in all schemas if it is empty.
+    /// The mistakes in the schemas that `only` selects, in all if it is empty, and in the
+    /// [base](Self::over).
     pub fn errors_of<'s>(&'s self, only: &'s [String]) -> impl Iterator<Item = &'s Error> {
-        self.errors()
-            .iter()
-            .filter(move |error| only.is_empty() || self.asks_for(only, &error.file))
-    }
-
-    /// Whether a file has a selected message or its partner. An unreadable file is matched by its
-    /// name.
-    fn asks_for(&self, only: &[String], file: &Path) -> bool {
-        let called = |message: &Message| only.iter().any(|name| is_called(message, name));
-        let mut here =
-            self.messages().iter().filter(|message| *message.place.at.file == *file).peekable();
-        if here.peek().is_none() {
-            let stem = file.file_stem().and_then(|stem| stem.to_str()).unwrap_or_default();
-            let ends = ["", "Request", "Response", "Key", "Value"];
-            return only.iter().any(|name| {
-                ends.iter().any(|end| stem.eq_ignore_ascii_case(&format!("{name}{end}")))
-            });
-        }
-        here.any(|message| {
-            let pair =
-                |other: &&Message| group::pairs(message, other) || group::pairs(other, message);
-            called(message) || self.messages().iter().filter(pair).any(called)
-        })
+        let file_of = |message: &'s Message| &*message.place.at.file;
+        let read: HashSet<&Path> = self.messages().iter().map(file_of).collect();
+        // All messages of a selected file are written, so all of them must be right.
+        let groups = group::all(self.messages().iter());
+        let selected = groups.iter().filter(|group| is_selected(only, group));
+        let selected: HashSet<&Path> =
+            selected.flat_map(|group| group.messages.iter().copied().map(file_of)).collect();
+        let is_asked_for = move |error: &&Error| match read.contains(error.file.as_path()) {
+            true => selected.contains(error.file.as_path()),
+            false => only.is_empty() || is_file_of(only, &error.file),
+        };
+        let of_base = self.base.iter().flat_map(|base| base.schemas.errors());
+        self.errors().iter().filter(is_asked_for).chain(of_base)
     }
 
     /// What was read differently from how the files state it. None of it changes the bytes.
     #[must_use]
     pub fn notes(&self) -> &[Error] {
-        self.0.notes()
+        self.own.notes()
     }
 
     /// Whether there are no schemas.
     #[must_use]
     pub fn is_empty(&self) -> bool {
-        self.0.is_empty()
+        self.own.is_empty()
     }
 
     /// The `names` that no API and no message has.
     pub fn unknown<'n>(&self, names: &'n [String]) -> impl Iterator<Item = &'n str> {
-        names.iter().map(String::as_str).filter(|name| {
-            !self.messages().iter().any(|message| !message.is_gone() && is_called(message, name))
-        })
+        names
+            .iter()
+            .map(String::as_str)
+            .filter(|name| !self.living().any(|message| is_called(message, name)))
     }
 
     /// Returns the schemas as Rust, with the docs of the existing files. Mistakes are written
@@ -134,15 +157,28 @@ impl Schemas {
     /// the existing ones.
     ///
     /// # Errors
-    /// If an existing file cannot be read.
+    /// If an existing file cannot be read, or a release over a base would replace the catalogue.
     pub fn files(&self, options: &Options) -> io::Result<Vec<File>> {
         let target = Target::of(&options.out)?;
-        let mut groups = self.groups(&target);
-        groups.retain(|group| options.wants(group) || options.path(group).exists());
+        if self.base.is_some() && options.out.join("catalogue.rs").exists() {
+            let reason = "a release over a base needs a folder of its own";
+            return Err(io::Error::other(format!("{}: {reason}", options.out.display())));
+        }
+        let (mut groups, inherited) = self.groups(&target, options);
+        let is_wanted = |group: &Group<'_>| is_selected(&options.only, group);
+        groups.retain(|group| is_wanted(group) || options.path(group).exists());
         let style = target.style(options);
         let mut files = Vec::new();
-        for group in groups.iter().filter(|group| options.wants(group)) {
-            files.push(File::new(options.path(group), |docs| write::file(group, &style, docs))?);
+        for group in groups.iter().filter(|group| is_wanted(group)) {
+            let models = inherited.as_ref().map(|it| target.models(&it.from, group));
+            let write = |docs: &_| write::file(group, &style, docs);
+            files.push(File::new_or_like(options.path(group), &models.unwrap_or_default(), write)?);
+        }
+        if let Some(inherited) = inherited {
+            // kafka-wire's tables stay those of its catalogue.
+            let write = |docs: &_| index::over_base(&groups, &inherited, &style.runtime, docs);
+            files.push(File::new(options.out.join("mod.rs"), write)?);
+            return Ok(files);
         }
         files.extend(target.index(&options.out, &groups)?);
         if options.only.is_empty() {
@@ -157,15 +193,21 @@ impl Schemas {
     /// # Errors
     /// If the folder or a file in it cannot be read.
     pub fn left_over(&self, options: &Options) -> io::Result<Vec<PathBuf>> {
-        let groups = self.groups(&Target::of(&options.out)?);
-        let known: Vec<PathBuf> = groups.iter().map(|group| options.path(group)).collect();
+        let (groups, _) = self.groups(&Target::of(&options.out)?, options);
+        let known = groups.iter().map(|group| options.path(group)).collect();
         output::left_over(&options.out, &known)
     }
 
-    /// The files of all messages.
-    fn groups(&self, target: &Target) -> Vec<Group<'_>> {
-        let living = self.messages().iter().filter(|message| !message.is_gone());
-        group::all(living.filter(|message| target.holds(message)))
+    /// The files of all messages: those to write, and those that the base has.
+    fn groups(
+        &self,
+        target: &Target,
+        options: &Options,
+    ) -> (Vec<Group<'_>>, Option<Inherited<'_>>) {
+        let mut groups = group::all(self.living().filter(|message| target.holds(message)));
+        let inherited =
+            self.base.as_ref().map(|it| it.inherit(&mut groups, &target.style(options)));
+        (groups, inherited)
     }
 }
 
@@ -173,13 +215,21 @@ impl Options {
     fn path(&self, group: &Group<'_>) -> PathBuf {
         self.out.join(format!("{}.rs", group.module))
     }
+}
 
-    /// Whether the file of these messages is written. A file is always complete: a request comes
-    /// with its response.
-    fn wants(&self, group: &Group<'_>) -> bool {
-        let called = |name: &String| group.messages.iter().any(|message| is_called(message, name));
-        self.only.is_empty() || self.only.iter().any(called)
-    }
+/// Whether the file of these messages is written. A file is always complete: a request comes with its
+/// response.
+fn is_selected(only: &[String], group: &Group<'_>) -> bool {
+    let called = |name: &String| group.messages.iter().any(|message| is_called(message, name));
+    only.is_empty() || only.iter().any(called)
+}
+
+/// Whether a file that cannot be read is named after one of the APIs or messages in `only`.
+fn is_file_of(only: &[String], file: &Path) -> bool {
+    let stem = file.file_stem().and_then(|stem| stem.to_str()).unwrap_or_default();
+    let ends = ["", "Request", "Response", "Key", "Value"];
+    only.iter()
+        .any(|name| ends.iter().any(|end| stem.eq_ignore_ascii_case(&format!("{name}{end}"))))
 }
 
 /// Whether the message or its API has this name.

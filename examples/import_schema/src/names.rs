@@ -94,7 +94,7 @@ pub(crate) fn plain(name: &str) -> String {
 
 /// `INIT_PRODUCER_ID`, for `InitProducerId`.
 pub(crate) fn constant(name: &str) -> String {
-    snake_case(name).to_ascii_uppercase()
+    snake_case(&plain(name)).to_ascii_uppercase()
 }
 
 #[cfg(test)]

@@ -1,12 +1,17 @@
 //! Writes files that differ from the existing ones, or shows the differences.
 
+use std::collections::HashSet;
 use std::io;
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
+use examples::files::Changes;
+use examples::progress;
 use similar::TextDiff;
 
 use crate::disk;
 use crate::docs::Docs;
+use crate::owner::Index;
 
 /// A file of Rust.
 #[derive(Debug)]
@@ -24,8 +29,20 @@ pub struct File {
 impl File {
     /// Creates the new text with the docs of the existing one.
     pub(crate) fn new(path: PathBuf, write: impl FnOnce(&Docs) -> String) -> io::Result<Self> {
+        Self::new_or_like(path, &[], write)
+    }
+
+    /// Same as [`new`](Self::new), but a new file takes the docs of the first of `models` that exists.
+    pub(crate) fn new_or_like(
+        path: PathBuf,
+        models: &[PathBuf],
+        write: impl FnOnce(&Docs) -> String,
+    ) -> io::Result<Self> {
         let before = disk::read_if_there(&path)?;
-        let docs = before.as_deref().map(Docs::read).unwrap_or_default();
+        let model = models.iter().find(|model| before.is_none() && model.exists());
+        let model = model.map(|model| disk::read(model)).transpose()?;
+        let docs =
+            before.as_ref().or(model.as_ref()).map(|text| Docs::read(text)).unwrap_or_default();
         let text = write(&docs);
         Ok(Self { lost_docs: docs.lost_in(&Docs::read(&text)), path, text, before })
     }
@@ -41,32 +58,52 @@ impl File {
     pub fn diff(&self) -> String {
         let path = self.path.display().to_string();
         let before = self.before.as_deref().unwrap_or_default();
-        TextDiff::from_lines(before, &self.text).unified_diff().header(&path, &path).to_string()
+        // The shortest diff takes quadratic time; after the timeout, a longer one is shown.
+        let diff =
+            TextDiff::configure().timeout(Duration::from_secs(1)).diff_lines(before, &self.text);
+        diff.unified_diff().header(&path, &path).to_string()
     }
 }
 
-/// Writes the files that differ, and returns how many there are.
+/// Writes the files that differ, all or none, and returns how many there are.
 ///
 /// # Errors
-/// If a file cannot be written.
+/// If a file cannot be written, or would replace one that the importer did not write.
 pub fn write(files: &[File]) -> io::Result<usize> {
-    let changed = files.iter().filter(|file| file.differs());
-    changed
-        .map(|file| disk::write(&file.path, &file.text))
-        .try_fold(0, |count, written| written.map(|()| count + 1))
+    let mut changes = Changes::new(false);
+    let count = prepare(files, &mut changes)?;
+    changes.commit().map(|()| count)
 }
 
-/// Removes a file.
+/// Adds the files that differ to `changes`, and returns how many there are.
+pub(crate) fn prepare(files: &[File], changes: &mut Changes) -> io::Result<usize> {
+    let differing: Vec<&File> = files.iter().filter(|file| file.differs()).collect();
+    let bar = progress::steps(differing.len() as u64);
+    for in_folder in differing.chunk_by(|one, other| one.path.parent() == other.path.parent()) {
+        let Some(folder) = in_folder.first().and_then(|file| file.path.parent()) else { continue };
+        let index = Index::of(folder)?;
+        for file in in_folder {
+            let is_ours = index.may_write(file)?;
+            changes.write(&file.path, &file.text, |_| is_ours)?;
+            bar.inc(1);
+        }
+    }
+    Ok(differing.len())
+}
+
+/// Removes a file of messages.
 ///
 /// # Errors
-/// If the file cannot be removed; the error names it.
+/// If the file cannot be removed, or the importer did not write it; the error names it.
 pub fn remove(path: &Path) -> io::Result<()> {
-    std::fs::remove_file(path)
-        .map_err(|error| io::Error::new(error.kind(), format!("{}: {error}", path.display())))
+    let is_ours = Index::of(&path.with_file_name(""))?.has_written(path)?;
+    let mut changes = Changes::new(false);
+    changes.remove(path, |_| is_ours)?;
+    changes.commit()
 }
 
 /// The message files in a folder that are not in `known`.
-pub(crate) fn left_over(folder: &Path, known: &[PathBuf]) -> io::Result<Vec<PathBuf>> {
+pub(crate) fn left_over(folder: &Path, known: &HashSet<PathBuf>) -> io::Result<Vec<PathBuf>> {
     if !folder.is_dir() {
         return Ok(Vec::new());
     }
@@ -74,6 +111,7 @@ pub(crate) fn left_over(folder: &Path, known: &[PathBuf]) -> io::Result<Vec<Path
     for path in disk::entries(folder)? {
         if path.extension().is_some_and(|extension| extension == "rs")
             && !known.contains(&path)
+            && path.is_file()
             && disk::read(&path)?.contains("KafkaMessage)]")
         {
             left.push(path);

@@ -50,6 +50,13 @@ impl Target {
         matches!(self, Self::Crate) || message.kind.value != Some(MessageKind::Header)
     }
 
+    /// The files of kafka-wire from which a changed API takes its docs, the base's first.
+    pub(crate) fn models(&self, base: &str, group: &Group<'_>) -> Vec<PathBuf> {
+        let Self::Catalogue(src) = self else { return Vec::new() };
+        let folders = [base.trim_start_matches("crate::"), "messages"];
+        folders.map(|folder| src.join(folder).join(format!("{}.rs", group.module))).into()
+    }
+
     /// The file that declares the modules.
     pub(crate) fn index(&self, out: &Path, groups: &[Group<'_>]) -> io::Result<Vec<File>> {
         Ok(vec![match self {

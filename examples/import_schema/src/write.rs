@@ -11,6 +11,7 @@ use crate::schema::{Field, Message, Range};
 use structs::{Item, Structs};
 use types::Types;
 
+mod about;
 mod attribute;
 mod structs;
 mod types;
@@ -39,7 +40,7 @@ pub(crate) fn file(group: &Group<'_>, style: &Style, docs: &Docs) -> String {
             write_struct(&mut body, item, group, &mut types, docs);
         }
     }
-    let mut out = docs.module_or(&about(group));
+    let mut out = docs.module_or(&first_line(group));
     for block in imports(types.imports(), style) {
         out.push('\n');
         out.push_str(&block);
@@ -47,7 +48,7 @@ pub(crate) fn file(group: &Group<'_>, style: &Style, docs: &Docs) -> String {
     out + &body
 }
 
-fn about(group: &Group<'_>) -> String {
+fn first_line(group: &Group<'_>) -> String {
     let names: Vec<&str> = group.messages.iter().map(|message| message.name.as_str()).collect();
     let names = names.join(" and ");
     match group.messages.first().and_then(|message| message.api_key) {
@@ -55,6 +56,10 @@ fn about(group: &Group<'_>) -> String {
         None => format!("{names}."),
     }
 }
+
+/// The derives of a struct, without and with the key `std_traits`.
+pub(crate) const DERIVES: [&str; 2] =
+    ["#[derive(Debug, Clone, PartialEq, KafkaMessage)]", "#[derive(Clone, KafkaMessage)]"];
 
 /// The placeholder in the catalogue, where every public item has docs, for items that nobody has
 /// documented. A test finds it.
@@ -75,10 +80,10 @@ fn write_struct(
         lines => out.push_str(&docs::lines("", "///", lines)),
     }
     let how_compiled = docs.how_compiled_or(types.style.catalogue.then_some(docs::RARE));
-    out.push_str(match how_compiled.is_some_and(|attribute| attribute.contains("std_traits")) {
-        true => "#[derive(Clone, KafkaMessage)]\n",
-        false => "#[derive(Debug, Clone, PartialEq, KafkaMessage)]\n",
-    });
+    let [usual, with_std_traits] = DERIVES;
+    let has_std_traits = how_compiled.is_some_and(|attribute| attribute.contains("std_traits"));
+    out.push_str(if has_std_traits { with_std_traits } else { usual });
+    out.push('\n');
     if let Some(attribute) = how_compiled {
         out.push_str(attribute);
         out.push('\n');
@@ -129,7 +134,10 @@ fn write_field(
 ) {
     match (docs.of(&item.documented(name)), &field.about) {
         ([], Some(about)) if types.writes_about() => {
-            out.push_str(&docs::lines("    ", "///", &wrapped(about)));
+            out.push_str(&docs::lines("    ", "///", &about::lines(about)));
+        }
+        (lines, Some(about)) if about::is_harmful_copy(lines, about) => {
+            out.push_str(&docs::lines("    ", "///", &about::lines(about)));
         }
         ([], _) if types.are_the_catalogues() => out.push_str(&format!("    /// {TO_DO}\n")),
         _ => field_docs(out, docs, item, name),
@@ -143,22 +151,6 @@ fn write_field(
         true => out.push_str(&format!("    pub {name}:\n        {ty},\n")),
         false => out.push_str(&line),
     }
-}
-
-/// Wraps a text into lines that fit after `    /// `.
-fn wrapped(text: &str) -> Vec<String> {
-    const COLUMNS: usize = attribute::COLUMNS - "    /// ".len();
-    let mut lines: Vec<String> = Vec::new();
-    for word in text.split_whitespace() {
-        match lines.last_mut() {
-            Some(line) if line.chars().count() + 1 + word.chars().count() <= COLUMNS => {
-                line.push(' ');
-                line.push_str(word);
-            }
-            _ => lines.push(word.to_owned()),
-        }
-    }
-    lines
 }
 
 fn field_docs(out: &mut String, docs: &Docs, item: &Item<'_>, name: &str) {

@@ -2,11 +2,14 @@
 
 mod borrowed;
 mod docs;
+mod files;
 mod forks;
 mod header_versions;
 mod hostile;
 mod inverse;
 mod program;
+mod release;
 mod rules;
 mod support;
+mod text;
 mod verdicts;

@@ -174,14 +174,14 @@ fn reports_wrong_usage() {
         let output = run(arguments);
         assert_eq!(output.status.code(), Some(2), "{arguments:?}: {output:?}");
         let said = String::from_utf8(output.stderr).unwrap();
-        assert!(said.starts_with("import_schema: ") && said.lines().count() == 1, "{said}");
+        assert!(said.starts_with("import_schema: ") || said.starts_with("error: "), "{said}");
     }
     let output = run(&[&folder.path.join("latin1"), "--out".as_ref(), &rust]);
     let file = folder.path.join("latin1/Report.json");
     assert_eq!(
         String::from_utf8(output.stderr).unwrap(),
-        format!("import_schema: {}: stream did not contain valid UTF-8\n", file.display())
+        format!("import_schema: {}: line 1 is not valid UTF-8; save it as UTF-8\n", file.display())
     );
     assert!(!rust.exists());
-    assert!(stdout(&run(&["--help".as_ref()])).starts_with("usage: import_schema DIR --out DIR"));
+    assert!(stdout(&run(&["--help".as_ref()])).contains("\nExamples:\n"));
 }

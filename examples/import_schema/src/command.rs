@@ -1,0 +1,103 @@
+//! Runs an import as the command line asks, and reports what it did.
+
+use std::error::Error;
+use std::path::{Path, PathBuf};
+use std::process::ExitCode;
+
+use examples::escape;
+use examples::files::Changes;
+use examples::program::{complain, exit_code, say};
+
+use crate::{Args, ErrorCodes, File, Schemas, output, owner};
+
+type Result<T> = std::result::Result<T, Box<dyn Error>>;
+
+/// Imports the schemas.
+pub fn run(args: Args) -> ExitCode {
+    exit_code("import_schema", import(&args))
+}
+
+/// Returns whether all went well: no errors, and with `--check` no differences.
+fn import(args: &Args) -> Result<bool> {
+    let options = args.options();
+    let mut schemas = read(&args.folder, args.strict)?;
+    if let Some(base) = &args.base {
+        schemas = schemas.over(read(base, false)?, args.base_module.clone());
+    }
+    let codes = args.errors.as_deref().map(ErrorCodes::read).transpose()?;
+    let wrong_codes = codes.iter().flat_map(ErrorCodes::errors);
+    schemas.notes().iter().for_each(|note| complain(&format!("note: {note}")));
+    let refused: Vec<_> = schemas.errors_of(&options.only).chain(wrong_codes).collect();
+    if !refused.is_empty() {
+        refused.iter().for_each(|error| complain(&error.to_string()));
+        complain(&format!("import_schema: errors: {}; nothing written", refused.len()));
+        return Ok(false);
+    }
+    if let Some(name) = schemas.unknown(&options.only).next() {
+        let folder = args.folder.display();
+        return Err(format!("{folder}: no API or message is called {name:?}").into());
+    }
+    let mut files = schemas.files(&options)?;
+    if let Some(codes) = codes {
+        let table = codes.table(&options.out)?;
+        files.push(table.ok_or("--errors works only with a folder of kafka-wire")?);
+    }
+    let left = schemas.left_over(&options)?;
+    if args.check {
+        return compare(&files, &left);
+    }
+    write(args, &files, &left)?;
+    let removed = schemas.removed();
+    if !removed.is_empty() {
+        say(&format!("left out, because only the base has them: {}", removed.join(", ")))?;
+    }
+    Ok(true)
+}
+
+fn read(folder: &Path, strict: bool) -> Result<Schemas> {
+    let schemas = Schemas::read(folder, strict)?;
+    match schemas.is_empty() {
+        true => Err(format!("{}: no schemas found", folder.display()).into()),
+        false => Ok(schemas),
+    }
+}
+
+/// Prints the differences, and returns whether there are none.
+fn compare(files: &[File], left: &[PathBuf]) -> Result<bool> {
+    let differing: Vec<_> = files.iter().filter(|file| file.differs()).collect();
+    differing.iter().try_for_each(|file| say(file.diff().trim_end()))?;
+    left.iter().try_for_each(|path| say(&about(path, NO_SCHEMA)))?;
+    Ok(differing.is_empty() && left.is_empty())
+}
+
+/// Writes the files that differ, and reports what remains to do by hand.
+fn write(args: &Args, files: &[File], left: &[PathBuf]) -> Result<()> {
+    let mut changes = Changes::new(args.force);
+    [&args.folder].into_iter().chain(&args.errors).for_each(|input| changes.input(input));
+    let written = output::prepare(files, &mut changes)?;
+    let mut lines = Vec::new();
+    for file in files {
+        let lost = |docs| about(&file.path, &format!("docs without a place: {docs}"));
+        lines.extend(file.lost_docs.iter().map(lost));
+    }
+    let index = owner::Index::of(&args.options().out)?;
+    for path in left {
+        lines.push(match (args.force || index.has_written(path)?, args.prune) {
+            (true, true) => {
+                changes.remove(path, |_| true)?;
+                about(path, "removed")
+            }
+            (true, false) => about(path, &format!("{NO_SCHEMA}; remove it")),
+            (false, _) => about(path, &format!("{NO_SCHEMA}; kept, because it may be yours")),
+        });
+    }
+    changes.commit()?;
+    lines.push(format!("{written} of {} files written; the others are unchanged", files.len()));
+    Ok(say(&lines.join("\n"))?)
+}
+
+const NO_SCHEMA: &str = "there is no schema for it";
+
+fn about(path: &Path, text: &str) -> String {
+    escape::line(&format!("{}: {text}", path.display())).into_owned()
+}

@@ -1,0 +1,134 @@
+//! Tells the importer's files from the user's.
+//!
+//! The files have no marker. A file is the importer's if it has nothing but doc comments, which an
+//! import keeps, and statements of the kinds that the importer writes.
+
+use std::collections::HashSet;
+use std::io;
+use std::path::{Path, PathBuf};
+
+use crate::docs::{after, statements};
+use crate::index::{MESSAGES_HEAD, SCHEMAS};
+use crate::write::DERIVES;
+use crate::{File, disk, names};
+
+/// A line of each of kafka-wire's tables, by its start.
+const TABLES: [&str; 4] =
+    ["\napis! {", "\nerror_codes! {", "\nmacro_rules! __for_each_message", "\n#[kafka(records)]"];
+
+/// The modules that the existing index of a folder exports messages from.
+#[derive(Debug)]
+pub(crate) struct Index {
+    folder: PathBuf,
+    modules: HashSet<String>,
+}
+
+impl Index {
+    pub(crate) fn of(folder: &Path) -> io::Result<Self> {
+        let mut modules = HashSet::new();
+        for (name, keyword) in [("mod.rs", "pub use "), ("catalogue.rs", "pub mod ")] {
+            let text = disk::read_if_there(&folder.join(name))?.unwrap_or_default();
+            modules.extend(names_after(&text, keyword));
+        }
+        Ok(Self { folder: folder.into(), modules })
+    }
+
+    /// Whether `file` is new, or replaces one that the importer wrote.
+    pub(crate) fn may_write(&self, file: &File) -> io::Result<bool> {
+        let Some(before) = &file.before else { return Ok(true) };
+        if let Some(table) = TABLES.iter().find(|table| file.text.contains(*table)) {
+            return Ok(before.contains(table));
+        }
+        match file.path.ends_with("mod.rs") {
+            true => self.is_index(before, &file.text),
+            false => self.has_written(&file.path),
+        }
+    }
+
+    /// Whether the importer wrote this file of messages. Users write structs in the same form, so the
+    /// file must also have the importer's name for it, and be in the index or have its first line.
+    pub(crate) fn has_written(&self, path: &Path) -> io::Result<bool> {
+        let text = disk::read(path)?;
+        let module = path.file_stem().unwrap_or_default().to_string_lossy();
+        let Some(first) = text.lines().find_map(|line| after(line, "pub struct ")) else {
+            return Ok(false);
+        };
+        Ok(has_only_messages(&text)
+            && is_named_after(&module, first)
+            && (self.modules.contains(&names::ident(&module)) || has_first_line(&text, first)))
+    }
+
+    /// Whether `before` is an index, and `text` keeps each of its modules that is the user's.
+    fn is_index(&self, before: &str, text: &str) -> io::Result<bool> {
+        let is_known = |statement: &String| {
+            ["pub mod ", "pub use "].iter().any(|start| statement.starts_with(start))
+                && statement.ends_with(';')
+                && !statement.contains(" as ")
+                || statement.ends_with("::KafkaMessage as _;")
+                || statement == "#[rustfmt::skip]"
+                || statement.starts_with(SCHEMAS)
+        };
+        let declared = names_after(before, "pub mod ");
+        // An index over a base also re-exports the base's modules.
+        let is_over_base = before.contains(SCHEMAS);
+        let exports_its_modules =
+            declared == self.modules || is_over_base && declared.is_subset(&self.modules);
+        if !(before.starts_with("//!")
+            && code(before).all(|it| is_known(&it))
+            && exports_its_modules)
+        {
+            return Ok(false);
+        }
+        for dropped in declared.difference(&names_after(text, "pub mod ")) {
+            let path = self.folder.join(dropped.trim_start_matches("r#"));
+            let file = path.with_extension("rs");
+            if path.is_dir() || file.exists() && !self.has_written(&file)? {
+                return Ok(false);
+            }
+        }
+        Ok(!self.modules.is_empty() || before.contains(MESSAGES_HEAD))
+    }
+}
+
+fn names_after(text: &str, keyword: &str) -> HashSet<String> {
+    text.lines().filter_map(|line| after(line, keyword)).map(str::to_owned).collect()
+}
+
+/// The statements without doc comments.
+fn code(text: &str) -> impl Iterator<Item = String> {
+    statements(text).filter(|line| !line.starts_with("///") && !line.starts_with("//!"))
+}
+
+fn has_only_messages(text: &str) -> bool {
+    let is_known = |statement: String| {
+        let is =
+            |start: &str, ends: &[char]| statement.starts_with(start) && statement.ends_with(ends);
+        DERIVES.contains(&statement.as_str())
+            || is("#[kafka(", &[']'])
+            || is("use ", &[';'])
+            || is("pub struct ", &['{', ';'])
+            || is("pub ", &[','])
+            || statement == "}"
+    };
+    text.starts_with("//!") && text.contains("KafkaMessage)]") && code(text).all(is_known)
+}
+
+/// Whether a module has the name of the message `first`, apart from suffixes for its kind.
+fn is_named_after(module: &str, first: &str) -> bool {
+    let letters = |name: &str| name.replace('_', "").to_ascii_lowercase();
+    let (module, first) = (letters(module), letters(first));
+    let mut bases = ["", "record", "message"].iter().filter_map(|end| module.strip_suffix(end));
+    bases.any(|base| {
+        let suffix = first.strip_prefix(base);
+        matches!(suffix, Some("" | "request" | "response" | "key" | "value" | "message"))
+    })
+}
+
+/// Whether the file starts with `//! First.`, `//! First, api key 1.` or `//! First and Second…`.
+fn has_first_line(text: &str, first: &str) -> bool {
+    let line = text.lines().next().and_then(|line| line.strip_prefix("//! ")?.strip_suffix('.'));
+    let names = line.and_then(|line| line.split(", api key ").next()).unwrap_or_default();
+    let mut names = names.split(" and ");
+    names.next().is_some_and(|name| name.eq_ignore_ascii_case(first))
+        && names.all(|name| !name.contains(' '))
+}

@@ -1,0 +1,68 @@
+//! Turns a schema's `about` into a doc comment that is only text: rustdoc finds no code, HTML, link or
+//! other markup in it.
+
+use examples::escape;
+
+use super::attribute::COLUMNS;
+
+/// The lines of the comment.
+pub(super) fn lines(about: &str) -> Vec<String> {
+    wrapped(about.split_whitespace().map(inert)).into_iter().map(without_block).collect()
+}
+
+/// Whether existing docs are `about` itself, unescaped, and would run as a test, reach the browser as
+/// HTML or fail to compile. Nobody wrote such docs by hand, so they are not kept.
+pub(super) fn is_harmful_copy(docs: &[String], about: &str) -> bool {
+    let is_harmful = |line: &String| {
+        let is_tag = |rest: &str| rest.starts_with(|c: char| c.is_ascii_alphabetic());
+        ["```", "~~~"].iter().any(|fence| line.contains(fence))
+            || line.split('<').skip(1).any(is_tag)
+            || escape::line(line) != line.as_str()
+    };
+    docs.iter().any(is_harmful) && docs == wrapped(about.split_whitespace().map(str::to_owned))
+}
+
+/// Escapes what Markdown reads within a line.
+fn inert(word: &str) -> String {
+    let mut escaped = String::new();
+    for (at, c) in word.char_indices() {
+        let is_inside_name = || {
+            let (before, from) = word.split_at(at);
+            before.ends_with(char::is_alphanumeric)
+                && from.chars().nth(1).is_some_and(char::is_alphanumeric)
+        };
+        if r"\`*~[]<>&|".contains(c) || c == '_' && !is_inside_name() {
+            escaped.push('\\');
+        }
+        escaped.push(c);
+    }
+    escape::line(&escaped).into_owned()
+}
+
+/// Escapes what starts a heading or a list, or underlines the previous line.
+fn without_block(mut line: String) -> String {
+    let word = line.split(' ').next().unwrap_or_default();
+    let after_number = word.trim_start_matches(|c: char| c.is_ascii_digit());
+    if word.chars().all(|c| "#-+=:".contains(c)) {
+        line.insert(0, '\\');
+    } else if after_number != word && matches!(after_number, "." | ")") {
+        line.insert(word.len() - 1, '\\');
+    }
+    line
+}
+
+/// Joins words into lines that fit after `    /// `.
+fn wrapped(words: impl Iterator<Item = String>) -> Vec<String> {
+    const WIDTH: usize = COLUMNS - "    /// ".len();
+    let mut lines: Vec<String> = Vec::new();
+    for word in words {
+        match lines.last_mut() {
+            Some(line) if line.chars().count() + 1 + word.chars().count() <= WIDTH => {
+                line.push(' ');
+                line.push_str(&word);
+            }
+            _ => lines.push(word),
+        }
+    }
+    lines
+}

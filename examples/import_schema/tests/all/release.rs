@@ -1,0 +1,106 @@
+//! Rehearses a new Kafka with an invented release: a new version, a new field, a renamed field, a new API
+//! and a removed API.
+#![allow(clippy::indexing_slicing, clippy::unwrap_used, reason = "what is missing fails the test")]
+
+use std::fs;
+
+use import_schema::{Options, Schemas};
+use serde_json::{Value, json};
+
+use crate::support::folder::{DISK, Folder, run, stdout};
+use crate::support::project::{Project, root};
+
+/// Kafka 4.4's schemas with the invented changes, in the subfolder `schemas`.
+fn invented(name: &str) -> Folder {
+    let folder = Folder::new(name);
+    for module in fs::read_dir(root().join("tests/data/schemas")).unwrap().flatten() {
+        for file in fs::read_dir(module.path()).unwrap().flatten() {
+            let name =
+                format!("schemas/{}/{}", module.file_name().display(), file.file_name().display());
+            folder.write(&name, &fs::read_to_string(file.path()).unwrap());
+        }
+    }
+    let change = |from: &str, to: &str, change: &dyn Fn(&mut Value)| {
+        let path = |name: &str| format!("schemas/clients/{name}.json");
+        let mut schema: Value = serde_json::from_str(&folder.read(&path(from))).unwrap();
+        schema["name"] = to.into();
+        change(&mut schema);
+        folder.write(&path(to), &schema.to_string());
+    };
+    for kind in ["Request", "Response"] {
+        let [heartbeat, wave, delete] =
+            ["Heartbeat", "Wave", "DeleteGroups"].map(|it| it.to_owned() + kind);
+        change(&heartbeat, &wave, &|schema| schema["apiKey"] = 999.into());
+        change(&delete, &delete, &|schema| schema["validVersions"] = "none".into());
+        change(&heartbeat, &heartbeat, &|schema| {
+            schema["validVersions"] = "0-5".into();
+            let pulse =
+                json!({"name": "Pulse", "type": "int16", "versions": "5+", "ignorable": true});
+            schema["fields"].as_array_mut().unwrap().push(pulse);
+        });
+    }
+    change("HeartbeatRequest", "HeartbeatRequest", &|it| it["fields"][1]["name"] = "Epoch".into());
+    // Words change no type.
+    change("FetchRequest", "FetchRequest", &|it| it["fields"][0]["about"] = "Reworded.".into());
+    folder
+}
+
+#[test]
+fn the_library_negotiates_and_serves_a_new_release_and_old_code_stays() {
+    let folder = invented("release");
+    let project = Project::new("release");
+    let (base, out) = (root().join("tests/data/schemas"), project.src.join("next"));
+    let schemas = folder.path.join("schemas");
+    let output = run(&[&schemas, "--base".as_ref(), &base, "--out".as_ref(), &out]);
+    assert_eq!(
+        stdout(&output),
+        "3 of 3 files written; the others are unchanged\n\
+         left out, because only the base has them: DeleteGroupsRequest, DeleteGroupsResponse\n",
+        "{output:?}"
+    );
+    project.run(include_str!("data/release.rs"));
+}
+
+#[test]
+fn in_kafka_wire_a_release_leaves_the_catalogue_alone_and_takes_its_docs() {
+    let read = |path: std::path::PathBuf| Schemas::read(&path, true).unwrap();
+    let schemas = read(invented("release_inside").path.join("schemas"));
+    let schemas = schemas.over(read(root().join("tests/data/schemas")), None);
+    let options =
+        |name| Options { out: root().join("kafka-wire/src").join(name), ..Options::default() };
+    let files = schemas.files(&options("next")).unwrap();
+    let paths: Vec<_> = files.iter().map(|file| file.path.clone()).collect();
+    assert_eq!(paths, ["heartbeat.rs", "wave.rs", "mod.rs"].map(|it| options("next").out.join(it)));
+    let old = fs::read_to_string(root().join("kafka-wire/src/messages/heartbeat.rs")).unwrap();
+    assert_eq!(files[0].text.lines().next(), old.lines().next());
+    assert!(files[0].lost_docs[0].starts_with("HeartbeatRequest.generation_id: "));
+    assert!(files[2].text.contains("\npub use crate::messages::fetch;\n"));
+    assert!(schemas.files(&options("messages")).is_err());
+}
+
+#[test]
+fn a_fork_follows_its_schemas_over_a_module_of_the_user() {
+    let folder = Folder::new("fork");
+    let other = DISK.replace("DiskReport", "Other");
+    for side in ["base", "schemas"] {
+        folder.write(&format!("{side}/DiskReport.json"), DISK);
+        folder.write(&format!("{side}/Other.json"), &other);
+    }
+    let base = folder.path.join("base");
+    let import = |flag| {
+        let output =
+            folder.import(&["--base", base.to_str().unwrap(), "--base-module", "crate::old", flag]);
+        assert!(output.status.success(), "{output:?}");
+    };
+    folder.write("schemas/Other.json", &other.replace("0-2", "0-3"));
+    import("--prune");
+    import("--check");
+    assert!(
+        folder.read("rust/mod.rs").contains("pub mod other;\n\npub use crate::old::disk_report;\n")
+    );
+
+    folder.write("schemas/Other.json", &other);
+    import("--prune");
+    assert!(folder.read("rust/mod.rs").contains("pub use crate::old::other;\n"));
+    assert!(!folder.path.join("rust/other.rs").exists());
+}
