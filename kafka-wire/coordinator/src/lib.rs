@@ -1,0 +1,13 @@
+#![doc = include_str!("../README.md")]
+#![cfg_attr(docsrs, feature(doc_cfg))]
+#![allow(dead_code)]
+
+mod config;
+mod outbox;
+mod record;
+mod timers;
+
+pub use config::ConfigError;
+pub use outbox::Mark;
+pub use record::{Producer, Record};
+pub use timers::Timestamp;

@@ -1,0 +1,66 @@
+//! Holds outputs back until the records before them are stored.
+
+use std::collections::VecDeque;
+
+/// Identifies one write of a coordinator. Later writes have greater marks.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct Mark(u64);
+
+/// The outputs of a coordinator.
+///
+/// A coordinator changes its state before the records are stored. Even an answer that writes
+/// nothing may show such a change, so it waits for all earlier writes.
+#[derive(Debug)]
+pub(crate) struct Outbox<O> {
+    ready: VecDeque<O>,
+    /// Each output with the write that it waits for.
+    held: VecDeque<(Mark, O)>,
+    written: Mark,
+    stored: Mark,
+}
+
+impl<O> Default for Outbox<O> {
+    fn default() -> Self {
+        Self { ready: VecDeque::new(), held: VecDeque::new(), written: Mark(0), stored: Mark(0) }
+    }
+}
+
+impl<O> Outbox<O> {
+    /// Releases the output that asks for the next write.
+    pub(crate) fn store(&mut self, output: impl FnOnce(Mark) -> O) -> Mark {
+        self.written.0 += 1;
+        self.ready.push_back(output(self.written));
+        self.written
+    }
+
+    /// Releases an output once all earlier writes are stored.
+    pub(crate) fn after_stored(&mut self, output: O) {
+        if self.stored == self.written {
+            self.ready.push_back(output);
+        } else {
+            self.held.push_back((self.written, output));
+        }
+    }
+
+    /// Releases an output that does not depend on any write.
+    pub(crate) fn now(&mut self, output: O) {
+        self.ready.push_back(output);
+    }
+
+    /// Notes that the write `mark` and all earlier ones are stored.
+    pub(crate) fn stored(&mut self, mark: Mark) {
+        self.stored = self.stored.max(mark.min(self.written));
+        let count = self.held.partition_point(|(mark, _)| *mark <= self.stored);
+        self.ready.extend(self.held.drain(..count).map(|(_, output)| output));
+    }
+
+    /// Gives up on the pending writes, and returns the outputs that waited for them.
+    pub(crate) fn fail(&mut self) -> Vec<O> {
+        self.stored = self.written;
+        self.held.drain(..).map(|(_, output)| output).collect()
+    }
+
+    pub(crate) fn poll(&mut self) -> Option<O> {
+        self.ready.pop_front()
+    }
+}

@@ -1,0 +1,57 @@
+//! The records in which a coordinator's state leaves and returns.
+
+use bytes::Bytes;
+use kafka_wire::coordinator_record::{CoordinatorRecord, encode_key};
+use kafka_wire::{ApiVersion, Codec, DecodeError, EncodeError, KafkaMessage, version_prefixed};
+
+/// A record of `__consumer_offsets` or `__transaction_state`, in Kafka's format.
+///
+/// A store may compact the records: only the last one of each key counts.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Record {
+    /// The record type and the key message.
+    pub key: Bytes,
+    /// The version and the value message; `None` deletes the key.
+    pub value: Option<Bytes>,
+}
+
+impl Record {
+    pub(crate) fn new<'de, K, V>(
+        key: &K,
+        value: &V,
+        version: ApiVersion,
+    ) -> Result<Self, EncodeError>
+    where
+        K: KafkaMessage + Codec<'de>,
+        V: KafkaMessage + Codec<'de>,
+    {
+        let mut bytes = Vec::new();
+        version_prefixed::encode(value, version, &mut bytes)?;
+        Ok(Self { value: Some(bytes.into()), ..Self::tombstone(key)? })
+    }
+
+    pub(crate) fn tombstone<'de, K: KafkaMessage + Codec<'de>>(
+        key: &K,
+    ) -> Result<Self, EncodeError> {
+        let mut bytes = Vec::new();
+        encode_key(key, &mut bytes)?;
+        Ok(Self { key: bytes.into(), value: None })
+    }
+
+    /// Splits the record into type, version and undecoded messages.
+    ///
+    /// # Errors
+    /// If the key or the value has fewer than 2 bytes.
+    pub fn split(&self) -> Result<CoordinatorRecord, DecodeError> {
+        CoordinatorRecord::from_bytes(&self.key, self.value.as_ref())
+    }
+}
+
+/// A producer in one of its epochs.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct Producer {
+    /// The producer id.
+    pub id: i64,
+    /// The producer epoch.
+    pub epoch: i16,
+}
