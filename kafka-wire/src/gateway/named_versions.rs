@@ -1,6 +1,6 @@
 //! Finds the versions in which topics have names.
 
-use super::rename::entity;
+use super::rename::{entity, has_table};
 use crate::api_key::ApiKey;
 use crate::messages;
 use crate::schema::{EntityType, MessageSchema, StructSchema};
@@ -23,9 +23,20 @@ use crate::version::VersionRange;
 /// ```
 #[must_use]
 pub fn versions_with_topic_names(key: ApiKey) -> VersionRange {
-    let versions = key.versions();
-    let schemas = (messages::request_schema(key), messages::response_schema(key));
-    let (Some(request), Some(response)) = schemas else { return VersionRange::NONE };
+    match (messages::request_schema(key), messages::response_schema(key)) {
+        (Some(request), Some(response)) => versions_with_topic_names_by(request, response),
+        _ => VersionRange::NONE,
+    }
+}
+
+/// Same as [`versions_with_topic_names`], for an API with these schemas, which need not be in the
+/// catalogue.
+#[must_use]
+pub fn versions_with_topic_names_by(
+    request: &MessageSchema,
+    response: &MessageSchema,
+) -> VersionRange {
+    let versions = request.versions.intersect(response.versions);
     let named = |version: &i16| {
         has_names(request, &request.root, *version) && has_names(response, &response.root, *version)
     };
@@ -38,8 +49,9 @@ pub fn versions_with_topic_names(key: ApiKey) -> VersionRange {
 /// Whether each struct with a topic id also has the name.
 fn has_names(message: &MessageSchema, structure: &StructSchema, version: i16) -> bool {
     let fields = || structure.fields.iter().filter(|field| field.versions.contains(version));
+    let has_table = has_table(message);
     let has =
-        |wanted| fields().any(|field| entity(message, true, structure, field) == Some(wanted));
+        |wanted| fields().any(|field| entity(message, has_table, structure, field) == Some(wanted));
     let nested = || fields().filter_map(|field| field.ty.nested());
     (!has(EntityType::TopicId) || has(EntityType::TopicName))
         && nested().all(|nested| has_names(message, nested, version))

@@ -10,11 +10,20 @@ use crate::version::VersionRange;
 impl ApiVersionsResponse {
     /// Narrows each API to those of its versions that are in `versions`, and removes APIs without any.
     /// Returns whether something changed.
+    ///
+    /// Produce keeps its lowest version unless `versions` starts above 3. Kafka 4 advertises Produce from
+    /// version 0 although it serves only 3 and later, because older librdkafka otherwise stops
+    /// compressing.
     pub fn narrow(&mut self, mut versions: impl FnMut(ApiKey) -> VersionRange) -> bool {
         let mut changed = false;
         self.api_keys.retain_mut(|api| {
             let offered = VersionRange::new(api.min_version, api.max_version);
-            let kept = offered.intersect(versions(ApiKey(api.api_key)));
+            let key = ApiKey(api.api_key);
+            let wanted = versions(key);
+            let mut kept = offered.intersect(wanted);
+            if key == ApiKey::PRODUCE && !kept.is_empty() && wanted.min() <= key.versions().min() {
+                kept = VersionRange::new(offered.min(), kept.max());
+            }
             changed |= kept != offered;
             (api.min_version, api.max_version) = (kept.min(), kept.max());
             !kept.is_empty()
@@ -25,7 +34,8 @@ impl ApiVersionsResponse {
 
 impl ResponseFrame {
     /// Narrows the versions in a response to ApiVersions, so that clients use no others: each API keeps
-    /// those of its versions that are in `versions`. Returns whether something changed.
+    /// those of its versions that are in `versions`, and Produce [keeps its lowest
+    /// version](ApiVersionsResponse::narrow). Returns whether something changed.
     ///
     /// ```
     /// use kafka_wire::frame::{ResponseFrame, encode_response};

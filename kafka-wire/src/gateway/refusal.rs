@@ -203,6 +203,21 @@ impl RequestFrame {
     ) -> Result<Option<ResponseFrame>, GatewayError> {
         Refusal::new(code, message).answer_frame(self)
     }
+
+    /// Same as [`refuse`](Self::refuse), for an API with these schemas, which need not be in the
+    /// catalogue.
+    ///
+    /// # Errors
+    /// Same as [`Refusal::answer_frame_by`].
+    pub fn refuse_by(
+        &self,
+        code: ErrorCode,
+        message: Option<&str>,
+        request_schema: &'static MessageSchema,
+        response_schema: &'static MessageSchema,
+    ) -> Result<Option<ResponseFrame>, GatewayError> {
+        Refusal::new(code, message).answer_frame_by(self, request_schema, response_schema)
+    }
 }
 
 impl<M: Request> ResponseTo<M> {

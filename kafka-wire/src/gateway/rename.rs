@@ -7,11 +7,9 @@ use uuid::Uuid;
 
 use super::GatewayError;
 use super::walk::check_version;
-use crate::api_key::ApiKey;
 use crate::codec::{Codec, Reader};
 use crate::frame::{RequestFrame, ResponseFrame};
 use crate::message::KafkaMessage;
-use crate::messages;
 use crate::options::DecodeOptions;
 use crate::pairing::RequestInfo;
 use crate::schema::{EntityType, FieldSchema, MessageSchema, StructSchema};
@@ -22,6 +20,7 @@ mod copy;
 mod embedded;
 mod keys;
 mod log_record;
+mod lookup;
 mod visit;
 
 use catalogue::Class;
@@ -30,6 +29,7 @@ use copy::Copy;
 #[cfg(feature = "messages")]
 pub use log_record::rename_log_record;
 pub use log_record::rename_record;
+use lookup::Lookup;
 use visit::Visit;
 
 /// A name, id or address in a message, of a topic, group, node or host.
@@ -106,7 +106,7 @@ pub fn rename(
     options: &DecodeOptions,
     visitor: &mut dyn FnMut(&mut Named<'_>),
 ) -> Result<Option<Bytes>, GatewayError> {
-    rename_body(schema, version, body, options, None, visitor)
+    rename_body(schema, version, body, options, Lookup::default(), visitor)
 }
 
 fn rename_body(
@@ -114,7 +114,7 @@ fn rename_body(
     version: ApiVersion,
     body: &[u8],
     options: &DecodeOptions,
-    enveloped: Option<&RequestInfo>,
+    lookup: Lookup<'_>,
     visitor: &mut dyn FnMut(&mut Named<'_>),
 ) -> Result<Option<Bytes>, GatewayError> {
     let mut reader = Reader::new(body, options);
@@ -122,8 +122,7 @@ fn rename_body(
     reader.set_version(version, schema.is_flexible(version));
     let mut copy = Copy::new(body, 0);
     let has_table = has_table(schema);
-    let mut visit =
-        Visit { message: schema, has_table, options, enveloped, node_id: None, visitor };
+    let mut visit = Visit { message: schema, has_table, options, lookup, node_id: None, visitor };
     visit.structure(&mut reader, &schema.root, &mut copy).map_err(|error| match error {
         GatewayError::Decode(error) => GatewayError::Decode(error.in_message(schema, version)),
         GatewayError::Encode(error) => GatewayError::Encode(error.in_message(schema, version)),
@@ -185,10 +184,20 @@ impl RequestFrame {
         &mut self,
         visitor: &mut dyn FnMut(&mut Named<'_>),
     ) -> Result<bool, GatewayError> {
-        let (key, version) = (self.header.request_api_key, self.header.request_api_version);
-        let schema = known(messages::request_schema(key), key)?;
-        let renamed = rename(schema, version, &self.body, &DecodeOptions::new(), visitor)?;
-        Ok(renamed.map(|body| self.body = body).is_some())
+        self.rename_by(&[], visitor)
+    }
+
+    /// Same as [`rename`](Self::rename), but looks for the API's request in `schemas` before the
+    /// catalogue, also for the request inside an Envelope.
+    ///
+    /// # Errors
+    /// Same as `rename`.
+    pub fn rename_by(
+        &mut self,
+        schemas: &[&'static MessageSchema],
+        visitor: &mut dyn FnMut(&mut Named<'_>),
+    ) -> Result<bool, GatewayError> {
+        Lookup { schemas, enveloped: None }.request(self, &DecodeOptions::new(), visitor)
     }
 }
 
@@ -204,17 +213,20 @@ impl ResponseFrame {
         enveloped: Option<&RequestInfo>,
         visitor: &mut dyn FnMut(&mut Named<'_>),
     ) -> Result<bool, GatewayError> {
-        let schema = known(messages::response_schema(self.api_key), self.api_key)?;
-        let options = DecodeOptions::new();
-        let renamed = rename_body(schema, self.version, &self.body, &options, enveloped, visitor)?;
-        Ok(renamed.map(|body| self.body = body).is_some())
+        self.rename_by(&[], enveloped, visitor)
     }
-}
 
-/// The schema of an API in the catalogue.
-fn known(
-    schema: Option<&'static MessageSchema>,
-    key: ApiKey,
-) -> Result<&'static MessageSchema, GatewayError> {
-    schema.ok_or(GatewayError::UnknownApi(key))
+    /// Same as [`rename`](Self::rename), but looks for the API's response in `schemas` before the
+    /// catalogue, also for the response inside an Envelope.
+    ///
+    /// # Errors
+    /// Same as `rename`.
+    pub fn rename_by(
+        &mut self,
+        schemas: &[&'static MessageSchema],
+        enveloped: Option<&RequestInfo>,
+        visitor: &mut dyn FnMut(&mut Named<'_>),
+    ) -> Result<bool, GatewayError> {
+        Lookup { schemas, enveloped }.response(self, &DecodeOptions::new(), visitor)
+    }
 }

@@ -9,7 +9,7 @@ use crate::schema::{FieldSchema, FieldType, StructSchema};
 
 /// The fields of an encoded struct and their positions.
 #[derive(Debug)]
-pub(super) struct Fields<'a> {
+pub(crate) struct Fields<'a> {
     schema: &'static StructSchema,
     /// The start of each field in the schema; `None` if the bytes do not have the field.
     starts: Vec<Option<Reader<'a>>>,
@@ -17,15 +17,15 @@ pub(super) struct Fields<'a> {
 
 /// An encoded value, with a cursor at its start.
 #[derive(Debug, Clone)]
-pub(super) struct Encoded<'a> {
+pub(crate) struct Encoded<'a> {
     pub(super) ty: FieldType,
     pub(super) null: Null,
-    pub(super) reader: Reader<'a>,
+    pub(crate) reader: Reader<'a>,
 }
 
 impl<'a> Fields<'a> {
     /// Finds the fields of a struct and advances `reader` past it.
-    pub(super) fn read(
+    pub(crate) fn read(
         reader: &mut Reader<'a>,
         schema: &'static StructSchema,
     ) -> Result<Self, DecodeError> {
@@ -39,7 +39,7 @@ impl<'a> Fields<'a> {
     }
 
     /// The value of the field with this schema name.
-    pub(super) fn get(&self, name: &str) -> Option<Encoded<'a>> {
+    pub(crate) fn get(&self, name: &str) -> Option<Encoded<'a>> {
         let found = |(field, _): &(&FieldSchema, _)| field.schema_name == name;
         self.iter().find(found).map(|(_, value)| value)
     }

@@ -9,6 +9,7 @@ mod counting;
 mod frames;
 mod halves;
 mod io_errors;
+mod other_schemas;
 mod pairing;
 mod refusals;
 mod rename;

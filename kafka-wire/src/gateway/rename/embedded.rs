@@ -7,7 +7,7 @@ use bytes::Bytes;
 
 use super::catalogue::Class;
 use super::visit::Visit;
-use super::{NameValue, known, rename_body};
+use super::{NameValue, rename_body};
 use crate::api_key::ApiKey;
 use crate::codec::{Null, Reader, Writer};
 use crate::error::{DecodeError, DecodeErrorKind};
@@ -51,7 +51,7 @@ impl Visit<'_> {
         if skip(&mut whole, &ty, Null::Never).is_err() {
             return Ok(None);
         }
-        let renamed = rename_body(schema, version, body, self.options, None, self.visitor)?;
+        let renamed = rename_body(schema, version, body, self.options, self.lookup, self.visitor)?;
         Ok(renamed.map(|body| [prefix, &*body].concat()))
     }
 
@@ -59,12 +59,10 @@ impl Visit<'_> {
     fn request(&mut self, bytes: &[u8]) -> Result<Option<Vec<u8>>, GatewayError> {
         let bytes = Bytes::copy_from_slice(bytes);
         let mut frame = RequestFrame::read(&mut Reader::shared(&bytes, self.options))?;
-        let key = not_envelope(frame.header.request_api_key)?;
-        let schema = known(messages::request_schema(key), key)?;
-        let version = frame.header.request_api_version;
-        let body = rename_body(schema, version, &frame.body, self.options, None, self.visitor)?;
-        let Some(body) = body else { return Ok(None) };
-        frame.body = body;
+        not_envelope(frame.header.request_api_key)?;
+        if !self.lookup.request(&mut frame, self.options, self.visitor)? {
+            return Ok(None);
+        }
         let mut out = Vec::new();
         Writer::append(&mut out, |writer| frame.write(writer))?;
         Ok(Some(out))
@@ -72,16 +70,14 @@ impl Visit<'_> {
 
     /// Visits the response inside an Envelope, which cannot be decoded without the request.
     fn response(&mut self, bytes: &[u8]) -> Result<Option<Vec<u8>>, GatewayError> {
-        let Some(request) = self.enveloped else { return Ok(None) };
+        let Some(request) = self.lookup.enveloped else { return Ok(None) };
         let bytes = Bytes::copy_from_slice(bytes);
         let mut reader = Reader::shared(&bytes, self.options);
         let mut frame = ResponseFrame::read(&mut reader, request.api_key, request.version)?;
-        let key = not_envelope(frame.api_key)?;
-        let schema = known(messages::response_schema(key), key)?;
-        let body =
-            rename_body(schema, frame.version, &frame.body, self.options, None, self.visitor)?;
-        let Some(body) = body else { return Ok(None) };
-        frame.body = body;
+        not_envelope(frame.api_key)?;
+        if !self.lookup.response(&mut frame, self.options, self.visitor)? {
+            return Ok(None);
+        }
         let mut out = Vec::new();
         Writer::append(&mut out, |writer| frame.write(writer))?;
         Ok(Some(out))
@@ -90,11 +86,11 @@ impl Visit<'_> {
 
 /// An Envelope inside an Envelope is an error in Kafka too. Here the check also limits the
 /// recursion.
-fn not_envelope(key: ApiKey) -> Result<ApiKey, DecodeError> {
+fn not_envelope(key: ApiKey) -> Result<(), DecodeError> {
     match key {
         ApiKey::ENVELOPE => {
             Err(DecodeError::new(DecodeErrorKind::UnexpectedApiKey { api_key: key.0 }, 0))
         }
-        key => Ok(key),
+        _ => Ok(()),
     }
 }

@@ -4,6 +4,7 @@ use alloc::borrow::Cow;
 
 use super::catalogue::{Class, class};
 use super::copy::Copy;
+use super::lookup::Lookup;
 use super::{NameValue, Named};
 use crate::codec::by_schema::Scalar;
 use crate::codec::{Known, Null, Reader, Tags, Writer};
@@ -11,7 +12,6 @@ use crate::error::{DecodeError, EncodeError, EncodeErrorKind};
 use crate::gateway::GatewayError;
 use crate::gateway::walk::{Encoded, Fields, skip};
 use crate::options::DecodeOptions;
-use crate::pairing::RequestInfo;
 use crate::schema::{EntityType, FieldSchema, FieldType, MessageSchema, StructSchema};
 
 pub(super) struct Visit<'v> {
@@ -19,8 +19,7 @@ pub(super) struct Visit<'v> {
     /// Whether the catalogue's table covers the message.
     pub(super) has_table: bool,
     pub(super) options: &'v DecodeOptions,
-    /// The request inside an Envelope, if the message is the response to one.
-    pub(super) enveloped: Option<&'v RequestInfo>,
+    pub(super) lookup: Lookup<'v>,
     pub(super) node_id: Option<i32>,
     pub(super) visitor: &'v mut dyn FnMut(&mut Named<'_>),
 }

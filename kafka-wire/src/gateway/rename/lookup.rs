@@ -1,0 +1,79 @@
+//! Renames in frames, whose schemas are found by API key.
+
+use bytes::Bytes;
+
+use super::{Named, rename_body};
+use crate::api_key::ApiKey;
+use crate::codec::Reader;
+use crate::frame::{RequestFrame, ResponseFrame};
+use crate::gateway::GatewayError;
+use crate::messages;
+use crate::options::DecodeOptions;
+use crate::pairing::RequestInfo;
+use crate::schema::{MessageKind, MessageSchema};
+
+/// What is needed to find the schema of a frame, and of the frame inside an Envelope.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Lookup<'l> {
+    /// Schemas that take precedence over the catalogue.
+    pub(super) schemas: &'l [&'static MessageSchema],
+    /// The request inside an Envelope, if the message is the response to one.
+    pub(super) enveloped: Option<&'l RequestInfo>,
+}
+
+impl Lookup<'_> {
+    /// Renames in a request. Returns whether it changed.
+    pub(super) fn request(
+        self,
+        frame: &mut RequestFrame,
+        options: &DecodeOptions,
+        visitor: &mut dyn FnMut(&mut Named<'_>),
+    ) -> Result<bool, GatewayError> {
+        let (key, version) = (frame.header.request_api_key, frame.header.request_api_version);
+        let schema = self.schema(MessageKind::Request, key)?;
+        let message = frame.message_bytes(schema)?;
+        let renamed = rename_body(schema, version, &message, options, self, visitor)?;
+        Ok(replace_end(&mut frame.body, message.len(), renamed))
+    }
+
+    /// Renames in a response. Returns whether it changed.
+    pub(super) fn response(
+        self,
+        frame: &mut ResponseFrame,
+        options: &DecodeOptions,
+        visitor: &mut dyn FnMut(&mut Named<'_>),
+    ) -> Result<bool, GatewayError> {
+        let (key, version) = (frame.api_key, frame.version);
+        let schema = self.schema(MessageKind::Response, key)?;
+        let mut reader = Reader::new(&frame.body, options);
+        if key.response_header_version(version).unwrap_or(0)
+            < schema.response_header_version(version)
+        {
+            reader.skip_tagged_fields()?;
+        }
+        let length = reader.remaining();
+        let renamed = rename_body(schema, version, reader.peek(), options, self, visitor)?;
+        Ok(replace_end(&mut frame.body, length, renamed))
+    }
+
+    fn schema(
+        self,
+        kind: MessageKind,
+        key: ApiKey,
+    ) -> Result<&'static MessageSchema, GatewayError> {
+        let mut all = self.schemas.iter().chain(messages::SCHEMAS).copied();
+        all.find(|schema| schema.kind == kind && schema.api_key == Some(key.0))
+            .ok_or(GatewayError::UnknownApi(key))
+    }
+}
+
+/// Replaces the last `length` bytes of a frame's body. If [`ApiKey`] does not know the API, the rest of
+/// the header precedes them.
+fn replace_end(body: &mut Bytes, length: usize, message: Option<Bytes>) -> bool {
+    let Some(message) = message else { return false };
+    *body = match body.slice(..body.len() - length) {
+        header if header.is_empty() => message,
+        header => [header, message].concat().into(),
+    };
+    true
+}
