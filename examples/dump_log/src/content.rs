@@ -2,19 +2,30 @@
 
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
+use kafka_wire::explain::Secrets;
 use kafka_wire::json::{self, LogRecordJson};
 use kafka_wire::logs::ALL;
 use kafka_wire::messages::{
     ConsumerProtocolAssignment, ConsumerProtocolSubscription, GroupMetadataValue,
 };
-use kafka_wire::records::Record;
+use kafka_wire::records::{ControlRecord, Record};
 use kafka_wire::version_prefixed::VersionPrefixed;
 use kafka_wire::{DecodeOptions, KafkaMessage, MessageSchema};
 use serde_json::Value;
 
 /// The decoded content of a record.
 #[derive(Debug)]
-pub(crate) enum Content {
+pub(crate) struct Content {
+    pub(crate) decoded: Decoded,
+    /// `COMMIT` or `ABORT`, if the record ends a transaction.
+    pub(crate) marker: Option<&'static str>,
+    /// Whether the value's bytes must not be printed. A message has its secrets hidden already.
+    pub(crate) is_secret: bool,
+}
+
+/// How far a record was decoded.
+#[derive(Debug)]
+pub(crate) enum Decoded {
     /// A control record, or a record of one of Kafka's own logs.
     Message(Box<LogRecordJson>),
     /// A record of an unknown type or version.
@@ -25,16 +36,48 @@ pub(crate) enum Content {
     Broken(String),
 }
 
+/// What is known about the records of a batch.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Origin<'a> {
+    pub(crate) topic: Option<&'a str>,
+    pub(crate) is_control: bool,
+    /// Whether the batch's checksum is wrong.
+    pub(crate) is_damaged: bool,
+    pub(crate) show_secrets: bool,
+}
+
 impl Content {
     /// Decodes `record` if its batch or its topic tells its type.
-    pub(crate) fn read(record: &Record<'_>, control: bool, topic: Option<&str>) -> Self {
-        let read = match topic {
-            _ if control => json::control_record(record),
+    pub(crate) fn read(record: &Record<'_>, origin: Origin<'_>) -> Self {
+        let Origin { topic, is_control, is_damaged, show_secrets } = origin;
+        let (key, value) = (record.key, record.value.unwrap_or_default());
+        let is_secret = !show_secrets
+            && match is_damaged {
+                true => !Secrets::in_damaged_record(topic, key, value).is_empty(),
+                false => !is_control && !Secrets::in_record(topic, key, value).is_empty(),
+            };
+        let mut decoded = match topic {
+            _ if is_secret && is_damaged => Decoded::Plain,
+            _ if is_control => Decoded::from(json::control_record(record)),
             Some(topic) if ALL.contains(&topic) => {
-                json::log_record(topic, record.key, record.value)
+                json::log_record(topic, key, record.value).into()
             }
-            _ => return Self::Plain,
+            _ => Decoded::Plain,
         };
+        if is_secret && let Decoded::Message(message) = &mut decoded {
+            Secrets::hide_log_record(topic, key, value, message);
+        }
+        let marker = match is_control.then(|| ControlRecord::read(record)) {
+            Some(Ok(ControlRecord::Commit(_))) => Some("COMMIT"),
+            Some(Ok(ControlRecord::Abort(_))) => Some("ABORT"),
+            _ => None,
+        };
+        Self { decoded, marker, is_secret }
+    }
+}
+
+impl From<Result<Option<LogRecordJson>, json::Error>> for Decoded {
+    fn from(read: Result<Option<LogRecordJson>, json::Error>) -> Self {
         match read {
             Ok(Some(mut message)) => {
                 if message.name == GroupMetadataValue::SCHEMA.name()

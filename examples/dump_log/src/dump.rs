@@ -1,15 +1,16 @@
 //! Reads a file, checks its content and prints it.
 
+use std::fmt::Display;
 use std::io::{self, Read, Write};
 
 use kafka_wire::messages::SnapshotFooterRecord;
 use kafka_wire::records::{Decompressor, RecordBatch};
-use kafka_wire::{KafkaMessage, producer_snapshot};
+use kafka_wire::{DecodeError, KafkaMessage, producer_snapshot};
 
-use crate::Kind;
-use crate::content::Content;
-use crate::print::{Counts, Printer};
+use crate::content::{Content, Decoded, Origin};
+use crate::print::Printer;
 use crate::segment::{Cut, Segment};
+use crate::{Args, Kind};
 
 /// Why reading stopped before the end of the file.
 #[derive(Debug)]
@@ -22,73 +23,121 @@ pub(crate) enum Stopped {
     Broken(String),
 }
 
-/// Checks and prints batches and their records, up to the first broken one.
+impl Stopped {
+    /// The file is not one that can be read.
+    pub(crate) fn wrong(text: &str) -> Self {
+        Self::Read(io::Error::new(io::ErrorKind::InvalidInput, text))
+    }
+}
+
+/// Counts of what a file holds.
+#[derive(Debug, Default)]
+struct Counts {
+    batches: u64,
+    records: u64,
+    /// Records of an unknown type or version.
+    unknown: u64,
+    broken: u64,
+    /// The name of the last record's message.
+    last_name: Option<&'static str>,
+}
+
+/// Checks and prints batches and their records. A batch with a wrong checksum is reported, and the next
+/// one follows.
 pub(crate) fn batches(
     input: impl Read,
     kind: Kind,
     topic: Option<&str>,
+    args: &Args,
     out: &mut Printer<impl Write>,
 ) -> Result<(), Stopped> {
     let mut segment = Segment::new(input);
     let mut decompressor = Decompressor::default();
     let mut counts = Counts::default();
     let mut next_offset = i64::MIN;
-    let mut last_name = None;
     while let Some(Cut { position, bytes }) = segment.next()? {
-        let broken = |text: &dyn std::fmt::Display| {
-            Stopped::Broken(format!("{text} (the batch begins at byte {position})"))
-        };
-        let batch = RecordBatch::from_bytes(&bytes).map_err(|error| broken(&error))?;
-        if batch.base_offset() < next_offset {
-            let first = batch.base_offset();
-            let text = format!("offset {first} follows offset {}", next_offset - 1);
-            return Err(broken(&text));
+        let located = |text: &dyn Display| format!("{text} (the batch begins at byte {position})");
+        let broken = |error: DecodeError| Stopped::Broken(located(&error));
+        let batch = RecordBatch::from_bytes(&bytes).map_err(broken)?.without_crc_check();
+        let checked = batch.verify_crc();
+        if checked.is_ok() {
+            if batch.base_offset() < next_offset {
+                let text =
+                    format!("offset {} follows offset {}", batch.base_offset(), next_offset - 1);
+                return Err(Stopped::Broken(located(&text)));
+            }
+            next_offset = batch.last_offset().saturating_add(1);
+            if out.skips(batch.last_offset()) {
+                continue;
+            }
         }
-        next_offset = batch.last_offset().saturating_add(1);
-        out.batch(position, &batch).map_err(Stopped::Write)?;
-        last_name = records(&batch, topic, &mut decompressor, &mut counts, out, &broken)?;
-        if out.is_summary() {
-            batch.verify_round_trip(&mut decompressor).map_err(|error| broken(&error))?;
+        let (is_control, is_damaged) = (batch.is_control(), checked.is_err());
+        let origin = Origin { topic, is_control, is_damaged, show_secrets: args.show_secrets };
+        out.batch(position, &batch, is_damaged).map_err(Stopped::Write)?;
+        let read = records(&batch, origin, &mut decompressor, &mut counts, out);
+        match (checked, read.map_err(Stopped::Write)?) {
+            // The checksum explains whatever else is wrong with the batch.
+            (Err(error), _) => out.broken(&located(&error)).map_err(Stopped::Write)?,
+            (Ok(()), Some(error)) => return Err(broken(error)),
+            (Ok(()), None) if args.verify => batch
+                .verify_round_trip(&mut decompressor)
+                .map_err(|error| Stopped::Broken(located(&error)))?,
+            (Ok(()), None) => {}
         }
         counts.batches += 1;
+        if out.is_full() {
+            break;
+        }
     }
+    let Counts { batches, records, unknown, broken, last_name } = counts;
     let footer = SnapshotFooterRecord::SCHEMA.name();
-    if kind == Kind::Checkpoint && last_name != Some(footer) {
+    let saw_the_end = !out.is_full() && !out.skips(next_offset.saturating_sub(1));
+    if kind == Kind::Checkpoint && saw_the_end && last_name != Some(footer) {
         return Err(Stopped::Broken(format!(
             "the snapshot is not complete: no {footer} at its end"
         )));
     }
-    out.end(&counts).map_err(Stopped::Write)?;
-    match counts.broken {
+    let unknown = match unknown {
+        0 => String::new(),
+        count => format!(", {count} of an unknown type or version"),
+    };
+    out.summary(format_args!("{batches} batches, {records} records{unknown}"))
+        .map_err(Stopped::Write)?;
+    match broken {
         0 => Ok(()),
         count => Err(Stopped::Broken(format!("{count} records cannot be decoded"))),
     }
 }
 
-/// Checks and prints the records of a batch. Returns the name of the last record's message.
+/// Checks and prints the records of a batch. Returns the error that ends them early.
 fn records(
     batch: &RecordBatch<'_>,
-    topic: Option<&str>,
+    origin: Origin<'_>,
     decompressor: &mut Decompressor,
     counts: &mut Counts,
     out: &mut Printer<impl Write>,
-    broken: &dyn Fn(&dyn std::fmt::Display) -> Stopped,
-) -> Result<Option<&'static str>, Stopped> {
-    let mut last_name = None;
-    for record in batch.records(decompressor).map_err(|error| broken(&error))? {
-        let record = record.map_err(|error| broken(&error))?;
-        let content = Content::read(&record, batch.is_control(), topic);
+) -> io::Result<Option<DecodeError>> {
+    let records = match batch.records(decompressor) {
+        Ok(records) => records,
+        Err(error) => return Ok(Some(error)),
+    };
+    for record in records {
+        let record = match record {
+            Ok(record) => record,
+            Err(error) => return Ok(Some(error)),
+        };
+        let content = Content::read(&record, origin);
         counts.records += 1;
-        last_name = None;
-        match &content {
-            Content::Message(message) => last_name = Some(message.name),
-            Content::Unknown => counts.unknown += 1,
-            Content::Plain => {}
-            Content::Broken(_) => counts.broken += 1,
+        counts.last_name = None;
+        match &content.decoded {
+            Decoded::Message(message) => counts.last_name = Some(message.name),
+            Decoded::Unknown => counts.unknown += 1,
+            Decoded::Broken(_) if !origin.is_damaged => counts.broken += 1,
+            Decoded::Plain | Decoded::Broken(_) => {}
         }
-        out.record(&record, &content).map_err(Stopped::Write)?;
+        out.record(&record, &content)?;
     }
-    Ok(last_name)
+    Ok(None)
 }
 
 /// Checks and prints a producer snapshot. It holds a few bytes for each producer, so it is read

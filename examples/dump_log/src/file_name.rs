@@ -1,6 +1,6 @@
 //! Tells the kind and the topic of a file from its path.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use crate::Kind;
 
@@ -17,13 +17,39 @@ pub(crate) fn kind(path: &Path) -> Option<Kind> {
         "log" => Kind::Segment,
         "checkpoint" => Kind::Checkpoint,
         "snapshot" => Kind::ProducerSnapshot,
+        "index" => Kind::Index,
+        "timeindex" => Kind::TimeIndex,
+        "txnindex" => Kind::TxnIndex,
         _ => return None,
     })
 }
 
-/// The topic by the folder, such as `orders-3`, or `orders-3.0a1b2c-delete`.
-pub(crate) fn topic(path: &Path) -> Option<&str> {
-    let folder = path.parent()?.file_name()?.to_str()?;
+/// Whether a file in a folder is one to print. Other programs' files end with `.log` too.
+pub(crate) fn is_kafkas(path: &Path) -> bool {
+    kind(path).is_some() && (base_offset(path).is_some() || path.ends_with("bootstrap.checkpoint"))
+}
+
+/// The number that the name begins with.
+pub(crate) fn base_offset(path: &Path) -> Option<i64> {
+    path.file_name()?.to_str()?.split(['.', '-']).next()?.parse().ok()
+}
+
+/// The segment beside an index, if there is one: `7.log.deleted` for `7.index.deleted`.
+pub(crate) fn segment_of(index: &Path) -> Option<PathBuf> {
+    let mut parts = index.file_name()?.to_str()?.splitn(3, '.');
+    let name = [parts.next()?, "log"].into_iter().chain(parts.nth(1)).collect::<Vec<_>>().join(".");
+    Some(index.with_file_name(name)).filter(|path| path.is_file())
+}
+
+/// The topic by the folder, even if the path does not name it.
+pub(crate) fn topic(path: &Path) -> Option<String> {
+    let of_file =
+        |path: &Path| topic_of_folder(path.parent()?.file_name()?.to_str()?).map(str::to_owned);
+    of_file(path).or_else(|| of_file(&path.canonicalize().ok()?))
+}
+
+/// The topic of a folder such as `orders-3`, or `orders-3.0a1b2c-delete`.
+fn topic_of_folder(folder: &str) -> Option<&str> {
     let folder = match LEFT_OVER_FOLDER.iter().any(|end| folder.ends_with(end)) {
         true => folder.rsplit_once('.')?.0,
         false => folder,
@@ -43,7 +69,8 @@ mod tests {
             ("00000000000000000000.log.deleted", Some(Kind::Segment)),
             ("00000000000000000109-0000000011.checkpoint", Some(Kind::Checkpoint)),
             ("00000000000000000042.snapshot", Some(Kind::ProducerSnapshot)),
-            ("00000000000000000042.index", None),
+            ("00000000000000000042.index", Some(Kind::Index)),
+            ("leader-epoch-checkpoint", None),
             ("log", Some(Kind::Segment)),
         ] {
             assert_eq!(kind(Path::new(name)), expected, "{name}");
@@ -59,7 +86,7 @@ mod tests {
             ("orders", None),
             ("orders-x", None),
         ] {
-            assert_eq!(topic(&Path::new(folder).join("0.log")), expected, "{folder}");
+            assert_eq!(topic_of_folder(folder), expected, "{folder}");
         }
     }
 }

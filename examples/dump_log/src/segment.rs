@@ -1,6 +1,6 @@
 //! Reads the batches of a file, one at a time.
 
-use std::io::{self, Read};
+use std::io::Read;
 
 use bytes::Bytes;
 
@@ -35,13 +35,16 @@ impl<R: Read> Segment<R> {
     /// preallocated file (`log.preallocate`) ends.
     pub(crate) fn next(&mut self) -> Result<Option<Cut>, Stopped> {
         let position = self.position;
-        let mut bytes = self.read(HEAD)?;
+        let mut bytes = read_up_to(&mut self.input, HEAD)?;
         let Some(head) = bytes.first_chunk::<HEAD>() else {
             let found = bytes.len();
             return if found == 0 { Ok(None) } else { Err(self.cut_short(HEAD, found)) };
         };
         if *head == [0; HEAD] {
-            return self.zeros().map(|()| None);
+            return match only_zeros(&mut self.input)? {
+                true => Ok(None),
+                false => Err(self.broken("zeros followed by other bytes")),
+            };
         }
         let [.., a, b, c, d] = *head;
         let size = i32::from_be_bytes([a, b, c, d]);
@@ -49,7 +52,7 @@ impl<R: Read> Segment<R> {
             Ok(rest) if rest <= LARGEST => rest,
             _ => return Err(self.broken(&format!("a batch cannot have {size} bytes"))),
         };
-        let mut body = self.read(rest)?;
+        let mut body = read_up_to(&mut self.input, rest)?;
         if body.len() < rest {
             return Err(self.cut_short(HEAD + rest, HEAD + body.len()));
         }
@@ -58,33 +61,31 @@ impl<R: Read> Segment<R> {
         Ok(Some(Cut { position, bytes: bytes.into() }))
     }
 
-    /// Reads up to `count` bytes. Memory grows as they arrive, so that a wrong size reserves none.
-    fn read(&mut self, count: usize) -> Result<Vec<u8>, Stopped> {
-        let mut bytes = Vec::new();
-        let read = self.input.by_ref().take(count as u64).read_to_end(&mut bytes);
-        read.map_err(Stopped::Read)?;
-        Ok(bytes)
-    }
-
-    fn zeros(&mut self) -> Result<(), Stopped> {
-        let mut buffer = [0; 4096];
-        loop {
-            match self.input.read(&mut buffer) {
-                Ok(0) => return Ok(()),
-                Ok(read) if buffer.iter().take(read).all(|byte| *byte == 0) => {}
-                Ok(_) => return Err(self.broken("zeros followed by other bytes")),
-                Err(error) if error.kind() == io::ErrorKind::Interrupted => {}
-                Err(error) => return Err(Stopped::Read(error)),
-            }
-        }
-    }
-
     fn cut_short(&self, needed: usize, found: usize) -> Stopped {
         self.broken(&format!("the batch is cut short: needed {needed} bytes, {found} remain"))
     }
 
     fn broken(&self, text: &str) -> Stopped {
         Stopped::Broken(format!("{text} (byte {})", self.position))
+    }
+}
+
+/// Reads up to `count` bytes. Memory grows as they arrive, so that a wrong size reserves none.
+pub(crate) fn read_up_to(input: &mut impl Read, count: usize) -> Result<Vec<u8>, Stopped> {
+    let mut bytes = Vec::new();
+    input.take(count as u64).read_to_end(&mut bytes).map_err(Stopped::Read)?;
+    Ok(bytes)
+}
+
+/// Whether the rest of the input is zeros.
+pub(crate) fn only_zeros(input: &mut impl Read) -> Result<bool, Stopped> {
+    const ZEROS: [u8; 8192] = [0; 8192];
+    loop {
+        match read_up_to(input, ZEROS.len())? {
+            bytes if bytes.is_empty() => return Ok(true),
+            bytes if !ZEROS.starts_with(&bytes) => return Ok(false),
+            _ => {}
+        }
     }
 }
 

@@ -1,5 +1,7 @@
 //! Runs the program on files that the tests write.
 
+mod indexes;
+mod selection;
 mod what_is_secret;
 
 use std::fs;
@@ -187,7 +189,7 @@ fn a_broken_file_is_printed_up_to_the_break() {
             1,
             format!("offset 0 follows offset 0 (the batch begins at byte {first})"),
         ),
-        ("checksum.log", &checksum, 1, format!("(the batch begins at byte {first})")),
+        ("checksum.log", &checksum, 2, format!("(the batch begins at byte {first})")),
     ] {
         let file = folder.join(name);
         fs::write(&file, bytes).expect("written");
@@ -279,14 +281,14 @@ fn a_full_disk_is_reported_once() {
 
 #[test]
 fn wrong_usage_ends_with_2() {
-    let folder = folder("usage", "orders-0");
-    let file = folder.join("00000000000000000000.index");
+    let folder = folder("wrong-usage", "orders-0");
+    let file = folder.join("leader-epoch-checkpoint");
     fs::write(&file, b"").expect("written");
     for (arguments, files, line) in [
         (&[][..], &[][..], "required arguments were not provided"),
         (&[], &[&*file], "cannot tell what it is by its name; add --kind"),
         (&[], &[&*folder.join("none.log")], "none.log: "),
-        (&[], &[&*folder], "orders-0: is a folder; name the files in it"),
+        (&[], &[&*folder], "orders-0: the folder has no such files of Kafka"),
         (&["--verify", "--json"], &[&*file], "cannot be used with"),
     ] {
         let (code, _, error) = dump_log(arguments, files);

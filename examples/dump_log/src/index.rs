@@ -1,0 +1,210 @@
+//! Reads the indexes of a segment and compares them with it.
+
+use std::fs::File;
+use std::io::{self, BufReader, Read, Write};
+use std::path::Path;
+
+use bytes::Buf as _;
+use kafka_wire::KafkaMessage as _;
+use kafka_wire::messages::AbortedTxn;
+use kafka_wire::records::RecordBatch;
+
+use crate::dump::Stopped;
+use crate::print::Printer;
+use crate::segment::{Cut, Segment, only_zeros, read_up_to};
+use crate::{Kind, file_name};
+
+/// An entry of an index. Offsets are absolute.
+#[derive(Debug, Clone)]
+pub(crate) enum Entry {
+    /// The batch that ends with `offset` begins at byte `position`.
+    Position { offset: i64, position: u64 },
+    /// The batch that ends with `offset` is the first one to reach `timestamp`.
+    Time { offset: i64, timestamp: i64 },
+    /// An aborted transaction.
+    Aborted(AbortedTxn),
+}
+
+impl Entry {
+    fn read(kind: Kind, mut bytes: &[u8], base: i64) -> Result<Self, String> {
+        let absolute = |relative: i32| base.saturating_add(relative.into());
+        Ok(match kind {
+            Kind::Index => Self::Position {
+                offset: absolute(bytes.get_i32()),
+                position: bytes.get_u32().into(),
+            },
+            Kind::TimeIndex => {
+                Self::Time { timestamp: bytes.get_i64(), offset: absolute(bytes.get_i32()) }
+            }
+            _ => {
+                let version = bytes.get_i16();
+                let aborted = AbortedTxn::from_slice(bytes, version);
+                Self::Aborted(aborted.map_err(|error| error.to_string())?)
+            }
+        })
+    }
+
+    /// The offset that orders the entries.
+    pub(crate) fn offset(&self) -> i64 {
+        match self {
+            Self::Position { offset, .. } | Self::Time { offset, .. } => *offset,
+            Self::Aborted(aborted) => aborted.last_offset,
+        }
+    }
+
+    /// The names and values that Kafka's dump tool prints.
+    pub(crate) fn fields(&self) -> Vec<(&'static str, i64)> {
+        match *self {
+            Self::Position { offset, position } => {
+                vec![("offset", offset), ("position", position.cast_signed())]
+            }
+            Self::Time { offset, timestamp } => vec![("timestamp", timestamp), ("offset", offset)],
+            Self::Aborted(ref aborted) => vec![
+                ("version", 0),
+                ("producerId", aborted.producer_id),
+                ("firstOffset", aborted.first_offset),
+                ("lastOffset", aborted.last_offset),
+                ("lastStableOffset", aborted.last_stable_offset),
+            ],
+        }
+    }
+
+    /// Checks that the entry can follow `before`, or begin the index of a segment at `base`.
+    fn check_order(&self, before: Option<&Self>, base: i64) -> Result<(), String> {
+        let offset = self.offset();
+        match (before, self) {
+            (None, _) if offset < base => Err(format!("offset {offset} precedes the segment")),
+            (Some(before), _) if offset <= before.offset() => {
+                Err(format!("offset {offset} follows offset {}", before.offset()))
+            }
+            (Some(Self::Position { position: before, .. }), Self::Position { position, .. })
+                if position <= before =>
+            {
+                Err(format!("position {position} follows position {before}"))
+            }
+            (Some(Self::Time { timestamp: before, .. }), Self::Time { timestamp, .. })
+                if timestamp <= before =>
+            {
+                Err(format!("timestamp {timestamp} follows timestamp {before}"))
+            }
+            _ => Ok(()),
+        }
+    }
+}
+
+/// Checks and prints the entries of an index. A wrong entry is reported, and the next one follows.
+pub(crate) fn entries(
+    mut input: impl Read,
+    kind: Kind,
+    path: &Path,
+    out: &mut Printer<impl Write>,
+) -> Result<(), Stopped> {
+    let base = file_name::base_offset(path)
+        .ok_or_else(|| Stopped::wrong("the name of an index must begin with its base offset"))?;
+    let size = match kind {
+        Kind::Index => 8,
+        Kind::TimeIndex => 12,
+        _ => 34,
+    };
+    let mut log = Log::beside(path).map_err(Stopped::Read)?;
+    let (mut count, mut before) = (0, None);
+    while !out.is_full() {
+        let at = count * size;
+        let located = |text| format!("{text} (the entry begins at byte {at})");
+        let bytes = read_up_to(&mut input, size)?;
+        // The index of an active segment is preallocated with zeros.
+        if bytes.iter().all(|byte| *byte == 0) {
+            match only_zeros(&mut input)? {
+                true => break,
+                false => return Err(Stopped::Broken(located("zeros followed by entries".into()))),
+            }
+        }
+        if bytes.len() < size {
+            let text =
+                format!("an entry is cut short: needed {size} bytes, {} remain", bytes.len());
+            return Err(Stopped::Broken(located(text)));
+        }
+        let entry =
+            Entry::read(kind, &bytes, base).map_err(|text| Stopped::Broken(located(text)))?;
+        out.entry(&entry).map_err(Stopped::Write)?;
+        let mistake = match (entry.check_order(before.as_ref(), base), &mut log) {
+            (Err(text), _) => Some(text),
+            (Ok(()), Some(log)) => log.mismatch(&entry)?,
+            (Ok(()), None) => None,
+        };
+        if let Some(text) = mistake {
+            out.broken(&located(text)).map_err(Stopped::Write)?;
+        }
+        (count, before) = (count + 1, Some(entry));
+    }
+    let note = if log.is_none() { ", not compared: no segment lies beside it" } else { "" };
+    out.summary(format_args!("{count} entries{note}")).map_err(Stopped::Write)
+}
+
+/// The segment of an index. Both ascend, so one pass compares them.
+struct Log {
+    segment: Segment<BufReader<File>>,
+    batch: Option<Batch>,
+}
+
+#[derive(Clone, Copy)]
+struct Batch {
+    position: u64,
+    last_offset: i64,
+    max_timestamp: i64,
+    producer_id: i64,
+    is_control: bool,
+}
+
+impl Log {
+    fn beside(index: &Path) -> io::Result<Option<Self>> {
+        let Some(path) = file_name::segment_of(index) else { return Ok(None) };
+        Ok(Some(Self { segment: Segment::new(BufReader::new(File::open(path)?)), batch: None }))
+    }
+
+    /// Describes how the entry differs from the batch with its offset.
+    fn mismatch(&mut self, entry: &Entry) -> Result<Option<String>, Stopped> {
+        let offset = entry.offset();
+        let batch = self.reach(offset).map_err(|stopped| match stopped {
+            Stopped::Broken(text) => Stopped::Broken(format!("its segment is broken: {text}")),
+            other => other,
+        })?;
+        Ok(match (entry, batch.filter(|batch| batch.last_offset == offset)) {
+            // Kafka's tool does not look for the marker, which compaction may have removed.
+            (Entry::Aborted(_), None) => None,
+            (_, None) => Some(format!("no batch of the segment ends with offset {offset}")),
+            (Entry::Position { position, .. }, Some(batch)) => {
+                (*position != batch.position).then(|| {
+                    format!("offset {offset} is at position {}, not {position}", batch.position)
+                })
+            }
+            (Entry::Time { timestamp, .. }, Some(batch)) => (*timestamp != batch.max_timestamp)
+                .then(|| {
+                    format!(
+                        "offset {offset} has timestamp {}, not {timestamp}",
+                        batch.max_timestamp
+                    )
+                }),
+            (Entry::Aborted(AbortedTxn { producer_id, .. }), Some(batch)) => (!batch.is_control
+                || batch.producer_id != *producer_id)
+                .then(|| format!("offset {offset} is not a marker of producer {producer_id}")),
+        })
+    }
+
+    /// Reads on to the first batch that ends at or after `offset`.
+    fn reach(&mut self, offset: i64) -> Result<Option<Batch>, Stopped> {
+        while self.batch.is_none_or(|batch| batch.last_offset < offset) {
+            let Some(Cut { position, bytes }) = self.segment.next()? else { return Ok(None) };
+            let batch = RecordBatch::from_bytes(&bytes)
+                .map_err(|error| Stopped::Broken(format!("{error} (byte {position})")))?;
+            self.batch = Some(Batch {
+                position,
+                last_offset: batch.last_offset(),
+                max_timestamp: batch.max_timestamp(),
+                producer_id: batch.producer_id(),
+                is_control: batch.is_control(),
+            });
+        }
+        Ok(self.batch)
+    }
+}

@@ -1,0 +1,164 @@
+//! Prints and checks the files of Kafka's log directories: segments, their indexes, KRaft snapshots and
+//! producer snapshots.
+//!
+//! ```text
+//! cargo run -p dump_log -- /var/kafka/__cluster_metadata-0/00000000000000000000.log
+//! cargo run -p dump_log -- --verify /var/kafka
+//! ```
+//!
+//! `folder.rs` finds the files, and `file_name.rs` tells their topic and kind. `segment.rs` cuts a file
+//! into batches, one at a time. `dump.rs` checks batches and records, and `index.rs` indexes.
+//! `content.rs` decodes the records of known logs, `lines.rs` formats them, and `print.rs` prints.
+
+use std::fs::File;
+use std::io::{self, BufReader, BufWriter, Write};
+use std::path::{Path, PathBuf};
+use std::process::ExitCode;
+
+use clap::{Parser, ValueEnum};
+use examples::program::{complain, written};
+use examples::progress::{self, ProgressBar};
+use kafka_wire::logs::CLUSTER_METADATA;
+
+use dump::Stopped;
+use print::Printer;
+
+mod content;
+mod dump;
+mod file_name;
+mod folder;
+mod index;
+mod lines;
+mod print;
+mod redpanda;
+mod segment;
+
+const MORE_HELP: &str = "\
+Examples:
+  dump_log /var/kafka/__cluster_metadata-0/00000000000000000000.log
+  dump_log --json --from-offset 1200 --count 10 /var/kafka/orders-3
+  dump_log --verify /var/kafka
+
+Limits:
+  Holds one batch at a time; a batch of more than 1 GiB counts as broken.
+  Text shows the first 80 bytes of a key or value; --json shows all.
+  Redpanda's segments have another format and are not read.
+
+Exit status: 0 success; 1 a file is broken; 2 wrong usage, or a file cannot be read.";
+
+/// Prints and checks Kafka's files: log segments (.log), their indexes (.index, .timeindex, .txnindex),
+/// KRaft snapshots (.checkpoint) and producer snapshots (.snapshot).
+///
+/// A batch with a wrong checksum is marked, and the next one follows. After any other break, the rest of
+/// the file is left out; the error says where it is. An index is compared with the segment beside it.
+#[derive(Debug, Parser)]
+#[command(name = "dump_log", after_help = MORE_HELP)]
+pub struct Args {
+    /// The files, or folders to search for them. Their names and folders say what they are.
+    #[arg(required = true)]
+    files: Vec<PathBuf>,
+    /// Check the files, build each batch again from its records, and print one line for each file.
+    #[arg(long, conflicts_with_all = ["json", "batches", "from_offset", "count"])]
+    verify: bool,
+    /// Print one JSON object per line.
+    #[arg(long)]
+    json: bool,
+    /// Print the batches without their records.
+    #[arg(long)]
+    batches: bool,
+    /// Leave out what precedes this offset. Of a folder, only the segments are printed.
+    #[arg(long, value_name = "OFFSET")]
+    from_offset: Option<i64>,
+    /// Stop after this many records or entries in all; with --batches, after this many batches. Of a
+    /// folder, only the segments are printed.
+    #[arg(long, value_name = "NUMBER")]
+    count: Option<u64>,
+    /// Show SCRAM salts and keys, the values of sensitive configs, and records that may hold them and do
+    /// not decode. They are hidden by default.
+    #[arg(long)]
+    show_secrets: bool,
+    /// The topic that the files belong to, if their folders are not called TOPIC-PARTITION.
+    #[arg(long, value_name = "NAME")]
+    topic: Option<String>,
+    /// What the files are, if their extensions do not say it.
+    #[arg(long, value_name = "KIND")]
+    kind: Option<Kind>,
+}
+
+/// What a file holds.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
+enum Kind {
+    /// Batches of records.
+    Segment,
+    /// Batches of records, a snapshot header first and a snapshot footer last.
+    Checkpoint,
+    /// The producers of a partition.
+    ProducerSnapshot,
+    /// Offsets and their positions in a segment.
+    Index,
+    /// Timestamps and their offsets in a segment.
+    TimeIndex,
+    /// The aborted transactions of a segment.
+    TxnIndex,
+}
+
+/// Prints the files, and returns the exit status.
+pub fn run(args: Args) -> ExitCode {
+    let mut out = Printer::new(&args, BufWriter::new(io::stdout().lock()));
+    let result = all_files(&args, &mut out).and_then(|()| out.flush());
+    match written(result) {
+        Ok(()) => ExitCode::from(out.status()),
+        Err(error) => {
+            complain(&format!("dump_log: cannot write: {error}"));
+            ExitCode::from(2)
+        }
+    }
+}
+
+fn all_files(args: &Args, out: &mut Printer<impl Write>) -> io::Result<()> {
+    let only = (args.from_offset.is_some() || args.count.is_some()).then_some(Kind::Segment);
+    let (files, errors) = folder::files(&args.files, args.kind.or(only));
+    for (path, error) in errors {
+        out.unreadable(&path, &error)?;
+    }
+    let sizes = files.iter().filter_map(|path| path.metadata().ok()).map(|file| file.len());
+    let progress = progress::bytes(Some(sizes.sum()).filter(|total| *total > 0));
+    for path in &files {
+        if out.is_full() {
+            break;
+        }
+        match file(path, args, &progress, out) {
+            Ok(()) => {}
+            Err(Stopped::Write(error)) => return Err(error),
+            Err(Stopped::Read(error)) => out.unreadable(path, &error)?,
+            Err(Stopped::Broken(text)) => out.broken(&text)?,
+        }
+    }
+    Ok(())
+}
+
+fn file(
+    path: &Path,
+    args: &Args,
+    progress: &ProgressBar,
+    out: &mut Printer<impl Write>,
+) -> Result<(), Stopped> {
+    let mut input = BufReader::new(progress.wrap_read(File::open(path).map_err(Stopped::Read)?));
+    let kind = args.kind.or_else(|| file_name::kind(path));
+    let kind =
+        kind.ok_or_else(|| Stopped::wrong("cannot tell what it is by its name; add --kind"))?;
+    if kind == Kind::Segment && redpanda::is_segment(path, &mut input).map_err(Stopped::Read)? {
+        return Err(Stopped::wrong("is a segment of Redpanda, whose format is not Kafka's"));
+    }
+    let topic = args.topic.clone().or_else(|| match kind {
+        // Only the metadata log has snapshots, and `bootstrap.checkpoint` lies outside its folder.
+        Kind::Checkpoint => Some(CLUSTER_METADATA.to_owned()),
+        _ => file_name::topic(path),
+    });
+    out.file(path, topic.as_deref()).map_err(Stopped::Write)?;
+    match kind {
+        Kind::Segment | Kind::Checkpoint => dump::batches(input, kind, topic.as_deref(), args, out),
+        Kind::ProducerSnapshot => dump::producers(input, out),
+        Kind::Index | Kind::TimeIndex | Kind::TxnIndex => index::entries(input, kind, path, out),
+    }
+}
