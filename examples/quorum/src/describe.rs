@@ -9,17 +9,16 @@ use kafka_wire::messages::describe_quorum::ReplicaState;
 use serde_json::json;
 use uuid::Uuid;
 
-use crate::node::{Node, Quorum};
-use crate::{Common, Failure, print};
+use crate::node::{Quorum, find_quorum};
+use crate::{Common, Failure, print, print_json};
 
 /// Asks a node about the quorum and prints the answer.
 pub(crate) async fn run(common: &Common) -> Result<(), Failure> {
-    let mut node = Node::bootstrap(common).await?;
+    let (mut node, quorum) = find_quorum(common.addresses(), common.timeout).await?;
     let cluster_id = node.cluster_id().await.map_err(Failure::Quorum)?;
-    let quorum = node.quorum().await.map_err(Failure::Quorum)?;
     match common.json {
-        true => print(format_args!("{}\n", as_json(&cluster_id, &quorum))),
-        false => print(as_text(&cluster_id, &quorum)),
+        true => print_json(&as_json(&cluster_id, &quorum)),
+        false => print(as_text(&cluster_id, &quorum).trim_end()),
     }
 }
 

@@ -4,6 +4,7 @@ use std::io::{BufRead, IsTerminal, Write, stderr, stdin};
 use std::time::Duration;
 
 use clap::Args;
+use examples::escape;
 use kafka_wire::logs::CLUSTER_METADATA;
 use kafka_wire::messages::describe_quorum::ReplicaState;
 use kafka_wire::messages::end_quorum_epoch::{ReplicaInfo, RequestPartitionData, RequestTopicData};
@@ -13,8 +14,8 @@ use serde_json::json;
 use tokio::task::JoinSet;
 use tokio::time::Instant;
 
-use crate::node::{Node, Quorum};
-use crate::{Common, Failure, Result, print};
+use crate::node::{Node, Quorum, find_quorum};
+use crate::{Common, Failure, Result, print, print_json};
 
 /// What to ask, and what to claim about the epoch that ends.
 #[derive(Debug, Args)]
@@ -31,7 +32,8 @@ pub(crate) struct EndEpoch {
     /// The cluster id to send; the cluster's own if not given. Voters refuse any other id.
     #[arg(long, value_name = "ID")]
     cluster_id: Option<String>,
-    /// The epoch to end; the current one if not given. Voters refuse an older one.
+    /// The epoch to end; the current one if not given. Voters refuse an older one. A newer one is not
+    /// sent, because they would adopt it for good.
     #[arg(long, value_name = "NUMBER")]
     epoch: Option<i32>,
     /// The topic whose leader resigns. Voters know no other topic.
@@ -44,57 +46,67 @@ pub(crate) struct EndEpoch {
 
 /// Asks the voters for an election and prints the outcome.
 pub(crate) async fn run(common: &Common, args: &EndEpoch) -> Result<(), Failure> {
-    let mut node = Node::bootstrap(common).await?;
+    let (mut node, before) = find_quorum(common.addresses(), common.timeout).await?;
+    let current = before.state.leader_epoch;
+    if let Some(epoch) = args.epoch.filter(|epoch| *epoch > current) {
+        return Err(Failure::Usage(format!(
+            "--epoch {epoch} is above the current epoch {current}, and the voters would adopt it for \
+             good; nothing was sent"
+        )));
+    }
     let cluster_id = match &args.cluster_id {
         Some(id) => id.as_str().into(),
         None => node.cluster_id().await.map_err(Failure::Quorum)?,
     };
-    let before = node.quorum().await.map_err(Failure::Quorum)?;
     let candidates = candidates(&before, &args.preferred)?;
     if candidates.is_empty() {
         return Err(Failure::Quorum("the leader is the only voter: nobody can follow it".into()));
     }
-    if !args.yes && !confirmed(&before, &candidates)? {
+    let requests = candidates.iter().map(|voter| {
+        let candidates = ordered(&candidates, voter.replica_id, args);
+        (voter.replica_id, request(args, &cluster_id, &before, candidates))
+    });
+    let requests: Vec<_> = requests.collect();
+    if !args.yes && !confirmed(&prompt(&before, &requests))? {
         return Err(Failure::Usage("nothing was sent".into()));
     }
 
     // Connect to all voters before sending the first request, so that they receive it together. The
     // others can elect a leader without a voter that is gone.
     let mut voters = Vec::new();
-    for voter in &candidates {
-        let voter_id = voter.replica_id;
-        let request = request(args, &cluster_id, &before, ordered(&candidates, voter_id, args));
+    for (voter_id, request) in requests {
         voters.push((voter_id, before.connect(voter_id, common.timeout).await, request));
     }
+    let reached = voters.iter().filter(|(_, voter, _)| voter.is_ok()).count();
     let answers = send(voters).await;
-    let refused = answers.iter().all(|(_, answer)| *answer != Ok(ErrorCode::NONE));
+    // A voter that got the request and gave no answer may have accepted it.
+    let refusals =
+        answers.iter().filter(|(_, answer)| matches!(answer, Ok(code) if code.is_error()));
+    let refused = refusals.count() == reached;
     if !common.json {
         for (voter_id, answer) in &answers {
-            print(format_args!("voter {voter_id}: {}\n", in_words(answer)))?;
+            print(format_args!("voter {voter_id}: {}", escape::line(&in_words(answer))))?;
         }
     }
-    let after = match refused {
-        true => None,
-        false => next_epoch(&mut node, common, &before, args.wait).await,
-    };
+    let observed = observe(common, &before, if refused { Duration::ZERO } else { args.wait }).await;
+    let after =
+        observed.as_ref().ok().filter(|after| !refused && after.state.leader_epoch > current);
     if common.json {
-        print(format_args!("{}\n", as_json(&before, &answers, after.as_ref())))?;
+        print_json(&as_json(&before, &answers, after, observed.as_ref().ok()))?;
     }
-    match after {
-        Some(after) => {
-            if !common.json {
-                print(format_args!("{}\n", outcome(&before, &after)))?;
-            }
-            Ok(())
+    let seen = match (after, &observed) {
+        (Some(_), _) if common.json => return Ok(()),
+        (Some(after), _) => return print(outcome(&before, after)),
+        (None, Ok(Quorum { state, .. })) => {
+            let still = if state.leader_epoch == current { " still" } else { "" };
+            format!("node {}{still} leads epoch {}", state.leader_id, state.leader_epoch)
         }
-        None if refused => {
-            Err(Failure::Quorum("no voter accepted the request; no election follows".into()))
-        }
-        None => Err(Failure::Quorum(format!(
-            "no election followed within {:?}: node {} still leads epoch {}",
-            args.wait, before.state.leader_id, before.state.leader_epoch
-        ))),
-    }
+        (None, Err(error)) => format!("no leader answers: {error}"),
+    };
+    Err(Failure::Quorum(match refused {
+        true => format!("no voter accepted the request; {seen}"),
+        false => format!("no election followed within {:?}: {seen}", args.wait),
+    }))
 }
 
 /// All voters except the leader: the preferred ones first, in their order, then the most caught-up.
@@ -200,32 +212,28 @@ fn in_words(answer: &Answer) -> String {
     }
 }
 
-/// Waits for an epoch after the previous one; `None` if that takes longer than `wait`.
-async fn next_epoch(
-    node: &mut Node,
-    common: &Common,
-    before: &Quorum,
-    wait: Duration,
-) -> Option<Quorum> {
+/// Asks for the quorum until it has a leader in a later epoch, or until `wait` is over. Returns the last
+/// answer.
+async fn observe(common: &Common, before: &Quorum, wait: Duration) -> Result<Quorum> {
     let deadline = Instant::now() + wait;
-    while Instant::now() < deadline {
-        match node.quorum().await {
-            Ok(quorum) if quorum.state.leader_epoch > before.state.leader_epoch => {
-                return Some(quorum);
+    loop {
+        // During an election no node can answer, and the former leader may close its connections.
+        let addresses = common.addresses().chain(before.addresses());
+        let observed = match find_quorum(addresses, common.timeout).await {
+            Ok((_, quorum)) if quorum.state.leader_id < 0 => {
+                Err("the quorum names none".to_owned())
             }
-            Ok(_) => {}
-            // During an election no node can answer, and the former leader may close the
-            // connection.
-            Err(_) => {
-                let addresses = common.addresses().chain(before.addresses());
-                if let Ok(other) = Node::first_of(addresses, common.timeout).await {
-                    *node = other;
-                }
+            Ok((_, quorum)) if quorum.state.leader_epoch > before.state.leader_epoch => {
+                return Ok(quorum);
             }
+            Ok((_, quorum)) => Ok(quorum),
+            Err(failure) => Err(failure.text()),
+        };
+        if Instant::now() >= deadline {
+            return observed;
         }
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
-    None
 }
 
 fn outcome(before: &Quorum, after: &Quorum) -> String {
@@ -242,20 +250,35 @@ fn outcome(before: &Quorum, after: &Quorum) -> String {
     }
 }
 
+/// Describes the requests, which are about to be sent.
+fn prompt(quorum: &Quorum, requests: &[(i32, EndQuorumEpochRequest)]) -> String {
+    let state = &quorum.state;
+    let mut text = format!("node {} leads epoch {}\n", state.leader_id, state.leader_epoch);
+    for (voter_id, request) in requests {
+        let cluster_id = request.cluster_id.as_deref().unwrap_or_default();
+        for topic in &request.topics {
+            for partition in &topic.partitions {
+                text += &format!(
+                    "EndQuorumEpoch to voter {voter_id}: end epoch {} of leader {}, candidates {:?}, \
+                     cluster {}, topic {}\n",
+                    partition.leader_epoch,
+                    partition.leader_id,
+                    partition.preferred_successors,
+                    escape::line(cluster_id),
+                    escape::line(&topic.topic_name),
+                );
+            }
+        }
+    }
+    text
+}
+
 /// Asks for confirmation on the terminal. Without a terminal, `--yes` is required.
-fn confirmed(quorum: &Quorum, voters: &[&ReplicaState]) -> Result<bool> {
+fn confirmed(prompt: &str) -> Result<bool> {
     if !stdin().is_terminal() {
         return Err("there is no terminal to ask on; add --yes".to_owned());
     }
-    let ids: Vec<_> = voters.iter().map(|voter| voter.replica_id.to_string()).collect();
-    let state = &quorum.state;
-    eprint!(
-        "node {} leads epoch {}; ask {} for an election? [y/N] ",
-        state.leader_id,
-        state.leader_epoch,
-        ids.join(" and ")
-    );
-    _ = stderr().flush();
+    write!(stderr(), "{prompt}send? [y/N] ").map_err(|error| format!("cannot ask: {error}"))?;
     let mut line = String::new();
     stdin()
         .lock()
@@ -268,6 +291,7 @@ fn as_json(
     before: &Quorum,
     answers: &[(i32, Answer)],
     after: Option<&Quorum>,
+    observed: Option<&Quorum>,
 ) -> serde_json::Value {
     let leader = |quorum: &Quorum| json!({"leaderId": quorum.state.leader_id, "leaderEpoch": quorum.state.leader_epoch});
     let answers = answers.iter().map(|(voter_id, answer)| match answer {
@@ -278,5 +302,6 @@ fn as_json(
         "before": leader(before),
         "answers": answers.collect::<Vec<_>>(),
         "after": after.map(leader),
+        "observed": observed.map(leader),
     })
 }

@@ -5,7 +5,9 @@ use std::time::Duration;
 
 use bytes::BytesMut;
 use kafka_wire::logs::{CLUSTER_METADATA, CLUSTER_METADATA_ID};
-use kafka_wire::messages::fetch::{FetchPartition, FetchTopic, PartitionData, SnapshotId};
+use kafka_wire::messages::fetch::{
+    EpochEndOffset, FetchPartition, FetchTopic, PartitionData, SnapshotId,
+};
 use kafka_wire::messages::fetch_snapshot::{
     RequestPartitionSnapshot, RequestSnapshotId, RequestTopicSnapshot,
 };
@@ -23,7 +25,7 @@ const MAX_BYTES: i32 = 1 << 20;
 const MAX_WAIT: Duration = Duration::from_millis(500);
 
 /// The offset of the next record, and the epoch of the record before it.
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Position {
     pub(crate) offset: i64,
     pub(crate) epoch: i32,
@@ -33,9 +35,12 @@ pub(crate) struct Position {
 #[derive(Debug)]
 pub(crate) struct Log {
     position: Position,
+    /// The position after the last committed record, which every later leader has.
+    committed: Position,
     /// Records that a majority of the voters does not have yet. A new leader may discard them.
     pending: VecDeque<Entry>,
     decompressor: Decompressor,
+    show_secrets: bool,
 }
 
 /// The result of fetching from a node.
@@ -48,13 +53,14 @@ pub(crate) enum Fetched {
 }
 
 impl Log {
-    pub(crate) fn new(position: Position) -> Self {
-        Self { position, pending: VecDeque::new(), decompressor: Decompressor::default() }
+    pub(crate) fn new(position: Position, show_secrets: bool) -> Self {
+        let (pending, decompressor) = Default::default();
+        Self { position, committed: position, pending, decompressor, show_secrets }
     }
 
     /// The offset after the last committed record.
     pub(crate) fn committed(&self) -> i64 {
-        self.pending.front().map_or(self.position.offset, |entry| entry.offset)
+        self.committed.offset
     }
 
     /// Fetches once from the leader of `epoch`. If the leader's log no longer has the position,
@@ -103,12 +109,7 @@ impl Log {
             return self.fetch_snapshot(leader, epoch, data.snapshot_id, emit).await;
         }
         if data.diverging_epoch.epoch >= 0 {
-            // The log diverges from the leader's: go back to the last common position.
-            self.position = Position {
-                offset: data.diverging_epoch.end_offset.min(self.position.offset),
-                epoch: data.diverging_epoch.epoch,
-            };
-            self.pending.retain(|entry| entry.offset < self.position.offset);
+            self.diverged(&data.diverging_epoch)?;
             return Ok(Fetched::Committed(Vec::new()));
         }
         self.append(&data)
@@ -121,14 +122,48 @@ impl Log {
         for batch in data.records.iter().flat_map(|records| records.batches()) {
             let batch = batch?;
             let first = self.position.offset;
-            for entry in entries(&batch, &mut self.decompressor)? {
+            for entry in self.entries(&batch)? {
                 // The first batch may begin before the requested offset.
                 self.pending.extend(Some(entry).filter(|entry| entry.offset >= first));
             }
             self.position = after(&batch);
         }
         let committed = self.pending.partition_point(|entry| entry.offset < data.high_watermark);
-        Ok(self.pending.drain(..committed).collect())
+        let entries: Vec<_> = self.pending.drain(..committed).collect();
+        if self.position.offset <= data.high_watermark {
+            self.committed = self.position;
+        } else if let Some(last) = entries.last() {
+            self.committed = Position { offset: last.offset.saturating_add(1), epoch: last.epoch };
+        }
+        Ok(entries)
+    }
+
+    /// Drops what is pending and goes back to the last committed record. The end of the epoch that the
+    /// leader names will not do: this log may have left that epoch earlier.
+    fn diverged(&mut self, leaders: &EpochEndOffset) -> Result<(), Failure> {
+        if self.position == self.committed {
+            if leaders.end_offset < self.committed.offset || leaders.epoch == self.committed.epoch {
+                return Err(Failure::Quorum(format!(
+                    "Fetch: the leader's epoch {} ends at offset {}, but the log was committed up to \
+                     offset {} in epoch {}",
+                    leaders.epoch, leaders.end_offset, self.committed.offset, self.committed.epoch
+                )));
+            }
+            // `--new` begins without knowing the epoch of the record before it.
+            self.committed.epoch = leaders.epoch;
+        }
+        self.restart(self.committed);
+        Ok(())
+    }
+
+    fn restart(&mut self, committed: Position) {
+        (self.position, self.committed) = (committed, committed);
+        self.pending.clear();
+    }
+
+    fn entries(&mut self, batch: &RecordBatch<'_>) -> Result<Vec<Entry>, DecodeError> {
+        let records = batch.records(&mut self.decompressor)?;
+        records.map(|record| Ok(Entry::read(&record?, batch, self.show_secrets))).collect()
     }
 
     async fn fetch_snapshot(
@@ -166,7 +201,7 @@ impl Log {
             let whole = buffer.split().freeze();
             let mut batches = Batches::shared(&whole);
             for batch in &mut batches {
-                let read = batch.and_then(|batch| entries(&batch, &mut self.decompressor));
+                let read = batch.and_then(|batch| self.entries(&batch));
                 let broken = |error| Failure::Quorum(format!("snapshot: {error}"));
                 for entry in read.map_err(broken)? {
                     emit(&entry)?;
@@ -189,8 +224,7 @@ impl Log {
                 buffer.len()
             )));
         }
-        self.position = Position { offset: id.end_offset, epoch: id.epoch };
-        self.pending.clear();
+        self.restart(Position { offset: id.end_offset, epoch: id.epoch });
         Ok(Fetched::Committed(Vec::new()))
     }
 }
@@ -227,16 +261,9 @@ fn not_leader(error: ErrorCode, request: &str) -> Result<Fetched, Failure> {
     }
 }
 
-fn entries(
-    batch: &RecordBatch<'_>,
-    decompressor: &mut Decompressor,
-) -> Result<Vec<Entry>, DecodeError> {
-    let epoch = batch.partition_leader_epoch();
-    let control = batch.is_control();
-    let records = batch.records(decompressor)?;
-    records.map(|record| Ok(Entry::read(&record?, control, epoch))).collect()
-}
-
 fn after(batch: &RecordBatch<'_>) -> Position {
-    Position { offset: batch.last_offset() + 1, epoch: batch.partition_leader_epoch() }
+    Position {
+        offset: batch.last_offset().saturating_add(1),
+        epoch: batch.partition_leader_epoch(),
+    }
 }

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use examples::address::HostPort;
+use kafka_wire::client::ClientError;
 use kafka_wire::logs::CLUSTER_METADATA;
 use kafka_wire::messages::describe_quorum::{
     Listener, ReplicaState, RequestPartitionData, RequestTopicData, ResponsePartitionData,
@@ -11,8 +12,16 @@ use kafka_wire::messages::{ApiVersionsRequest, DescribeClusterRequest, DescribeQ
 use kafka_wire::tokio::Client;
 use kafka_wire::{Codec, ErrorCode, KafkaString, Request};
 use tokio::net::TcpStream;
+use tokio::time::timeout as within;
 
-use crate::{Common, Result};
+use crate::listener::{wants_sasl, wants_tls};
+use crate::{Failure, Result};
+
+/// The values of `endpoint_type` in DescribeCluster (KIP-919).
+const BROKERS: i8 = 1;
+const CONTROLLERS: i8 = 2;
+/// How often to follow a node to the leader that it names. Each election in between costs one more.
+const HOPS: usize = 3;
 
 /// A node that answers requests.
 #[derive(Debug)]
@@ -20,45 +29,53 @@ pub(crate) struct Node {
     address: String,
     timeout: Duration,
     client: Client<TcpStream>,
+    /// Whether the node has answered a request other than ApiVersions.
+    has_answered: bool,
+}
+
+/// Asks one node after the other, until one leads to the quorum's leader. Returns the node that
+/// answered, which is the leader or a broker, and the quorum.
+pub(crate) async fn find_quorum(
+    addresses: impl Iterator<Item = String>,
+    timeout: Duration,
+) -> Result<(Node, Quorum), Failure> {
+    let (mut errors, mut reached) = (Vec::new(), false);
+    for address in addresses {
+        let node = Node::connect(&address, timeout).await;
+        reached |= node.is_ok();
+        match async { node?.follow_to_quorum().await }.await {
+            Ok(found) => return Ok(found),
+            Err(error) => errors.push(error),
+        }
+    }
+    Err(if reached { Failure::Quorum } else { Failure::Usage }(errors.join("; ")))
+}
+
+/// Connects, and learns the node's versions.
+async fn negotiate(address: &str) -> Result<Client<TcpStream>, ClientError> {
+    let stream = TcpStream::connect(address).await?;
+    // Requests are small and wait for their answers, so Nagle's algorithm would only delay them.
+    stream.set_nodelay(true)?;
+    let mut client = Client::new(stream, Some("quorum".into()));
+    client.negotiate(&ApiVersionsRequest::default()).await?;
+    Ok(client)
 }
 
 impl Node {
     /// Connects, and learns the node's versions.
     pub(crate) async fn connect(address: &str, timeout: Duration) -> Result<Self> {
-        let connected = tokio::time::timeout(timeout, async {
-            let stream = TcpStream::connect(address).await?;
-            // Requests are small and wait for their answers, so Nagle's algorithm would only delay
-            // them.
-            stream.set_nodelay(true)?;
-            let mut client = Client::new(stream, Some("quorum".into()));
-            client.negotiate(&ApiVersionsRequest::default()).await?;
-            Ok::<_, kafka_wire::client::ClientError>(client)
-        });
-        match connected.await {
-            Ok(Ok(client)) => Ok(Self { address: address.to_owned(), timeout, client }),
-            Ok(Err(error)) => Err(format!("cannot connect to {address}: {error}")),
-            Err(_) => Err(format!("cannot connect to {address}: no answer in {timeout:?}")),
-        }
-    }
-
-    /// Connects to the first reachable bootstrap node.
-    pub(crate) async fn bootstrap(common: &Common) -> Result<Self> {
-        Self::first_of(common.addresses(), common.timeout).await
-    }
-
-    /// Connects to the first reachable node.
-    pub(crate) async fn first_of(
-        addresses: impl Iterator<Item = String>,
-        timeout: Duration,
-    ) -> Result<Self> {
-        let mut errors = Vec::new();
-        for address in addresses {
-            match Self::connect(&address, timeout).await {
-                Ok(node) => return Ok(node),
-                Err(error) => errors.push(error),
+        let reason = match within(timeout, negotiate(address)).await {
+            Ok(Ok(client)) => {
+                let address = address.to_owned();
+                return Ok(Self { address, timeout, client, has_answered: false });
             }
-        }
-        Err(errors.join("; "))
+            Ok(Err(error)) => match within(timeout, wants_tls(address)).await {
+                Ok(Some(advice)) => advice,
+                _ => error.to_string(),
+            },
+            Err(_) => format!("no answer in {timeout:?}"),
+        };
+        Err(format!("cannot connect to {address}: {reason}"))
     }
 
     /// Sends a request and waits for the response, which may take `patience` longer than usual.
@@ -71,14 +88,22 @@ impl Node {
         M: Request + for<'de> Codec<'de>,
         M::Response: for<'de> Codec<'de>,
     {
-        let response = tokio::time::timeout(self.timeout + patience, self.client.send(request));
-        match response.await {
-            Ok(Ok(response)) => Ok(response),
-            Ok(Err(error)) => Err(format!("{} to {}: {error}", M::API_KEY, self.address)),
-            Err(_) => {
-                Err(format!("{} to {}: no answer in {:?}", M::API_KEY, self.address, self.timeout))
+        let reason = match within(self.timeout + patience, self.client.send(request)).await {
+            Ok(Ok(response)) => {
+                self.has_answered = true;
+                return Ok(response);
             }
-        }
+            Ok(Err(error)) if self.has_answered => error.to_string(),
+            Ok(Err(error)) => {
+                let asked = async { wants_sasl(negotiate(&self.address).await.ok()?).await };
+                match within(self.timeout, asked).await {
+                    Ok(Some(advice)) => advice,
+                    _ => error.to_string(),
+                }
+            }
+            Err(_) => format!("no answer in {:?}", self.timeout),
+        };
+        Err(format!("{} to {}: {reason}", M::API_KEY, self.address))
     }
 
     /// Sends a request and waits for the response.
@@ -92,8 +117,6 @@ impl Node {
 
     /// Returns the cluster's id, from a broker or a controller.
     pub(crate) async fn cluster_id(&mut self) -> Result<KafkaString> {
-        const BROKERS: i8 = 1;
-        const CONTROLLERS: i8 = 2;
         let mut error = ErrorCode::NONE;
         for endpoint_type in [BROKERS, CONTROLLERS] {
             let request = DescribeClusterRequest { endpoint_type, ..Default::default() };
@@ -109,8 +132,40 @@ impl Node {
         Err(format!("DescribeCluster to {}: {error}", self.address))
     }
 
-    /// Returns the quorum as its leader sees it; a broker forwards the request.
-    pub(crate) async fn quorum(&mut self) -> Result<Quorum> {
+    /// Returns the quorum as its leader sees it, and the node that told it. A broker forwards the
+    /// request; a controller that does not lead names the leader.
+    async fn follow_to_quorum(mut self) -> Result<(Self, Quorum)> {
+        for _ in 0..HOPS {
+            let quorum = self.quorum().await?;
+            if !quorum.state.error_code.is_error() {
+                return Ok((self, quorum));
+            }
+            let leader = match quorum.address(quorum.state.leader_id) {
+                Some(address) => Some(address),
+                // Kafka's answer names no leader, but its list of controllers does.
+                None => self.active_controller().await,
+            };
+            match leader.filter(|leader| *leader != self.address) {
+                Some(leader) => self = Self::connect(&leader, self.timeout).await?,
+                None => break,
+            }
+        }
+        let error = ErrorCode::NOT_LEADER_OR_FOLLOWER;
+        Err(format!("DescribeQuorum to {}: {error}, and no leader is known", self.address))
+    }
+
+    /// The address of the leader, if this node is a controller that knows it.
+    async fn active_controller(&mut self) -> Option<String> {
+        let request = DescribeClusterRequest { endpoint_type: CONTROLLERS, ..Default::default() };
+        let response = self.send(&request).await.ok()?;
+        let leader =
+            response.brokers.iter().find(|node| node.broker_id == response.controller_id)?;
+        let port = leader.port.try_into().ok()?;
+        Some(HostPort { host: leader.host.to_string(), port }.to_string())
+    }
+
+    /// Returns this node's answer about the quorum. Its only error is that the node does not lead.
+    async fn quorum(&mut self) -> Result<Quorum> {
         let partition = RequestPartitionData::default();
         let topic = RequestTopicData {
             topic_name: CLUSTER_METADATA.into(),
@@ -132,7 +187,9 @@ impl Node {
             topic.and_then(|topic| topic.partitions.into_iter().next()).ok_or_else(|| {
                 format!("DescribeQuorum to {}: the answer has no {CLUSTER_METADATA}", self.address)
             })?;
-        answered(state.error_code, state.error_message.clone())?;
+        if state.error_code != ErrorCode::NOT_LEADER_OR_FOLLOWER {
+            answered(state.error_code, state.error_message.clone())?;
+        }
         let nodes = response.nodes.into_iter().map(|node| (node.node_id, node.listeners)).collect();
         Ok(Quorum { state, nodes })
     }

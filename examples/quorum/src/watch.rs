@@ -6,9 +6,9 @@ use clap::Args;
 use tokio::time::Instant;
 
 use crate::log::{Fetched, Log, Position};
-use crate::node::{Node, Quorum};
+use crate::node::{Node, Quorum, find_quorum};
 use crate::record::Entry;
-use crate::{Common, Failure, Result, print};
+use crate::{Common, Failure, Result, print, print_json, say};
 
 /// The wait before looking for the leader again.
 const RETRY: Duration = Duration::from_millis(200);
@@ -26,15 +26,16 @@ pub(crate) struct Watch {
 
 /// Prints each record of the metadata log until interrupted.
 pub(crate) async fn run(common: &Common, args: &Watch) -> Result<(), Failure> {
-    let (mut leader, mut quorum) = leader(Node::bootstrap(common).await?, common).await?;
+    let (mut leader, mut quorum) = leader(common.addresses(), common).await?;
     let now = quorum.state.high_watermark;
-    let mut log = Log::new(match args.new {
+    let start = match args.new {
         true => Position { offset: now, epoch: quorum.state.leader_epoch },
         false => Position { offset: 0, epoch: 0 },
-    });
+    };
+    let mut log = Log::new(start, common.show_secrets);
     let print_entry = |entry: &Entry| match common.json {
-        true => print(format_args!("{}\n", entry.to_json())),
-        false => print(format_args!("{entry}\n")),
+        true => print_json(&entry.to_json()),
+        false => print(entry),
     };
     loop {
         let epoch = quorum.state.leader_epoch;
@@ -49,19 +50,20 @@ pub(crate) async fn run(common: &Common, args: &Watch) -> Result<(), Failure> {
             return Ok(());
         }
         if let Some(reason) = lost {
-            eprintln!("quorum: looking for the leader: {reason}");
+            say(format_args!("looking for the leader: {reason}"));
             (leader, quorum) = leader_again(&quorum, common).await?;
-            eprintln!(
-                "quorum: node {} leads epoch {}",
-                quorum.state.leader_id, quorum.state.leader_epoch
-            );
+            let state = &quorum.state;
+            say(format_args!("node {} leads epoch {}", state.leader_id, state.leader_epoch));
         }
     }
 }
 
-/// Connects to the leader that `node` knows, and returns the quorum.
-async fn leader(mut node: Node, common: &Common) -> Result<(Node, Quorum)> {
-    let quorum = node.quorum().await?;
+/// Connects to the leader that one of these nodes knows, and returns the quorum.
+async fn leader(
+    addresses: impl Iterator<Item = String>,
+    common: &Common,
+) -> Result<(Node, Quorum)> {
+    let (_, quorum) = find_quorum(addresses, common.timeout).await.map_err(Failure::text)?;
     let leader = quorum.connect(quorum.state.leader_id, common.timeout).await?;
     Ok((leader, quorum))
 }
@@ -74,15 +76,11 @@ async fn leader_again(known: &Quorum, common: &Common) -> Result<(Node, Quorum)>
     let mut first = 0;
     loop {
         tokio::time::sleep(RETRY).await;
-        // A node that answers and knows no leader comes last in the next attempt.
+        // A node that answers and names a lost leader comes last in the next attempt.
         let (before, after) = addresses.split_at(first);
         first = (first + 1) % addresses.len();
         let in_turn = after.iter().chain(before).cloned();
-        let found = match Node::first_of(in_turn, common.timeout).await {
-            Ok(node) => leader(node, common).await,
-            Err(error) => Err(error),
-        };
-        match found {
+        match leader(in_turn, common).await {
             Err(error) if Instant::now() >= deadline => return Err(error),
             Err(_) => {}
             found => return found,

@@ -1,23 +1,26 @@
 //! Tests the program with voters that give scripted answers.
 
+use std::collections::VecDeque;
 use std::io;
 use std::process::{Command, Output, Stdio};
 use std::sync::{Arc, Mutex};
 
 use examples::nodes::{Nodes, answer_frames};
 use kafka_wire::frame::SendBuffer;
+use kafka_wire::messages::describe_cluster::DescribeClusterBroker;
 use kafka_wire::messages::describe_quorum::{
     Listener, Node, ReplicaState, ResponsePartitionData, ResponseTopicData,
 };
-use kafka_wire::messages::fetch::{FetchableTopicResponse, PartitionData};
+use kafka_wire::messages::fetch::{EpochEndOffset, FetchableTopicResponse, PartitionData};
 use kafka_wire::messages::{
-    ApiVersionsRequest, DescribeClusterRequest, DescribeClusterResponse, DescribeQuorumRequest,
-    DescribeQuorumResponse, EndQuorumEpochRequest, EndQuorumEpochResponse, FetchRequest,
-    FetchResponse, NoOpRecord,
+    ApiVersionsRequest, ConfigRecord, DescribeClusterRequest, DescribeClusterResponse,
+    DescribeQuorumRequest, DescribeQuorumResponse, EndQuorumEpochRequest, EndQuorumEpochResponse,
+    FetchRequest, FetchResponse, NoOpRecord, SaslHandshakeRequest, SaslHandshakeResponse,
 };
 use kafka_wire::records::{BatchOptions, RecordBatchBuilder};
 use kafka_wire::requests::{Received, Requests as _};
 use kafka_wire::{EncodeError, ErrorCode, KafkaMessage, metadata_record};
+use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::{TcpListener, TcpStream};
 
 #[derive(KafkaMessage)]
@@ -58,6 +61,12 @@ struct State {
     asked: Vec<(i32, Vec<i32>)>,
     /// A node that closes its connections.
     gone: Option<i32>,
+    /// Whether the nodes are controllers, of which only the leader describes the quorum.
+    only_leader_describes: bool,
+    /// Answers to Fetch that come before the usual ones.
+    script: VecDeque<PartitionData>,
+    /// The offset and last epoch of each Fetch.
+    fetched: Vec<(i64, i32)>,
 }
 
 impl Quorum {
@@ -106,15 +115,40 @@ impl Quorum {
                     _ => ErrorCode::MISMATCHED_ENDPOINT_TYPE,
                 };
                 let cluster_id = "c\u{1b}[2J".into();
-                let response =
-                    DescribeClusterResponse { error_code, cluster_id, ..Default::default() };
+                let brokers =
+                    (1..).zip(self.ports).map(|(broker_id, port)| DescribeClusterBroker {
+                        broker_id,
+                        host: "127.0.0.1".into(),
+                        port: port.into(),
+                        ..Default::default()
+                    });
+                let response = DescribeClusterResponse {
+                    error_code,
+                    cluster_id,
+                    controller_id: 1,
+                    brokers: brokers.collect(),
+                    ..Default::default()
+                };
                 responder.for_request(&request).encode(&response, out)
             }
             Request::DescribeQuorum(request) => {
-                responder.for_request(&request).encode(&self.describe(state.epoch), out)
+                let mut response = self.describe(state.epoch);
+                if state.only_leader_describes && (node_id != 1 || state.epoch != 7) {
+                    // As in Kafka, the answer names neither the leader nor the nodes.
+                    let error_code = ErrorCode::NOT_LEADER_OR_FOLLOWER;
+                    response.nodes.clear();
+                    for topic in &mut response.topics {
+                        topic.partitions =
+                            vec![ResponsePartitionData { error_code, ..Default::default() }];
+                    }
+                }
+                responder.for_request(&request).encode(&response, out)
             }
             Request::Fetch(request) => {
+                let asked = request.topics.iter().flat_map(|topic| &topic.partitions);
+                state.fetched.extend(asked.map(|at| (at.fetch_offset, at.last_fetched_epoch)));
                 let partition = match state.epoch {
+                    _ if !state.script.is_empty() => state.script.pop_front().expect("an answer"),
                     // The leader resigns, and node 2 goes away with it.
                     7 => {
                         (state.epoch, state.gone) = (8, Some(2));
@@ -272,7 +306,10 @@ async fn a_refusal_is_shown_and_nothing_is_waited_for() -> io::Result<()> {
         text(output.stdout),
         "voter 2: FENCED_LEADER_EPOCH (74)\nvoter 3: FENCED_LEADER_EPOCH (74)\n"
     );
-    assert_eq!(text(output.stderr), "quorum: no voter accepted the request; no election follows\n");
+    assert_eq!(
+        text(output.stderr),
+        "quorum: no voter accepted the request; node 1 still leads epoch 7\n"
+    );
     Ok(())
 }
 
@@ -338,6 +375,124 @@ async fn without_a_terminal_nothing_is_sent_without_yes() -> io::Result<()> {
     assert_eq!(output.status.code(), Some(2));
     assert_eq!(text(output.stderr), "quorum: there is no terminal to ask on; add --yes\n");
     assert!(quorum.state.lock().expect("no panic").asked.is_empty());
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_epoch_above_the_current_one_is_not_sent() -> io::Result<()> {
+    let quorum = Quorum::start(ErrorCode::NONE).await?;
+    let output = quorum.run(&["end-epoch", "--yes", "--epoch", "8"]).await;
+    assert_eq!(output.status.code(), Some(2));
+    assert!(text(output.stderr).contains("--epoch 8 is above the current epoch 7"));
+    assert!(quorum.state.lock().expect("no panic").asked.is_empty());
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_controller_is_followed_to_its_leader_and_a_lost_leader_is_reported() -> io::Result<()> {
+    let quorum = Quorum::start(ErrorCode::NONE).await?;
+    quorum.state.lock().expect("no panic").only_leader_describes = true;
+    let output = quorum.run(&["describe"]).await;
+    assert!(text(output.stdout).contains("leader          1 (epoch 7)"));
+    // These voters know no leader after the request.
+    let output = quorum.run(&["end-epoch", "--yes", "--wait", "0.1"]).await;
+    let error = text(output.stderr);
+    assert_eq!(output.status.code(), Some(1));
+    assert!(error.contains("no leader answers") && !error.contains("leads"), "{error}");
+    Ok(())
+}
+
+/// An answer to Fetch with a batch for each config, given by offset, epoch and name.
+fn configs(high_watermark: i64, configs: &[(i64, i32, &str)]) -> PartitionData {
+    let batches = configs.iter().flat_map(|&(offset, epoch, name)| {
+        let config =
+            ConfigRecord { name: name.into(), value: Some("v\u{9b}".into()), ..Default::default() };
+        let mut value = Vec::new();
+        metadata_record::encode(&config, 0, &mut value).expect("a record");
+        let options =
+            BatchOptions::new().with_base_offset(offset).with_partition_leader_epoch(epoch);
+        let mut batch = RecordBatchBuilder::new(options).expect("options");
+        batch.append(0, None, Some(&value), &[]).expect("a record");
+        batch.build().expect("a batch")
+    });
+    let records = Some(batches.collect::<Vec<u8>>().into());
+    PartitionData { high_watermark, records, ..Default::default() }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn after_a_divergence_watch_goes_on_from_the_last_committed_record() -> io::Result<()> {
+    let quorum = Quorum::start(ErrorCode::NONE).await?;
+    let diverging_epoch = EpochEndOffset { epoch: 1, end_offset: 39, ..Default::default() };
+    quorum.state.lock().expect("no panic").script = [
+        configs(38, &[(37, 1, "a"), (38, 3, "lost")]),
+        PartitionData { diverging_epoch, ..Default::default() },
+        configs(40, &[(38, 1, "b"), (39, 4, "c")]),
+    ]
+    .into();
+    let out = text(quorum.run(&["watch", "--until-now"]).await.stdout);
+    let names = out.split("\"name\":\"").skip(1).filter_map(|rest| rest.split('"').next());
+    assert!(names.eq(["a", "b", "c"]), "{out}");
+    assert_eq!(quorum.state.lock().expect("no panic").fetched, [(0, 0), (39, 3), (38, 1)]);
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn watch_hides_secrets_unless_asked_for() -> io::Result<()> {
+    let quorum = Quorum::start(ErrorCode::NONE).await?;
+    for (flag, value) in [("--json", "(hidden)"), ("--show-secrets", "v\\u009b")] {
+        quorum.state.lock().expect("no panic").script =
+            [configs(40, &[(39, 1, "a.password")])].into();
+        let out = text(quorum.run(&["watch", "--until-now", flag]).await.stdout);
+        assert!(out.contains(&format!("\"value\":\"{value}\"")), "{out}");
+    }
+    Ok(())
+}
+
+#[derive(KafkaMessage)]
+#[kafka(requests)]
+enum Unauthenticated {
+    ApiVersions(ApiVersionsRequest),
+    SaslHandshake(SaslHandshakeRequest),
+}
+
+/// Node 0 wants SASL, and node 1 TLS.
+async fn guarded(number: usize, mut stream: TcpStream) -> io::Result<()> {
+    if number == 1 {
+        _ = stream.read(&mut [0; 512]).await?;
+        return stream.write_all(b"\x15\x03\x03\x00\x02\x02\x32").await;
+    }
+    answer_frames(stream, |frame, out| {
+        let Received { request, responder, .. } =
+            Unauthenticated::from_frame(frame).map_err(io::Error::other)?;
+        let written = match request {
+            Unauthenticated::ApiVersions(request) => {
+                responder.for_request(&request).encode(&Unauthenticated::api_versions(), out)
+            }
+            Unauthenticated::SaslHandshake(request) => {
+                let error_code = ErrorCode::UNSUPPORTED_SASL_MECHANISM;
+                let response =
+                    SaslHandshakeResponse { error_code, mechanisms: vec!["PLAIN".into()] };
+                responder.for_request(&request).encode(&response, out)
+            }
+        };
+        written.map_err(io::Error::other)
+    })
+    .await
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_listener_that_wants_sasl_or_tls_is_named() -> io::Result<()> {
+    let nodes = Nodes::<2>::bind().await?;
+    let ports = nodes.ports;
+    nodes.serve(guarded);
+    for (port, wanted) in ports.into_iter().zip(["wants SASL authentication (PLAIN)", "wants TLS"])
+    {
+        let run = move || {
+            program().args(["--bootstrap", &format!("127.0.0.1:{port}"), "describe"]).output()
+        };
+        let error = text(tokio::task::spawn_blocking(run).await??.stderr);
+        assert!(error.contains(wanted), "{error}");
+    }
     Ok(())
 }
 

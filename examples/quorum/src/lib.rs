@@ -1,0 +1,180 @@
+//! Looks at a KRaft quorum, follows its metadata log, and asks its voters to elect a leader.
+//!
+//! ```text
+//! cargo run -p quorum -- --bootstrap 127.0.0.1:9092 describe
+//! cargo run -p quorum -- --bootstrap 127.0.0.1:9092 watch
+//! cargo run -p quorum -- --bootstrap 127.0.0.1:9092 end-epoch
+//! ```
+//!
+//! `describe.rs`, `watch.rs` and `end_epoch.rs` implement the commands. `node.rs` connects to a
+//! node and asks it about the quorum, and `listener.rs` finds out why a node refuses. `log.rs` fetches the metadata log, and `record.rs` prints its
+//! records.
+
+use std::fmt::Display;
+use std::io::{self, Write as _};
+use std::process::ExitCode;
+use std::time::Duration;
+
+use clap::{Parser, Subcommand};
+use examples::address::HostPort;
+use examples::escape;
+use examples::program::{complain, written};
+
+use end_epoch::EndEpoch;
+use watch::Watch;
+
+mod describe;
+mod end_epoch;
+mod listener;
+mod log;
+mod node;
+mod record;
+mod watch;
+
+/// An error as one line.
+type Result<T, E = String> = std::result::Result<T, E>;
+
+const MORE_HELP: &str = "\
+Examples:
+  quorum --bootstrap localhost:9092 describe
+  quorum --bootstrap localhost:9092 --json watch --until-now
+  quorum --bootstrap localhost:9093 end-epoch
+
+Limits:
+  Speaks neither TLS nor SASL. watch and end-epoch connect to the controllers, whose addresses
+  Kafka 3.9 and later tell. end-epoch refuses an epoch above the current one.
+
+Exit status: 0 success; 1 the quorum answered with an error or elected no leader; 2 wrong usage,
+or no node can be reached.";
+
+/// Looks at a KRaft quorum, follows its metadata log, and asks its voters to elect a leader.
+#[derive(Debug, Parser)]
+#[command(name = "quorum", after_help = MORE_HELP)]
+pub struct Args {
+    #[command(flatten)]
+    common: Common,
+    #[command(subcommand)]
+    command: Command,
+}
+
+#[derive(Debug, clap::Args)]
+struct Common {
+    /// Brokers or controllers to ask first, separated by commas.
+    #[arg(long, value_name = "HOST:PORT", value_delimiter = ',', required = true)]
+    bootstrap: Vec<HostPort>,
+    /// How long to wait for a connection or an answer.
+    #[arg(long, value_name = "SECONDS", default_value = "10", value_parser = seconds, global = true)]
+    timeout: Duration,
+    /// Print JSON for programs instead of text for people.
+    #[arg(long, global = true)]
+    json: bool,
+    /// Show SCRAM salts and keys, the values of sensitive configs, and records that may hold them and do
+    /// not decode. They are hidden by default.
+    #[arg(long, global = true)]
+    show_secrets: bool,
+}
+
+impl Common {
+    /// The bootstrap nodes as `HOST:PORT`.
+    fn addresses(&self) -> impl Iterator<Item = String> {
+        self.bootstrap.iter().map(HostPort::to_string)
+    }
+}
+
+#[derive(Debug, Subcommand)]
+enum Command {
+    /// Show the leader, its epoch, and how far each voter and observer has replicated the log.
+    Describe,
+    /// Follow the metadata log as an observer and print each committed record.
+    Watch(Watch),
+    /// Ask the voters to end the leader's epoch and elect a leader.
+    ///
+    /// Sends EndQuorumEpoch to every voter but the leader, to all of them at the same moment. Each voter
+    /// stands first among the preferred candidates of its own request, so it starts an election at once.
+    /// The election decides who wins, not the sender: the current leader can win again, in a new epoch.
+    EndEpoch(EndEpoch),
+}
+
+/// Longer than anyone waits, and short enough that adding it to the current time does not overflow.
+const LONGEST: Duration = Duration::from_secs(365 * 24 * 60 * 60);
+
+fn seconds(text: &str) -> Result<Duration> {
+    let seconds = text.parse().map_err(|_| "write a number of seconds, such as 2.5".to_owned())?;
+    match Duration::try_from_secs_f64(seconds) {
+        Ok(duration) if !duration.is_zero() && duration <= LONGEST => Ok(duration),
+        _ => Err("write a number of seconds above 0, at most a year".to_owned()),
+    }
+}
+
+/// Prints lines on standard output at once.
+fn print(lines: impl Display) -> Result<(), Failure> {
+    write_line(&escape::lines(&lines.to_string()))
+}
+
+/// Prints JSON as a line on standard output at once.
+fn print_json(value: &serde_json::Value) -> Result<(), Failure> {
+    write_line(&escape::json(&value.to_string()))
+}
+
+fn write_line(line: &str) -> Result<(), Failure> {
+    let mut out = io::stdout();
+    writeln!(out, "{line}").and_then(|()| out.flush()).map_err(Failure::Output)
+}
+
+/// Prints a line on standard error.
+fn say(text: impl Display) {
+    complain(&format!("quorum: {}", escape::line(&text.to_string())));
+}
+
+/// Why the program ends with an error, which decides its exit status.
+#[derive(Debug)]
+enum Failure {
+    /// The output cannot be written; exit status 2. If its reader has closed it, the program has
+    /// done what it was asked for.
+    Output(io::Error),
+    /// The quorum answered, but not as requested; exit status 1.
+    Quorum(String),
+    /// Wrong usage, or no node can be reached; exit status 2.
+    Usage(String),
+}
+
+impl From<String> for Failure {
+    fn from(text: String) -> Self {
+        Self::Usage(text)
+    }
+}
+
+impl Failure {
+    fn text(self) -> String {
+        match self {
+            Self::Output(error) => error.to_string(),
+            Self::Quorum(text) | Self::Usage(text) => text,
+        }
+    }
+}
+
+/// Runs the command, and returns the exit status.
+pub fn run(args: Args) -> ExitCode {
+    let command = async {
+        match &args.command {
+            Command::Describe => describe::run(&args.common).await,
+            Command::Watch(watch) => watch::run(&args.common, watch).await,
+            Command::EndEpoch(end_epoch) => end_epoch::run(&args.common, end_epoch).await,
+        }
+    };
+    let done = match tokio::runtime::Builder::new_current_thread().enable_all().build() {
+        Ok(runtime) => runtime.block_on(command),
+        Err(error) => Err(Failure::Usage(format!("cannot start: {error}"))),
+    };
+    let (text, status) = match done {
+        Ok(()) => return ExitCode::SUCCESS,
+        Err(Failure::Output(error)) => match written(Err(error)) {
+            Ok(()) => return ExitCode::SUCCESS,
+            Err(error) => (format!("cannot write: {error}"), 2),
+        },
+        Err(Failure::Quorum(text)) => (text, 1),
+        Err(Failure::Usage(text)) => (text, 2),
+    };
+    say(text);
+    ExitCode::from(status)
+}
