@@ -49,6 +49,16 @@ def same_as_kafkas(folders, program):
     print(f"dump_log: {len(files)} files as Kafka's tool prints them, {batches} batches built again", flush=True)
 
 
+def same_indexes(folder, program):
+    """Compares the entries of all indexes, which `dump_log` also checks against their segments. The broker must have
+    stopped cleanly, or its indexes may keep entries of a truncated log."""
+    indexes = all_of([folder], "*.index", "*.timeindex", "*.txnindex")
+    with Tools() as tools:
+        kinds = {path.suffix for path in indexes if same_index(path, tools, program)}
+    check(len(kinds) == 3, f"only {kinds} have entries")
+    print(f"dump_log: {len(indexes)} indexes as Kafka's tool prints them", flush=True)
+
+
 def all_of(folders, *kinds):
     return [path for folder in folders for kind in kinds for path in sorted(folder.rglob(kind))]
 
@@ -60,7 +70,7 @@ def same_file(path, tools, program):
         topic = path.parent.name.rsplit(".", 1)[0].rsplit("-", 1)[0]
     options = [DECODERS[topic]] if topic in DECODERS else ["--deep-iteration"]
     theirs = tools(TOOL, *options, "--files", str(path)).splitlines()
-    ours = [json.loads(line) for line in run([program, "--json", str(path)]).splitlines()][1:]
+    ours = [json.loads(line) for line in run([program, "--json", "--show-secrets", str(path)]).splitlines()][1:]
     theirs = [line for line in theirs if line.startswith(("baseOffset:", "| offset:"))]
     check(len(ours) == len(theirs), f"{path}: {len(ours)} lines, {len(theirs)} of Kafka's")
     for line, entry in zip(theirs, ours, strict=True):
@@ -68,6 +78,17 @@ def same_file(path, tools, program):
             same_record(path, line, entry)
         else:
             same_batch(path, line, entry)
+
+
+def same_index(path, tools, program):
+    """Compares the entries of an index, and returns their number."""
+    theirs = tools(TOOL, "--files", str(path)).splitlines()
+    theirs = [line for line in theirs if line.startswith(("offset: ", "timestamp: ", "version: "))]
+    # Kafka's tool prints the first zeros of a preallocated index as an entry.
+    theirs = [line for line in theirs if not line.startswith("timestamp: 0 ") and not line.endswith(" position: 0")]
+    ours = run([program, str(path)]).decode().splitlines()[1:]
+    check(ours == theirs, f"{path}: {ours[:5]} in ours, {theirs[:5]} in Kafka's")
+    return len(ours)
 
 
 def same_batch(path, line, entry):
@@ -84,6 +105,8 @@ def same_record(path, line, entry):
     check(entry["timestamp"] == int(timestamp), f"{path}: timestamp {entry['timestamp']}: {line}")
     value = "value" if "value" in entry else "valueBase64"
     check((entry[value] is None) == (value_size == "-1"), f"{path}: {entry}: {line}")
+    marker = re.search(r"endTxnMarker: (\w+)", rest)
+    check(entry.get("endTxnMarker") == (marker and marker[1]), f"{path}: {entry}: {line}")
     for name in ("key", "payload"):
         theirs = data_of(rest, name)
         ours = entry.get("value" if name == "payload" else name)

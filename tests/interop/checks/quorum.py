@@ -32,6 +32,7 @@ def main():
         try:
             leaders = elections(quorum)
             refusals(quorum, cluster_id)
+            from_each_controller(program, cluster)
             create_topics(cluster)
             followed(quorum, watch, watched, leaders)
         finally:
@@ -87,8 +88,17 @@ def refusals(quorum, cluster_id):
         codes = [answer.get("errorCode") for answer in result["answers"]]
         check(codes == [error, error], f"{arguments}: expected {error} from both voters: {result}")
         check(done.returncode == 1 and result["after"] is None, f"{arguments}: not refused: {done}")
+    done = quorum.run("end-epoch", "--yes", "--epoch", str(2**31 - 1))
+    check(done.returncode == 2 and b"nothing was sent" in done.stderr, f"sent a future epoch: {done}")
     done = quorum.run("end-epoch")
     check(done.returncode == 2 and b"--yes" in done.stderr, f"sent without being asked: {done}")
+
+
+def from_each_controller(program, cluster):
+    """Checks that the program finds the leader from the controllers that follow it."""
+    for node in cluster.nodes:
+        found = Quorum(program, f"127.0.0.1:{node.controller_port}").json("describe")
+        check(found["leaderId"] > 0, f"no leader from node {node.node_id}: {found}")
 
 
 def create_topics(cluster):
@@ -123,7 +133,7 @@ def followed(quorum, watch, watched, leaders):
 
 def from_snapshot(quorum, cluster):
     """Checks that a new observer starts with the snapshot and reads the same topics as Kafka's dump tool."""
-    entries = [json.loads(line) for line in run(quorum.command("--json", "watch", "--until-now")).splitlines()]
+    entries = [json.loads(line) for line in run(quorum.command("--json", "watch", "--until-now", "--show-secrets")).splitlines()]
     types = [entry["type"] for entry in entries]
     check(types[0] == "SnapshotHeaderRecord", f"the log begins with {types[:3]}")
     check("SnapshotFooterRecord" in types, "the snapshot has no end")
