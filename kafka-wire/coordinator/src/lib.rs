@@ -4,8 +4,10 @@
 
 mod config;
 mod outbox;
+mod pattern;
 mod record;
 mod timers;
+pub mod transactions;
 
 pub use config::ConfigError;
 pub use outbox::Mark;

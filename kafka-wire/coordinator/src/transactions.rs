@@ -1,0 +1,75 @@
+//! Transactions (KIP-98, KIP-360, KIP-890): the coordinator, and the partition's side.
+//!
+//! [`Transactions`] answers the requests of transactional producers and decides how each transaction
+//! ends. [`PartitionProducers`] belongs to the leader of each partition. Your broker connects them:
+//! it asks the coordinator before a batch opens a transaction in a partition, and it carries the
+//! coordinator's [`Markers`] to the partitions.
+//!
+//! ```
+//! use kafka_coordinator::transactions::{
+//!     Output, TransactionConfig, TransactionResponse, Transactions,
+//! };
+//! use kafka_wire::messages::InitProducerIdRequest;
+//!
+//! let mut transactions = Transactions::new(TransactionConfig::default(), 0, 1000..2000);
+//! let request = InitProducerIdRequest {
+//!     transactional_id: Some("copy".into()),
+//!     transaction_timeout_ms: 60_000,
+//!     ..Default::default()
+//! };
+//! let now = 1_700_000_000_000;
+//! transactions.handle(now, "my ticket", 5, request.into(), |_topic, _partition| true);
+//!
+//! let (mut log, mut answers) = (Vec::new(), Vec::new());
+//! while let Some(output) = transactions.poll() {
+//!     match output {
+//!         Output::Store { record, mark, .. } => {
+//!             log.push(record);
+//!             transactions.stored(mark);
+//!         }
+//!         Output::WriteMarkers(markers) => transactions.markers_written(now, &markers),
+//!         Output::Answer { response, .. } => answers.push(response),
+//!         Output::Verified { .. } => {}
+//!     }
+//! }
+//! let [TransactionResponse::InitProducerId(response)] = &answers[..] else { panic!() };
+//! assert_eq!((response.producer_id, response.producer_epoch, log.len()), (1000, 0, 1));
+//! ```
+//!
+//! Two-phase commit (KIP-939) is left out, and refused as by a Kafka that has it turned off.
+
+mod add;
+mod config;
+mod coordinator;
+mod describe;
+mod end;
+mod init;
+mod marker;
+mod partition;
+mod producer;
+mod requests;
+mod state;
+
+pub use add::Write;
+pub use config::TransactionConfig;
+pub use coordinator::{Markers, Output, ReplayError, Transactions};
+pub use marker::{Marker, Protocol};
+pub use partition::{PartitionProducers, Verification};
+pub use requests::{TransactionRequest, TransactionResponse};
+
+/// The topic of the group coordinator. A marker for it ends the offsets of a transaction.
+pub const OFFSETS_TOPIC: &str = "__consumer_offsets";
+
+/// The partition of `__consumer_offsets` or `__transaction_state` that Kafka gives a group id or a
+/// transactional id, if the topic has `partitions` partitions.
+///
+/// ```
+/// assert_eq!(kafka_coordinator::transactions::partition_for("test-group", 50), 12);
+/// ```
+#[must_use]
+pub fn partition_for(id: &str, partitions: i32) -> i32 {
+    // Java's hash of a string.
+    let hash =
+        id.encode_utf16().fold(0i32, |hash, unit| hash.wrapping_mul(31).wrapping_add(unit.into()));
+    hash.checked_abs().unwrap_or(0) % partitions.max(1)
+}

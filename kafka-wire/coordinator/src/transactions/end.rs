@@ -1,0 +1,150 @@
+//! Ends transactions: for EndTxn, after a timeout, and for a new producer.
+
+use kafka_wire::messages::{EndTxnRequest, EndTxnResponse};
+use kafka_wire::{ApiVersion, ErrorCode};
+
+use super::coordinator::Transactions;
+use super::marker::Protocol;
+use super::requests::code;
+use super::state::{LAST_EPOCH, Status, Transaction};
+use crate::{Producer, Timestamp};
+
+/// What a valid EndTxn request means.
+enum Meaning {
+    /// It ends a transaction.
+    End,
+    /// It repeats the request that ended the last transaction.
+    Retry,
+}
+
+impl<T> Transactions<T> {
+    pub(super) fn end(
+        &mut self,
+        now: Timestamp,
+        version: ApiVersion,
+        request: &EndTxnRequest,
+    ) -> EndTxnResponse {
+        let result = self.try_end(now, Protocol::since(5, version), request);
+        let producer = result.unwrap_or(Producer { id: -1, epoch: -1 });
+        EndTxnResponse {
+            error_code: code(&result, version, 2),
+            producer_id: producer.id,
+            producer_epoch: producer.epoch,
+            ..Default::default()
+        }
+    }
+
+    /// Aborts the open transaction with a new epoch, so that its producer can write no more.
+    pub(super) fn fence(&mut self, now: Timestamp, id: &str) -> Result<(), ErrorCode> {
+        let protocol = self.config.protocol;
+        let mut next = self.ending(now, id, false, protocol)?;
+        if protocol == Protocol::V1 {
+            next.producer.epoch = next.producer.epoch.saturating_add(1);
+            next.last_epoch = None;
+        }
+        self.decide(now, id, next)
+    }
+
+    /// Returns the producer of the next transaction.
+    fn try_end(
+        &mut self,
+        now: Timestamp,
+        protocol: Protocol,
+        request: &EndTxnRequest,
+    ) -> Result<Producer, ErrorCode> {
+        let (id, committed) = (&request.transactional_id, request.committed);
+        let producer = Producer { id: request.producer_id, epoch: request.producer_epoch };
+        let state = self.find(id)?;
+        let meaning = match protocol {
+            Protocol::V1 => state.meaning_in_v1(producer, committed)?,
+            Protocol::V2 => state.meaning_in_v2(producer, committed)?,
+        };
+        if matches!(meaning, Meaning::Retry) {
+            return Ok(state.producer);
+        }
+        let next = self.ending(now, id, committed, protocol)?;
+        let producer = next.next_producer();
+        self.decide(now, id, next)?;
+        Ok(producer)
+    }
+
+    /// The state in which the transaction waits for its markers.
+    fn ending(
+        &mut self,
+        now: Timestamp,
+        id: &str,
+        committed: bool,
+        protocol: Protocol,
+    ) -> Result<Transaction, ErrorCode> {
+        let state = self.find(id)?;
+        let started = if state.status == Status::Ongoing { state.started } else { now };
+        let mut next =
+            Transaction { started, protocol, ..state.successor(Status::Ending { committed }) };
+        if protocol == Protocol::V2 {
+            let epoch = next.producer.epoch;
+            (next.last_epoch, next.producer.epoch) = (Some(epoch), epoch.saturating_add(1));
+            if epoch >= LAST_EPOCH {
+                next.next_id = Some(self.new_producer_id()?);
+            }
+        }
+        Ok(next)
+    }
+
+    fn decide(&mut self, now: Timestamp, id: &str, next: Transaction) -> Result<(), ErrorCode> {
+        self.write(now, id, next)?;
+        self.request_markers(now, id);
+        Ok(())
+    }
+}
+
+impl Transaction {
+    /// The state after the last marker.
+    pub(super) fn completed(&self, committed: bool) -> Self {
+        let producer = self.next_producer();
+        Self { producer, next_id: None, ..self.successor(Status::Ended { committed }) }
+    }
+
+    fn next_producer(&self) -> Producer {
+        self.next_id.map_or(self.producer, |id| Producer { id, epoch: 0 })
+    }
+
+    /// The epoch stays, so a request after the end can only be a retry.
+    fn meaning_in_v1(&self, producer: Producer, commits: bool) -> Result<Meaning, ErrorCode> {
+        self.check_owner(producer)?;
+        match self.status {
+            Status::Ongoing => Ok(Meaning::End),
+            _ => self.retry(commits),
+        }
+    }
+
+    /// The end bumps the epoch, so the epoch tells a retry from the end of an empty transaction.
+    fn meaning_in_v2(&self, producer: Producer, commits: bool) -> Result<Meaning, ErrorCode> {
+        let before_bump =
+            Producer { epoch: self.producer.epoch.saturating_sub(1), ..self.producer };
+        let before_new_id = Producer { id: self.previous_id, epoch: LAST_EPOCH };
+        let is_retry =
+            producer == before_bump || (producer == before_new_id && self.producer.epoch == 0);
+        if is_retry && matches!(self.status, Status::Ending { .. } | Status::Ended { .. }) {
+            return self.retry(commits);
+        }
+        self.check_owner(producer)?;
+        match self.status {
+            Status::Ongoing => Ok(Meaning::End),
+            // The producer has the newest epoch, and only has to wait for the markers.
+            Status::Ending { .. } => Err(ErrorCode::CONCURRENT_TRANSACTIONS),
+            _ if commits => Err(ErrorCode::INVALID_TXN_STATE),
+            // A client that does not know whether its writes arrived aborts in any case.
+            _ => Ok(Meaning::End),
+        }
+    }
+
+    fn retry(&self, commits: bool) -> Result<Meaning, ErrorCode> {
+        match self.status {
+            Status::Ended { committed } if committed == commits => Ok(Meaning::Retry),
+            Status::Ending { committed } if committed == commits => {
+                Err(ErrorCode::CONCURRENT_TRANSACTIONS)
+            }
+            _ => Err(ErrorCode::INVALID_TXN_STATE),
+        }
+    }
+}

@@ -1,0 +1,100 @@
+//! InitProducerId: gives out producer ids, bumps epochs and fences earlier producers.
+
+use kafka_wire::messages::{InitProducerIdRequest, InitProducerIdResponse};
+use kafka_wire::{ApiVersion, ErrorCode};
+
+use super::coordinator::Transactions;
+use super::requests::code;
+use super::state::{LAST_EPOCH, Status, Transaction};
+use crate::{Producer, Timestamp};
+
+impl<T> Transactions<T> {
+    pub(super) fn init(
+        &mut self,
+        now: Timestamp,
+        version: ApiVersion,
+        request: &InitProducerIdRequest,
+    ) -> InitProducerIdResponse {
+        let result = self.try_init(now, request);
+        let producer = result.unwrap_or(Producer { id: -1, epoch: -1 });
+        InitProducerIdResponse {
+            error_code: code(&result, version, 4),
+            producer_id: producer.id,
+            producer_epoch: producer.epoch,
+            ..Default::default()
+        }
+    }
+
+    fn try_init(
+        &mut self,
+        now: Timestamp,
+        request: &InitProducerIdRequest,
+    ) -> Result<Producer, ErrorCode> {
+        // A producer that goes on after an error says who it was (KIP-360).
+        let claimed = match (request.producer_id, request.producer_epoch) {
+            (-1, -1) => None,
+            (-1, _) | (_, -1) => return Err(ErrorCode::INVALID_REQUEST),
+            (id, epoch) => Some(Producer { id, epoch }),
+        };
+        let Some(id) = &request.transactional_id else { return self.new_producer() };
+        let timeout_ms = request.transaction_timeout_ms;
+        if id.is_empty() {
+            return Err(ErrorCode::INVALID_REQUEST);
+        } else if request.enable2_pc {
+            return Err(ErrorCode::TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
+        } else if request.keep_prepared_txn {
+            return Err(ErrorCode::UNSUPPORTED_VERSION);
+        } else if !(1..=self.config.max_timeout_ms).contains(&timeout_ms) {
+            return Err(ErrorCode::INVALID_TRANSACTION_TIMEOUT);
+        }
+        let next = match self.by_id.get(id).cloned() {
+            None => Transaction::new(self.new_producer()?, timeout_ms),
+            Some(old) => {
+                let (producer, last_epoch) = self.take_over(now, id, &old, claimed)?;
+                let (previous_id, protocol) = (old.producer.id, old.protocol);
+                let new = Transaction::new(producer, timeout_ms);
+                Transaction { previous_id, last_epoch, protocol, ..new }
+            }
+        };
+        let producer = next.producer;
+        self.write(now, id, next)?;
+        Ok(producer)
+    }
+
+    /// Returns the next owner of a known id, and the epoch that recognizes a retry of this request.
+    fn take_over(
+        &mut self,
+        now: Timestamp,
+        id: &str,
+        old: &Transaction,
+        claimed: Option<Producer>,
+    ) -> Result<(Producer, Option<i16>), ErrorCode> {
+        let is_known = |claimed: Producer| {
+            claimed.id == old.producer.id
+                || (claimed.id == old.previous_id && claimed.epoch >= LAST_EPOCH)
+        };
+        if !claimed.is_none_or(is_known) {
+            return Err(ErrorCode::PRODUCER_FENCED);
+        }
+        if old.status == Status::Ongoing {
+            self.fence(now, id)?;
+        }
+        if matches!(old.status, Status::Ongoing | Status::Ending { .. }) {
+            return Err(ErrorCode::CONCURRENT_TRANSACTIONS);
+        }
+        match claimed.map(|claimed| claimed.epoch) {
+            epoch if epoch.is_none_or(|epoch| epoch == old.producer.epoch) => {
+                if old.producer.epoch >= LAST_EPOCH {
+                    return Ok((self.new_producer()?, epoch));
+                }
+                Ok((Producer { epoch: old.producer.epoch + 1, ..old.producer }, epoch))
+            }
+            epoch if epoch == old.last_epoch => Ok((old.producer, epoch)),
+            _ => Err(ErrorCode::PRODUCER_FENCED),
+        }
+    }
+
+    fn new_producer(&mut self) -> Result<Producer, ErrorCode> {
+        Ok(Producer { id: self.new_producer_id()?, epoch: 0 })
+    }
+}

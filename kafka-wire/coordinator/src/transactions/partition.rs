@@ -1,0 +1,311 @@
+//! The partition's side of transactions: its producers, and which of its records are stable.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::ops::Range;
+
+use kafka_wire::messages::describe_producers::ProducerState;
+use kafka_wire::messages::fetch::AbortedTransaction;
+use kafka_wire::records::{ControlRecord, Decompressor, RecordBatch, Sequence, ValidatedBatch};
+use kafka_wire::{DecodeError, ErrorCode};
+
+use super::marker::{Marker, Protocol};
+use super::producer::{Batch, Producer};
+
+/// What the leader of a partition knows of its idempotent and transactional producers.
+///
+/// Tell it of each batch and marker before you append it to the log. It refuses those that Kafka
+/// refuses, recognizes a batch that is sent again, and tells what a `read_committed` fetch may see.
+///
+/// ```
+/// use kafka_coordinator::transactions::{Marker, PartitionProducers, Protocol};
+/// use kafka_wire::records::{BatchOptions, Decompressor, RecordBatchBuilder, ValidationOptions};
+///
+/// let options = BatchOptions::new().with_producer(7, 0, 0).with_transactional(true);
+/// let mut builder = RecordBatchBuilder::new(options)?;
+/// builder.append(0, None, Some(b"value"), &[])?;
+/// let records = builder.build()?.into();
+/// let batch = ValidationOptions::new().validate(&records, 12, 0, &mut Decompressor::default())?;
+///
+/// let mut producers = PartitionProducers::new(1000);
+/// let verification = producers.verification(&batch, Protocol::V2)?;
+/// assert!(verification.is_some()); // so ask the coordinator, with `Transactions::verify`
+/// producers.append(&batch, 40, verification)?;
+/// assert_eq!(producers.last_stable_offset(41), 40);
+///
+/// let (committed, protocol) = (false, Protocol::V2);
+/// let abort = Marker { producer_id: 7, producer_epoch: 1, committed, coordinator_epoch: 0, protocol };
+/// producers.append_marker(&abort, 41, 0)?;
+/// assert_eq!(producers.last_stable_offset(42), 42);
+/// assert_eq!(producers.aborted(0..42)[0].first_offset, 40);
+/// # Ok::<(), Box<dyn std::error::Error>>(())
+/// ```
+///
+/// # Memory
+/// Beyond the limit given to [`new`](Self::new), it forgets the producer that has been silent for
+/// longest, but never one with an open transaction; the coordinator limits those. It keeps 32 bytes
+/// for each ended transaction until the log [starts after it](Self::set_log_start).
+#[derive(Debug)]
+pub struct PartitionProducers {
+    by_id: BTreeMap<i64, Producer>,
+    /// The producers without an open transaction, by the offset of their last batch or marker.
+    idle: BTreeMap<i64, i64>,
+    /// The producers with an open transaction, by its first offset.
+    open: BTreeMap<i64, i64>,
+    /// In the order of their markers.
+    ended: VecDeque<Ended>,
+    log_start: i64,
+    limit: usize,
+}
+
+/// A transaction with records and a marker in the log.
+#[derive(Debug)]
+struct Ended {
+    /// The producer that aborted, or [`COMMITTED`].
+    producer_id: i64,
+    first_offset: i64,
+    marker_offset: i64,
+    /// The first offset of the oldest transaction that was open before the marker. It never
+    /// decreases from one entry to the next, so a search can stop early.
+    oldest_open: i64,
+}
+
+/// The producer id in [`Ended`] for a commit, which only holds back the last stable offset.
+const COMMITTED: i64 = -1;
+
+/// Permission for a batch to open a transaction in a partition, once the coordinator has agreed.
+///
+/// It lapses if a marker of the producer arrives in the meantime, because the batch would open a
+/// transaction that nobody ends (KIP-890).
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Verification {
+    producer_id: i64,
+    last_marker: Option<i64>,
+    protocol: Protocol,
+}
+
+impl PartitionProducers {
+    /// Remembers at most `limit` producers without an open transaction.
+    #[must_use]
+    pub fn new(limit: usize) -> Self {
+        let (by_id, idle, open) = (BTreeMap::new(), BTreeMap::new(), BTreeMap::new());
+        Self { by_id, idle, open, ended: VecDeque::new(), log_start: 0, limit }
+    }
+
+    /// The number of remembered producers.
+    #[must_use]
+    pub fn len(&self) -> usize {
+        self.by_id.len()
+    }
+
+    /// Whether no producer is remembered.
+    #[must_use]
+    pub fn is_empty(&self) -> bool {
+        self.by_id.is_empty()
+    }
+
+    /// Returns `Some` if `batch` would open a transaction here. In that case, ask the coordinator
+    /// with [`Transactions::verify`](super::Transactions::verify), and pass the value to
+    /// [`append`](Self::append) if it agrees.
+    ///
+    /// # Errors
+    /// `INVALID_PRODUCER_EPOCH` for a transactional batch of a fenced producer.
+    pub fn verification(
+        &self,
+        batch: &ValidatedBatch,
+        protocol: Protocol,
+    ) -> Result<Option<Verification>, ErrorCode> {
+        if !batch.is_transactional() {
+            return Ok(None);
+        }
+        let (producer_id, epoch) = (batch.producer_id(), batch.producer_epoch());
+        let producer = self.by_id.get(&producer_id);
+        match producer {
+            Some(known) if epoch < known.epoch => Err(ErrorCode::INVALID_PRODUCER_EPOCH),
+            Some(known) if known.is_in_transaction(epoch) => Ok(None),
+            _ => {
+                let last_marker = producer.and_then(|known| known.last_marker);
+                Ok(Some(Verification { producer_id, last_marker, protocol }))
+            }
+        }
+    }
+
+    /// Checks a batch. Unless it is a repeated one, remembers it as appended at `base_offset`.
+    ///
+    /// # Errors
+    /// - `INVALID_TXN_STATE` if it opens a transaction without a valid [`Verification`], or is not
+    ///   transactional although its producer's transaction is open.
+    /// - `INVALID_PRODUCER_EPOCH` if its producer is fenced.
+    /// - `OUT_OF_ORDER_SEQUENCE_NUMBER` for a gap, or for a new epoch that does not start with 0.
+    pub fn append(
+        &mut self,
+        batch: &ValidatedBatch,
+        base_offset: i64,
+        verification: Option<Verification>,
+    ) -> Result<Sequence, ErrorCode> {
+        let producer_id = batch.producer_id();
+        if producer_id < 0 {
+            return Ok(Sequence::Next);
+        }
+        let batch = Batch {
+            epoch: batch.producer_epoch(),
+            is_transactional: batch.is_transactional(),
+            sequences: (batch.base_sequence(), batch.last_sequence()),
+            base_offset,
+            timestamp: batch.max_timestamp(),
+        };
+        let unknown = Producer::default();
+        let producer = self.by_id.get(&producer_id).unwrap_or(&unknown);
+        if let Some(base_offset) = producer.repeated(&batch) {
+            return Ok(Sequence::Repeated { base_offset });
+        }
+        let holds = |given: &Verification| {
+            (given.producer_id, given.last_marker) == (producer_id, producer.last_marker)
+        };
+        producer.check(&batch, verification.filter(holds).map(|given| given.protocol))?;
+        self.change(producer_id, |producer| producer.append(batch));
+        Ok(Sequence::Next)
+    }
+
+    /// Checks a marker, and remembers it as appended at `offset`. [`Marker::to_batch`] encodes it.
+    ///
+    /// # Errors
+    /// `INVALID_PRODUCER_EPOCH` for a marker of an earlier transaction, and
+    /// `TRANSACTION_COORDINATOR_FENCED` for one from a coordinator that has been replaced. Do not
+    /// append it then.
+    pub fn append_marker(
+        &mut self,
+        marker: &Marker,
+        offset: i64,
+        now: i64,
+    ) -> Result<(), ErrorCode> {
+        if let Some(producer) = self.by_id.get(&marker.producer_id) {
+            producer.check_marker(marker)?;
+        }
+        self.end(marker, offset, now);
+        Ok(())
+    }
+
+    /// Remembers a batch or marker that is in the log already, without checks. Call it for each
+    /// batch in order, after a restart or on a follower.
+    ///
+    /// # Errors
+    /// If the record of a control batch cannot be read.
+    pub fn replay(&mut self, batch: &RecordBatch<'_>) -> Result<(), DecodeError> {
+        let (producer_id, producer_epoch) = (batch.producer_id(), batch.producer_epoch());
+        let (base_offset, timestamp) = (batch.base_offset(), batch.max_timestamp());
+        if producer_id < 0 {
+            return Ok(());
+        }
+        if !batch.is_control() {
+            let batch = Batch {
+                epoch: producer_epoch,
+                is_transactional: batch.is_transactional(),
+                sequences: (batch.base_sequence(), batch.last_sequence()),
+                base_offset,
+                timestamp,
+            };
+            self.change(producer_id, |producer| producer.append(batch));
+            return Ok(());
+        }
+        let mut decompressor = Decompressor::default();
+        let records = batch.records(&mut decompressor)?;
+        // Compaction leaves control batches without a record.
+        let Some(record) = records.iter().next() else { return Ok(()) };
+        let (committed, coordinator_epoch) = match ControlRecord::read(&record?)? {
+            ControlRecord::Commit(end) => (true, end.coordinator_epoch),
+            ControlRecord::Abort(end) => (false, end.coordinator_epoch),
+            _ => return Ok(()),
+        };
+        let protocol = Protocol::V1;
+        let marker = Marker { producer_id, producer_epoch, committed, coordinator_epoch, protocol };
+        self.end(&marker, base_offset, timestamp);
+        Ok(())
+    }
+
+    /// The offset before which every transaction has ended: where `read_committed` stops. A
+    /// transaction has ended when its marker is below `high_watermark`.
+    #[must_use]
+    pub fn last_stable_offset(&self, high_watermark: i64) -> i64 {
+        let unreplicated = self.ended_since(high_watermark).next().map(|ended| ended.oldest_open);
+        let unstable = unreplicated.or_else(|| self.open.keys().next().copied());
+        unstable.map_or(high_watermark, |first| first.max(self.log_start).min(high_watermark))
+    }
+
+    /// The aborted transactions that reach into `offsets`, for the response to a `read_committed`
+    /// fetch of these offsets.
+    #[must_use]
+    pub fn aborted(&self, offsets: Range<i64>) -> Vec<AbortedTransaction> {
+        self.ended_since(offsets.start)
+            .take_while(|ended| ended.oldest_open < offsets.end)
+            .filter(|ended| ended.producer_id != COMMITTED && ended.first_offset < offsets.end)
+            .map(|ended| AbortedTransaction {
+                producer_id: ended.producer_id,
+                first_offset: ended.first_offset,
+                ..Default::default()
+            })
+            .collect()
+    }
+
+    /// The partition's `active_producers` in a DescribeProducers response.
+    #[must_use]
+    pub fn describe(&self) -> Vec<ProducerState> {
+        self.by_id.iter().map(|(id, producer)| producer.describe(*id)).collect()
+    }
+
+    /// Forgets the transactions that ended before `offset`, where the log starts after a deletion.
+    /// The producers stay, so a repeated batch is still recognized.
+    pub fn set_log_start(&mut self, offset: i64) {
+        self.log_start = offset;
+        let gone = self.ended.partition_point(|ended| ended.marker_offset < offset);
+        self.ended.drain(..gone);
+    }
+
+    /// Forgets the producers without an open transaction whose last timestamp is `timestamp` or
+    /// older. Kafka does so every ten minutes, for the time `producer.id.expiration.ms` ago.
+    pub fn expire(&mut self, timestamp: i64) {
+        let by_id = &mut self.by_id;
+        self.idle.retain(|_, id| {
+            let stays = by_id.get(id).is_some_and(|known| known.last_timestamp > timestamp);
+            if !stays {
+                by_id.remove(id);
+            }
+            stays
+        });
+    }
+
+    fn ended_since(&self, offset: i64) -> impl Iterator<Item = &Ended> {
+        self.ended.range(self.ended.partition_point(|ended| ended.marker_offset < offset)..)
+    }
+
+    fn end(&mut self, marker: &Marker, marker_offset: i64, timestamp: i64) {
+        let open = self.by_id.get(&marker.producer_id).and_then(|known| known.open_since);
+        if let Some(first_offset) = open {
+            self.ended.push_back(Ended {
+                producer_id: if marker.committed { COMMITTED } else { marker.producer_id },
+                first_offset,
+                marker_offset,
+                oldest_open: self.open.keys().next().copied().unwrap_or(first_offset),
+            });
+        }
+        self.change(marker.producer_id, |producer| producer.end(marker, marker_offset, timestamp));
+    }
+
+    /// Changes a producer, and keeps `idle` and `open` in step.
+    fn change(&mut self, id: i64, change: impl FnOnce(&mut Producer)) {
+        let producer = self.by_id.entry(id).or_default();
+        match producer.open_since {
+            Some(first_offset) => self.open.remove(&first_offset),
+            None => self.idle.remove(&producer.last_offset),
+        };
+        change(producer);
+        match producer.open_since {
+            Some(first_offset) => self.open.insert(first_offset, id),
+            None => self.idle.insert(producer.last_offset, id),
+        };
+        if self.idle.len() > self.limit
+            && let Some((_, silent)) = self.idle.pop_first()
+        {
+            self.by_id.remove(&silent);
+        }
+    }
+}

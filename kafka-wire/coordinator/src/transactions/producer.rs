@@ -1,0 +1,142 @@
+//! One producer, as a partition knows it.
+
+use std::collections::VecDeque;
+
+use kafka_wire::ErrorCode;
+use kafka_wire::messages::describe_producers::ProducerState;
+
+use super::marker::{Marker, Protocol};
+
+/// How many batches a producer may have in flight, any of which it may send again.
+const IN_FLIGHT: usize = 5;
+
+/// What the checks need of a batch's header.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Batch {
+    pub(super) epoch: i16,
+    pub(super) is_transactional: bool,
+    /// The sequence numbers of the first and the last record.
+    pub(super) sequences: (i32, i32),
+    pub(super) base_offset: i64,
+    pub(super) timestamp: i64,
+}
+
+#[derive(Debug)]
+pub(super) struct Producer {
+    /// -1 for a producer that the partition does not know.
+    pub(super) epoch: i16,
+    /// The last batches of this epoch.
+    recent: VecDeque<Batch>,
+    /// The first offset of the open transaction.
+    pub(super) open_since: Option<i64>,
+    pub(super) last_marker: Option<i64>,
+    /// Where the last batch or marker starts.
+    pub(super) last_offset: i64,
+    pub(super) last_timestamp: i64,
+    coordinator_epoch: i32,
+}
+
+impl Default for Producer {
+    fn default() -> Self {
+        Self {
+            epoch: -1,
+            recent: VecDeque::new(),
+            open_since: None,
+            last_marker: None,
+            last_offset: -1,
+            last_timestamp: -1,
+            coordinator_epoch: -1,
+        }
+    }
+}
+
+impl Producer {
+    pub(super) fn is_in_transaction(&self, epoch: i16) -> bool {
+        self.open_since.is_some() && self.epoch == epoch
+    }
+
+    /// The offset of `batch`, if it is in the log already.
+    pub(super) fn repeated(&self, batch: &Batch) -> Option<i64> {
+        let is_same = |old: &&Batch| (old.epoch, old.sequences) == (batch.epoch, batch.sequences);
+        self.recent.iter().find(is_same).map(|old| old.base_offset)
+    }
+
+    /// Checks a new batch. `verified` is the protocol in which the coordinator agreed to it.
+    pub(super) fn check(&self, batch: &Batch, verified: Option<Protocol>) -> Result<(), ErrorCode> {
+        if batch.epoch < self.epoch {
+            return Err(ErrorCode::INVALID_PRODUCER_EPOCH);
+        }
+        if batch.is_transactional && !self.is_in_transaction(batch.epoch) && verified.is_none() {
+            return Err(ErrorCode::INVALID_TXN_STATE);
+        }
+        // An unknown producer may be one that the partition has forgotten, with any sequence
+        // number. In the second protocol, each transaction starts with 0.
+        let is_free = self.epoch < 0 && verified != Some(Protocol::V2);
+        let last = self.last_sequence().filter(|_| batch.epoch == self.epoch);
+        // 2147483647 is followed by 0.
+        let next = last.map_or(0, |last| last.wrapping_add(1) & i32::MAX);
+        if !is_free && batch.sequences.0 != next {
+            return Err(ErrorCode::OUT_OF_ORDER_SEQUENCE_NUMBER);
+        }
+        if !batch.is_transactional && self.open_since.is_some() {
+            return Err(ErrorCode::INVALID_TXN_STATE);
+        }
+        Ok(())
+    }
+
+    pub(super) fn check_marker(&self, marker: &Marker) -> Result<(), ErrorCode> {
+        // In the second protocol, a marker has a higher epoch than its transaction. So one with the
+        // epoch of the open transaction is a late copy from the transaction before (KIP-1228).
+        let is_late = marker.protocol == Protocol::V2
+            && self.is_in_transaction(marker.producer_epoch)
+            && marker.producer_epoch < i16::MAX;
+        if marker.producer_epoch < self.epoch || is_late {
+            return Err(ErrorCode::INVALID_PRODUCER_EPOCH);
+        }
+        if marker.coordinator_epoch < self.coordinator_epoch {
+            return Err(ErrorCode::TRANSACTION_COORDINATOR_FENCED);
+        }
+        Ok(())
+    }
+
+    pub(super) fn append(&mut self, batch: Batch) {
+        self.wrote(batch.epoch, batch.base_offset, batch.timestamp);
+        if self.recent.len() == IN_FLIGHT {
+            self.recent.pop_front();
+        }
+        self.recent.push_back(batch);
+        if batch.is_transactional {
+            self.open_since.get_or_insert(batch.base_offset);
+        }
+    }
+
+    pub(super) fn end(&mut self, marker: &Marker, offset: i64, timestamp: i64) {
+        self.wrote(marker.producer_epoch, offset, timestamp);
+        self.open_since = None;
+        self.last_marker = Some(offset);
+        self.coordinator_epoch = marker.coordinator_epoch;
+    }
+
+    pub(super) fn describe(&self, producer_id: i64) -> ProducerState {
+        ProducerState {
+            producer_id,
+            producer_epoch: self.epoch.into(),
+            last_sequence: self.last_sequence().unwrap_or(-1),
+            last_timestamp: self.last_timestamp,
+            coordinator_epoch: self.coordinator_epoch,
+            current_txn_start_offset: self.open_since.unwrap_or(-1),
+            ..Default::default()
+        }
+    }
+
+    fn last_sequence(&self) -> Option<i32> {
+        self.recent.back().map(|batch| batch.sequences.1)
+    }
+
+    fn wrote(&mut self, epoch: i16, offset: i64, timestamp: i64) {
+        if epoch != self.epoch {
+            self.recent.clear();
+        }
+        (self.epoch, self.last_offset, self.last_timestamp) = (epoch, offset, timestamp);
+    }
+}

@@ -1,0 +1,174 @@
+//! The state of one transactional id, and its record.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use kafka_wire::messages::transaction_log_record::PartitionsSchema;
+use kafka_wire::messages::{TransactionLogKey, TransactionLogValue};
+use kafka_wire::{EncodeError, ErrorCode, KafkaString};
+
+use super::marker::Protocol;
+use crate::{Producer, Record, Timestamp};
+
+/// Kafka's names of the states, by their number in a record. The last two are never stored.
+pub(super) const STATUS_NAMES: [&str; 8] = [
+    "Empty",
+    "Ongoing",
+    "PrepareCommit",
+    "PrepareAbort",
+    "CompleteCommit",
+    "CompleteAbort",
+    "Dead",
+    "PrepareEpochFence",
+];
+
+/// The highest epoch that a producer gets. The one above it is kept for the marker that fences it.
+pub(super) const LAST_EPOCH: i16 = i16::MAX - 1;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Status {
+    /// The producer has begun no transaction since InitProducerId.
+    Empty,
+    Ongoing,
+    /// The end is decided, and markers are being written.
+    Ending {
+        committed: bool,
+    },
+    Ended {
+        committed: bool,
+    },
+}
+
+impl Status {
+    fn number(self) -> i8 {
+        match self {
+            Self::Empty => 0,
+            Self::Ongoing => 1,
+            Self::Ending { committed } => 3 - i8::from(committed),
+            Self::Ended { committed } => 5 - i8::from(committed),
+        }
+    }
+
+    fn of_number(number: i8) -> Option<Self> {
+        match number {
+            0 => Some(Self::Empty),
+            1 => Some(Self::Ongoing),
+            2 | 3 => Some(Self::Ending { committed: number == 2 }),
+            4 | 5 => Some(Self::Ended { committed: number == 4 }),
+            _ => None,
+        }
+    }
+
+    pub(super) fn name(self) -> &'static str {
+        STATUS_NAMES.get(usize::from(self.number().unsigned_abs())).copied().unwrap_or_default()
+    }
+}
+
+#[derive(Debug, Clone)]
+pub(super) struct Transaction {
+    pub(super) producer: Producer,
+    /// The producer id before the last change, which recognizes a retry after the epochs ran out.
+    pub(super) previous_id: i64,
+    /// The producer id that takes over when the markers are written, because the epochs ran out.
+    pub(super) next_id: Option<i64>,
+    /// The epoch before the last bump, if its producer may still go on (KIP-360). Kafka's record
+    /// has no field for it.
+    pub(super) last_epoch: Option<i16>,
+    pub(super) timeout_ms: i32,
+    pub(super) status: Status,
+    /// While the transaction ends, these are the partitions that still lack their marker.
+    pub(super) partitions: BTreeMap<KafkaString, BTreeSet<i32>>,
+    pub(super) started: Timestamp,
+    pub(super) updated: Timestamp,
+    pub(super) protocol: Protocol,
+    /// Tells the markers of this transaction from those of earlier ones.
+    pub(super) serial: u64,
+}
+
+impl Transaction {
+    pub(super) fn new(producer: Producer, timeout_ms: i32) -> Self {
+        Self {
+            producer,
+            previous_id: producer.id,
+            next_id: None,
+            last_epoch: None,
+            timeout_ms,
+            status: Status::Empty,
+            partitions: BTreeMap::new(),
+            started: -1,
+            updated: -1,
+            protocol: Protocol::V1,
+            serial: 0,
+        }
+    }
+
+    /// A copy to change and store.
+    pub(super) fn successor(&self, status: Status) -> Self {
+        Self { status, previous_id: self.producer.id, ..self.clone() }
+    }
+
+    /// Checks that `producer` is the present owner of the id.
+    pub(super) fn check_owner(&self, producer: Producer) -> Result<(), ErrorCode> {
+        if producer.id != self.producer.id {
+            return Err(ErrorCode::INVALID_PRODUCER_ID_MAPPING);
+        }
+        if producer.epoch != self.producer.epoch {
+            return Err(ErrorCode::PRODUCER_FENCED);
+        }
+        Ok(())
+    }
+
+    pub(super) fn has(&self, topic: &str, partition: i32) -> bool {
+        self.partitions.get(topic).is_some_and(|partitions| partitions.contains(&partition))
+    }
+
+    /// An estimate of the memory, with the id and its timer.
+    pub(super) fn size(&self, id: &str) -> usize {
+        let topics = self.partitions.iter().map(|(topic, of)| 160 + topic.len() + 12 * of.len());
+        400 + id.len() + topics.sum::<usize>()
+    }
+
+    pub(super) fn to_record(&self, id: &KafkaString) -> Result<Record, EncodeError> {
+        let partitions = self.partitions.iter().map(|(topic, partitions)| PartitionsSchema {
+            topic: topic.clone(),
+            partition_ids: partitions.iter().copied().collect(),
+            ..Default::default()
+        });
+        let value = TransactionLogValue {
+            producer_id: self.producer.id,
+            previous_producer_id: self.previous_id,
+            next_producer_id: self.next_id.unwrap_or(-1),
+            producer_epoch: self.producer.epoch,
+            transaction_timeout_ms: self.timeout_ms,
+            transaction_status: self.status.number(),
+            transaction_partitions: (self.status != Status::Empty).then(|| partitions.collect()),
+            transaction_last_update_timestamp_ms: self.updated,
+            transaction_start_timestamp_ms: self.started,
+            client_transaction_version: self.protocol.level().into(),
+            ..Default::default()
+        };
+        Record::new(&TransactionLogKey { transactional_id: id.clone() }, &value, 1)
+    }
+
+    /// Returns `None` for a state that Kafka never stores.
+    pub(super) fn from_value(value: TransactionLogValue) -> Option<Self> {
+        let producer = Producer { id: value.producer_id, epoch: value.producer_epoch };
+        let topics = value.transaction_partitions.into_iter().flatten();
+        let topics = topics.filter(|topic| !topic.partition_ids.is_empty());
+        let topics = topics.map(|of| (owned(&of.topic), of.partition_ids.into_iter().collect()));
+        Some(Self {
+            previous_id: value.previous_producer_id,
+            next_id: Some(value.next_producer_id).filter(|id| *id >= 0),
+            status: Status::of_number(value.transaction_status)?,
+            partitions: topics.collect(),
+            started: value.transaction_start_timestamp_ms,
+            updated: value.transaction_last_update_timestamp_ms,
+            protocol: Protocol::of_level(value.client_transaction_version),
+            ..Self::new(producer, value.transaction_timeout_ms)
+        })
+    }
+}
+
+/// Copies a string, so that the state does not keep the frame of a request alive.
+pub(super) fn owned(text: &str) -> KafkaString {
+    text.into()
+}

@@ -1,0 +1,372 @@
+//! Each transition and error code of KIP-98, KIP-360 and KIP-890.
+
+use kafka_coordinator::Producer;
+use kafka_coordinator::transactions::Protocol::{V1, V2};
+use kafka_coordinator::transactions::{Marker, OFFSETS_TOPIC, TransactionConfig};
+use kafka_wire::ErrorCode as E;
+use kafka_wire::messages::add_partitions_to_txn::AddPartitionsToTxnTransaction;
+use kafka_wire::messages::*;
+
+use super::support::{Coordinator, ID, START, TIMEOUT_MS, TOPIC, add, bumped, end, init, topics};
+
+#[test]
+fn idempotent_producers_get_new_ids_without_a_record() {
+    let mut c = Coordinator::new();
+    let request = InitProducerIdRequest { transactional_id: None, ..init("", None) };
+    *c.inner.producer_ids() = 7..9;
+    let mut ask = || {
+        let response: InitProducerIdResponse = c.ask(5, request.clone());
+        (response.error_code, response.producer_id, response.producer_epoch)
+    };
+    assert_eq!(
+        [ask(), ask(), ask()],
+        [(E::NONE, 7, 0), (E::NONE, 8, 0), (E::COORDINATOR_LOAD_IN_PROGRESS, -1, -1)]
+    );
+    assert_eq!(c.log, []);
+}
+
+#[test]
+fn invalid_init_requests_change_nothing() {
+    let mut c = Coordinator::new();
+    let mut code = |change: fn(&mut InitProducerIdRequest)| {
+        let mut request = init(ID, None);
+        change(&mut request);
+        c.ask::<InitProducerIdResponse>(6, request).error_code
+    };
+    assert_eq!(code(|r| r.transactional_id = Some("".into())), E::INVALID_REQUEST);
+    assert_eq!(code(|r| r.transactional_id = Some("x".repeat(40_000).into())), E::INVALID_REQUEST);
+    assert_eq!(code(|r| r.producer_id = 3), E::INVALID_REQUEST);
+    assert_eq!(code(|r| r.producer_epoch = 3), E::INVALID_REQUEST);
+    assert_eq!(code(|r| r.transaction_timeout_ms = 0), E::INVALID_TRANSACTION_TIMEOUT);
+    assert_eq!(code(|r| r.transaction_timeout_ms = 900_001), E::INVALID_TRANSACTION_TIMEOUT);
+    assert_eq!(code(|r| r.enable2_pc = true), E::TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
+    assert_eq!(code(|r| r.keep_prepared_txn = true), E::UNSUPPORTED_VERSION);
+    assert_eq!(c.log, []);
+}
+
+#[test]
+fn a_producer_bumps_its_epoch_and_may_retry() {
+    let mut c = Coordinator::new();
+    let first = c.init(ID, None).unwrap();
+    assert_eq!(c.init(ID, Some(first)), Ok(bumped(first, 1)));
+    assert_eq!(c.init(ID, Some(first)), Ok(bumped(first, 1)));
+    assert_eq!(c.init(ID, Some(bumped(first, 2))), Err(E::PRODUCER_FENCED));
+    assert_eq!(c.init(ID, Some(Producer { id: 99, epoch: 1 })), Err(E::PRODUCER_FENCED));
+    // After a new producer, the one before cannot come back.
+    assert_eq!(c.init(ID, None), Ok(bumped(first, 2)));
+    assert_eq!(c.init(ID, Some(bumped(first, 1))), Err(E::PRODUCER_FENCED));
+}
+
+#[test]
+fn a_new_producer_aborts_the_open_transaction() {
+    for protocol in [V1, V2] {
+        let mut c = Coordinator::with(|config| config.protocol = protocol);
+        let old = c.init(ID, None).unwrap();
+        c.add(ID, old, &[0]);
+        assert_eq!(c.init(ID, None), Err(E::CONCURRENT_TRANSACTIONS));
+        assert_eq!(c.init(ID, None), Err(E::CONCURRENT_TRANSACTIONS));
+        let abort = Marker {
+            producer_id: old.id,
+            producer_epoch: 1,
+            committed: false,
+            coordinator_epoch: 0,
+            protocol,
+        };
+        assert_eq!(c.write_markers(), [abort]);
+        assert_eq!(c.init(ID, None), Ok(bumped(old, 2)));
+        assert_eq!(c.add(ID, old, &[0]), [E::PRODUCER_FENCED]);
+        assert_eq!(c.end(ID, old, true, protocol), Err(E::PRODUCER_FENCED));
+        assert_eq!(c.verify(ID, old, 0, protocol), Err(E::INVALID_PRODUCER_EPOCH));
+    }
+}
+
+#[test]
+fn old_versions_get_invalid_producer_epoch() {
+    let (mut c, producer) = Coordinator::ongoing();
+    let stale = bumped(producer, 5);
+    let offsets = AddOffsetsToTxnRequest {
+        transactional_id: ID.into(),
+        producer_id: stale.id,
+        producer_epoch: stale.epoch,
+        ..Default::default()
+    };
+    for (version, code) in [(1, E::INVALID_PRODUCER_EPOCH), (2, E::PRODUCER_FENCED)] {
+        assert_eq!(c.ask::<EndTxnResponse>(version, end(ID, stale, true)).error_code, code);
+        assert_eq!(c.ask::<AddOffsetsToTxnResponse>(version, offsets.clone()).error_code, code);
+        let added: AddPartitionsToTxnResponse = c.ask(version, add(ID, stale, &[0]));
+        assert_eq!(
+            added.results_by_topic_v3_and_below[0].results_by_partition[0].partition_error_code,
+            code
+        );
+        let request = init(ID, Some(Producer { id: 99, epoch: 0 }));
+        assert_eq!(c.ask::<InitProducerIdResponse>(version + 2, request).error_code, code);
+    }
+}
+
+#[test]
+fn partitions_are_added_all_or_not_at_all() {
+    let mut c = Coordinator::new();
+    let producer = c.init(ID, None).unwrap();
+    assert_eq!(
+        c.add(ID, producer, &[0, 9]),
+        [E::OPERATION_NOT_ATTEMPTED, E::UNKNOWN_TOPIC_OR_PARTITION]
+    );
+    assert_eq!(c.add("", producer, &[0]), [E::INVALID_REQUEST]);
+    assert_eq!(c.add("other", producer, &[0]), [E::INVALID_PRODUCER_ID_MAPPING]);
+    assert_eq!(c.add(ID, Producer { id: 99, ..producer }, &[0]), [E::INVALID_PRODUCER_ID_MAPPING]);
+    assert_eq!(c.status(), "Empty");
+
+    c.advance(5);
+    c.add(ID, producer, &[1]);
+    c.advance(5);
+    assert_eq!(c.add(ID, producer, &[0, 1]), [E::NONE; 2]);
+    let records = c.log.len();
+    assert_eq!(c.add(ID, producer, &[0]), [E::NONE]);
+    assert_eq!(c.log.len(), records);
+    let state = c.describe(ID);
+    assert_eq!(
+        (state.transaction_state.as_str(), state.transaction_start_time_ms),
+        ("Ongoing", START + 5)
+    );
+    assert_eq!(state.topics[0].partitions, [0, 1]);
+}
+
+#[test]
+fn offsets_add_the_partition_of_their_group() {
+    let (mut c, producer) = Coordinator::ongoing();
+    let request = AddOffsetsToTxnRequest {
+        transactional_id: ID.into(),
+        producer_id: producer.id,
+        group_id: "test-group".into(),
+        ..Default::default()
+    };
+    assert_eq!(c.ask::<AddOffsetsToTxnResponse>(4, request).error_code, E::NONE);
+    c.end(ID, producer, true, V1).unwrap();
+    assert_eq!(c.markers[0].partitions, [(OFFSETS_TOPIC.into(), 12), (TOPIC.into(), 0)]);
+}
+
+#[test]
+fn a_write_is_verified_in_v1_and_adds_its_partition_in_v2() {
+    let (mut c, producer) = Coordinator::ongoing();
+    assert_eq!(c.verify(ID, producer, 0, V1), Ok(()));
+    assert_eq!(c.verify(ID, producer, 1, V1), Err(E::TRANSACTION_ABORTABLE));
+    assert_eq!(c.verify("other", producer, 1, V2), Err(E::INVALID_PRODUCER_ID_MAPPING));
+    assert_eq!(c.verify(ID, producer, 1, V2), Ok(()));
+    assert_eq!(c.verify(ID, producer, 1, V1), Ok(()));
+    c.end(ID, producer, true, V1).unwrap();
+    assert_eq!(c.verify(ID, producer, 0, V1), Err(E::CONCURRENT_TRANSACTIONS));
+    c.write_markers();
+    assert_eq!(c.verify(ID, producer, 0, V1), Err(E::TRANSACTION_ABORTABLE));
+}
+
+#[test]
+fn brokers_verify_and_add_in_one_request() {
+    let (mut c, producer) = Coordinator::ongoing();
+    let transaction = |verify_only, partitions: &[i32]| AddPartitionsToTxnTransaction {
+        transactional_id: ID.into(),
+        producer_id: producer.id,
+        verify_only,
+        topics: topics(partitions),
+        ..Default::default()
+    };
+    let transactions =
+        vec![transaction(true, &[0, 1]), transaction(false, &[1]), transaction(true, &[1])];
+    let response: AddPartitionsToTxnResponse =
+        c.ask(5, AddPartitionsToTxnRequest { transactions, ..Default::default() });
+    let results = response
+        .results_by_transaction
+        .iter()
+        .flat_map(|t| &t.topic_results[0].results_by_partition);
+    let codes: Vec<_> = results.map(|result| result.partition_error_code).collect();
+    assert_eq!(codes, [E::NONE, E::TRANSACTION_ABORTABLE, E::NONE, E::NONE]);
+}
+
+#[test]
+fn an_end_may_be_repeated_but_not_contradicted() {
+    for (protocol, bump) in [(V1, 0), (V2, 1)] {
+        for (commit, word) in [(true, "Commit"), (false, "Abort")] {
+            let (mut c, producer) = Coordinator::ongoing();
+            let next = bumped(producer, bump);
+            assert_eq!(c.end(ID, producer, commit, protocol), Ok(next));
+            assert_eq!(c.status(), format!("Prepare{word}"));
+            assert_eq!(c.end(ID, producer, commit, protocol), Err(E::CONCURRENT_TRANSACTIONS));
+            assert_eq!(c.end(ID, producer, !commit, protocol), Err(E::INVALID_TXN_STATE));
+            assert_eq!(c.add(ID, next, &[0]), [E::CONCURRENT_TRANSACTIONS]);
+
+            let written = c.write_markers();
+            assert_eq!((written[0].committed, written[0].producer_epoch), (commit, next.epoch));
+            assert_eq!(c.status(), format!("Complete{word}"));
+            assert_eq!(c.end(ID, producer, commit, protocol), Ok(next));
+            assert_eq!(c.end(ID, producer, !commit, protocol), Err(E::INVALID_TXN_STATE));
+            assert_eq!(c.write_markers(), []);
+            assert_eq!(c.add(ID, next, &[1]), [E::NONE]);
+            assert_eq!(c.describe(ID).topics[0].partitions, [1]);
+        }
+    }
+}
+
+#[test]
+fn only_the_owner_ends_a_transaction() {
+    for protocol in [V1, V2] {
+        let (mut c, producer) = Coordinator::ongoing();
+        let stranger = Producer { id: 99, ..producer };
+        assert_eq!(c.end("", producer, true, protocol), Err(E::INVALID_REQUEST));
+        assert_eq!(c.end("other", producer, true, protocol), Err(E::INVALID_PRODUCER_ID_MAPPING));
+        assert_eq!(c.end(ID, stranger, true, protocol), Err(E::INVALID_PRODUCER_ID_MAPPING));
+        for by in [-1, 1] {
+            assert_eq!(c.end(ID, bumped(producer, by), true, protocol), Err(E::PRODUCER_FENCED));
+        }
+        assert_eq!(c.status(), "Ongoing");
+    }
+}
+
+#[test]
+fn only_v2_aborts_without_a_transaction() {
+    let mut c = Coordinator::new();
+    let mut producer = c.init(ID, None).unwrap();
+    assert_eq!(c.end(ID, producer, false, V1), Err(E::INVALID_TXN_STATE));
+    // First from `Empty`, then from `CompleteAbort`.
+    for _ in 0..2 {
+        assert_eq!(c.end(ID, producer, true, V2), Err(E::INVALID_TXN_STATE));
+        assert_eq!(c.end(ID, producer, false, V2), Ok(bumped(producer, 1)));
+        assert_eq!((c.status().as_str(), c.markers.len()), ("CompleteAbort", 0));
+        producer = bumped(producer, 1);
+    }
+}
+
+#[test]
+fn a_transaction_times_out_from_its_first_partition() {
+    for (protocol, goes_on) in [(V1, false), (V2, true)] {
+        let mut c = Coordinator::with(|config| config.protocol = protocol);
+        let producer = c.init(ID, None).unwrap();
+        c.add(ID, producer, &[0]);
+        c.advance(TIMEOUT_MS);
+        c.add(ID, producer, &[1]);
+        assert_eq!((c.status().as_str(), c.inner.deadline()), ("Ongoing", Some(c.now + 1)));
+        c.advance(1);
+        assert!(!c.write_markers()[0].committed);
+        assert_eq!(c.add(ID, producer, &[0]), [E::PRODUCER_FENCED]);
+        assert_eq!(c.init(ID, Some(producer)).ok(), goes_on.then(|| bumped(producer, 1)));
+    }
+}
+
+#[test]
+fn an_unused_id_expires_with_a_tombstone() {
+    let mut c = Coordinator::with(|config| config.id_expiration_ms = 1000);
+    let old = c.init(ID, None).unwrap();
+    c.advance(999);
+    assert_eq!(c.status(), "Empty");
+    c.advance(1);
+    assert_eq!((&c.log[1].key, &c.log[1].value), (&c.log[0].key, &None));
+    c.restart();
+    assert_eq!(c.describe(ID).error_code, E::TRANSACTIONAL_ID_NOT_FOUND);
+    assert_eq!(c.inner.deadline(), None);
+    assert_ne!(c.init(ID, Some(old)).unwrap().id, old.id);
+}
+
+/// A coordinator whose producer has the last epoch.
+fn at_last_epoch() -> (Coordinator, Producer) {
+    let mut c = Coordinator::new();
+    let producer = Producer { epoch: i16::MAX - 1, ..c.init(ID, None).unwrap() };
+    // The epoch follows the value's version and the producer id.
+    let mut value = c.log[0].value.as_ref().unwrap().to_vec();
+    value[10..12].copy_from_slice(&producer.epoch.to_be_bytes());
+    c.log[0].value = Some(value.into());
+    c.restart();
+    (c, producer)
+}
+
+#[test]
+fn init_gives_a_new_id_when_the_epochs_run_out() {
+    let (mut c, old) = at_last_epoch();
+    let new = Producer { id: 1000, epoch: 0 };
+    assert_eq!(c.init(ID, Some(old)), Ok(new));
+    assert_eq!(c.init(ID, Some(old)), Ok(new));
+}
+
+#[test]
+fn an_end_gives_a_new_id_when_the_epochs_run_out() {
+    let (mut c, old) = at_last_epoch();
+    let new = Producer { id: 1000, epoch: 0 };
+    c.verify(ID, old, 0, V2).unwrap();
+    assert_eq!(c.end(ID, old, true, V2), Ok(new));
+    assert_eq!(c.verify(ID, new, 0, V2), Err(E::CONCURRENT_TRANSACTIONS));
+    c.restart();
+    let marker = c.write_markers()[0];
+    assert_eq!((marker.producer_id, marker.producer_epoch), (old.id, i16::MAX));
+    assert_eq!(c.end(ID, old, true, V2), Ok(new));
+    assert_eq!(c.verify(ID, new, 0, V2), Ok(()));
+}
+
+#[test]
+fn a_timeout_at_the_last_epoch_waits_for_a_producer_id() {
+    let (mut c, old) = at_last_epoch();
+    c.add(ID, old, &[0]);
+    *c.inner.producer_ids() = 0..0;
+    c.advance(TIMEOUT_MS + 1);
+    assert_eq!(c.status(), "Ongoing");
+    *c.inner.producer_ids() = 50..60;
+    c.advance(1000);
+    c.write_markers();
+    assert_eq!(c.init(ID, Some(old)), Ok(Producer { id: 50, epoch: 0 }));
+}
+
+#[test]
+fn lists_are_filtered() {
+    let (mut c, producer) = Coordinator::ongoing();
+    c.advance(100);
+    let second = c.init("second", None).unwrap();
+    c.add("second", second, &[0]);
+    c.init("third", None).unwrap();
+    let mut list = |change: &dyn Fn(&mut ListTransactionsRequest)| {
+        let mut request = ListTransactionsRequest::default();
+        change(&mut request);
+        let response: ListTransactionsResponse = c.ask(2, request);
+        let ids = response.transaction_states.iter().map(|state| state.transactional_id.as_str());
+        let unknown = response.unknown_state_filters.iter().map(|name| name.as_str());
+        (response.error_code, ids.chain(unknown).collect::<Vec<_>>().join(" "))
+    };
+    assert_eq!(list(&|_| {}).1, "copy second third");
+    assert_eq!(
+        list(&|r| r.state_filters = vec!["Empty".into(), "Dead".into(), "Odd".into()]).1,
+        "third Odd"
+    );
+    assert_eq!(list(&|r| r.producer_id_filters = vec![producer.id]).1, "copy");
+    assert_eq!(
+        list(&|r| (r.state_filters, r.duration_filter) = (vec!["Ongoing".into()], 50)).1,
+        "copy"
+    );
+    if cfg!(feature = "regex") {
+        assert_eq!(
+            list(&|r| r.transactional_id_pattern = Some("cop|.*d".into())).1,
+            "second third"
+        );
+        assert_eq!(
+            list(&|r| r.transactional_id_pattern = Some("(".into())).0,
+            E::INVALID_REGULAR_EXPRESSION
+        );
+    }
+}
+
+#[test]
+fn memory_is_bounded_and_returned() {
+    let mut c = Coordinator::with(|config| config.max_bytes = 1100);
+    let producer = c.init(ID, None).unwrap();
+    let second = c.init("second", None).unwrap();
+    assert_eq!(c.init("third", None), Err(E::POLICY_VIOLATION));
+    assert_eq!(c.add(ID, producer, &[0]), [E::NONE]);
+    assert_eq!(c.add("second", second, &[0]), [E::POLICY_VIOLATION]);
+    c.end(ID, producer, true, V1).unwrap();
+    c.write_markers();
+    assert_eq!(c.add("second", second, &[0]), [E::NONE]);
+}
+
+#[test]
+fn settings_have_the_names_of_kafka() {
+    let mut config = TransactionConfig::default();
+    assert_eq!(config.set("transaction.max.timeout.ms", "5"), Ok(true));
+    assert_eq!(config.set("transaction.version", "1"), Ok(true));
+    assert_eq!(config.set("num.partitions", "1"), Ok(false));
+    assert!(config.set("transactional.id.expiration.ms", "0").is_err());
+    assert_eq!((config.max_timeout_ms, config.protocol), (5, V1));
+}

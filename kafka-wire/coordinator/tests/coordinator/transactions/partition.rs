@@ -1,0 +1,147 @@
+//! The checks of a partition, its last stable offset and its aborted transactions.
+
+use kafka_coordinator::Producer;
+use kafka_coordinator::transactions::Protocol::{V1, V2};
+use kafka_coordinator::transactions::{Marker, PartitionProducers, Protocol};
+use kafka_wire::ErrorCode as E;
+use kafka_wire::records::Sequence::{self, Next, Repeated};
+
+use super::support::{START, batch, bumped};
+
+const A: Producer = Producer { id: 1, epoch: 3 };
+const B: Producer = Producer { id: 2, epoch: 0 };
+
+struct Partition {
+    producers: PartitionProducers,
+    end: i64,
+}
+
+impl Partition {
+    fn new(limit: usize) -> Self {
+        Self { producers: PartitionProducers::new(limit), end: 0 }
+    }
+
+    /// With a protocol, the batch is transactional and the coordinator agrees to it.
+    fn send(
+        &mut self,
+        by: Producer,
+        sequence: i32,
+        protocol: Option<Protocol>,
+    ) -> Result<Sequence, E> {
+        let batch = batch(by, sequence, protocol.is_some());
+        let verification = self.producers.verification(&batch, protocol.unwrap_or(V1))?;
+        let appended = self.producers.append(&batch, self.end, verification)?;
+        self.end += i64::from(appended == Next);
+        Ok(appended)
+    }
+
+    fn mark(&mut self, marker: Marker) -> Result<(), E> {
+        self.producers.append_marker(&marker, self.end, START)?;
+        self.end += 1;
+        Ok(())
+    }
+
+    fn aborted(&self, from: i64, to: i64) -> Vec<(i64, i64)> {
+        let aborted = self.producers.aborted(from..to);
+        aborted.iter().map(|aborted| (aborted.producer_id, aborted.first_offset)).collect()
+    }
+}
+
+fn marker(of: Producer, committed: bool) -> Marker {
+    Marker {
+        producer_id: of.id,
+        producer_epoch: of.epoch,
+        committed,
+        coordinator_epoch: 5,
+        protocol: V1,
+    }
+}
+
+#[test]
+fn sequences_count_up_and_the_last_five_may_be_repeated() {
+    let mut p = Partition::new(10);
+    for sequence in [i32::MAX, 0, 1, 2, 3, 4] {
+        assert_eq!(p.send(A, sequence, None), Ok(Next));
+    }
+    p.producers.set_log_start(6);
+    assert_eq!(p.send(A, 0, None), Ok(Repeated { base_offset: 1 }));
+    assert_eq!(p.send(A, i32::MAX, None), Err(E::OUT_OF_ORDER_SEQUENCE_NUMBER));
+    assert_eq!(p.send(A, 6, None), Err(E::OUT_OF_ORDER_SEQUENCE_NUMBER));
+    assert_eq!(p.send(bumped(A, 1), 5, None), Err(E::OUT_OF_ORDER_SEQUENCE_NUMBER));
+    assert_eq!(p.send(bumped(A, 1), 0, None), Ok(Next));
+    assert_eq!(p.send(A, 5, None), Err(E::INVALID_PRODUCER_EPOCH));
+}
+
+#[test]
+fn a_transaction_opens_only_with_a_verification_that_no_marker_has_overtaken() {
+    let mut p = Partition::new(10);
+    let late = batch(A, 0, true);
+    assert_eq!(p.producers.append(&late, 0, None), Err(E::INVALID_TXN_STATE));
+    let of_other = p.producers.verification(&batch(B, 0, true), V1).unwrap();
+    assert_eq!(p.producers.append(&late, 0, of_other), Err(E::INVALID_TXN_STATE));
+    let verification = p.producers.verification(&late, V1).unwrap();
+    p.mark(marker(A, false)).unwrap();
+    assert_eq!(p.producers.append(&late, 1, verification), Err(E::INVALID_TXN_STATE));
+
+    assert_eq!(p.send(A, 0, Some(V1)), Ok(Next));
+    assert_eq!(p.producers.verification(&batch(A, 1, true), V1), Ok(None));
+    assert_eq!(p.send(A, 1, None), Err(E::INVALID_TXN_STATE));
+    assert_eq!(p.send(B, 7, Some(V2)), Err(E::OUT_OF_ORDER_SEQUENCE_NUMBER));
+}
+
+#[test]
+fn markers_fence_producers_and_coordinators() {
+    let mut p = Partition::new(10);
+    let next = bumped(A, 1);
+    let commit = Marker { protocol: V2, ..marker(next, true) };
+    p.send(A, 0, Some(V2)).unwrap();
+    p.mark(commit).unwrap();
+    assert_eq!(p.mark(commit), Ok(()));
+    assert_eq!(p.send(A, 1, Some(V2)), Err(E::INVALID_PRODUCER_EPOCH));
+    assert_eq!(p.mark(marker(A, true)), Err(E::INVALID_PRODUCER_EPOCH));
+    assert_eq!(
+        p.mark(Marker { coordinator_epoch: 4, ..commit }),
+        Err(E::TRANSACTION_COORDINATOR_FENCED)
+    );
+    p.send(next, 0, Some(V2)).unwrap();
+    assert_eq!(p.mark(commit), Err(E::INVALID_PRODUCER_EPOCH));
+
+    let state = &p.producers.describe()[0];
+    assert_eq!((state.producer_epoch, state.last_sequence, state.last_timestamp), (4, 0, START));
+    assert_eq!((state.coordinator_epoch, state.current_txn_start_offset), (5, 3));
+}
+
+#[test]
+fn a_transaction_is_stable_when_its_marker_is_replicated() {
+    let mut p = Partition::new(10);
+    p.send(A, 0, Some(V1)).unwrap();
+    p.send(B, 0, Some(V1)).unwrap();
+    p.mark(marker(A, true)).unwrap();
+    p.mark(marker(B, false)).unwrap();
+    p.send(A, 1, Some(V1)).unwrap();
+    p.send(A, 2, Some(V1)).unwrap();
+    assert_eq!(
+        [0, 1, 2, 3, 4, 5, 6].map(|end| p.producers.last_stable_offset(end)),
+        [0, 0, 0, 1, 4, 4, 4]
+    );
+    assert_eq!([p.aborted(0, 1), p.aborted(4, 6)], [[], []]);
+    assert_eq!([p.aborted(0, 2), p.aborted(3, 4)], [[(B.id, 1)], [(B.id, 1)]]);
+    p.producers.set_log_start(5);
+    assert_eq!((p.producers.last_stable_offset(6), p.aborted(0, 6)), (5, vec![]));
+}
+
+#[test]
+fn only_producers_without_a_transaction_are_forgotten() {
+    let mut p = Partition::new(2);
+    p.send(A, 0, Some(V1)).unwrap();
+    for id in 10..15 {
+        p.send(Producer { id, epoch: 0 }, 0, None).unwrap();
+    }
+    let ids = |p: &Partition| {
+        p.producers.describe().iter().map(|state| state.producer_id).collect::<Vec<_>>()
+    };
+    p.producers.expire(START - 1);
+    assert_eq!(ids(&p), [A.id, 13, 14]);
+    p.producers.expire(START);
+    assert_eq!(ids(&p), [A.id]);
+}

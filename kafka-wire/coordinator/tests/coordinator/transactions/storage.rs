@@ -1,0 +1,136 @@
+//! What waits for a write, what a failed write does, and what a restart keeps.
+
+use bytes::Bytes;
+use kafka_coordinator::transactions::Protocol::{V1, V2};
+use kafka_coordinator::transactions::{Output, TransactionResponse};
+use kafka_coordinator::{Mark, Producer, Record};
+use kafka_wire::ErrorCode as E;
+use kafka_wire::messages::TransactionLogValue;
+use kafka_wire::records::{Batches, Decompressor};
+
+use super::support::{Coordinator, ID, TIMEOUT_MS, end};
+
+/// Commits, and returns the write of the decision without storing it.
+fn commit(c: &mut Coordinator, producer: Producer) -> Mark {
+    c.inner.handle(c.now, (), 5, end(ID, producer, true).into(), |_, _| true);
+    let Some(Output::Store { mark, .. }) = c.inner.poll() else { panic!("no write") };
+    assert!(c.inner.poll().is_none());
+    mark
+}
+
+#[test]
+fn markers_and_answer_wait_for_the_decision_to_be_stored() {
+    let (mut c, producer) = Coordinator::ongoing();
+    let mark = commit(&mut c, producer);
+    c.inner.stored(mark);
+    assert!(matches!(c.inner.poll(), Some(Output::WriteMarkers(_))));
+    assert!(matches!(c.inner.poll(), Some(Output::Answer { .. })));
+}
+
+#[test]
+fn after_a_failed_write_a_new_coordinator_takes_over() {
+    let (mut c, producer) = Coordinator::ongoing();
+    commit(&mut c, producer);
+    c.inner.resign();
+    let Some(Output::Answer { response: TransactionResponse::EndTxn(response), .. }) = c.drain()
+    else {
+        panic!("no answer")
+    };
+    assert_eq!((response.error_code, c.markers.len()), (E::NOT_COORDINATOR, 0));
+    assert_eq!(c.init("other", None), Err(E::NOT_COORDINATOR));
+    assert_eq!(c.add(ID, producer, &[1]), [E::NOT_COORDINATOR]);
+    assert_eq!(c.verify(ID, producer, 0, V1), Err(E::NOT_COORDINATOR));
+    assert_eq!(c.describe(ID).error_code, E::NOT_COORDINATOR);
+    assert_eq!((c.log.len(), c.inner.deadline()), (2, None));
+    c.restart();
+    assert_eq!(c.status(), "Ongoing");
+}
+
+#[test]
+fn markers_are_reported_in_parts_and_only_for_their_transaction() {
+    let (mut c, producer) = Coordinator::ongoing();
+    c.add(ID, producer, &[1]);
+    c.end(ID, producer, true, V1).unwrap();
+    let mut part = c.markers[0].clone();
+    part.partitions.truncate(1);
+    c.inner.markers_written(c.now, &part);
+    assert_eq!(c.describe(ID).topics[0].partitions, [1]);
+    c.write_markers();
+
+    c.add(ID, producer, &[0]);
+    c.end(ID, producer, true, V1).unwrap();
+    c.inner.markers_written(c.now, &part);
+    assert_eq!(c.status(), "PrepareCommit");
+}
+
+#[test]
+fn a_restart_keeps_the_timeout_and_finishes_the_markers() {
+    let (mut c, _) = Coordinator::ongoing();
+    c.advance(TIMEOUT_MS);
+    c.restart();
+    c.advance(1);
+    assert_eq!(c.status(), "PrepareAbort");
+    c.restart();
+    let marker = c.write_markers()[0];
+    assert_eq!((marker.committed, marker.coordinator_epoch, marker.protocol), (false, 2, V2));
+    assert_eq!(c.status(), "CompleteAbort");
+}
+
+#[test]
+fn damaged_records_are_errors_and_unknown_ones_are_skipped() {
+    let (mut c, _) = Coordinator::ongoing();
+    let good = c.log[1].clone();
+    let mut value = good.value.as_ref().unwrap().to_vec();
+    let cut = Record { value: Some(value[..9].to_vec().into()), ..good.clone() };
+    assert!(c.inner.replay(&cut).is_err());
+    value[16] = 6;
+    let error = c.inner.replay(&Record { value: Some(value.into()), ..good }).unwrap_err();
+    assert_eq!(error.to_string(), "expected a transaction status from 0 to 5, found 6");
+    c.inner.replay(&Record { key: Bytes::from_static(&[0, 9]), value: None }).unwrap();
+    assert_eq!(c.status(), "Ongoing");
+}
+
+/// The file is the `__transaction_state` of a Kafka 4.4.0 broker after two scripts of the
+/// interoperability check `transactions`.
+#[test]
+fn it_loads_each_state_that_kafka_stored() {
+    let log = Bytes::from_static(include_bytes!("transaction_state.log"));
+    let mut c = Coordinator::new();
+    let mut seen = [false; 6];
+    for batch in Batches::new(&log) {
+        for record in &batch.unwrap().records(&mut Decompressor::default()).unwrap() {
+            let record = record.unwrap();
+            let key = Bytes::copy_from_slice(record.key.unwrap());
+            c.log.push(Record { key, value: record.value.map(Bytes::copy_from_slice) });
+        }
+        let last = c.log.last().unwrap().split().unwrap();
+        let id = String::from_utf8(last.key.body[2..].to_vec()).unwrap();
+        let stored: TransactionLogValue = last.decode_value().unwrap().unwrap();
+        let (status, records) = (usize::try_from(stored.transaction_status).unwrap(), c.log.len());
+        seen[status] = true;
+        c.now = 0;
+        c.restart();
+        let state = c.describe(&id);
+        let partitions = stored.transaction_partitions.unwrap_or_default();
+        // An end without partitions needs no markers, so the restart completes it.
+        let status =
+            if partitions.is_empty() && matches!(status, 2 | 3) { status + 2 } else { status };
+        let names = [
+            "Empty",
+            "Ongoing",
+            "PrepareCommit",
+            "PrepareAbort",
+            "CompleteCommit",
+            "CompleteAbort",
+        ];
+        assert_eq!(state.transaction_state, names[status]);
+        assert_eq!(
+            (state.producer_id, state.producer_epoch),
+            (stored.producer_id, stored.producer_epoch)
+        );
+        assert_eq!(state.transaction_start_time_ms, stored.transaction_start_timestamp_ms);
+        assert_eq!(state.topics.len(), partitions.len());
+        c.log.truncate(records);
+    }
+    assert_eq!(seen, [true; 6]);
+}
