@@ -1,8 +1,8 @@
 //! The client's side of a connection: typed requests and their responses.
 //!
 //! [`Client`] is sans-I/O. It puts requests into a [`SendBuffer`], in the newest version that the
-//! server supports too, and takes the frames that come back. With the feature `tokio`,
-//! `kafka_wire::tokio::Client` does both over a stream.
+//! server supports too, and takes the frames that come back. `kafka_wire::blocking::Client`
+//! does both over a stream, and so does `kafka_wire::tokio::Client` with the feature `tokio`.
 
 use bytes::Bytes;
 
@@ -13,7 +13,7 @@ use crate::codec::{Codec, KafkaString};
 use crate::error::EncodeError;
 use crate::frame::{ResponseFrame, SendBuffer};
 use crate::header::RequestHeader;
-use crate::message::Request;
+use crate::message::{KafkaMessage, Request};
 use crate::options::DecodeOptions;
 use crate::pairing::{Paired, Pairing, RequestInfo};
 use crate::supported_versions::SupportedVersions;
@@ -23,6 +23,8 @@ use crate::version::{ApiVersion, VersionRange};
 mod api_versions;
 mod call;
 mod error;
+mod scan;
+mod topics;
 
 pub use call::Call;
 pub use error::ClientError;
@@ -120,6 +122,9 @@ impl Client {
     /// Enqueues a request, in the newest version that the server supports and that the request and
     /// its response have.
     ///
+    /// The newest versions of Produce, Fetch and other APIs have topic ids in place of names
+    /// (KIP-516). A request with names and without ids gets the newest version that has names.
+    ///
     /// # Errors
     /// If there is no such version, if a value cannot be encoded in it, or if the request is a
     /// Produce with `acks = 0`: that one has no response and goes through
@@ -129,7 +134,7 @@ impl Client {
         request: &M,
         out: &mut SendBuffer,
     ) -> Result<Call<M>, ClientError> {
-        self.enqueue_at(request, self.version_of::<M>()?, out)
+        self.enqueue_from(request, 0, out)
     }
 
     /// Same as [`enqueue`](Self::enqueue), in version `least` or newer, for a request with a value
@@ -166,29 +171,25 @@ impl Client {
         least: ApiVersion,
         out: &mut SendBuffer,
     ) -> Result<Call<M>, ClientError> {
-        self.enqueue_at(request, self.version_from::<M>(least)?, out)
+        self.put_call(request, self.version_for(request, least)?, out)
     }
 
     /// Same as [`enqueue`](Self::enqueue), in a version that you choose.
     ///
     /// # Errors
-    /// If `M` does not have `version`, if a value cannot be encoded in it, if the request has no
-    /// response, or if it is an Envelope with a malformed header inside. The buffer is then
-    /// unchanged.
+    /// If `M` does not have `version`, if a value cannot be encoded in it, if it would leave a
+    /// topic without its name or id, if the request has no response, or if it is an Envelope with a
+    /// malformed header inside. The buffer is then unchanged.
     pub fn enqueue_at<'de, M: Request + Codec<'de>>(
         &mut self,
         request: &M,
         version: ApiVersion,
         out: &mut SendBuffer,
     ) -> Result<Call<M>, ClientError> {
-        // Encoded here only to read the request inside; other messages are encoded once, below.
-        let enveloped = match M::API_KEY {
-            ApiKey::ENVELOPE => self.pairing.enveloped(M::API_KEY, &request.to_bytes(version)?)?,
-            _ => None,
-        };
-        let correlation_id = self.put_frame(request, version, true, out)?;
-        self.pairing.expect(RequestInfo::new(M::API_KEY, version, correlation_id), enveloped, ());
-        Ok(Call::new(correlation_id, version))
+        if topics::are_lost(request, version) {
+            return Err(ClientError::TopicsLost { api_key: M::API_KEY, version });
+        }
+        self.put_call(request, version, out)
     }
 
     /// Enqueues a request without a response: Produce with `acks = 0`.
@@ -200,7 +201,7 @@ impl Client {
         request: &M,
         out: &mut SendBuffer,
     ) -> Result<(), ClientError> {
-        let version = self.version_of::<M>()?;
+        let version = self.version_for(request, 0)?;
         self.put_frame(request, version, false, out)?;
         Ok(())
     }
@@ -225,16 +226,39 @@ impl Client {
         Ok(self.pairing.response(frame)?)
     }
 
-    fn version_of<M: Request>(&self) -> Result<ApiVersion, ClientError> {
-        self.version_from::<M>(0)
+    /// The newest common version from `least` on that keeps the topics of `request`.
+    fn version_for<'de, M: Request + Codec<'de>>(
+        &self,
+        request: &M,
+        least: ApiVersion,
+    ) -> Result<ApiVersion, ClientError> {
+        let (api_key, server) = (M::API_KEY, self.supported.get(M::API_KEY));
+        let client = M::SCHEMA.versions.intersect(VersionRange::new(least, ApiVersion::MAX));
+        let newest = self.supported.newest_from::<M>(least);
+        let version = newest.ok_or(ClientError::NotSupported { api_key, server, client })?;
+        if !topics::are_lost(request, version) {
+            return Ok(version);
+        }
+        let usable = server.intersect(client).intersect(<M::Response>::SCHEMA.versions);
+        topics::last_without_ids::<M>()
+            .filter(|last| usable.contains(*last) && !topics::are_lost(request, *last))
+            .ok_or(ClientError::TopicsLost { api_key, version })
     }
 
-    fn version_from<M: Request>(&self, least: ApiVersion) -> Result<ApiVersion, ClientError> {
-        self.supported.newest_from::<M>(least).ok_or_else(|| ClientError::NotSupported {
-            api_key: M::API_KEY,
-            server: self.supported.get(M::API_KEY),
-            client: M::SCHEMA.versions.intersect(VersionRange::new(least, ApiVersion::MAX)),
-        })
+    fn put_call<'de, M: Request + Codec<'de>>(
+        &mut self,
+        request: &M,
+        version: ApiVersion,
+        out: &mut SendBuffer,
+    ) -> Result<Call<M>, ClientError> {
+        // Encoded here only to read the request inside; other messages are encoded once, below.
+        let enveloped = match M::API_KEY {
+            ApiKey::ENVELOPE => self.pairing.enveloped(M::API_KEY, &request.to_bytes(version)?)?,
+            _ => None,
+        };
+        let correlation_id = self.put_frame(request, version, true, out)?;
+        self.pairing.expect(RequestInfo::new(M::API_KEY, version, correlation_id), enveloped, ());
+        Ok(Call::new(correlation_id, version))
     }
 
     /// Adds the sender's ids to the header. Also returns the identity's state after the request is

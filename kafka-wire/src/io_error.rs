@@ -11,6 +11,11 @@ use crate::requests::{RequestError, RequestErrorKind};
 #[cfg(feature = "messages")]
 use crate::sasl::SaslError;
 
+/// The error of a client whose stream ends while it waits for a response.
+pub(crate) fn closed_by_server() -> io::Error {
+    io::Error::new(ErrorKind::UnexpectedEof, "the server has closed the connection")
+}
+
 /// `UnexpectedEof` if the bytes end inside a value, otherwise `InvalidData`.
 impl From<DecodeError> for io::Error {
     fn from(error: DecodeError) -> Self {
@@ -55,7 +60,7 @@ impl From<ClientError> for io::Error {
     fn from(error: ClientError) -> Self {
         let kind = match error {
             ClientError::Io(error) => return error,
-            ClientError::Encode(_) => ErrorKind::InvalidInput,
+            ClientError::Encode(_) | ClientError::TopicsLost { .. } => ErrorKind::InvalidInput,
             ClientError::NotSupported { .. } => ErrorKind::Unsupported,
             ClientError::Decode(_)
             | ClientError::Pairing(_)

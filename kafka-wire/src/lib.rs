@@ -60,6 +60,8 @@ pub mod __private;
 #[cfg(feature = "any-message")]
 pub mod any_message;
 mod api_key;
+#[cfg(feature = "std")]
+pub mod blocking;
 #[cfg(feature = "records")]
 mod checksum;
 pub mod client;

@@ -190,7 +190,7 @@ pub(crate) fn whole<'de, M: KafkaMessage + Codec<'de>>(
 
 /// A request, with the type of its response.
 #[diagnostic::on_unimplemented(
-    message = "`{Self}` is not a request; derive `KafkaMessage` (in place of `Default`) with `#[kafka(request, …)]`",
+    message = "`{Self}` is not a request; if it is a `Box` of one, pass `&*request`; otherwise derive `KafkaMessage` (in place of `Default`) with `#[kafka(request, …)]`",
     label = "not a request"
 )]
 pub trait Request: KafkaMessage {

@@ -2,11 +2,13 @@
 
 use core::fmt;
 use core::marker::PhantomData;
+use core::time::Duration;
 
 use super::ClientError;
+use super::scan::{Found, scan};
 use crate::codec::Codec;
 use crate::frame::ResponseFrame;
-use crate::message::Request;
+use crate::message::{KafkaMessage, Request};
 use crate::options::DecodeOptions;
 use crate::version::ApiVersion;
 
@@ -39,6 +41,28 @@ impl<M: Request> Call<M> {
     #[must_use]
     pub fn is_answered_by(&self, frame: &ResponseFrame) -> bool {
         frame.header.correlation_id == self.correlation_id && frame.api_key == M::API_KEY
+    }
+
+    /// How long the server asks this client to send nothing, because of a quota (KIP-219): the
+    /// response's `throttle_time_ms`. Zero if `frame` has none, or answers another call.
+    #[must_use]
+    pub fn throttle_time(&self, frame: &ResponseFrame) -> Duration {
+        let schema = <M::Response>::SCHEMA;
+        let mut ms = 0;
+        if self.is_answered_by(frame)
+            && let Some(mut message) = frame.message_bytes(schema)
+        {
+            // If the message is malformed, decoding reports that.
+            let _ = scan(schema, frame.version, &mut message, &mut |_, found| {
+                if let Found::Fixed(field, value) = found
+                    && field.schema_name == "ThrottleTimeMs"
+                {
+                    // A negative time is too large for an `i32` here.
+                    ms = i32::try_from(value).map_or(0, i32::unsigned_abs);
+                }
+            });
+        }
+        Duration::from_millis(ms.into())
     }
 
     /// Decodes the response.

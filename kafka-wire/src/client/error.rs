@@ -6,7 +6,7 @@ use crate::api_key::ApiKey;
 use crate::error::{DecodeError, EncodeError};
 use crate::error_code::ErrorCode;
 use crate::pairing::PairingError;
-use crate::version::VersionRange;
+use crate::version::{ApiVersion, VersionRange};
 
 /// Why a request was not sent, or has no response.
 #[derive(Debug)]
@@ -39,6 +39,13 @@ pub enum ClientError {
     /// The connection failed or ended.
     #[cfg(feature = "std")]
     Io(std::io::Error),
+    /// A topic has only a name and the version has only ids, or the other way round.
+    TopicsLost {
+        /// The API.
+        api_key: ApiKey,
+        /// The version that was chosen, or the newest one that both sides support.
+        version: ApiVersion,
+    },
 }
 
 impl fmt::Display for ClientError {
@@ -63,6 +70,11 @@ impl fmt::Display for ClientError {
             ),
             #[cfg(feature = "std")]
             Self::Io(error) => error.fmt(f),
+            Self::TopicsLost { api_key, version } => write!(
+                f,
+                "a topic would have neither name nor id in version {version} of {api_key}; \
+                 give each topic both"
+            ),
         }
     }
 }

@@ -14,7 +14,6 @@ use crate::error::{DecodeError, DecodeErrorKind, EncodeError};
 use crate::header::ResponseHeader;
 use crate::message::{Response, whole};
 use crate::options::DecodeOptions;
-#[cfg(feature = "gateway")]
 use crate::schema::MessageSchema;
 use crate::version::ApiVersion;
 
@@ -158,12 +157,28 @@ impl ResponseFrame {
             let kind = DecodeErrorKind::UnexpectedApiKey { api_key: self.api_key.0 };
             return Err(reader.error(kind).in_message(M::SCHEMA, self.version));
         }
-        // For an unknown API, the body starts with the rest of the header.
+        self.skip_rest_of_header(M::SCHEMA, reader)?;
+        whole(reader, self.version)
+    }
+
+    /// The encoded message; `None` if the header before it is malformed.
+    pub(crate) fn message_bytes(&self, schema: &MessageSchema) -> Option<&[u8]> {
+        let mut reader = Reader::new(&self.body, &DecodeOptions::new());
+        self.skip_rest_of_header(schema, &mut reader).ok().map(|()| reader.peek())
+    }
+
+    /// For an unknown API, the body starts with the rest of the header.
+    #[inline(always)]
+    fn skip_rest_of_header(
+        &self,
+        schema: &MessageSchema,
+        reader: &mut Reader<'_>,
+    ) -> Result<(), DecodeError> {
         let read = header_version(self.api_key, self.version);
-        if read < M::SCHEMA.response_header_version(self.version) {
+        if read < schema.response_header_version(self.version) {
             reader.skip_tagged_fields()?;
         }
-        whole(reader, self.version)
+        Ok(())
     }
 
     whole_frame!();

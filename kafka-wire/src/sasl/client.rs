@@ -1,5 +1,6 @@
 //! The SASL states of a client's connection.
 
+use alloc::vec::Vec;
 use core::mem;
 
 use bytes::Bytes;
@@ -8,6 +9,7 @@ use super::SaslError;
 use super::mechanism::ClientMechanism;
 use crate::api_key::ApiKey;
 use crate::client::{Call, Client as Requests};
+use crate::codec::KafkaString;
 use crate::frame::{SIZE_LENGTH, SendBuffer};
 use crate::messages::{SaslAuthenticateRequest, SaslHandshakeRequest};
 
@@ -21,6 +23,7 @@ pub struct Client<M> {
     state: State,
     authenticated: bool,
     expires_at_ms: Option<u64>,
+    server_mechanisms: Vec<KafkaString>,
 }
 
 #[derive(Debug)]
@@ -49,7 +52,13 @@ impl<M: ClientMechanism> Client<M> {
     /// Creates the state of a connection that is not authenticated.
     #[must_use]
     pub fn new(mechanism: M) -> Self {
-        Self { mechanism, state: State::Idle, authenticated: false, expires_at_ms: None }
+        Self {
+            mechanism,
+            state: State::Idle,
+            authenticated: false,
+            expires_at_ms: None,
+            server_mechanisms: Vec::new(),
+        }
     }
 
     /// Whether the server has accepted the client, and nothing has failed since.
@@ -64,6 +73,13 @@ impl<M: ClientMechanism> Client<M> {
     #[must_use]
     pub fn expires_at_ms(&self) -> Option<u64> {
         self.expires_at_ms
+    }
+
+    /// The mechanisms that the server listed in its last SaslHandshake response. It lists them also
+    /// when it refuses the client's mechanism.
+    #[must_use]
+    pub fn server_mechanisms(&self) -> &[KafkaString] {
+        &self.server_mechanisms
     }
 
     /// Appends SaslHandshake, for the first authentication or for another one on the same
@@ -158,6 +174,7 @@ impl<M: ClientMechanism> Client<M> {
             State::Handshake(call) => {
                 let raw = call.version() == 0;
                 let response = call.decode(&requests.handle_frame(frame)?)?;
+                self.server_mechanisms = response.mechanisms;
                 if response.error_code.is_error() {
                     let error_code = response.error_code;
                     return Err(SaslError::Refused { error_code, message: None });

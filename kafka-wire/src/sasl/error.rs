@@ -124,3 +124,10 @@ impl From<Rejected> for SaslError {
         Self::Rejected(rejected)
     }
 }
+
+#[cfg(feature = "std")]
+impl From<std::io::Error> for SaslError {
+    fn from(error: std::io::Error) -> Self {
+        Self::Client(error.into())
+    }
+}

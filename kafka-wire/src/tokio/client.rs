@@ -1,15 +1,19 @@
 //! Typed requests over a stream.
 
-use std::io;
+use std::time::Duration;
 
 use ::tokio::io::{AsyncRead, AsyncWrite};
+use ::tokio::time::{Instant, sleep_until};
 
 use super::Connection;
 use crate::client::{Call, Client as Inner, ClientError};
 use crate::codec::{Codec, KafkaString};
 use crate::frame::ResponseFrame;
+use crate::io_error::closed_by_server;
 use crate::message::Request;
 use crate::options::DecodeOptions;
+#[cfg(feature = "messages")]
+use crate::sasl::{self, ClientMechanism, Progress, SaslError};
 use crate::version::ApiVersion;
 
 /// A client of one server: sends a request and waits for its response, one at a time.
@@ -33,6 +37,12 @@ use crate::version::ApiVersion;
 pub struct Client<S> {
     connection: Connection<S>,
     inner: Inner,
+    throttle_time: Duration,
+    waits_when_throttled: bool,
+    /// When the next request may be sent, if the client waits.
+    resume_at: Option<Instant>,
+    #[cfg(feature = "messages")]
+    server_mechanisms: Vec<KafkaString>,
 }
 
 impl<S: AsyncRead + AsyncWrite + Unpin> Client<S> {
@@ -44,7 +54,29 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Client<S> {
     /// Same as [`new`](Self::new), with other limits on responses.
     pub fn with_options(stream: S, client_id: Option<KafkaString>, options: DecodeOptions) -> Self {
         let inner = Inner::new(client_id).with_options(options);
-        Self { connection: Connection::new(stream, options), inner }
+        Self {
+            connection: Connection::new(stream, options),
+            inner,
+            throttle_time: Duration::ZERO,
+            waits_when_throttled: false,
+            resume_at: None,
+            #[cfg(feature = "messages")]
+            server_mechanisms: Vec::new(),
+        }
+    }
+
+    /// Makes each request wait until the last response's [throttle time](Self::throttle_time) has
+    /// passed, as Kafka's clients do. Waiting needs a runtime with timers.
+    #[must_use]
+    pub fn wait_when_throttled(self) -> Self {
+        Self { waits_when_throttled: true, ..self }
+    }
+
+    /// How long the last response asked this client to send nothing, because of a quota (KIP-219).
+    /// The server does not read a request that comes earlier until that time has passed.
+    #[must_use]
+    pub fn throttle_time(&self) -> Duration {
+        self.throttle_time
     }
 
     /// The sans-I/O client. Use it to read or override the negotiated versions.
@@ -65,6 +97,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Client<S> {
     ) -> Result<(), ClientError> {
         let mut version = None;
         loop {
+            self.pause().await;
             let call =
                 self.inner.enqueue_api_versions(request, version, &mut self.connection.out)?;
             let asked = call.version();
@@ -76,7 +109,44 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Client<S> {
         }
     }
 
+    /// Authenticates with a SASL mechanism, such as a `sasl::Login`, and returns the session's
+    /// lifetime if it has one. Call it again before that has passed (KIP-368). If the server's
+    /// versions are unknown, it [negotiates](Self::negotiate) first.
+    ///
+    /// # Errors
+    /// If one side refuses the other, or if the connection fails. Then drop the client, and also if
+    /// you drop this call before it is done.
+    #[cfg(feature = "messages")]
+    pub async fn authenticate(
+        &mut self,
+        mechanism: impl ClientMechanism,
+    ) -> Result<Option<Duration>, SaslError> {
+        if self.inner.supported().iter().len() == 0 {
+            self.negotiate(&Default::default()).await?;
+        }
+        self.skip_responses().await?;
+        self.pause().await;
+        let mut sasl = sasl::Client::new(mechanism);
+        sasl.start(&mut self.inner, &mut self.connection.out)?;
+        loop {
+            let frame = self.connection.exchange().await?.ok_or_else(closed_by_server)?;
+            let progress = sasl.handle_frame(&frame, 0, &mut self.inner, &mut self.connection.out);
+            self.server_mechanisms = sasl.server_mechanisms().to_vec();
+            if progress? == Progress::Authenticated {
+                return Ok(sasl.expires_at_ms().map(Duration::from_millis));
+            }
+        }
+    }
+
+    /// The SASL mechanisms that the server listed when it last accepted or refused one.
+    #[cfg(feature = "messages")]
+    #[must_use]
+    pub fn server_mechanisms(&self) -> &[KafkaString] {
+        &self.server_mechanisms
+    }
+
     /// Sends a request in the newest version that both sides support, and waits for the response.
+    /// A request with topic names and without ids gets the newest version that has names.
     ///
     /// # Errors
     /// If there is no such version, if a value cannot be encoded in it, if the request has no
@@ -87,6 +157,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Client<S> {
         M: Request + for<'de> Codec<'de>,
         M::Response: for<'de> Codec<'de>,
     {
+        self.pause().await;
         let call = self.inner.enqueue(request, &mut self.connection.out)?;
         self.answer(call).await
     }
@@ -105,6 +176,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Client<S> {
         M: Request + for<'de> Codec<'de>,
         M::Response: for<'de> Codec<'de>,
     {
+        self.pause().await;
         let call = self.inner.enqueue_from(request, least, &mut self.connection.out)?;
         self.answer(call).await
     }
@@ -122,6 +194,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Client<S> {
         M: Request + for<'de> Codec<'de>,
         M::Response: for<'de> Codec<'de>,
     {
+        self.pause().await;
         let call = self.inner.enqueue_at(request, version, &mut self.connection.out)?;
         self.answer(call).await
     }
@@ -134,12 +207,26 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Client<S> {
     where
         M: Request + for<'de> Codec<'de>,
     {
+        self.pause().await;
         self.inner.put_one_way(request, &mut self.connection.out)?;
-        // These belong to dropped calls. The server may not accept more until they are read.
+        // The server may not accept more until they are read.
+        self.skip_responses().await?;
+        Ok(self.connection.flush().await?)
+    }
+
+    async fn pause(&mut self) {
+        if let Some(end) = self.resume_at {
+            sleep_until(end).await;
+            self.resume_at = None;
+        }
+    }
+
+    /// Skips the responses to dropped calls.
+    async fn skip_responses(&mut self) -> Result<(), ClientError> {
         while self.inner.in_flight() > 0 {
             self.next_response().await?;
         }
-        Ok(self.connection.flush().await?)
+        Ok(())
     }
 
     async fn answer<M>(&mut self, call: Call<M>) -> Result<M::Response, ClientError>
@@ -151,18 +238,16 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Client<S> {
             let frame = self.next_response().await?;
             // The others belong to dropped calls.
             if call.is_answered_by(&frame) {
+                self.throttle_time = call.throttle_time(&frame);
+                let waits = self.waits_when_throttled && !self.throttle_time.is_zero();
+                self.resume_at = waits.then(|| Instant::now() + self.throttle_time);
                 return call.decode_with(&frame, self.inner.options());
             }
         }
     }
 
     async fn next_response(&mut self) -> Result<ResponseFrame, ClientError> {
-        match self.connection.exchange().await? {
-            Some(frame) => self.inner.handle_frame(&frame),
-            None => {
-                let text = "the server has closed the connection";
-                Err(io::Error::new(io::ErrorKind::UnexpectedEof, text).into())
-            }
-        }
+        let frame = self.connection.exchange().await?.ok_or_else(closed_by_server)?;
+        self.inner.handle_frame(&frame)
     }
 }

@@ -2,6 +2,7 @@
 
 mod any_message;
 mod batched;
+mod blocking;
 mod client;
 mod client_identity;
 #[path = "../../support/counting.rs"]
@@ -16,6 +17,8 @@ mod rename;
 mod requests;
 mod sasl;
 mod streams;
+mod throttling;
+mod topic_ids;
 mod topics;
 mod transport;
 

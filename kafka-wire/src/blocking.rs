@@ -1,0 +1,11 @@
+//! Frames over blocking streams, for scripts and tests without a runtime.
+//!
+//! A [`Connection`] reads and writes frames over `std::io::{Read, Write}`, and a [`Client`] sends
+//! typed requests over one. Neither has a timeout of its own: set one on the stream, as with
+//! `TcpStream::set_read_timeout`.
+
+mod client;
+mod connection;
+
+pub use client::Client;
+pub use connection::Connection;

@@ -1,0 +1,104 @@
+//! A blocking stream of frames, in both directions.
+
+use std::io::{self, ErrorKind, IoSlice, Read, Write};
+
+use bytes::{Buf, Bytes};
+
+use crate::frame::{SendBuffer, Splitter};
+use crate::options::DecodeOptions;
+
+/// The most bytes of one read.
+const READ: usize = 16 << 10;
+
+/// The most pieces of one vectored write.
+const PIECES: usize = 64;
+
+/// Reads frames from a stream and writes frames to it.
+///
+/// ```
+/// use kafka_wire::DecodeOptions;
+/// use kafka_wire::blocking::Connection;
+///
+/// let frame = &b"\0\0\0\x04\0\0\0\x07"[..];
+/// let mut connection = Connection::new(frame, DecodeOptions::new());
+/// assert_eq!(connection.next_frame()?.unwrap(), frame);
+/// assert_eq!(connection.next_frame()?, None);
+/// # Ok::<(), std::io::Error>(())
+/// ```
+///
+/// After a timeout of the stream, you can call the same function again. Nothing is lost. Memory is
+/// limited as in a [`Splitter`] and a [`SendBuffer`].
+#[derive(Debug)]
+pub struct Connection<S> {
+    stream: S,
+    splitter: Splitter,
+    /// The frames that wait to be sent.
+    pub out: SendBuffer,
+}
+
+impl<S> Connection<S> {
+    /// Creates a connection over `stream` for frames up to the limit of `options`.
+    pub fn new(stream: S, options: DecodeOptions) -> Self {
+        Self { stream, splitter: Splitter::new(options), out: SendBuffer::new() }
+    }
+
+    /// The stream.
+    pub fn stream(&self) -> &S {
+        &self.stream
+    }
+
+    /// Returns the stream and drops what was read ahead or not yet sent.
+    pub fn into_stream(self) -> S {
+        self.stream
+    }
+}
+
+impl<S: Read> Connection<S> {
+    /// Reads the next frame, including its size. Returns `None` if the stream ended after the last
+    /// frame.
+    ///
+    /// # Errors
+    /// If reading fails; `InvalidData` if a size is wrong; `UnexpectedEof` if the stream ends inside
+    /// a frame. The last two hold a [`DecodeError`](crate::DecodeError).
+    pub fn next_frame(&mut self) -> io::Result<Option<Bytes>> {
+        let mut buffer = [0; READ];
+        loop {
+            if let Some(frame) = self.splitter.next_frame()? {
+                return Ok(Some(frame));
+            }
+            match uninterrupted(|| self.stream.read(&mut buffer))? {
+                0 => return Ok(self.splitter.finish().map(|()| None)?),
+                count => self.splitter.push(buffer.get(..count).unwrap_or_default()),
+            }
+        }
+    }
+}
+
+impl<S: Write> Connection<S> {
+    /// Writes the frames in [`out`](Self::out), with vectored writes if the stream supports them.
+    ///
+    /// # Errors
+    /// If writing fails.
+    pub fn flush(&mut self) -> io::Result<()> {
+        while self.out.has_remaining() {
+            let mut pieces = [IoSlice::new(&[]); PIECES];
+            let count = self.out.chunks_vectored(&mut pieces);
+            let pieces = pieces.get(..count).unwrap_or_default();
+            match uninterrupted(|| self.stream.write_vectored(pieces))? {
+                0 => return Err(ErrorKind::WriteZero.into()),
+                count => self.out.advance(count),
+            }
+        }
+        uninterrupted(|| self.stream.flush())
+    }
+}
+
+/// Repeats a call that a signal interrupts.
+fn uninterrupted<T>(mut call: impl FnMut() -> io::Result<T>) -> io::Result<T> {
+    loop {
+        match call() {
+            Err(error) if error.kind() == ErrorKind::Interrupted => {}
+            result => return result,
+        }
+    }
+}

@@ -1,0 +1,113 @@
+//! Checks that a version of a request keeps its topics' names or ids (KIP-516).
+//!
+//! Where an API changed from names to ids, both fields are `ignorable`, so encoding drops the one
+//! that a version lacks without an error.
+
+use alloc::vec::Vec;
+
+use bytes::Buf;
+
+use super::scan::{Found, scan};
+use crate::codec::Codec;
+use crate::frame::{SIZE_LENGTH, SendBuffer};
+use crate::message::Request;
+use crate::schema::{EntityType, FieldSchema, FieldType, MessageSchema, StructSchema};
+use crate::version::{ApiVersion, VersionRange};
+
+/// The last version of `M` without topic ids; `None` unless its API changed from names to ids.
+pub(super) const fn last_without_ids<M: Request>() -> Option<ApiVersion> {
+    const {
+        match first_with_ids(&M::SCHEMA.root, M::SCHEMA.versions) {
+            Some(first) if first > M::SCHEMA.versions.min() => Some(first - 1),
+            _ => None,
+        }
+    }
+}
+
+/// Whether `request` has a topic that has neither name nor id in `version`, although a version on
+/// the other side of the change would carry one.
+pub(super) fn are_lost<'de, M: Request + Codec<'de>>(request: &M, version: ApiVersion) -> bool {
+    let Some(last) = last_without_ids::<M>() else { return false };
+    let topics = |version| {
+        let mut bytes = SendBuffer::new();
+        bytes.put_frame(|writer| request.write(writer, version)).ok()?;
+        bytes.advance(SIZE_LENGTH);
+        identified(M::SCHEMA, version, &mut bytes)
+    };
+    // If the request cannot be encoded, the caller reports that.
+    let Some(here) = topics(version) else { return false };
+    if !here.is_empty() && !here.contains(&false) {
+        return false;
+    }
+    let has_ids = version > last;
+    match topics(if has_ids { last } else { last + 1 }) {
+        Some(there) => (0..).zip(there).any(|(at, there)| there && here.get(at) != Some(&true)),
+        // Another field rules out the versions with names, so each topic needs its id.
+        None => has_ids && !here.is_empty(),
+    }
+}
+
+/// For each topic of an encoded request, whether it has a name or an id.
+fn identified(
+    schema: &'static MessageSchema,
+    version: ApiVersion,
+    bytes: &mut dyn Buf,
+) -> Option<Vec<bool>> {
+    let mut topics = Vec::new();
+    scan(schema, version, bytes, &mut |owner, found| {
+        let is_given = match found {
+            Found::Element(field) if holds_topics(field) => return topics.push(false),
+            Found::Length(field, length) if is_name(field) => length != Some(0),
+            Found::Fixed(field, id) if is_id(field, owner) => id != 0,
+            _ => return,
+        };
+        if let Some(topic) = topics.last_mut() {
+            *topic |= is_given;
+        }
+    })?;
+    Some(topics)
+}
+
+/// The first of `versions` in which this struct, or one inside it, has a topic id.
+const fn first_with_ids(schema: &StructSchema, versions: VersionRange) -> Option<ApiVersion> {
+    let mut fields = schema.fields;
+    while let [field, rest @ ..] = fields {
+        let versions = versions.intersect(field.versions);
+        if is_id(field, schema) && !versions.is_empty() {
+            return Some(versions.min());
+        }
+        if let FieldType::Struct(inner) | FieldType::Array(&FieldType::Struct(inner)) = field.ty
+            && let Some(first) = first_with_ids(inner, versions)
+        {
+            return Some(first);
+        }
+        fields = rest;
+    }
+    None
+}
+
+/// Whether each element of this array is a topic: a name, or a struct with one.
+fn holds_topics(array: &FieldSchema) -> bool {
+    matches!(array.ty, FieldType::Array(FieldType::Struct(element)) if has_name(element))
+        || is_name(array)
+}
+
+/// A UUID beside a topic's name is the topic's id.
+const fn is_id(field: &FieldSchema, owner: &StructSchema) -> bool {
+    matches!(field.ty, FieldType::Uuid) && has_name(owner)
+}
+
+const fn has_name(schema: &StructSchema) -> bool {
+    let mut fields = schema.fields;
+    while let [field, rest @ ..] = fields {
+        if is_name(field) && matches!(field.ty, FieldType::String) {
+            return true;
+        }
+        fields = rest;
+    }
+    false
+}
+
+const fn is_name(field: &FieldSchema) -> bool {
+    matches!(field.entity_type, Some(EntityType::TopicName))
+}

@@ -1,0 +1,167 @@
+//! Tests that the client never drops the name or id of a topic.
+#![allow(clippy::indexing_slicing, clippy::unwrap_used, reason = "tests fail by panicking")]
+
+use bytes::{Buf, Bytes};
+use kafka_wire::client::{Client, ClientError};
+use kafka_wire::frame::{RequestFrame, SendBuffer};
+use kafka_wire::messages::delete_topics::DeleteTopicState;
+use kafka_wire::messages::fetch::{FetchTopic, ForgottenTopic, ReplicaState};
+use kafka_wire::messages::metadata::MetadataRequestTopic;
+use kafka_wire::messages::offset_commit::OffsetCommitRequestTopic;
+use kafka_wire::messages::offset_fetch::{OffsetFetchRequestGroup, OffsetFetchRequestTopics};
+use kafka_wire::messages::produce::{PartitionProduceData, TopicProduceData};
+use kafka_wire::messages::txn_offset_commit::TxnOffsetCommitRequestTopic;
+use kafka_wire::messages::{
+    DeleteTopicsRequest, FetchRequest, MetadataRequest, OffsetCommitRequest, OffsetFetchRequest,
+    ProduceRequest, TxnOffsetCommitRequest,
+};
+use kafka_wire::uuid::Uuid;
+use kafka_wire::{Codec, KafkaMessage, KafkaString, Request, VersionRange};
+
+use crate::counting::usage;
+
+const ID: Uuid = Uuid::from_u128(7);
+const NO_ID: Uuid = Uuid::nil();
+
+fn client<M: Request>(server: VersionRange) -> Client {
+    let mut client = Client::new(None);
+    client.set_supported([(M::API_KEY, server)].into_iter().collect());
+    client
+}
+
+/// The version that the client picks for a server with these versions; `None` if it refuses.
+fn picked<M: Request + for<'de> Codec<'de>>(request: &M, server: &str) -> Option<i16> {
+    let (mut client, mut out) = (client::<M>(server.parse().unwrap()), SendBuffer::new());
+    match client.enqueue(request, &mut out) {
+        Ok(call) => Some(call.version()),
+        Err(error) => {
+            assert!(matches!(error, ClientError::TopicsLost { .. }), "{error}");
+            assert_eq!((out.remaining(), client.in_flight()), (0, 0));
+            None
+        }
+    }
+}
+
+/// Checks an API whose `last` version with names is followed by versions with ids.
+fn check<M: Request + for<'de> Codec<'de>>(last: i16, request: impl Fn(KafkaString, Uuid) -> M) {
+    let newest = Some(M::SCHEMA.versions.max());
+    let (named, with_id) = (request("t".into(), NO_ID), request("".into(), ID));
+    let both = request("t".into(), ID);
+    let (old, new) = (format!("0-{last}"), format!("{}+", last + 1));
+    let picks = |server| [&named, &with_id, &both].map(|request| picked(request, server));
+    assert_eq!(picks("0+"), [Some(last), newest, newest], "{}", M::API_KEY);
+    assert_eq!(picks(&old), [Some(last), None, Some(last)], "{}", M::API_KEY);
+    assert_eq!(picks(&new), [None, newest, newest], "{}", M::API_KEY);
+    // Nothing is lost from a topic that has neither; the server answers with an error.
+    assert_eq!(picked(&request("".into(), NO_ID), "0+"), newest);
+
+    let (mut client, mut out) = (client::<M>(VersionRange::ALL), SendBuffer::new());
+    assert!(client.enqueue_at(&named, last + 1, &mut out).is_err());
+    assert!(client.enqueue_from(&named, last + 1, &mut out).is_err());
+    assert!(client.enqueue_at(&with_id, last, &mut out).is_err());
+    assert!(!out.has_remaining());
+}
+
+fn produce(acks: i16, topics: &[(&str, Uuid)], records: &Bytes) -> ProduceRequest {
+    let partition =
+        PartitionProduceData { records: Some(records.clone().into()), ..Default::default() };
+    let topics = topics.iter().map(|(name, topic_id)| TopicProduceData {
+        name: (*name).into(),
+        topic_id: *topic_id,
+        partition_data: vec![partition.clone()],
+        ..Default::default()
+    });
+    ProduceRequest { acks, topic_data: topics.collect(), ..Default::default() }
+}
+
+#[test]
+fn every_api_that_changed_from_names_to_ids() {
+    check(12, |name, id| produce(1, &[("first", ID), (&name, id)], &"records".into()));
+    check(12, |topic, topic_id| FetchRequest {
+        topics: vec![FetchTopic { topic, topic_id, ..Default::default() }],
+        ..Default::default()
+    });
+    check(12, |topic, topic_id| FetchRequest {
+        forgotten_topics_data: vec![ForgottenTopic { topic, topic_id, ..Default::default() }],
+        ..Default::default()
+    });
+    check(9, |name, topic_id| OffsetCommitRequest {
+        topics: vec![OffsetCommitRequestTopic { name, topic_id, ..Default::default() }],
+        ..Default::default()
+    });
+    check(9, |name, topic_id| {
+        let topics = Some(vec![OffsetFetchRequestTopics { name, topic_id, ..Default::default() }]);
+        let groups = vec![OffsetFetchRequestGroup { topics, ..Default::default() }];
+        OffsetFetchRequest { groups, ..Default::default() }
+    });
+    check(5, |name, topic_id| TxnOffsetCommitRequest {
+        topics: vec![TxnOffsetCommitRequestTopic { name, topic_id, ..Default::default() }],
+        ..Default::default()
+    });
+}
+
+#[test]
+fn apis_that_keep_names_beside_ids() {
+    let old = DeleteTopicsRequest { topic_names: vec!["t".into()], ..Default::default() };
+    assert_eq!((picked(&old, "0+"), picked(&old, "6+")), (Some(5), None));
+    let topics = vec![DeleteTopicState { name: Some("t".into()), ..Default::default() }];
+    assert_eq!(picked(&DeleteTopicsRequest { topics, ..Default::default() }, "0+"), Some(6));
+
+    let metadata = |name: &str, topic_id| {
+        let topic =
+            MetadataRequestTopic { name: Some(name.into()), topic_id, ..Default::default() };
+        MetadataRequest { topics: Some(vec![topic]), ..Default::default() }
+    };
+    assert_eq!(picked(&metadata("t", NO_ID), "0+"), Some(13));
+    assert_eq!(picked(&metadata("", ID), "0-9"), None);
+}
+
+#[test]
+fn an_api_of_your_own() {
+    #[derive(KafkaMessage)]
+    #[kafka(request, api_key = 900, versions = "0-3", flexible = "1+", response = SizeResponse)]
+    struct SizeRequest {
+        topics: Vec<Topic>,
+    }
+    #[derive(KafkaMessage)]
+    struct Topic {
+        #[kafka(versions = "0-1", ignorable, entity = "topicName")]
+        name: KafkaString,
+        #[kafka(versions = "2+", ignorable)]
+        id: Uuid,
+    }
+    #[derive(KafkaMessage)]
+    #[kafka(response, api_key = 900, versions = "0-3", flexible = "1+")]
+    struct SizeResponse;
+
+    check(1, |name, id| SizeRequest { topics: vec![Topic { name, id }] });
+}
+
+#[test]
+fn no_version_fits_every_topic_and_field() {
+    let mixed = produce(1, &[("t", NO_ID), ("", ID)], &Bytes::new());
+    let mut client = client::<ProduceRequest>(VersionRange::ALL);
+    assert_eq!(
+        client.enqueue(&mixed, &mut SendBuffer::new()).unwrap_err().to_string(),
+        "a topic would have neither name nor id in version 13 of Produce; give each topic both"
+    );
+    // `replica_state` needs version 15.
+    let request = FetchRequest {
+        replica_state: ReplicaState { replica_id: 1, ..Default::default() },
+        topics: vec![FetchTopic { topic: "t".into(), ..Default::default() }],
+        ..Default::default()
+    };
+    let mut client = self::client::<FetchRequest>(VersionRange::ALL);
+    assert!(client.enqueue(&request, &mut SendBuffer::new()).is_err());
+}
+
+#[test]
+fn a_produce_without_acks_keeps_its_name_and_copies_no_records() {
+    let request = produce(0, &[("orders", NO_ID)], &Bytes::from(vec![7; 1 << 20]));
+    let (mut client, mut out) = (client::<ProduceRequest>(VersionRange::ALL), SendBuffer::new());
+    let (result, used) = usage(|| client.put_one_way(&request, &mut out));
+    result.unwrap();
+    assert!(used.peak < 16 << 10, "{used:?}");
+    let frame = RequestFrame::from_bytes(&out.copy_to_bytes(out.remaining())).unwrap();
+    assert_eq!(frame.message::<ProduceRequest>().unwrap(), request);
+}
