@@ -32,7 +32,8 @@ const BATCHES: usize = 5;
 /// # Memory
 /// It remembers up to the number of producers given to [`new`](Self::new), with a few hundred bytes
 /// each. Beyond that, it forgets the producer with the oldest last batch, and treats that
-/// producer's next batch as a new producer's.
+/// producer's next batch as a new producer's. To forget silent producers as Kafka does, call
+/// [`forget_expired`](Self::forget_expired) from time to time.
 #[derive(Debug)]
 pub struct ProducerSequences {
     by_id: BTreeMap<i64, Producer>,
@@ -45,6 +46,8 @@ pub struct ProducerSequences {
 #[derive(Debug)]
 struct Producer {
     epoch: i16,
+    /// The highest timestamp in the last batch.
+    timestamp: i64,
     last: VecDeque<Appended>,
 }
 
@@ -106,7 +109,8 @@ impl ProducerSequences {
         let (base_sequence, last_sequence) = (batch.base_sequence(), batch.last_sequence());
         let is_new = !self.by_id.contains_key(&id);
         let producer = self.by_id.entry(id);
-        let producer = producer.or_insert_with(|| Producer { epoch, last: VecDeque::new() });
+        let producer =
+            producer.or_insert_with(|| Producer { epoch, timestamp: -1, last: VecDeque::new() });
         if epoch < producer.epoch {
             return Err(ErrorCode::INVALID_PRODUCER_EPOCH);
         }
@@ -132,6 +136,7 @@ impl ProducerSequences {
         if producer.last.len() == BATCHES {
             producer.last.pop_front();
         }
+        producer.timestamp = batch.max_timestamp();
         producer.last.push_back(Appended { base_sequence, last_sequence, base_offset });
         if let Some(newest) = newest {
             self.by_offset.remove(&newest.base_offset);
@@ -143,8 +148,29 @@ impl ProducerSequences {
         Ok(Sequence::Next)
     }
 
-    /// Forgets the producers whose batches all start before `offset`, as Kafka does when retention
-    /// removes them. Their next batches are treated as new producers'.
+    /// Forgets the producers whose last batch is at least `expiration_ms` old at `now_ms`, except
+    /// those for whose id `has_open_transaction` returns true. Their next batches are treated as new
+    /// producers'.
+    ///
+    /// Kafka does this every ten minutes, with a `producer.id.expiration.ms` of one day. As there,
+    /// the age of a batch is that of its highest timestamp.
+    pub fn forget_expired(
+        &mut self,
+        now_ms: i64,
+        expiration_ms: i64,
+        mut has_open_transaction: impl FnMut(i64) -> bool,
+    ) {
+        self.by_id.retain(|id, producer| {
+            now_ms.saturating_sub(producer.timestamp) < expiration_ms || has_open_transaction(*id)
+        });
+        self.by_offset.retain(|_, id| self.by_id.contains_key(id));
+    }
+
+    /// Forgets the producers whose batches all start before `offset`. Their next batches are treated
+    /// as new producers', so a batch that is sent again is appended twice.
+    ///
+    /// Kafka does not do this: it keeps producers when the start of the log moves, and
+    /// [expires](Self::forget_expired) them by time.
     pub fn forget_before(&mut self, offset: i64) {
         while self.by_offset.first_key_value().is_some_and(|(last, _)| *last < offset) {
             self.forget_first();

@@ -274,7 +274,7 @@ impl Scan<'_> {
         let append_time = broken_time.then_some(self.header.max_timestamp);
         for index in 0..self.header.records_count {
             // `record` is called in two places: with a shared call, the fields would go through
-            // memory, which takes 14 instructions more per record.
+            // memory instead of registers.
             match source.next_strict() {
                 Some(fields) => self.record(index, append_time, &fields),
                 None => self.record_lax(index, append_time, &mut source)?,

@@ -1,7 +1,7 @@
 //! Tests finding batches by offset and by time.
 
 use kafka_wire::records::{
-    BatchIndex, Decompressor, RecordBatchBuilder, ValidatedBatch, ValidationOptions,
+    BatchIndex, Decompressor, RecordBatch, RecordBatchBuilder, ValidatedBatch, ValidationOptions,
 };
 
 /// A batch of two records that starts at this offset; the second has the higher timestamp.
@@ -77,4 +77,11 @@ fn indexes_of_neighbors_are_joined() {
     assert_eq!((joined.last_offset(), joined.max_timestamp()), (Some(17), Some(9500)));
     assert_eq!(joined.read(16, 0, true), 3 * size..4 * size);
     assert_eq!(joined.since(9001, 0), Some((3 * size..4 * size, 17)));
+}
+
+#[test]
+fn a_stored_batch_is_indexed_by_its_header() {
+    let (mut index, size) = index();
+    index.push_stored(&RecordBatch::from_bytes(&batch(16, 9500).to_bytes()).unwrap());
+    assert_eq!(index.since(9001, 0), Some((3 * size..4 * size, 17)));
 }

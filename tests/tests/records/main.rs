@@ -6,6 +6,7 @@ mod batch_index;
 #[path = "../../support/batch_json.rs"]
 mod batch_json;
 mod building;
+mod checksums;
 mod codecs;
 mod committed;
 #[path = "../../support/committed.rs"]
@@ -24,6 +25,7 @@ mod own_codec;
 mod producers;
 mod properties;
 mod reading;
+mod reuse;
 mod round_trip;
 #[path = "../../support/sealed.rs"]
 mod sealed;

@@ -82,3 +82,21 @@ fn the_producer_that_is_silent_for_longest_is_forgotten_first() {
     producers.forget_before(13);
     assert!(producers.is_empty());
 }
+
+#[test]
+fn producers_expire_by_time_unless_in_a_transaction() {
+    let mut producers = ProducerSequences::new(2);
+    for id in [1, 2] {
+        producers.check(&batch(id, 0, 0), 2 * id).unwrap();
+    }
+    producers.forget_expired(1499, 500, |_| false);
+    assert_eq!(producers.len(), 2);
+    producers.forget_expired(1500, 500, |id| id == 2);
+    assert_eq!(producers.check(&batch(2, 0, 0), 6), Ok(Sequence::Repeated { base_offset: 4 }));
+    assert_eq!(producers.check(&batch(1, 0, 0), 6), Ok(Sequence::Next));
+    // The expired entry is gone from the order too: producer 2 is the oldest.
+    producers.check(&batch(3, 0, 0), 8).unwrap();
+    assert_eq!(producers.check(&batch(1, 0, 0), 10), Ok(Sequence::Repeated { base_offset: 6 }));
+    producers.forget_expired(i64::MAX, 500, |_| false);
+    assert!(producers.is_empty());
+}

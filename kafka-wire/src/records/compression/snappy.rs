@@ -114,7 +114,10 @@ fn block(compressed: &[u8], out: &mut Vec<u8>, limit: usize) -> Result<(), Fault
     if size > limit - start {
         return Err(Fault::Limit);
     }
-    out.reserve_exact(size);
+    if size > out.capacity() - start {
+        // Doubles, so that a batch of many blocks is moved only a few times, but keeps to the limit.
+        out.reserve_exact(size.max(start).min(limit - start));
+    }
     out.resize(start + size, 0);
     let room = out.get_mut(start..).unwrap_or_default();
     match Decoder::new().decompress(compressed, room) {

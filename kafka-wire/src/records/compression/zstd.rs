@@ -1,12 +1,15 @@
 //! Zstandard, RFC 8878.
 
+mod context;
+
 use alloc::vec::Vec;
 
-use zstd_safe::zstd_sys::ZSTD_EndDirective;
-use zstd_safe::{CCtx, CParameter, DCtx, DParameter, InBuffer, OutBuffer};
+use zstd_safe::zstd_sys::{ZSTD_EndDirective, ZSTD_ErrorCode};
+use zstd_safe::{CParameter, DCtx, DParameter, InBuffer, OutBuffer, ResetDirective};
 use zstd_safe::{compress_bound, decompress_bound, get_error_name};
 
 use super::{End, Fault};
+use context::{with_compression_context, with_decompression_context};
 
 /// Decompresses all frames in one pass. This needs no window besides the output, although frames
 /// may request one of 128 MiB.
@@ -16,7 +19,7 @@ pub(super) fn decompress(input: &[u8], out: &mut Vec<u8>, limit: usize) -> Resul
     let bound = usize::try_from(bound).unwrap_or(usize::MAX);
     out.reserve_exact(bound.min(limit));
     let room = out.capacity();
-    match DCtx::create().decompress(out, input) {
+    match with_decompression_context(|context| context.decompress(out, input)) {
         Ok(_) if out.len() <= limit => Ok(()),
         Ok(_) => Err(Fault::Limit),
         // All other errors are about the bytes: a bound over the limit alone is no error.
@@ -120,22 +123,24 @@ impl<'a> Stream<'a> {
     }
 }
 
+/// zstd returns an error as the negated number of its code.
 fn is_too_small(code: usize) -> bool {
-    get_error_name(code).starts_with("Destination buffer is too small")
+    code.wrapping_neg() == ZSTD_ErrorCode::ZSTD_error_dstSize_tooSmall as usize
 }
 
 /// Compresses into one frame.
 pub(super) fn compress(input: &[u8], out: &mut Vec<u8>, level: i32) -> Result<(), &'static str> {
-    let fault = |code| get_error_name(code);
     let start = out.len();
     out.reserve_exact(compress_bound(input.len()));
-    let mut context = CCtx::create();
-    context.set_parameter(CParameter::CompressionLevel(level)).map_err(fault)?;
-    let mut input = InBuffer::around(input);
-    let mut out = OutBuffer::around_pos(out, start);
-    match context.compress_stream2(&mut out, &mut input, ZSTD_EndDirective::ZSTD_e_end) {
-        Ok(0) => Ok(()),
-        Ok(_) => Err("a frame that does not fit"),
-        Err(code) => Err(fault(code)),
+    let unwritten = with_compression_context(|context| {
+        // An error may have left the last frame unfinished.
+        context.reset(ResetDirective::SessionOnly)?;
+        context.set_parameter(CParameter::CompressionLevel(level))?;
+        let (mut input, mut out) = (InBuffer::around(input), OutBuffer::around_pos(out, start));
+        context.compress_stream2(&mut out, &mut input, ZSTD_EndDirective::ZSTD_e_end)
+    });
+    match unwritten.map_err(get_error_name)? {
+        0 => Ok(()),
+        _ => Err("a frame that does not fit"),
     }
 }

@@ -1,0 +1,41 @@
+//! Reuses zstd's contexts, because creating one takes longer than a small batch does.
+//!
+//! Each thread keeps one of each kind, and all builders and decompressors on that thread share it.
+//! A builder lives for one batch only, and a context in each decompressor would cost a server about
+//! 100 KiB for each connection. Without `std`, each batch gets a new context.
+
+#[cfg(feature = "std")]
+use core::cell::Cell;
+
+use zstd_safe::{CCtx, DCtx};
+
+/// The largest context that a thread keeps, in bytes. High levels need far more for large batches.
+#[cfg(feature = "std")]
+const KEPT: usize = 8 << 20;
+
+macro_rules! with_context {
+    ($name:ident, $context:ident) => {
+        #[cfg(feature = "std")]
+        pub(super) fn $name<T>(work: impl FnOnce(&mut $context<'static>) -> T) -> T {
+            thread_local! {
+                static IDLE: Cell<Option<$context<'static>>> = const { Cell::new(None) };
+            }
+            // `try_with` fails only while the thread ends.
+            let idle = IDLE.try_with(Cell::take).ok().flatten();
+            let mut context = idle.unwrap_or_else($context::create);
+            let result = work(&mut context);
+            if context.sizeof() <= KEPT {
+                let _ = IDLE.try_with(|idle| idle.set(Some(context)));
+            }
+            result
+        }
+
+        #[cfg(not(feature = "std"))]
+        pub(super) fn $name<T>(work: impl FnOnce(&mut $context<'static>) -> T) -> T {
+            work(&mut $context::create())
+        }
+    };
+}
+
+with_context!(with_compression_context, CCtx);
+with_context!(with_decompression_context, DCtx);
