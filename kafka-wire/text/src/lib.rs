@@ -1,7 +1,8 @@
-//! The string of `kafka-wire`, and checks of short ASCII text.
+//! All `unsafe` code of `kafka-wire`: its string, its write buffer, and the filling of arrays.
 //!
-//! These items make strings and arrays cheap to decode, and every value cheap to encode. They
-//! take a few lines of `unsafe` code, the only ones in the project:
+//! These items make strings and arrays cheap to decode, and every value cheap to encode. More than
+//! half of the `unsafe` blocks belong to the buffer and the arrays, so every encode and decode runs
+//! some, with or without strings. The project's other crates forbid `unsafe`.
 //!
 //! - [`Text`] is built from three words in registers. If a string were copied byte by byte into an
 //!   array, wider loads would move it right after that. A processor stalls on a load that overlaps

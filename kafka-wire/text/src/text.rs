@@ -55,7 +55,7 @@ impl Tail {
         Self(NonZero::new(u64::from_ne_bytes([0, 0, 0, 0, 0, 0, 0, tag])).expect("a tag is not 0"))
     }
 
-    /// Loads only the byte. Shifting the word makes encoding 3 percent slower.
+    /// Loads only the byte, which is cheaper than loading the word and shifting it.
     #[inline(always)]
     fn tag(&self) -> u8 {
         // SAFETY: the integer consists of eight initialized bytes.
