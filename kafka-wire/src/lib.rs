@@ -60,6 +60,7 @@ pub mod __private;
 #[cfg(feature = "any-message")]
 pub mod any_message;
 mod api_key;
+mod base64_uuid;
 #[cfg(feature = "std")]
 pub mod blocking;
 #[cfg(feature = "records")]
@@ -70,6 +71,7 @@ pub mod client_identity;
 mod codec;
 pub mod coordinator_record;
 mod debug;
+mod deprecated;
 mod error;
 mod error_code;
 #[cfg(feature = "evolution")]
@@ -104,6 +106,8 @@ pub mod sasl;
 mod schema;
 #[cfg(feature = "schemas")]
 pub mod schemas;
+#[cfg(feature = "serde")]
+mod serde;
 mod supported_versions;
 mod tagged;
 #[cfg(feature = "tokio")]
@@ -119,6 +123,7 @@ pub use bytes;
 pub use uuid;
 
 pub use api_key::ApiKey;
+pub use base64_uuid::{Base64Uuid, ParseBase64UuidError};
 pub use codec::{
     Codec, IntArray, IntElement, KafkaBytes, KafkaString, LazyArray, Nullable, Reader, Records,
     RecordsRef, SecretBytes, Writer,

@@ -21,11 +21,13 @@ pub mod header;
 pub mod message;
 pub mod names;
 mod rule;
+#[cfg(feature = "serde")]
+mod serde;
 mod syntax;
 pub mod tags;
 mod text;
 mod types;
-mod uuid;
+pub mod uuid;
 mod version;
 mod words;
 

@@ -90,9 +90,22 @@ const fn from_hex(text: &str) -> Option<u128> {
     if digits == 32 { Some(value) } else { None }
 }
 
-/// Encodes as base64. The 22 digits hold 132 bits, the last four of which are 0.
+/// Decodes base64. Like Java's decoder, it ignores the four bits that are left over.
+#[must_use]
 #[inline]
-const fn to_base64(bytes: u128) -> [u8; LENGTH] {
+pub fn from_base64(text: &str) -> Option<u128> {
+    let digits: &[u8; LENGTH] =
+        text.strip_suffix("==").unwrap_or(text).as_bytes().try_into().ok()?;
+    let [whole @ .., last] = digits;
+    let value = |digit| DIGITS.iter().position(|known| known == digit).map(|at| at as u128);
+    let bits = whole.iter().try_fold(0, |bits, digit| Some(bits << 6 | value(digit)?))?;
+    Some(bits << 2 | value(last)? >> 4)
+}
+
+/// Encodes as base64. The 22 digits hold 132 bits, the last four of which are 0.
+#[must_use]
+#[inline]
+pub const fn to_base64(bytes: u128) -> [u8; LENGTH] {
     let mut digits = [b'A'; LENGTH];
     let mut to: &mut [u8] = &mut digits;
     let mut shift = 122_i32;

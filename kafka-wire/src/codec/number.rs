@@ -1,5 +1,6 @@
 //! Numbers, bools and UUIDs: big-endian, with a fixed width, and the same in every version.
 
+use kafka_rules::uuid::from_base64;
 use uuid::Uuid;
 
 use super::{Block, BlockMut, Codec, IntElement, Methods, Reader, WireLayout, Writer};
@@ -131,29 +132,9 @@ impl<'de> Codec<'de> for Uuid {
     #[inline(always)]
     fn from_default(default: DefaultValue) -> Self {
         match default {
-            DefaultValue::Text(base64) => Self::from_bytes(uuid_from_base64(base64)),
+            // The derive has checked the text.
+            DefaultValue::Text(base64) => Self::from_u128(from_base64(base64).unwrap_or(0)),
             _ => Self::nil(),
         }
     }
-}
-
-/// Decodes a UUID from URL-safe base64, which the derive has checked.
-fn uuid_from_base64(text: &str) -> [u8; 16] {
-    let mut value: u128 = 0;
-    let digits = text.bytes().filter_map(|byte| match byte {
-        b'A'..=b'Z' => Some(byte - b'A'),
-        b'a'..=b'z' => Some(byte - b'a' + 26),
-        b'0'..=b'9' => Some(byte - b'0' + 52),
-        b'-' => Some(62),
-        b'_' => Some(63),
-        _ => None,
-    });
-    // The 22 digits hold 132 bits, the last four of which are padding.
-    for (at, digit) in digits.take(22).enumerate() {
-        value = match at {
-            21 => value << 2 | u128::from(digit >> 4),
-            _ => value << 6 | u128::from(digit),
-        };
-    }
-    value.to_be_bytes()
 }

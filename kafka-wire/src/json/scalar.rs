@@ -4,18 +4,14 @@ use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use base64::alphabet::URL_SAFE;
 use base64::engine::Engine;
-use base64::engine::general_purpose::{GeneralPurpose, NO_PAD, STANDARD};
+use base64::engine::general_purpose::STANDARD;
 use serde_json::Value as Json;
 use uuid::Uuid;
 
+use crate::base64_uuid::Base64Uuid;
 use crate::inspect::Value;
 use crate::schema::{FieldSchema, FieldType};
-
-/// Like Java's URL decoder, it ignores left-over bits.
-const UUID: GeneralPurpose =
-    GeneralPurpose::new(&URL_SAFE, NO_PAD.with_decode_allow_trailing_bits(true));
 
 /// How many characters of a value an error shows.
 const SHOWN: usize = 40;
@@ -43,7 +39,7 @@ pub(super) fn bytes(value: &[u8]) -> Json {
 }
 
 pub(super) fn uuid(value: Uuid) -> Json {
-    UUID.encode(value).into()
+    Base64Uuid(value).to_string().into()
 }
 
 pub(super) fn float(value: f64) -> Json {
@@ -68,11 +64,7 @@ pub(super) fn scalar(ty: &FieldType, json: &Json) -> Option<Value> {
             "-Infinity" => f64::NEG_INFINITY,
             _ => return None,
         }),
-        (FieldType::Uuid, Json::String(text)) => {
-            // Java also accepts complete padding.
-            let digits = text.strip_suffix("==").unwrap_or(text);
-            Value::Uuid(Uuid::from_bytes(UUID.decode(digits).ok()?.try_into().ok()?))
-        }
+        (FieldType::Uuid, Json::String(text)) => Value::Uuid(text.parse::<Base64Uuid>().ok()?.0),
         (FieldType::String, Json::String(text)) => Value::Text(text.clone()),
         (FieldType::Bytes | FieldType::Records, Json::String(text)) => {
             Value::Bytes(STANDARD.decode(text).ok()?)

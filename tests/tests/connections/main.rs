@@ -7,9 +7,11 @@ mod client;
 mod client_identity;
 #[path = "../../support/counting.rs"]
 mod counting;
+mod deprecated;
 mod frames;
 mod halves;
 mod io_errors;
+mod neighbours;
 mod other_schemas;
 mod pairing;
 mod refusals;

@@ -2,13 +2,12 @@
 
 use alloc::borrow::Cow;
 use alloc::format;
-use alloc::string::{String, ToString};
-
-use uuid::Uuid;
+use alloc::string::ToString;
 
 use super::NameValue;
 use super::catalogue::Class;
 use super::visit::{Site, Visit};
+use crate::base64_uuid::Base64Uuid;
 use crate::gateway::GatewayError;
 use crate::schema::{EntityType, FieldSchema};
 
@@ -74,7 +73,7 @@ impl Visit<'_> {
     ) -> Option<NameValue<'a>> {
         let (rest, partition) = text.rsplit_once(':')?;
         let (group, topic) = rest.rsplit_once(':')?;
-        let id = uuid_of(topic)?;
+        let Base64Uuid(id) = topic.parse().ok()?;
         let new_group = self.show(EntityType::GroupId, field, NameValue::Text(group.into()));
         let new_id = self.show(EntityType::TopicId, field, NameValue::Uuid(id));
         if new_group.is_none() && new_id.is_none() {
@@ -88,39 +87,6 @@ impl Visit<'_> {
             Some(NameValue::Uuid(id)) => id,
             _ => id,
         };
-        Some(NameValue::Text(format!("{group}:{}:{partition}", text_of(id)).into()))
+        Some(NameValue::Text(format!("{group}:{}:{partition}", Base64Uuid(id)).into()))
     }
 }
-
-/// Parses a UUID in Kafka's base64.
-fn uuid_of(text: &str) -> Option<Uuid> {
-    // Sixteen bytes are 22 digits, and the last digit has four unused bits.
-    if text.len() != 22 {
-        return None;
-    }
-    let mut bits: u128 = 0;
-    for (at, digit) in text.bytes().enumerate() {
-        let value = DIGITS.iter().position(|known| *known == digit)? as u128;
-        bits = match at {
-            21 => bits << 2 | value >> 4,
-            _ => bits << 6 | value,
-        };
-    }
-    Some(Uuid::from_u128(bits))
-}
-
-fn text_of(id: Uuid) -> String {
-    let bits = id.as_u128();
-    (0..22)
-        .map(|at| {
-            let digit = match at {
-                21 => (bits << 4) & 0x3f,
-                at => bits >> (122 - 6 * at) & 0x3f,
-            };
-            usize::try_from(digit).ok().and_then(|digit| DIGITS.get(digit)).copied()
-        })
-        .map(|digit| char::from(digit.unwrap_or(b'A')))
-        .collect()
-}
-
-const DIGITS: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";

@@ -1,7 +1,6 @@
 //! The member of a share group with one partition (KIP-932).
 
-use base64::Engine as _;
-use base64::prelude::BASE64_URL_SAFE_NO_PAD as URL_SAFE_NO_PAD;
+use kafka_wire::Base64Uuid;
 use kafka_wire::messages::produce::{PartitionProduceData, TopicProduceData};
 use kafka_wire::messages::share_acknowledge::{
     AcknowledgePartition, AcknowledgeTopic, AcknowledgementBatch,
@@ -33,13 +32,13 @@ impl Member {
     /// A member of the group that has the topic's name.
     pub fn new(topic: &str, topic_id: Uuid) -> Self {
         // The id of a member is a UUID, too.
-        let id = kafka_id(topic_id).into();
+        let id = Base64Uuid(topic_id).to_string().into();
         Self { group: topic.into(), topic: topic.into(), topic_id, id, session_epoch: 0 }
     }
 
     /// Kafka's name of the share partition.
     pub fn share_partition(&self) -> String {
-        format!("{}:{}:0", self.group, kafka_id(self.topic_id))
+        format!("{}:{}:0", self.group, Base64Uuid(self.topic_id))
     }
 
     /// Sends heartbeats to the group's coordinator until the member has the partition. `node` finds
@@ -197,9 +196,4 @@ impl Member {
             error => Err(format!("ShareAcknowledge: {error}").into()),
         }
     }
-}
-
-/// An id as Kafka writes it: 16 bytes in the base64 of URLs.
-fn kafka_id(id: Uuid) -> String {
-    URL_SAFE_NO_PAD.encode(id.as_bytes())
 }

@@ -1,0 +1,129 @@
+//! Earlier names, which forward to the current ones. The docs leave them out.
+
+use bytes::Bytes;
+
+use crate::client::{Call, Client, ClientError};
+use crate::codec::Codec;
+use crate::frame::{RequestFrame, ResponseFrame, SendBuffer};
+use crate::message::Request;
+#[cfg(feature = "messages")]
+use crate::messages::{ApiVersionsRequest, ApiVersionsResponse};
+use crate::pairing::PairingError;
+use crate::requests::{Responder, ResponseTo};
+use crate::version::ApiVersion;
+
+#[doc(hidden)]
+impl Client {
+    #[deprecated = "use `enqueue`"]
+    pub fn put<'de, M: Request + Codec<'de>>(
+        &mut self,
+        request: &M,
+        out: &mut SendBuffer,
+    ) -> Result<Call<M>, ClientError> {
+        self.enqueue(request, out)
+    }
+
+    #[deprecated = "use `enqueue_at`"]
+    pub fn put_at<'de, M: Request + Codec<'de>>(
+        &mut self,
+        request: &M,
+        version: ApiVersion,
+        out: &mut SendBuffer,
+    ) -> Result<Call<M>, ClientError> {
+        self.enqueue_at(request, version, out)
+    }
+
+    #[deprecated = "use `put_one_way`"]
+    pub fn put_unanswered<'de, M: Request + Codec<'de>>(
+        &mut self,
+        request: &M,
+        out: &mut SendBuffer,
+    ) -> Result<(), ClientError> {
+        self.put_one_way(request, out)
+    }
+
+    #[cfg(feature = "messages")]
+    #[deprecated = "use `enqueue_api_versions`"]
+    #[inline]
+    pub fn put_api_versions(
+        &mut self,
+        request: &ApiVersionsRequest,
+        version: Option<ApiVersion>,
+        out: &mut SendBuffer,
+    ) -> Result<Call<ApiVersionsRequest>, ClientError> {
+        self.enqueue_api_versions(request, version, out)
+    }
+
+    #[cfg(feature = "messages")]
+    #[deprecated = "use `handle_api_versions`"]
+    #[inline]
+    pub fn take_api_versions(
+        &mut self,
+        asked: ApiVersion,
+        response: &ApiVersionsResponse,
+    ) -> Result<Option<ApiVersion>, ClientError> {
+        self.handle_api_versions(asked, response)
+    }
+
+    #[deprecated = "use `handle_frame`"]
+    pub fn accept(&mut self, frame: &Bytes) -> Result<ResponseFrame, ClientError> {
+        self.handle_frame(frame)
+    }
+}
+
+#[doc(hidden)]
+impl ClientError {
+    /// A value only: a constant cannot be a pattern of a type without `PartialEq`.
+    #[deprecated = "use `ClientError::Pairing(PairingError::UnsolicitedResponse)`"]
+    #[allow(non_upper_case_globals, reason = "it stands for a variant")]
+    pub const NothingAsked: Self = Self::Pairing(PairingError::UnsolicitedResponse);
+}
+
+#[cfg(feature = "tokio")]
+#[doc(hidden)]
+impl<S: tokio::io::AsyncRead + tokio::io::AsyncWrite + Unpin> crate::tokio::Client<S> {
+    #[deprecated = "use `inner`"]
+    pub fn core(&mut self) -> &mut Client {
+        self.inner()
+    }
+
+    #[deprecated = "use `send_one_way`"]
+    pub async fn send_unanswered<M>(&mut self, request: &M) -> Result<(), ClientError>
+    where
+        M: Request + for<'de> Codec<'de>,
+    {
+        self.send_one_way(request).await
+    }
+}
+
+#[doc(hidden)]
+impl Responder {
+    #[deprecated = "use `for_request`"]
+    pub fn to<M: Request>(self, request: &M) -> ResponseTo<M> {
+        self.for_request(request)
+    }
+
+    #[deprecated = "use `expects_response`"]
+    #[must_use]
+    pub fn is_awaited(&self) -> bool {
+        self.expects_response()
+    }
+}
+
+#[doc(hidden)]
+impl<M: Request> ResponseTo<M> {
+    #[deprecated = "use `expects_response`"]
+    #[must_use]
+    pub fn is_awaited(&self) -> bool {
+        self.expects_response()
+    }
+}
+
+#[doc(hidden)]
+impl RequestFrame {
+    #[deprecated = "use `expects_response`"]
+    #[must_use]
+    pub fn awaits_response(&self) -> bool {
+        self.expects_response()
+    }
+}
