@@ -3,6 +3,7 @@
 use alloc::borrow::ToOwned;
 use alloc::collections::BTreeMap;
 use alloc::string::String;
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use uuid::Uuid;
@@ -53,7 +54,8 @@ pub enum What<'a> {
 #[derive(Debug, Clone, Default)]
 pub struct Context {
     log: Option<String>,
-    topics: BTreeMap<Uuid, String>,
+    /// Shared, because a context is copied for each compressed batch.
+    topics: Arc<BTreeMap<Uuid, String>>,
     enveloped: Option<(ApiKey, ApiVersion)>,
     records: RecordsOptions,
     options: DecodeOptions,
@@ -90,7 +92,7 @@ impl Context {
     /// Adds the name of the topic with this id. Fetch identifies topics by id from version 13 on. The id
     /// of the metadata log is already known.
     pub fn add_topic(&mut self, id: Uuid, name: impl Into<String>) {
-        self.topics.insert(id, name.into());
+        Arc::make_mut(&mut self.topics).insert(id, name.into());
     }
 
     fn topic(&self, id: Uuid) -> Option<&str> {
