@@ -1,117 +1,141 @@
-//! Reads bytes from hex, as people and programs write it.
+//! Reads bytes from text, as people and programs print them.
+//!
+//! Each family of forms has a reader: `dump.rs` for rows with offsets, `escaped.rs` for string
+//! literals, and `list.rs` for hex digits and lists of numbers.
 
-/// Reads hex digits, with or without white space, commas, colons, `0x` and `\x`; and lines of `xxd`,
-/// `hexdump -C` and the example programs, without their offsets and texts.
+mod dump;
+mod escaped;
+mod list;
+mod row;
+
+use std::fmt;
+
+pub use dump::Dump;
+
+/// Bytes that were read from a text.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Pasted {
+    /// The bytes.
+    pub bytes: Vec<u8>,
+    /// How the text was read, if its form allows several readings.
+    pub note: Option<String>,
+}
+
+/// Why a text cannot be read, and where. It quotes at most one character, since bytes can be secret.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Error {
+    line: usize,
+    column: usize,
+    problem: String,
+}
+
+impl Error {
+    /// An error at `place`, which is a part of `text`.
+    fn at(text: &str, place: &str, problem: impl Into<String>) -> Self {
+        let before = text.get(..offset(text, place)).unwrap_or_default();
+        let line = before.matches('\n').count() + 1;
+        let column = before.chars().rev().take_while(|char| *char != '\n').count() + 1;
+        Self { line, column, problem: problem.into() }
+    }
+
+    /// An error at the first character of `place` that is neither a hex digit nor white space.
+    fn no_digit(text: &str, place: &str) -> Option<Self> {
+        let rest = place.trim_start_matches(|char: char| char.is_ascii_hexdigit() || char == ' ');
+        Some(Self::at(text, rest, format!("{:?} is not a hex digit", rest.chars().next()?)))
+    }
+}
+
+impl fmt::Display for Error {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "line {}, column {}: {}", self.line, self.column, self.problem)
+    }
+}
+
+impl std::error::Error for Error {}
+
+/// Same as [`pasted`], for callers that show no note.
 ///
 /// # Errors
-/// If a character is something else, or if a digit lacks its half of a byte.
+/// Same as [`pasted`].
 pub fn read(text: &str) -> Result<Vec<u8>, String> {
-    let mut digits: Vec<u8> = Vec::new();
-    let lines = text.lines().count();
-    for (number, line) in text.lines().enumerate() {
-        let columns = columns(line, digits.len() / 2);
-        take(columns, &mut digits).map_err(|error| match lines {
-            1 => error,
-            _ => format!("line {}: {error}", number + 1),
-        })?;
-    }
-    match digits.as_chunks() {
-        (pairs, []) => Ok(pairs.iter().map(|[high, low]| high << 4 | low).collect()),
-        _ => Err(format!("{} hex digits; a byte takes two", digits.len())),
-    }
+    pasted(text).map(|pasted| pasted.bytes).map_err(|error| error.to_string())
 }
 
-/// Whether a text looks like hex, so that errors in it are worth reporting.
-pub fn is_likely(text: &str) -> bool {
-    let is_digit = |char: char| {
-        char.is_ascii_hexdigit()
-            || char.is_whitespace()
-            || matches!(char, ':' | ',' | 'x' | '\\' | '|')
+/// Reads hex digits, a dump, a list of numbers or an escaped string.
+///
+/// # Errors
+/// If the text is none of these, or if it can be read in several ways.
+pub fn pasted(text: &str) -> Result<Pasted, Error> {
+    let text = unwrapped(text);
+    if dump::is_dump(&text) {
+        return dump::read(&text);
+    }
+    escaped::read(&text).unwrap_or_else(|| list::read(&text))
+}
+
+/// Empties the lines that are copied along with bytes: Markdown's fences, prompts and headings.
+pub fn unwrapped(text: &str) -> String {
+    let is_wrapping = |line: &str| {
+        let (first, _) = line.split_once(' ').unwrap_or((line, ""));
+        let is_fence = line.starts_with("```") && !line.trim_start_matches('`').contains('`');
+        is_fence
+            || line.starts_with("~~~")
+            || matches!(first, "$" | "%" | "#" | "##" | "###" | "❯" | "PS" | ">>>")
+            || first.contains('@') && first.ends_with(['$', '#'])
     };
-    let first = text.lines().find(|line| !line.trim().is_empty()).unwrap_or_default();
-    !first.is_empty()
-        && columns(first, 0).chars().all(is_digit)
-        && columns(first, 0).chars().filter(char::is_ascii_hexdigit).count() >= 2
+    let lines = text.lines().map(|line| if is_wrapping(line.trim()) { "" } else { line });
+    lines.collect::<Vec<_>>().join("\n")
 }
 
-/// Adds the digits of a line whose offset and text are already removed.
-fn take(columns: &str, digits: &mut Vec<u8>) -> Result<(), String> {
-    let is_between = |char: char| char.is_whitespace() || matches!(char, ':' | ',');
-    for word in columns.split(is_between) {
-        for part in word.split("\\x") {
-            let part = part.strip_prefix("0x").or_else(|| part.strip_prefix("0X")).unwrap_or(part);
-            for char in part.chars() {
-                let digit = char.to_digit(16).and_then(|digit| u8::try_from(digit).ok());
-                digits.push(digit.ok_or_else(|| format!("{char:?} is not a hex digit"))?);
-            }
+/// Picks one of the ways to read a text: the only one, or the only one that gives whole frames.
+/// Each reading has a name, such as `decimal numbers`.
+fn choose(readings: Vec<(String, Vec<u8>)>, advice: &str) -> Result<Pasted, String> {
+    let mut distinct: Vec<(String, Vec<u8>)> = Vec::new();
+    for reading in readings {
+        if distinct.iter().all(|(_, bytes)| *bytes != reading.1) {
+            distinct.push(reading);
         }
     }
-    Ok(())
-}
-
-/// Returns the hex columns of a line whose first byte is byte `at`: the part between its offset and
-/// the text that `xxd` and `hexdump` print after the bytes.
-fn columns(line: &str, at: usize) -> &str {
-    let line = line.trim();
-    // `00000010: 6b61 666b 61  kafka`
-    if let Some((offset, bytes)) = line.split_once(": ")
-        && offset.len() >= 4
-        && is_offset(offset, at)
-    {
-        let bytes = bytes.trim_start();
-        return bytes.split_once("  ").map_or(bytes, |(bytes, _)| bytes);
+    if distinct.len() <= 1 {
+        return Ok(Pasted { bytes: distinct.pop().unwrap_or_default().1, note: None });
     }
-    // `00000010  6b 61 66 6b 61  |kafka|`, and `0x0010  6b 61 66 6b 61`
-    if let Some((offset, bytes)) = line.split_once("  ")
-        && is_offset(offset, at)
-    {
-        return bytes.split_once('|').map_or(bytes, |(bytes, _)| bytes);
+    let names: Vec<&str> = distinct.iter().map(|(name, _)| name.as_str()).collect();
+    let names = names.join(" or ");
+    distinct.retain(|(_, bytes)| is_frames(bytes));
+    match (distinct.pop(), distinct.is_empty()) {
+        (Some((name, bytes)), true) => {
+            let note = format!("the text can be {names}; the frame's size fits only {name}");
+            Ok(Pasted { bytes, note: Some(note) })
+        }
+        _ => Err(format!("the text can be {names}; {advice}")),
     }
-    // The last line of hexdump holds only the end offset.
-    if line.len() == 8 && at > 0 && is_offset(line, at) { "" } else { line }
 }
 
-fn is_offset(text: &str, at: usize) -> bool {
-    let digits = text.strip_prefix("0x").unwrap_or(text);
-    digits.len() >= 4 && usize::from_str_radix(digits, 16) == Ok(at)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::{is_likely, read};
-
-    #[test]
-    fn digits_with_whatever_is_between_them() {
-        for text in [
-            "00017fff",
-            "00 01 7f ff",
-            "0x00017FFF",
-            "0x00, 0x01, 0x7f, 0xff",
-            "00:01:7f:ff",
-            r"\x00\x01\x7f\xff",
-            "0001\n7fff\n",
-            "00000000: 0001 7fff                                ....",
-            "00000000  00 01 7f ff                                       |....|\n00000004",
-            "0x0000  00 01 7f ff",
-        ] {
-            assert!(is_likely(text), "{text}");
-            assert_eq!(read(text), Ok(vec![0, 1, 0x7f, 0xff]), "{text}");
+/// Whether size prefixes divide all of the bytes into frames.
+fn is_frames(mut bytes: &[u8]) -> bool {
+    while let Some((size, rest)) = bytes.split_first_chunk() {
+        let size = usize::try_from(u32::from_be_bytes(*size)).ok().filter(|size| *size >= 4);
+        match size.and_then(|size| rest.get(size..)) {
+            Some([]) => return true,
+            Some(rest) => bytes = rest,
+            None => break,
         }
     }
+    false
+}
 
-    #[test]
-    fn lines_of_xxd_whose_text_looks_like_hex() {
-        let text = "00000000: 6465 6164 6265 6566 6465 6164 6265 6566  deadbeefdeadbeef\n\
-                    00000010: 0a0b                                     ..\n";
-        assert_eq!(read(text).as_deref(), Ok(&b"deadbeefdeadbeef\x0a\x0b"[..]));
-    }
+/// Where `part` begins in `text`.
+fn offset(text: &str, part: &str) -> usize {
+    part.as_ptr().addr().wrapping_sub(text.as_ptr().addr())
+}
 
-    #[test]
-    fn what_is_not_hex() {
-        assert_eq!(read("00 0g"), Err("'g' is not a hex digit".into()));
-        assert_eq!(read("00\n0g"), Err("line 2: 'g' is not a hex digit".into()));
-        assert_eq!(read("000"), Err("3 hex digits; a byte takes two".into()));
-        assert!(!is_likely("hello"));
-        assert!(!is_likely(""));
-    }
+/// Whether a word consists of hex digits.
+fn is_hex(word: &str) -> bool {
+    !word.is_empty() && word.bytes().all(|byte| byte.is_ascii_hexdigit())
+}
+
+/// The bytes of pairs of hex digits.
+fn pairs(digits: &str) -> impl DoubleEndedIterator<Item = u8> {
+    let pairs = (0..digits.len() / 2).filter_map(|at| digits.get(2 * at..2 * at + 2));
+    pairs.filter_map(|pair| u8::from_str_radix(pair, 16).ok())
 }

@@ -1,39 +1,47 @@
 //! Suggests what bytes are when they do not match the arguments.
 
-use kafka_wire::explain::{Form, Guess, guess};
-use kafka_wire::messages::SCHEMAS;
-use kafka_wire::{DecodeOptions, MessageKind};
+use kafka_wire::MessageKind;
+use kafka_wire::explain::{Form, Guess};
 
 use crate::arguments::form_name;
+use crate::capture::Request;
 use crate::subject::Shape;
 
-/// Says what `bytes`, which do not decode as `stated`, look like, and which options to use; `None`
-/// if they look like nothing known.
-pub(crate) fn advice(bytes: &[u8], stated: Option<&Shape>) -> Option<String> {
-    let guesses = guess(SCHEMAS, bytes, &DecodeOptions::new());
-    let is_stated = |guess: &&Guess| match stated {
-        Some(Shape::Message { schema, version, form }) => {
-            guess.schema == *schema && guess.versions.contains(*version) && guess.form == *form
-        }
-        _ => false,
+/// Finds the guess worth telling about `bytes`, which do not decode as `stated`.
+pub(crate) fn likeliest<'g>(
+    guesses: &'g [Guess],
+    bytes: &[u8],
+    stated: Option<&Shape>,
+) -> Option<&'g Guess> {
+    let size = bytes.first_chunk().and_then(|size| u32::from_be_bytes(*size).try_into().ok());
+    let is_sized = size.is_some() && size == bytes.len().checked_sub(4);
+    let stated_frame = match stated {
+        Some(Shape::Message { schema, form: Form::Frame, .. }) => Some(schema.kind),
+        _ => None,
     };
-    // A few bytes fit many messages, so only guesses with a header or a size are worth reporting.
+    // Such bytes are what they are stated to be, only broken.
+    let is_as_stated = match stated_frame {
+        Some(MessageKind::Request) => Request::names_client(bytes),
+        Some(_) => is_sized,
+        None => false,
+    };
+    let has_header = |guess: &Guess| match guess.form {
+        Form::Frame | Form::WithoutSize => guess.schema.kind == MessageKind::Request,
+        form => form == Form::MetadataRecord,
+    };
+    // Any frame is also a message whose only field is bytes, and a few bytes fit many responses.
     let is_telling = |guess: &&Guess| {
         guess.doubts.is_empty()
-            && match guess.form {
-                Form::Frame | Form::MetadataRecord => true,
-                Form::WithoutSize => guess.schema.kind == MessageKind::Request,
-                _ => false,
-            }
+            && (has_header(guess) || !is_as_stated && (!is_sized || guess.form == Form::Frame))
     };
-    let others = || guesses.iter().filter(|guess| !is_stated(guess));
-    let first =
-        others().find(is_telling).or_else(|| others().find(|guess| guess.doubts.is_empty()))?;
-    let more = match others().count() {
-        1 => "",
-        _ => "; --guess lists what else they may be",
-    };
-    Some(format!("these bytes look like {}; write {}{more}", described(first), options(first)))
+    let telling = || guesses.iter().filter(is_telling);
+    telling().find(|it| has_header(it) || it.form == Form::Frame).or_else(|| telling().next())
+}
+
+/// Says what the bytes look like, and which options to use. There are `guesses` in all.
+pub(crate) fn advice(best: &Guess, guesses: usize) -> String {
+    let more = if guesses > 1 { "; --guess lists what else they may be" } else { "" };
+    format!("these bytes look like {}; write {}{more}", described(best), options(best))
 }
 
 /// Describes a guess, such as `a response without its size: MetadataResponse v12`.

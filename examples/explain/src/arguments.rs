@@ -10,16 +10,16 @@ use kafka_wire::{ApiKey, ApiVersion, MessageKind, MessageSchema};
 
 /// Explains bytes of Kafka's protocol: which message they are, and every field with its place.
 ///
-/// INPUT is hex or a file name; without it, the program reads standard input. Hex may be separated by white
-/// space, commas or colons, and may be a dump of xxd, hexdump -C or tcpdump -x. A file holds hex, raw bytes,
-/// or a capture (pcap or pcapng). From a capture, the program reassembles the connections and matches each
-/// response to its request.
+/// INPUT is bytes as text, or a file name; without it, the program reads standard input. A file holds text,
+/// raw bytes, or a capture (pcap or pcapng, also gzipped). Text can be hex, a dump (xxd, hexdump, od, Wireshark,
+/// tcpdump -x, Netty, Format-Hex), a list of numbers, an escaped string or base64. From a capture, the program
+/// reassembles the connections and matches each response to its request.
 ///
 /// Without an option that says otherwise, the bytes are a request frame.
 #[derive(Debug, Parser)]
 #[command(name = "explain", after_help = EXAMPLES, verbatim_doc_comment)]
-pub(crate) struct Arguments {
-    /// Hex, or a file; `-` is standard input
+pub struct Args {
+    /// Bytes as text, or a file; `-` is standard input
     #[arg(value_name = "INPUT")]
     pub(crate) input: Vec<String>,
 
@@ -37,7 +37,7 @@ pub(crate) struct Arguments {
     version: Option<ApiVersion>,
     /// The bytes are a response
     #[arg(long, short, help_heading = "What the bytes are")]
-    response: bool,
+    pub(crate) response: bool,
     /// What surrounds the message; the default is frame for requests and responses, else body
     #[arg(long, short, value_name = "FORM", help_heading = "What the bytes are")]
     form: Option<FormName>,
@@ -66,12 +66,21 @@ pub(crate) struct Arguments {
     /// Write a page for a browser
     #[arg(long, value_name = "FILE", help_heading = "Output")]
     pub(crate) html: Option<PathBuf>,
+    /// Let --html replace a file that is not a page of this program
+    #[arg(long, requires = "html", help_heading = "Output")]
+    pub(crate) force: bool,
+    /// Show SASL tokens, SCRAM and delegation keys, passwords in configs, and bytes that may hold them
+    #[arg(long, help_heading = "Output")]
+    pub(crate) show_secrets: bool,
     /// Show all bytes in hex, and not only the first 1024
     #[arg(long, help_heading = "Output")]
     pub(crate) all_bytes: bool,
-    /// Stop decompressing records after this many bytes
+    /// Stop decompressing the records of a frame after this many bytes
     #[arg(long, value_name = "BYTES", default_value_t = 16 << 20, help_heading = "Output")]
     pub(crate) decompress: usize,
+    /// Stop reading a frame after about this many rows of its tree
+    #[arg(long, value_name = "N", default_value_t = 1_000_000, help_heading = "Output")]
+    pub(crate) rows: usize,
 }
 
 const EXAMPLES: &str = "\
@@ -80,10 +89,19 @@ Examples:
   xxd -p response.bin | explain --response --message Metadata --version 12
   explain --message FeatureLevelRecord 116d657461646174612e76657273696f6e001400
   explain capture.pcapng --only Fetch --json
-  tcpdump -i lo -X port 9092 | explain
+  tcpdump -i lo -U -w - port 9092 | explain --list
 
-Exit status: 0 all of it decodes; 1 something is broken or not recognized; 2 wrong usage or unreadable
-input";
+Secrets are hidden in every output unless you pass --show-secrets.
+
+Limits:
+  A frame or batch has at most 128 MiB, and a text 64 MiB unless it is a dump of packets.
+  Captures, frames and batches stream. Batches are shown in parts of about 256 KiB.
+  A missing packet is awaited for 32 MiB of later ones, or for a second on a pipe.
+  The latest 10,000 connections and 50,000 unanswered requests are followed.
+  A page has at most 1,000 frames and 100,000 rows, and says what it leaves out.
+
+Exit status: 0 all of it decodes; 1 something is broken or not recognized; 2 wrong usage, unreadable
+input or a failed write";
 
 /// The command-line names of [`Form`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
@@ -115,7 +133,7 @@ pub(crate) enum Stated {
     Batches,
 }
 
-impl Arguments {
+impl Args {
     /// Returns how the arguments describe the bytes.
     pub(crate) fn stated(&self) -> Result<Stated, String> {
         if self.form == Some(FormName::Batches) {
@@ -169,11 +187,6 @@ impl Arguments {
             )),
             (version, _) => Ok(Stated::Message { schema, version, form }),
         }
-    }
-
-    /// Whether `--response` was given.
-    pub(crate) fn is_response(&self) -> bool {
-        self.response
     }
 
     /// Returns the APIs of `--only`, or an error for an unknown name.

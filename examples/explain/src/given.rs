@@ -1,78 +1,65 @@
 //! Shows bytes that are given directly, not in a capture.
 
-use std::borrow::Cow;
-use std::io::{self, Write};
+mod ahead;
+pub(crate) mod guesses;
 
-use kafka_wire::explain::{Context, Form, guess};
-use kafka_wire::frame::{Split, split};
+use std::io;
+
+use kafka_wire::explain::{Form, Secrets, carries_secrets, guess};
 use kafka_wire::messages::{SCHEMAS, request_schema};
-use kafka_wire::{ApiKey, ApiVersion, DecodeOptions, MessageSchema};
-use serde_json::Map;
+use kafka_wire::{ApiKey, ApiVersion, MessageKind, MessageSchema};
 
-use crate::advice::{advice, options};
+use self::ahead::{Ahead, frame_length};
+use crate::advice::{advice, likeliest};
 use crate::arguments::Stated;
-use crate::output::{Opaque, Output};
-use crate::subject::{Shape, Subject};
+use crate::capture::{Request, removal};
+use crate::input::Reader;
+use crate::output::Output;
+use crate::subject::{Content, Shape, Subject, first_secret};
+use crate::view::{Scope, View, error_text};
 
-/// The most guesses to list.
-const GUESSES: usize = 20;
-
-/// Shows `bytes`. Returns whether all of them decode.
+/// Shows the bytes of `reader`. Returns whether all of them decode.
 pub(crate) fn show(
-    bytes: &[u8],
+    reader: Reader,
     stated: Stated,
-    context: &Context,
-    out: &mut Output<impl Write>,
+    scope: &Scope,
+    out: &mut Output,
 ) -> io::Result<bool> {
-    let mut rest = bytes;
-    let mut is_whole = true;
-    loop {
-        // Several frames in a row, as on a connection.
-        let (first, after) = match (is_framed(stated), split(rest, &DecodeOptions::new())) {
-            (true, Ok(Split::Frame { frame, rest })) if begins_alike(stated, rest) => (frame, rest),
-            _ => (rest, &[][..]),
-        };
-        is_whole &= one(first, stated, context, out)?;
-        if after.is_empty() {
-            return Ok(is_whole);
-        }
-        rest = after;
+    let mut ahead = Ahead::new(reader);
+    if is_framed(stated)
+        && let Some(length) = ahead.skip_proxy_header()?
+    {
+        out.line(&format!("a PROXY protocol header of {length} bytes"))?;
     }
+    let (mut is_whole, mut start) = (true, 0);
+    while ahead.fill(1)? {
+        let end = match stated {
+            Stated::Batches => ahead.batches()?,
+            _ if is_framed(stated) => {
+                ahead.frame(|next| matches!(stated, Stated::Request) && request(next).is_some())?
+            }
+            _ => ahead.all()?,
+        };
+        let bytes = ahead.bytes.get(..end).unwrap_or_default();
+        is_whole &= match shape(stated, bytes) {
+            Some(Shape::Batches) => batches(bytes, start, scope, out)?,
+            Some(shape) => message(bytes, shape, scope, out)?,
+            None => no_request(bytes, scope, out)?,
+        };
+        out.flush()?;
+        ahead.bytes.drain(..end);
+        start += end;
+    }
+    Ok(is_whole)
 }
 
-/// Lists the messages that `bytes` may be. Returns whether there are any.
-pub(crate) fn list_guesses(
-    bytes: &[u8],
-    is_wanted: impl Fn(&MessageSchema) -> bool,
-    out: &mut Output<impl Write>,
-) -> io::Result<bool> {
-    let mut guesses = guess(SCHEMAS, bytes, &DecodeOptions::new());
-    guesses.retain(|guess| is_wanted(guess.schema));
-    let hidden = guesses.len().saturating_sub(GUESSES);
-    for guess in guesses.iter().take(GUESSES) {
-        out.guess(guess, &options(guess))?;
-    }
-    if hidden > 0 {
-        out.line(&format!("… and {hidden} others that are less likely"))?;
-    }
-    if guesses.is_empty() {
-        out.error("", "no message that this program knows decodes as all of these bytes")?;
-    }
-    Ok(!guesses.is_empty())
+/// Whether bytes begin like a request that can hold secrets.
+fn is_secret_request(bytes: &[u8]) -> bool {
+    Request::begins(bytes) && request(bytes).is_some_and(|(schema, _)| carries_secrets(schema))
 }
 
 fn is_framed(stated: Stated) -> bool {
     matches!(stated, Stated::Request | Stated::Message { form: Form::Frame, .. })
-}
-
-/// Whether the bytes after a frame begin another frame.
-fn begins_alike(stated: Stated, rest: &[u8]) -> bool {
-    match stated {
-        Stated::Request => request(rest).is_some(),
-        _ => {
-            matches!(split(rest, &DecodeOptions::new()), Ok(Split::Frame { frame, .. }) if frame.len() > 8)
-        }
-    }
 }
 
 /// Finds the message and version of a request frame.
@@ -84,58 +71,78 @@ fn request(frame: &[u8]) -> Option<(&'static MessageSchema, ApiVersion)> {
     is_known.then_some((schema, version))
 }
 
-fn one(
-    bytes: &[u8],
-    stated: Stated,
-    context: &Context,
-    out: &mut Output<impl Write>,
-) -> io::Result<bool> {
-    let shape = match stated {
+/// How to read the bytes; `None` if they are stated to be a request, and are none.
+fn shape(stated: Stated, bytes: &[u8]) -> Option<Shape> {
+    Some(match stated {
         Stated::Batches => Shape::Batches,
         Stated::Message { schema, version, form } => {
             let version = version.unwrap_or_else(|| said_version(schema, form, bytes));
             Shape::Message { schema, version, form }
         }
-        Stated::Request => match request(bytes) {
-            Some((schema, version)) => Shape::Message { schema, version, form: Form::Frame },
-            None => return no_request(bytes, out),
-        },
-    };
-    let heading = heading(&shape);
-    let mut subject = Subject::new(heading, shape, bytes.to_vec(), Cow::Borrowed(context));
-    subject.notes.extend(is_framed(stated).then(|| size(bytes)).flatten());
-    out.subject(&subject)?;
-    let tree = subject.tree();
-    if let Some(error) = tree.error() {
-        out.error("", &error.to_string())?;
-        if let Some(size) = right_size(bytes, &shape) {
-            let text = format!("with the size {size}, {size:08x}, all of it decodes");
-            out.error("", &text)?;
-        } else if let Some(advice) = advice(bytes, Some(&subject.shape)) {
-            out.error("", &advice)?;
+        Stated::Request => {
+            let (schema, version) = request(bytes)?;
+            Shape::Message { schema, version, form: Form::Frame }
         }
-        return Ok(false);
+    })
+}
+
+/// Shows the batches at `start` of the input.
+fn batches(bytes: &[u8], start: usize, scope: &Scope, out: &mut Output) -> io::Result<bool> {
+    let view = View::new(Shape::Batches, bytes, start, scope.clone());
+    let is_whole = view.tree.error().is_none();
+    let from = if start > 0 { format!(" from byte {start} on") } else { String::new() };
+    let content = Content::Tree(Shape::Batches, view);
+    out.subject(&Subject {
+        start,
+        ..Subject::new(format!("record batches{from}"), bytes, content)
+    })?;
+    Ok(is_whole)
+}
+
+fn message(bytes: &[u8], shape: Shape, scope: &Scope, out: &mut Output) -> io::Result<bool> {
+    let Shape::Message { schema, version, form } = shape else { return Ok(true) };
+    let mut view = View::new(shape, bytes, 0, scope.clone());
+    let error = view.tree.error().map(error_text);
+    let guesses = if error.is_some() { guess(SCHEMAS, bytes, &scope.options) } else { Vec::new() };
+    let best = likeliest(&guesses, bytes, Some(&shape));
+    // Read as the wrong message, the secrets of the right one can be in any row.
+    let is_mistaken = best.is_some_and(|best| carries_secrets(best.schema))
+        || !carries_secrets(schema) && is_secret_request(bytes);
+    if !scope.shows_secrets && error.is_some() && is_mistaken {
+        view.secrets = Secrets::in_undecoded(view.tree.bytes(), None);
     }
-    Ok(true)
+    let heading = format!("{} v{version}, {form}", schema.name());
+    let mut subject = Subject::new(heading, bytes, Content::Tree(shape, view));
+    if form == Form::Frame {
+        subject.notes.extend(size(bytes));
+        if let Some(end) = frame_length(bytes).filter(|_| !scope.shows_secrets) {
+            subject.hide_from(end);
+        }
+    }
+    out.subject(&subject)?;
+    let Some(error) = error else { return Ok(true) };
+    out.error("", &error)?;
+    let is_api = matches!(schema.kind, MessageKind::Request | MessageKind::Response);
+    let removed = schema.api_key.filter(|_| is_api).and_then(|key| removal(ApiKey(key), version));
+    let resized = || {
+        let size = right_size(bytes, &shape, scope)?;
+        Some(format!("with the size {size}, {size:08x}, all of it decodes"))
+    };
+    let advice = resized().or_else(|| best.map(|best| advice(best, guesses.len())));
+    // A response's correlation id can look like an old version of Produce.
+    if let Some(text) = advice.or(removed) {
+        out.error("", &text)?;
+    }
+    Ok(false)
 }
 
 /// The right size of a frame in which only the size is wrong.
-fn right_size(bytes: &[u8], shape: &Shape) -> Option<u32> {
+fn right_size(bytes: &[u8], shape: &Shape, scope: &Scope) -> Option<u32> {
     let Shape::Message { form: Form::Frame, .. } = shape else { return None };
     let mut bytes = bytes.to_vec();
     let size = u32::try_from(bytes.len().checked_sub(4)?).ok()?;
     *bytes.first_chunk_mut()? = size.to_be_bytes();
-    shape.tree(&bytes).error().is_none().then_some(size)
-}
-
-/// The heading, such as `EndQuorumEpochRequest v1, frame`.
-fn heading(shape: &Shape) -> String {
-    match shape {
-        Shape::Message { schema, version, form } => {
-            format!("{} v{version}, {form}", schema.name())
-        }
-        Shape::Batches => "record batches".into(),
-    }
+    shape.tree(&bytes, &scope.options).error().is_none().then_some(size)
 }
 
 /// Reads the version from the bytes; the newest version if they do not state one.
@@ -144,7 +151,7 @@ fn said_version(schema: &MessageSchema, form: Form, bytes: &[u8]) -> ApiVersion 
     let version = match form {
         Form::Frame => int16(6),
         Form::WithoutSize => int16(2),
-        Form::Prefixed if schema.kind != kafka_wire::MessageKind::CoordinatorKey => int16(0),
+        Form::Prefixed if schema.kind != MessageKind::CoordinatorKey => int16(0),
         Form::MetadataRecord => metadata_version(bytes),
         _ => None,
     };
@@ -162,7 +169,7 @@ fn metadata_version(bytes: &[u8]) -> Option<ApiVersion> {
 }
 
 /// Compares the size that a frame states with the number of bytes that follow.
-pub(crate) fn size(frame: &[u8]) -> Option<String> {
+fn size(frame: &[u8]) -> Option<String> {
     let (size, rest) = frame.split_first_chunk()?;
     let stated = i32::from_be_bytes(*size);
     let there = rest.len();
@@ -185,25 +192,37 @@ pub(crate) fn size(frame: &[u8]) -> Option<String> {
 }
 
 /// Shows bytes that are not a request of a known API.
-fn no_request(bytes: &[u8], out: &mut Output<impl Write>) -> io::Result<bool> {
+fn no_request(bytes: &[u8], scope: &Scope, out: &mut Output) -> io::Result<bool> {
     let int16 = |at| bytes.get(at..)?.first_chunk().copied().map(i16::from_be_bytes);
-    let error = match (int16(4), int16(6)) {
-        (Some(key), Some(version)) if request_schema(ApiKey(key)).is_some() => format!(
-            "not a request frame: api key {key} is {}, which has no version {version}",
-            ApiKey(key).name().unwrap_or("known")
-        ),
-        (Some(key), _) => format!("not a request frame: there is no API with key {key}"),
-        _ => "not a request frame: one has at least 8 bytes".into(),
+    let header = int16(4).map(ApiKey).zip(int16(6));
+    let removed = header.filter(|_| Request::begins(bytes)).and_then(|it| removal(it.0, it.1));
+    let error = match (&removed, header) {
+        (Some(removed), _) => removed.clone(),
+        (_, Some((key, version))) => match key.name() {
+            Some(name) => format!(
+                "not a request frame: api key {} is {name}, which has no version {version}",
+                key.0
+            ),
+            None => format!("not a request frame: there is no API with key {}", key.0),
+        },
+        (_, None) => "not a request frame: one has at least 8 bytes".into(),
     };
-    out.opaque(&Opaque {
-        heading: format!("{} bytes", bytes.len()),
-        notes: size(bytes).into_iter().collect(),
-        bytes,
-        error: Some(&error),
-        keys: Map::new(),
-    })?;
+    let content = Content::Opaque { size: bytes.len(), error: Some(error.clone()) };
+    let mut subject = Subject::new(format!("{} bytes", bytes.len()), bytes, content);
+    subject.notes.extend(size(bytes));
+    if !scope.shows_secrets {
+        subject.hide_from(first_secret(bytes));
+    }
+    out.subject(&subject)?;
     out.error("", &error)?;
-    let advice = advice(bytes, None);
-    out.error("", &advice.unwrap_or_else(|| "no message decodes as all of these bytes".into()))?;
+    if removed.is_none() {
+        let guesses = guess(SCHEMAS, bytes, &scope.options);
+        let text = match likeliest(&guesses, bytes, None) {
+            Some(best) => advice(best, guesses.len()),
+            None if guesses.is_empty() => "no message decodes as all of these bytes".into(),
+            None => "--guess lists the messages that these bytes happen to fit".into(),
+        };
+        out.error("", &text)?;
+    }
     Ok(false)
 }

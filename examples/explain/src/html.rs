@@ -1,88 +1,130 @@
 //! Renders subjects as an HTML page.
 
-use kafka_wire::DecodeOptions;
-use kafka_wire::explain::{Context, What, inside};
-use kafka_wire::inspect::Tree;
-use maud::{Markup, html};
+use examples::escape;
+use maud::{Markup, PreEscaped, html};
 
-use crate::output::Opaque;
-use crate::subject::{DEEPEST, Subject};
+use crate::subject::{Content, Subject};
+use crate::view::{Inner, View};
+
+/// The most frames on a page, and the most rows of trees and of hex.
+const FRAMES: usize = 1_000;
+const ROWS: usize = 100_000;
+/// The number of bytes in a row.
+const ROW: usize = 16;
 
 /// The sections of a page.
 #[derive(Debug, Default)]
 pub(crate) struct Document {
-    sections: Vec<Markup>,
+    sections: String,
+    frames: usize,
+    rows: usize,
+    /// The number of frames, trees inside of frames, and lines for which there is no room.
+    left_out: [usize; 3],
 }
 
 impl Document {
     pub(crate) fn subject(&mut self, subject: &Subject<'_>) {
-        let tree = subject.tree();
-        self.sections.push(html! {
+        let nodes = subject.view().map_or(0, |view| view.tree.nodes().len());
+        if self.frames == FRAMES || !self.has_room(nodes + subject.bytes.len() / ROW) {
+            self.left_out[0] += 1;
+            return;
+        }
+        self.frames += 1;
+        let content = match &subject.content {
+            Content::Tree(_, view) => tree(view, subject.unknown.saturating_sub(subject.prefix())),
+            Content::Opaque { error, .. } => {
+                let hex: Vec<String> =
+                    (0..subject.bytes.len()).map(|at| subject.digits(at)).collect();
+                let rows: Vec<String> = hex.chunks(ROW).map(|row| row.join(" ")).collect();
+                html! {
+                    @if let Some(error) = error { p { "error: " (error) } }
+                    @if !rows.is_empty() { pre.hex { (rows.join("\n")) } }
+                }
+            }
+        };
+        self.add(&html! {
             section {
                 h2 { (subject.heading) }
                 @for note in &subject.notes { p { (note) } }
-                @if !subject.secrets.is_empty() { p { "Secrets are shown as zeros." } }
-                (pages::bytes_and_tree(&tree))
+                (content)
             }
         });
-        self.inside(&tree, &subject.context, &subject.heading, 0);
-    }
-
-    pub(crate) fn opaque(&mut self, opaque: &Opaque<'_>) {
-        let hex: Vec<String> = opaque.bytes.iter().map(|byte| format!("{byte:02x}")).collect();
-        let rows: Vec<String> = hex.chunks(16).map(|row| row.join(" ")).collect();
-        self.sections.push(html! {
-            section {
-                h2 { (opaque.heading) }
-                @for note in &opaque.notes { p { (note) } }
-                @if let Some(error) = opaque.error { p { "error: " (error) } }
-                @if !rows.is_empty() { pre.hex { (rows.join("\n")) } }
-            }
-        });
+        if let Some(view) = subject.view() {
+            self.inside(view, &subject.heading);
+        }
     }
 
     pub(crate) fn line(&mut self, line: &str) {
-        self.sections.push(html! { p { (line) } });
+        match self.has_room(1) {
+            true => self.add(&html! { p { (line) } }),
+            false => self.left_out[2] += 1,
+        }
+    }
+
+    /// Says what the page leaves out, if anything.
+    pub(crate) fn omissions(&self) -> Option<String> {
+        let counts = self.left_out.iter().zip(["frame", "tree inside of a frame", "note"]);
+        let counts = counts.filter(|(count, _)| **count > 0);
+        let counts: Vec<String> = counts.map(|(count, what)| format!("{count} × {what}")).collect();
+        (!counts.is_empty()).then(|| {
+            format!(
+                "a page has at most {FRAMES} frames and {ROWS} rows; left out: {}; choose with --only, \
+                 or use text or --json",
+                counts.join(", ")
+            )
+        })
     }
 
     pub(crate) fn into_string(self) -> String {
-        let body = html! { @for section in &self.sections { (section) } };
+        let body = html! {
+            @if let Some(omissions) = self.omissions() { p { strong { (omissions) } } }
+            (PreEscaped(&self.sections))
+        };
         pages::document("Kafka's bytes, explained", &body).into_string()
     }
 
     /// Adds a section for each message inside a field.
-    fn inside(&mut self, tree: &Tree<'_>, context: &Context, around: &str, level: usize) {
-        if level >= DEEPEST {
-            return;
-        }
-        for found in inside(tree, context) {
-            let name = tree.nodes().get(found.node).map(|node| node.name()).unwrap_or_default();
-            match found.what {
-                What::Message(message) => {
+    fn inside(&mut self, view: &View<'_>, around: &str) {
+        for row in view.rows() {
+            let (heading, inner) = match view.enter(row) {
+                Some(Inner::Message(message, inner)) => {
                     let (schema, version) = (message.schema.name(), message.version);
-                    let heading = format!("{schema} v{version} in {name} of {around}");
-                    let tree = message.tree(&DecodeOptions::new());
-                    self.nested(&heading, &tree, context, level);
+                    (format!("{schema} v{version} in {} of {around}", row.node.name()), inner)
                 }
-                What::Records { batch, log } => {
-                    let context = match log {
-                        Some(log) => context.clone().with_log(log),
-                        None => context.clone(),
-                    };
-                    let heading = format!("decompressed records of {around}");
-                    let tree = Tree::batches(&batch, &DecodeOptions::new());
-                    self.nested(&heading, &tree, &context, level);
+                Some(Inner::Records(inner)) => (format!("decompressed records of {around}"), inner),
+                Some(Inner::Undecompressed(error)) => {
+                    self.line(&format!("{}: {error}", row.node.name()));
+                    continue;
                 }
-                What::Undecompressed(error) => self.line(&format!("{name}: {error}")),
-                _ => {}
+                None => continue,
+            };
+            if !self.has_room(inner.tree.nodes().len() + inner.tree.bytes().len() / ROW) {
+                self.left_out[1] += 1;
+                continue;
             }
+            self.add(&html! { section { h3 { (heading) } (tree(&inner, usize::MAX)) } });
+            self.inside(&inner, &heading);
         }
     }
 
-    fn nested(&mut self, heading: &str, tree: &Tree<'_>, context: &Context, level: usize) {
-        self.sections.push(html! {
-            section { h3 { (heading) } (pages::bytes_and_tree(tree)) }
-        });
-        self.inside(tree, context, heading, level + 1);
+    /// Takes room for this many rows, if the page has it.
+    fn has_room(&mut self, rows: usize) -> bool {
+        let has_room = self.rows + rows <= ROWS;
+        self.rows += if has_room { rows } else { 0 };
+        has_room
+    }
+
+    fn add(&mut self, markup: &Markup) {
+        self.sections += &escape::lines(&markup.0);
+    }
+}
+
+/// Renders a tree with zeros for its secrets, and for the bytes from `unknown` on.
+fn tree(view: &View<'_>, unknown: usize) -> Markup {
+    let mut masked = view.secrets.mask(view.tree.bytes());
+    masked.get_mut(unknown..).unwrap_or_default().fill(0);
+    html! {
+        @if !view.secrets.is_empty() || unknown < masked.len() { p { "Secrets are shown as zeros." } }
+        (pages::bytes_and_tree(&view.secrets.mask_tree(&view.tree, &masked)))
     }
 }

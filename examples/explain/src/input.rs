@@ -1,69 +1,162 @@
-//! Reads the input.
+//! Opens the input, and tells captures, text and raw bytes apart.
 
-use std::fs;
-use std::io::{self, Read as _};
-use std::path::Path;
+use std::fs::{self, File};
+use std::io::{self, BufReader, Cursor, ErrorKind, Read};
+use std::path::{Path, PathBuf};
+use std::sync::mpsc::{Receiver, sync_channel};
+use std::thread::{self, JoinHandle};
 
-use crate::capture::{self, Link, Packet};
-use crate::hex::{self, Hex};
+use examples::program::about;
+use examples::progress::ProgressBar;
+use flate2::read::MultiGzDecoder;
+
+use crate::capture::{Packet, file};
+use crate::text::{self, Text};
+
+/// The fewest bytes from which to recognize the input; the shortest request has 14.
+const SNIFFED: usize = 12;
+/// The most packets that are read ahead.
+const AHEAD: usize = 64;
+
+pub(crate) type Reader = Box<dyn Read + Send>;
+
+/// Where the input comes from.
+pub(crate) struct Source {
+    /// The file, unless the arguments are the text.
+    pub(crate) path: Option<PathBuf>,
+    /// The size of a regular file.
+    pub(crate) size: Option<u64>,
+    name: PathBuf,
+    reader: Reader,
+}
 
 /// The input to explain.
-#[derive(Debug)]
 pub(crate) enum Input {
-    Bytes(Vec<u8>),
-    Packets {
-        packets: Vec<Packet>,
-        /// Why the file ends before its last packet.
-        error: Option<String>,
-    },
+    Bytes(Reader),
+    Packets(Packets),
 }
 
-/// Reads the input that the arguments name: hex, a file, or standard input.
-pub(crate) fn read(arguments: &[String]) -> Result<Input, String> {
-    match arguments {
-        [] => standard_input(),
-        [name] if name == "-" => standard_input(),
-        [name] => match fs::read(name) {
-            Ok(bytes) => content(bytes, name),
-            // Long hex can be longer than any file name.
-            Err(_) if hex::is_likely(name) && !Path::new(name).exists() => of_hex(name, "INPUT"),
-            Err(error) if error.kind() == io::ErrorKind::NotFound => {
-                Err(format!("{name}: there is no such file, and it is not hex"))
+/// Packets that a thread reads, so that waiting for them can time out.
+#[derive(Debug)]
+pub(crate) struct Packets {
+    pub(crate) receiver: Receiver<Packet>,
+    /// Whether the packets come from a pipe, and may be captured right now.
+    pub(crate) is_live: bool,
+    thread: JoinHandle<io::Result<Option<String>>>,
+}
+
+impl Source {
+    /// Opens what the arguments name: a file, standard input, or the arguments themselves.
+    pub(crate) fn open(arguments: &[String]) -> io::Result<Self> {
+        let text = arguments.join(" ");
+        let (path, name, reader): (_, _, Reader) = match arguments {
+            _ if arguments.is_empty() || text == "-" => {
+                (Some("/dev/stdin"), "standard input", Box::new(io::stdin()))
             }
-            Err(error) => Err(format!("{name}: {error}")),
-        },
-        words => of_hex(&words.join(" "), "INPUT"),
+            [name] if Path::new(name).exists() => {
+                let file = File::open(name).map_err(about(Path::new(name)))?;
+                (Some(name.as_str()), name.as_str(), Box::new(file))
+            }
+            [name] if is_file_name(name) && text::bytes(name).is_err() => {
+                let problem = format!("{name}: there is no such file, and it is not hex");
+                return Err(io::Error::other(problem));
+            }
+            _ => (None, "INPUT", Box::new(Cursor::new(text))),
+        };
+        let file = path.and_then(|path| fs::metadata(path).ok()).filter(fs::Metadata::is_file);
+        let size = file.map(|file| file.len());
+        Ok(Self { path: path.map(PathBuf::from), size, name: name.into(), reader })
+    }
+
+    /// Recognizes the input. If that took a choice, a note says which.
+    pub(crate) fn recognize(self, progress: &ProgressBar) -> io::Result<(Input, Option<String>)> {
+        let Self { size, name, reader, .. } = self;
+        let named = about(&name);
+        let is_live = size.is_none();
+        let (mut head, mut reader) =
+            unzipped(Box::new(progress.wrap_read(reader))).map_err(&named)?;
+        let mut note = None;
+        if head.is_empty() {
+            return Err(io::Error::other(format!("{} is empty", name.display())));
+        }
+        if text::is_text(&head) {
+            match text::read(reader).map_err(&named)? {
+                Text::Packets(dump) => {
+                    let name = name.clone();
+                    let read = move |emit: &mut dyn FnMut(Packet) -> bool| {
+                        dump.read(emit).map(|()| None).map_err(about(&name))
+                    };
+                    return Ok((Input::Packets(Packets::new(is_live, read)?), None));
+                }
+                Text::Bytes(pasted) => {
+                    note = pasted.note;
+                    (head, reader) =
+                        unzipped(Box::new(Cursor::new(pasted.bytes))).map_err(&named)?;
+                }
+            }
+        }
+        let input = match file::is_capture(&head) {
+            true => {
+                Input::Packets(Packets::new(is_live, |emit| Ok(file::read(reader, emit).err()))?)
+            }
+            false => Input::Bytes(Box::new(BufReader::new(Named(reader, name.clone())))),
+        };
+        Ok((input, note))
     }
 }
 
-fn standard_input() -> Result<Input, String> {
-    let mut bytes = Vec::new();
-    let about = |error| format!("standard input: {error}");
-    io::stdin().read_to_end(&mut bytes).map_err(about)?;
-    content(bytes, "standard input")
-}
+impl Packets {
+    /// `read` passes on packets until that returns false, and returns why a capture ends early.
+    fn new(
+        is_live: bool,
+        read: impl FnOnce(&mut dyn FnMut(Packet) -> bool) -> io::Result<Option<String>> + Send + 'static,
+    ) -> io::Result<Self> {
+        let (sender, receiver) = sync_channel(AHEAD);
+        let read = move || read(&mut |packet| sender.send(packet).is_ok());
+        Ok(Self { receiver, is_live, thread: thread::Builder::new().spawn(read)? })
+    }
 
-/// Recognizes a capture, hex or raw bytes.
-fn content(bytes: Vec<u8>, name: &str) -> Result<Input, String> {
-    if bytes.is_empty() {
-        return Err(format!("{name} is empty"));
-    }
-    if capture::is_capture(&bytes) {
-        let (packets, error) = capture::packets(&bytes);
-        return Ok(Input::Packets { packets, error });
-    }
-    match str::from_utf8(&bytes) {
-        Ok(text) if hex::is_likely(text) => of_hex(text, name),
-        _ => Ok(Input::Bytes(bytes)),
+    /// After the last packet, returns why the capture ends early, if it does.
+    pub(crate) fn finish(self) -> io::Result<Option<String>> {
+        self.thread.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))
     }
 }
 
-fn of_hex(text: &str, name: &str) -> Result<Input, String> {
-    match hex::read(text).map_err(|error| format!("{name}: {error}"))? {
-        Hex::Bytes(bytes) => Ok(Input::Bytes(bytes)),
-        Hex::Packets(packets) => {
-            let packet = |bytes: Vec<u8>| Packet { time: None, link: Link::of_dump(&bytes), bytes };
-            Ok(Input::Packets { packets: packets.into_iter().map(packet).collect(), error: None })
+/// A reader whose errors name its file.
+struct Named(Reader, PathBuf);
+
+impl Read for Named {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        self.0.read(buffer).map_err(about(&self.1))
+    }
+}
+
+/// Whether an argument that is no file was likely meant as one.
+fn is_file_name(argument: &str) -> bool {
+    !argument.contains([' ', '\\', '\n', ','])
+        && (argument.contains(['.', '/']) || argument.starts_with(char::is_alphabetic))
+}
+
+/// Removes gzip's compression. Returns the first bytes, and a reader of all bytes.
+fn unzipped(reader: Reader) -> io::Result<(Vec<u8>, Reader)> {
+    let (head, reader) = peek(reader)?;
+    match head.starts_with(&[0x1f, 0x8b, 8]) {
+        true => peek(Box::new(MultiGzDecoder::new(reader))),
+        false => Ok((head, reader)),
+    }
+}
+
+/// Reads the bytes that are at hand, without waiting for more than a few.
+fn peek(mut reader: Reader) -> io::Result<(Vec<u8>, Reader)> {
+    let (mut head, mut buffer) = (Vec::new(), [0; 4096]);
+    while head.len() < SNIFFED {
+        match reader.read(&mut buffer) {
+            // A terminal would wait for input again.
+            Ok(0) => return Ok((head.clone(), Box::new(Cursor::new(head)))),
+            Ok(count) => head.extend(buffer.iter().take(count)),
+            Err(error) if error.kind() == ErrorKind::Interrupted => {}
+            Err(error) => return Err(error),
         }
     }
+    Ok((head.clone(), Box::new(Cursor::new(head).chain(reader))))
 }

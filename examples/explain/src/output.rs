@@ -1,113 +1,126 @@
 //! Writes the results as text, JSON or HTML.
 
-use std::io::{self, Write};
-use std::path::PathBuf;
-use std::{fs, mem};
+use std::io::{self, BufWriter, StdoutLock, Write as _};
+use std::path::{Path, PathBuf};
 
+use examples::colors::Colors;
+use examples::escape;
+use examples::files::{Changes, is_page};
+use examples::program::{about, complain};
+use examples::progress::{self, ProgressBar};
 use kafka_wire::explain::Guess;
-use serde_json::{Map, Value, json};
 
+use crate::arguments::Args;
 use crate::html::Document;
+use crate::input::Source;
 use crate::object;
 use crate::page::Page;
 use crate::subject::Subject;
 
-/// The output in the requested format.
+/// Standard output, standard error, and the page.
 #[derive(Debug)]
-pub(crate) enum Output<W> {
-    Text(Page<W>),
-    Json(W),
-    Html(W, Document, PathBuf),
+pub(crate) struct Output {
+    out: BufWriter<StdoutLock<'static>>,
+    format: Format,
+    progress: ProgressBar,
 }
 
-/// Bytes without a tree.
 #[derive(Debug)]
-pub(crate) struct Opaque<'b> {
-    pub(crate) heading: String,
-    pub(crate) notes: Vec<String>,
-    pub(crate) bytes: &'b [u8],
-    pub(crate) error: Option<&'b str>,
-    pub(crate) keys: Map<String, Value>,
+enum Format {
+    Text { colors: Colors, all_bytes: bool },
+    Json,
+    Html { document: Document, path: PathBuf, changes: Box<Changes> },
 }
 
-impl<W: Write> Output<W> {
+impl Output {
+    /// Fails early if the page would replace the input or a file of the user.
+    pub(crate) fn new(args: &Args, source: &Source) -> io::Result<Self> {
+        let stdout = io::stdout().lock();
+        let format = match (&args.html, args.json) {
+            (Some(path), _) => {
+                let mut changes = Box::new(Changes::new(args.force));
+                source.path.iter().for_each(|input| changes.input(input));
+                changes.check(path, is_page)?;
+                Format::Html { document: Document::default(), path: path.clone(), changes }
+            }
+            (None, true) => Format::Json,
+            (None, false) => {
+                Format::Text { colors: Colors::of(&stdout), all_bytes: args.all_bytes }
+            }
+        };
+        let progress = match (&source.path, source.size.filter(|_| args.html.is_some())) {
+            (None, _) => ProgressBar::hidden(),
+            // A page prints nothing, so its bar is shown whatever standard output is.
+            (_, Some(size)) => progress::steps(size).with_message("bytes"),
+            (_, None) => progress::bytes(source.size),
+        };
+        Ok(Self { out: BufWriter::with_capacity(1 << 16, stdout), format, progress })
+    }
+
+    pub(crate) fn progress(&self) -> &ProgressBar {
+        &self.progress
+    }
+
     pub(crate) fn subject(&mut self, subject: &Subject<'_>) -> io::Result<()> {
-        match self {
-            Self::Text(page) => page.subject(subject),
-            Self::Json(out) => writeln!(out, "{}", object::object(subject)),
-            Self::Html(_, document, _) => {
+        named(match &mut self.format {
+            Format::Text { colors, all_bytes } => {
+                Page::new(&mut self.out, *colors, *all_bytes).subject(subject)
+            }
+            Format::Json => object::subject(&mut self.out, subject),
+            Format::Html { document, .. } => {
                 document.subject(subject);
                 Ok(())
             }
-        }
-    }
-
-    pub(crate) fn opaque(&mut self, opaque: &Opaque<'_>) -> io::Result<()> {
-        match self {
-            Self::Text(page) => page.opaque(opaque),
-            Self::Json(out) => {
-                let mut object = opaque.keys.clone();
-                object.insert("bytes".into(), opaque.bytes.len().into());
-                if !opaque.notes.is_empty() {
-                    object.insert("notes".into(), opaque.notes.clone().into());
-                }
-                object.extend(opaque.error.map(|text| ("error".into(), json!({ "text": text }))));
-                writeln!(out, "{}", Value::from(object))
-            }
-            Self::Html(_, document, _) => {
-                document.opaque(opaque);
-                Ok(())
-            }
-        }
+        })
     }
 
     pub(crate) fn guess(&mut self, guess: &Guess, options: &str) -> io::Result<()> {
-        match self {
-            Self::Json(out) => writeln!(out, "{}", object::guess(guess)),
-            _ => {
-                let mut text = format!("{guess}: {}", guess.reasons.join("; "));
-                if !guess.doubts.is_empty() {
-                    text += &format!("; but {}", guess.doubts.join("; "));
-                }
-                self.line(&text)?;
-                self.line(&format!("    {options}"))
-            }
+        if let Format::Json = self.format {
+            return named(object::guess(&mut self.out, guess));
         }
+        let mut text = format!("{guess}: {}", guess.reasons.join("; "));
+        if !guess.doubts.is_empty() {
+            text += &format!("; but {}", guess.doubts.join("; "));
+        }
+        self.line(&text)?;
+        self.line(&format!("    {options}"))
     }
 
-    /// Prints a line in text output.
+    /// Prints a line, unless the output is JSON.
     pub(crate) fn line(&mut self, line: &str) -> io::Result<()> {
-        match self {
-            Self::Text(page) => page.line(line),
-            Self::Html(_, document, _) => {
-                document.line(line);
-                Ok(())
-            }
-            Self::Json(_) => Ok(()),
+        match &mut self.format {
+            Format::Text { .. } => return named(writeln!(self.out, "{}", escape::line(line))),
+            Format::Html { document, .. } => document.line(line),
+            Format::Json => {}
         }
+        Ok(())
     }
 
     /// Prints an error to standard error. `place` says what it is about.
     pub(crate) fn error(&mut self, place: &str, error: &str) -> io::Result<()> {
-        self.writer().flush()?;
+        self.flush()?;
         let colon = if place.is_empty() { "" } else { ": " };
-        writeln!(io::stderr(), "explain: {place}{colon}{error}")
+        self.progress.suspend(|| complain(&format!("explain: {place}{colon}{error}")));
+        Ok(())
     }
 
-    /// Writes the buffered output.
+    pub(crate) fn flush(&mut self) -> io::Result<()> {
+        named(self.out.flush())
+    }
+
+    /// Writes the buffered output and the page.
     pub(crate) fn finish(mut self) -> io::Result<()> {
-        if let Self::Html(_, document, path) = &mut self {
-            let text = mem::take(document).into_string();
-            let about = |error| io::Error::other(format!("{}: {error}", path.display()));
-            fs::write(&*path, text).map_err(about)?;
+        self.progress.finish_and_clear();
+        self.flush()?;
+        let Format::Html { document, path, mut changes } = self.format else { return Ok(()) };
+        if let Some(omissions) = document.omissions() {
+            complain(&format!("explain: {omissions}"));
         }
-        self.writer().flush()
+        changes.write(&path, document.into_string(), is_page)?;
+        changes.commit()
     }
+}
 
-    fn writer(&mut self) -> &mut W {
-        match self {
-            Self::Text(page) => &mut page.out,
-            Self::Json(out) | Self::Html(out, ..) => out,
-        }
-    }
+fn named(result: io::Result<()>) -> io::Result<()> {
+    result.map_err(about(Path::new("standard output")))
 }

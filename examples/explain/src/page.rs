@@ -1,13 +1,14 @@
 //! Renders subjects as text.
 
+use std::borrow::Cow;
 use std::io::{self, Write};
 
 use examples::colors::Colors;
-use kafka_wire::inspect::{Part, Tree};
+use examples::escape;
+use kafka_wire::inspect::Part;
 
-use crate::lines::{Tone, lines};
-use crate::output::Opaque;
-use crate::subject::Subject;
+use crate::subject::{Content, Subject};
+use crate::view::{Inner, View, error_text};
 
 /// The number of bytes in a row.
 const ROW: usize = 16;
@@ -17,140 +18,194 @@ const SHOWN_ROWS: usize = 64;
 const ROWS_AROUND: usize = 4;
 /// The widest column of nodes.
 const WIDEST: usize = 84;
+/// The most lines that are held to align them.
+const ALIGNED: usize = 10_000;
 
-/// Text on standard output.
+/// Writes a subject as text.
 #[derive(Debug)]
 pub(crate) struct Page<W> {
-    pub(crate) out: W,
-    pub(crate) colors: Colors,
-    pub(crate) all_bytes: bool,
+    out: W,
+    colors: Colors,
+    all_bytes: bool,
+    lines: Vec<Line>,
+}
+
+/// A line of a tree.
+#[derive(Debug)]
+struct Line {
+    depth: usize,
+    tone: Tone,
+    text: String,
+    /// The position of its bytes.
+    place: String,
+    note: Cow<'static, str>,
+}
+
+#[derive(Debug, Clone, Copy)]
+enum Tone {
+    Part(Part),
+    /// A message inside a field.
+    Inside,
+    Error,
 }
 
 impl<W: Write> Page<W> {
-    pub(crate) fn subject(&mut self, subject: &Subject<'_>) -> io::Result<()> {
+    pub(crate) fn new(out: W, colors: Colors, all_bytes: bool) -> Self {
+        Self { out, colors, all_bytes, lines: Vec::new() }
+    }
+
+    pub(crate) fn subject(mut self, subject: &Subject<'_>) -> io::Result<()> {
         let heading = self.colors.heading();
-        writeln!(self.out, "{heading}{}{heading:#}", subject.heading)?;
+        writeln!(self.out, "{heading}{}{heading:#}", escape::line(&subject.heading))?;
         for note in &subject.notes {
-            writeln!(self.out, "{note}")?;
+            writeln!(self.out, "{}", escape::line(note))?;
         }
-        let tree = subject.tree();
-        self.bytes(subject, &tree)?;
-        self.tree(subject)?;
-        writeln!(self.out)
-    }
-
-    pub(crate) fn line(&mut self, line: &str) -> io::Result<()> {
-        writeln!(self.out, "{line}")
-    }
-
-    /// Prints bytes that have no tree.
-    pub(crate) fn opaque(&mut self, opaque: &Opaque<'_>) -> io::Result<()> {
-        let heading = self.colors.heading();
-        writeln!(self.out, "{heading}{}{heading:#}", opaque.heading)?;
-        for note in &opaque.notes {
-            writeln!(self.out, "{note}")?;
+        self.bytes(subject)?;
+        match &subject.content {
+            Content::Tree(_, view) => self.tree(view, 0)?,
+            Content::Opaque { error: None, .. } => {}
+            Content::Opaque { error: Some(error), .. } => {
+                self.remark(0, Tone::Error, format!("error: {error}"))?;
+            }
         }
-        let shown = if self.all_bytes { usize::MAX } else { SHOWN_ROWS };
-        for (row, bytes) in opaque.bytes.chunks(ROW).enumerate().take(shown) {
-            let bytes: Vec<String> = bytes.iter().map(|byte| format!("{byte:02x}")).collect();
-            writeln!(self.out, "0x{:04x}  {}", row * ROW, bytes.join(" "))?;
-        }
-        if let Some(error) = opaque.error {
-            let style = self.colors.error();
-            writeln!(self.out, "{style}error: {error}{style:#}")?;
-        }
+        self.write_lines()?;
         writeln!(self.out)
     }
 
     /// Prints the bytes, sixteen per row, each in the color of its part, with the byte of an error
     /// in brackets.
-    fn bytes(&mut self, subject: &Subject<'_>, tree: &Tree<'_>) -> io::Result<()> {
-        let prefix = subject.prefix();
-        let mut parts: Vec<Option<Part>> = vec![None; subject.bytes.len()];
-        for leaf in tree.leaves() {
-            let start = prefix + leaf.offset();
-            if let Some(places) = parts.get_mut(start..start + leaf.size()) {
-                places.fill(Some(leaf.part()));
-            }
+    fn bytes(&mut self, subject: &Subject<'_>) -> io::Result<()> {
+        let (prefix, length) = (subject.prefix(), subject.bytes.len());
+        let tree = subject.view().map(|view| &view.tree);
+        let offending = tree.and_then(|tree| tree.error()).map(|error| prefix + error.offset());
+        // The end of each part; the bytes before the tree belong to no message.
+        let leaves = tree.into_iter().flat_map(|tree| tree.leaves());
+        let ends = leaves.map(|leaf| (prefix + leaf.offset() + leaf.size(), leaf.part()));
+        let mut ends = [(prefix, Part::Frame)].into_iter().chain(ends).peekable();
+        let mut part_at = |at| {
+            while ends.next_if(|(end, _)| *end <= at).is_some() {}
+            ends.peek().map(|(_, part)| *part)
+        };
+        if length > 0 {
+            let width = format!("{:#06x}", subject.start).len();
+            let heads: String = (0..ROW).map(|column| format!("{column:3X}")).collect();
+            writeln!(self.out, "{:width$} {heads}", "")?;
         }
-        // The bytes before the tree belong to no message.
-        if let Some(places) = parts.get_mut(..prefix) {
-            places.fill(Some(Part::Frame));
-        }
-        let offending = tree.error().map(|error| prefix + error.offset());
-        let rows = subject.bytes.len().div_ceil(ROW);
-        let mut gap = false;
-        for row in 0..rows {
-            let near = offending.is_some_and(|at| (at / ROW).abs_diff(row) <= ROWS_AROUND);
-            if !self.all_bytes && row >= SHOWN_ROWS && !near {
-                gap = true;
+        let mut end = 0;
+        for row in 0..length.div_ceil(ROW) {
+            let is_near = offending.is_some_and(|at| (at / ROW).abs_diff(row) <= ROWS_AROUND);
+            if !self.all_bytes && row >= SHOWN_ROWS && !is_near {
                 continue;
             }
-            if std::mem::take(&mut gap) {
+            if end < row * ROW {
                 writeln!(self.out, "…")?;
             }
-            self.row(subject, &parts, row * ROW, offending)?;
+            end = length.min((row + 1) * ROW);
+            write!(self.out, "{:#06x} ", subject.start + row * ROW)?;
+            for at in row * ROW..end {
+                let style = self.colors.part(part_at(at));
+                let before = match offending {
+                    Some(bad) if bad == at => "[",
+                    Some(bad) if bad + 1 == at && at % ROW != 0 => "]",
+                    _ => " ",
+                };
+                write!(self.out, "{before}{style}{}{style:#}", subject.digits(at))?;
+            }
+            writeln!(self.out, "{}", if offending == Some(end - 1) { "]" } else { "" })?;
         }
-        if gap {
-            let hidden = subject.bytes.len() - SHOWN_ROWS * ROW;
-            writeln!(self.out, "… {hidden} bytes more; --all-bytes shows them")?;
+        if end < length {
+            writeln!(self.out, "… {} bytes more; --all-bytes shows them", length - end)?;
         }
-        let read = prefix + tree.read();
-        if offending.is_some() && read < subject.bytes.len() {
-            let (style, rest) = (self.colors.error(), subject.bytes.len() - read);
+        let (read, style) = (prefix + tree.map_or(0, |tree| tree.read()), self.colors.error());
+        if offending.is_some() && read < length {
+            let rest = length - read;
             writeln!(self.out, "{style}not read: {rest} bytes from 0x{read:04x} on{style:#}")?;
         }
-        if offending == Some(subject.bytes.len()) {
-            let style = self.colors.error();
+        if offending == Some(length) {
             writeln!(self.out, "{style}the bytes end here{style:#}")?;
         }
         Ok(())
     }
 
-    fn row(
-        &mut self,
-        subject: &Subject<'_>,
-        parts: &[Option<Part>],
-        start: usize,
-        offending: Option<usize>,
-    ) -> io::Result<()> {
-        write!(self.out, "0x{start:04x} ")?;
-        let bytes = subject.bytes.iter().zip(parts).enumerate().skip(start).take(ROW);
-        for (at, (byte, part)) in bytes {
-            let style = self.colors.part(*part);
-            let is_secret = subject.secrets.iter().any(|secret| secret.contains(&at));
-            let text = if is_secret { "··".into() } else { format!("{byte:02x}") };
-            let before = match offending {
-                Some(bad) if bad == at => "[",
-                Some(bad) if bad + 1 == at && at % ROW != 0 => "]",
-                _ => " ",
+    /// Adds the lines of a tree and of the trees inside it, indented by `base`.
+    fn tree(&mut self, view: &View<'_>, base: usize) -> io::Result<()> {
+        for row in view.rows() {
+            let (node, depth) = (row.node, base + row.depth);
+            let (text, note) = match row.is_secret {
+                true => {
+                    let ty = node.type_name().unwrap_or_default();
+                    let text = format!("{}: {ty} = {} bytes", node.name(), row.value_size());
+                    (text, "hidden; --show-secrets shows it".into())
+                }
+                false => (node.to_string(), row.note().unwrap_or_default()),
             };
-            let after = if offending == Some(at) && (at + 1) % ROW == 0 { "]" } else { "" };
-            write!(self.out, "{before}{style}{text}{style:#}{after}")?;
+            let sign = if view.is_in_input { "" } else { "+" };
+            let place = format!("[{sign}0x{:02x}, {}B]", view.start + node.offset(), node.size());
+            self.add(Line { depth, tone: Tone::Part(node.part()), text, place, note })?;
+            let (text, inner) = match view.enter(row) {
+                Some(Inner::Message(message, inner)) => (
+                    format!("in these bytes: {} v{}", message.schema.name(), message.version),
+                    inner,
+                ),
+                Some(Inner::Records(inner)) => {
+                    (format!("decompressed: {} bytes", inner.tree.bytes().len()), inner)
+                }
+                Some(Inner::Undecompressed(error)) => {
+                    self.remark(depth + 1, Tone::Error, error.to_string())?;
+                    continue;
+                }
+                None => continue,
+            };
+            self.remark(depth + 1, Tone::Inside, text)?;
+            self.tree(&inner, depth + 2)?;
         }
-        let ends_here = offending.is_some_and(|bad| {
-            bad + 1 == subject.bytes.len()
-                && bad / ROW * ROW == start
-                && !(bad + 1).is_multiple_of(ROW)
-        });
-        writeln!(self.out, "{}", if ends_here { "]" } else { "" })
+        match view.tree.error().zip(view.tree.error_depth()) {
+            Some((error, depth)) => {
+                self.remark(base + depth, Tone::Error, format!("error: {}", error_text(error)))
+            }
+            None => Ok(()),
+        }
     }
 
-    fn tree(&mut self, subject: &Subject<'_>) -> io::Result<()> {
-        let lines = lines(subject);
-        let indented = |depth: usize, text: &str| "  ".repeat(depth) + text;
-        let widths = lines.iter().map(|line| 2 * line.depth + line.text.chars().count());
-        let width = widths.max().unwrap_or(0).min(WIDEST);
-        for line in &lines {
+    fn remark(&mut self, depth: usize, tone: Tone, text: String) -> io::Result<()> {
+        self.add(Line { depth, tone, text, place: String::new(), note: "".into() })
+    }
+
+    fn add(&mut self, mut line: Line) -> io::Result<()> {
+        if let Cow::Owned(escaped) = escape::line(&line.text) {
+            line.text = escaped;
+        }
+        self.lines.push(line);
+        if self.lines.len() < ALIGNED { Ok(()) } else { self.write_lines() }
+    }
+
+    fn write_lines(&mut self) -> io::Result<()> {
+        let width = |line: &Line| 2 * line.depth + line.text.chars().count();
+        let widest = self.lines.iter().map(width).max().unwrap_or(0).min(WIDEST);
+        let mut row = String::new();
+        for line in self.lines.drain(..) {
             let style = match line.tone {
                 Tone::Part(part) => self.colors.part(Some(part)),
                 Tone::Inside => self.colors.heading(),
                 Tone::Error => self.colors.error(),
             };
-            let text = indented(line.depth, &line.text);
-            let row = format!("{style}{text:<width$}{style:#}  {:<13}  {}", line.place, line.note);
+            row.clear();
+            row.extend([spaces(2 * line.depth), &line.text]);
+            write!(self.out, "{style}{row}{style:#}")?;
+            row.clear();
+            row.extend([spaces(widest.saturating_sub(width(&line)) + 2), &line.place]);
+            row.extend([spaces(13_usize.saturating_sub(line.place.len()) + 2), &line.note]);
             writeln!(self.out, "{}", row.trim_end())?;
         }
         Ok(())
     }
+}
+
+/// Pads faster than the formatter, which writes one space at a time.
+fn spaces(count: usize) -> &'static str {
+    const SPACES: &str = match str::from_utf8(&[b' '; 256]) {
+        Ok(spaces) => spaces,
+        Err(_) => "",
+    };
+    SPACES.get(..count).unwrap_or(SPACES)
 }

@@ -1,30 +1,37 @@
 //! Bytes and what is known about them.
 
-use std::borrow::Cow;
-use std::ops::Range;
-
-use kafka_wire::explain::{Context, Form, What, inside};
-use kafka_wire::inspect::{Content, Node, Tree};
+use kafka_wire::explain::{Form, Secrets};
+use kafka_wire::inspect::Tree;
 use kafka_wire::{ApiVersion, DecodeOptions, MessageSchema};
 use serde_json::{Map, Value};
 
-/// How deep to follow messages inside messages.
-pub(crate) const DEEPEST: usize = 6;
+use crate::view::View;
 
-/// Bytes to be shown as a tree.
+/// A frame, a message, record batches, or bytes that are none of these.
 #[derive(Debug)]
-pub(crate) struct Subject<'c> {
+pub(crate) struct Subject<'a> {
     pub(crate) heading: String,
-    pub(crate) shape: Shape,
-    /// The bytes, with secrets replaced by zeros.
-    pub(crate) bytes: Vec<u8>,
-    /// The ranges of the secrets.
-    pub(crate) secrets: Vec<Range<usize>>,
-    pub(crate) context: Cow<'c, Context>,
-    /// Notes to print beside the tree.
+    /// Notes to print below the heading.
     pub(crate) notes: Vec<String>,
     /// Additional keys for JSON output.
     pub(crate) keys: Map<String, Value>,
+    pub(crate) bytes: &'a [u8],
+    /// The offset of the bytes in a log segment, else 0.
+    pub(crate) start: usize,
+    /// The offset from which the bytes may be secret, because nothing is known about them.
+    pub(crate) unknown: usize,
+    pub(crate) content: Content<'a>,
+}
+
+#[derive(Debug)]
+#[allow(clippy::large_enum_variant, reason = "one exists at a time")]
+pub(crate) enum Content<'a> {
+    Tree(Shape, View<'a>),
+    /// Bytes without a tree: their number, of which the subject may have only the first, and the error.
+    Opaque {
+        size: usize,
+        error: Option<String>,
+    },
 }
 
 /// How to read the bytes: as a message or as record batches.
@@ -35,77 +42,55 @@ pub(crate) enum Shape {
 }
 
 impl Shape {
-    pub(crate) fn tree<'a>(&self, bytes: &'a [u8]) -> Tree<'a> {
-        let options = DecodeOptions::new();
+    pub(crate) fn tree<'a>(&self, bytes: &'a [u8], options: &DecodeOptions) -> Tree<'a> {
         match *self {
-            Self::Message { schema, version, form } => form.tree(schema, version, bytes, &options),
-            Self::Batches => Tree::batches(bytes, &options),
+            Self::Message { schema, version, form } => form.tree(schema, version, bytes, options),
+            Self::Batches => Tree::batches(bytes, options),
+        }
+    }
+}
+
+impl<'a> Subject<'a> {
+    pub(crate) fn new(heading: String, bytes: &'a [u8], content: Content<'a>) -> Self {
+        let (notes, keys) = (Vec::new(), Map::new());
+        Self { heading, notes, keys, bytes, start: 0, unknown: usize::MAX, content }
+    }
+
+    /// Hides the bytes from `at` on, and says so.
+    pub(crate) fn hide_from(&mut self, at: usize) {
+        self.unknown = at;
+        if at < self.bytes.len() {
+            self.notes.push(
+                "bytes that are not understood may be secret; --show-secrets shows them".into(),
+            );
+        }
+    }
+
+    pub(crate) fn view(&self) -> Option<&View<'a>> {
+        match &self.content {
+            Content::Tree(_, view) => Some(view),
+            Content::Opaque { .. } => None,
         }
     }
 
     /// The number of bytes before those that the tree shows.
-    pub(crate) fn prefix(&self, bytes: &[u8]) -> usize {
-        match self {
-            Self::Message { form, .. } => form.prefix(bytes),
-            Self::Batches => 0,
-        }
-    }
-}
-
-impl<'c> Subject<'c> {
-    pub(crate) fn new(
-        heading: String,
-        shape: Shape,
-        mut bytes: Vec<u8>,
-        context: Cow<'c, Context>,
-    ) -> Self {
-        let mut secrets = Vec::new();
-        find_secrets(&shape.tree(&bytes), shape.prefix(&bytes), &context, 0, &mut secrets);
-        for secret in &secrets {
-            if let Some(place) = bytes.get_mut(secret.clone()) {
-                place.fill(0);
-            }
-        }
-        Self { heading, shape, bytes, secrets, context, notes: Vec::new(), keys: Map::new() }
-    }
-
-    pub(crate) fn tree(&self) -> Tree<'_> {
-        self.shape.tree(&self.bytes)
-    }
-
-    /// Where the tree's bytes begin.
     pub(crate) fn prefix(&self) -> usize {
-        self.shape.prefix(&self.bytes)
+        self.view().map_or(0, |view| view.start - self.start)
     }
-}
 
-/// The offset of a node's value, after its length prefix.
-pub(crate) fn value_offset(node: &Node<'_>) -> usize {
-    let length = match node.content() {
-        Content::Bytes(bytes) => bytes.len(),
-        _ => 0,
-    };
-    node.offset() + node.size() - length
-}
-
-/// Finds the secrets in a message and in the messages inside it.
-fn find_secrets(
-    tree: &Tree<'_>,
-    start: usize,
-    context: &Context,
-    depth: usize,
-    secrets: &mut Vec<Range<usize>>,
-) {
-    for found in inside(tree, context) {
-        let Some(node) = tree.nodes().get(found.node) else { continue };
-        let at = start + value_offset(node);
-        match found.what {
-            What::Secret => secrets.push(at..start + node.offset() + node.size()),
-            What::Message(message) if depth < DEEPEST => {
-                let tree = message.tree(&DecodeOptions::new());
-                find_secrets(&tree, at + message.prefix(), context, depth + 1, secrets);
-            }
-            _ => {}
+    /// The byte at `at` in hex, or dots if it is secret.
+    pub(crate) fn digits(&self, at: usize) -> String {
+        let in_tree = self.view().zip(at.checked_sub(self.prefix()));
+        let is_secret =
+            at >= self.unknown || in_tree.is_some_and(|(it, at)| it.secrets.contains(at));
+        match self.bytes.get(at).filter(|_| !is_secret) {
+            Some(byte) => format!("{byte:02x}"),
+            None => "··".into(),
         }
     }
+}
+
+/// Where the secrets of a frame without a tree begin.
+pub(crate) fn first_secret(frame: &[u8]) -> usize {
+    Secrets::in_undecoded(frame, None).ranges().first().map_or(usize::MAX, |range| range.start)
 }

@@ -196,7 +196,7 @@ def talk(address):
 
 
 def compare(program, capture, ports):
-    done = subprocess.run([program, "--json", capture], capture_output=True, timeout=300)
+    done = subprocess.run([program, "--json", "--show-secrets", capture], capture_output=True, timeout=300)
     check(done.returncode == 0, f"exit code {done.returncode}: {done.stderr.decode()[-2000:]}")
     frames = [json.loads(line) for line in done.stdout.splitlines()]
     ours = collections.defaultdict(list)

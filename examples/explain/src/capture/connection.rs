@@ -1,215 +1,262 @@
-//! Reads the frames of a connection and matches responses to requests.
+//! Finds out what a connection carries and which side is the client.
 
-use std::collections::HashMap;
+use std::collections::VecDeque;
+use std::mem;
 use std::net::SocketAddr;
-use std::time::Duration;
 
 use bytes::Bytes;
-use kafka_wire::explain::{Context, Form, What, inside};
-use kafka_wire::frame::RequestFrame;
-use kafka_wire::inspect::Tree;
-use kafka_wire::messages::{SaslHandshakeRequest, request_schema};
-use kafka_wire::{ApiKey, ApiVersion, DecodeOptions, KafkaMessage};
 
-pub(crate) use super::frames::Request;
-use super::frames::{Cut, cut, is_requests, likeness_to_requests};
-use super::stream::Stream;
+use super::frames::{Cutter, head};
+use super::matching::Meaning;
+use super::packet::Segment;
+use super::request::Request;
+use super::stream::{Piece, Reach, Stamp, Stream};
+use super::{Event, EventKind, Frame, Protocol, Sink};
 
-/// The two directions of a connection.
+/// The most pieces, and bytes, to hold while it is not known who sends the requests.
+const HELD: usize = 16;
+const HELD_BYTES: usize = 8 << 10;
+/// The number of bytes from which to recognize a request.
+const TRIED: usize = 512;
+
+/// The two directions of a connection. A side is 0 or 1.
 #[derive(Debug)]
 pub(super) struct Connection {
-    client: (SocketAddr, Stream),
-    server: (SocketAddr, Stream),
-    first_packet: Option<usize>,
-}
-
-/// A connection and what it carried.
-#[derive(Debug)]
-pub(crate) struct Captured {
-    pub(crate) client: SocketAddr,
-    pub(crate) server: SocketAddr,
-    pub(crate) first_packet: usize,
-    pub(crate) protocol: Protocol,
-    pub(crate) frames: Vec<Frame>,
-    /// Whether the connection was already open when the capture began.
-    pub(crate) is_entered: bool,
+    id: usize,
+    sides: [Side; 2],
+    /// The side that opened the connection, if the capture shows it.
+    opener: Option<usize>,
+    /// The side that sent the first bytes.
+    speaker: Option<usize>,
+    state: State,
+    /// Whether raw SASL tokens may come.
+    tokens: bool,
     /// The number of bytes that were not captured.
-    pub(crate) lost: usize,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Protocol {
-    Kafka,
-    /// TLS, whatever it encrypts.
-    Tls,
-    Other,
-}
-
-/// A frame of a connection, or bytes in its place.
-#[derive(Debug)]
-pub(crate) struct Frame {
-    /// The number of the packet that completed the frame, from 1, as Wireshark counts.
-    pub(crate) packet: usize,
-    pub(crate) time: Option<Duration>,
-    pub(crate) is_from_client: bool,
-    pub(crate) bytes: Vec<u8>,
-    /// The number of bytes after `bytes` that were not captured.
-    pub(crate) missing: usize,
-    pub(crate) meaning: Meaning,
+    lost: usize,
 }
 
 #[derive(Debug)]
-pub(crate) enum Meaning {
-    Request(Request),
-    Response {
-        request: Request,
-        /// The number of the packet that completed the request.
-        packet: usize,
-        /// The time since the request.
-        after: Option<Duration>,
-        /// The request inside an Envelope request.
-        enveloped: Option<(ApiKey, ApiVersion)>,
+struct Side {
+    address: SocketAddr,
+    stream: Stream,
+    cutter: Cutter,
+    has_sent: bool,
+}
+
+#[derive(Debug)]
+enum State {
+    /// No request was seen so far. It holds the latest pieces with their sides.
+    Unknown(VecDeque<(usize, Piece)>),
+    Kafka {
+        client: usize,
     },
-    /// A response whose request was not captured.
-    Unmatched,
-    /// A SASL token without a header, as clients send it after SaslHandshake 0.
-    Token,
-    /// Bytes between frames, only parts of which were captured.
-    Gap,
-}
-
-/// A request in flight.
-struct InFlight {
-    request: Request,
-    packet: usize,
-    time: Option<Duration>,
-    enveloped: Option<(ApiKey, ApiVersion)>,
+    Tls,
 }
 
 impl Connection {
-    /// Tells the client from the server: the client opened the connection, or sends requests. A
-    /// response starts with its correlation id, which can look like a request's api key and
-    /// version, so complete requests count before headers.
-    pub(super) fn new(from: SocketAddr, to: SocketAddr, one: Stream, other: Stream) -> Self {
-        let (one, other) = (one.sort(), other.sort());
-        let packets = one.first_packet().into_iter().chain(other.first_packet());
-        let first_packet = packets.min();
-        let swapped = match (one.is_opener, other.is_opener) {
-            (true, _) => false,
-            (_, true) => true,
-            _ => likeness_to_requests(&one) < likeness_to_requests(&other),
-        };
-        match swapped {
-            false => Self { client: (from, one), server: (to, other), first_packet },
-            true => Self { client: (to, other), server: (from, one), first_packet },
-        }
+    pub(super) fn new(id: usize, ends: [SocketAddr; 2]) -> Self {
+        let sides = ends.map(|address| Side {
+            address,
+            stream: Stream::default(),
+            cutter: Cutter::default(),
+            has_sent: false,
+        });
+        let state = State::Unknown(VecDeque::new());
+        Self { id, sides, opener: None, speaker: None, state, tokens: false, lost: 0 }
     }
 
-    /// Reads the frames; `None` if no bytes were sent.
-    pub(super) fn read(self) -> Option<Captured> {
-        let (requests, responses) = (&self.client.1, &self.server.1);
-        let protocol = match () {
-            () if is_tls(&requests.bytes) || is_tls(&responses.bytes) => Protocol::Tls,
-            () if is_requests(requests) => Protocol::Kafka,
-            () => Protocol::Other,
-        };
-        let mut captured = Captured {
-            client: self.client.0,
-            server: self.server.0,
-            first_packet: self.first_packet?,
-            protocol,
-            frames: Vec::new(),
-            is_entered: !requests.has_start && !responses.has_start,
-            lost: requests.lost() + responses.lost(),
-        };
-        if protocol == Protocol::Kafka {
-            let requests = cut(requests, true).map(|cut| (true, cut));
-            let responses = cut(responses, false).map(|cut| (false, cut));
-            let mut cuts: Vec<(bool, Cut)> = requests.chain(responses).collect();
-            cuts.sort_by_key(|(is_request, cut)| (cut.packet, !is_request));
-            let mut matching = Matching::default();
-            captured.frames.extend(cuts.into_iter().map(|(is_request, cut)| {
-                let meaning = match (cut.is_frame, is_request) {
-                    (false, _) => Meaning::Gap,
-                    (true, true) => matching.request(&cut),
-                    (true, false) => matching.response(&cut),
-                };
-                Frame {
-                    packet: cut.packet + 1,
-                    time: cut.time,
-                    is_from_client: is_request,
-                    bytes: cut.bytes,
-                    missing: cut.missing,
-                    meaning,
-                }
-            }));
-        }
-        Some(captured)
-    }
-}
-
-/// Whether the bytes start with a TLS handshake record.
-fn is_tls(bytes: &[u8]) -> bool {
-    matches!(bytes, [0x16, 3, 0..=4, ..])
-}
-
-/// The requests in flight, and whether raw SASL tokens may follow.
-#[derive(Default)]
-struct Matching {
-    in_flight: HashMap<i32, InFlight>,
-    tokens: bool,
-}
-
-impl Matching {
-    fn request(&mut self, cut: &Cut) -> Meaning {
-        let request = Request::read(&cut.bytes)
-            .filter(|request| !self.tokens || request.is_complete(&cut.bytes));
-        let Some(request) = request else {
-            return if self.tokens { Meaning::Token } else { Meaning::Gap };
-        };
-        self.tokens = (request.api_key, request.version) == (ApiKey::SASL_HANDSHAKE, 0)
-            && request_schema(ApiKey::SASL_HANDSHAKE) == Some(SaslHandshakeRequest::SCHEMA);
-        if expects_response(&cut.bytes) {
-            let in_flight = InFlight {
-                request: request.clone(),
-                packet: cut.packet + 1,
-                time: cut.time,
-                enveloped: enveloped(&request, &cut.bytes),
-            };
-            self.in_flight.insert(request.correlation_id, in_flight);
-        }
-        Meaning::Request(request)
+    /// Whether a segment opens a new connection on the same ports.
+    pub(super) fn is_restarted_by(&self, side: usize, segment: &Segment<'_>) -> bool {
+        segment.syn && !segment.ack && self.side(side).stream.is_restarted_by(segment)
     }
 
-    fn response(&mut self, cut: &Cut) -> Meaning {
-        let id = cut.bytes.get(4..).and_then(|bytes| bytes.first_chunk());
-        let in_flight = id.and_then(|id| self.in_flight.remove(&i32::from_be_bytes(*id)));
-        match in_flight {
-            Some(InFlight { request, packet, time, enveloped }) => {
-                let after = cut.time.zip(time).and_then(|(now, then)| now.checked_sub(then));
-                Meaning::Response { request, packet, after, enveloped }
+    /// Same as [`Stream::push`].
+    pub(super) fn push(
+        &mut self,
+        side: usize,
+        segment: &Segment<'_>,
+        packet: &Bytes,
+        stamp: Stamp,
+    ) -> Option<Reach> {
+        if segment.syn {
+            self.opener.get_or_insert(side ^ usize::from(segment.ack));
+        }
+        self.side_mut(side).stream.push(segment, packet, stamp)
+    }
+
+    /// Reads the bytes of a side up to `reach`. Returns false if it waits for missing ones.
+    pub(super) fn release(
+        &mut self,
+        side: usize,
+        reach: Reach,
+        gives_up: bool,
+        sink: &mut Sink,
+    ) -> bool {
+        while let Some(piece) = self.side_mut(side).stream.pop(reach, gives_up) {
+            self.take(side, piece, sink);
+        }
+        let is_done = gives_up || self.side(side).stream.has_reached(reach);
+        if is_done && reach.is_last {
+            self.cut(side, true, sink);
+        }
+        is_done
+    }
+
+    pub(super) fn close(mut self, sink: &mut Sink) {
+        self.decide(true, sink);
+        let Some(speaker) = self.speaker else { return };
+        let (protocol, client) = match self.state {
+            State::Kafka { client } => (Protocol::Kafka, client),
+            State::Tls => (Protocol::Tls, speaker),
+            State::Unknown(_) => (Protocol::Other, self.opener.unwrap_or(speaker)),
+        };
+        self.cut(client, true, sink);
+        self.cut(client ^ 1, true, sink);
+        let late: usize = self.sides.iter().map(|side| side.stream.late).sum();
+        if protocol == Protocol::Other {
+            self.emit(client, EventKind::Note("not Kafka's protocol".into()), sink);
+        }
+        if protocol == Protocol::Kafka && self.lost > 0 {
+            let text = format!("{} bytes were not captured", self.lost);
+            self.emit(client, EventKind::Note(text), sink);
+        }
+        if protocol == Protocol::Kafka && late > 0 {
+            let text = format!("{late} bytes came too late to be put in order, and are not shown");
+            self.emit(client, EventKind::Fault(text), sink);
+        }
+        self.emit(client, EventKind::Closed(protocol), sink);
+    }
+
+    fn take(&mut self, side: usize, mut piece: Piece, sink: &mut Sink) {
+        self.lost += piece.lost;
+        self.speaker.get_or_insert(side);
+        let sender = self.side_mut(side);
+        if !sender.has_sent {
+            sender.cutter.is_astray = !sender.stream.has_start;
+            if let Some(length) = proxy_header(&piece.bytes) {
+                piece.skip(length);
+                let text = format!("a PROXY protocol header of {length} bytes");
+                self.emit(side, EventKind::Note(text), sink);
             }
-            None if self.tokens => Meaning::Token,
-            None => Meaning::Unmatched,
+            self.side_mut(side).has_sent = piece.len() > 0;
+            if is_tls(&piece.bytes) && matches!(self.state, State::Unknown(_)) {
+                self.state = State::Tls;
+                let text = "TLS, which hides what it carries; capture on a listener without it, or \
+                            decrypt first";
+                self.emit(side, EventKind::Note(text.into()), sink);
+            }
         }
+        match &mut self.state {
+            State::Unknown(held) if piece.len() > 0 => {
+                held.push_back((side, piece));
+                self.decide(false, sink);
+            }
+            State::Kafka { .. } => {
+                self.side_mut(side).cutter.push(piece);
+                self.cut(side, false, sink);
+            }
+            _ => {}
+        }
+    }
+
+    /// Looks for the client in the held pieces, and reads them if it is found.
+    fn decide(&mut self, is_over: bool, sink: &mut Sink) {
+        let State::Unknown(held) = &mut self.state else { return };
+        let mut held = mem::take(held);
+        if let Some(client) = client(&held, self.opener, is_over || is_full(&held)) {
+            self.state = State::Kafka { client };
+            if self.opener.is_none() {
+                let text = "open already when the capture began";
+                self.emit(client, EventKind::Note(text.into()), sink);
+            }
+            for (side, piece) in held {
+                self.side_mut(side).cutter.push(piece);
+                self.cut(side, false, sink);
+            }
+            return;
+        }
+        // A frame's size begins with a zero, so the pieces of most other protocols are not held.
+        while (is_full(&held) || held.front().is_some_and(|(_, it)| !it.bytes.starts_with(&[0])))
+            && let Some((side, piece)) = held.pop_front()
+        {
+            self.side_mut(side).cutter.skip(piece);
+        }
+        self.state = State::Unknown(held);
+    }
+
+    /// Emits the frames of a side that are complete, or all if that side `is_over`.
+    fn cut(&mut self, side: usize, is_over: bool, sink: &mut Sink) {
+        let State::Kafka { client } = self.state else { return };
+        let id = self.id;
+        loop {
+            let begins = |head: &[u8], length| match side == client {
+                true => Request::begins(head),
+                false => sink.matching.begins_response(id, head, length),
+            };
+            let Some(cut) = self.side_mut(side).cutter.next(is_over, begins) else { return };
+            let meaning = match (cut.is_frame, side == client) {
+                (false, _) => Meaning::Gap,
+                (true, true) => sink.matching.request(id, &cut, &mut self.tokens),
+                (true, false) => sink.matching.response(id, &cut, self.tokens),
+            };
+            let is_entered = self.opener.is_none();
+            self.emit(side, EventKind::Frame(Frame { cut, meaning, is_entered }), sink);
+        }
+    }
+
+    fn emit(&self, side: usize, kind: EventKind, sink: &mut Sink) {
+        let (from, to) = (self.side(side).address, self.side(side ^ 1).address);
+        sink.events.push_back(Event { from, to, kind });
+    }
+
+    fn side(&self, side: usize) -> &Side {
+        let [first, second] = &self.sides;
+        if side == 0 { first } else { second }
+    }
+
+    fn side_mut(&mut self, side: usize) -> &mut Side {
+        let [first, second] = &mut self.sides;
+        if side == 0 { first } else { second }
     }
 }
 
-fn expects_response(frame: &[u8]) -> bool {
-    let frame = RequestFrame::from_bytes(&Bytes::copy_from_slice(frame));
-    frame.map_or(true, |frame| frame.expects_response())
+fn is_full(held: &VecDeque<(usize, Piece)>) -> bool {
+    held.len() > HELD || held.iter().map(|(_, piece)| piece.bytes.len()).sum::<usize>() > HELD_BYTES
 }
 
-/// The api key and version of the request inside an Envelope.
-fn enveloped(request: &Request, frame: &[u8]) -> Option<(ApiKey, ApiVersion)> {
-    if request.api_key != ApiKey::ENVELOPE {
-        return None;
-    }
-    let tree = Tree::request_frame(request_schema(request.api_key)?, frame, &DecodeOptions::new());
-    inside(&tree, &Context::new()).into_iter().find_map(|inside| match inside.what {
-        What::Message(message) if message.form == Form::WithoutSize => {
-            Some((ApiKey(message.schema.api_key?), message.version))
+/// Finds the side that sends requests. A response's correlation id can look like an api key and a
+/// version, so a bare header counts only from the opener, or if the choice `is_due`.
+fn client(held: &VecDeque<(usize, Piece)>, opener: Option<usize>, is_due: bool) -> Option<usize> {
+    let mut headers = Vec::new();
+    for (index, (side, piece)) in held.iter().enumerate() {
+        if opener == Some(side ^ 1) || !piece.bytes.starts_with(&[0]) {
+            continue;
         }
-        _ => None,
-    })
+        let pieces = held.range(index..).filter(|(it, _)| it == side).map(|(_, piece)| piece);
+        let (bytes, _) = head(pieces, TRIED);
+        if !Request::begins(&bytes) {
+            continue;
+        }
+        if opener.is_some() || Request::names_client(&bytes) || Request::decodes(&bytes) {
+            return Some(*side);
+        }
+        headers.push(*side);
+    }
+    let count = |side: &usize| headers.iter().filter(|it| *it == side).count();
+    headers.iter().rev().copied().max_by_key(count).filter(|_| is_due)
+}
+
+/// Whether the bytes start with a TLS record of a handshake or of data.
+fn is_tls(bytes: &[u8]) -> bool {
+    matches!(bytes, [0x16 | 0x17, 3, 0..=4, ..])
+}
+
+/// The length of the header that a load balancer puts before a client's bytes, in version 1 or 2 of
+/// the PROXY protocol.
+pub(crate) fn proxy_header(bytes: &[u8]) -> Option<usize> {
+    if bytes.starts_with(b"PROXY ") {
+        return bytes.iter().take(107).position(|byte| *byte == b'\n').map(|end| end + 1);
+    }
+    let [_, _, high, low] = *bytes.strip_prefix(b"\r\n\r\n\0\r\nQUIT\n")?.first_chunk()?;
+    Some(16 + usize::from(u16::from_be_bytes([high, low])))
 }

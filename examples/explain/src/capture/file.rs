@@ -1,15 +1,23 @@
 //! Reads capture files: pcap and pcapng.
 
+use std::io::{Cursor, Read};
 use std::time::Duration;
 
+use bytes::Bytes;
+use pcap_parser::traits::PcapReaderIterator;
 use pcap_parser::{
-    Block, InterfaceDescriptionBlock, Linktype, PcapBlockOwned, PcapError, create_reader,
+    Block, InterfaceDescriptionBlock, LegacyPcapReader, Linktype, PcapBlockOwned, PcapError,
+    PcapNGReader,
 };
 
 use super::{Link, Packet};
 
 /// The size of the read buffer. A packet has at most 256 KiB; other blocks of pcapng may be larger.
 const BUFFER: usize = 1 << 20;
+
+/// The first second that a date with four digits cannot show.
+const YEAR_10000: u64 = 253_402_300_800;
+const CUT_SHORT: &str = "the capture is cut short";
 
 /// The magic numbers of pcapng, and of pcap in both byte orders with micro- and nanoseconds.
 const MAGIC: [[u8; 4]; 5] = [
@@ -20,7 +28,8 @@ const MAGIC: [[u8; 4]; 5] = [
     [0x4d, 0x3c, 0xb2, 0xa1],
 ];
 
-pub(super) fn is_capture(bytes: &[u8]) -> bool {
+/// Whether a file starts like a capture.
+pub(crate) fn is_capture(bytes: &[u8]) -> bool {
     bytes.first_chunk().is_some_and(|magic| MAGIC.contains(magic))
 }
 
@@ -29,47 +38,71 @@ pub(super) fn is_capture(bytes: &[u8]) -> bool {
 struct Interface {
     link: Linktype,
     /// The time units in a second.
-    resolution: u64,
+    resolution: u128,
     /// The seconds to add to each timestamp.
     offset: i64,
 }
 
 impl Interface {
-    fn of(block: &InterfaceDescriptionBlock<'_>) -> Self {
-        let resolution = block.ts_resolution().unwrap_or(1_000_000);
-        Self { link: block.linktype, resolution, offset: block.ts_offset() }
+    /// The parser reads the offset as little-endian, and knows no binary resolutions.
+    fn of(block: &InterfaceDescriptionBlock<'_>, is_big_endian: bool) -> Self {
+        let base: u128 = if block.if_tsresol < 0x80 { 10 } else { 2 };
+        let resolution = base.checked_pow((block.if_tsresol & 0x7f).into()).unwrap_or(u128::MAX);
+        let offset = if is_big_endian { block.if_tsoffset.swap_bytes() } else { block.if_tsoffset };
+        Self { link: block.linktype, resolution, offset }
     }
 
-    fn time(&self, units: u64) -> Option<Duration> {
-        let resolution = self.resolution.max(1);
-        let nanos = u128::from(units % resolution) * 1_000_000_000 / u128::from(resolution);
-        let seconds = (units / resolution).checked_add_signed(self.offset)?;
-        Some(Duration::new(seconds, u32::try_from(nanos).ok()?))
+    fn time(&self, units: u128) -> Option<Duration> {
+        let nanos =
+            u32::try_from(units % self.resolution * 1_000_000_000 / self.resolution).ok()?;
+        let seconds =
+            u64::try_from(units / self.resolution).ok()?.checked_add_signed(self.offset)?;
+        (seconds < YEAR_10000).then(|| Duration::new(seconds, nanos))
+    }
+
+    fn packet(&self, units: Option<u128>, bytes: &[u8], length: u32) -> Packet {
+        // The upper bits tell of a checksum after each packet, which the length of IP leaves out.
+        let link = Link(u16::try_from(self.link.0 & 0xffff).unwrap_or_default());
+        let bytes = bytes.get(..length.try_into().unwrap_or(usize::MAX)).unwrap_or(bytes);
+        let time = units.and_then(|units| self.time(units));
+        Packet { time, link, bytes: Bytes::copy_from_slice(bytes) }
     }
 }
 
-pub(super) fn packets(bytes: &[u8]) -> (Vec<Packet>, Option<String>) {
-    let mut packets = Vec::new();
-    let error = read(bytes, &mut packets).err();
-    (packets, error)
-}
-
-fn read(bytes: &[u8], packets: &mut Vec<Packet>) -> Result<(), String> {
-    let mut reader = create_reader(BUFFER, bytes).map_err(|error| about(&error))?;
-    let mut interfaces: Vec<Interface> = Vec::new();
+/// Passes each packet to `emit` as soon as it is read, until that returns false.
+pub(crate) fn read(
+    mut input: impl Read,
+    mut emit: impl FnMut(Packet) -> bool,
+) -> Result<(), String> {
+    // The parser needs the whole header from its first read, which a pipe does not promise.
+    let mut header = vec![0; 24];
+    input.read_exact(&mut header).map_err(|_| CUT_SHORT)?;
+    let length = match *header.as_slice() {
+        [0x0a, _, _, _, a, b, c, d, 0x1a, ..] => Some(u32::from_be_bytes([a, b, c, d])),
+        [0x0a, _, _, _, a, b, c, d, ..] => Some(u32::from_le_bytes([a, b, c, d])),
+        _ => None,
+    };
+    let rest = u64::from(length.unwrap_or(0)).saturating_sub(24).min(BUFFER as u64);
+    input.by_ref().take(rest).read_to_end(&mut header).map_err(|_| CUT_SHORT)?;
+    let input = Cursor::new(header).chain(input);
+    let mut reader: Box<dyn PcapReaderIterator> = match length {
+        Some(_) => Box::new(PcapNGReader::new(BUFFER, input).map_err(|error| about(&error))?),
+        None => Box::new(LegacyPcapReader::new(BUFFER, input).map_err(|error| about(&error))?),
+    };
+    let mut section = Section::default();
     loop {
         let consumed = match reader.next() {
-            Ok((size, block)) => {
-                packets.extend(packet(block, &mut interfaces));
-                Some(size)
-            }
+            Ok((size, block)) => match section.packet(block)?.is_none_or(&mut emit) {
+                true => Some(size),
+                false => return Ok(()),
+            },
             Err(PcapError::Eof) => return Ok(()),
             Err(PcapError::Incomplete(_)) => None,
             Err(error) => return Err(about(&error)),
         };
         match consumed {
             Some(size) => reader.consume(size),
-            None if reader.reader_exhausted() => return Err("the capture is cut short".into()),
+            None if reader.reader_exhausted() => return Err(CUT_SHORT.into()),
             None => reader.refill().map_err(|error| about(&error))?,
         }
     }
@@ -77,49 +110,56 @@ fn read(bytes: &[u8], packets: &mut Vec<Packet>) -> Result<(), String> {
 
 fn about(error: &PcapError<&[u8]>) -> String {
     match error {
-        PcapError::UnexpectedEof | PcapError::Incomplete(_) => "the capture is cut short".into(),
-        PcapError::BufferTooSmall => "the capture has a block of more than 1 MiB".into(),
-        _ => "the capture is broken".into(),
+        PcapError::UnexpectedEof | PcapError::Incomplete(_) => CUT_SHORT,
+        PcapError::BufferTooSmall => "the capture has a block of more than 1 MiB",
+        PcapError::ReadError => "the rest of the capture cannot be read",
+        _ => "the capture is broken",
     }
+    .into()
 }
 
-fn packet(block: PcapBlockOwned<'_>, interfaces: &mut Vec<Interface>) -> Option<Packet> {
-    match block {
-        PcapBlockOwned::LegacyHeader(header) => {
-            let resolution =
-                if header.is_nanosecond_precision() { 1_000_000_000 } else { 1_000_000 };
-            *interfaces = vec![Interface { link: header.network, resolution, offset: 0 }];
-            None
-        }
-        PcapBlockOwned::Legacy(block) => {
-            let interface = interfaces.first()?;
-            let units = u64::from(block.ts_sec) * interface.resolution + u64::from(block.ts_usec);
-            new(interface, Some(units), block.data)
-        }
-        PcapBlockOwned::NG(Block::SectionHeader(_)) => {
-            interfaces.clear();
-            None
-        }
-        PcapBlockOwned::NG(Block::InterfaceDescription(block)) => {
-            interfaces.push(Interface::of(&block));
-            None
-        }
-        PcapBlockOwned::NG(Block::EnhancedPacket(block)) => {
-            let interface = interfaces.get(usize::try_from(block.if_id).ok()?)?;
-            let units = u64::from(block.ts_high) << 32 | u64::from(block.ts_low);
-            let length = usize::try_from(block.caplen).ok()?;
-            new(interface, Some(units), block.data.get(..length).unwrap_or(block.data))
-        }
-        PcapBlockOwned::NG(Block::SimplePacket(block)) => {
-            let length = usize::try_from(block.origlen).ok()?;
-            new(interfaces.first()?, None, block.data.get(..length).unwrap_or(block.data))
-        }
-        PcapBlockOwned::NG(_) => None,
-    }
+/// What the headers so far say about the packets that follow.
+#[derive(Debug, Default)]
+struct Section {
+    is_big_endian: bool,
+    interfaces: Vec<Interface>,
 }
 
-fn new(interface: &Interface, units: Option<u64>, bytes: &[u8]) -> Option<Packet> {
-    let link = Link::of(interface.link)?;
-    let time = units.and_then(|units| interface.time(units));
-    Some(Packet { time, link, bytes: bytes.to_vec() })
+impl Section {
+    fn packet(&mut self, block: PcapBlockOwned<'_>) -> Result<Option<Packet>, &'static str> {
+        match block {
+            PcapBlockOwned::LegacyHeader(header) => {
+                let resolution =
+                    if header.is_nanosecond_precision() { 1_000_000_000 } else { 1_000_000 };
+                self.interfaces = vec![Interface { link: header.network, resolution, offset: 0 }];
+            }
+            PcapBlockOwned::NG(Block::SectionHeader(header)) => {
+                *self = Self { is_big_endian: header.big_endian(), interfaces: Vec::new() };
+            }
+            PcapBlockOwned::NG(Block::InterfaceDescription(block)) => {
+                self.interfaces.push(Interface::of(&block, self.is_big_endian));
+            }
+            PcapBlockOwned::Legacy(block) => {
+                let interface = self.interface(0)?;
+                let units =
+                    u128::from(block.ts_sec) * interface.resolution + u128::from(block.ts_usec);
+                return Ok(Some(interface.packet(Some(units), block.data, block.caplen)));
+            }
+            PcapBlockOwned::NG(Block::EnhancedPacket(block)) => {
+                let units = u128::from(block.ts_high) << 32 | u128::from(block.ts_low);
+                let interface = self.interface(block.if_id)?;
+                return Ok(Some(interface.packet(Some(units), block.data, block.caplen)));
+            }
+            PcapBlockOwned::NG(Block::SimplePacket(block)) => {
+                return Ok(Some(self.interface(0)?.packet(None, block.data, block.origlen)));
+            }
+            PcapBlockOwned::NG(_) => {}
+        }
+        Ok(None)
+    }
+
+    fn interface(&self, id: u32) -> Result<&Interface, &'static str> {
+        let interface = usize::try_from(id).ok().and_then(|id| self.interfaces.get(id));
+        interface.ok_or("the capture has a packet of an interface that it does not describe")
+    }
 }

@@ -1,101 +1,175 @@
 //! Parses the headers of packets.
 
+use std::fmt;
 use std::net::{IpAddr, SocketAddr};
 
-use etherparse::{EtherType, LaxNetSlice, LaxSlicedPacket, TransportSlice};
-use pcap_parser::Linktype;
+use etherparse::{EtherType, IpNumber, LaxNetSlice, LaxSlicedPacket, TransportSlice};
 
-/// The first header of a packet.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Link {
+/// The most headers of links and tunnels around a segment.
+const DEEPEST: usize = 4;
+/// The UDP ports of VXLAN: the registered one, and that of Linux.
+const VXLAN: [u16; 2] = [4789, 8472];
+
+/// The type of a packet's first header, as captures number it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Link(pub(crate) u16);
+
+/// The link headers that are read.
+#[derive(Debug, Clone, Copy)]
+enum Header {
     Ethernet,
-    /// An IP header.
     Ip,
     /// A four-byte protocol family, as on the loopback interface of BSD and macOS.
     Loopback,
-    /// The Linux cooked header of `tcpdump -i any`, and its second version.
-    LinuxCooked,
-    LinuxCooked2,
+    /// The header of `tcpdump -i any` on Linux: where its protocol is, and its length.
+    Cooked(usize, usize),
+    /// The header of `tcpdump -i any` on macOS.
+    Pktap,
+    Nflog,
 }
 
 impl Link {
-    /// The first header on this link; `None` if the link type is not supported.
-    pub(super) fn of(link: Linktype) -> Option<Self> {
-        Some(match link.0 {
-            0 | 108 => Self::Loopback,
-            1 => Self::Ethernet,
-            12 | 14 | 101 | 228 | 229 => Self::Ip,
-            113 => Self::LinuxCooked,
-            276 => Self::LinuxCooked2,
+    const ETHERNET: Self = Self(1);
+    pub(crate) const IP: Self = Self(101);
+
+    fn header(self) -> Option<Header> {
+        Some(match self.0 {
+            0 | 108 => Header::Loopback,
+            1 => Header::Ethernet,
+            12 | 14 | 101 | 228 | 229 => Header::Ip,
+            113 => Header::Cooked(14, 16),
+            276 => Header::Cooked(0, 20),
+            149 | 258 => Header::Pktap,
+            239 => Header::Nflog,
             _ => return None,
         })
     }
 
-    /// The first header in a hex dump: `tcpdump -x` omits the link header, `-xx` prints it.
-    pub(crate) fn of_dump(bytes: &[u8]) -> Self {
-        let is_ip = |bytes: &[u8]| match bytes.first() {
-            Some(0x45..=0x4f) => bytes.len() >= 20,
-            Some(0x60..=0x6f) => bytes.len() >= 40,
-            _ => false,
+    pub(crate) fn is_read(self) -> bool {
+        self.header().is_some()
+    }
+
+    /// The link with which the bytes of a dump are a TCP segment, if there is one.
+    pub(crate) fn of_dump(bytes: &[u8]) -> Option<Self> {
+        let links = [1, 101, 113, 276, 258, 239].map(Self).into_iter();
+        let is_loopback = matches!(bytes, [2 | 24 | 28 | 30, 0, 0, 0, ..] | [0, 0, 0, 2, ..]);
+        links.chain(is_loopback.then_some(Self(0))).find(|it| Segment::read(*it, bytes).is_some())
+    }
+}
+
+impl fmt::Display for Link {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let name = match self.0 {
+            9 | 50 | 51 => " (PPP)",
+            10 => " (FDDI)",
+            104 => " (Cisco HDLC)",
+            105 => " (IEEE 802.11)",
+            127 => " (IEEE 802.11 with radiotap)",
+            147..=162 => " (private use)",
+            189 | 220 | 249 => " (USB)",
+            192 => " (PPI)",
+            197 => " (ERF)",
+            242 => " (IP over InfiniBand)",
+            252 => " (Wireshark's exported PDUs)",
+            253 => " (netlink)",
+            _ => "",
         };
-        match bytes.get(12..14) {
-            Some([0x08, 0x00] | [0x86, 0xdd]) if bytes.get(14..).is_some_and(is_ip) => {
-                Self::Ethernet
-            }
-            _ => Self::Ip,
-        }
+        write!(f, "link type {}{name}", self.0)
     }
 }
 
 /// A TCP segment.
 #[derive(Debug, Clone)]
-pub(super) struct Segment<'a> {
+pub(crate) struct Segment<'a> {
     pub(super) from: SocketAddr,
     pub(super) to: SocketAddr,
     pub(super) sequence: u32,
     pub(super) syn: bool,
     pub(super) ack: bool,
     pub(super) fin: bool,
+    pub(super) rst: bool,
     pub(super) bytes: &'a [u8],
+    /// The number of bytes after `bytes` that the capture cut off.
+    pub(super) lost: usize,
+    /// Whether the packet has all bytes that its header states. With TCP offload it may state none.
+    pub(crate) is_whole: bool,
 }
 
 impl<'a> Segment<'a> {
     /// Parses a packet; `None` if it is not TCP, or if its headers are incomplete.
-    pub(super) fn read(link: Link, packet: &'a [u8]) -> Option<Self> {
-        let packet = match link {
-            Link::Ethernet => LaxSlicedPacket::from_ethernet(packet).ok()?,
-            Link::Ip => LaxSlicedPacket::from_ip(packet).ok()?,
-            Link::Loopback => LaxSlicedPacket::from_ip(packet.get(4..)?).ok()?,
-            Link::LinuxCooked => cooked(packet, 14, 16)?,
-            Link::LinuxCooked2 => cooked(packet, 0, 20)?,
-        };
-        let (from, to) = match &packet.net {
-            Some(LaxNetSlice::Ipv4(ip)) => {
-                let header = ip.header();
-                (IpAddr::from(header.source_addr()), IpAddr::from(header.destination_addr()))
+    pub(crate) fn read(mut link: Link, mut bytes: &'a [u8]) -> Option<Self> {
+        for _ in 0..DEEPEST {
+            let packet = match link.header()? {
+                Header::Ethernet => LaxSlicedPacket::from_ethernet(bytes).ok()?,
+                Header::Ip => LaxSlicedPacket::from_ip(bytes).ok()?,
+                Header::Loopback => LaxSlicedPacket::from_ip(bytes.get(4..)?).ok()?,
+                Header::Nflog => LaxSlicedPacket::from_ip(nflog(bytes)?).ok()?,
+                Header::Cooked(at, length) => {
+                    let protocol = u16::from_be_bytes(*bytes.get(at..)?.first_chunk()?);
+                    LaxSlicedPacket::from_ether_type(EtherType(protocol), bytes.get(length..)?)
+                }
+                Header::Pktap => {
+                    let int16 =
+                        |at| bytes.get(at..)?.first_chunk().copied().map(u16::from_le_bytes);
+                    (link, bytes) = (Link(int16(8)?), bytes.get(usize::from(int16(0)?)..)?);
+                    continue;
+                }
+            };
+            let payload = packet.ip_payload()?;
+            (link, bytes) = match (&packet.transport, payload.ip_number) {
+                (Some(TransportSlice::Udp(udp)), _) if VXLAN.contains(&udp.destination_port()) => {
+                    (Link::ETHERNET, udp.payload().get(8..)?)
+                }
+                (_, IpNumber::IPV4 | IpNumber::IPV6) => (Link::IP, payload.payload),
+                _ => return Self::of(&packet),
+            };
+        }
+        None
+    }
+
+    fn of(packet: &LaxSlicedPacket<'a>) -> Option<Self> {
+        let Some(TransportSlice::Tcp(tcp)) = &packet.transport else { return None };
+        let (from, to, start, length): (IpAddr, IpAddr, _, _) = match packet.net.as_ref()? {
+            LaxNetSlice::Ipv4(ip) => {
+                let ip = ip.header();
+                let (start, length) = (ip.slice().as_ptr(), ip.total_len());
+                (ip.source_addr().into(), ip.destination_addr().into(), start, length)
             }
-            Some(LaxNetSlice::Ipv6(ip)) => {
-                let header = ip.header();
-                (IpAddr::from(header.source_addr()), IpAddr::from(header.destination_addr()))
+            LaxNetSlice::Ipv6(ip) => {
+                let ip = ip.header();
+                let (start, length) = (ip.slice().as_ptr_range().end, ip.payload_length());
+                (ip.source_addr().into(), ip.destination_addr().into(), start, length)
             }
             _ => return None,
         };
-        let Some(TransportSlice::Tcp(tcp)) = packet.transport else { return None };
+        let captured = tcp.payload().as_ptr_range().end.addr() - start.addr();
         Some(Self {
             from: SocketAddr::new(from, tcp.source_port()),
             to: SocketAddr::new(to, tcp.destination_port()),
             sequence: tcp.sequence_number(),
             syn: tcp.syn(),
             ack: tcp.ack(),
-            fin: tcp.fin() || tcp.rst(),
+            fin: tcp.fin(),
+            rst: tcp.rst(),
             bytes: tcp.payload(),
+            lost: usize::from(length).saturating_sub(captured),
+            is_whole: usize::from(length) == captured,
         })
     }
 }
 
-/// Parses a packet with a Linux cooked header: its protocol is at `protocol`, its content at
-/// `start`.
-fn cooked(packet: &[u8], protocol: usize, start: usize) -> Option<LaxSlicedPacket<'_>> {
-    let protocol = packet.get(protocol..)?.first_chunk().copied().map(u16::from_be_bytes)?;
-    Some(LaxSlicedPacket::from_ether_type(EtherType(protocol), packet.get(start..)?))
+/// Finds the IP packet among the attributes of an NFLOG header.
+fn nflog(bytes: &[u8]) -> Option<&[u8]> {
+    const PAYLOAD: u16 = 9;
+    let [2 | 7 | 10, 0, _, _, rest @ ..] = bytes else { return None };
+    let mut rest = rest;
+    // Attributes have the byte order of the capturing machine, and the first has a small type.
+    let number = if rest.get(2) == Some(&0) { u16::from_be_bytes } else { u16::from_le_bytes };
+    loop {
+        let (&[a, b, c, d], value) = rest.split_first_chunk()?;
+        if number([c, d]) == PAYLOAD {
+            return Some(value);
+        }
+        rest = rest.get(usize::from(number([a, b])).max(4).next_multiple_of(4)..)?;
+    }
 }

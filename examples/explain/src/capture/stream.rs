@@ -1,223 +1,217 @@
-//! Reassembles one direction of a connection from its segments.
+//! Puts the segments of one direction of a connection in order.
 
-use std::ops::Range;
+use std::collections::BTreeMap;
 use std::time::Duration;
+
+use bytes::{Buf as _, Bytes};
 
 use super::packet::Segment;
 
-/// The farthest that a segment may lie beyond the bytes before it. A segment beyond that does not
-/// belong to this stream.
-const FURTHEST: i64 = 64 << 20;
+/// The farthest that a segment lies behind the one before it. A number further back has wrapped
+/// around, after a large gap.
+const FURTHEST_BACK: u32 = 64 << 20;
 
-/// The bytes of one direction, each once and in order. Zeros stand for bytes that were not
-/// captured.
-#[derive(Debug, Default)]
-pub(super) struct Stream {
-    /// The sequence number of the first byte.
-    start: Option<u32>,
-    /// Whether the capture has the start of the connection.
-    pub(super) has_start: bool,
-    /// Whether this side opened the connection.
-    pub(super) is_opener: bool,
-    ended: bool,
-    pub(super) bytes: Vec<u8>,
-    /// The captured ranges of the bytes, in order.
-    captured: Vec<Range<usize>>,
-    /// The starts of segments with new bytes, in order of arrival; after [`sort`](Self::sort), in
-    /// the order of the bytes.
-    arrivals: Vec<Arrival>,
+/// The packet that brought some bytes.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Stamp {
+    /// The number of the packet, from 1, as Wireshark counts.
+    pub(crate) packet: usize,
+    pub(crate) time: Option<Duration>,
 }
 
-/// New bytes in a packet.
-#[derive(Debug, Clone)]
-pub(super) struct Arrival {
-    pub(super) bytes: Range<usize>,
-    /// The index of the packet in the capture, from 0.
-    pub(super) packet: usize,
-    pub(super) time: Option<Duration>,
+/// Captured bytes, and the number of bytes after them that were not captured.
+#[derive(Debug)]
+pub(super) struct Piece {
+    pub(super) bytes: Bytes,
+    pub(super) lost: usize,
+    pub(super) stamp: Stamp,
+}
+
+/// Where a segment ends in its stream.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Reach {
+    end: i64,
+    stamp: Stamp,
+    /// Whether the stream ends there too.
+    pub(super) is_last: bool,
+}
+
+/// The segments of one direction. Positions count from the first segment that was seen.
+#[derive(Debug, Default)]
+pub(super) struct Stream {
+    /// The sequence number of position 0.
+    origin: Option<u32>,
+    /// The position of the latest segment.
+    latest: i64,
+    /// The positions of the first byte that was passed on, and of the next; `None` while an earlier
+    /// segment may still come.
+    passed: Option<(i64, i64)>,
+    /// The segments that wait, by position and packet.
+    waiting: BTreeMap<(i64, usize), Piece>,
+    /// Whether the capture has the start of the connection.
+    pub(super) has_start: bool,
+    is_ended: bool,
+    /// The number of bytes that came after later ones were passed on as the first.
+    pub(super) late: usize,
 }
 
 impl Stream {
-    /// Adds a segment, in or out of order; retransmissions are ignored.
-    pub(super) fn push(&mut self, packet: usize, time: Option<Duration>, segment: &Segment<'_>) {
-        self.ended |= segment.fin;
-        if segment.syn {
-            self.has_start = true;
-            self.is_opener |= !segment.ack;
-            self.start.get_or_insert_with(|| segment.sequence.wrapping_add(1));
+    /// Adds a segment of `packet`. Returns how far it reaches, unless it brings nothing.
+    pub(super) fn push(
+        &mut self,
+        segment: &Segment<'_>,
+        packet: &Bytes,
+        stamp: Stamp,
+    ) -> Option<Reach> {
+        self.is_ended |= segment.fin || segment.rst;
+        let is_empty = segment.bytes.is_empty() && segment.lost == 0;
+        if segment.rst || is_empty && !segment.syn && (!segment.fin || self.origin.is_none()) {
+            return None;
         }
-        let sequence = segment.sequence.wrapping_add(segment.syn.into());
-        if segment.bytes.is_empty() {
-            return;
+        let start = self.position(segment.sequence.wrapping_add(segment.syn.into()));
+        if segment.syn && self.passed.is_none() {
+            (self.has_start, self.passed) = (true, Some((start, start)));
         }
-        let start = *self.start.get_or_insert(sequence);
-        // Sequence numbers wrap around. Of the positions that a number can mean, take the nearest.
-        let length = i64::try_from(self.bytes.len()).unwrap_or(i64::MAX);
-        let next = start.wrapping_add(u32::try_from(length & 0xffff_ffff).unwrap_or_default());
-        let ahead = i64::from(sequence.wrapping_sub(next).cast_signed());
-        if ahead > FURTHEST {
-            return;
+        // A keep-alive repeats one byte.
+        if let Some((first, _)) = self.passed.filter(|_| segment.bytes.len() > 1) {
+            self.late += distance(start, first).min(segment.bytes.len());
         }
-        // Skip bytes from before the start.
-        let (at, skipped) = match usize::try_from(length + ahead) {
-            Ok(at) => (at, 0),
-            Err(_) => (0, usize::try_from(-(length + ahead)).unwrap_or(usize::MAX)),
+        let piece = Piece { bytes: packet.slice_ref(segment.bytes), lost: segment.lost, stamp };
+        let end = start + piece.length();
+        if !is_empty && self.passed.is_none_or(|(_, next)| next < end) {
+            self.waiting.insert((start, stamp.packet), piece);
+        }
+        (!is_empty || segment.fin).then_some(Reach { end, stamp, is_last: segment.fin })
+    }
+
+    /// Whether a SYN opens a different connection from this one.
+    pub(super) fn is_restarted_by(&self, syn: &Segment<'_>) -> bool {
+        self.is_ended || self.origin.is_some_and(|origin| origin != syn.sequence.wrapping_add(1))
+    }
+
+    /// Whether all bytes up to `reach` were passed on.
+    pub(super) fn has_reached(&self, reach: Reach) -> bool {
+        self.passed.is_some_and(|(_, next)| next >= reach.end)
+    }
+
+    /// Passes on the next bytes before `reach`. If they are missing, it waits for them or `gives_up`.
+    pub(super) fn pop(&mut self, reach: Reach, gives_up: bool) -> Option<Piece> {
+        let upcoming = |waiting: &BTreeMap<(i64, usize), Piece>| {
+            waiting.first_key_value().map_or(reach.end, |((start, _), _)| *start)
         };
-        let bytes = segment.bytes.get(skipped..).unwrap_or_default();
-        self.write(at, bytes, packet, time);
-    }
-
-    /// Whether `segment` opens a different connection from this one.
-    pub(super) fn is_restarted_by(&self, segment: &Segment<'_>) -> bool {
-        self.start.is_some_and(|start| start != segment.sequence.wrapping_add(1))
-            && (self.ended || self.has_start)
-    }
-
-    /// The first packet with bytes.
-    pub(super) fn first_packet(&self) -> Option<usize> {
-        self.arrivals.iter().map(|arrival| arrival.packet).min()
-    }
-
-    /// Returns the captured bytes from `range.start` up to the first gap.
-    pub(super) fn captured(&self, range: Range<usize>) -> &[u8] {
-        let end = self.captured.iter().find(|captured| captured.contains(&range.start));
-        let end = end.map_or(range.start, |captured| captured.end.min(range.end));
-        self.bytes.get(range.start..end).unwrap_or_default()
-    }
-
-    /// Counts the bytes of `range` that were not captured.
-    pub(super) fn missing(&self, range: &Range<usize>) -> usize {
-        let captured: usize = self
-            .captured
-            .iter()
-            .map(|captured| {
-                captured.end.min(range.end).saturating_sub(captured.start.max(range.start))
-            })
-            .sum();
-        range.len() - captured
-    }
-
-    /// Counts the bytes inside the stream that were not captured.
-    pub(super) fn lost(&self) -> usize {
-        self.missing(&(0..self.bytes.len()))
-    }
-
-    /// Sorts the arrivals by the order of their bytes. No segment may be pushed afterwards.
-    pub(super) fn sort(mut self) -> Self {
-        self.arrivals.sort_by_key(|arrival| arrival.bytes.start);
-        self
-    }
-
-    /// The starts of segments, from `at` on, in the order of the bytes.
-    pub(super) fn segments_from(&self, at: usize) -> impl Iterator<Item = usize> {
-        let first = self.arrivals.partition_point(|arrival| arrival.bytes.start < at);
-        let arrivals = self.arrivals.get(first..).unwrap_or_default();
-        arrivals.iter().map(|arrival| arrival.bytes.start)
-    }
-
-    /// The last packet with bytes of `range`.
-    pub(super) fn completed_by(&self, range: &Range<usize>) -> Option<&Arrival> {
-        let first = self.arrivals.partition_point(|arrival| arrival.bytes.end <= range.start);
-        let arrivals = self.arrivals.get(first..).unwrap_or_default().iter();
-        arrivals
-            .take_while(|arrival| arrival.bytes.start < range.end)
-            .max_by_key(|arrival| arrival.packet)
-    }
-
-    /// Stores the bytes at `at` that are new.
-    fn write(&mut self, at: usize, bytes: &[u8], packet: usize, time: Option<Duration>) {
-        let end = at + bytes.len();
-        let mut from = at;
-        let mut news = Vec::new();
-        for captured in self.captured.iter().filter(|it| it.end > at && it.start < end) {
-            if from < captured.start {
-                news.push(from..captured.start);
-            }
-            from = from.max(captured.end);
+        if gives_up {
+            self.passed.get_or_insert_with(|| (upcoming(&self.waiting), upcoming(&self.waiting)));
         }
-        if from < end {
-            news.push(from..end);
+        let (_, next) = self.passed.as_mut().filter(|(_, next)| *next < reach.end)?;
+        let start = upcoming(&self.waiting).min(reach.end);
+        let mut piece = match start > *next {
+            true if !gives_up => return None,
+            true => Piece { bytes: Bytes::new(), lost: distance(*next, start), stamp: reach.stamp },
+            false => self.waiting.pop_first()?.1,
+        };
+        piece.skip(distance(start, *next));
+        *next += piece.length();
+        // Drops the segments that only repeat bytes.
+        while let Some(first) = self.waiting.first_entry()
+            && first.key().0 + first.get().length() <= *next
+        {
+            first.remove();
         }
-        if self.bytes.len() < end {
-            self.bytes.resize(end, 0);
+        // An emptied map keeps a node, which adds up over many connections.
+        if self.waiting.is_empty() {
+            self.waiting = BTreeMap::new();
         }
-        for new in news {
-            let place = self.bytes.get_mut(new.clone());
-            let part = bytes.get(new.start - at..new.end - at);
-            if let (Some(place), Some(part)) = (place, part) {
-                place.copy_from_slice(part);
-            }
-            self.arrivals.push(Arrival { bytes: new.clone(), packet, time });
-            self.captured.push(new);
-        }
-        self.merge();
+        Some(piece)
     }
 
-    /// Joins adjacent ranges. All but the last few are already in order.
-    fn merge(&mut self) {
-        self.captured.sort_by_key(|range| range.start);
-        self.captured.dedup_by(|next, before| {
-            let touches = before.end == next.start;
-            if touches {
-                before.end = next.end;
-            }
-            touches
-        });
+    fn position(&mut self, sequence: u32) -> i64 {
+        let origin = *self.origin.get_or_insert(sequence);
+        let latest = u32::try_from(self.latest & 0xffff_ffff).unwrap_or_default();
+        let ahead = sequence.wrapping_sub(origin).wrapping_sub(latest).wrapping_add(FURTHEST_BACK);
+        self.latest += i64::from(ahead) - i64::from(FURTHEST_BACK);
+        self.latest
     }
+}
+
+impl Piece {
+    pub(super) fn len(&self) -> usize {
+        self.bytes.len() + self.lost
+    }
+
+    /// Drops the first `count` bytes, captured or not.
+    pub(super) fn skip(&mut self, count: usize) {
+        let captured = count.min(self.bytes.len());
+        self.bytes.advance(captured);
+        self.lost = self.lost.saturating_sub(count - captured);
+    }
+
+    fn length(&self) -> i64 {
+        i64::try_from(self.len()).unwrap_or(i64::MAX)
+    }
+}
+
+/// How far `to` lies after `from`; 0 if it lies before.
+fn distance(from: i64, to: i64) -> usize {
+    usize::try_from(to - from).unwrap_or(0)
 }
 
 #[cfg(test)]
 mod tests {
     use std::net::{Ipv4Addr, SocketAddr};
 
-    use super::{Segment, Stream};
+    use bytes::Bytes;
 
-    fn segment(sequence: u32, bytes: &[u8]) -> Segment<'_> {
-        let at = |port| SocketAddr::from((Ipv4Addr::LOCALHOST, port));
-        Segment { from: at(1), to: at(2), sequence, syn: false, ack: true, fin: false, bytes }
-    }
+    use super::{Segment, Stamp, Stream};
 
-    fn stream(segments: &[(u32, &[u8])]) -> Stream {
-        let mut stream = Stream::default();
-        for (packet, (sequence, bytes)) in segments.iter().enumerate() {
-            stream.push(packet, None, &segment(*sequence, bytes));
+    /// Returns the bytes in order, with the length of each gap in brackets.
+    fn in_order(stream: &mut Stream, segments: &[(u32, &'static str)]) -> String {
+        let at = SocketAddr::from((Ipv4Addr::LOCALHOST, 1));
+        let push = |(packet, &(sequence, text)): (usize, &(u32, &'static str))| {
+            let bytes = Bytes::from(text);
+            let (syn, ack, fin, rst) = (false, true, false, false);
+            let segment = Segment {
+                from: at,
+                to: at,
+                sequence,
+                syn,
+                ack,
+                fin,
+                rst,
+                bytes: &bytes,
+                lost: 0,
+                is_whole: true,
+            };
+            stream.push(&segment, &bytes, Stamp { packet, time: None })
+        };
+        let reaches: Vec<_> = segments.iter().enumerate().filter_map(push).collect();
+        let mut text = String::new();
+        for reach in reaches {
+            while let Some(piece) = stream.pop(reach, true) {
+                text += str::from_utf8(&piece.bytes).expect("text");
+                text.extend((piece.lost > 0).then(|| format!("[{}]", piece.lost)));
+            }
         }
-        stream.sort()
+        text
     }
 
     #[test]
-    fn segments_in_any_order_and_sent_again() {
-        let stream = stream(&[
-            (10, b"ab"),
-            (16, b"gh"),
-            (12, b"cd"),
-            (10, b"abcd"),
-            (13, b"defg"),
-            (17, b"hi"),
-        ]);
-        assert_eq!(stream.bytes, b"abcdefghi");
-        assert_eq!(stream.lost(), 0);
-        assert_eq!(stream.completed_by(&(0..6)).map(|arrival| arrival.packet), Some(4));
+    fn each_byte_comes_once_and_in_order() {
+        let mixed = [(16, "gh"), (12, "cd"), (10, "ab"), (10, "abcd"), (13, "defg"), (17, "hi")];
+        for (segments, expected) in [
+            (&mixed[..], "abcdefghi"),
+            (&[(10, "ab"), (15, "fg")], "ab[3]fg"),
+            (&[(u32::MAX - 1, "abc"), (1, "def")], "abcdef"),
+            (&[(8, "ab"), (3_000_000_010, "far")], "ab[3000000000]far"),
+        ] {
+            assert_eq!(in_order(&mut Stream::default(), segments), expected);
+        }
     }
 
     #[test]
-    fn a_gap_stays_one() {
-        let stream = stream(&[(10, b"ab"), (15, b"fg")]);
-        assert_eq!((stream.bytes.len(), stream.lost()), (7, 3));
-        assert_eq!(stream.captured(0..7), b"ab");
-        assert_eq!(stream.captured(5..7), b"fg");
-        assert_eq!(stream.missing(&(1..4)), 2);
-    }
-
-    #[test]
-    fn numbers_wrap_around() {
-        let stream = stream(&[(u32::MAX - 1, b"abc"), (1, b"def"), (0xffff_fff0, b"old")]);
-        assert_eq!(stream.bytes, b"abcdef");
-    }
-
-    #[test]
-    fn a_number_far_ahead_is_not_of_the_stream() {
-        let stream = stream(&[(10, b"ab"), (0x7000_0000, b"far")]);
-        assert_eq!(stream.bytes, b"ab");
+    fn bytes_from_before_the_first_are_counted() {
+        let mut stream = Stream::default();
+        assert_eq!(in_order(&mut stream, &[(13, "def")]), "def");
+        assert_eq!(in_order(&mut stream, &[(10, "abcd"), (12, "c"), (16, "g")]), "g");
+        assert_eq!(stream.late, 3);
     }
 }

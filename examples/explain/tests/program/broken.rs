@@ -104,6 +104,17 @@ fn a_request_taken_for_a_response_is_recognized() {
 }
 
 #[test]
+fn no_guess_follows_that_any_frame_fits() {
+    // An ApiVersions response that ends in its first element, with a size that agrees.
+    let arguments =
+        ["-r", "-m", "ApiVersions", "-v", "3", "0000000c 00000001 0000 02 0012 0000 00"];
+    let request = REQUEST.replace("01 01 00", "01 07 00");
+    for done in [explain(&arguments, b""), explain(&[&request], b"")] {
+        assert_eq!((done.code, done.err.lines().count()), (Some(1), 1), "{}", done.err);
+    }
+}
+
+#[test]
 fn bytes_that_are_nothing() {
     let done = explain(&[], &[0xff; 40]);
     assert_eq!(done.code, Some(1));

@@ -10,7 +10,7 @@ use serde_json::Value;
 use crate::packets::{Segment, Talk, pcap, pcapng};
 use crate::{explain, file, hex, objects, request, response};
 
-const ETHERNET: u32 = 1;
+pub(crate) const ETHERNET: u32 = 1;
 
 fn api_versions(id: i32) -> Vec<u8> {
     let message = ApiVersionsRequest {
@@ -35,20 +35,20 @@ fn metadata_response(id: i32) -> Vec<u8> {
 }
 
 /// Sends two requests at once; the responses arrive in order.
-fn talk(mut talk: Talk) -> Talk {
+pub(crate) fn talk(mut talk: Talk) -> Talk {
     talk.client(&[api_versions(1), metadata_request(2)].concat(), 11);
     talk.server(&[versions(1), metadata_response(2)].concat(), 5);
     talk
 }
 
-const MESSAGES: [&str; 4] =
+pub(crate) const MESSAGES: [&str; 4] =
     ["ApiVersionsRequest", "MetadataRequest", "ApiVersionsResponse", "MetadataResponse"];
 
-fn packets(segments: &[Segment]) -> Vec<Vec<u8>> {
+pub(crate) fn packets(segments: &[Segment]) -> Vec<Vec<u8>> {
     segments.iter().map(Segment::ethernet).collect()
 }
 
-fn messages(objects: &[Value]) -> Vec<&str> {
+pub(crate) fn messages(objects: &[Value]) -> Vec<&str> {
     objects.iter().map(|object| object["message"].as_str().unwrap_or("-")).collect()
 }
 
@@ -60,7 +60,7 @@ fn known(objects: &[Value]) -> Vec<&str> {
 }
 
 /// The objects of a capture in which everything decodes.
-fn whole(capture: &[u8]) -> Vec<Value> {
+pub(crate) fn whole(capture: &[u8]) -> Vec<Value> {
     let done = explain(&["--json"], capture);
     assert_eq!((done.code, done.err.as_str()), (Some(0), ""), "{}", done.out);
     objects(&done)
@@ -232,6 +232,25 @@ fn one_line_a_frame_and_some_apis_alone() {
     assert_eq!((done.code, done.err.as_str()), (Some(0), ""));
     let page = std::fs::read_to_string(path).expect("a page");
     assert_eq!(page.matches("<h2>").count(), 4);
+}
+
+#[test]
+fn a_list_fails_on_a_removed_version() {
+    for (header, text) in [
+        ([0, 1, 0, 3], "Kafka 4.0 removed version 3 of Fetch"),
+        ([0, 4, 0, 7], "Kafka 4.0 removed LeaderAndIsr"),
+    ] {
+        let mut frame = metadata_request(1);
+        frame[4..8].copy_from_slice(&header);
+        let mut talk = Talk::new();
+        talk.client(&frame, 100);
+        for input in [pcap(&packets(&talk.segments), ETHERNET), frame] {
+            let done = explain(&["--list"], &input);
+            assert_eq!(done.code, Some(1));
+            assert!(done.err.contains(text) && !done.err.contains("look like"), "{}", done.err);
+            assert!(!done.out.contains("not Kafka"), "{}", done.out);
+        }
+    }
 }
 
 #[test]

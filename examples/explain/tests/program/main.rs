@@ -3,12 +3,18 @@
 
 mod broken;
 mod captures;
+mod forms;
+mod growth;
 mod guesses;
+mod hidden;
 mod nested;
+mod outputs;
 mod packets;
+mod pasted;
 mod secrets;
 mod shown;
 mod traffic;
+mod wrappings;
 
 use std::io::Write as _;
 use std::path::{Path, PathBuf};

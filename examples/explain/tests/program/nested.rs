@@ -54,9 +54,9 @@ fn inside<'v>(value: &'v Value, message: &str, found: &mut Vec<&'v Value>) {
 }
 
 /// The key and the value of a record.
-type Record = (Option<Vec<u8>>, Option<Vec<u8>>);
+pub(crate) type Record = (Option<Vec<u8>>, Option<Vec<u8>>);
 
-fn batch(compression: Compression, records: &[Record]) -> Vec<u8> {
+pub(crate) fn batch(compression: Compression, records: &[Record]) -> Vec<u8> {
     let options = BatchOptions::new().with_compression(compression);
     let mut batch = RecordBatchBuilder::new(options).expect("options");
     for (key, value) in records {
@@ -71,7 +71,9 @@ fn records_in_every_codec() {
         (Compression::NONE, "none"),
         (Compression::GZIP, "gzip"),
         (Compression::SNAPPY, "snappy"),
+        #[cfg(feature = "lz4")]
         (Compression::LZ4, "lz4"),
+        #[cfg(feature = "zstd")]
         (Compression::ZSTD, "zstd"),
     ] {
         let record = (Some(b"key".to_vec()), Some(b"value ".repeat(9)));
@@ -106,7 +108,7 @@ fn records_of_known_logs() {
         &mut value,
     )
     .expect("a value");
-    let committed = batch(Compression::ZSTD, &[(Some(key), Some(value))]);
+    let committed = batch(Compression::GZIP, &[(Some(key), Some(value))]);
     let records = fetched(logs::CONSUMER_OFFSETS, committed.clone());
     let (out, object) = fetch(&records, &[]);
     assert!(out.contains("in these bytes: OffsetCommitKey v0"), "{out}");

@@ -45,6 +45,11 @@ impl Talk {
         }
     }
 
+    /// The client sends `count` bytes that are not captured.
+    pub(crate) fn lose(&mut self, count: u32) {
+        self.client = self.client.wrapping_add(count);
+    }
+
     pub(crate) fn server(&mut self, bytes: &[u8], size: usize) {
         for part in bytes.chunks(size) {
             self.segments.push(segment(SERVER, CLIENT, self.server, false, part));
@@ -70,7 +75,7 @@ impl Segment {
         packet.extend(self.to.to_be_bytes());
         packet.extend(self.sequence.to_be_bytes());
         // The server's first segment acknowledges the client's.
-        let acknowledges = !(self.syn && self.from == CLIENT);
+        let acknowledges = !(self.syn && self.to == SERVER);
         packet.extend([0, 0, 0, 0, 0x50]);
         packet.push(u8::from(self.syn) << 1 | u8::from(acknowledges) << 4);
         packet.extend([0xff, 0xff, 0, 0, 0, 0]);

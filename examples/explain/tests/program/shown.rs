@@ -8,6 +8,7 @@ use crate::{REQUEST, explain, file, hex, objects, request};
 const TREE: &str = "\
 EndQuorumEpochRequest v1, frame
 size: 21 bytes, all there
+         0  1  2  3  4  5  6  7  8  9  A  B  C  D  E  F
 0x0000  00 00 00 15 00 36 00 01 00 00 00 07 00 06 63 6c
 0x0010  69 65 6e 74 00 00 01 01 00
 EndQuorumEpochRequest: message v1";

@@ -1,0 +1,111 @@
+//! Matches responses to their requests.
+
+use std::time::Duration;
+
+use bytes::Bytes;
+use kafka_wire::explain::{Context, Form, What, inside};
+use kafka_wire::frame::RequestFrame;
+use kafka_wire::inspect::Tree;
+use kafka_wire::messages::request_schema;
+use kafka_wire::{ApiKey, ApiVersion, DecodeOptions};
+
+use super::frames::Cut;
+use super::recent::Recent;
+use super::request::Request;
+use super::stream::Stamp;
+
+/// The number of unanswered requests that are always remembered.
+const IN_FLIGHT: usize = 50_000;
+
+#[derive(Debug)]
+pub(crate) enum Meaning {
+    Request(Request),
+    Response {
+        request: Request,
+        /// The number of the packet that completed the request.
+        packet: usize,
+        /// The time since the request.
+        after: Option<Duration>,
+        /// The request inside an Envelope request.
+        enveloped: Option<(ApiKey, ApiVersion)>,
+    },
+    /// A response whose request was not captured.
+    Unmatched,
+    /// A SASL token without a header, as clients send it after SaslHandshake 0.
+    Token,
+    /// Bytes between frames, or a client's frame that is no request.
+    Gap,
+}
+
+/// The requests in flight, by connection and correlation id.
+#[derive(Debug, Default)]
+pub(super) struct Matching(Recent<(usize, i32), InFlight, IN_FLIGHT>);
+
+#[derive(Debug)]
+struct InFlight {
+    request: Request,
+    stamp: Stamp,
+    enveloped: Option<(ApiKey, ApiVersion)>,
+}
+
+impl Matching {
+    /// Reads a client's frame. `tokens` says whether raw SASL tokens may come, and is updated.
+    pub(super) fn request(&mut self, connection: usize, cut: &Cut, tokens: &mut bool) -> Meaning {
+        let request =
+            Request::read(&cut.bytes).filter(|_| !*tokens || Request::decodes(&cut.bytes));
+        let Some(request) = request else {
+            return if *tokens { Meaning::Token } else { Meaning::Gap };
+        };
+        *tokens = (request.api_key, request.version) == (ApiKey::SASL_HANDSHAKE, 0);
+        if request.api_key != ApiKey::PRODUCE || expects_response(&cut.bytes) {
+            let enveloped = enveloped(&request, &cut.bytes);
+            let in_flight = InFlight { request, stamp: cut.stamp, enveloped };
+            self.0.insert((connection, request.correlation_id), in_flight);
+        }
+        Meaning::Request(request)
+    }
+
+    /// Reads a server's frame.
+    pub(super) fn response(&mut self, connection: usize, cut: &Cut, tokens: bool) -> Meaning {
+        match correlation_id(&cut.bytes).and_then(|id| self.0.remove(&(connection, id))) {
+            Some(InFlight { request, stamp, enveloped }) => {
+                let times = cut.stamp.time.zip(stamp.time);
+                let after = times.and_then(|(now, then)| now.checked_sub(then));
+                Meaning::Response { request, packet: stamp.packet, after, enveloped }
+            }
+            None if tokens => Meaning::Token,
+            None => Meaning::Unmatched,
+        }
+    }
+
+    /// Whether a segment of `length` bytes begins with a response: a request waits for it, or it ends
+    /// with the segment.
+    pub(super) fn begins_response(&self, connection: usize, head: &[u8], length: usize) -> bool {
+        let size = head.first_chunk().and_then(|size| u32::from_be_bytes(*size).try_into().ok());
+        correlation_id(head).is_some_and(|id| self.0.contains(&(connection, id)))
+            || size == length.checked_sub(4)
+    }
+}
+
+fn correlation_id(response: &[u8]) -> Option<i32> {
+    response.get(4..)?.first_chunk().copied().map(i32::from_be_bytes)
+}
+
+fn expects_response(frame: &[u8]) -> bool {
+    let frame = RequestFrame::from_bytes(&Bytes::copy_from_slice(frame));
+    frame.map_or(true, |frame| frame.expects_response())
+}
+
+/// The api key and version of the request inside an Envelope.
+fn enveloped(request: &Request, frame: &[u8]) -> Option<(ApiKey, ApiVersion)> {
+    if request.api_key != ApiKey::ENVELOPE {
+        return None;
+    }
+    let tree = Tree::request_frame(request_schema(request.api_key)?, frame, &DecodeOptions::new());
+    inside(&tree, &Context::new()).into_iter().find_map(|inside| match inside.what {
+        What::Message(message) if message.form == Form::WithoutSize => {
+            Some((ApiKey(message.schema.api_key?), message.version))
+        }
+        _ => None,
+    })
+}

@@ -1,0 +1,82 @@
+//! Recognizes requests by their header.
+
+use kafka_wire::frame::{Split, split};
+use kafka_wire::inspect::Tree;
+use kafka_wire::messages::request_schema;
+use kafka_wire::{ApiKey, ApiVersion, DecodeOptions};
+
+/// The number of bytes up to the client id, which tell a request from other bytes.
+pub(super) const HEAD: usize = 14;
+
+/// The first fields of a request's header.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Request {
+    pub(crate) api_key: ApiKey,
+    pub(crate) version: ApiVersion,
+    pub(crate) correlation_id: i32,
+}
+
+impl Request {
+    /// Reads the fields that all header versions have; `None` if the frame cannot be a request, of
+    /// this Kafka or a later one. So the letters of a SASL token are never shown as a header.
+    pub(super) fn read(frame: &[u8]) -> Option<Self> {
+        let correlation_id = frame.get(8..)?.first_chunk().copied().map(i32::from_be_bytes)?;
+        let (api_key, version) = (ApiKey(int16(frame, 4)?), int16(frame, 6)?);
+        let schema = request_schema(api_key);
+        let is_known = schema.is_some_and(|schema| (0..=schema.versions.max()).contains(&version));
+        let is_possible = (0..1000).contains(&api_key.0) && (0..100).contains(&version);
+        (is_known || is_possible && client_id_fits(frame)).then_some(Self {
+            api_key,
+            version,
+            correlation_id,
+        })
+    }
+
+    /// Whether bytes at an unknown place in a stream begin like a request.
+    pub(crate) fn begins(bytes: &[u8]) -> bool {
+        let is_named = Self::read(bytes).is_some_and(|request| request.api_key.name().is_some());
+        is_named && client_id_fits(bytes)
+    }
+
+    /// Whether bytes begin with a frame that decodes as a request. A response or a token seldom does.
+    pub(super) fn decodes(bytes: &[u8]) -> bool {
+        let options = DecodeOptions::new();
+        let Ok(Split::Frame { frame, .. }) = split(bytes, &options) else { return false };
+        let schema = Self::read(frame).and_then(|request| request_schema(request.api_key));
+        schema.is_some_and(|schema| Tree::request_frame(schema, frame, &options).error().is_none())
+    }
+
+    /// Whether a frame has a readable client id, which a response seldom has in that place.
+    pub(crate) fn names_client(frame: &[u8]) -> bool {
+        Self::client_id(frame).is_some_and(|id| !id.is_empty() && !id.contains(char::is_control))
+    }
+
+    /// The client id in a request's frame.
+    pub(crate) fn client_id(frame: &[u8]) -> Option<&str> {
+        let length = usize::try_from(int16(frame, 12)?).ok()?;
+        str::from_utf8(frame.get(HEAD..)?.get(..length)?).ok()
+    }
+}
+
+/// Says which release of Kafka removed this API or version, if one did.
+pub(crate) fn removal(api_key: ApiKey, version: ApiVersion) -> Option<String> {
+    let name = api_key.name()?;
+    // The APIs of share groups had a version 0 only for early access.
+    let release = if api_key >= ApiKey::SHARE_GROUP_HEARTBEAT { "4.1" } else { "4.0" };
+    let removed = match request_schema(api_key) {
+        Some(schema) if !(0..schema.versions.min()).contains(&version) => return None,
+        Some(_) => format!("version {version} of {name}"),
+        None => name.into(),
+    };
+    Some(format!("Kafka {release} removed {removed}; only older brokers speak it"))
+}
+
+fn client_id_fits(frame: &[u8]) -> bool {
+    let size = frame.first_chunk().copied().map(i32::from_be_bytes);
+    let length = int16(frame, 12).map(i32::from);
+    size.zip(length).is_some_and(|(size, length)| length >= -1 && 10 + length.max(0) <= size)
+}
+
+fn int16(bytes: &[u8], at: usize) -> Option<i16> {
+    bytes.get(at..)?.first_chunk().copied().map(i16::from_be_bytes)
+}

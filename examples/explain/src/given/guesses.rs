@@ -1,0 +1,63 @@
+//! Lists the messages that bytes may be.
+
+use std::io;
+
+use kafka_wire::MessageKind;
+use kafka_wire::explain::{Guess, Secrets, guess};
+use kafka_wire::inspect::Content::Text;
+use kafka_wire::messages::SCHEMAS;
+
+use super::ahead::Ahead;
+use super::is_secret_request;
+use crate::advice::options;
+use crate::input::Reader;
+use crate::output::Output;
+use crate::view::Scope;
+
+/// The most guesses to list.
+const GUESSES: usize = 20;
+
+/// Lists the messages that the bytes of `reader` may be. Returns whether there are any.
+pub(crate) fn list(
+    reader: Reader,
+    only_responses: bool,
+    scope: &Scope,
+    out: &mut Output,
+) -> io::Result<bool> {
+    let mut ahead = Ahead::new(reader);
+    ahead.all()?;
+    let mut guesses = guess(SCHEMAS, &ahead.bytes, &scope.options);
+    if !scope.shows_secrets && may_quote_secrets(&guesses, &ahead.bytes, scope) {
+        for guess in &mut guesses {
+            let sentences = guess.reasons.iter_mut().chain(&mut guess.doubts);
+            for sentence in sentences {
+                if let Some(quote) = sentence.find('"') {
+                    sentence.replace_range(quote.., Secrets::HIDDEN);
+                }
+            }
+        }
+    }
+    guesses.retain(|guess| !only_responses || guess.schema.kind == MessageKind::Response);
+    for guess in guesses.iter().take(GUESSES) {
+        out.guess(guess, &options(guess))?;
+    }
+    if guesses.len() > GUESSES {
+        out.line(&format!("… and {} others that are less likely", guesses.len() - GUESSES))?;
+    }
+    if guesses.is_empty() {
+        out.error("", "no message that this program knows decodes as all of these bytes")?;
+    }
+    Ok(!guesses.is_empty())
+}
+
+/// Whether the texts that guesses quote may be secret: by the best guess, by the header, or as a
+/// config in any guess.
+fn may_quote_secrets(guesses: &[Guess], bytes: &[u8], scope: &Scope) -> bool {
+    let has_secrets = |(index, guess): (usize, &Guess)| {
+        let tree = guess.form.tree(guess.schema, guess.versions.max(), bytes, &scope.options);
+        let secrets = Secrets::in_tree(&tree, None, None);
+        let mut hidden = tree.nodes().iter().filter(|node| secrets.hides(node));
+        hidden.any(|node| index == 0 || matches!(node.content(), Text(_)))
+    };
+    is_secret_request(bytes) || guesses.iter().enumerate().any(has_secrets)
+}

@@ -1,0 +1,63 @@
+//! Explains bytes of Kafka's protocol.
+//!
+//! `cargo run -p explain -- 0000000e 0012 …`; see `--help`.
+//!
+//! `input.rs` and `text.rs` read the input. `given.rs` shows bytes, and `captured.rs` shows the
+//! frames that `capture.rs` finds in packets. Each frame or message becomes a `Subject` with a `View`,
+//! which `page.rs`, `object.rs` and `html.rs` write.
+
+mod advice;
+mod arguments;
+mod capture;
+mod captured;
+mod given;
+mod html;
+mod input;
+mod object;
+mod output;
+mod page;
+mod subject;
+mod text;
+mod view;
+
+use std::io::{self, ErrorKind};
+use std::process::ExitCode;
+
+use examples::program;
+
+pub use arguments::Args;
+use captured::Wanted;
+use input::{Input, Source};
+use output::Output;
+use view::Scope;
+
+/// Runs the program.
+pub fn run(args: Args) -> ExitCode {
+    let result = match explain(&args) {
+        Err(error) if error.kind() == ErrorKind::BrokenPipe => Ok(true),
+        result => result,
+    };
+    program::exit_code("explain", result)
+}
+
+/// Returns whether everything was recognized and decodes.
+fn explain(args: &Args) -> io::Result<bool> {
+    let wanted = Wanted { only: args.apis().map_err(io::Error::other)?, list: args.list };
+    let stated = (!args.guess).then(|| args.stated()).transpose().map_err(io::Error::other)?;
+    let source = Source::open(&args.input)?;
+    let mut out = Output::new(args, &source)?;
+    let scope = Scope::new(args);
+    let (input, note) = source.recognize(out.progress())?;
+    if let Some(note) = note {
+        out.error("", &note)?;
+    }
+    let is_whole = match (input, stated) {
+        (Input::Packets(packets), _) => captured::show(packets, &wanted, scope, &mut out)?,
+        (Input::Bytes(bytes), Some(stated)) => given::show(bytes, stated, &scope, &mut out)?,
+        (Input::Bytes(bytes), None) => {
+            given::guesses::list(bytes, args.response, &scope, &mut out)?
+        }
+    };
+    out.finish()?;
+    Ok(is_whole)
+}

@@ -1,0 +1,142 @@
+//! Reads text: bytes in any form of `examples::hex` or in base64, or a dump of packets.
+
+use std::io::{self, BufReader, Read};
+
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD_NO_PAD;
+use bytes::Bytes;
+use examples::hex::{self, Dump, Pasted};
+use examples::text::{Lines, sniff};
+
+use crate::capture::{Link, Packet, Segment};
+use crate::input::Reader;
+
+/// The most bytes in a text, or in a line of a dump of packets.
+const LARGEST: usize = 64 << 20;
+const TOO_LARGE: &str = "the text has more than 64 MiB; pass the bytes themselves";
+const FORMS: &str = "text is read as hex digits, a dump (xxd, hexdump, od, Wireshark, tcpdump -x, \
+                     Netty, Format-Hex), a list of numbers, an escaped string or base64";
+
+/// The content of a text.
+pub(crate) enum Text {
+    Bytes(Pasted),
+    Packets(PacketDump),
+}
+
+/// The output of `tcpdump -x` or `tshark -x`, read up to its first TCP segment.
+pub(crate) struct PacketDump {
+    read: String,
+    rest: Lines<BufReader<ShortLines>>,
+}
+
+/// Whether the input that begins with these bytes is text, in whatever encoding.
+pub(crate) fn is_text(head: &[u8]) -> bool {
+    // The head may end inside of a character, and a legacy code page is text too.
+    let ascii: Vec<u8> =
+        head.iter().map(|byte| if byte.is_ascii() { *byte } else { b'?' }).collect();
+    let is_mostly_ascii = head.iter().filter(|byte| byte.is_ascii()).count() * 2 >= head.len();
+    let is_text = |bytes: &[u8]| sniff(bytes).is_some();
+    let cuts = (0..4).filter_map(|cut| head.get(..head.len().checked_sub(cut)?));
+    cuts.take(if head.len() > 64 { 4 } else { 1 }).any(is_text)
+        || is_mostly_ascii && is_text(&ascii)
+}
+
+/// Reads a text to its end, or until it turns out to be a dump of packets.
+pub(crate) fn read(reader: Reader) -> io::Result<Text> {
+    let mut lines = Lines::new(BufReader::new(ShortLines { reader, length: 0 }));
+    let (mut text, mut dump) = (String::new(), Some(Dump::default()));
+    while let Some(line) = lines.next().transpose()? {
+        text += &line;
+        if text.len() > LARGEST {
+            return Err(io::Error::other(TOO_LARGE));
+        }
+        // `bytes` reports the mistakes.
+        dump.take_if(|dump| dump.push(&line).is_err());
+        if dump.as_ref().is_some_and(|dump| Link::of_dump(dump.bytes()).is_some()) {
+            return Ok(Text::Packets(PacketDump { read: text, rest: lines }));
+        }
+    }
+    bytes(&text).map(Text::Bytes)
+}
+
+/// Reads the bytes of a whole text.
+pub(crate) fn bytes(text: &str) -> io::Result<Pasted> {
+    match hex::pasted(text).or_else(|error| base64(text).ok_or(error)) {
+        Ok(pasted) if pasted.bytes.is_empty() => {
+            Err(io::Error::other(format!("the text has no bytes in it\n{FORMS}")))
+        }
+        result => result.map_err(unreadable),
+    }
+}
+
+fn unreadable(error: hex::Error) -> io::Error {
+    io::Error::other(format!("{error}\n{FORMS}"))
+}
+
+/// Decodes base64 in either alphabet. Any word is base64, so a short one must begin with a small byte,
+/// as most of Kafka's messages do, or end in padding.
+fn base64(text: &str) -> Option<Pasted> {
+    let text = hex::unwrapped(text);
+    let lines = text.trim().trim_matches(['"', '\'', '`']).lines().map(str::trim);
+    let digits: String = lines.collect();
+    let is_likely =
+        digits.starts_with('A') && digits.len() >= 8 || digits.ends_with('=') || digits.len() >= 64;
+    // Zeros are `A`s; a third of the other digits are hex digits by chance.
+    let count = |is: fn(&u8) -> bool| digits.bytes().filter(|it| *it != b'A').filter(is).count();
+    let is_mistyped_hex = count(u8::is_ascii_hexdigit) * 10 >= count(|_| true) * 9;
+    if !is_likely || is_mistyped_hex || digits.contains(['-', '_']) && digits.contains(['+', '/']) {
+        return None;
+    }
+    let digits = digits.replace('-', "+").replace('_', "/");
+    let bytes = STANDARD_NO_PAD.decode(digits.trim_end_matches('=')).ok()?;
+    Some(Pasted { bytes, note: Some("the text is read as base64".into()) })
+}
+
+impl PacketDump {
+    /// Passes each packet to `emit` as soon as its last row is read, until that returns false.
+    pub(crate) fn read(self, emit: &mut dyn FnMut(Packet) -> bool) -> io::Result<()> {
+        let mut emit = |bytes: &[u8]| {
+            let link = Link::of_dump(bytes).unwrap_or(Link::IP);
+            emit(Packet { time: None, link, bytes: Bytes::copy_from_slice(bytes) })
+        };
+        let mut dump = Dump::default();
+        // Whether the current block was passed on; more rows can only be padding.
+        let mut is_passed = false;
+        let read = self.read.lines().map(|line| Ok(line.to_owned()));
+        for line in read.chain(self.rest) {
+            if let Some(block) = dump.push(&line?).map_err(unreadable)?
+                && !std::mem::take(&mut is_passed)
+                && !emit(&block.bytes)
+            {
+                return Ok(());
+            }
+            let segment =
+                Link::of_dump(dump.bytes()).and_then(|it| Segment::read(it, dump.bytes()));
+            if !is_passed && segment.is_some_and(|segment| segment.is_whole) {
+                is_passed = true;
+                if !emit(dump.bytes()) {
+                    return Ok(());
+                }
+            }
+        }
+        if let Some(block) = dump.finish().map_err(unreadable)?.filter(|_| !is_passed) {
+            emit(&block.bytes);
+        }
+        Ok(())
+    }
+}
+
+/// A reader that fails on a line without end, before it fills the memory.
+struct ShortLines {
+    reader: Reader,
+    length: usize,
+}
+
+impl Read for ShortLines {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        let count = self.reader.read(buffer)?;
+        let ends_line = buffer.iter().take(count).any(|byte| matches!(byte, b'\n' | b'\r'));
+        self.length = if ends_line { 0 } else { self.length + count };
+        if self.length > LARGEST { Err(io::Error::other(TOO_LARGE)) } else { Ok(count) }
+    }
+}

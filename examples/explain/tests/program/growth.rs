@@ -1,0 +1,131 @@
+//! Tests input that is large, has gaps, or does not end.
+
+use std::io::{BufRead as _, BufReader, Write as _};
+use std::process::{Command, Stdio};
+
+use kafka_wire::messages::ApiVersionsRequest;
+use kafka_wire::records::Compression;
+
+use crate::captures::{ETHERNET, packets};
+use crate::nested::batch;
+use crate::packets::{Talk, pcap};
+use crate::{explain, file, hex, objects, request};
+
+fn small(id: i32) -> Vec<u8> {
+    request(&ApiVersionsRequest::default(), 0, id)
+}
+
+fn capture(talk: &Talk) -> Vec<u8> {
+    pcap(&packets(&talk.segments), ETHERNET)
+}
+
+#[test]
+fn gaps_take_no_memory_and_hide_nothing() {
+    let mut talk = Talk::new();
+    for id in 0..100 {
+        talk.client(&small(id), 100);
+        talk.lose(3 << 30);
+    }
+    let done = explain(&["--list"], &capture(&talk));
+    assert_eq!((done.code, done.out.matches("ApiVersionsRequest").count()), (Some(1), 100));
+    assert!(done.err.contains("packet 4: 3221225472 bytes that were not captured"), "{}", done.err);
+}
+
+#[test]
+fn a_first_segment_that_comes_late() {
+    let mut talk = Talk::entered();
+    (0..3).for_each(|id| talk.client(&small(id), 100));
+    talk.segments.rotate_left(1);
+    let done = explain(&["--json"], &capture(&talk));
+    let ids: Vec<_> =
+        objects(&done).iter().map(|it| it["header"]["correlation_id"].clone()).collect();
+    assert_eq!((done.code, ids), (Some(0), vec![0.into(), 1.into(), 2.into()]));
+}
+
+#[test]
+fn a_small_snap_length() {
+    let mut talk = Talk::new();
+    let message =
+        ApiVersionsRequest { client_software_name: "n".repeat(300).into(), ..Default::default() };
+    (0..50).for_each(|id| talk.client(&request(&message, 3, id), 200));
+    let mut packets = packets(&talk.segments);
+    packets.iter_mut().for_each(|packet| packet.truncate(96));
+    let done = explain(&["--json"], &pcap(&packets, ETHERNET));
+    let objects = objects(&done);
+    assert_eq!((done.code, objects.len()), (Some(1), 50));
+    let missing = request(&message, 3, 0).len() - 2 * (96 - 54);
+    assert!(
+        objects.iter().all(|it| it["missing"] == missing && it["version"] == 3),
+        "{}",
+        done.out
+    );
+}
+
+#[test]
+fn more_connections_than_are_followed_and_reused_ports() {
+    let mut segments = Vec::new();
+    for id in 0..21_000_u16 {
+        let mut talk = Talk::new();
+        talk.client(&small(id.into()), 100);
+        for mut segment in talk.segments.into_iter().step_by(2) {
+            segment.from = 10_000 + id % 20_500;
+            segment.sequence = segment.sequence.wrapping_add(id.into());
+            segments.push(segment);
+        }
+        if id == 20_400 {
+            segments.extend_from_within(segments.len() - 2..);
+        }
+    }
+    let done = explain(&["--list", "--only", "Fetch"], &pcap(&packets(&segments), ETHERNET));
+    assert_eq!(done.out, "\n42002 packets, 21000 connections: 21000 of Kafka\n", "{}", done.err);
+}
+
+#[test]
+fn a_frame_is_printed_before_the_input_ends() {
+    let dump = |talk: &Talk| {
+        let row = |(at, row): (usize, &[u8])| format!("\t0x{:04x}:  {}\n", 16 * at, hex(row));
+        let rows = |ip: Vec<u8>| ip.chunks(16).enumerate().map(row).collect::<String>();
+        talk.segments.iter().map(|it| rows(it.ip())).collect::<String>().into_bytes()
+    };
+    for (mut talk, print) in [(Talk::entered(), capture as fn(&Talk) -> _), (Talk::new(), dump)] {
+        talk.client(&small(7), 100);
+        let mut command = Command::new(env!("CARGO_BIN_EXE_explain"));
+        let command = command.arg("--list").stdin(Stdio::piped()).stdout(Stdio::piped());
+        let mut child = command.spawn().expect("the program starts");
+        let mut input = child.stdin.take().expect("a pipe");
+        input.write_all(&print(&talk)).expect("written");
+        let mut lines = BufReader::new(child.stdout.take().expect("a pipe")).lines();
+        assert!(lines.any(|line| line.expect("a line").contains("correlation id 7")));
+        drop(input);
+        assert!(child.wait().expect("it ends").success());
+    }
+}
+
+#[test]
+fn a_segment_is_shown_in_parts() {
+    let one = batch(Compression::NONE, &[(None, Some(vec![7; 100_000]))]);
+    let done = explain(&["--form", "batches", "--json"], &one.repeat(7));
+    let objects = objects(&done);
+    let rows = objects.iter().flat_map(|it| it["tree"].as_array().expect("rows"));
+    let starts = rows.filter(|row| row["name"] == "BaseOffset").map(|row| row["offset"].clone());
+    assert!(starts.eq((0..7).map(|index| index * one.len())), "{:?}", done.err);
+    assert_eq!((done.code, objects.len()), (Some(0), 3));
+}
+
+#[test]
+fn rows_have_a_limit() {
+    let records = batch(Compression::GZIP, &vec![(None, None); 5_000]);
+    let done = explain(&["--form", "batches", "--rows", "1000"], &records);
+    assert!(done.out.lines().count() < 1_200, "{}", done.out);
+    assert!(done.out.contains("the rest is left out; --rows raises the limit"), "{}", done.out);
+}
+
+#[test]
+fn a_page_says_what_it_leaves_out() {
+    let path = file("limit.html", b"");
+    let done = explain(&["--html", path.to_str().expect("UTF-8")], &small(1).repeat(1_003));
+    let page = std::fs::read_to_string(path).expect("a page");
+    assert_eq!((done.code, page.matches("<h2>").count()), (Some(0), 1_000));
+    let note = "left out: 3 × frame";
+    assert!(page.contains(note) && done.err.contains(note), "{}", done.err);
+}

@@ -1,0 +1,45 @@
+//! Tests that output harms neither files nor terminals, and that its failure is noticed.
+
+use std::fs;
+
+use crate::{REQUEST, explain, file, objects};
+
+#[test]
+fn a_page_replaces_only_pages() {
+    let path = file("own.txt", REQUEST.as_bytes());
+    let name = path.to_str().expect("UTF-8");
+    for arguments in [&[name, "--html", name, "--force"][..], &[REQUEST, "--html", name]] {
+        assert_eq!(explain(arguments, b"").code, Some(2));
+        assert_eq!(fs::read_to_string(&path).expect("a file"), REQUEST);
+    }
+    for arguments in [&[REQUEST, "--html", name, "--force"][..], &[REQUEST, "--html", name]] {
+        assert_eq!(explain(arguments, b"").code, Some(0));
+        assert!(fs::read_to_string(&path).expect("a file").starts_with("<!DOCTYPE html>"));
+    }
+}
+
+#[test]
+#[cfg(target_os = "linux")]
+fn a_failed_write_is_an_error() {
+    for arguments in [&[REQUEST][..], &[REQUEST, "--json"], &[REQUEST, "--guess"], &["--help"]] {
+        let full = fs::File::create("/dev/full").expect("a device");
+        let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_explain"));
+        let done = command.args(arguments).stdout(full).output().expect("it runs");
+        assert_eq!(done.status.code(), Some(2), "{arguments:?}");
+        assert!(done.stderr.starts_with(b"explain: standard output: "), "{done:?}");
+    }
+}
+
+#[test]
+fn control_and_bidi_characters_are_escaped() {
+    // The client id has as many bytes as the original.
+    let id = "\x1b\u{9b}\u{202e}";
+    let frame = REQUEST.replace("636c69656e74", &crate::hex(id.as_bytes()));
+    let path = file("escaped.html", b"");
+    for format in [&[][..], &["--json"], &["--guess"], &["--html", path.to_str().expect("UTF-8")]] {
+        let done = explain(&[&[frame.as_str()], format].concat(), b"");
+        let shown = done.out + &done.err + &fs::read_to_string(&path).expect("a page");
+        assert!(done.code == Some(0) && !shown.contains(|char| id.contains(char)), "{shown}");
+    }
+    assert_eq!(objects(&explain(&[&frame, "--json"], b""))[0]["header"]["client_id"], id);
+}

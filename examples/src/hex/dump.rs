@@ -1,0 +1,226 @@
+//! Reads dumps: rows whose offsets count the bytes, among titles and rulers.
+
+use std::mem;
+
+use super::row::Row;
+use super::{Error, Pasted, choose, is_hex};
+
+const BASES: [(u32, &str); 3] = [(16, "hex"), (10, "decimal"), (8, "octal")];
+/// The most bytes in a dump. A `*` can stand for any number of them.
+const LARGEST: usize = 64 << 20;
+const TOO_LARGE: &str = "the dump has more than 64 MiB; pass the file itself";
+
+/// Whether a text has a row that is one beyond doubt, or two rows whose offsets count their bytes.
+pub(super) fn is_dump(text: &str) -> bool {
+    let mut before: Option<Row<'_>> = None;
+    text.lines().any(|line| {
+        let row = Row::parse(line, true);
+        let follows = before.take().filter(Row::is_plausible).is_some_and(|before| {
+            let counts = |row: &Row<'_>, base| {
+                let end = number(&before, base)?.checked_add(before.bytes(false).len())?;
+                Some(row.offset.len() == before.offset.len() && number(row, base)? == end)
+            };
+            let counts = |row| BASES.iter().any(|(base, _)| counts(row, *base) == Some(true));
+            line.trim() == "*" || row.as_ref().is_some_and(counts)
+        });
+        before = row;
+        follows || before.as_ref().is_some_and(Row::is_certain)
+    })
+}
+
+/// Reads the dumps in a text, one after the other.
+pub(super) fn read(text: &str) -> Result<Pasted, Error> {
+    let (mut dump, mut all) = (Dump::default(), Pasted::default());
+    for line in text.lines().map(Some).chain([None]) {
+        let block = match line {
+            Some(line) => dump.push(line)?,
+            None => dump.finish()?,
+        };
+        if let Some(block) = block {
+            all.bytes.extend(block.bytes);
+            all.note = all.note.or(block.note);
+        }
+        if all.bytes.len() > LARGEST {
+            return Err(dump.error(TOO_LARGE));
+        }
+    }
+    Ok(all)
+}
+
+/// Reads dumps line by line. A row at offset 0 begins a new block, as each packet of `tcpdump -x` does.
+#[derive(Debug, Default)]
+pub struct Dump {
+    /// The number of lines so far.
+    lines: usize,
+    block: Option<Block>,
+}
+
+/// Rows that follow each other.
+#[derive(Debug)]
+struct Block {
+    first_line: usize,
+    /// The ways to read the rows that their offsets have not ruled out.
+    readings: Vec<Reading>,
+    /// The number of digits in an offset.
+    digits: usize,
+    /// The number of bytes in a group, and in the last row.
+    word: usize,
+    row: usize,
+    has_text: bool,
+    /// Whether a `*` follows the last row.
+    repeats: bool,
+}
+
+#[derive(Debug)]
+struct Reading {
+    base: (u32, &'static str),
+    is_swapped: bool,
+    start: usize,
+    bytes: Vec<u8>,
+}
+
+impl Dump {
+    /// Reads a line. Returns the previous block if the line begins a new one.
+    ///
+    /// # Errors
+    /// If a row is broken or missing, or if the previous block can be read in several ways.
+    pub fn push(&mut self, line: &str) -> Result<Option<Pasted>, Error> {
+        self.lines += 1;
+        let number = self.lines;
+        let at_line = |error| Error { line: number, ..error };
+        let may_have_text = self.block.as_ref().is_none_or(|block| block.has_text);
+        let row = Row::parse(line, may_have_text);
+        match (row, &mut self.block) {
+            (Some(row), Some(block)) if block.has(&row) && !row.is_zero() => {
+                row.check().map_err(at_line)?;
+                let place = |problem| at_line(Error::at(line, row.offset, problem));
+                block.push(&row).map_err(place)?;
+            }
+            (Some(row), _) if row.is_certain() || row.is_plausible() && row.text.is_empty() => {
+                row.check().map_err(at_line)?;
+                let before = self.finish()?;
+                self.block = Some(Block::new(&row, number));
+                return Ok(before);
+            }
+            (_, Some(block)) if line.trim() == "*" => block.repeats = true,
+            _ if has_bytes(line) => {
+                let broken = || Error::at(line, line, "this row lacks its offset");
+                return Err(at_line(Error::no_digit(line, line.trim()).unwrap_or_else(broken)));
+            }
+            _ => {}
+        }
+        Ok(None)
+    }
+
+    /// The bytes of the current block so far, in the likeliest reading.
+    pub fn bytes(&self) -> &[u8] {
+        let reading = self.block.as_ref().and_then(|block| block.readings.first());
+        reading.map_or(&[], |reading| &reading.bytes)
+    }
+
+    /// Ends the current block and returns it.
+    ///
+    /// # Errors
+    /// If the block ends in `*`, or can be read in several ways.
+    pub fn finish(&mut self) -> Result<Option<Pasted>, Error> {
+        let Some(mut block) = self.block.take() else { return Ok(None) };
+        if block.repeats {
+            return Err(self.error("no offset says how many rows the last * stands for"));
+        }
+        // Only `od`, with its seven digits, prints offsets in another base without being asked.
+        if block.digits != 7 && block.readings.iter().any(|reading| reading.base.0 == 16) {
+            block.readings.retain(|reading| reading.base.0 == 16);
+        }
+        let has_orders = block.readings.iter().any(|reading| reading.is_swapped);
+        let named = |reading: Reading| {
+            let name = match (has_orders, reading.is_swapped) {
+                (true, true) => "words with swapped bytes".into(),
+                (true, false) => "bytes in order".into(),
+                (false, _) => format!("rows at {} offsets", reading.base.1),
+            };
+            (name, reading.bytes)
+        };
+        let readings = block.readings.into_iter().map(named).collect();
+        let pasted = choose(readings, "dump the bytes with `hexdump -C` or `xxd`");
+        pasted.map(Some).map_err(|problem| Error { line: block.first_line, column: 1, problem })
+    }
+
+    fn error(&self, problem: &str) -> Error {
+        Error { line: self.lines, column: 1, problem: problem.into() }
+    }
+}
+
+impl Block {
+    fn new(row: &Row<'_>, first_line: usize) -> Self {
+        let orders: &[bool] = if row.may_be_swapped() { &[false, true] } else { &[false] };
+        let readings = BASES.iter().flat_map(|&base| {
+            orders.iter().filter_map(move |&is_swapped| {
+                let (start, bytes) = (number(row, base.0)?, row.bytes(is_swapped));
+                Some(Reading { base, is_swapped, start, bytes })
+            })
+        });
+        Self {
+            first_line,
+            readings: readings.collect(),
+            digits: row.offset.len(),
+            word: row.word(),
+            row: row.bytes(false).len(),
+            has_text: !row.text.is_empty(),
+            repeats: false,
+        }
+    }
+
+    /// Whether a line is meant as a row of this block, and is not a title that begins with a number.
+    fn has(&self, row: &Row<'_>) -> bool {
+        let is_next = |reading: &Reading| reading.position(row) == Some(reading.bytes.len());
+        row.is_certain()
+            || row.offset.len() >= self.digits && row.text.is_empty()
+            || self.readings.iter().any(is_next)
+    }
+
+    fn push(&mut self, row: &Row<'_>) -> Result<(), &'static str> {
+        let mut problem = "this offset does not follow the bytes above; a row is missing or broken";
+        let (repeats, length) = (mem::take(&mut self.repeats), self.row);
+        self.readings.retain_mut(|reading| {
+            let Some(position) = reading.position(row) else { return false };
+            if position > LARGEST && repeats {
+                problem = TOO_LARGE;
+                return false;
+            }
+            let bytes = &mut reading.bytes;
+            while repeats && length > 0 && bytes.len() < position {
+                bytes.extend_from_within(bytes.len() - length..);
+            }
+            // The offset after the last row tells how much of the last word is padding.
+            if row.groups.is_empty() && bytes.len().saturating_sub(position) < self.word {
+                bytes.truncate(position);
+            }
+            let follows = bytes.len() == position;
+            bytes.extend(row.bytes(reading.is_swapped));
+            follows
+        });
+        self.row = row.bytes(false).len();
+        if self.readings.is_empty() { Err(problem) } else { Ok(()) }
+    }
+}
+
+impl Reading {
+    /// The number of bytes before a row.
+    fn position(&self, row: &Row<'_>) -> Option<usize> {
+        number(row, self.base.0)?.checked_sub(self.start)
+    }
+}
+
+/// The value of a row's offset.
+fn number(row: &Row<'_>, base: u32) -> Option<usize> {
+    usize::from_str_radix(row.offset, base).ok()
+}
+
+/// Whether a line that is no row has bytes in it. A ruler counts from 0.
+fn has_bytes(line: &str) -> bool {
+    let words: Vec<&str> = line.split_whitespace().collect();
+    let is_group = |word: &&str| is_hex(word) && matches!(word.len(), 2 | 4);
+    let groups = words.iter().copied().filter(is_group);
+    let is_ruler = groups.zip(0..).all(|(word, at)| u32::from_str_radix(word, 16) == Ok(at));
+    words.windows(4).any(|words| words.iter().all(is_group)) && !is_ruler
+}

@@ -1,0 +1,161 @@
+//! Reads strings with escapes, as Python, Go, Rust and strace print them.
+
+use super::{Error, Pasted, choose};
+
+/// The ways in which languages differ.
+#[derive(Debug, Clone, Copy)]
+struct Dialect {
+    /// Whether digits after `\0` belong to it, as everywhere but in Rust.
+    has_octal: bool,
+    /// Whether a character above U+007F is its UTF-8, as in Go, and not one byte, as in Python.
+    is_utf8: bool,
+}
+
+/// The content of a string literal.
+#[derive(Debug)]
+struct Literal<'t> {
+    content: &'t str,
+    before: &'t str,
+    after: &'t str,
+}
+
+/// Reads the strings of a text, one after the other; `None` if it has no escaped string.
+pub(super) fn read(text: &str) -> Option<Result<Pasted, Error>> {
+    let mut literals: Vec<Literal<'_>> = text.lines().flat_map(literals).collect();
+    let trimmed = text.trim().trim_matches('`');
+    if trimmed.starts_with('\\') {
+        // `\x00 \x01` and `\x0001` are hex digits with separators.
+        let mut parts = trimmed.rsplit('\\').skip(1);
+        if parts.all(|part| part.is_empty() || part.ends_with([' ', ',', '\n'])) {
+            return None;
+        }
+        literals =
+            trimmed.lines().map(|content| Literal { content, before: "", after: "" }).collect();
+    }
+    if !literals.iter().any(|it| it.content.contains('\\') || it.has_prefix()) {
+        return None;
+    }
+    literals.retain(Literal::holds_bytes);
+    Some(bytes(text, &literals))
+}
+
+fn bytes(text: &str, literals: &[Literal<'_>]) -> Result<Pasted, Error> {
+    if let Some(cut) = literals.iter().find(|literal| literal.after.starts_with("...")) {
+        let problem = "the string was cut short when it was printed; give strace a larger -s";
+        return Err(Error::at(text, cut.after, problem));
+    }
+    let mut dialects = vec![
+        ("UTF-8", Dialect { has_octal: true, is_utf8: true }),
+        ("Latin-1", Dialect { has_octal: true, is_utf8: false }),
+    ];
+    if literals.iter().all(Literal::has_prefix) {
+        dialects = vec![
+            ("a string with octal escapes", Dialect { has_octal: true, is_utf8: true }),
+            ("a string of Rust", Dialect { has_octal: false, is_utf8: true }),
+        ];
+    }
+    let (mut readings, mut mistake) = (Vec::new(), None);
+    for (name, dialect) in dialects {
+        let mut bytes = Vec::new();
+        match literals.iter().try_for_each(|it| unescape(it.content, dialect, &mut bytes)) {
+            Ok(()) => readings.push((name.to_owned(), bytes)),
+            Err(place) => mistake = mistake.or(Some(place)),
+        }
+    }
+    if let Some(place) = mistake.filter(|_| readings.is_empty()) {
+        return Err(Error::at(text, place, "this escape or character stands for no byte"));
+    }
+    let start = literals.first().map_or(text, |literal| literal.content);
+    choose(readings, "print the bytes in hex").map_err(|problem| Error::at(text, start, problem))
+}
+
+impl Literal<'_> {
+    fn has_prefix(&self) -> bool {
+        self.before.ends_with(['b', 'B'])
+    }
+
+    /// Whether the string is a part of the bytes, and not a key, a path or an address beside them.
+    fn holds_bytes(&self) -> bool {
+        let length = self.after.strip_prefix(", ").unwrap_or_default();
+        self.content.contains('\\')
+            || self.has_prefix()
+            || length.starts_with(|char: char| char.is_ascii_digit())
+            || length.starts_with("iov_len")
+            || self.after.starts_with("...")
+            || self.before.trim().is_empty() && !self.after.starts_with(':')
+    }
+}
+
+/// Finds the literals of a line. An apostrophe in a word opens none.
+fn literals(line: &str) -> Vec<Literal<'_>> {
+    let mut found = Vec::new();
+    let mut open: Option<(usize, char)> = None;
+    let mut chars = line.char_indices();
+    while let Some((at, char)) = chars.next() {
+        match (open, char) {
+            (None, '"' | '\'') => {
+                let before = line.split_at(at).0;
+                let before = before.strip_suffix(['b', 'B']).unwrap_or(before);
+                open = (!before.ends_with(char::is_alphanumeric)).then_some((at, char));
+            }
+            (Some(_), '\\') => _ = chars.next(),
+            (Some((start, quote)), _) if char == quote => {
+                let (before, after) = (line.split_at(start).0, line.split_at(at + 1).1);
+                found.extend(line.get(start + 1..at).map(|content| Literal {
+                    content,
+                    before,
+                    after,
+                }));
+                open = None;
+            }
+            _ => {}
+        }
+    }
+    found
+}
+
+/// Appends the bytes of a literal. The error is the place of a mistake.
+fn unescape<'t>(mut rest: &'t str, dialect: Dialect, bytes: &mut Vec<u8>) -> Result<(), &'t str> {
+    while !rest.is_empty() {
+        rest = next(rest, dialect, bytes).ok_or(rest)?;
+    }
+    Ok(())
+}
+
+/// Appends the first character or escape, and returns what follows it.
+fn next<'t>(text: &'t str, dialect: Dialect, bytes: &mut Vec<u8>) -> Option<&'t str> {
+    let number = |digits: &'t str, count: usize, base: u32| {
+        let (digits, rest) = digits.split_at_checked(count)?;
+        let number = u32::from_str_radix(digits, base).ok().filter(|_| !digits.starts_with('+'))?;
+        Some((number, rest))
+    };
+    let mut chars = text.chars();
+    let (number, rest, is_char) = match (chars.next()?, chars.as_str()) {
+        ('\\', escape) => {
+            let (letter, after) = (chars.next()?, chars.as_str());
+            let octal = escape.bytes().take(3).take_while(|it| (b'0'..=b'7').contains(it)).count();
+            let (number, rest) = match letter {
+                'x' => number(after, 2, 16)?,
+                'u' => number(after, 4, 16)?,
+                'U' => number(after, 8, 16)?,
+                '0'..='7' if dialect.has_octal => number(escape, octal, 8)?,
+                '\\' | '\'' | '"' | '/' => (letter.into(), after),
+                '0' => (0, after),
+                'e' => (0x1b, after),
+                // These letters stand for the bytes from 7 on.
+                _ => (7 + u32::try_from("abtnvfr".find(letter)?).ok()?, after),
+            };
+            (number, rest, matches!(letter, 'u' | 'U'))
+        }
+        (char, rest) => (char.into(), rest, true),
+    };
+    match is_char && dialect.is_utf8 {
+        // A decoder has put U+FFFD in the place of bytes, which are lost.
+        true => {
+            let char = char::from_u32(number).filter(|char| *char != '\u{fffd}')?;
+            bytes.extend(char.encode_utf8(&mut [0; 4]).bytes());
+        }
+        false => bytes.push(u8::try_from(number).ok()?),
+    }
+    Some(rest)
+}

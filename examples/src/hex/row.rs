@@ -1,0 +1,145 @@
+//! Splits a row of a dump into its offset, its bytes and its text column.
+
+use super::{Error, is_hex, offset, pairs};
+
+/// The most groups of digits in a row; `xxd -c 256 -g 1` prints that many.
+const GROUPS: usize = 256;
+/// More spaces than this end the groups; `hexdump -x` prints that many between them.
+const WIDEST_GAP: usize = 4;
+
+/// A line that begins with an offset.
+#[derive(Debug)]
+pub(super) struct Row<'l> {
+    line: &'l str,
+    /// The digits of the offset.
+    pub(super) offset: &'l str,
+    /// The groups of hex digits.
+    pub(super) groups: Vec<&'l str>,
+    /// What follows the groups.
+    pub(super) text: &'l str,
+    /// Whether a colon, a bar or `0x` marks the offset as one.
+    is_marked: bool,
+    /// The number of spaces before the first group.
+    lead: usize,
+}
+
+impl<'l> Row<'l> {
+    /// Splits a line. `may_have_text` is false if the rows above have no text column.
+    pub(super) fn parse(line: &'l str, may_have_text: bool) -> Option<Self> {
+        let start =
+            line.trim_start_matches(|char: char| char.is_whitespace() || "|>".contains(char));
+        let digits = start.strip_prefix("0x").unwrap_or(start);
+        let after = digits.trim_start_matches(|char: char| char.is_ascii_hexdigit());
+        let offset = digits.get(..digits.len() - after.len())?;
+        let marked = after.trim_start().strip_prefix([':', '|']);
+        let mut rest = marked.unwrap_or(after).trim_end();
+        let shortest = if marked.is_some() { 1 } else { 4 };
+        if !(shortest..=16).contains(&offset.len())
+            || rest.starts_with(|c: char| !c.is_whitespace())
+        {
+            return None;
+        }
+        let lead = rest.chars().take_while(|char| char.is_whitespace()).count();
+        let mut groups: Vec<&str> = Vec::new();
+        while groups.len() < GROUPS {
+            let next = rest.trim_start();
+            let word = next.split(|char: char| char.is_whitespace() || char == '|').next()?;
+            // Only the last group may be shorter than the first.
+            let fits = groups.first().zip(groups.last()).is_none_or(|(first, last)| {
+                let gap = rest.len() - next.len();
+                gap <= WIDEST_GAP && last.len() == first.len() && word.len() <= first.len()
+            });
+            if !fits || !is_hex(word) || word.len() % 2 == 1 {
+                break;
+            }
+            groups.push(word);
+            rest = next.get(word.len()..)?;
+        }
+        let is_marked = marked.is_some() || digits.len() < start.len() && lead > 1;
+        let mut row = Self { line, offset, groups, text: rest, is_marked, lead };
+        if may_have_text {
+            row.find_text_among_groups();
+        }
+        Some(row)
+    }
+
+    /// Gives back the groups that belong to the text column, like `cafe` after `63 61 66 65`.
+    fn find_text_among_groups(&mut self) {
+        let mut bytes = self.bytes(false);
+        for (index, group) in self.groups.iter().enumerate().skip(1).rev() {
+            bytes.truncate(bytes.len() - group.len() / 2);
+            let text = self.line.get(offset(self.line, group)..).unwrap_or_default();
+            let chars = || text.chars().filter(|char| !char.is_whitespace()).count();
+            let is_as_long = || chars() == bytes.iter().filter(|byte| **byte != b' ').count();
+            // Some tools print spaces for zeros, so the text of a full row may be shorter.
+            if shows(text, &bytes) && (bytes.len() == 16 || is_as_long()) {
+                self.groups.truncate(index);
+                self.text = text;
+                return;
+            }
+        }
+    }
+
+    /// The bytes of the groups, each group in reverse if `is_swapped`.
+    pub(super) fn bytes(&self, is_swapped: bool) -> Vec<u8> {
+        match is_swapped {
+            true => self.groups.iter().flat_map(|group| pairs(group).rev()).collect(),
+            false => self.groups.iter().flat_map(|group| pairs(group)).collect(),
+        }
+    }
+
+    /// Whether the row is from `hexdump` or `od`, which print words in the order of their machine.
+    pub(super) fn may_be_swapped(&self) -> bool {
+        !self.is_marked && matches!(self.offset.len(), 6 | 7) && self.word() > 1
+    }
+
+    /// Whether the offset is 0.
+    pub(super) fn is_zero(&self) -> bool {
+        self.offset.bytes().all(|digit| digit == b'0')
+    }
+
+    /// The number of bytes in a group.
+    pub(super) fn word(&self) -> usize {
+        self.groups.first().map_or(0, |group| group.len() / 2)
+    }
+
+    /// Whether the offset stands apart from the groups, by its width or by what follows it.
+    pub(super) fn is_plausible(&self) -> bool {
+        self.word() > 0 && (self.is_marked || self.lead > 1 || self.offset.len() != 2 * self.word())
+    }
+
+    /// Whether the row cannot be plain hex, whatever follows it.
+    pub(super) fn is_certain(&self) -> bool {
+        let is_first = self.is_zero() && self.lead > 1 && self.offset.len() > 2 * self.word();
+        let has_text = !self.text.is_empty() && shows(self.text, &self.bytes(false));
+        self.word() > 0 && (self.is_marked || is_first || has_text || self.offset.len() == 7)
+    }
+
+    /// Checks that what follows the groups is a text column, and not bytes with a mistake in them.
+    pub(super) fn check(&self) -> Result<(), Error> {
+        if self.text.is_empty() || shows(self.text, &self.bytes(false)) && self.word() > 0 {
+            return Ok(());
+        }
+        let text = self.text.trim_start();
+        if self.word() > 1 && shows(text, &self.bytes(true)) {
+            let problem = "the text column shows that the words are swapped; dump single bytes";
+            return Err(Error::at(self.line, text, problem));
+        }
+        // People blank out names in the text column, so a column that stands apart may say anything.
+        let is_group = |word: &str| is_hex(word) && word.len() == 2 * self.word();
+        let is_apart = text.starts_with('|')
+            || self.text.len() - text.len() > 1 && !text.split_whitespace().any(is_group);
+        if is_apart && self.word() > 0 {
+            return Ok(());
+        }
+        let word = text.split_whitespace().next().unwrap_or_default();
+        let uneven = || Error::at(self.line, text, "these digits do not fit the row's groups");
+        Err(Error::no_digit(self.line, word).unwrap_or_else(uneven))
+    }
+}
+
+/// Whether a text has the letters and digits of the bytes. Tools differ in all other characters.
+fn shows(text: &str, bytes: &[u8]) -> bool {
+    let letters = bytes.iter().copied().filter(u8::is_ascii_alphanumeric);
+    text.bytes().filter(u8::is_ascii_alphanumeric).eq(letters)
+}
