@@ -10,7 +10,7 @@ pub use crate::codec::{
 };
 pub use crate::logs::Framing;
 pub use crate::logs::record_codec::{RecordCodec, RecordParts};
-pub use crate::requests::RequestCodec;
+pub use crate::requests::{Included, RequestCodec};
 pub use crate::schema::{
     check_api_key, check_default, check_field, check_option, check_pair, check_record,
     check_record_key, check_served,
@@ -24,7 +24,9 @@ pub use crate::coordinator_record::CoordinatorRecord;
 pub use crate::frame::RequestFrame;
 pub use crate::logs::{LogRecords, RecordBytes, RecordType};
 pub use crate::metadata_record::MetadataRecord;
-pub use crate::requests::{Received, RequestApi, RequestError, Requests};
+pub use crate::requests::{
+    Received, RequestApi, RequestError, Requests, Variant, VisitVariants, Visitor,
+};
 pub use crate::{
     ApiKey, ApiVersion, Codec, DecodeError, DefaultValue, EncodeError, EntityType, FieldSchema,
     FieldType, HeaderVersion, KafkaMessage, Listener, MessageKind, MessageSchema, Nullable, Reader,
@@ -44,7 +46,8 @@ impl<T: Codec<'static>> Known<T> {
     pub const TYPE: FieldType = <T as Codec<'static>>::TYPE;
 }
 
-impl<T: RequestCodec<'static>> Known<T> {
+impl<T: Variant<'static>> Known<T> {
+    pub const INCLUDED: &'static [RequestApi] = T::INCLUDED;
     pub const SCHEMAS: (&'static MessageSchema, &'static MessageSchema) = T::SCHEMAS;
 }
 
@@ -80,6 +83,8 @@ pub trait Unknown {
             &MessageSchema::new(MessageKind::Data, VersionRange::NONE, StructSchema::EMPTY);
         (NONE, NONE)
     };
+    /// The APIs of an enum of requests; none for any other type.
+    const INCLUDED: &'static [RequestApi] = &[];
     /// The schema of a record's message; a message without a name for any other type.
     const MESSAGE: &'static MessageSchema = Self::SCHEMAS.0;
     /// Whether the type has the derive.

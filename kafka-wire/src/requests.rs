@@ -60,21 +60,29 @@ mod batched;
 mod error;
 #[cfg(feature = "messages")]
 mod identity;
+mod included;
 mod request_codec;
 mod responder;
+pub(crate) mod variant;
 
 pub use api::RequestApi;
 pub use error::{RequestError, RequestErrorKind};
 #[cfg(feature = "messages")]
 pub use identity::{NodeIdentity, check_api_versions};
 #[doc(hidden)]
+pub use included::Included;
+#[doc(hidden)]
 pub use request_codec::RequestCodec;
 pub use responder::{Responder, ResponseTo};
+pub use variant::{Variant, VisitVariants, Visitor};
 
 /// The requests that a server supports: an enum with `#[kafka(requests)]` and the derive.
 ///
 /// Each variant holds one message of kind `request`, or a `Box` of one. A variant with
 /// `#[kafka(fallback)]` holds a [`RequestFrame`], and receives every other request undecoded.
+///
+/// A variant can also hold another enum of requests, and then includes all its APIs but not its
+/// fallback. The type in such a variant cannot depend on a type or const parameter.
 #[diagnostic::on_unimplemented(
     message = "`{Self}` is not an enum of requests; derive `KafkaMessage` with `#[kafka(requests)]`",
     label = "not an enum of requests"
@@ -89,10 +97,9 @@ pub trait Requests<'de>: Sized {
     #[doc(hidden)]
     fn position(api_key: ApiKey) -> Option<usize>;
 
-    /// Decodes the message of the variant at `position`, in the header's version.
+    /// Decodes the message that `header` announces, which must be one of the enum's.
     #[doc(hidden)]
     fn read_variant(
-        position: usize,
         header: RequestHeader,
         reader: &mut Reader<'de>,
     ) -> Result<Received<Self>, RequestError>;
@@ -174,15 +181,12 @@ pub trait Requests<'de>: Sized {
         let start = reader.peek();
         // If the bytes are too few for an API, reading the header fails.
         let (api_key, version) = frame::peek_api(reader).unwrap_or((ApiKey(-1), -1));
-        let position = Self::position(api_key);
-        let Some((position, api)) = position.and_then(|at| Some((at, Self::APIS.get(at)?))) else {
+        let Some(api) = Self::position(api_key).and_then(|at| Self::APIS.get(at)) else {
             return unknown(reader, start, None);
         };
         let header_version = api.header_layout(version);
         match frame::read_request_header(reader, header_version) {
-            Ok(header) if api.versions.contains(version) => {
-                Self::read_variant(position, header, reader)
-            }
+            Ok(header) if api.versions.contains(version) => Self::read_variant(header, reader),
             Ok(_) => unknown(reader, start, Some(api)),
             Err(error) => Err(RequestError::broken(error, None)),
         }

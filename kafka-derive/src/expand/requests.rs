@@ -5,49 +5,94 @@ use quote::quote;
 use syn::spanned::Spanned;
 use syn::{Generics, Ident, Type};
 
+use super::generics::Impl;
 use super::schema;
 use super::spans::at;
 use super::variants::Variants;
 use crate::model::{RequestVariant, Requests};
 
 pub(super) fn expand(ident: &Ident, generics: &Generics, shape: &Requests) -> TokenStream {
-    let requests: Vec<_> = shape.variants.iter().map(|variant| &variant.request).collect();
-    let variants = Variants::new(ident, generics, &requests, quote!(__kafka::RequestCodec));
-    let (apis, checks) = variants.table(
+    let types: Vec<_> = shape.variants.iter().map(|variant| &variant.request).collect();
+    let variants = Variants::new(ident, generics, &types, quote!(__kafka::Variant));
+    let (impls, bounds) = (&variants.impls, &variants.bounds);
+    let (own, checks) = variants.table(
         quote!(__kafka::RequestApi),
         |path| table(shape, path),
         |apis| checks(apis, shape),
     );
-    let (de, index) = (&variants.impls.de, Vec::from_iter(0..requests.len()));
-    let requests: Vec<_> = requests.iter().map(|request| variants.message(request)).collect();
+    let (de, count) = (&impls.de, types.len());
+    let held: Vec<_> = types.iter().map(|ty| variants.message(ty)).collect();
     let idents = shape.variants.iter().map(|variant| &variant.ident);
     let fallback = shape.fallback.iter();
     let items = quote! {
-        const APIS: &'static [__kafka::RequestApi] = #apis;
+        const APIS: &'static [__kafka::RequestApi] =
+            &__INCLUDED.flatten::<{ __INCLUDED.count(#count) }>(#own);
         #[inline]
         fn position(__value: __kafka::ApiKey) -> __kafka::Option<::core::primitive::usize> {
-            #(if __value.0 == #requests::KEY { return __kafka::Some(#index); })*
+            let __first = 0;
+            #(
+                if let __kafka::Some(__position) = #held::position(__value) {
+                    return __kafka::Some(__first + __position);
+                }
+                let __first = __first + ::core::cmp::max(#held::INCLUDED.len(), 1);
+            )*
             __kafka::None
         }
         #[inline]
         fn read_variant(
-            __position: ::core::primitive::usize,
             __header: __kafka::RequestHeader,
             __cursor: &mut __kafka::Reader<#de>,
         ) -> __kafka::Result<__kafka::Received<Self>, __kafka::RequestError> {
-            match __position {
-                #(#index => #requests::read_variant(__header, __cursor, |__value| {
+            #(if #held::position(__header.request_api_key).is_some() {
+                return #held::read_variant(__header, __cursor, |__value| {
                     Self::#idents(::core::convert::From::from(__value))
-                }),)*
-                _ => ::core::unreachable!(),
-            }
+                });
+            })*
+            ::core::unreachable!()
         }
         #(fn fallback(__value: __kafka::RequestFrame) -> __kafka::Option<Self> {
             __kafka::Some(Self::#fallback(__value))
         })*
     };
-    let requests = variants.impls.with_de(quote!(__kafka::Requests), &variants.bounds, items);
-    quote!(#requests #checks)
+    let requests = impls.with_de(quote!(__kafka::Requests), bounds, items);
+    let kind = quote!(
+        type Kind = __kafka::Included;
+    );
+    let variant = impls.with_de(quote!(__kafka::Variant), bounds, kind);
+    let (included, visit) = (included(impls, &types), visit(impls, shape));
+    quote!(#included #requests #variant #visit #checks)
+}
+
+/// The APIs of the enums in the variants. Their number is the length of an array, which cannot depend
+/// on a parameter, so a type with parameters counts as one request.
+fn included(impls: &Impl, types: &[&Type]) -> TokenStream {
+    let apis = types.iter().map(|ty| match impls.has_params(ty) {
+        true => quote!(&[]),
+        false => impls.statically(quote!(__kafka::Known::<#ty>::INCLUDED)),
+    });
+    quote!(const __INCLUDED: __kafka::Included = __kafka::Included(&[#(#apis),*]);)
+}
+
+/// The impl through which a server finds a handler for each variant.
+fn visit(impls: &Impl, shape: &Requests) -> TokenStream {
+    let Impl { ty, de, params, predicates, .. } = impls;
+    let de = impls.has_lifetimes().then_some(de).into_iter();
+    let types = shape.variants.iter().map(|variant| impls.ty(&variant.request));
+    let fallback = shape.fallback.iter().map(|_| quote!(__kafka::RequestFrame));
+    let types: Vec<_> = types.chain(fallback).collect();
+    let idents = shape.variants.iter().map(|variant| &variant.ident);
+    quote! {
+        #[automatically_derived]
+        impl<#(#de,)* #params __Visitor> __kafka::VisitVariants<__Visitor> for #ty
+        where #predicates #(__Visitor: __kafka::Visitor<#types>),*
+        {
+            fn visit_variants(__visitor: &mut __Visitor) {
+                // A server never matches on the enum, and rustc would warn that no field is read.
+                let _ = |__value: &Self| match __value { #(Self::#idents(__field) => {})* _ => {} };
+                #(<__Visitor as __kafka::Visitor<#types>>::visit(__visitor);)*
+            }
+        }
+    }
 }
 
 /// The APIs of the variants.
@@ -80,9 +125,12 @@ fn checks(apis: &TokenStream, shape: &Requests) -> Vec<TokenStream> {
         let names = quote!(&[#(#variants),*]);
         let versions = quote!(__kafka::check_served(#apis, #names, #index, #given));
         let key = quote!(__kafka::check_api_key(#apis, #names, #index, &[#(#open),*]));
+        let has_versions = variant.versions.is_some();
+        let included =
+            quote!(__kafka::Included::check(__INCLUDED, #apis, #names, #index, #has_versions));
         let ty = variant.request.span();
         let span = variant.versions.map_or(ty, |(_, span)| span);
-        [at(key, ty), at(versions, span)]
+        [at(key, ty), at(versions, span), at(included, span)]
     });
     checks.flatten().collect()
 }

@@ -46,7 +46,7 @@ impl RequestApi {
 
     /// The layout of the header before `version`. Asking the schema takes 18 instructions.
     #[inline(always)]
-    pub(super) fn header_layout(&self, version: i16) -> i16 {
+    pub(crate) fn header_layout(&self, version: i16) -> i16 {
         match version > self.before_flexible_header {
             true => 2,
             false => self.schema.request_header_layout(version),

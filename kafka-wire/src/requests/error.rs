@@ -50,7 +50,7 @@ impl RequestError {
     }
 
     #[cold]
-    pub(super) fn not_served(
+    pub(crate) fn not_served(
         header: RequestHeader,
         api: Option<&RequestApi>,
         apis: &'static [RequestApi],

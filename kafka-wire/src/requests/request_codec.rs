@@ -6,15 +6,9 @@ use crate::header::RequestHeader;
 use crate::message::{KafkaMessage, Request};
 use crate::schema::MessageSchema;
 
-/// A request that can be decoded, implemented by the derive. A variant requires this one trait for
-/// everything, so that rustc reports a wrong type only once.
+/// A request that can be decoded, implemented by the derive.
 #[doc(hidden)]
-#[diagnostic::on_unimplemented(
-    message = "`{Self}` is not a request; remove the variant, or, if that is a struct of yours and meant as one, derive `KafkaMessage` (in place of `Default`) with `#[kafka(request, …)]` (if an alias hides a `Box`, spell it out instead)",
-    label = "not a request"
-)]
 pub trait RequestCodec<'de>: Request + Codec<'de> {
-    const KEY: i16 = Self::API_KEY.0;
     /// The schemas of the request and of its response.
     const SCHEMAS: (&'static MessageSchema, &'static MessageSchema) =
         (Self::SCHEMA, <Self::Response as KafkaMessage>::SCHEMA);
