@@ -108,6 +108,8 @@ mod schema;
 pub mod schemas;
 #[cfg(feature = "serde")]
 mod serde;
+#[cfg(feature = "server")]
+pub mod server;
 mod supported_versions;
 mod tagged;
 #[cfg(feature = "tokio")]

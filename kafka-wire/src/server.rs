@@ -1,0 +1,259 @@
+//! A server for an enum of requests: write a handler for each request, and call [`Server::serve`].
+//!
+//! ```
+//! use kafka_wire::messages::{HeartbeatRequest, HeartbeatResponse};
+//! use kafka_wire::server::{Answer, Context, Handle, Reply, Server};
+//! use kafka_wire::{ErrorCode, KafkaMessage};
+//!
+//! #[derive(KafkaMessage)]
+//! #[kafka(requests)]
+//! enum Api {
+//!     Heartbeat(HeartbeatRequest),
+//! }
+//!
+//! struct Coordinator;
+//!
+//! impl Handle<HeartbeatRequest> for Coordinator {
+//!     async fn handle(&self, request: HeartbeatRequest, _: &Context) -> Reply<HeartbeatResponse> {
+//!         if request.group_id != "orders" {
+//!             return Err(ErrorCode::NOT_COORDINATOR.into());
+//!         }
+//!         Ok(Answer::now(HeartbeatResponse::default()))
+//!     }
+//! }
+//!
+//! async fn run(shutdown: impl Future<Output = ()>) -> std::io::Result<()> {
+//!     let listener = tokio::net::TcpListener::bind("127.0.0.1:9092").await?;
+//!     Server::new::<Api, _>(Coordinator).serve(listener, shutdown).await;
+//!     Ok(())
+//! }
+//! ```
+//!
+//! The server answers ApiVersions and SASL itself, keeps responses in the order of their requests,
+//! and enforces the [`Limits`]. It logs through `tracing`, and needs a runtime with timers.
+//!
+//! | To | Use |
+//! |---|---|
+//! | start the next request before this one is answered | [`Answer::later`] |
+//! | end a long poll when its client has gone | [`Context::closed`] |
+//! | let a library's value serve a family of APIs | [`Include`] |
+//! | authorize, measure, throttle or break requests | [`Hook`] |
+//! | authenticate clients | [`Server::with_sasl`] |
+//! | use TLS or another stream | [`Server::serve_with`], [`Server::serve_connection`] |
+//! | have the limits without the handlers, as a proxy does | [`Gate`] |
+
+use std::sync::Arc;
+use std::{fmt, io};
+
+use ::tokio::io::{AsyncRead, AsyncWrite};
+use ::tokio::net::{TcpListener, TcpStream};
+use ::tokio::time::timeout;
+
+use crate::codec::KafkaString;
+use crate::messages::api_versions::{FinalizedFeatureKey, SupportedFeatureKey};
+use crate::messages::{ApiVersionsRequest, SaslAuthenticateRequest, SaslHandshakeRequest};
+use crate::requests::{NodeIdentity, RequestApi};
+use crate::sasl::Mechanisms;
+use crate::version::VersionRange;
+
+mod api_versions;
+mod authentication;
+mod config;
+mod connection;
+mod context;
+mod dispatch;
+mod frames;
+mod gate;
+mod handle;
+mod hook;
+mod limits;
+mod outcome;
+mod routes;
+mod timer;
+
+use config::Config;
+pub use context::Context;
+pub use frames::Frames;
+pub use gate::{Gate, Peer, network_of};
+pub use handle::{Answer, Handle, Include, Refused, Reply};
+pub use hook::{Call, Hook};
+pub use limits::{Limit, Limits};
+pub use outcome::Outcome;
+pub use routes::ServedBy;
+
+/// Serves the requests of an enum with a value that [handles](Handle) them.
+///
+/// Clones share the handlers and the [`Gate`], and each has its own settings. For several
+/// listeners, serve one clone on each.
+#[derive(Clone)]
+pub struct Server {
+    config: Arc<Config>,
+}
+
+impl Server {
+    /// Creates a server for the enum `A`. It serves ApiVersions even if `A` does not list it.
+    ///
+    /// The requests must own their data; `Bytes`, `Records` and `KafkaString` do so without a copy.
+    /// `A` cannot have a fallback: as in Kafka, any other request closes the connection.
+    #[must_use]
+    pub fn new<A: ServedBy<H>, H: Send + Sync + 'static>(handler: H) -> Self {
+        Self::from_arc::<A, H>(Arc::new(handler))
+    }
+
+    /// Same as [`new`](Self::new), for a handler that other tasks use too.
+    #[must_use]
+    pub fn from_arc<A: ServedBy<H>, H: Send + Sync + 'static>(handler: Arc<H>) -> Self {
+        let server = Self { config: Arc::default() };
+        server.with(Config::add_built_in::<ApiVersionsRequest>).with_apis::<A, H>(handler)
+    }
+
+    /// Adds the APIs of another enum, with their own handler. They replace APIs with the same keys.
+    #[must_use]
+    pub fn with_apis<A: ServedBy<H>, H: Send + Sync + 'static>(self, handler: Arc<H>) -> Self {
+        self.with(|config| A::routes(handler).into_iter().for_each(|route| config.add(route)))
+    }
+
+    /// Narrows each API added so far to the versions that `allowed` returns for it, for example to
+    /// act as an older Kafka. An API without a version is removed.
+    #[must_use]
+    pub fn with_versions(self, allowed: impl Fn(&RequestApi) -> VersionRange) -> Self {
+        self.with(|config| {
+            config.routes.retain_mut(|route| {
+                route.api.versions = route.api.versions.intersect(allowed(&route.api));
+                !route.api.versions.is_empty()
+            });
+        })
+    }
+
+    /// Sets the limits. Later clones count their connections and memory together with this server.
+    #[must_use]
+    pub fn with_limits(self, limits: Limits) -> Self {
+        self.with_gate(Gate::new(limits))
+    }
+
+    /// Uses the limits of `gate`, and counts together with its other users.
+    #[must_use]
+    pub fn with_gate(self, gate: Gate) -> Self {
+        self.with(|config| config.gate = gate)
+    }
+
+    /// Sets the name that handlers get from [`Context::listener`].
+    #[must_use]
+    pub fn with_listener_name(self, name: impl Into<KafkaString>) -> Self {
+        self.with(|config| config.listener = name.into())
+    }
+
+    /// Requires clients to authenticate with one of `mechanisms` before any request but ApiVersions,
+    /// and serves SaslHandshake and SaslAuthenticate.
+    ///
+    /// Without mechanisms, an enum that lists these two answers them with `ILLEGAL_SASL_STATE`, like a
+    /// Kafka listener without SASL.
+    #[must_use]
+    pub fn with_sasl<M>(self, mechanisms: M) -> Self
+    where
+        M: Mechanisms<Mechanism: Send + 'static> + Send + Sync + 'static,
+    {
+        self.with(|config| {
+            config.mechanisms = Some(authentication::AnyMechanisms::new(mechanisms));
+            config.add_built_in::<SaslHandshakeRequest>();
+            config.add_built_in::<SaslAuthenticateRequest>();
+        })
+    }
+
+    /// Names this node, so that a client that expects another one gets `REBOOTSTRAP_REQUIRED`
+    /// (KIP-1242).
+    #[must_use]
+    pub fn with_identity(self, cluster_id: impl Into<KafkaString>, node_id: i32) -> Self {
+        self.with(|config| config.identity = Some(NodeIdentity::new(cluster_id.into(), node_id)))
+    }
+
+    /// Lists features in ApiVersions responses (KIP-584). If they change while the server runs, set
+    /// them in a [`Hook`] instead.
+    #[must_use]
+    pub fn with_features(
+        self,
+        supported: Vec<SupportedFeatureKey>,
+        finalized: Vec<FinalizedFeatureKey>,
+        finalized_epoch: i64,
+    ) -> Self {
+        self.with(|config| {
+            config.features.supported_features = supported;
+            config.features.finalized_features = finalized;
+            config.features.finalized_features_epoch = finalized_epoch;
+        })
+    }
+
+    /// Sets the hook around every request, in place of an earlier one.
+    #[must_use]
+    pub fn with_hook(self, hook: impl Hook) -> Self {
+        self.with(|config| config.hook = Some(Arc::new(hook)))
+    }
+
+    fn with(mut self, change: impl FnOnce(&mut Config)) -> Self {
+        change(Arc::make_mut(&mut self.config));
+        self
+    }
+
+    /// The APIs that the server answers, ordered by key.
+    pub fn apis(&self) -> impl Iterator<Item = &RequestApi> {
+        self.config.routes.iter().map(|route| &route.api)
+    }
+
+    /// Serves each connection of `listener` in a task, until `shutdown` resolves.
+    ///
+    /// It then stops accepting and starts no further request, waits at most
+    /// [`Limits::shutdown_grace`] for the requests in flight, and returns. Dropping the future ends
+    /// all its connections at once.
+    pub async fn serve(&self, listener: TcpListener, shutdown: impl Future<Output = ()>) {
+        let serve = |stream, peer| connection::serve(Arc::clone(&self.config), stream, peer);
+        self.config.gate.accept(listener, shutdown, serve).await;
+    }
+
+    /// Same as [`serve`](Self::serve), over the stream that `wrap` makes of each connection, such as
+    /// TLS. `wrap` has [`Limits::authentication_timeout`] for its handshake.
+    pub async fn serve_with<S, F>(
+        &self,
+        listener: TcpListener,
+        shutdown: impl Future<Output = ()>,
+        mut wrap: impl FnMut(TcpStream) -> F,
+    ) where
+        S: AsyncRead + AsyncWrite + Send + Unpin + 'static,
+        F: Future<Output = io::Result<S>> + Send + 'static,
+    {
+        let serve = |stream, peer| {
+            let config = Arc::clone(&self.config);
+            // Boxed, so that the connection does not keep the memory of its handshake.
+            let wrapped =
+                Box::pin(timeout(config.gate.limits().authentication_timeout, wrap(stream)));
+            async move {
+                let stream = wrapped.await.map_err(|_| Limit::AuthenticationTimeout)??;
+                connection::serve(config, stream, peer).await
+            }
+        };
+        self.config.gate.accept(listener, shutdown, serve).await;
+    }
+
+    /// Serves one connection over any stream, until it ends. All limits apply except those on the
+    /// number of connections, which belong to [`Gate::accept`].
+    ///
+    /// # Errors
+    /// The first reason that the connection ended, unless the peer closed it between two requests
+    /// or the server shut down: a [`Limit`], a malformed or unsupported request, a failed
+    /// authentication, a panic in a handler, or an error of the stream.
+    pub async fn serve_connection<S>(&self, stream: S, peer: Peer) -> io::Result<()>
+    where
+        S: AsyncRead + AsyncWrite + Unpin,
+    {
+        connection::serve(Arc::clone(&self.config), stream, peer).await
+    }
+}
+
+impl fmt::Debug for Server {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Server")
+            .field("listener", &self.config.listener)
+            .field("apis", &self.config.routes.len())
+            .field("gate", &self.config.gate)
+            .finish_non_exhaustive()
+    }
+}

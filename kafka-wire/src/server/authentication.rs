@@ -1,0 +1,161 @@
+//! Drives the SASL states of a connection, and answers SaslHandshake and SaslAuthenticate.
+
+use std::sync::{Arc, Mutex};
+
+use ::tokio::time::Instant;
+use bytes::{Buf, Bytes};
+
+use super::gate::lock;
+use super::{Answer, Context, Handle, Reply};
+use crate::api_key::ApiKey;
+use crate::codec::{Codec, KafkaString};
+use crate::error_code::ErrorCode;
+use crate::frame::{SIZE_LENGTH, SendBuffer, decode_response};
+use crate::message::Response;
+use crate::messages::{
+    SaslAuthenticateRequest, SaslAuthenticateResponse, SaslHandshakeRequest, SaslHandshakeResponse,
+};
+use crate::options::DecodeOptions;
+use crate::sasl::{self, Mechanisms, SaslError, ServerEvent, ServerMechanism};
+
+type AnyMechanism = Box<dyn ServerMechanism + Send>;
+
+/// Type-erased [`Mechanisms`].
+#[derive(Clone)]
+pub(super) struct AnyMechanisms(Arc<dyn Mechanisms<Mechanism = AnyMechanism> + Send + Sync>);
+
+/// Boxes each exchange of `M`.
+struct Boxing<M>(M);
+
+impl AnyMechanisms {
+    pub(super) fn new<M>(mechanisms: M) -> Self
+    where
+        M: Mechanisms<Mechanism: Send + 'static> + Send + Sync + 'static,
+    {
+        Self(Arc::new(Boxing(mechanisms)))
+    }
+}
+
+impl<M: Mechanisms<Mechanism: Send + 'static>> Mechanisms for Boxing<M> {
+    type Mechanism = AnyMechanism;
+
+    fn names(&self) -> Vec<KafkaString> {
+        self.0.names()
+    }
+
+    fn start(&self, name: &str) -> Option<AnyMechanism> {
+        Some(Box::new(self.0.start(name)?))
+    }
+}
+
+impl Mechanisms for AnyMechanisms {
+    type Mechanism = AnyMechanism;
+
+    fn names(&self) -> Vec<KafkaString> {
+        self.0.names()
+    }
+
+    fn start(&self, name: &str) -> Option<AnyMechanism> {
+        self.0.start(name)
+    }
+}
+
+/// The SASL state of one connection.
+pub(super) struct Authentication {
+    start: Instant,
+    state: Mutex<State>,
+}
+
+struct State {
+    server: sasl::Server<AnyMechanisms>,
+    /// Whether frames are raw tokens, after SaslHandshake version 0.
+    is_raw: bool,
+    /// An error that closes the connection after the response that reports it.
+    failure: Option<SaslError>,
+}
+
+/// What a frame turned out to be.
+pub(super) enum Admitted {
+    /// A request for its handler, with the client's principal if it has one yet.
+    Request(Option<KafkaString>),
+    /// A raw token, which has been answered.
+    Token,
+}
+
+impl Authentication {
+    pub(super) fn new(mechanisms: AnyMechanisms) -> Self {
+        let state = State { server: sasl::Server::new(mechanisms), is_raw: false, failure: None };
+        Self { start: Instant::now(), state: Mutex::new(state) }
+    }
+
+    pub(super) fn is_authenticated(&self) -> bool {
+        lock(&self.state).server.session().is_some()
+    }
+
+    pub(super) fn take_failure(&self) -> Option<SaslError> {
+        lock(&self.state).failure.take()
+    }
+
+    /// Checks that the client may send this frame now. Only a raw token writes to `out`; no request
+    /// is in flight then.
+    pub(super) fn admit(&self, frame: &Bytes, out: &mut SendBuffer) -> Result<Admitted, SaslError> {
+        let mut state = lock(&self.state);
+        if state.is_raw {
+            let event = state.server.handle_frame(frame, self.now_ms(), out)?;
+            state.is_raw = event == ServerEvent::Continue;
+            return Ok(Admitted::Token);
+        }
+        let key = frame.get(SIZE_LENGTH..).and_then(|after_size| after_size.first_chunk());
+        let key = key.map(|key| ApiKey(i16::from_be_bytes(*key)));
+        // The handlers of these two advance the state, so that the hook comes first.
+        if !matches!(key, Some(ApiKey::SASL_HANDSHAKE | ApiKey::SASL_AUTHENTICATE)) {
+            state.server.handle_frame(frame, self.now_ms(), out)?;
+        }
+        Ok(Admitted::Request(state.server.session().map(|session| session.principal.clone())))
+    }
+
+    fn now_ms(&self) -> u64 {
+        self.start.elapsed().as_millis().try_into().unwrap_or(u64::MAX)
+    }
+}
+
+/// Passes the frame of a SASL request to the state machine, and returns its response.
+fn exchange<R: Response + for<'de> Codec<'de>>(context: &Context) -> Reply<R> {
+    let illegal = ErrorCode::ILLEGAL_SASL_STATE;
+    let authentication = context.session.authentication.as_ref().ok_or(illegal)?;
+    let mut state = lock(&authentication.state);
+    let mut out = SendBuffer::new();
+    match state.server.handle_frame(&context.frame, authentication.now_ms(), &mut out) {
+        Ok(ServerEvent::Continue) if R::API_KEY == ApiKey::SASL_HANDSHAKE => {
+            state.is_raw = context.version() == 0;
+        }
+        Ok(_) => {}
+        Err(error) => state.failure = Some(error),
+    }
+    // The buffer is empty if the request does not belong to an exchange.
+    let frame = out.copy_to_bytes(out.remaining());
+    let response = decode_response(&frame, context.version(), &DecodeOptions::new());
+    Ok(Answer::now(response.map_err(|_| illegal)?.1))
+}
+
+#[diagnostic::do_not_recommend]
+impl<H: Send + Sync + 'static> Handle<SaslHandshakeRequest> for H {
+    async fn handle(
+        &self,
+        _: SaslHandshakeRequest,
+        context: &Context,
+    ) -> Reply<SaslHandshakeResponse> {
+        exchange(context)
+    }
+}
+
+#[diagnostic::do_not_recommend]
+impl<H: Send + Sync + 'static> Handle<SaslAuthenticateRequest> for H {
+    async fn handle(
+        &self,
+        _: SaslAuthenticateRequest,
+        context: &Context,
+    ) -> Reply<SaslAuthenticateResponse> {
+        exchange(context)
+    }
+}

@@ -1,0 +1,51 @@
+//! The settings that the connections of a server share.
+
+use std::sync::Arc;
+
+use super::authentication::AnyMechanisms;
+use super::hook::AnyHook;
+use super::routes::{OwnedRequest, Route};
+use super::{Gate, Handle};
+use crate::api_key::ApiKey;
+use crate::codec::KafkaString;
+use crate::messages::ApiVersionsResponse;
+use crate::requests::NodeIdentity;
+
+#[derive(Clone, Default)]
+pub(super) struct Config {
+    /// Ordered by API key.
+    pub(super) routes: Vec<Route>,
+    pub(super) hook: Option<Arc<dyn AnyHook>>,
+    pub(super) gate: Gate,
+    pub(super) listener: KafkaString,
+    pub(super) mechanisms: Option<AnyMechanisms>,
+    pub(super) identity: Option<NodeIdentity>,
+    /// The response to ApiVersions, without its APIs.
+    pub(super) features: ApiVersionsResponse,
+}
+
+impl Config {
+    pub(super) fn route(&self, api_key: ApiKey) -> Option<&Route> {
+        self.routes.get(self.position(api_key).ok()?)
+    }
+
+    /// Adds a route, in place of one with the same key.
+    pub(super) fn add(&mut self, route: Route) {
+        let place = self.position(route.api.api_key).map_or_else(|at| at..at, |at| at..at + 1);
+        self.routes.splice(place, [route]);
+    }
+
+    /// Adds an API that the library answers, unless the enum lists it.
+    pub(super) fn add_built_in<M: OwnedRequest>(&mut self)
+    where
+        (): Handle<M>,
+    {
+        if self.route(M::API_KEY).is_none() {
+            self.add(Route::new::<M, ()>(Arc::new(Arc::new(()))));
+        }
+    }
+
+    fn position(&self, api_key: ApiKey) -> Result<usize, usize> {
+        self.routes.binary_search_by_key(&api_key.0, |route| route.api.api_key.0)
+    }
+}

@@ -1,0 +1,153 @@
+//! What a handler knows of its request and its connection.
+
+use std::any::Any;
+use std::fmt;
+use std::net::SocketAddr;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex};
+
+use bytes::Bytes;
+
+use super::authentication::Authentication;
+use super::config::Config;
+use super::gate::{Peer, Signal, lock};
+use crate::codec::KafkaString;
+use crate::header::RequestHeader;
+use crate::version::ApiVersion;
+
+/// The header of a request, and its connection. Clone it to use it in a future that
+/// [answers later](super::Answer::later).
+#[derive(Clone)]
+pub struct Context {
+    pub(super) header: RequestHeader,
+    pub(super) frame: Bytes,
+    pub(super) expects_response: bool,
+    /// The principal from SASL when the request started.
+    pub(super) principal: Option<KafkaString>,
+    pub(super) session: Arc<Session>,
+}
+
+/// The state that the requests of one connection share.
+pub(super) struct Session {
+    pub(super) config: Arc<Config>,
+    pub(super) peer: Peer,
+    pub(super) authentication: Option<Box<Authentication>>,
+    pub(super) closed: Signal,
+    /// Whether the newest request lets the next one start. Only the connection's task uses it.
+    is_deferred: AtomicBool,
+    states: Mutex<Vec<Arc<dyn Any + Send + Sync>>>,
+}
+
+impl Session {
+    pub(super) fn new(config: Arc<Config>, peer: Peer) -> Self {
+        Self {
+            authentication: config.mechanisms.clone().map(|it| Box::new(Authentication::new(it))),
+            config,
+            peer,
+            closed: Signal::default(),
+            is_deferred: AtomicBool::new(false),
+            states: Mutex::default(),
+        }
+    }
+
+    pub(super) fn begin_request(&self) {
+        self.is_deferred.store(false, Ordering::Relaxed);
+    }
+
+    pub(super) fn defer(&self) {
+        self.is_deferred.store(true, Ordering::Relaxed);
+    }
+
+    pub(super) fn is_deferred(&self) -> bool {
+        self.is_deferred.load(Ordering::Relaxed)
+    }
+}
+
+impl Context {
+    /// The version of the request, and so of its response.
+    #[must_use]
+    pub fn version(&self) -> ApiVersion {
+        self.header.request_api_version
+    }
+
+    /// The request's header.
+    #[must_use]
+    pub fn header(&self) -> &RequestHeader {
+        &self.header
+    }
+
+    /// The client id in the header.
+    #[must_use]
+    pub fn client_id(&self) -> Option<&str> {
+        self.header.client_id.as_deref()
+    }
+
+    /// Whether the client gets a response. Only Produce with `acks = 0` has none.
+    #[must_use]
+    pub fn expects_response(&self) -> bool {
+        self.expects_response
+    }
+
+    /// The client's address.
+    #[must_use]
+    pub fn peer(&self) -> SocketAddr {
+        self.session.peer.address()
+    }
+
+    /// The [name of the listener](super::Server::with_listener_name); empty if it has none.
+    #[must_use]
+    pub fn listener(&self) -> &str {
+        &self.session.config.listener
+    }
+
+    /// The client's principal: from SASL if the server uses it, or else
+    /// [from the stream](Peer::with_principal). `None` if the client is anonymous.
+    #[must_use]
+    pub fn principal(&self) -> Option<&str> {
+        match self.session.authentication {
+            Some(_) => self.principal.as_deref(),
+            None => self.session.peer.principal.as_deref(),
+        }
+    }
+
+    /// This connection's value of type `T`, created on first use. It is dropped when the connection
+    /// has ended and no clone of it or of a context is left.
+    #[must_use]
+    pub fn state<T: Default + Send + Sync + 'static>(&self) -> Arc<T> {
+        let mut states = lock(&self.session.states);
+        let known = states.iter().find_map(|state| Arc::clone(state).downcast().ok());
+        known.unwrap_or_else(|| {
+            let state = Arc::new(T::default());
+            states.push(state.clone());
+            state
+        })
+    }
+
+    /// Resolves when the connection is ending: the peer has closed its side, an error has occurred,
+    /// or the server shuts down. A long poll should then answer with what it has; the answer is still
+    /// sent if the peer can read it.
+    ///
+    /// The server reads at most 64 KiB ahead, so it does not see the end of a stream after more than
+    /// that.
+    pub async fn closed(&self) {
+        self.session.closed.wait().await;
+    }
+
+    /// Whether [`closed`](Self::closed) resolves at once.
+    #[must_use]
+    pub fn is_closed(&self) -> bool {
+        self.session.closed.is_set()
+    }
+}
+
+/// Leaves out the frame, which may contain a secret.
+impl fmt::Debug for Context {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Context")
+            .field("header", &self.header)
+            .field("peer", &self.peer())
+            .field("listener", &self.listener())
+            .field("principal", &self.principal())
+            .finish_non_exhaustive()
+    }
+}

@@ -1,0 +1,161 @@
+//! The traits that a server's user implements, and what a handler returns.
+
+use std::fmt;
+use std::pin::Pin;
+
+use super::Context;
+use crate::codec::KafkaString;
+use crate::error_code::ErrorCode;
+use crate::message::Request;
+
+pub(super) type BoxFuture<'a, T> = Pin<Box<dyn Future<Output = T> + Send + 'a>>;
+
+/// Answers the request `M`. Write `handle` as an `async fn`.
+///
+/// The requests of a connection are handled one at a time, in order, as in Kafka: the next one starts
+/// when `handle` returns. Different connections run concurrently.
+///
+/// A Produce request with `acks = 0` gets no response. If the handler refuses it, or reports an error
+/// for a partition, the server closes the connection.
+///
+/// The library implements this trait for ApiVersions, SaslHandshake and SaslAuthenticate.
+#[diagnostic::on_unimplemented(
+    message = "`{Self}` does not answer `{M}`; write `impl Handle<{M}> for {Self}`, or remove the variant",
+    label = "no handler for `{M}`"
+)]
+pub trait Handle<M: Request>: Send + Sync + 'static {
+    /// Handles one request.
+    fn handle(
+        &self,
+        request: M,
+        context: &Context,
+    ) -> impl Future<Output = Reply<M::Response>> + Send;
+}
+
+/// Names the value that handles all requests of the enum `E`, which the server's enum includes.
+///
+/// A library brings a family of APIs this way: it exports an enum, and a type that implements
+/// [`Handle`] for each of its requests.
+///
+/// ```
+/// # use kafka_wire::KafkaMessage;
+/// # use kafka_wire::messages::{ListGroupsRequest, ListGroupsResponse};
+/// # use kafka_wire::server::{Answer, Context, Handle, Include, Reply, Server};
+/// # #[derive(KafkaMessage)]
+/// # #[kafka(requests)]
+/// # enum GroupRequests { List(ListGroupsRequest) }
+/// # struct Groups;
+/// # impl Handle<ListGroupsRequest> for Groups {
+/// #     async fn handle(&self, _: ListGroupsRequest, _: &Context) -> Reply<ListGroupsResponse> {
+/// #         Ok(Answer::now(Default::default()))
+/// #     }
+/// # }
+/// #[derive(KafkaMessage)]
+/// #[kafka(requests)]
+/// enum Api {
+///     Groups(GroupRequests),
+/// }
+///
+/// struct Broker {
+///     groups: Groups,
+/// }
+///
+/// impl Include<GroupRequests> for Broker {
+///     type Handler = Groups;
+///
+///     fn handler(&self) -> &Groups {
+///         &self.groups
+///     }
+/// }
+///
+/// let server = Server::new::<Api, _>(Broker { groups: Groups });
+/// assert!(server.apis().any(|api| api.api_key == kafka_wire::ApiKey::LIST_GROUPS));
+/// ```
+#[diagnostic::on_unimplemented(
+    message = "`{Self}` does not say what serves `{E}`; write `impl Include<{E}> for {Self}`, or remove the variant",
+    label = "no handler for `{E}`"
+)]
+pub trait Include<E>: Send + Sync + 'static {
+    /// The type that handles the requests of `E`. It may be `Self`.
+    type Handler: Send + Sync + 'static;
+
+    /// Returns the handler. The server calls this for each request.
+    fn handler(&self) -> &Self::Handler;
+}
+
+/// What a handler returns for the response type `R`.
+pub type Reply<R> = Result<Answer<R>, Refused>;
+
+/// A response that is ready, or a future of one.
+pub struct Answer<R>(pub(super) When<R>);
+
+pub(super) enum When<R> {
+    Now(R),
+    Later(BoxFuture<'static, Result<R, Refused>>),
+}
+
+impl<R> Answer<R> {
+    /// Answers with `response`.
+    #[must_use]
+    pub fn now(response: R) -> Self {
+        Self(When::Now(response))
+    }
+
+    /// Answers with the result of `future`, and lets the connection's next request start meanwhile.
+    /// Responses still leave in the order of their requests, and at most
+    /// [`Limits::max_in_flight`](super::Limits::max_in_flight) are outstanding.
+    #[must_use]
+    pub fn later(future: impl Future<Output = Result<R, Refused>> + Send + 'static) -> Self {
+        Self(When::Later(Box::pin(future)))
+    }
+}
+
+impl<R> From<R> for Answer<R> {
+    fn from(response: R) -> Self {
+        Self::now(response)
+    }
+}
+
+impl<R: fmt::Debug> fmt::Debug for Answer<R> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match &self.0 {
+            When::Now(response) => f.debug_tuple("Now").field(response).finish(),
+            When::Later(_) => f.write_str("Later"),
+        }
+    }
+}
+
+/// An error for a whole request. The server builds the response in the shape of the API, as
+/// [`Refusal`](crate::gateway::Refusal) describes. `?` converts an [`ErrorCode`] into it.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Refused {
+    /// The error.
+    pub code: ErrorCode,
+    /// A text for people, if the response has a field for it.
+    pub message: Option<KafkaString>,
+}
+
+impl Refused {
+    /// Creates a refusal with a text.
+    #[must_use]
+    pub fn new(code: ErrorCode, message: impl Into<KafkaString>) -> Self {
+        Self { code, message: Some(message.into()) }
+    }
+}
+
+impl From<ErrorCode> for Refused {
+    fn from(code: ErrorCode) -> Self {
+        Self { code, message: None }
+    }
+}
+
+impl fmt::Display for Refused {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match &self.message {
+            Some(message) => write!(f, "{}: {message}", self.code),
+            None => write!(f, "{}", self.code),
+        }
+    }
+}
+
+impl std::error::Error for Refused {}

@@ -1,0 +1,106 @@
+//! The hook around every request.
+
+use std::fmt;
+
+use bytes::Bytes;
+
+use super::handle::BoxFuture;
+use super::routes::Decoded;
+use super::{Context, Outcome};
+use crate::requests::RequestApi;
+
+/// Runs around every request: for authorization, metrics, quotas and injected faults. Write `around`
+/// as an `async fn`.
+///
+/// ```
+/// use kafka_wire::ErrorCode;
+/// use kafka_wire::messages::DeleteTopicsRequest;
+/// use kafka_wire::server::{Call, Context, Hook, Outcome};
+///
+/// struct OnlyAdminDeletes;
+///
+/// impl Hook for OnlyAdminDeletes {
+///     async fn around(&self, call: Call<'_>, context: &Context) -> Outcome {
+///         let deletes = call.request::<DeleteTopicsRequest>().is_some();
+///         if deletes && context.principal() != Some("admin") {
+///             return Outcome::refuse(ErrorCode::TOPIC_AUTHORIZATION_FAILED);
+///         }
+///         call.run().await
+///     }
+/// }
+/// ```
+///
+/// The hook also sees ApiVersions and the SASL requests, which arrive before there is a principal.
+/// It does not see a frame that the server cannot decode, or the raw tokens after SaslHandshake
+/// version 0.
+pub trait Hook: Send + Sync + 'static {
+    /// Decides the outcome of a request. The handler runs only if this calls [`Call::run`]. To delay
+    /// the request or its response, wait before or after that call.
+    fn around(&self, call: Call<'_>, context: &Context) -> impl Future<Output = Outcome> + Send;
+}
+
+/// A decoded request whose handler has not run yet.
+pub struct Call<'a> {
+    pub(super) api: &'a RequestApi,
+    pub(super) decoded: Box<dyn Decoded<'a> + 'a>,
+    pub(super) context: Context,
+    /// Where the request starts in its frame.
+    pub(super) body_offset: usize,
+}
+
+impl Call<'_> {
+    /// The request's API, with the schemas of the request and its response.
+    #[must_use]
+    pub fn api(&self) -> &RequestApi {
+        self.api
+    }
+
+    /// The request, if it is an `M`.
+    #[must_use]
+    pub fn request<M: 'static>(&self) -> Option<&M> {
+        self.decoded.request().downcast_ref()
+    }
+
+    /// The request, if it is an `M`, to change it before its handler runs. The frame and the body stay
+    /// as they arrived; refusals and SASL are answered from those.
+    pub fn request_mut<M: 'static>(&mut self) -> Option<&mut M> {
+        self.decoded.request_mut().downcast_mut()
+    }
+
+    /// The frame as it arrived, with its size and header.
+    #[must_use]
+    pub fn frame(&self) -> &Bytes {
+        &self.context.frame
+    }
+
+    /// The encoded request without its header, for tools that work by schema.
+    #[must_use]
+    pub fn body(&self) -> Bytes {
+        self.frame().slice(self.body_offset..)
+    }
+
+    /// Runs the handler. If it answers [later](super::Answer::later), this waits for that answer
+    /// while the connection's next request starts.
+    pub async fn run(self) -> Outcome {
+        self.decoded.run(self.context).await
+    }
+}
+
+/// Leaves out the request, which may contain a secret.
+impl fmt::Debug for Call<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Call").field("context", &self.context).finish_non_exhaustive()
+    }
+}
+
+/// A type-erased [`Hook`].
+pub(super) trait AnyHook: Send + Sync {
+    fn around<'a>(&'a self, call: Call<'a>) -> BoxFuture<'a, Outcome>;
+}
+
+impl<H: Hook> AnyHook for H {
+    fn around<'a>(&'a self, call: Call<'a>) -> BoxFuture<'a, Outcome> {
+        let context = call.context.clone();
+        Box::pin(async move { Hook::around(self, call, &context).await })
+    }
+}

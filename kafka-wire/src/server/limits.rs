@@ -1,0 +1,157 @@
+//! The limits of a server, and the errors that name them.
+
+use std::time::Duration;
+use std::{fmt, io};
+
+use crate::options::DecodeOptions;
+use crate::sasl::UNAUTHENTICATED_FRAME_LIMIT;
+
+/// What clients may take from a server. A connection that exceeds a limit is closed with a [`Limit`]
+/// as its error. Where Kafka has such a setting, the field has its name.
+///
+/// ```
+/// let mut limits = kafka_wire::server::Limits::default();
+/// limits.max_connections = 100;
+/// ```
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Limits {
+    /// Connections at a time. Default: 10,000.
+    pub max_connections: usize,
+    /// Connections at a time from one address; for IPv6, from one /64 network. Default: 1,000.
+    pub max_connections_per_ip: usize,
+    /// How long a connection may go without a request or a written byte, also while a handler runs or
+    /// the peer does not read. Default: 10 minutes.
+    pub connections_max_idle: Duration,
+    /// The size of a frame. Default: 100 MiB.
+    pub socket_request_max_bytes: usize,
+    /// The size of a frame before authentication. It can only be lowered. Default: 512 KiB.
+    pub sasl_server_max_receive_size: usize,
+    /// The memory for unfinished frames of all connections together. Buffers up to 8 KiB do not count,
+    /// so that small requests pass while it is exhausted. Default: 512 MiB.
+    pub queued_max_request_bytes: usize,
+    /// The memory for one decoded request besides its frame. Default: `None`, which leaves it to
+    /// [`DecodeOptions::memory_limit`].
+    pub request_memory: Option<usize>,
+    /// The time to finish a frame that has begun. Default: 1 minute.
+    pub frame_timeout: Duration,
+    /// The time to authenticate with SASL, and the time for the handshake of a wrapper such as TLS.
+    /// Default: 30 seconds.
+    pub authentication_timeout: Duration,
+    /// The time for the remaining requests after the peer's stream has ended, or after an error.
+    /// Default: 30 seconds.
+    pub half_close_timeout: Duration,
+    /// Requests of one connection that have started and are not answered. At this number, the next
+    /// one waits. Default: 16.
+    pub max_in_flight: usize,
+    /// The time for requests in flight after the server is told to shut down. Default: 10 seconds.
+    pub shutdown_grace: Duration,
+}
+
+impl Default for Limits {
+    fn default() -> Self {
+        Self {
+            max_connections: 10_000,
+            max_connections_per_ip: 1_000,
+            connections_max_idle: Duration::from_secs(10 * 60),
+            socket_request_max_bytes: 100 << 20,
+            sasl_server_max_receive_size: UNAUTHENTICATED_FRAME_LIMIT,
+            queued_max_request_bytes: 512 << 20,
+            request_memory: None,
+            frame_timeout: Duration::from_secs(60),
+            authentication_timeout: Duration::from_secs(30),
+            half_close_timeout: Duration::from_secs(30),
+            max_in_flight: 16,
+            shutdown_grace: Duration::from_secs(10),
+        }
+    }
+}
+
+impl Limits {
+    pub(super) fn decode_options(&self) -> DecodeOptions {
+        let options = DecodeOptions::new().with_frame_limit(self.socket_request_max_bytes);
+        self.request_memory.map_or(options, |bytes| options.with_memory_limit(bytes))
+    }
+}
+
+/// The one of the [`Limits`] that closed a connection.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Limit {
+    /// [`Limits::max_connections`].
+    MaxConnections,
+    /// [`Limits::max_connections_per_ip`].
+    MaxConnectionsPerIp,
+    /// [`Limits::connections_max_idle`].
+    ConnectionsMaxIdle,
+    /// [`Limits::socket_request_max_bytes`].
+    SocketRequestMaxBytes {
+        /// The size that the frame announced.
+        size: usize,
+    },
+    /// [`Limits::sasl_server_max_receive_size`].
+    SaslServerMaxReceiveSize {
+        /// The size that the frame announced.
+        size: usize,
+    },
+    /// [`Limits::queued_max_request_bytes`].
+    QueuedMaxRequestBytes,
+    /// [`Limits::frame_timeout`].
+    FrameTimeout,
+    /// [`Limits::authentication_timeout`].
+    AuthenticationTimeout,
+    /// [`Limits::half_close_timeout`].
+    HalfCloseTimeout,
+}
+
+impl Limit {
+    /// The limit inside `error`, if it has one.
+    #[must_use]
+    pub fn of(error: &io::Error) -> Option<Self> {
+        error.get_ref()?.downcast_ref().copied()
+    }
+}
+
+impl fmt::Display for Limit {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Self::MaxConnections => "too many connections (max_connections)",
+            Self::MaxConnectionsPerIp => {
+                "too many connections from this address (max_connections_per_ip)"
+            }
+            Self::ConnectionsMaxIdle => "idle for too long (connections_max_idle)",
+            Self::SocketRequestMaxBytes { size } => {
+                return write!(f, "a frame of {size} bytes is too large (socket_request_max_bytes)");
+            }
+            Self::SaslServerMaxReceiveSize { size } => {
+                return write!(
+                    f,
+                    "a frame of {size} bytes is too large before authentication (sasl_server_max_receive_size)"
+                );
+            }
+            Self::QueuedMaxRequestBytes => {
+                "unfinished frames take too much memory (queued_max_request_bytes)"
+            }
+            Self::FrameTimeout => "a frame was not finished in time (frame_timeout)",
+            Self::AuthenticationTimeout => "not authenticated in time (authentication_timeout)",
+            Self::HalfCloseTimeout => {
+                "requests did not finish in time after the stream ended (half_close_timeout)"
+            }
+        })
+    }
+}
+
+impl std::error::Error for Limit {}
+
+impl From<Limit> for io::Error {
+    fn from(limit: Limit) -> Self {
+        let kind = match limit {
+            Limit::ConnectionsMaxIdle
+            | Limit::FrameTimeout
+            | Limit::AuthenticationTimeout
+            | Limit::HalfCloseTimeout => io::ErrorKind::TimedOut,
+            _ => io::ErrorKind::QuotaExceeded,
+        };
+        Self::new(kind, limit)
+    }
+}

@@ -1,0 +1,213 @@
+//! How a request ends, and its response as a frame.
+
+use std::any::Any;
+use std::time::Duration;
+use std::{fmt, io};
+
+use bytes::Bytes;
+
+use super::Refused;
+use crate::api_key::ApiKey;
+use crate::codec::{Codec, Reader};
+use crate::error::EncodeError;
+use crate::frame::{RequestFrame, ResponseFrame, SendBuffer};
+use crate::gateway::Refusal;
+use crate::gateway::walk::Fields;
+use crate::header::ResponseHeader;
+use crate::message::{KafkaMessage, Response};
+use crate::messages::ProduceResponse;
+use crate::options::DecodeOptions;
+use crate::requests::RequestApi;
+use crate::schema::{FieldType, MessageSchema};
+use crate::version::ApiVersion;
+
+/// How a request ends: with a response, with a refusal, or by closing the connection. A
+/// [`Hook`](super::Hook) returns it.
+#[must_use]
+pub struct Outcome {
+    kind: Kind,
+    pub(super) throttle_time_ms: i32,
+}
+
+enum Kind {
+    Response(Box<dyn AnyResponse>),
+    Refused(Refused),
+    Close(io::Error),
+}
+
+/// What a response needs from its request.
+pub(super) struct Asked<'a> {
+    pub(super) api: &'a RequestApi,
+    pub(super) version: ApiVersion,
+    pub(super) correlation_id: i32,
+    pub(super) expects_response: bool,
+    pub(super) frame: Bytes,
+}
+
+impl Outcome {
+    /// Answers with `response`. A response of another API closes the connection.
+    pub fn respond<R: Response + Codec<'static> + Send + 'static>(response: R) -> Self {
+        Self { kind: Kind::Response(Box::new(response)), throttle_time_ms: 0 }
+    }
+
+    /// Answers with an error: an [`ErrorCode`](crate::ErrorCode) or a [`Refused`].
+    pub fn refuse(refused: impl Into<Refused>) -> Self {
+        Self { kind: Kind::Refused(refused.into()), throttle_time_ms: 0 }
+    }
+
+    /// Closes the connection after the responses to earlier requests, without answering this one.
+    pub fn close() -> Self {
+        Self::fail(io::Error::new(io::ErrorKind::ConnectionAborted, "closed by the hook"))
+    }
+
+    pub(super) fn fail(error: io::Error) -> Self {
+        Self { kind: Kind::Close(error), throttle_time_ms: 0 }
+    }
+
+    /// Throttles the client as Kafka does (KIP-219): the response leaves at once with `time` in its
+    /// `ThrottleTimeMs`, if it has that field, and the connection starts no request for that long.
+    pub fn throttled(self, time: Duration) -> Self {
+        Self { throttle_time_ms: time.as_millis().try_into().unwrap_or(i32::MAX), ..self }
+    }
+
+    /// The response, if there is one and it is an `R`.
+    #[must_use]
+    pub fn response<R: 'static>(&self) -> Option<&R> {
+        let Kind::Response(response) = &self.kind else { return None };
+        <dyn Any>::downcast_ref(&**response)
+    }
+
+    /// Same as [`response`](Self::response), to change it.
+    pub fn response_mut<R: 'static>(&mut self) -> Option<&mut R> {
+        let Kind::Response(response) = &mut self.kind else { return None };
+        <dyn Any>::downcast_mut(&mut **response)
+    }
+
+    /// The error, if the request was refused as a whole.
+    #[must_use]
+    pub fn refused(&self) -> Option<&Refused> {
+        let Kind::Refused(refused) = &self.kind else { return None };
+        Some(refused)
+    }
+
+    /// Encodes the response without a header, for tools that work by schema. `None` if there is no
+    /// response, or if it cannot be encoded in `version`.
+    #[must_use]
+    pub fn body(&self, version: ApiVersion) -> Option<Bytes> {
+        let Kind::Response(response) = &self.kind else { return None };
+        response.body(version).ok()
+    }
+
+    /// Appends the response, if one is expected. An error means that the connection must close.
+    pub(super) fn write(self, asked: &Asked<'_>, out: &mut SendBuffer) -> io::Result<()> {
+        let &Asked { api, version, correlation_id, .. } = asked;
+        let header = ResponseHeader { correlation_id, ..ResponseHeader::default() };
+        if !asked.expects_response && !matches!(self.kind, Kind::Close(_)) {
+            return self.check_unanswered(version);
+        }
+        let frame = match self.kind {
+            Kind::Close(error) => return Err(error),
+            Kind::Response(response) if response.api_key() != api.api_key => {
+                let text = format!("a response of {} to {}", response.api_key(), api.api_key);
+                return Err(io::Error::other(text));
+            }
+            Kind::Response(response) if self.throttle_time_ms == 0 => {
+                return Ok(response.put(&header, version, out)?);
+            }
+            Kind::Response(response) => {
+                let body = response.body(version)?;
+                let body = with_throttle_time(body, api.response, version, self.throttle_time_ms);
+                Some(ResponseFrame::new(api.response, version, header, body))
+            }
+            Kind::Refused(Refused { code, message }) => {
+                let options = DecodeOptions::new().with_frame_limit(usize::MAX);
+                let request = RequestFrame::from_bytes_with(&asked.frame, &options)?;
+                Refusal::new(code, message.as_deref())
+                    .with_throttle_time_ms(self.throttle_time_ms)
+                    .answer_frame_by(&request, api.schema, api.response)
+                    .map_err(io::Error::other)?
+            }
+        };
+        Ok(frame.map_or(Ok(()), |frame| out.put_frame(|writer| frame.write(writer)))?)
+    }
+
+    /// Fails if Produce with `acks = 0` failed: only a closed connection tells its client.
+    fn check_unanswered(&self, version: ApiVersion) -> io::Result<()> {
+        let first_error = |response: &ProduceResponse| {
+            let partitions = response.responses.iter().flat_map(|topic| &topic.partition_responses);
+            partitions.map(|partition| partition.error_code).find(|code| code.is_error())
+        };
+        let error = match (self.refused(), self.response()) {
+            (Some(refused), _) => Some(refused.code),
+            (_, Some(response)) => first_error(response),
+            // A response type of the user's own has the same bytes.
+            _ => self
+                .body(version)
+                .and_then(|body| first_error(&ProduceResponse::from_bytes(&body, version).ok()?)),
+        };
+        error.map_or(Ok(()), |code| Err(io::Error::other(format!("{code} with acks = 0"))))
+    }
+}
+
+/// Leaves out the response, which may contain a secret.
+impl fmt::Debug for Outcome {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match &self.kind {
+            Kind::Response(response) => write!(f, "Response({})", response.api_key()),
+            Kind::Refused(refused) => refused.fmt(f),
+            Kind::Close(error) => write!(f, "Close({error})"),
+        }
+    }
+}
+
+/// Overwrites `ThrottleTimeMs` in an encoded response, if this version has it.
+fn with_throttle_time(
+    body: Bytes,
+    schema: &'static MessageSchema,
+    version: ApiVersion,
+    time_ms: i32,
+) -> Bytes {
+    let options = DecodeOptions::new();
+    let mut reader = Reader::new(&body, &options).at_version(version, schema.is_flexible(version));
+    let mut known = schema.root.fields.iter();
+    let known = known.find(|it| it.schema_name == "ThrottleTimeMs" && it.ty == FieldType::Int32);
+    let field =
+        known.and_then(|it| Fields::read(&mut reader, &schema.root).ok()?.get(it.schema_name));
+    let Some(offset) = field.map(|field| field.reader.offset()) else { return body };
+    let mut body = Vec::from(body);
+    if let Some(place) = body.get_mut(offset..).and_then(|rest| rest.first_chunk_mut()) {
+        *place = time_ms.to_be_bytes();
+    }
+    body.into()
+}
+
+/// A type-erased response.
+trait AnyResponse: Any + Send {
+    fn api_key(&self) -> ApiKey;
+    fn body(&self, version: ApiVersion) -> Result<Bytes, EncodeError>;
+    fn put(
+        &self,
+        header: &ResponseHeader,
+        version: ApiVersion,
+        out: &mut SendBuffer,
+    ) -> Result<(), EncodeError>;
+}
+
+impl<R: Response + Codec<'static> + Send + 'static> AnyResponse for R {
+    fn api_key(&self) -> ApiKey {
+        R::API_KEY
+    }
+
+    fn body(&self, version: ApiVersion) -> Result<Bytes, EncodeError> {
+        self.to_bytes(version)
+    }
+
+    fn put(
+        &self,
+        header: &ResponseHeader,
+        version: ApiVersion,
+        out: &mut SendBuffer,
+    ) -> Result<(), EncodeError> {
+        out.put_response(header, self, version)
+    }
+}

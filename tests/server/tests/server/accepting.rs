@@ -1,0 +1,92 @@
+//! Tests listeners on loopback: the number of connections, and shutdown.
+
+use std::net::{IpAddr, SocketAddr};
+use std::time::Duration;
+
+use kafka_wire::server::{Server, network_of};
+use tokio::net::{TcpListener, TcpStream};
+use tokio::sync::oneshot;
+use tokio::task::{JoinHandle, yield_now};
+
+use crate::support::{Raw, Worker, server, server_with, work};
+
+/// Serves until the sender is dropped.
+async fn listen(server: &Server) -> (SocketAddr, oneshot::Sender<()>, JoinHandle<()>) {
+    let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let (address, server) = (listener.local_addr().unwrap(), server.clone());
+    let (stop, stopped) = oneshot::channel();
+    let task =
+        tokio::spawn(async move { server.serve(listener, async { _ = stopped.await }).await });
+    (address, stop, task)
+}
+
+async fn connect(address: SocketAddr) -> Raw<TcpStream> {
+    Raw::new(TcpStream::connect(address).await.unwrap())
+}
+
+async fn until_started(worker: &Worker, count: usize) {
+    while worker.started() < count {
+        yield_now().await;
+    }
+}
+
+#[tokio::test]
+async fn listeners_count_their_connections_together() {
+    for (all, per_ip) in [(2, 100), (100, 2)] {
+        let (server, _) =
+            server_with(|it| (it.max_connections, it.max_connections_per_ip) = (all, per_ip));
+        let (one, other) = (listen(&server).await, listen(&server).await);
+        let (mut first, mut second) = (connect(one.0).await, connect(other.0).await);
+        assert!(first.ask(work("", 0)).await.is_some() && second.ask(work("", 0)).await.is_some());
+        assert!(connect(one.0).await.ask(work("", 0)).await.is_none());
+        assert!(second.finish().await.ids().await.is_empty());
+        assert!(connect(one.0).await.ask(work("", 0)).await.is_some());
+    }
+}
+
+#[test]
+fn an_ipv6_network_counts_as_one_address() {
+    let network = |text: &str| network_of(text.parse::<IpAddr>().unwrap()).to_string();
+    assert_eq!(network("2001:db8:0:1::7"), "2001:db8:0:1::");
+    assert_eq!(network("::ffff:192.0.2.1"), "192.0.2.1");
+    assert_eq!(network("192.0.2.1"), "192.0.2.1");
+}
+
+#[tokio::test]
+async fn shutdown_answers_requests_in_flight_and_starts_no_others() {
+    let (server, worker) = server_with(|it| it.shutdown_grace = Duration::MAX);
+    let (address, stop, task) = listen(&server).await;
+    let (mut idle, mut busy) = (connect(address).await, connect(address).await);
+    busy.send(&[work("later", 20), work("poll", 20), work("", 0)]).await;
+    until_started(&worker, 2).await;
+    drop(stop);
+    assert_eq!(busy.ids().await, [0, 1]);
+    assert!(idle.ids().await.is_empty());
+    task.await.unwrap();
+    assert_eq!(worker.started(), 2);
+}
+
+#[tokio::test]
+async fn the_end_of_the_grace_time_or_a_dropped_future_aborts_requests() {
+    for is_dropped in [false, true] {
+        let (server, worker) = server_with(|it| it.shutdown_grace = Duration::from_millis(1));
+        let (address, stop, task) = listen(&server).await;
+        let mut client = connect(address).await;
+        client.send(&[work("", u16::MAX)]).await;
+        until_started(&worker, 1).await;
+        if is_dropped {
+            task.abort()
+        } else {
+            drop(stop)
+        }
+        assert!(client.ids().await.is_empty());
+        assert_eq!(task.await.is_err(), is_dropped);
+    }
+}
+
+#[tokio::test]
+async fn a_listener_outlives_a_panic() {
+    let (address, _stop, _) = listen(&server().0).await;
+    assert!(connect(address).await.ask(work("panic", 0)).await.is_none());
+    assert!(connect(address).await.ask(work("", 0)).await.is_some());
+}

@@ -1,0 +1,137 @@
+//! Tests what handlers get, and what becomes of their replies.
+
+use std::time::Duration;
+
+use kafka_wire::ErrorCode;
+use kafka_wire::messages::produce::{PartitionProduceData, TopicProduceData};
+use kafka_wire::messages::{MetadataRequest, ProduceRequest, ProduceResponse};
+use tokio::io::duplex;
+use tokio::time::{Instant, sleep};
+
+use crate::support::{Raw, connect, frame, padded, peer, server, server_with, work};
+
+#[tokio::test]
+async fn the_context_describes_request_and_connection() {
+    let server = server().0.with_listener_name("INTERNAL");
+    let (mut client, _) = connect(&server);
+    for nth in 0..2 {
+        let expected = format!("{nth} v1 Some(\"tests\") 192.0.2.1:50000 INTERNAL None");
+        assert_eq!(client.ask(work("", 0)).await.unwrap().context, expected.as_str());
+    }
+    let (ours, theirs) = duplex(64);
+    tokio::spawn(
+        async move { server.serve_connection(theirs, peer().with_principal("CN=a")).await },
+    );
+    let context = Raw::new(ours).ask(work("", 0)).await.unwrap().context;
+    assert!(context.starts_with("0 ") && context.ends_with("Some(\"CN=a\")"), "{context}");
+}
+
+#[tokio::test]
+async fn a_refusal_has_the_shape_of_its_api() {
+    let (mut client, _) = connect(&server().0);
+    let response = client.ask(work("refuse", 0)).await.unwrap();
+    assert_eq!(response.error_code, ErrorCode::POLICY_VIOLATION);
+    assert_eq!(response.error_message.as_deref(), Some("no"));
+
+    let partition_data = vec![PartitionProduceData { index: 3, ..Default::default() }];
+    let topic_data =
+        vec![TopicProduceData { name: "a".into(), partition_data, ..Default::default() }];
+    let request = ProduceRequest { acks: 1, timeout_ms: -1, topic_data, ..Default::default() };
+    client.write(&frame(7, &request, 9)).await;
+    let (id, response) = client.read::<ProduceResponse>(9).await.unwrap();
+    let (topic, partition) =
+        (&response.responses[0], &response.responses[0].partition_responses[0]);
+    assert_eq!((id, topic.name.as_str(), partition.index), (7, "a", 3));
+    assert_eq!(partition.error_code, ErrorCode::NOT_ENOUGH_REPLICAS);
+}
+
+/// The clock is paused, so these times are exact.
+#[tokio::test(start_paused = true)]
+async fn only_deferred_answers_overlap() {
+    for (how, max_in_flight, expected_ms) in [("", 16, 250), ("later", 16, 50), ("later", 2, 150)] {
+        let (mut client, served) = connect(&server_with(|it| it.max_in_flight = max_in_flight).0);
+        let start = Instant::now();
+        client.send(&vec![work(how, 50); 5]).await;
+        assert_eq!(client.finish().await.ids().await, [0, 1, 2, 3, 4]);
+        assert_eq!(start.elapsed(), Duration::from_millis(expected_ms));
+        assert_eq!(served.result().await, Ok(()));
+    }
+}
+
+#[tokio::test]
+async fn acks_0_gets_no_response_and_its_failure_closes_the_connection() {
+    for (timeout_ms, ids, result) in [
+        (0, &[0, 2][..], Ok(())),
+        (6, &[0], Err("NOT_LEADER_OR_FOLLOWER (6) with acks = 0".to_owned())),
+        (-1, &[0], Err("NOT_ENOUGH_REPLICAS (19) with acks = 0".to_owned())),
+    ] {
+        let (mut client, served) = connect(&server().0);
+        let produce = ProduceRequest { acks: 0, timeout_ms, ..Default::default() };
+        let plain = work("", 0);
+        client
+            .write(&[frame(0, &plain, 1), frame(1, &produce, 9), frame(2, &plain, 1)].concat())
+            .await;
+        assert_eq!(client.finish().await.ids().await, ids);
+        assert_eq!(served.result().await, result);
+    }
+}
+
+#[tokio::test]
+async fn requests_of_a_client_that_has_left_still_run() {
+    let (server, worker) = server();
+    let (mut client, served) = connect(&server);
+    let produce = frame(1, &ProduceRequest { acks: 0, ..Default::default() }, 9);
+    client.write(&[frame(0, &work("", 0), 1), produce.repeat(100)].concat()).await;
+    drop(client);
+    assert_eq!(served.result().await, Err("broken pipe".to_owned()));
+    assert_eq!(worker.started(), 101);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_panic_ends_only_its_connection() {
+    let (server, _) = server();
+    let ((mut client, served), (mut other, _)) = (connect(&server), connect(&server));
+    client.send(&[work("later", 10), work("panic", 0), work("", 0)]).await;
+    assert_eq!(client.ids().await, [0]);
+    assert_eq!(served.result().await.unwrap_err(), "the handler of ApiKey(1000) panicked");
+    assert!(other.ask(work("", 0)).await.is_some());
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_bad_request_closes_the_connection_after_earlier_responses() {
+    let mut short = frame(1, &work("", 0), 0);
+    short.pop();
+    short[3] -= 1;
+    for (bad, expected) in [
+        (frame(1, &work("", 0), 2), "unsupported version of ApiKey(1000); supported: 0-1"),
+        (frame(1, &MetadataRequest::default(), 4), "unsupported API Metadata"),
+        (short, "WorkRequest.padding: needed 4 bytes"),
+        (vec![0; 4], "RequestHeader"),
+        (b"GET / HTTP/1.1".to_vec(), "HTTP"),
+    ] {
+        let (mut client, served) = connect(&server().0);
+        client.write(&[frame(0, &work("later", 10), 1), bad].concat()).await;
+        assert_eq!(client.ids().await, [0]);
+        let error = served.result().await.unwrap_err();
+        assert!(error.contains(expected), "{error}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_end_of_the_stream_ends_long_polls_and_they_are_answered() {
+    let (server, worker) = server();
+    let (mut client, served) = connect(&server);
+    client.send(&[work("poll", 0), work("poll", 0)]).await;
+    sleep(Duration::from_secs(60)).await;
+    assert_eq!(worker.started(), 1);
+    assert_eq!(client.finish().await.ids().await, [0, 1]);
+    assert_eq!(served.result().await, Ok(()));
+}
+
+#[tokio::test]
+async fn frames_of_any_size_arrive_whole() {
+    let (mut client, _) = connect(&server().0);
+    for length in [0, 8100, 8200, 65_500, 65_600, 1 << 20, 5 << 20] {
+        assert!(client.ask(padded(length)).await.unwrap().padding == padded(length).padding);
+    }
+}
