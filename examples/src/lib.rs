@@ -15,4 +15,6 @@ pub mod nodes;
 pub mod program;
 #[cfg(feature = "progress")]
 pub mod progress;
+#[cfg(feature = "service")]
+pub mod service;
 pub mod text;

@@ -1,0 +1,179 @@
+//! What programs that serve connections share: signals, and a log that never blocks.
+
+use std::fmt::Display;
+use std::io::{self, IsTerminal, Write};
+use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+use std::{mem, thread};
+
+#[cfg(unix)]
+use tokio::signal::unix::{Signal, SignalKind, signal};
+use tracing::Level;
+
+/// The most bytes that wait for a log's reader.
+const BACKLOG: usize = 1 << 20;
+/// How long the end of a program waits for a log's reader.
+const PATIENCE: Duration = Duration::from_secs(1);
+
+/// The signals that end a program: SIGINT and SIGTERM, or ctrl-c on Windows.
+#[derive(Debug)]
+pub struct Signals {
+    #[cfg(unix)]
+    signals: (Signal, Signal),
+    #[cfg(windows)]
+    ctrl_c: tokio::signal::windows::CtrlC,
+}
+
+impl Signals {
+    /// Catches the signals from now on. Call it inside a runtime.
+    ///
+    /// # Errors
+    /// If the system refuses a handler.
+    pub fn new() -> io::Result<Self> {
+        Ok(Self {
+            #[cfg(unix)]
+            signals: (signal(SignalKind::interrupt())?, signal(SignalKind::terminate())?),
+            #[cfg(windows)]
+            ctrl_c: tokio::signal::windows::ctrl_c()?,
+        })
+    }
+
+    /// Waits for the next signal.
+    pub async fn next(&mut self) {
+        #[cfg(unix)]
+        tokio::select! {
+            _ = self.signals.0.recv() => {}
+            _ = self.signals.1.recv() => {}
+        }
+        #[cfg(windows)]
+        self.ctrl_c.recv().await;
+    }
+}
+
+/// Lines that a thread of their own writes, so that a full pipe delays no request. While 1 MiB waits,
+/// further lines are dropped and counted.
+#[derive(Debug, Clone)]
+pub struct Log(Arc<(Mutex<Backlog>, Condvar)>);
+
+#[derive(Debug, Default)]
+struct Backlog {
+    bytes: Vec<u8>,
+    dropped: usize,
+    is_writing: bool,
+    /// The first error of the output.
+    error: Option<io::Error>,
+}
+
+impl Log {
+    /// Starts the thread that writes to `output`. It runs until the program ends.
+    pub fn new(mut output: impl Write + Send + 'static) -> Self {
+        let log = Self(Arc::default());
+        let shared = log.clone();
+        thread::spawn(move || {
+            loop {
+                let (bytes, dropped) = shared.take();
+                let written = output.write_all(&bytes).and_then(|()| output.flush());
+                if dropped > 0 {
+                    // Not in the output, which may be JSON.
+                    let _ = writeln!(io::stderr(), "{dropped} log lines dropped: nobody read them");
+                }
+                let mut backlog = shared.backlog();
+                backlog.error = backlog.error.take().or_else(|| written.err());
+                backlog.is_writing = false;
+                shared.0.1.notify_all();
+            }
+        });
+        log
+    }
+
+    /// Adds a line, without waiting.
+    pub fn line(&self, line: impl Display) {
+        self.push(format!("{line}\n").as_bytes());
+    }
+
+    /// Waits until all lines are written, but at most a second.
+    ///
+    /// # Errors
+    /// If a write has failed, unless the reader had closed the pipe.
+    pub fn finish(&self) -> io::Result<()> {
+        let is_busy = |backlog: &mut Backlog| backlog.is_writing || !backlog.bytes.is_empty();
+        let waited = self.0.1.wait_timeout_while(self.backlog(), PATIENCE, is_busy);
+        let error = waited.unwrap_or_else(PoisonError::into_inner).0.error.take();
+        error.filter(|error| error.kind() != io::ErrorKind::BrokenPipe).map_or(Ok(()), Err)
+    }
+
+    fn push(&self, line: &[u8]) {
+        let mut backlog = self.backlog();
+        match backlog.bytes.len() < BACKLOG {
+            true => backlog.bytes.extend_from_slice(line),
+            false => backlog.dropped += 1,
+        }
+        if !backlog.is_writing {
+            self.0.1.notify_all();
+        }
+    }
+
+    /// Waits for lines, and returns them with the number of those dropped after them.
+    fn take(&self) -> (Vec<u8>, usize) {
+        let waited = self.0.1.wait_while(self.backlog(), |backlog| backlog.bytes.is_empty());
+        let mut backlog = waited.unwrap_or_else(PoisonError::into_inner);
+        backlog.is_writing = true;
+        (mem::take(&mut backlog.bytes), mem::take(&mut backlog.dropped))
+    }
+
+    fn backlog(&self) -> MutexGuard<'_, Backlog> {
+        self.0.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+/// Each write is kept or dropped as a whole.
+impl Write for Log {
+    fn write(&mut self, line: &[u8]) -> io::Result<usize> {
+        self.push(line);
+        Ok(line.len())
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        Ok(())
+    }
+}
+
+/// Writes the events of `tracing` up to `level` to standard error, through a [`Log`].
+pub fn trace_to_stderr(level: Level) -> Log {
+    let log = Log::new(io::stderr());
+    let writer = log.clone();
+    let subscriber = tracing_subscriber::fmt()
+        .with_max_level(level)
+        .with_writer(move || writer.clone())
+        .with_ansi(io::stderr().is_terminal());
+    // A program that embeds this one keeps its own subscriber.
+    let _ = subscriber.try_init();
+    log
+}
+
+#[cfg(test)]
+mod tests {
+    use std::io::{BufRead, BufReader, pipe};
+
+    use super::*;
+
+    #[test]
+    fn a_full_pipe_drops_whole_lines_and_blocks_nobody() {
+        let (reader, writer) = pipe().expect("a pipe");
+        let log = Log::new(writer);
+        (0..4000).for_each(|number| log.line(format_args!("{number:01000}")));
+        assert!(log.backlog().dropped > 0);
+        let lines = BufReader::new(reader).lines().take(1000);
+        let numbers = lines.map(|line| line.expect("a line").parse::<usize>().expect("a number"));
+        assert!(numbers.eq(0..1000));
+        log.finish().expect("a closed pipe is no error");
+    }
+
+    #[test]
+    fn a_failed_write_is_an_error() {
+        let log = Log::new(io::Cursor::new([0; 4]));
+        log.line("too long");
+        drop(log.0.1.wait_while(log.backlog(), |backlog| backlog.error.is_none()));
+        assert_eq!(log.finish().map_err(|error| error.kind()), Err(io::ErrorKind::WriteZero));
+    }
+}
