@@ -12,7 +12,6 @@ use kafka_wire::records::{Decompressor, RecordsOptions};
 use crate::groups::Groups;
 use crate::limits::Limits;
 use crate::memory::Memory;
-use crate::peers::Peers;
 use crate::sasl::Sasl;
 use crate::topics::{Topics, lock};
 use crate::work::Work;
@@ -28,7 +27,6 @@ pub(crate) struct Broker {
     /// The host that clients connect to.
     pub(crate) host: KafkaString,
     pub(crate) port: u16,
-    pub(crate) peers: Peers,
     pub(crate) work: Work,
     topics: Mutex<Topics>,
     groups: Mutex<Groups>,
@@ -62,13 +60,12 @@ pub(crate) struct Settings {
 
 impl Broker {
     pub(crate) fn new(settings: Settings, host: KafkaString, port: u16) -> Self {
-        let (limits, work) = (&settings.limits, Work::new());
+        let limits = &settings.limits;
         let memory = Memory::new(limits.max_log_bytes);
         Self {
             host,
             port,
-            peers: Peers::new(limits.max_connections_per_address, work.for_one),
-            work,
+            work: Work::new(),
             topics: Mutex::new(Topics::new(limits.clone(), memory.clone())),
             groups: Mutex::new(Groups::new(limits)),
             memory,

@@ -3,9 +3,8 @@
 use std::collections::BTreeMap;
 
 use kafka_wire::records::{Compression, TimestampType, ValidationOptions};
+use kafka_wire::server::Refused;
 use kafka_wire::{ErrorCode, KafkaString};
-
-use crate::api::refused::Refused;
 
 mod table;
 

@@ -1,19 +1,24 @@
-//! SASL/PLAIN for one user, if the broker is started with one.
+//! The users that the broker is started with.
 
-use clap::Args;
+use std::time::Duration;
+
+use clap::{ArgGroup, Args};
 use kafka_wire::KafkaString;
-use kafka_wire::sasl::{Mechanisms, Rejected, Server, ServerMechanism, ServerStep};
-use subtle::ConstantTimeEq;
+use kafka_wire::sasl::{Mechanisms, PasswordMechanism, Passwords, ServerMechanism, Users};
 
-/// Contains a password, so `Debug` does not print it.
+/// Contains passwords, so it has no `Debug`.
 #[derive(Clone, Args)]
+#[command(group = ArgGroup::new("user").multiple(true))]
 pub(crate) struct Sasl {
     /// The user and password with which clients must authenticate through SASL/PLAIN. Without this
-    /// option, they need not.
-    #[arg(long, value_name = "USER:PASSWORD", value_parser = login)]
+    /// option or --sasl-scram, they need not.
+    #[arg(long, value_name = "USER:PASSWORD", value_parser = login, group = "user")]
     sasl_plain: Option<(String, String)>,
+    /// The user and password for SCRAM-SHA-256 and SCRAM-SHA-512.
+    #[arg(long, value_name = "USER:PASSWORD", value_parser = login, group = "user")]
+    sasl_scram: Option<(String, String)>,
     /// How long a session lasts, unless the client authenticates again.
-    #[arg(long, value_name = "MILLISECONDS", requires = "sasl_plain")]
+    #[arg(long, value_name = "MILLISECONDS", requires = "user")]
     sasl_session_ms: Option<u64>,
 }
 
@@ -22,36 +27,36 @@ fn login(text: &str) -> Result<(String, String), &'static str> {
     Ok((user.into(), password.into()))
 }
 
+/// The mechanisms of each user.
+pub(crate) struct Logins(Vec<Passwords>);
+
 impl Sasl {
-    /// The SASL state of a connection, if clients must authenticate.
-    pub(crate) fn server(&self) -> Option<Server<Self>> {
-        self.sasl_plain.is_some().then(|| Server::new(self.clone()))
+    /// The mechanisms, if clients must authenticate.
+    pub(crate) fn mechanisms(&self) -> Option<Logins> {
+        let plain = vec![PasswordMechanism::Plain];
+        let scram = vec![PasswordMechanism::SCRAM_SHA_256, PasswordMechanism::SCRAM_SHA_512];
+        let mut logins = Vec::new();
+        for (login, mechanisms) in [(&self.sasl_plain, plain), (&self.sasl_scram, scram)] {
+            let Some((user, password)) = login else { continue };
+            let passwords = Passwords::new(Users::new().with(user, password));
+            let passwords = passwords.with_mechanisms(mechanisms);
+            logins.push(match self.sasl_session_ms {
+                Some(time) => passwords.with_session_lifetime(Duration::from_millis(time)),
+                None => passwords,
+            });
+        }
+        (!logins.is_empty()).then_some(Logins(logins))
     }
 }
 
-impl Mechanisms for Sasl {
-    type Mechanism = Self;
+impl Mechanisms for Logins {
+    type Mechanism = Box<dyn ServerMechanism + Send>;
 
     fn names(&self) -> Vec<KafkaString> {
-        vec!["PLAIN".into()]
+        self.0.iter().flat_map(Mechanisms::names).collect()
     }
 
-    fn start(&self, name: &str) -> Option<Self> {
-        (name == "PLAIN").then(|| self.clone())
-    }
-}
-
-impl ServerMechanism for Sasl {
-    /// The token consists of an identity to act as (may be empty), the user and the password (RFC
-    /// 4616).
-    fn step(&mut self, token: &[u8]) -> Result<ServerStep, Rejected> {
-        let (user, password) = self.sasl_plain.as_ref().ok_or_else(|| Rejected::new("no user"))?;
-        let accepted = ["", user].map(|identity| format!("{identity}\0{user}\0{password}"));
-        if !accepted.iter().any(|accepted| token.ct_eq(accepted.as_bytes()).into()) {
-            return Err(Rejected::new("wrong user or password"));
-        }
-        let done = ServerStep::done(user.as_str());
-        let limited = self.sasl_session_ms.map(|lifetime| done.clone().with_lifetime_ms(lifetime));
-        Ok(limited.unwrap_or(done))
+    fn start(&self, name: &str) -> Option<Self::Mechanism> {
+        self.0.iter().find_map(|passwords| passwords.start(name))
     }
 }

@@ -112,6 +112,7 @@ fn help_names_each_limit() {
         "connections",
         "connections-per-address",
         "request-bytes",
+        "queued-bytes",
         "request-memory",
         "batch-bytes",
         "partitions",

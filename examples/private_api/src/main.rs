@@ -1,14 +1,16 @@
 //! A private API beside Kafka's own: `cargo run -p private_api` serves both on a free port of this
 //! machine, and calls both.
 //!
-//! `api.rs` has the messages, and `server.rs` has the enum of served requests. Nothing else differs
+//! `api.rs` has the messages, and `server.rs` has their handlers. Nothing else differs
 //! from Kafka's own APIs: the server advertises the private API, both sides agree on its version, and
 //! its errors name the field.
 
 use std::error::Error;
+use std::io::{self, Write};
 
 use kafka_wire::client::ClientError;
 use kafka_wire::messages::{ApiVersionsRequest, MetadataRequest};
+use kafka_wire::server::Peer;
 use kafka_wire::tokio::Client;
 use kafka_wire::{KafkaString, Request};
 use tokio::io::{AsyncRead, AsyncWrite};
@@ -23,10 +25,12 @@ mod server;
 async fn main() -> Result<(), Box<dyn Error>> {
     let listener = TcpListener::bind("127.0.0.1:0").await?;
     let stream = TcpStream::connect(listener.local_addr()?).await?;
-    let (accepted, _) = listener.accept().await?;
-    let (told, served) = tokio::join!(ask(stream), server::serve(accepted));
+    let (accepted, address) = listener.accept().await?;
+    let server = server::server();
+    let (told, served) =
+        tokio::join!(ask(stream), server.serve_connection(accepted, Peer::new(address)));
     served?;
-    print!("{}", told?);
+    io::stdout().write_all(told?.as_bytes())?;
     Ok(())
 }
 
@@ -60,10 +64,14 @@ async fn ask(stream: impl AsyncRead + AsyncWrite + Unpin) -> Result<String, Clie
 mod tests {
     use super::*;
 
+    async fn serve(stream: tokio::io::DuplexStream) -> io::Result<()> {
+        server::server().serve_connection(stream, Peer::new(([127, 0, 0, 1], 0).into())).await
+    }
+
     #[tokio::test]
     async fn both_apis_are_served_and_called() {
         let (client, server) = tokio::io::duplex(64);
-        let (told, served) = tokio::join!(ask(client), server::serve(server));
+        let (told, served) = tokio::join!(ask(client), serve(server));
         served.expect("the server ends with its client");
         assert_eq!(
             told.expect("answers"),
@@ -86,7 +94,7 @@ mod tests {
             let request = TopicSizesRequest { topics: vec!["orders".into()] };
             client.send_at(&request, 0).await.expect("an answer").topics
         };
-        let (topics, _) = tokio::join!(client, server::serve(server));
+        let (topics, _) = tokio::join!(client, serve(server));
         assert_eq!(topics.iter().map(|t| (t.bytes, t.records)).collect::<Vec<_>>(), [(47110, -1)]);
     }
 }

@@ -3,9 +3,9 @@
 use kafka_wire::messages::describe_cluster::DescribeClusterBroker;
 use kafka_wire::messages::find_coordinator::Coordinator;
 use kafka_wire::messages::*;
+use kafka_wire::server::Refused;
 use kafka_wire::{ApiVersion, ErrorCode, KafkaString};
 
-use super::refused::Refused;
 use crate::broker::{Broker, CLUSTER_ID, NODE_ID};
 use crate::distinct::distinct;
 

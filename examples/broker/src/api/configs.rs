@@ -11,9 +11,9 @@ use kafka_wire::messages::incremental_alter_configs::{
     AlterConfigsResource, AlterConfigsResourceResponse,
 };
 use kafka_wire::messages::*;
+use kafka_wire::server::Refused;
 use kafka_wire::{ErrorCode, KafkaString};
 
-use super::refused::Refused;
 use crate::broker::{Broker, NODE_ID};
 use crate::configs::{Configs, DEFAULT, HONORED, Kind};
 use crate::distinct::{distinct, repeated};

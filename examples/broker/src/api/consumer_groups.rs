@@ -6,10 +6,10 @@ use std::time::Instant;
 use kafka_wire::messages::consumer_group_describe::{self, DescribedGroup, Member};
 use kafka_wire::messages::consumer_group_heartbeat::{Assignment, ResponseTopicPartitions};
 use kafka_wire::messages::*;
+use kafka_wire::server::Refused;
 use kafka_wire::{ErrorCode, KafkaString};
 use uuid::Uuid;
 
-use super::refused::Refused;
 use crate::broker::Broker;
 use crate::distinct::distinct;
 use crate::groups::consumer::{self, ConsumerGroup, HEARTBEAT, Place};

@@ -8,9 +8,11 @@ use kafka_wire::messages::fetch::{
     FetchPartition, FetchTopic, FetchableTopicResponse, PartitionData,
 };
 use kafka_wire::messages::{FetchRequest, FetchResponse};
+use kafka_wire::server::Context;
 use kafka_wire::{ErrorCode, Records};
-use tokio::task::yield_now;
-use tokio::time::{Instant, timeout_at};
+use tokio::select;
+use tokio::task::coop::consume_budget;
+use tokio::time::{Instant, sleep_until};
 
 use crate::broker::{Broker, milliseconds};
 use crate::partition::{Fetch, Partition};
@@ -19,8 +21,12 @@ use crate::partition::{Fetch, Partition};
 const LONGEST: Duration = Duration::from_secs(60);
 const LARGEST: usize = 64 << 20;
 
-/// Waits until there are as many bytes as the client wants, or until its time is up.
-pub(crate) async fn answer(broker: &Broker, request: &FetchRequest) -> FetchResponse {
+/// Waits until there are as many bytes as the client wants, its time is up, or it has gone.
+pub(crate) async fn answer(
+    broker: &Broker,
+    request: &FetchRequest,
+    context: &Context,
+) -> FetchResponse {
     if let Err(error_code) = check_session(request) {
         return FetchResponse { error_code, ..Default::default() };
     }
@@ -31,13 +37,15 @@ pub(crate) async fn answer(broker: &Broker, request: &FetchRequest) -> FetchResp
         let fetch = Arc::new(Fetch::new(0));
         let read = Read::new(broker, request, &fetch);
         let missing = u32::try_from(min_bytes.saturating_sub(read.bytes)).unwrap_or(u32::MAX);
-        if missing == 0 || read.is_final {
+        if missing == 0 || read.is_final || context.is_closed() || Instant::now() >= end {
             return read.response;
         }
-        if timeout_at(end, fetch.acquire_many(missing)).await.is_err() {
-            return read.response;
+        select! {
+            _ = fetch.acquire_many(missing) => {}
+            () = sleep_until(end) => {}
+            () = context.closed() => {}
         }
-        yield_now().await;
+        consume_budget().await;
     }
 }
 

@@ -8,9 +8,9 @@ use kafka_wire::messages::describe_groups::{DescribedGroup, DescribedGroupMember
 use kafka_wire::messages::leave_group::{MemberIdentity, MemberResponse};
 use kafka_wire::messages::list_groups::ListedGroup;
 use kafka_wire::messages::*;
+use kafka_wire::server::Refused;
 use kafka_wire::{ApiVersion, ErrorCode, KafkaString};
 
-use super::refused::Refused;
 use crate::broker::Broker;
 use crate::distinct::distinct;
 use crate::groups::classic::ClassicGroup;

@@ -1,6 +1,7 @@
 //! ListOffsets.
 
 use std::collections::HashSet;
+use std::net::IpAddr;
 
 use kafka_wire::messages::list_offsets::{
     ListOffsetsPartition, ListOffsetsPartitionResponse, ListOffsetsTopicResponse,
@@ -11,7 +12,6 @@ use kafka_wire::{ApiVersion, DecodeError, ErrorCode};
 
 use super::produce::is_light;
 use crate::broker::Broker;
-use crate::peers::Peer;
 use crate::topics::Topic;
 
 /// The meanings of negative timestamps.
@@ -29,7 +29,7 @@ const NOTHING: Found = (-1, -1);
 
 pub(crate) async fn answer(
     broker: &Broker,
-    peer: &Peer,
+    peer: IpAddr,
     request: &ListOffsetsRequest,
     version: ApiVersion,
 ) -> ListOffsetsResponse {
@@ -67,7 +67,7 @@ pub(crate) async fn answer(
 /// knows which batch has it.
 async fn offset(
     broker: &Broker,
-    peer: &Peer,
+    peer: IpAddr,
     topic: &Topic,
     asked: &ListOffsetsPartition,
 ) -> Result<Found, ErrorCode> {

@@ -1,6 +1,6 @@
 //! Produce and InitProducerId.
 
-use std::io;
+use std::net::IpAddr;
 
 use bytes::Bytes;
 use kafka_wire::messages::produce::{
@@ -8,24 +8,22 @@ use kafka_wire::messages::produce::{
 };
 use kafka_wire::messages::*;
 use kafka_wire::records::{Batches, Compression, ValidationError};
+use kafka_wire::server::Refused;
 use kafka_wire::{ApiVersion, ErrorCode};
 
-use super::refused::Refused;
 use crate::broker::{Broker, now};
 use crate::partition::Appended;
-use crate::peers::Peer;
 
 /// The most bytes to validate on the runtime's thread.
 const LIGHT: usize = 64 << 10;
 
-/// Appends the records of a Produce request. An error means that the client expects no response;
-/// closing the connection tells it of the failure.
+/// Appends the records of a Produce request.
 pub(crate) async fn answer(
     broker: &Broker,
-    peer: &Peer,
+    peer: IpAddr,
     request: &ProduceRequest,
     version: ApiVersion,
-) -> io::Result<ProduceResponse> {
+) -> ProduceResponse {
     let refused = match request.acks {
         -1..=1 if request.transactional_id.is_none() => None,
         -1..=1 => Some(ErrorCode::INVALID_TXN_STATE),
@@ -62,18 +60,12 @@ pub(crate) async fn answer(
         });
     }
     broker.make_room();
-    let codes = responses.iter().flat_map(|t| &t.partition_responses).map(|p| p.error_code);
-    match codes.into_iter().find(|code| code.is_error()) {
-        Some(error) if request.acks == 0 => {
-            Err(io::Error::other(format!("{error}, and the client waits for no response")))
-        }
-        _ => Ok(ProduceResponse { responses, ..Default::default() }),
-    }
+    ProduceResponse { responses, ..Default::default() }
 }
 
 async fn append(
     broker: &Broker,
-    peer: &Peer,
+    peer: IpAddr,
     topic: &TopicProduceData,
     partition: &PartitionProduceData,
     version: ApiVersion,

@@ -9,8 +9,8 @@ use kafka_wire::messages::create_topics::{
 };
 use kafka_wire::messages::delete_topics::{DeletableTopicResult, DeleteTopicState};
 use kafka_wire::messages::*;
+use kafka_wire::server::Refused;
 
-use super::refused::Refused;
 use crate::broker::{Broker, NODE_ID};
 use crate::configs::{Configs, SET};
 use crate::distinct::repeated;

@@ -1,7 +1,9 @@
 //! Tests each limit in `--help` by reaching it.
 
+use std::sync::{Arc, OnceLock};
+
 use bytes::Bytes;
-use kafka_wire::frame::{SendBuffer, encode_request};
+use kafka_wire::frame::encode_request;
 use kafka_wire::messages::create_topics::{CreatableTopic, CreatableTopicConfig};
 use kafka_wire::messages::join_group::JoinGroupRequestProtocol;
 use kafka_wire::messages::offset_commit::{OffsetCommitRequestPartition, OffsetCommitRequestTopic};
@@ -11,16 +13,16 @@ use kafka_wire::messages::{
     DescribeGroupsRequest, JoinGroupRequest, OffsetCommitRequest, SyncGroupRequest,
 };
 use kafka_wire::records::{BatchOptions, Compression};
-use kafka_wire::requests::Requests;
+use kafka_wire::server::{Call, Context, Hook, Outcome};
 use kafka_wire::tokio::Client;
 use kafka_wire::{Codec, ErrorCode, RequestHeader};
 use tokio::io::DuplexStream;
 
 use super::records::{fetch, partition, produced, values};
-use super::{LOCALHOST, batch, broker, broker_with, client, produce, topic};
+use super::{batch, broker, broker_with, client, peer, produce, topic};
 use crate::broker::Broker;
 use crate::groups;
-use crate::requests::{Request, answer};
+use crate::requests::server;
 
 type TestClient = Client<DuplexStream>;
 
@@ -306,7 +308,7 @@ async fn limits_the_decompressed_size_of_a_batch() {
 }
 
 /// Answers a request, and returns whether the broker has released the frame.
-async fn lets_go<M>(broker: &Broker, request: &M, version: i16) -> bool
+async fn lets_go<M>(broker: &Arc<Broker>, request: &M, version: i16) -> bool
 where
     M: kafka_wire::Request + for<'de> Codec<'de>,
 {
@@ -319,15 +321,22 @@ where
     };
     let mut frame = Vec::new();
     encode_request(&header, request, &mut frame).unwrap();
-    let frame = Bytes::from(frame);
-    let received = Request::from_frame(&frame).unwrap();
-    let id = received.header.client_id.as_deref().map(groups::kept);
-    let client = groups::Client { id, host: LOCALHOST.to_string() };
-    let peer = broker.peers.connect(LOCALHOST).unwrap();
-    let mut out = SendBuffer::new();
-    answer(broker, &client, &peer, received, &mut out).await.unwrap();
-    drop(out);
-    frame.is_unique()
+    let kept = KeepFrame::default();
+    let server = server(broker).with_hook(kept.clone());
+    let stream = tokio::io::join(frame.as_slice(), tokio::io::sink());
+    server.serve_connection(stream, peer()).await.unwrap();
+    kept.0.get().unwrap().is_unique()
+}
+
+/// Keeps the frame of the first request.
+#[derive(Clone, Default)]
+struct KeepFrame(Arc<OnceLock<Bytes>>);
+
+impl Hook for KeepFrame {
+    async fn around(&self, call: Call<'_>, _: &Context) -> Outcome {
+        self.0.get_or_init(|| call.frame().clone());
+        call.run().await
+    }
 }
 
 #[tokio::test]

@@ -15,4 +15,4 @@ mod topics;
 mod versions;
 mod work;
 
-use support::{LOCALHOST, batch, broker, broker_with, client, produce, stream, topic};
+use support::{LOCALHOST, batch, broker, broker_with, client, peer, produce, stream, topic};

@@ -10,6 +10,7 @@ use kafka_wire::messages::ApiVersionsRequest;
 use kafka_wire::messages::produce::{PartitionProduceData, TopicProduceData};
 use kafka_wire::messages::{MetadataRequest, ProduceRequest};
 use kafka_wire::records::{BatchOptions, RecordBatchBuilder};
+use kafka_wire::server::Peer;
 use kafka_wire::tokio::Client;
 use tokio::io::{DuplexStream, duplex};
 use uuid::Uuid;
@@ -17,7 +18,7 @@ use uuid::Uuid;
 use crate::Args;
 use crate::broker::Broker;
 use crate::limits::Limits;
-use crate::server::connection;
+use crate::requests::server;
 
 pub(super) const LOCALHOST: IpAddr = IpAddr::V4(Ipv4Addr::LOCALHOST);
 
@@ -35,12 +36,13 @@ pub(super) fn broker_with(change: impl FnOnce(&mut Limits)) -> Arc<Broker> {
 /// A stream to the broker.
 pub(super) fn stream(broker: &Arc<Broker>) -> DuplexStream {
     let (ours, theirs) = duplex(1 << 16);
-    let broker = Arc::clone(broker);
-    tokio::spawn(async move {
-        let peer = broker.peers.connect(LOCALHOST).unwrap();
-        connection(theirs, &broker, &peer, LOCALHOST.to_string()).await
-    });
+    let server = server(broker);
+    tokio::spawn(async move { server.serve_connection(theirs, peer()).await });
     ours
+}
+
+pub(super) fn peer() -> Peer {
+    Peer::new((LOCALHOST, 50_000).into())
 }
 
 /// A client that knows the broker's versions.

@@ -3,7 +3,6 @@
 
 use std::cell::Cell;
 use std::hash::{Hash, Hasher};
-use std::sync::Arc;
 
 use bytes::Bytes;
 use kafka_wire::messages::list_offsets::{ListOffsetsPartition, ListOffsetsTopic};
@@ -166,19 +165,18 @@ async fn decompression_holds_up_nobody_else() {
 async fn one_address_does_not_get_all_threads() {
     let broker = broker();
     assert!(broker.work.for_one < broker.work.threads.available_permits());
-    let peer = broker.peers.connect(LOCALHOST).unwrap();
+    let (peer, other) = (LOCALHOST, [10, 0, 0, 1].into());
     let mine = u32::try_from(broker.work.for_one).unwrap();
-    let taken = Arc::clone(&peer.turns).acquire_many_owned(mine).await.unwrap();
-    let other = broker.peers.connect([10, 0, 0, 1].into()).unwrap();
-    assert_eq!(broker.work.run(&other, false, || 7).await, Some(7));
+    let taken = broker.work.turns(peer).acquire_many_owned(mine).await.unwrap();
+    assert_eq!(broker.work.run(other, false, || 7).await, Some(7));
     select! {
         biased;
-        _ = broker.work.run(&peer, false, || 7) => panic!("more than its share"),
+        _ = broker.work.run(peer, false, || 7) => panic!("more than its share"),
         () = yield_now() => {}
     }
     drop(taken);
-    assert_eq!(broker.work.run(&peer, false, || 7).await, Some(7));
-    assert_eq!(broker.work.run(&peer, false, || panic!("a mistake")).await, None::<()>);
+    assert_eq!(broker.work.run(peer, false, || 7).await, Some(7));
+    assert_eq!(broker.work.run(peer, false, || panic!("a mistake")).await, None::<()>);
 }
 
 #[tokio::test]
