@@ -2,12 +2,9 @@
 
 use std::fmt::Write as _;
 
-use base64::Engine as _;
-use base64::prelude::BASE64_URL_SAFE_NO_PAD as URL_SAFE_NO_PAD;
-use kafka_wire::KafkaString;
 use kafka_wire::messages::describe_quorum::ReplicaState;
+use kafka_wire::{Base64Uuid, KafkaString};
 use serde_json::json;
-use uuid::Uuid;
 
 use crate::node::{Quorum, find_quorum};
 use crate::{Common, Failure, print, print_json};
@@ -46,7 +43,7 @@ fn as_text(cluster_id: &KafkaString, quorum: &Quorum) -> String {
             number(quorum.lag(replica)),
             match replica.replica_directory_id {
                 id if id.is_nil() => "-".to_owned(),
-                id => kafka_id(id),
+                id => Base64Uuid(id).to_string(),
             },
             quorum
                 .address(replica.replica_id)
@@ -58,11 +55,6 @@ fn as_text(cluster_id: &KafkaString, quorum: &Quorum) -> String {
     _ = writeln!(text, "leader          {} (epoch {})", state.leader_id, state.leader_epoch);
     _ = writeln!(text, "high watermark  {}\n", state.high_watermark);
     text + &table(&rows)
-}
-
-/// Formats an id as Kafka's tools and files do: its 16 bytes as URL-safe base64.
-fn kafka_id(id: Uuid) -> String {
-    URL_SAFE_NO_PAD.encode(id.as_bytes())
 }
 
 /// Formats a table with columns as wide as their widest cell, and without trailing spaces.
@@ -86,7 +78,7 @@ fn as_json(cluster_id: &KafkaString, quorum: &Quorum) -> serde_json::Value {
         json!({
             "nodeId": replica.replica_id,
             "role": role,
-            "directoryId": kafka_id(replica.replica_directory_id),
+            "directoryId": Base64Uuid(replica.replica_directory_id).to_string(),
             "logEndOffset": replica.log_end_offset,
             "lag": quorum.lag(replica),
             "lastFetchTimestamp": replica.last_fetch_timestamp,
