@@ -3,18 +3,16 @@
 use std::collections::HashMap;
 use std::io;
 use std::net::SocketAddr;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use std::time::Duration;
+use std::sync::{Arc, Mutex};
 
+use kafka_wire::server::{Gate, Limits, Peer};
 use tokio::net::{TcpListener, TcpStream};
+use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
-use crate::rewrite::Rules;
-use crate::{connection, say};
-
-/// The pause after an error of `accept`, such as too many open files.
-const PAUSE: Duration = Duration::from_millis(100);
+use crate::rewrite::{Rewriter, Rules};
+use crate::{Result, connection, lock, say};
 
 /// The brokers and the addresses that clients reach them at.
 #[derive(Debug)]
@@ -22,10 +20,15 @@ pub(crate) struct Cluster {
     listen: SocketAddr,
     /// The host that clients are told to connect to.
     pub(crate) host: String,
-    pub(crate) rules: Arc<Rules>,
+    pub(crate) rules: Rules,
+    /// Counts the connections and unfinished frames of the clients of all listeners.
+    pub(crate) clients: Gate,
+    /// Counts the brokers' unfinished frames apart, so that clients cannot use up the room for them.
+    pub(crate) brokers: Gate,
     pub(crate) stop: CancellationToken,
-    tasks: TaskTracker,
-    brokers: Mutex<HashMap<Name, Broker>>,
+    /// The tasks of the listeners.
+    pub(crate) tasks: TaskTracker,
+    known: Mutex<HashMap<Name, Broker>>,
 }
 
 /// How a response names a broker.
@@ -63,44 +66,35 @@ impl Upstream {
     }
 }
 
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    // A panic cannot leave the value half changed, so ignore poisoning.
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
-}
-
 impl Cluster {
-    pub(crate) fn new(
-        listen: SocketAddr,
-        host: String,
-        rules: Arc<Rules>,
-        tasks: TaskTracker,
-        stop: CancellationToken,
-    ) -> Self {
-        Self { listen, host, rules, stop, tasks, brokers: Mutex::default() }
+    pub(crate) fn new(listen: SocketAddr, host: String, rules: Rules, limits: Limits) -> Self {
+        let (clients, brokers) = (Gate::new(limits.clone()), Gate::new(limits));
+        let (stop, tasks, known) = Default::default();
+        Self { listen, host, rules, clients, brokers, stop, tasks, known }
     }
 
     /// Returns the port on which clients reach the broker at `address`. The first call for a broker
-    /// starts its listener.
-    pub(crate) fn port(self: &Arc<Self>, name: Name, address: String, is_controller: bool) -> u16 {
-        let mut brokers = lock(&self.brokers);
-        if let Some(broker) = brokers.get(&name) {
+    /// starts its listener; if that fails, the next call tries again.
+    pub(crate) fn port(
+        self: &Arc<Self>,
+        name: Name,
+        address: String,
+        is_controller: bool,
+    ) -> io::Result<u16> {
+        let mut known = lock(&self.known);
+        if let Some(broker) = known.get(&name) {
             *lock(&broker.upstream.address) = address;
-            return broker.port;
+            return Ok(broker.port);
         }
-        let listener = match self.bind(&name, &address) {
-            Ok(listener) => listener,
-            Err(error) => {
-                // Clients fail to connect; the next response tries again.
-                say(format_args!("no listener for the broker {}: {error}", address.escape_debug()));
-                return 0;
-            }
-        };
-        let port = listener.local_addr().map_or(0, |address| address.port());
+        let listener = self.bind(&name, &address).map_err(|error| {
+            io::Error::new(error.kind(), format!("no listener for the broker {address}: {error}"))
+        })?;
+        let port = listener.local_addr()?.port();
         let upstream = Upstream::new(address, is_controller);
-        brokers.insert(name, Broker { port, upstream: upstream.clone() });
-        drop(brokers);
+        known.insert(name, Broker { port, upstream: upstream.clone() });
+        drop(known);
         self.serve(listener, upstream);
-        port
+        Ok(port)
     }
 
     /// Binds the port for the node, or any free port if that port is taken or the broker has no
@@ -109,7 +103,8 @@ impl Cluster {
         let ip = self.listen.ip();
         let own = match name {
             Name::Node(id) => {
-                u16::try_from(i32::from(self.listen.port()).saturating_add(1 + id)).ok()
+                u16::try_from(i32::from(self.listen.port()).saturating_add(id.saturating_add(1)))
+                    .ok()
             }
             Name::Address(_) => None,
         };
@@ -120,7 +115,6 @@ impl Cluster {
                 let listener = std::net::TcpListener::bind((ip, 0))?;
                 if let (Some(Err(error)), Some(port)) = (failed, own) {
                     let other = listener.local_addr()?.port();
-                    let address = address.escape_debug();
                     say(format_args!(
                         "port {port}: {error}; the broker {address} gets port {other}"
                     ));
@@ -136,43 +130,31 @@ impl Cluster {
     pub(crate) fn serve(self: &Arc<Self>, listener: TcpListener, upstream: Upstream) {
         let cluster = Arc::clone(self);
         self.tasks.spawn(async move {
-            loop {
-                let accepted = tokio::select! {
-                    () = cluster.stop.cancelled() => return,
-                    accepted = listener.accept() => accepted,
-                };
-                match accepted {
-                    Ok((client, peer)) => {
-                        let (cluster, upstream) = (Arc::clone(&cluster), upstream.clone());
-                        cluster.tasks.clone().spawn(serve_client(cluster, client, peer, upstream));
+            let serve = |client, peer: Peer| {
+                let (cluster, is_controller) = (Arc::clone(&cluster), upstream.is_controller);
+                let (address, peer) = (upstream.address(), peer.address());
+                async move {
+                    let rewriter = Rewriter { cluster, is_controller };
+                    if let Err(error) = serve_client(&rewriter, client, peer, &address).await {
+                        say(format_args!("{peer}: {error}"));
                     }
-                    Err(error) => {
-                        say(format_args!("cannot accept a connection: {error}"));
-                        tokio::time::sleep(PAUSE).await;
-                    }
+                    Ok(())
                 }
-            }
+            };
+            cluster.clients.accept(listener, cluster.stop.cancelled(), serve).await;
         });
     }
 }
 
 async fn serve_client(
-    cluster: Arc<Cluster>,
+    rewriter: &Rewriter,
     client: TcpStream,
     peer: SocketAddr,
-    upstream: Upstream,
-) {
-    let address = upstream.address();
-    let broker = match TcpStream::connect(&address).await {
-        Ok(broker) => broker,
-        Err(error) => {
-            say(format_args!("cannot connect to {}: {error}", address.escape_debug()));
-            return;
-        }
-    };
-    if let Err(error) =
-        connection::pass(&cluster, client, peer, broker, upstream.is_controller).await
-    {
-        say(format_args!("{peer}: {error}"));
-    }
+    address: &str,
+) -> Result<()> {
+    let patience = rewriter.cluster.brokers.limits().authentication_timeout;
+    let connected = timeout(patience, TcpStream::connect(address)).await;
+    let broker = connected.unwrap_or_else(|elapsed| Err(elapsed.into()));
+    let broker = broker.map_err(|error| format!("cannot connect to {address}: {error}"))?;
+    connection::pass(rewriter, client, peer, broker).await
 }

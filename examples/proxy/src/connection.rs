@@ -3,264 +3,260 @@
 use std::collections::VecDeque;
 use std::io;
 use std::net::SocketAddr;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Mutex, MutexGuard};
+use std::time::Duration;
 
 use bytes::Bytes;
-use futures_util::StreamExt;
 use kafka_wire::frame::{RequestFrame, SendBuffer};
 use kafka_wire::pairing::Pairing;
-use kafka_wire::tokio::FrameCodec;
-use kafka_wire::{ApiKey, DecodeOptions};
+use kafka_wire::server::{Limit, Limits};
 use tokio::io::AsyncWriteExt;
 use tokio::net::TcpStream;
 use tokio::net::tcp::{OwnedReadHalf, OwnedWriteHalf};
 use tokio::sync::Notify;
-use tokio_util::codec::FramedRead;
+use tokio::time::{Instant, sleep, timeout};
 
-use crate::cluster::Cluster;
+use crate::raw_tokens::RawTokens;
 use crate::request_log::Logged;
-use crate::rewrite::{Passed, Rewriter, is_known};
+use crate::rewrite::{Passed, Rewriter};
+use crate::{Result, lock};
 
-/// An error that ends both connections.
-type Result<T> = std::result::Result<T, Box<dyn std::error::Error + Send + Sync>>;
-
-/// State shared by both directions.
-#[derive(Debug, Default)]
-struct Shared {
+/// What both directions share.
+#[derive(Debug)]
+struct Connection<'a> {
+    rewriter: &'a Rewriter,
+    peer: SocketAddr,
     state: Mutex<State>,
     /// Notified when the proxy has an answer of its own, or when the client has sent its last
     /// request.
     news: Notify,
-    /// Notified when the client has received one of the proxy's own answers.
+    /// Notified when the client has received an answer.
     sent: Notify,
 }
 
-#[derive(Debug, Default)]
+#[derive(Debug)]
 struct State {
     /// The answers that the client waits for, in the order of its requests, as Kafka requires.
     awaited: VecDeque<Awaited>,
     pairing: Pairing<Logged>,
-    /// Between SaslHandshake version 0 and the next request, frames hold a mechanism's raw tokens.
-    raw_tokens: bool,
+    raw_tokens: RawTokens,
     /// Whether the client has sent its last request.
     finished: bool,
+    /// When the last frame arrived from either side.
+    active: Instant,
 }
 
 #[derive(Debug)]
 enum Awaited {
     /// The broker's response to the oldest request in the pairing.
     Response,
-    /// The broker's answer to a raw token.
-    Token,
     /// An answer by the proxy itself.
     Local(Bytes),
 }
 
-impl Shared {
-    fn lock(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
-    /// Waits until none of the proxy's own answers is queued. Otherwise these answers would fill
-    /// the memory if a client sends but never reads; the broker's answers hold back the broker
-    /// instead.
-    async fn local_answer_sent(&self) {
-        while matches!(self.lock().awaited.back(), Some(Awaited::Local(_))) {
-            self.sent.notified().await;
-        }
-    }
-}
-
-/// Passes frames until one side closes, or until the proxy stops and all answers have arrived.
+/// Passes frames until one side closes, a limit is exceeded, or the proxy stops and all answers have
+/// arrived.
 ///
 /// Each direction waits for its writes to finish, so a peer that reads slowly slows down the other
 /// one, and the proxy holds at most one frame per direction.
 pub(crate) async fn pass(
-    cluster: &Arc<Cluster>,
+    rewriter: &Rewriter,
     client: TcpStream,
     peer: SocketAddr,
     broker: TcpStream,
-    is_controller: bool,
 ) -> Result<()> {
-    for stream in [&client, &broker] {
-        // Each write is a complete frame, so waiting for more bytes only delays it.
-        stream.set_nodelay(true)?;
-    }
+    // Each write is a complete frame, so waiting for more bytes only delays it.
+    broker.set_nodelay(true)?;
     let ((from_client, to_client), (from_broker, to_broker)) =
         (client.into_split(), broker.into_split());
-    let shared = Shared::default();
-    let rewriter = Rewriter::new(cluster, peer, is_controller);
-    let requests = requests(&shared, &rewriter, from_client, to_broker);
-    let responses = responses(&shared, &rewriter, from_broker, to_client);
-    tokio::pin!(requests, responses);
+    let state = Mutex::new(State {
+        awaited: VecDeque::new(),
+        pairing: Pairing::new(),
+        raw_tokens: RawTokens::default(),
+        finished: false,
+        active: Instant::now(),
+    });
+    let connection = Connection { rewriter, peer, state, news: Notify::new(), sent: Notify::new() };
+    let responses = connection.responses(from_broker, to_client);
+    tokio::pin!(responses);
     tokio::select! {
         // The client has sent its last request; the broker still owes answers.
-        sent = &mut requests => {
+        sent = connection.requests(from_client, to_broker) => {
             sent?;
-            shared.lock().finished = true;
-            shared.news.notify_one();
-            responses.await
+            connection.lock().finished = true;
+            connection.news.notify_one();
+            let rest = timeout(connection.limits().half_close_timeout, responses).await;
+            rest.map_err(|_| Limit::HalfCloseTimeout)?
         }
         received = &mut responses => received,
+        () = connection.idle() => Err(Limit::ConnectionsMaxIdle.into()),
     }
 }
 
-fn frames(stream: OwnedReadHalf) -> FramedRead<OwnedReadHalf, FrameCodec> {
-    FramedRead::new(stream, FrameCodec::new(DecodeOptions::new()))
-}
-
-/// Passes frames from the client to the broker.
-async fn requests(
-    shared: &Shared,
-    rewriter: &Rewriter,
-    from_client: OwnedReadHalf,
-    mut to_broker: OwnedWriteHalf,
-) -> Result<()> {
-    let mut frames = frames(from_client);
-    loop {
-        let frame = tokio::select! {
-            () = rewriter.stopped() => return Ok(()),
-            frame = next_frame(shared, &mut frames) => match frame? {
-                Some(frame) => frame,
-                None => return Ok(()),
-            },
-        };
-        let mut out = SendBuffer::new();
-        request(shared, rewriter, &frame, &mut out)?;
-        to_broker.write_all_buf(&mut out).await?;
+impl Connection<'_> {
+    fn lock(&self) -> MutexGuard<'_, State> {
+        lock(&self.state)
     }
-}
 
-async fn next_frame(
-    shared: &Shared,
-    frames: &mut FramedRead<OwnedReadHalf, FrameCodec>,
-) -> io::Result<Option<Bytes>> {
-    shared.local_answer_sent().await;
-    frames.next().await.transpose()
-}
-
-fn request(
-    shared: &Shared,
-    rewriter: &Rewriter,
-    bytes: &Bytes,
-    out: &mut SendBuffer,
-) -> Result<()> {
-    let mut state = shared.lock();
-    if state.raw_tokens && !begins_a_request(bytes) {
-        state.awaited.push_back(Awaited::Token);
-        out.put_bytes(bytes);
-        return Ok(());
+    fn limits(&self) -> &Limits {
+        self.rewriter.cluster.clients.limits()
     }
-    let mut frame = RequestFrame::from_bytes(bytes)?;
-    state.raw_tokens = frame.header.request_api_key == ApiKey::SASL_HANDSHAKE
-        && frame.header.request_api_version == 0;
-    let logged = rewriter.begin(&frame, bytes.len());
-    match rewriter.request(&mut frame)? {
-        Passed::On => {
-            match state.pairing.request(&frame, logged)? {
-                // Produce with acks = 0 gets no response.
-                Some(one_way) => rewriter.log_one_way(one_way),
-                None => state.awaited.push_back(Awaited::Response),
+
+    /// Resolves when no frame has arrived for too long.
+    async fn idle(&self) {
+        loop {
+            let idle = self.lock().active.elapsed();
+            match self.limits().connections_max_idle.saturating_sub(idle) {
+                Duration::ZERO => return,
+                left => sleep(left).await,
             }
-            // The proxy knows the header version, whatever the API.
-            out.put_bytes(&frame.to_bytes()?);
-        }
-        Passed::Refused(None) => rewriter.log_refused(logged, None),
-        Passed::Refused(Some(answer)) => {
-            let bytes = answer.to_bytes()?;
-            rewriter.log_refused(logged, Some((&answer, bytes.len())));
-            state.awaited.push_back(Awaited::Local(bytes));
-            shared.news.notify_one();
         }
     }
-    Ok(())
-}
 
-/// Whether a frame after SaslHandshake version 0 is a request, which it is if it begins with a
-/// known API key and version. No token of Kafka's mechanisms does: tokens begin with text or with
-/// the first byte of GSSAPI, and no API has that many versions.
-fn begins_a_request(frame: &[u8]) -> bool {
-    match frame {
-        [_, _, _, _, key_high, key_low, version_high, version_low, ..] => {
-            let key = ApiKey(i16::from_be_bytes([*key_high, *key_low]));
-            is_known(key, i16::from_be_bytes([*version_high, *version_low]))
-        }
-        _ => false,
-    }
-}
-
-/// Passes frames from the broker to the client.
-async fn responses(
-    shared: &Shared,
-    rewriter: &Rewriter,
-    from_broker: OwnedReadHalf,
-    mut to_client: OwnedWriteHalf,
-) -> Result<()> {
-    let mut frames = frames(from_broker);
-    loop {
-        let mut out = SendBuffer::new();
-        local_answers(&mut shared.lock(), &mut out);
-        to_client.write_all_buf(&mut out).await?;
-        shared.sent.notify_one();
-        let done = {
-            let state = shared.lock();
-            state.finished && state.awaited.is_empty()
+    /// Waits until the client's next frame may be read.
+    async fn ready(&self) {
+        let must_wait = |state: &State| {
+            state.raw_tokens.awaits_handshake()
+                || state.awaited.len() >= self.limits().max_in_flight
+                // No broker holds back the proxy's own answers if the client never reads.
+                || matches!(state.awaited.back(), Some(Awaited::Local(_)))
         };
-        if done {
-            return Ok(to_client.shutdown().await?);
-        }
-        let frame = tokio::select! {
-            () = shared.news.notified() => None,
-            frame = frames.next() => match frame {
-                Some(frame) => Some(frame?),
-                None => return closed_by_broker(&shared.lock()),
-            },
-        };
-        if let Some(frame) = frame {
-            response(shared, rewriter, &frame, &mut out)?;
-            to_client.write_all_buf(&mut out).await?;
+        while must_wait(&self.lock()) {
+            self.sent.notified().await;
         }
     }
-}
 
-/// Writes the proxy's own answers that are next in order.
-fn local_answers(state: &mut State, out: &mut SendBuffer) {
-    while let Some(Awaited::Local(answer)) = state.awaited.front() {
-        out.put_bytes(answer);
-        state.awaited.pop_front();
+    /// Passes frames from the client to the broker.
+    async fn requests(&self, mut client: OwnedReadHalf, mut broker: OwnedWriteHalf) -> Result<()> {
+        let cluster = &self.rewriter.cluster;
+        let mut frames = cluster.clients.frames();
+        let stopped = cluster.stop.cancelled();
+        tokio::pin!(stopped);
+        loop {
+            let frame = tokio::select! {
+                biased;
+                () = &mut stopped => return Ok(()),
+                frame = frames.next(&mut client) => match frame? {
+                    Some(frame) => frame,
+                    None => return Ok(()),
+                },
+            };
+            let mut out = SendBuffer::new();
+            self.request(&frame, &mut out)?;
+            let passed = async {
+                broker.write_all_buf(&mut out).await?;
+                self.ready().await;
+                io::Result::Ok(())
+            };
+            let left = async {
+                frames.closed(&mut client).await;
+                sleep(self.limits().half_close_timeout).await;
+            };
+            tokio::select! {
+                biased;
+                passed = passed => passed?,
+                () = left => return Err(Limit::HalfCloseTimeout.into()),
+            }
+        }
     }
-}
 
-fn response(
-    shared: &Shared,
-    rewriter: &Rewriter,
-    bytes: &Bytes,
-    out: &mut SendBuffer,
-) -> Result<()> {
-    let mut state = shared.lock();
-    local_answers(&mut state, out);
-    match state.awaited.pop_front() {
-        Some(Awaited::Token) => out.put_bytes(bytes),
+    fn request(&self, bytes: &Bytes, out: &mut SendBuffer) -> Result<()> {
+        let rules = &self.rewriter.cluster.rules;
+        let mut state = self.lock();
+        state.active = Instant::now();
+        if state.raw_tokens.takes_token(bytes, rules) {
+            out.put_bytes(bytes);
+            return Ok(());
+        }
+        let mut frame = RequestFrame::from_bytes(bytes)?;
+        let logged = Logged::begin(rules.log.as_ref(), self.peer, &frame, bytes.len());
+        match self.rewriter.request(&mut frame)? {
+            Passed::On => {
+                state.raw_tokens.request(&frame);
+                match (state.pairing.request(&frame, logged)?, &rules.log) {
+                    (None, _) => state.awaited.push_back(Awaited::Response),
+                    // Produce with acks = 0 gets no response.
+                    (Some(one_way), Some(log)) => log.one_way(&one_way),
+                    (Some(_), None) => {}
+                }
+                // The proxy knows the header version, whatever the API.
+                out.put_bytes(&frame.to_bytes()?);
+            }
+            Passed::Refused(answer) => {
+                let bytes = answer.as_ref().map(|answer| answer.to_bytes()).transpose()?;
+                if let Some(log) = &rules.log {
+                    log.refused(logged, answer.as_ref().zip(bytes.as_ref().map(Bytes::len)));
+                }
+                state.awaited.extend(bytes.map(Awaited::Local));
+                self.news.notify_one();
+            }
+        }
+        Ok(())
+    }
+
+    /// Passes frames from the broker to the client.
+    async fn responses(&self, mut broker: OwnedReadHalf, mut client: OwnedWriteHalf) -> Result<()> {
+        let mut frames = self.rewriter.cluster.brokers.frames();
+        loop {
+            let mut out = SendBuffer::new();
+            self.lock().local_answers(&mut out);
+            client.write_all_buf(&mut out).await?;
+            self.sent.notify_one();
+            if self.lock().is_done() {
+                return Ok(client.shutdown().await?);
+            }
+            let frame = tokio::select! {
+                () = self.news.notified() => continue,
+                frame = frames.next(&mut broker) => frame?,
+            };
+            let Some(frame) = frame else { return self.lock().closed_by_broker() };
+            self.response(&frame, &mut out)?;
+            client.write_all_buf(&mut out).await?;
+        }
+    }
+
+    fn response(&self, bytes: &Bytes, out: &mut SendBuffer) -> Result<()> {
+        let state = &mut *self.lock();
+        state.active = Instant::now();
+        if state.raw_tokens.takes_answer(bytes, state.pairing.oldest().map(|(request, _)| request))
+        {
+            out.put_bytes(bytes);
+            return Ok(());
+        }
+        state.local_answers(out);
         // If no request is in flight, the pairing returns the error.
-        _ => {
-            let mut paired = state.pairing.response(bytes)?;
-            drop(state);
-            rewriter.response(&mut paired)?;
-            let answer = paired.response.to_bytes()?;
-            out.put_bytes(&answer);
-            rewriter.log(paired, bytes.len());
+        let mut paired = state.pairing.response(bytes)?;
+        state.awaited.pop_front();
+        state.raw_tokens.response(&paired.response);
+        self.rewriter.response(&mut paired)?;
+        out.put_bytes(&paired.response.to_bytes()?);
+        if let Some(log) = &self.rewriter.cluster.rules.log {
+            log.answered(paired, bytes.len());
         }
+        Ok(())
     }
-    Ok(())
 }
 
-fn closed_by_broker(state: &State) -> Result<()> {
-    match state.awaited.len() {
-        0 => Ok(()),
-        left => {
-            let text =
-                format!("the broker closed the connection and left {left} requests unanswered");
-            Err(io::Error::new(io::ErrorKind::UnexpectedEof, text).into())
+impl State {
+    /// Writes the proxy's own answers that are next in order.
+    fn local_answers(&mut self, out: &mut SendBuffer) {
+        while let Some(Awaited::Local(answer)) = self.awaited.front() {
+            out.put_bytes(answer);
+            self.awaited.pop_front();
+        }
+    }
+
+    fn is_done(&self) -> bool {
+        self.finished && self.awaited.is_empty() && !self.raw_tokens.awaits_answer()
+    }
+
+    fn closed_by_broker(&self) -> Result<()> {
+        match self.awaited.len() {
+            0 => Ok(()),
+            left => {
+                Err(format!("the broker closed the connection and left {left} requests unanswered")
+                    .into())
+            }
         }
     }
 }

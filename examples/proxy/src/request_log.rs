@@ -1,31 +1,28 @@
 //! Prints a line for each request.
 
 use std::fmt::Write as _;
-use std::io::{self, Write as _};
 use std::net::SocketAddr;
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Instant;
 
 use bytes::Bytes;
+use examples::escape;
+use examples::service::Log;
+use kafka_wire::explain::{Secrets, carries_secrets};
 use kafka_wire::frame::{RequestFrame, ResponseFrame};
+use kafka_wire::inspect::Tree;
 use kafka_wire::messages::{request_schema, response_schema};
 use kafka_wire::pairing::{Exchange, Handling, Paired, error_codes};
 use kafka_wire::{ApiKey, ApiVersion, DecodeOptions, ErrorCode, MessageSchema, json};
 use serde_json::{Map, Value, json};
 
-use crate::{LogForm, say};
-
-/// Keys of Kafka's JSON whose values must not appear in a log. An Envelope contains another
-/// request, which can have secrets, too.
-const SECRETS: [&str; 6] =
-    ["authBytes", "hmac", "salt", "saltedPassword", "requestData", "responseData"];
+use crate::LogForm;
 
 /// Prints requests with their responses.
 #[derive(Debug)]
 pub(crate) struct RequestLog {
-    form: LogForm,
-    /// Whether standard output cannot be written any more.
-    is_closed: AtomicBool,
+    pub(crate) form: LogForm,
+    pub(crate) show_secrets: bool,
+    pub(crate) out: Log,
 }
 
 /// The data kept about a request until its response arrives.
@@ -36,6 +33,8 @@ pub(crate) struct Logged {
     exchange: Exchange<Instant>,
     /// The request, for JSON.
     body: Option<Bytes>,
+    /// The request inside, if this is an Envelope that the broker has answered.
+    enveloped: Option<(ApiKey, ApiVersion)>,
 }
 
 impl Logged {
@@ -51,18 +50,16 @@ impl Logged {
             client_id: log.and(frame.header.client_id.as_deref()).map(str::to_owned),
             exchange: Exchange::start(&frame.header, size, Instant::now()),
             body: is_json.then(|| frame.body.clone()),
+            enveloped: None,
         }
     }
 }
 
 impl RequestLog {
-    pub(crate) fn new(form: LogForm) -> Self {
-        Self { form, is_closed: AtomicBool::new(false) }
-    }
-
     /// Logs a request and the response that the client gets.
     pub(crate) fn answered(&self, paired: Paired<Logged>, size: usize) {
-        let Paired { value: mut logged, response, .. } = paired;
+        let Paired { value: mut logged, response, enveloped, .. } = paired;
+        logged.enveloped = enveloped.map(|request| (request.api_key, request.version));
         logged.exchange = logged.exchange.finish(size, Instant::now(), Handling::Decoded);
         self.write(&logged, Some(&response), "");
     }
@@ -77,14 +74,11 @@ impl RequestLog {
     }
 
     /// Logs Produce with `acks = 0`, which has no response.
-    pub(crate) fn one_way(&self, logged: Logged) {
-        self.write(&logged, None, "");
+    pub(crate) fn one_way(&self, logged: &Logged) {
+        self.write(logged, None, "");
     }
 
     fn write(&self, logged: &Logged, response: Option<&ResponseFrame>, suffix: &str) {
-        if self.is_closed.load(Ordering::Relaxed) {
-            return;
-        }
         let known = response.and_then(|response| {
             let schema = response_schema(response.api_key)?;
             schema.versions.contains(response.version).then_some((response, schema))
@@ -92,22 +86,40 @@ impl RequestLog {
         let errors = known
             .and_then(|(response, schema)| error_codes(response, schema).ok())
             .unwrap_or_default();
-        let mut out = io::stdout();
-        let written = match self.form {
-            LogForm::Text => writeln!(out, "{}{suffix}", text(logged, &errors)),
-            LogForm::Json => {
-                let body = known.map_or(Value::Null, |(response, schema)| {
-                    body(Some(schema), response.version, &response.body)
-                });
-                writeln!(out, "{}", object(logged, &errors, body))
-            }
-        };
-        // Clients can do without the log, so only the log ends.
-        if let Err(error) = written
-            && !self.is_closed.swap(true, Ordering::Relaxed)
-        {
-            say(format_args!("the log ends: {error}"));
+        if self.form == LogForm::Text {
+            return self.out.line(escape::line(&(text(logged, &errors) + suffix)));
         }
+        let asked = &logged.exchange.request;
+        let schema =
+            request_schema(asked.api_key).filter(|schema| schema.versions.contains(asked.version));
+        let request = schema.zip(logged.body.as_ref());
+        let request = request.map(|(schema, body)| self.body(logged, schema, asked.version, body));
+        let response = known
+            .map(|(response, schema)| self.body(logged, schema, response.version, &response.body));
+        self.out.line(escape::json(&object(logged, &errors, request, response).to_string()));
+    }
+
+    /// Renders a message as Kafka's JSON, without secrets and records.
+    fn body(
+        &self,
+        logged: &Logged,
+        schema: &'static MessageSchema,
+        version: ApiVersion,
+        bytes: &[u8],
+    ) -> Value {
+        let options = DecodeOptions::new();
+        let mut json = match json::decode(schema, bytes, version, &options) {
+            Ok(json) => without_records(json.value),
+            Err(error) => return json!({"error": error.to_string()}),
+        };
+        if !self.show_secrets && carries_secrets(schema) {
+            let tree = Tree::body(schema, bytes, version, &options);
+            if let Some(error) = tree.error() {
+                return json!({"error": error.to_string()});
+            }
+            Secrets::in_tree(&tree, None, logged.enveloped).hide_json(&tree, &mut json);
+        }
+        json
     }
 }
 
@@ -136,11 +148,13 @@ fn text(logged: &Logged, errors: &[ErrorCode]) -> String {
 }
 
 /// Builds an entry with the keys of Kafka's request log.
-fn object(logged: &Logged, errors: &[ErrorCode], response: Value) -> Value {
+fn object(
+    logged: &Logged,
+    errors: &[ErrorCode],
+    sent: Option<Value>,
+    response: Option<Value>,
+) -> Value {
     let Exchange { request, request_size, response_size, .. } = &logged.exchange;
-    let schema =
-        request_schema(request.api_key).filter(|schema| schema.versions.contains(request.version));
-    let sent = logged.body.as_ref().map(|bytes| body(schema, request.version, bytes));
     json!({
         "requestHeader": {
             "clientId": logged.client_id,
@@ -171,38 +185,21 @@ fn kafka_name(key: ApiKey) -> String {
     name
 }
 
-/// Renders a message as Kafka's JSON, without secrets and records.
-fn body(schema: Option<&'static MessageSchema>, version: ApiVersion, bytes: &[u8]) -> Value {
-    let Some(schema) = schema else { return Value::Null };
-    match json::decode(schema, bytes, version, &DecodeOptions::new()) {
-        Ok(json) => without_secrets(json.value, schema.name()),
-        Err(error) => json!({"error": error.to_string()}),
-    }
-}
-
-fn without_secrets(value: Value, message: &str) -> Value {
+/// Replaces records by their size, as Kafka's request log does.
+fn without_records(value: Value) -> Value {
     match value {
         Value::Object(object) => {
             let cleaned = object.into_iter().map(|(key, value)| match key.as_str() {
                 "records" | "unalignedRecords" => {
                     (format!("{key}SizeInBytes"), decoded_len(&value).into())
                 }
-                // The value of a config can be a password.
-                "value" if message.contains("AlterConfigs") => (key, hidden(&value)),
-                name if SECRETS.contains(&name) => (key, hidden(&value)),
-                _ => (key, without_secrets(value, message)),
+                _ => (key, without_records(value)),
             });
             Value::Object(cleaned.collect::<Map<_, _>>())
         }
-        Value::Array(array) => {
-            array.into_iter().map(|value| without_secrets(value, message)).collect()
-        }
+        Value::Array(array) => array.into_iter().map(without_records).collect(),
         value => value,
     }
-}
-
-fn hidden(value: &Value) -> Value {
-    if value.is_null() { Value::Null } else { "(hidden)".into() }
 }
 
 /// The decoded length of a padded base64 text.

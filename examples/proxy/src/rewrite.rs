@@ -1,40 +1,57 @@
-//! Rewrites requests and responses.
+//! Refuses and rewrites requests, and rewrites responses.
 
 use std::borrow::Cow;
-use std::net::SocketAddr;
+use std::io;
 use std::sync::Arc;
 
 use examples::address::HostPort;
-use kafka_wire::frame::{RequestFrame, ResponseFrame};
+use kafka_wire::frame::{RequestFrame, ResponseFrame, SIZE_LENGTH};
 use kafka_wire::gateway::{NameValue, Named};
-use kafka_wire::messages::{DescribeClusterResponse, request_schema, response_schema};
+use kafka_wire::messages::{
+    DescribeClusterResponse, DescribeQuorumResponse, EnvelopeRequest, EnvelopeResponse,
+    request_schema, response_schema,
+};
 use kafka_wire::pairing::Paired;
-use kafka_wire::{ApiKey, ApiVersion, EntityType, ErrorCode, KafkaMessage};
+use kafka_wire::{ApiKey, ApiVersion, DecodeOptions, EntityType, ErrorCode, KafkaMessage, Reader};
 
+use crate::Result;
 use crate::cluster::{Cluster, Name};
 use crate::request_log::{Logged, RequestLog};
+use crate::topics::Topics;
 use crate::verify::Verified;
 
-type Result<T> = std::result::Result<T, Box<dyn std::error::Error + Send + Sync>>;
+/// The `endpoint_type` of controllers in DescribeCluster (KIP-919).
+const CONTROLLERS: i8 = 2;
 
 /// The rules that the arguments define.
 #[derive(Debug)]
 pub(crate) struct Rules {
     pub(crate) pass_unknown: bool,
-    /// Pairs of a topic's name for clients and its name in the cluster.
-    pub(crate) topics: Vec<(String, String)>,
+    pub(crate) no_controllers: bool,
+    pub(crate) topics: Topics,
     pub(crate) refused: Vec<(ApiKey, ErrorCode)>,
-    pub(crate) verified: Option<Arc<Verified>>,
+    pub(crate) verified: Option<Verified>,
     pub(crate) log: Option<RequestLog>,
+}
+
+impl Rules {
+    /// The error that the requests of an API are answered with.
+    fn refusal(&self, key: ApiKey) -> Option<ErrorCode> {
+        self.refused.iter().find(|(refused, _)| *refused == key).map(|(_, error)| *error)
+    }
+
+    /// Whether a request of this API may be one to refuse, or may hold one.
+    pub(crate) fn guards(&self, key: ApiKey) -> bool {
+        self.refusal(key).is_some() || key == ApiKey::ENVELOPE && !self.refused.is_empty()
+    }
 }
 
 /// Applies the rules to the frames of one connection.
 #[derive(Debug)]
 pub(crate) struct Rewriter {
-    cluster: Arc<Cluster>,
-    peer: SocketAddr,
+    pub(crate) cluster: Arc<Cluster>,
     /// Whether the connection leads to a controller.
-    is_controller: bool,
+    pub(crate) is_controller: bool,
 }
 
 /// What happens to a request.
@@ -48,103 +65,143 @@ pub(crate) enum Passed {
 
 /// Whether the proxy can decode an API's messages in a version.
 pub(crate) fn is_known(key: ApiKey, version: ApiVersion) -> bool {
-    request_schema(key).is_some_and(|schema| schema.versions.contains(version))
+    key.versions().contains(version)
 }
 
 impl Rewriter {
-    pub(crate) fn new(cluster: &Arc<Cluster>, peer: SocketAddr, is_controller: bool) -> Self {
-        Self { cluster: Arc::clone(cluster), peer, is_controller }
-    }
-
-    /// Resolves when the proxy stops.
-    pub(crate) async fn stopped(&self) {
-        self.cluster.stop.cancelled().await;
-    }
-
     pub(crate) fn request(&self, frame: &mut RequestFrame) -> Result<Passed> {
         let rules = &self.cluster.rules;
         let (key, version) = (frame.header.request_api_key, frame.header.request_api_version);
-        if let Some((_, error)) = rules.refused.iter().find(|(refused, _)| *refused == key) {
-            return Ok(Passed::Refused(frame.refuse(*error, None)?));
+        if let Some(error) = rules.refusal(key) {
+            return Ok(Passed::Refused(frame.refuse(error, None)?));
+        }
+        if key == ApiKey::ENVELOPE
+            && rules.guards(key)
+            && let Some(answer) = self.refuse_inside(frame)?
+        {
+            return Ok(Passed::Refused(Some(answer)));
         }
         if !is_known(key, version) {
-            // A client first requests ApiVersions in its newest version and learns from the answer
-            // (KIP-511).
-            return match rules.pass_unknown || key == ApiKey::API_VERSIONS {
-                true => Ok(Passed::On),
-                false => Err(format!("unknown request: {key} version {version}").into()),
+            return match key {
+                _ if rules.pass_unknown => Ok(Passed::On),
+                // The broker's answer could not be narrowed. This one makes the client ask again in a
+                // known version (KIP-511).
+                ApiKey::API_VERSIONS => {
+                    Ok(Passed::Refused(frame.refuse(ErrorCode::UNSUPPORTED_VERSION, None)?))
+                }
+                _ => Err(format!("unknown request: {key} version {version}").into()),
             };
         }
-        if let (Some(verified), Some(schema)) = (&rules.verified, request_schema(key)) {
+        if let Some(verified) = &rules.verified
+            && let Some(schema) = request_schema(key)
+        {
             frame.body = verified.again(key, schema, version, &frame.body);
         }
         if !rules.topics.is_empty() {
-            frame.rename(&mut |named| {
-                rename_topic(named, &rules.topics, |(ours, theirs)| (ours, theirs))
-            })?;
+            frame.rename(&mut |named| rules.topics.to_cluster(named))?;
         }
         Ok(Passed::On)
     }
 
+    /// Answers an Envelope if the request inside is to be refused. An Envelope that cannot be read is an
+    /// error, so that nothing passes unseen.
+    fn refuse_inside(&self, frame: &RequestFrame) -> Result<Option<ResponseFrame>> {
+        let data = frame.message::<EnvelopeRequest>()?.request_data.into_exposed();
+        let inside = RequestFrame::read(&mut Reader::shared(&data, &DecodeOptions::new()))?;
+        let error = match inside.header.request_api_key {
+            ApiKey::ENVELOPE => return Err("an Envelope inside an Envelope".into()),
+            key => self.cluster.rules.refusal(key),
+        };
+        let Some(error) = error else { return Ok(None) };
+        let mut answer = frame.refuse(error, None)?;
+        if let (Some(envelope), Some(inside)) = (&mut answer, inside.refuse(error, None)?) {
+            wrap(&inside, EnvelopeResponse::default(), envelope)?;
+        }
+        Ok(answer)
+    }
+
     pub(crate) fn response(&self, paired: &mut Paired<Logged>) -> Result<()> {
-        let rules = &self.cluster.rules;
         let response = &mut paired.response;
         let (key, version) = (response.api_key, response.version);
         if !is_known(key, version) {
             return Ok(());
         }
-        if let (Some(verified), Some(schema)) = (&rules.verified, response_schema(key)) {
+        if let Some(verified) = &self.cluster.rules.verified
+            && let Some(schema) = response_schema(key)
+        {
             response.body = verified.again(key, schema, version, &response.body);
         }
-        if key == ApiKey::API_VERSIONS {
-            return match rules.pass_unknown {
-                true => Ok(()),
-                false => Ok(response.narrow_versions(ApiKey::versions).map(drop)?),
-            };
+        match paired.enveloped_response()? {
+            None => self.rewrite(&mut paired.response),
+            Some(inside)
+                if self.cluster.rules.pass_unknown && !is_known(inside.api_key, inside.version) =>
+            {
+                Ok(())
+            }
+            Some(mut inside) => {
+                self.rewrite(&mut inside)?;
+                wrap(&inside, paired.response.message()?, &mut paired.response)
+            }
         }
-        let mut addresses = Addresses::of(self, response, version)?;
-        response.rename(paired.enveloped.as_ref(), &mut |named| {
+    }
+
+    fn rewrite(&self, response: &mut ResponseFrame) -> Result<()> {
+        let rules = &self.cluster.rules;
+        let (key, version) = (response.api_key, response.version);
+        let controllers = match key {
+            ApiKey::API_VERSIONS if rules.pass_unknown => return Ok(()),
+            ApiKey::API_VERSIONS => {
+                return Ok(response.narrow_versions(ApiKey::versions).map(drop)?);
+            }
+            ApiKey::DESCRIBE_QUORUM => true,
+            ApiKey::DESCRIBE_CLUSTER => {
+                response.message::<DescribeClusterResponse>()?.endpoint_type == CONTROLLERS
+            }
+            // Vote, Fetch and other KRaft responses.
+            _ => self.is_controller,
+        };
+        if controllers && rules.no_controllers {
+            remove_nodes(response)?;
+        }
+        let cluster = &self.cluster;
+        let mut addresses =
+            Addresses { cluster, key, version, controllers, host: None, error: None };
+        let mut has_hidden = false;
+        response.rename(None, &mut |named| {
             addresses.rewrite(named);
-            rename_topic(named, &rules.topics, |(ours, theirs)| (theirs, ours));
+            has_hidden |= rules.topics.to_client(named);
         })?;
-        Ok(())
-    }
-
-    pub(crate) fn begin(&self, frame: &RequestFrame, size: usize) -> Logged {
-        Logged::begin(self.cluster.rules.log.as_ref(), self.peer, frame, size)
-    }
-
-    pub(crate) fn log(&self, paired: Paired<Logged>, size: usize) {
-        if let Some(log) = &self.cluster.rules.log {
-            log.answered(paired, size);
-        }
-    }
-
-    pub(crate) fn log_one_way(&self, logged: Logged) {
-        if let Some(log) = &self.cluster.rules.log {
-            log.one_way(logged);
-        }
-    }
-
-    /// `answer` is the proxy's own, with its size.
-    pub(crate) fn log_refused(&self, logged: Logged, answer: Option<(&ResponseFrame, usize)>) {
-        if let Some(log) = &self.cluster.rules.log {
-            log.refused(logged, answer);
+        match addresses.error {
+            // No address is right, so the client must ask again.
+            Some(error) => Err(error.into()),
+            None if has_hidden => rules.topics.hide(response),
+            None => Ok(()),
         }
     }
 }
 
-fn rename_topic<'a>(
-    named: &mut Named<'_>,
-    topics: &'a [(String, String)],
-    direction: impl Fn(&'a (String, String)) -> (&'a String, &'a String),
-) {
-    if let (EntityType::TopicName, NameValue::Text(text)) = (named.entity, &mut named.value)
-        && let Some((_, to)) =
-            topics.iter().map(direction).find(|(from, _)| text.as_ref() == **from)
-    {
-        *text = Cow::Owned(to.clone());
-    }
+/// Makes `inside` the content of `message`, and that the body of `envelope`.
+fn wrap(
+    inside: &ResponseFrame,
+    message: EnvelopeResponse,
+    envelope: &mut ResponseFrame,
+) -> Result<()> {
+    let response_data = Some(inside.to_bytes()?.slice(SIZE_LENGTH..).into());
+    envelope.body = EnvelopeResponse { response_data, ..message }.to_bytes(envelope.version)?;
+    Ok(())
+}
+
+/// Removes the controllers from a response to DescribeQuorum or DescribeCluster.
+fn remove_nodes(response: &mut ResponseFrame) -> Result<()> {
+    response.body = match response.api_key {
+        ApiKey::DESCRIBE_QUORUM => {
+            DescribeQuorumResponse { nodes: Vec::new(), ..response.message()? }
+                .to_bytes(response.version)?
+        }
+        _ => DescribeClusterResponse { brokers: Vec::new(), ..response.message()? }
+            .to_bytes(response.version)?,
+    };
+    Ok(())
 }
 
 /// Rewrites the broker addresses in one response.
@@ -158,24 +215,11 @@ struct Addresses<'a> {
     controllers: bool,
     /// The host, until the port that follows it is seen.
     host: Option<String>,
+    /// Why a broker has no listener.
+    error: Option<io::Error>,
 }
 
-impl<'a> Addresses<'a> {
-    fn of(rewriter: &'a Rewriter, response: &ResponseFrame, version: ApiVersion) -> Result<Self> {
-        const CONTROLLERS: i8 = 2;
-        let controllers = match response.api_key {
-            ApiKey::DESCRIBE_QUORUM => true,
-            ApiKey::DESCRIBE_CLUSTER => {
-                let message = DescribeClusterResponse::from_bytes(&response.body, version)?;
-                message.endpoint_type == CONTROLLERS
-            }
-            // Vote, Fetch and other KRaft responses.
-            _ => rewriter.is_controller,
-        };
-        let cluster = &rewriter.cluster;
-        Ok(Self { cluster, key: response.api_key, version, controllers, host: None })
-    }
-
+impl Addresses<'_> {
     fn rewrite(&mut self, named: &mut Named<'_>) {
         match (named.entity, &mut named.value) {
             (EntityType::NodeHost, NameValue::Text(host)) => {
@@ -190,7 +234,10 @@ impl<'a> Addresses<'a> {
                     Some(id) if !self.controllers => Name::Node(id),
                     _ => Name::Address(address.clone()),
                 };
-                *port = self.cluster.port(name, address, self.controllers).into();
+                match self.cluster.port(name, address, self.controllers) {
+                    Ok(own) => *port = own.into(),
+                    Err(error) => self.error = Some(error),
+                }
                 if let Some(verified) = &self.cluster.rules.verified {
                     verified.address(self.key, self.version);
                 }

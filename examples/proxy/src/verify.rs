@@ -4,21 +4,24 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::error::Error;
 use std::fmt::Write as _;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Mutex, MutexGuard};
 
 use bytes::Bytes;
 use kafka_wire::any_message::{self, AnyMessage, MessageCodec};
+use kafka_wire::explain::Secrets;
+use kafka_wire::inspect::Tree;
 use kafka_wire::messages::{FetchResponse, ProduceRequest, ShareFetchResponse};
 use kafka_wire::records::Decompressor;
 use kafka_wire::{ApiKey, ApiVersion, DecodeOptions, MessageKind, MessageSchema, Reader, Records};
 
-use crate::say;
+use crate::{lock, say};
 
 /// Counts of the messages that passed, and of those that changed in the round trip.
 #[derive(Debug, Default)]
 pub(crate) struct Verified {
     passed: Mutex<BTreeMap<(ApiKey, ApiVersion), Counts>>,
     different: AtomicU64,
+    show_secrets: bool,
 }
 
 /// Counts for one API and version.
@@ -33,6 +36,10 @@ struct Counts {
 }
 
 impl Verified {
+    pub(crate) fn new(show_secrets: bool) -> Self {
+        Self { show_secrets, ..Self::default() }
+    }
+
     /// Decodes and encodes the body. Returns the new bytes if they are the same, or else the old
     /// ones.
     pub(crate) fn again(
@@ -78,9 +85,18 @@ impl Verified {
         reason: &str,
     ) -> Bytes {
         self.different.fetch_add(1, Ordering::Relaxed);
+        let secrets = match self.show_secrets {
+            true => Secrets::default(),
+            false => Secrets::in_tree(
+                &Tree::body(schema, body, version, &DecodeOptions::new()),
+                None,
+                None,
+            ),
+        };
+        let what = if secrets.is_empty() { "body" } else { "body with zeros for secrets" };
         // In hex, so that `explain` reads it.
-        let hex: String = body.iter().map(|byte| format!("{byte:02x}")).collect();
-        say(format_args!("{} version {version} differs: {reason}; body: {hex}", schema.name()));
+        let hex: String = secrets.mask(body).iter().map(|byte| format!("{byte:02x}")).collect();
+        say(format_args!("{} version {version} differs: {reason}; {what}: {hex}", schema.name()));
         body.clone()
     }
 
@@ -90,7 +106,7 @@ impl Verified {
     }
 
     fn lock(&self) -> MutexGuard<'_, BTreeMap<(ApiKey, ApiVersion), Counts>> {
-        self.passed.lock().unwrap_or_else(PoisonError::into_inner)
+        lock(&self.passed)
     }
 
     /// Whether every message and batch passed unchanged.
@@ -114,7 +130,7 @@ impl Verified {
             batches += in_them;
             apis.insert(key);
         }
-        _ = writeln!(
+        _ = write!(
             text,
             "{messages} messages of {} APIs in {} versions, {batches} batches, different: {}",
             apis.len(),

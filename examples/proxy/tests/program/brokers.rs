@@ -199,7 +199,11 @@ impl Proxy {
     }
 
     pub(crate) fn interrupt(&self) {
-        let killed = Command::new("kill").args(["-INT", &self.id()]).status().expect("kill runs");
+        self.signal("-INT");
+    }
+
+    pub(crate) fn signal(&self, signal: &str) {
+        let killed = Command::new("kill").args([signal, &self.id()]).status().expect("kill runs");
         assert!(killed.success());
     }
 

@@ -70,7 +70,7 @@ async fn a_refused_request_is_logged_with_its_answer() -> io::Result<()> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn clients_do_not_notice_that_nobody_reads_the_log() -> io::Result<()> {
+async fn clients_do_not_notice_that_the_log_is_closed() -> io::Result<()> {
     let brokers = Brokers::start().await?;
     let mut proxy = brokers.proxy(&["--log", "--verify"]);
     proxy.close_output();
@@ -80,10 +80,6 @@ async fn clients_do_not_notice_that_nobody_reads_the_log() -> io::Result<()> {
     }
     drop(client);
     let (code, _, errors) = proxy.stop();
-    assert_eq!(code, Some(0), "{errors}");
-    let mut lines = errors.lines().map(|line| line.split(": ").nth(1));
-    assert_eq!(lines.next(), Some(Some("the log ends")), "{errors}");
-    assert_eq!(lines.next(), Some(Some("cannot write the counts")), "{errors}");
-    assert_eq!(lines.next(), None, "{errors}");
+    assert_eq!((code, errors.as_str()), (Some(0), ""));
     Ok(())
 }

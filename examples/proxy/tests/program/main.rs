@@ -3,7 +3,9 @@
 
 mod brokers;
 mod flow;
+mod limits;
 mod log;
+mod promises;
 
 use std::fs;
 use std::io;

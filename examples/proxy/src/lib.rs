@@ -1,0 +1,248 @@
+//! A proxy in front of a Kafka cluster. Clients connect to it alone: it rewrites the addresses of
+//! the brokers in every response.
+//!
+//! ```text
+//! cargo run -p proxy -- --listen 127.0.0.1:9000 --upstream 127.0.0.1:9092 --log
+//! ```
+//!
+//! `cluster.rs` runs a listener for each broker. `connection.rs` passes the frames of a connection in
+//! both directions, and `raw_tokens.rs` tells SASL tokens from them. `rewrite.rs` refuses and changes
+//! messages, with `topics.rs` for the names of topics. `verify.rs` decodes and encodes the messages, and
+//! `request_log.rs` prints them.
+
+use std::fmt::Display;
+use std::io;
+use std::num::{NonZeroU32, NonZeroUsize};
+use std::process::ExitCode;
+use std::sync::{Arc, LazyLock, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use clap::{Parser, ValueEnum};
+use examples::address::HostPort;
+use examples::escape;
+use examples::service::{Log, Signals, trace_to_stderr};
+use kafka_wire::server::Limits;
+use kafka_wire::{ApiKey, ErrorCode};
+use tokio::net::TcpListener;
+
+use cluster::{Cluster, Upstream};
+use request_log::RequestLog;
+use rewrite::Rules;
+use topics::Topics;
+use verify::Verified;
+
+mod cluster;
+mod connection;
+mod raw_tokens;
+mod request_log;
+mod rewrite;
+mod topics;
+mod verify;
+
+/// An error ends a connection, or the program before it serves.
+type Result<T, E = Box<dyn std::error::Error + Send + Sync>> = std::result::Result<T, E>;
+
+/// Standard error, which never blocks. It also gets the warnings of the library.
+static ERRORS: LazyLock<Log> = LazyLock::new(|| trace_to_stderr(tracing::Level::WARN));
+
+const MORE_HELP: &str = "\
+Examples:
+  proxy --listen 127.0.0.1:9000 --upstream 127.0.0.1:9092 --log
+  proxy --listen 0.0.0.0:9000 --advertise proxy.example --upstream kafka:9092 \\
+        --no-controllers --refuse DeleteTopics=POLICY_VIOLATION --rename-topic orders=eu.orders
+
+Controllers:
+  A broker's answer to DescribeQuorum names the controllers, and the proxy then opens a way to them
+  too, which `quorum` relies on. --no-controllers closes it.
+
+Renaming:
+  The cluster's own topic A is left out of answers, and a request for B is answered as unknown.
+  Renaming does not reach regular expressions that the broker matches, prefixed ACLs, records, config
+  values or error texts, and a client that knows the id of a hidden topic can still use it.
+
+Limits:
+  No TLS; SASL passes through. A frame has at most 100 MiB and a minute to arrive, and a connection at
+  most 16 requests in flight. A client that has left is dropped after 30 seconds. While 1 MiB of the
+  log is unread, further lines are dropped and counted. Addresses in config values are not rewritten.
+
+Exit status: 0 after a signal; 1 if --verify found a difference; 2 wrong usage, the proxy cannot
+listen, or its output cannot be written.";
+
+/// Stands in front of a Kafka cluster. Clients connect to the proxy, which rewrites the addresses
+/// of brokers in every response, so that they reach each broker through it.
+///
+/// The first listener is --listen. A broker with node id N gets one on the port --listen plus 1 plus N as
+/// soon as a response names it, or on another free port if that is taken.
+///
+/// After ctrl-c or SIGTERM, the proxy waits for the answers to requests in flight, at most ten seconds or
+/// until the next signal.
+#[derive(Debug, Parser)]
+#[command(name = "proxy", after_help = MORE_HELP)]
+pub struct Args {
+    /// The address to listen on. Clients bootstrap from it.
+    #[arg(long, value_name = "HOST:PORT")]
+    listen: HostPort,
+    /// A broker of the cluster, to bootstrap from.
+    #[arg(long, value_name = "HOST:PORT")]
+    upstream: HostPort,
+    /// The host that clients are told to connect to, if it is not the one of --listen.
+    #[arg(long, value_name = "HOST")]
+    advertise: Option<String>,
+    /// Advertise the APIs and versions that the proxy does not know too, and pass them on unread.
+    #[arg(long)]
+    pass_unknown: bool,
+    /// Remove the controllers from answers, so that clients neither reach them nor learn their addresses.
+    #[arg(long)]
+    no_controllers: bool,
+    /// Decode and encode every message and every batch in it, compare the bytes and pass on the new
+    /// messages. At the end, print counts for each API and version.
+    #[arg(long)]
+    verify: bool,
+    /// Print a line for each request, as text or as JSON in the form of Kafka's request log (KIP-673).
+    /// Secrets and records are left out.
+    #[arg(long, value_name = "FORM", num_args = 0..=1, default_missing_value = "text")]
+    log: Option<LogForm>,
+    /// Show SASL tokens, delegation token HMACs, SCRAM salts and keys, and the values of sensitive
+    /// configs in --log json and in the bytes that --verify prints. They are hidden by default.
+    #[arg(long)]
+    show_secrets: bool,
+    /// Show the cluster's topic B to clients as A, in both directions. Repeat it for more topics.
+    #[arg(long, value_name = "A=B", value_parser = renamed_topic)]
+    rename_topic: Vec<(String, String)>,
+    /// Answer the requests of an API with an error code instead of passing them on, also inside an
+    /// Envelope. Repeat it for more APIs.
+    #[arg(long, value_name = "API=CODE", value_parser = refused_api)]
+    refuse: Vec<(ApiKey, ErrorCode)>,
+    /// The most clients at a time.
+    #[arg(long, value_name = "NUMBER", default_value = "10000")]
+    max_connections: NonZeroUsize,
+    /// The most clients at a time from one address.
+    #[arg(long, value_name = "NUMBER", default_value = "1000")]
+    max_connections_per_ip: NonZeroUsize,
+    /// The memory for the unfinished frames of all clients; the brokers' get as much again.
+    #[arg(long, value_name = "BYTES", default_value_t = 256 << 20)]
+    queued_max_request_bytes: usize,
+    /// Close a connection after this long without a frame in either direction.
+    #[arg(long, value_name = "SECONDS", default_value = "600")]
+    idle_timeout: NonZeroU32,
+}
+
+impl Args {
+    fn limits(&self) -> Limits {
+        let mut limits = Limits::default();
+        limits.max_connections = self.max_connections.get();
+        limits.max_connections_per_ip = self.max_connections_per_ip.get();
+        limits.queued_max_request_bytes = self.queued_max_request_bytes;
+        limits.connections_max_idle = Duration::from_secs(self.idle_timeout.get().into());
+        limits
+    }
+}
+
+/// The format of the request log.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
+enum LogForm {
+    Text,
+    Json,
+}
+
+fn renamed_topic(text: &str) -> Result<(String, String), String> {
+    match text.split_once('=') {
+        Some((a, b)) if !a.is_empty() && !b.is_empty() => Ok((a.to_owned(), b.to_owned())),
+        _ => Err("write A=B: the name for clients, and the cluster's".to_owned()),
+    }
+}
+
+fn refused_api(text: &str) -> Result<(ApiKey, ErrorCode), String> {
+    let (api, code) = text
+        .split_once('=')
+        .ok_or("write API=CODE, such as CreateTopics=44 or CreateTopics=POLICY_VIOLATION")?;
+    let key = ApiKey::ALL.iter().copied().find(|key| {
+        key.name().is_some_and(|name| name.eq_ignore_ascii_case(api)) || key.0.to_string() == api
+    });
+    let key =
+        key.ok_or_else(|| format!("{api:?} is not an API; write a name such as CreateTopics"))?;
+    let named = ErrorCode::ALL.iter().copied().find(|known| known.name() == Some(code));
+    match named.or_else(|| code.parse().ok().map(ErrorCode)) {
+        Some(error) if error.is_error() => Ok((key, error)),
+        _ => Err(format!(
+            "{code:?} is not an error; write a name such as POLICY_VIOLATION or its number"
+        )),
+    }
+}
+
+/// Serves until a signal, and returns the exit status.
+pub fn run(args: Args) -> ExitCode {
+    let result = tokio::runtime::Runtime::new().map_err(Into::into).and_then(|runtime| {
+        let result = runtime.block_on(serve(args));
+        // A lookup of a broker's name cannot be cancelled.
+        runtime.shutdown_background();
+        result
+    });
+    let status = result.map(|is_same| u8::from(!is_same)).unwrap_or_else(|error| {
+        say(error);
+        2
+    });
+    // There is no place to report that standard error fails.
+    _ = ERRORS.finish();
+    ExitCode::from(status)
+}
+
+/// Runs until a signal. Returns whether nothing differed.
+async fn serve(args: Args) -> Result<bool> {
+    let limits = args.limits();
+    let topics = Topics::new(args.rename_topic)?;
+    let mut signals =
+        Signals::new().map_err(|error| format!("cannot wait for signals: {error}"))?;
+    let HostPort { host, port } = &args.listen;
+    let cannot_listen = |error| format!("cannot listen on {}: {error}", args.listen);
+    let listener = TcpListener::bind((host.as_str(), *port)).await.map_err(cannot_listen)?;
+    let listen = listener.local_addr().map_err(cannot_listen)?;
+    let host = match args.advertise {
+        Some(host) => host,
+        None if listen.ip().is_unspecified() => {
+            return Err(format!(
+                "clients cannot connect to {}; add --advertise and the host that they connect to",
+                listen.ip()
+            )
+            .into());
+        }
+        None => args.listen.host,
+    };
+    say(format_args!("listens on {listen}, upstream {}", args.upstream));
+
+    let (out, show_secrets) = (Log::new(io::stdout()), args.show_secrets);
+    let rules = Rules {
+        pass_unknown: args.pass_unknown,
+        no_controllers: args.no_controllers,
+        topics,
+        refused: args.refuse,
+        verified: args.verify.then(|| Verified::new(show_secrets)),
+        log: args.log.map(|form| RequestLog { form, show_secrets, out: out.clone() }),
+    };
+    let cluster = Arc::new(Cluster::new(listen, host, rules, limits));
+    cluster.serve(listener, Upstream::new(args.upstream.to_string(), false));
+
+    signals.next().await;
+    cluster.stop.cancel();
+    cluster.tasks.close();
+    tokio::select! {
+        () = cluster.tasks.wait() => {}
+        () = signals.next() => say("requests are still in flight"),
+    }
+    let verified = cluster.rules.verified.as_ref();
+    if let Some(verified) = verified {
+        out.line(verified.report());
+    }
+    out.finish().map_err(|error| format!("cannot write: standard output: {error}"))?;
+    Ok(verified.is_none_or(Verified::is_same))
+}
+
+/// Prints a line on standard error, without waiting for its reader.
+fn say(text: impl Display) {
+    ERRORS.line(format_args!("proxy: {}", escape::line(&text.to_string())));
+}
+
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    // A panic cannot leave a value half changed, so ignore poisoning.
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}

@@ -1,0 +1,146 @@
+//! Gives topics other names, so that each name means one topic.
+//!
+//! With `A=B`, clients see the cluster's B as A. That hides two names. A client's B must reach no topic,
+//! and the cluster's A must reach no client. Both get a suffix that no topic can have: the cluster then
+//! knows no such topic, and the marked entries of a response can be found.
+
+use std::borrow::Cow;
+
+use kafka_wire::frame::ResponseFrame;
+use kafka_wire::gateway::{NameValue, Named};
+use kafka_wire::inspect::{self, StructValue, Value};
+use kafka_wire::messages::response_schema;
+use kafka_wire::{ApiKey, DecodeOptions, EntityType, ErrorCode};
+
+use crate::Result;
+
+/// Sorts before every legal character, so that a cursor at a hidden topic goes on right after it.
+const HIDDEN: &str = "#hidden";
+
+/// Pairs of a topic's name for clients and its name in the cluster.
+#[derive(Debug)]
+pub(crate) struct Topics(Vec<(String, String)>);
+
+impl Topics {
+    /// A topic must have one name on each side; otherwise a message could not be renamed back.
+    pub(crate) fn new(pairs: Vec<(String, String)>) -> Result<Self, String> {
+        for (number, (ours, theirs)) in pairs.iter().enumerate() {
+            for (other_ours, other_theirs) in pairs.iter().take(number) {
+                let name = match (ours == other_ours, theirs == other_theirs) {
+                    (true, _) => ours,
+                    (_, true) => theirs,
+                    _ => continue,
+                };
+                return Err(format!("--rename-topic: {name:?} has two other names; keep one"));
+            }
+        }
+        Ok(Self(pairs))
+    }
+
+    pub(crate) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    fn in_cluster(&self, name: &str) -> Option<&String> {
+        self.0.iter().find(|(ours, _)| ours == name).map(|(_, theirs)| theirs)
+    }
+
+    fn for_clients(&self, name: &str) -> Option<&String> {
+        self.0.iter().find(|(_, theirs)| theirs == name).map(|(ours, _)| ours)
+    }
+
+    /// Whether clients can reach no topic by this name, because its topic has another one.
+    fn is_moved(&self, name: &str) -> bool {
+        self.for_clients(name).is_some() && self.in_cluster(name).is_none()
+    }
+
+    /// Whether the cluster's topic of this name is hidden by another one.
+    fn is_shadowed(&self, name: &str) -> bool {
+        self.in_cluster(name).is_some() && self.for_clients(name).is_none()
+    }
+
+    /// Renames a topic in a request.
+    pub(crate) fn to_cluster(&self, named: &mut Named<'_>) {
+        let Some(name) = topic_name(named) else { return };
+        if let Some(theirs) = self.in_cluster(name) {
+            *name = theirs.clone().into();
+        } else if self.is_moved(name) {
+            name.to_mut().push_str(HIDDEN);
+        }
+    }
+
+    /// Renames a topic in a response. Returns whether the response needs [`hide`](Self::hide).
+    pub(crate) fn to_client(&self, named: &mut Named<'_>) -> bool {
+        let Some(name) = topic_name(named) else { return false };
+        if let Some(ours) = self.for_clients(name) {
+            *name = ours.clone().into();
+            return false;
+        }
+        *name = match name.strip_suffix(HIDDEN) {
+            Some(asked) if self.is_moved(asked) => asked.to_owned().into(),
+            None if self.is_shadowed(name) => format!("{name}{HIDDEN}").into(),
+            _ => return false,
+        };
+        true
+    }
+
+    /// Removes the shadowed topics from a renamed response, and calls the moved ones unknown.
+    pub(crate) fn hide(&self, response: &mut ResponseFrame) -> Result<()> {
+        let Some(schema) = response_schema(response.api_key) else { return Ok(()) };
+        let options = DecodeOptions::new().with_memory_limit(usize::MAX);
+        let mut message = inspect::read(schema, &response.body, response.version, &options)?;
+        // A topic that is to be created is unknown anyway; there the name is what is wrong.
+        let error = match response.api_key {
+            ApiKey::CREATE_TOPICS => ErrorCode::INVALID_TOPIC_EXCEPTION,
+            _ => ErrorCode::UNKNOWN_TOPIC_OR_PARTITION,
+        };
+        self.hide_in(&mut message, error, false);
+        response.body = inspect::write(schema, &message, response.version)?.into();
+        Ok(())
+    }
+
+    fn hide_in(&self, value: &mut StructValue, error: ErrorCode, in_moved: bool) {
+        let is_moved = in_moved || names(value).any(|name| self.is_moved(name));
+        let is_marked =
+            |name: &str| name.strip_suffix(HIDDEN).is_some_and(|name| self.is_shadowed(name));
+        for (field, value) in value.fields_mut() {
+            match value {
+                Value::Int(code) if is_moved && field.schema_name.ends_with("ErrorCode") => {
+                    if *code == i64::from(ErrorCode::INVALID_TOPIC_EXCEPTION.0) {
+                        *code = error.0.into();
+                    }
+                }
+                Value::Text(text) if is_moved && field.schema_name == "ErrorMessage" => {
+                    *text = "no topic can have this name behind this proxy".to_owned();
+                }
+                Value::Struct(inner) => self.hide_in(inner, error, is_moved),
+                Value::Array(elements) => elements.retain_mut(|element| match element {
+                    Value::Text(name) => !is_marked(name),
+                    Value::Struct(inner) => {
+                        self.hide_in(inner, error, is_moved);
+                        !names(inner).any(is_marked)
+                    }
+                    _ => true,
+                }),
+                _ => {}
+            }
+        }
+    }
+}
+
+fn topic_name<'n, 'a>(named: &'n mut Named<'a>) -> Option<&'n mut Cow<'a, str>> {
+    match (named.entity, &mut named.value) {
+        (EntityType::TopicName, NameValue::Text(name)) => Some(name),
+        _ => None,
+    }
+}
+
+/// The texts of a struct that can be a topic's name.
+fn names(value: &StructValue) -> impl Iterator<Item = &str> {
+    value.fields().filter_map(|(field, value)| match (field.name, value) {
+        ("name" | "topic" | "topic_name" | "resource_name", Value::Text(name)) => {
+            Some(name.as_str())
+        }
+        _ => None,
+    })
+}

@@ -1,0 +1,62 @@
+//! Tests that the library's limits, signals and log are in force.
+
+use std::io;
+
+use kafka_wire::messages::{HeartbeatRequest, HeartbeatResponse};
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::net::TcpStream;
+
+use crate::brokers::Brokers;
+use crate::promises::{connect, request, response};
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_stalled_broker_does_not_keep_its_sockets() -> io::Result<()> {
+    let (proxy, mut client, mut broker) = connect(&["--idle-timeout=1"]).await?;
+    client.send(&request(&HeartbeatRequest::default(), 0)).await;
+    assert_eq!(client.next().await, None);
+    while broker.next().await.is_some() {}
+    assert!(proxy.stop().2.contains("connections_max_idle"));
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn connections_and_unfinished_frames_are_limited() -> io::Result<()> {
+    let (proxy, _client, _broker) = connect(&["--max-connections=1"]).await?;
+    assert_eq!(TcpStream::connect(&proxy.address).await?.read(&mut [0]).await?, 0);
+
+    let brokers = Brokers::start().await?;
+    let proxy = brokers.proxy(&["--queued-max-request-bytes=100000"]);
+    let mut client = TcpStream::connect(&proxy.address).await?;
+    // Either call fails if the proxy has closed the connection by then.
+    _ = client.write_all(&[&[1, 0, 0, 0][..], &[0; 200_000]].concat()).await;
+    _ = client.read(&mut [0]).await;
+    assert!(proxy.stop().2.contains("queued_max_request_bytes"));
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn requests_in_flight_are_answered_after_sigterm() -> io::Result<()> {
+    let (proxy, mut client, mut broker) = connect(&[]).await?;
+    client.send(&request(&HeartbeatRequest::default(), 0)).await;
+    broker.next().await.expect("a request");
+    proxy.signal("-TERM");
+    assert_eq!(broker.next().await, None);
+    broker.send(&response(&HeartbeatResponse::default(), 0)).await;
+    client.next().await.expect("a response");
+    assert_eq!(proxy.end().0, Some(0));
+    Ok(())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_log_that_nobody_reads_stops_no_request() -> io::Result<()> {
+    let brokers = Brokers::start().await?;
+    let proxy = brokers.proxy(&["--log=json"]);
+    let mut client = proxy.client().await;
+    let heartbeat = HeartbeatRequest { group_id: "g".repeat(30_000).into(), ..Default::default() };
+    // Far more than a pipe and the log's backlog hold.
+    for _ in 0..60 {
+        client.send(&heartbeat).await.expect("a response");
+    }
+    assert!(proxy.stop().2.contains("log lines dropped"));
+    Ok(())
+}
