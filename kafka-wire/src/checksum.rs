@@ -5,14 +5,12 @@
 //! The feature `crc-fast` computes CRC-32C by carry-less multiplication of vectors.
 
 /// CRC-32C (Castagnoli).
-#[cfg(feature = "crc-fast")]
+#[cfg(feature = "std")]
 pub(crate) fn crc32c(bytes: &[u8]) -> u32 {
-    crc_fast::crc32_iscsi(bytes)
-}
-
-/// CRC-32C (Castagnoli).
-#[cfg(all(feature = "std", not(feature = "crc-fast")))]
-pub(crate) fn crc32c(bytes: &[u8]) -> u32 {
+    #[cfg(feature = "crc-fast")]
+    if prefers_crc_fast(bytes) {
+        return crc_fast::crc32_iscsi(bytes);
+    }
     crc32c::crc32c(bytes)
 }
 
@@ -24,19 +22,27 @@ pub(crate) fn crc32c(bytes: &[u8]) -> u32 {
 }
 
 /// CRC-32C of `first` and then `second`.
-#[cfg(feature = "crc-fast")]
-#[allow(clippy::cast_possible_truncation, reason = "the checksum has 32 bits")]
+#[cfg(feature = "std")]
 pub(crate) fn crc32c_of_two(first: &[u8], second: &[u8]) -> u32 {
-    let mut digest = crc_fast::Digest::new(crc_fast::CrcAlgorithm::Crc32Iscsi);
-    digest.update(first);
-    digest.update(second);
-    digest.finalize() as u32
+    #[cfg(feature = "crc-fast")]
+    if prefers_crc_fast(second) {
+        let mut digest = crc_fast::Digest::new(crc_fast::CrcAlgorithm::Crc32Iscsi);
+        digest.update(first);
+        digest.update(second);
+        #[allow(clippy::cast_possible_truncation, reason = "the checksum has 32 bits")]
+        return digest.finalize() as u32;
+    }
+    crc32c::crc32c_append(crc32c::crc32c(first), second)
 }
 
-/// CRC-32C of `first` and then `second`.
-#[cfg(all(feature = "std", not(feature = "crc-fast")))]
-pub(crate) fn crc32c_of_two(first: &[u8], second: &[u8]) -> u32 {
-    crc32c::crc32c_append(crc32c::crc32c(first), second)
+/// On x86 without AVX-512, `crc-fast` is faster than `crc32c` only for short input.
+#[cfg(feature = "crc-fast")]
+fn prefers_crc_fast(bytes: &[u8]) -> bool {
+    #[cfg(any(target_arch = "x86", target_arch = "x86_64"))]
+    let has_vectors = is_x86_feature_detected!("avx512vl");
+    #[cfg(not(any(target_arch = "x86", target_arch = "x86_64")))]
+    let has_vectors = true;
+    has_vectors || bytes.len() <= 256
 }
 
 /// CRC-32C of `first` and then `second`.

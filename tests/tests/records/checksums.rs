@@ -47,6 +47,9 @@ fn every_length_at_every_alignment() {
                 bytes[CRC..COVERED].copy_from_slice(&(!state).to_be_bytes());
                 let verified = RecordBatch::from_slice(bytes).and_then(|batch| batch.verify_crc());
                 assert_eq!(verified, Ok(()), "{length} bytes at {start}");
+                // The library leaves long batches to `crc32c` on some CPUs.
+                #[cfg(feature = "crc-fast")]
+                assert_eq!(crc_fast::crc32_iscsi(&bytes[COVERED..]), !state, "{length} at {start}");
             }
         }
         state = update(state, &whole[length..=length]);
