@@ -1,5 +1,5 @@
-"""Compares our SASL states with a real Kafka: scripts of frames, changed bytes, and our client. Then two families of
-clients use the example broker with SASL/PLAIN: they reauthenticate until they end, or are refused.
+"""Compares our SASL states with a real Kafka: scripts of frames, changed bytes, and our client. Then three families of
+clients use the example broker with PLAIN and SCRAM: they log in, reauthenticate until they end, or are refused.
 """
 
 import argparse
@@ -14,43 +14,59 @@ from programs import cargo, check, ending, run, tail
 from script import Script
 
 LOGIN = "org.apache.kafka.common.security"
-# The users, and the lifetime of a session, are those in ../sasl/src/plain.rs.
+# The users, and the lifetime of a session, are those in ../sasl/src/listener.rs.
 SETTINGS = f"""
 listeners=SASL_PLAINTEXT://127.0.0.1:{{port}},CONTROLLER://127.0.0.1:{{controller}}
 listener.security.protocol.map=CONTROLLER:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT
 inter.broker.listener.name=SASL_PLAINTEXT
 sasl.mechanism.inter.broker.protocol=PLAIN
-sasl.enabled.mechanisms=PLAIN,SCRAM-SHA-256
+sasl.enabled.mechanisms=PLAIN,SCRAM-SHA-256,SCRAM-SHA-512
 listener.name.sasl_plaintext.plain.sasl.jaas.config={LOGIN}.plain.PlainLoginModule required \
   username="admin" password="admin-secret" user_admin="admin-secret" user_alice="secret";
 listener.name.sasl_plaintext.scram-sha-256.sasl.jaas.config={LOGIN}.scram.ScramLoginModule required;
+listener.name.sasl_plaintext.scram-sha-512.sasl.jaas.config={LOGIN}.scram.ScramLoginModule required;
 connections.max.reauth.ms=60000
 connection.failed.authentication.delay.ms=0
 """
 
 
-FAMILIES = ("java", "confluent-kafka")
+FAMILIES = ("java", "confluent-kafka", "franz-go")
+MECHANISMS = ("PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512")
 # Shorter than the time that a consumer waits for its records.
 SESSION_MS = 1500
 SECONDS = 120
 
 
 def at_the_example(program, seed):
-    with Example(program, ["--sasl-plain", "alice:secret", "--sasl-session-ms", str(SESSION_MS)]) as example:
-        os.environ["LOGIN"] = "alice:secret"
-        for name in FAMILIES:
+    logins = ["--sasl-plain", "alice:secret", "--sasl-scram", "alice:secret"]
+    with Example(program, [*logins, "--sasl-session-ms", str(SESSION_MS)]) as example:
+        for turn, name in enumerate(FAMILIES, seed):
+            # The seed decides which family outlives its sessions with which mechanism.
+            os.environ.update(LOGIN="alice:secret", MECHANISM=MECHANISMS[turn % len(MECHANISMS)])
             script = Script(name, CLIENTS[name], example.address, seed)
             steps(script)
-            print(f"{name} at the example: {script.steps}")
+            print(f"{name} at the example with {os.environ['MECHANISM']}: {script.steps}")
             check(set(script.steps.values()) == {"ok"}, f"{name} fails with the right password")
         said = example.output.read_text()
         check("session has expired" not in said, f"a client was late:\n{said}")
-        os.environ["LOGIN"] = "alice:wrong"
-        for name in FAMILIES:
-            command = [*CLIENTS[name].command, "create", example.address, f"refused-{seed}", "1", "1"]
-            check(refused(example, command), f"{name} was not refused")
-        del os.environ["LOGIN"]
+        for mechanism in MECHANISMS:
+            log_in(example, mechanism)
+        del os.environ["LOGIN"], os.environ["MECHANISM"]
         example.stop()
+
+
+def log_in(example: Example, mechanism: str) -> None:
+    """Checks that each family gets in with the right password, and not with a wrong one."""
+    for name in FAMILIES:
+        command = [*CLIENTS[name].command, "create", example.address, f"{name}-{mechanism}", "1", "1"]
+        os.environ.update(LOGIN="alice:wrong", MECHANISM=mechanism)
+        check(refused(example, command), f"{name} was not refused with {mechanism}")
+        os.environ["LOGIN"] = "alice:secret"
+        run(command)
+    # Debian's kcat has an old librdkafka, which repeats its nonce in SCRAM.
+    login = [f"-Xsasl.mechanism={mechanism}", "-Xsasl.username=alice", "-Xsasl.password=secret"]
+    run(["kcat", "-L", "-m", str(SECONDS), "-b", example.address, "-Xsecurity.protocol=SASL_PLAINTEXT", *login])
+    print(f"{mechanism}: {', '.join(FAMILIES)} and kcat log in")
 
 
 def refusals(example):

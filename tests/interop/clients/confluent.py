@@ -101,7 +101,7 @@ def admin(bootstrap):
 def login(user, password):
     return {
         "security.protocol": "SASL_PLAINTEXT",
-        "sasl.mechanism": "PLAIN",
+        "sasl.mechanism": os.environ.get("MECHANISM", "PLAIN"),
         "sasl.username": user,
         "sasl.password": password,
     }

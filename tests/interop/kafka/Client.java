@@ -134,7 +134,7 @@ public class Client {
         return Admin.create(settings("bootstrap.servers", bootstrap));
     }
 
-    /** Returns these settings, and those for SASL/PLAIN if the variable LOGIN has a user and password. */
+    /** Returns these settings, and those for SASL if the variable LOGIN has a user and password. */
     static Map<String, Object> settings(Object... pairs) {
         Map<String, Object> settings = new HashMap<>();
         for (int at = 0; at < pairs.length; at += 2) settings.put((String) pairs[at], pairs[at + 1]);
@@ -142,8 +142,10 @@ public class Client {
         if (login != null) {
             String[] parts = login.split(":", 2);
             settings.put("security.protocol", "SASL_PLAINTEXT");
-            settings.put("sasl.mechanism", "PLAIN");
-            settings.put("sasl.jaas.config", "org.apache.kafka.common.security.plain.PlainLoginModule required"
+            String mechanism = System.getenv().getOrDefault("MECHANISM", "PLAIN");
+            String module = mechanism.equals("PLAIN") ? "plain.PlainLoginModule" : "scram.ScramLoginModule";
+            settings.put("sasl.mechanism", mechanism);
+            settings.put("sasl.jaas.config", "org.apache.kafka.common.security." + module + " required"
                 + " username=\"" + parts[0] + "\" password=\"" + parts[1] + "\";");
         }
         return settings;

@@ -152,7 +152,7 @@ func client(bootstrap string, options ...kgo.Opt) *kgo.Client {
 	if release, limited := os.LookupEnv("MAX_KAFKA"); limited {
 		options = append(options, kgo.MaxVersions(kversion.FromString(release)))
 	}
-	c, err := kgo.NewClient(options...)
+	c, err := kgo.NewClient(append(options, login()...)...)
 	check(err)
 	return c
 }

@@ -1,111 +1,140 @@
 //! Tests our client against Kafka.
 
-use bytes::Buf;
-use kafka_wire::client::{Client as Requests, ClientError};
-use kafka_wire::frame::SendBuffer;
-use kafka_wire::messages::{ApiVersionsRequest, MetadataRequest};
-use kafka_wire::sasl::{Client, Progress, SaslError};
-use kafka_wire::{ErrorCode, Request};
+use std::net::TcpStream;
+use std::thread;
+use std::time::{Duration, Instant};
+
+use kafka_wire::blocking::Client;
+use kafka_wire::messages::alter_user_scram_credentials::ScramCredentialUpsertion;
+use kafka_wire::messages::metadata::MetadataRequestTopic;
+use kafka_wire::messages::produce::{PartitionProduceData, TopicProduceData};
+use kafka_wire::messages::{
+    AlterUserScramCredentialsRequest, ApiVersionsRequest, MetadataRequest, ProduceRequest,
+};
+use kafka_wire::records::RecordBatchBuilder;
+use kafka_wire::requests::{NodeIdentity, check_api_versions};
+use kafka_wire::sasl::{Login, PasswordMechanism, SaslError, ScramHash};
+use kafka_wire::{ApiKey, ErrorCode};
 
 use crate::Result;
-use crate::peers::Kafka;
-use crate::plain::PlainClient;
-
-struct Connection {
-    kafka: Kafka,
-    requests: Requests,
-    out: SendBuffer,
-}
+use crate::listener::LIFETIME;
+use crate::peers::LIMIT;
 
 /// Runs all cases and describes the outcome.
 pub fn all(address: &str) -> Result<&'static str> {
-    for version in [None, Some(0), Some(1)] {
-        let mut connection = Connection::new(address)?;
-        let mut client = Client::new(PlainClient { mechanism: "PLAIN", password: "secret" });
-        connection.authenticate(&mut client, version, 0)?;
-        connection.metadata()?;
-        match (version, client.expires_at_ms()) {
-            (Some(0), None) => {}
-            (_, Some(60_000)) => {
-                connection.authenticate(&mut client, None, 50_000)?;
-                if client.expires_at_ms() != Some(110_000) {
-                    return Err(format!("the session ends at {:?}", client.expires_at_ms()).into());
-                }
-                connection.metadata()?;
-            }
-            (_, end) => return Err(format!("version {version:?}: it ends at {end:?}").into()),
-        }
+    let mut admin = connect(address)?;
+    admin.authenticate(Login::new(PasswordMechanism::Plain, "admin", "admin-secret"))?;
+    for hash in [ScramHash::Sha256, ScramHash::Sha512] {
+        set_password(&mut admin, hash)?;
     }
-    for (mechanism, password, wanted) in [
-        ("PLAIN", "wrong", ErrorCode::SASL_AUTHENTICATION_FAILED),
-        ("NONE", "secret", ErrorCode::UNSUPPORTED_SASL_MECHANISM),
-    ] {
-        let mut connection = Connection::new(address)?;
-        let mut client = Client::new(PlainClient { mechanism, password });
-        match connection.authenticate(&mut client, None, 0) {
-            Err(error) => match error.downcast_ref() {
-                Some(SaslError::Refused { error_code, .. }) if *error_code == wanted => {}
-                _ => return Err(error),
-            },
-            Ok(()) => return Err(format!("{mechanism} with `{password}` is let in").into()),
-        }
+    expected_nodes(&mut admin)?;
+    eventually(|| produce_by_name(&mut admin))?;
+    for mechanism in PasswordMechanism::ALL {
+        log_in(address, mechanism).map_err(|error| format!("{mechanism}: {error}"))?;
     }
-    Ok("authenticated with frames and with raw tokens, again on the same connection, and refused")
+    Ok("each mechanism authenticated with frames and with raw tokens, again on the same \
+        connection, and refused; produced by name; node identities checked alike")
 }
 
-impl Connection {
-    /// Creates a client that knows the server's versions.
-    fn new(address: &str) -> Result<Self> {
-        let (kafka, out) = (Kafka::new(address)?, SendBuffer::new());
-        let mut connection = Self { kafka, requests: Requests::new(Some("tests".into())), out };
-        let request = ApiVersionsRequest::default();
-        let call =
-            connection.requests.enqueue_api_versions(&request, Some(3), &mut connection.out)?;
-        let asked = call.version();
-        let frame = connection.exchange()?;
-        let response = call.decode(&connection.requests.handle_frame(&frame)?)?;
-        connection.requests.handle_api_versions(asked, &response)?;
-        Ok(connection)
-    }
+fn connect(address: &str) -> Result<Client<TcpStream>> {
+    let stream = TcpStream::connect(address)?;
+    stream.set_read_timeout(Some(LIMIT))?;
+    Ok(Client::new(stream, Some("tests".into())))
+}
 
-    fn exchange(&mut self) -> Result<bytes::Bytes> {
-        let bytes = self.out.copy_to_bytes(self.out.remaining());
-        self.kafka.send(&bytes)?;
-        Ok(self.kafka.receive()?.ok_or("Kafka has closed the connection")?)
-    }
-
-    fn authenticate(
-        &mut self,
-        client: &mut Client<PlainClient>,
-        version: Option<i16>,
-        now_ms: u64,
-    ) -> Result<()> {
-        match version {
-            None => client.start(&mut self.requests, &mut self.out)?,
-            Some(version) => client.start_at(version, &mut self.requests, &mut self.out)?,
-        }
-        loop {
-            let frame = self.exchange()?;
-            let progress =
-                client.handle_frame(&frame, now_ms, &mut self.requests, &mut self.out)?;
-            if progress == Progress::Authenticated {
-                return Ok(());
-            }
-        }
-    }
-
-    /// Sends a request that Kafka answers only to an authenticated client.
-    fn metadata(&mut self) -> Result<()> {
-        let call = self.requests.enqueue(&MetadataRequest::default(), &mut self.out)?;
-        let frame = self.exchange()?;
-        let response = call.decode(&self.requests.handle_frame(&frame)?).map_err(answered)?;
-        match response.brokers.is_empty() {
-            true => Err("Metadata without a broker".into()),
-            false => Ok(()),
+/// Repeats a step until the broker has applied a change of its metadata.
+fn eventually<T>(mut step: impl FnMut() -> Result<T>) -> Result<T> {
+    let end = Instant::now() + LIMIT;
+    loop {
+        match step() {
+            Err(_) if Instant::now() < end => thread::sleep(Duration::from_millis(100)),
+            result => return result,
         }
     }
 }
 
-fn answered(error: ClientError) -> String {
-    format!("{}: {error}", MetadataRequest::API_KEY)
+fn set_password(admin: &mut Client<TcpStream>, hash: ScramHash) -> Result<()> {
+    let upsertions = vec![ScramCredentialUpsertion {
+        name: "alice".into(),
+        mechanism: hash.number(),
+        iterations: 4096,
+        salt: "salt".into(),
+        salted_password: hash.salted_password("secret", b"salt", 4096).into(),
+        ..Default::default()
+    }];
+    let response =
+        admin.send(&AlterUserScramCredentialsRequest { upsertions, ..Default::default() })?;
+    Ok(response.results.iter().try_for_each(|result| result.error_code.ok())?)
+}
+
+fn log_in(address: &str, mechanism: PasswordMechanism) -> Result<()> {
+    let login = Login::new(mechanism, "alice", "secret");
+    eventually(|| Ok(connect(address)?.authenticate(login.clone())?))?;
+
+    // Kafka answers Metadata only to an authenticated client.
+    let mut client = connect(address)?;
+    for _ in 0..2 {
+        let lifetime = client.authenticate(login.clone())?;
+        if lifetime != Some(LIFETIME) {
+            return Err(format!("the session lasts {lifetime:?}").into());
+        }
+        client.send(&MetadataRequest::default())?;
+    }
+
+    // A client sends raw tokens to a server that seems to lack SaslAuthenticate.
+    let mut raw = connect(address)?;
+    let others = client.inner().supported().iter();
+    raw.inner()
+        .set_supported(others.filter(|(key, _)| *key != ApiKey::SASL_AUTHENTICATE).collect());
+    raw.authenticate(login)?;
+    raw.send(&MetadataRequest::default())?;
+
+    let mut refused = connect(address)?;
+    match refused.authenticate(Login::new(mechanism, "alice", "wrong")) {
+        Err(SaslError::Refused { error_code: ErrorCode::SASL_AUTHENTICATION_FAILED, .. }) => {}
+        other => return Err(format!("a wrong password gives {other:?}").into()),
+    }
+    match refused.server_mechanisms() {
+        names if names.len() == PasswordMechanism::ALL.len() => Ok(()),
+        names => Err(format!("Kafka lists {names:?}").into()),
+    }
+}
+
+/// Compares Kafka's answers to ApiVersions for right and wrong nodes with ours (KIP-1242).
+fn expected_nodes(client: &mut Client<TcpStream>) -> Result<()> {
+    let cluster = client.send(&MetadataRequest::default())?.cluster_id.ok_or("no cluster id")?;
+    let node = NodeIdentity::new(cluster.clone(), 1);
+    for cluster_id in [None, Some(cluster), Some("other".into())] {
+        for node_id in [-2, -1, 1, 2] {
+            let request = ApiVersionsRequest {
+                client_software_name: "tests".into(),
+                client_software_version: "1".into(),
+                cluster_id: cluster_id.clone(),
+                node_id,
+                ..Default::default()
+            };
+            let theirs = client.send_at(&request, 5)?.error_code.ok();
+            let ours = check_api_versions(&request, 5, Some(&node));
+            if theirs != ours {
+                return Err(format!("Kafka: {theirs:?}, here: {ours:?}: {request:?}").into());
+            }
+        }
+    }
+    Ok(())
+}
+
+/// Produces to a topic without its id, which the newest version of Produce would need.
+fn produce_by_name(client: &mut Client<TcpStream>) -> Result<()> {
+    let topic = MetadataRequestTopic { name: Some("named".into()), ..Default::default() };
+    client.send(&MetadataRequest { topics: Some(vec![topic]), ..Default::default() })?;
+
+    let mut batch = RecordBatchBuilder::default();
+    batch.append(0, None, Some(b"value"), &[])?;
+    let records = Some(batch.build()?.into());
+    let partition_data = vec![PartitionProduceData { records, ..Default::default() }];
+    let topic = TopicProduceData { name: "named".into(), partition_data, ..Default::default() };
+    let request = ProduceRequest { acks: 1, topic_data: vec![topic], ..Default::default() };
+    let response = client.send(&request)?;
+    let partition = response.responses.iter().flat_map(|topic| &topic.partition_responses).next();
+    Ok(partition.ok_or("no partition in the response")?.error_code.ok()?)
 }

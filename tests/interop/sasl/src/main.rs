@@ -1,4 +1,4 @@
-//! Compares SASL with a real Kafka, whose listener offers PLAIN and SCRAM-SHA-256.
+//! Compares SASL with a real Kafka, whose listener offers PLAIN and both kinds of SCRAM.
 //!
 //! `sasl ADDRESS SEED COUNT` sends scripts of valid and invalid frames to Kafka and to our server,
 //! and compares the outcome of each frame. It does the same with COUNT exchanges in which one byte
@@ -7,8 +7,8 @@
 
 mod clients;
 mod frames;
+mod listener;
 mod peers;
-mod plain;
 mod scripts;
 
 use std::error::Error;

@@ -8,14 +8,14 @@ use bytes::{Buf, Bytes};
 use kafka_wire::DecodeOptions;
 use kafka_wire::frame::{SendBuffer, Splitter, decode_response};
 use kafka_wire::messages::{SaslAuthenticateResponse, SaslHandshakeResponse};
-use kafka_wire::sasl::{SaslError, Server, ServerEvent};
+use kafka_wire::sasl::{SaslError, ServerEvent};
 
 use crate::Result;
 use crate::frames::{Expected, Frame};
-use crate::plain::Listener;
+use crate::listener;
 
 /// A peer that takes longer than this hangs.
-const LIMIT: Duration = Duration::from_secs(60);
+pub const LIMIT: Duration = Duration::from_secs(60);
 
 /// A connection to Kafka.
 pub struct Kafka {
@@ -64,7 +64,7 @@ impl Kafka {
 /// Returns the number of frames sent.
 pub fn same(address: &str, script: &[Frame]) -> Result<usize> {
     let mut kafka = Kafka::new(address)?;
-    let (mut server, mut out) = (Server::new(Listener), SendBuffer::new());
+    let (mut server, mut out) = (listener::server(), SendBuffer::new());
     for (number, frame) in script.iter().enumerate() {
         let theirs = kafka.answer(frame)?;
         let again = server.session().is_some();
@@ -149,7 +149,7 @@ pub fn ends_authenticated(
             Expected::Handshake(_) | Expected::Any => false,
         };
     }
-    let (mut server, mut out) = (Server::new(Listener), SendBuffer::new());
+    let (mut server, mut out) = (listener::server(), SendBuffer::new());
     for frame in script {
         if let Err(error) = server.handle_frame(&frame.bytes, 0, &mut out) {
             return Ok((theirs, Err(error)));
