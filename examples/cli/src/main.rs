@@ -1,0 +1,81 @@
+//! The command `kafka-wire`: all programs as subcommands. Help and completions follow from the enum.
+
+use std::process::ExitCode;
+
+use clap::{CommandFactory, Parser};
+use clap_complete::Shell;
+use examples::program;
+
+const EXAMPLES: &str = "\
+Examples:
+  kafka-wire explain 00000010 0012 0000 00000007 0006 636c69656e74
+  kafka-wire dump-log /var/kafka/orders-0
+  kafka-wire import-schema schemas --out src/messages
+  kafka-wire help proxy
+
+Output has colors only on a terminal, and never if NO_COLOR is set.";
+
+/// Tools for Apache Kafka's protocol
+#[derive(Parser)]
+#[command(name = "kafka-wire", version, after_help = EXAMPLES)]
+enum Command {
+    /// Explain pasted bytes, files and captures, field by field
+    #[command(long_about = long_about::<explain::Args>())]
+    Explain(explain::Args),
+    /// Print and check log segments, indexes and snapshots
+    #[command(long_about = long_about::<dump_log::Args>())]
+    DumpLog(dump_log::Args),
+    /// Convert messages between bytes and Kafka's JSON
+    Convert(convert::Args),
+    /// Write Kafka's JSON schemas as annotated Rust
+    ImportSchema(import_schema::Args),
+    /// Report what a change of schemas breaks
+    Evolution(evolution::Args),
+    /// Write a site with a page for each of Kafka's messages
+    Site(site::Args),
+    /// Stand in front of a cluster: log, check, refuse and rename
+    #[command(long_about = long_about::<proxy::Args>())]
+    Proxy(proxy::Args),
+    /// Show a KRaft quorum and its log, or ask for an election
+    #[command(long_about = long_about::<quorum::Args>())]
+    Quorum(quorum::Args),
+    /// Run a cluster in memory, for tests
+    #[cfg(feature = "broker")]
+    #[command(long_about = long_about::<broker::Args>())]
+    Broker(broker::Args),
+    /// Print the script that completes this command in a shell
+    Completions {
+        /// The shell that loads the script
+        shell: Shell,
+    },
+}
+
+/// The program's own description, which a variant's doc comment would replace.
+fn long_about<Args: CommandFactory>() -> String {
+    let command = Args::command();
+    command.get_long_about().or(command.get_about()).map(ToString::to_string).unwrap_or_default()
+}
+
+fn main() -> ExitCode {
+    match program::parse() {
+        Command::Explain(args) => explain::run(args),
+        Command::DumpLog(args) => dump_log::run(args),
+        Command::Convert(args) => convert::run(args),
+        Command::ImportSchema(args) => import_schema::run(args),
+        Command::Evolution(args) => evolution::run(args),
+        Command::Site(args) => site::run(args),
+        Command::Proxy(args) => proxy::run(args),
+        Command::Quorum(args) => quorum::run(args),
+        #[cfg(feature = "broker")]
+        Command::Broker(args) => broker::run(args),
+        Command::Completions { shell } => print_completions(shell),
+    }
+}
+
+fn print_completions(shell: Shell) -> ExitCode {
+    // Into memory, because `generate` panics if a write fails.
+    let mut script = Vec::new();
+    clap_complete::generate(shell, &mut Command::command(), "kafka-wire", &mut script);
+    let printed = program::say(String::from_utf8_lossy(&script).trim_end());
+    program::exit_code("kafka-wire", printed.map(|()| true))
+}

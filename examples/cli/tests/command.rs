@@ -1,0 +1,61 @@
+//! Tests what the command adds to its programs. `.ci/command` installs it, and runs each of them.
+
+use std::process::Command;
+
+const PROGRAMS: [&str; 8] =
+    ["explain", "dump-log", "convert", "import-schema", "evolution", "site", "proxy", "quorum"];
+
+fn kafka_wire(arguments: &[&str], environment: &[(&str, &str)]) -> (Option<i32>, String) {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_kafka-wire"));
+    command.env_remove("NO_COLOR").envs(environment.iter().copied());
+    let output = command.args(arguments).output().expect("the command runs");
+    (output.status.code(), String::from_utf8(output.stdout).expect("UTF-8"))
+}
+
+#[test]
+fn prints_its_version() {
+    let version = format!("kafka-wire {}\n", env!("CARGO_PKG_VERSION"));
+    assert_eq!(kafka_wire(&["--version"], &[]), (Some(0), version));
+}
+
+#[test]
+fn each_subcommand_has_its_name_and_an_example_in_its_help() {
+    for name in PROGRAMS {
+        let (status, help) = kafka_wire(&[name, "--help"], &[]);
+        assert_eq!(status, Some(0), "{name}");
+        assert!(help.contains(&format!("Usage: kafka-wire {name}")), "{help}");
+        assert!(help.contains("Example"), "{help}");
+    }
+}
+
+#[test]
+fn the_version_of_explain_is_that_of_the_message() {
+    let arguments = ["explain", "-m", "HeartbeatResponse", "--version", "0", "-f", "body", "001b"];
+    let (status, text) = kafka_wire(&arguments, &[]);
+    assert_eq!(status, Some(0));
+    assert!(text.contains("REBALANCE_IN_PROGRESS"), "{text}");
+}
+
+#[test]
+fn no_color_wins() {
+    let arguments = ["explain", "00000010 0012 0000 00000007 0006 636c69656e74"];
+    let forced = ("CLICOLOR_FORCE", "1");
+    assert!(kafka_wire(&arguments, &[forced]).1.contains('\x1b'));
+    assert!(!kafka_wire(&arguments, &[forced, ("NO_COLOR", "1")]).1.contains('\x1b'));
+}
+
+#[test]
+fn completions_know_subcommands_and_flags() {
+    for shell in ["bash", "zsh", "fish", "powershell", "elvish"] {
+        let (status, script) = kafka_wire(&["completions", shell], &[]);
+        assert_eq!(status, Some(0), "{shell}");
+        assert!(script.contains("dump-log") && script.contains("show-secrets"), "{shell}");
+        assert!(!script.contains("\\u00"), "{shell} has an escaped control character");
+    }
+}
+
+#[test]
+fn wrong_usage_exits_with_2() {
+    assert_eq!(kafka_wire(&[], &[]).0, Some(2));
+    assert_eq!(kafka_wire(&["explian"], &[]).0, Some(2));
+}
