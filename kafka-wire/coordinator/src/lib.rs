@@ -1,8 +1,8 @@
 #![doc = include_str!("../README.md")]
 #![cfg_attr(docsrs, feature(doc_cfg))]
-#![allow(dead_code)]
 
 mod config;
+pub mod groups;
 mod outbox;
 mod pattern;
 mod record;

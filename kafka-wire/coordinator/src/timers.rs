@@ -37,10 +37,6 @@ impl<K: Clone + Eq + Hash> Timers<K> {
         }
     }
 
-    pub(crate) fn contains(&self, key: &K) -> bool {
-        self.places.contains_key(key)
-    }
-
     /// The earliest deadline.
     pub(crate) fn deadline(&self) -> Option<Timestamp> {
         self.queue.first_key_value().map(|((deadline, _), _)| *deadline)

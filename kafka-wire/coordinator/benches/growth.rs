@@ -1,0 +1,168 @@
+//! How the group coordinator's costs grow with the number of groups and the size of a group.
+//!
+//! Each figure is the median of short samples, taken in turn on the small and the large case, so that
+//! other programs disturb the ratio little. The exit code is 1 if a ratio is past its bound.
+
+use std::hint::black_box;
+use std::process::ExitCode;
+use std::time::{Duration, Instant};
+
+use kafka_coordinator::groups::{
+    Client, GroupConfig, GroupResponse, GroupState, Groups, Output, Topic,
+};
+use kafka_wire::messages::ConsumerGroupHeartbeatRequest as Heartbeat;
+use kafka_wire::messages::consumer_group_heartbeat::RequestTopicPartitions;
+use uuid::Uuid;
+
+const SAMPLES: usize = 101;
+const TOPICS: i32 = 10;
+const SESSION_MS: i64 = 45_000;
+
+struct Bench {
+    groups: Groups<()>,
+    now: i64,
+    /// The next heartbeat of each member.
+    members: Vec<Heartbeat>,
+}
+
+impl Bench {
+    fn new(groups: usize, members: usize, partitions: i32) -> Self {
+        let mut config = GroupConfig::default();
+        config.group_consumer_assignment_interval_ms = 0;
+        let mut bench = Self { groups: Groups::new(config, 0), now: 1, members: Vec::new() };
+        for n in 1..=TOPICS {
+            let (name, id) = (format!("t{n}").into(), Uuid::from_u128(n.unsigned_abs().into()));
+            bench.groups.put_topic(Topic { name, id, partitions: partitions / TOPICS });
+        }
+        for n in 0..groups * members {
+            bench.join(&format!("g{}", n % groups), &format!("m{n}"));
+        }
+        bench.settle();
+        bench
+    }
+
+    /// Sends a heartbeat, and returns the one that a client would send next.
+    fn send(&mut self, request: Heartbeat) -> Heartbeat {
+        let (group_id, member_id) = (request.group_id.clone(), request.member_id.clone());
+        self.groups.handle(self.now, (), &Client::new("c", "/127.0.0.1"), 1, request.into());
+        let Some(GroupResponse::ConsumerGroupHeartbeat(answer)) = self.drain() else { panic!() };
+        assert!(!answer.error_code.is_error(), "{answer:?}");
+        let topic_partitions = answer.assignment.map(|assignment| {
+            Vec::from_iter(assignment.topic_partitions.into_iter().map(|one| {
+                RequestTopicPartitions {
+                    topic_id: one.topic_id,
+                    partitions: one.partitions,
+                    ..Default::default()
+                }
+            }))
+        });
+        let member_epoch = answer.member_epoch;
+        Heartbeat { group_id, member_id, member_epoch, topic_partitions, ..Default::default() }
+    }
+
+    fn drain(&mut self) -> Option<GroupResponse> {
+        let mut answer = None;
+        while let Some(output) = self.groups.poll() {
+            match black_box(output) {
+                Output::Store { mark, .. } => self.groups.stored(mark),
+                Output::Answer { response, .. } => answer = Some(response),
+            }
+        }
+        answer
+    }
+
+    fn join(&mut self, group: &str, member: &str) {
+        let next = self.send(Heartbeat {
+            group_id: group.into(),
+            member_id: member.into(),
+            rebalance_timeout_ms: 60_000,
+            subscribed_topic_names: Some((1..=TOPICS).map(|n| format!("t{n}").into()).collect()),
+            topic_partitions: Some(Vec::new()),
+            ..Default::default()
+        });
+        self.members.push(next);
+    }
+
+    /// The first `count` members send a heartbeat.
+    fn beat(&mut self, count: usize) {
+        let mut members = std::mem::take(&mut self.members);
+        for member in members.iter_mut().take(count) {
+            *member = self.send(std::mem::take(member));
+        }
+        self.members = members;
+    }
+
+    fn settle(&mut self) {
+        while self.groups.summary("g0").is_some_and(|group| group.state != GroupState::Stable) {
+            self.beat(usize::MAX);
+        }
+    }
+
+    /// Moves the clock past the sessions of 100 members one by one, while all others stay.
+    fn expiries(&mut self) -> Duration {
+        let start = self.now;
+        for n in 0..100 {
+            self.now += 1;
+            self.join(&format!("doomed{n}"), "m");
+            self.members.pop();
+        }
+        self.now += 1000;
+        self.beat(usize::MAX);
+        self.now = start + SESSION_MS;
+        let cost = time(|| {
+            for _ in 0..100 {
+                self.now += 1;
+                self.groups.advance(self.now);
+                self.drain();
+            }
+        });
+        assert!(self.groups.summary("doomed99").is_none_or(|group| group.members == 0));
+        self.beat(usize::MAX);
+        cost / 100
+    }
+
+    /// One member joins, and all send heartbeats until the group is stable. Then it leaves again.
+    fn one_join(&mut self, with_rebalance: bool) -> Duration {
+        let first = time(|| self.join("g0", "new"));
+        let rest = time(|| self.settle());
+        let member = self.members.pop().expect("has joined");
+        self.send(Heartbeat { member_epoch: -1, ..member });
+        self.settle();
+        if with_rebalance { first + rest } else { first }
+    }
+}
+
+fn time(work: impl FnOnce()) -> Duration {
+    let start = Instant::now();
+    work();
+    start.elapsed()
+}
+
+fn compare(
+    what: &str,
+    bound: f64,
+    cases: &mut [Bench; 2],
+    mut sample: impl FnMut(&mut Bench) -> Duration,
+) -> bool {
+    let (small, large): (Vec<_>, Vec<_>) =
+        (0..SAMPLES).map(|_| cases.each_mut().map(&mut sample).into()).unzip();
+    let [small, large] = [small, large].map(|mut all| *all.select_nth_unstable(SAMPLES / 2).1);
+    let ratio = large.div_duration_f64(small);
+    println!("{what}: {small:.1?} and {large:.1?}, ratio {ratio:.2} (at most {bound})");
+    ratio <= bound
+}
+
+fn main() -> ExitCode {
+    println!("10 and 10,000 groups");
+    let mut cases = [10, 10_000].map(|groups| Bench::new(groups, 1, 10));
+    let mut holds = compare("  a heartbeat", 1.5, &mut cases, |bench| {
+        time(|| (0..20).for_each(|_| bench.beat(10))) / 200
+    });
+    holds &= compare("  advancing past one session", 1.5, &mut cases, Bench::expiries);
+    println!("100 members on 1,000 partitions, and 1,000 on 10,000");
+    let mut cases = [Bench::new(1, 100, 1000), Bench::new(1, 1000, 10_000)];
+    holds &= compare("  the heartbeat that joins", 15.0, &mut cases, |bench| bench.one_join(false));
+    holds &=
+        compare("  all heartbeats until stable", 15.0, &mut cases, |bench| bench.one_join(true));
+    ExitCode::from(u8::from(!holds))
+}

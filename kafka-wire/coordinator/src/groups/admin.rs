@@ -1,0 +1,205 @@
+//! The requests of tools: list, describe and delete groups, and delete offsets.
+
+use std::collections::HashSet;
+
+use kafka_wire::messages::delete_groups::DeletableGroupResult;
+use kafka_wire::messages::list_groups::ListedGroup;
+use kafka_wire::messages::offset_delete::{
+    OffsetDeleteResponsePartition, OffsetDeleteResponseTopic,
+};
+use kafka_wire::messages::{
+    ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse, DeleteGroupsRequest,
+    DeleteGroupsResponse, DescribeGroupsRequest, DescribeGroupsResponse, ListGroupsRequest,
+    ListGroupsResponse, OffsetDeleteRequest, OffsetDeleteResponse, consumer_group_describe,
+    describe_groups,
+};
+use kafka_wire::{ApiVersion, ErrorCode, KafkaString};
+
+use super::client::{Client, Resource};
+use super::coordinator::Coordinator;
+use super::group::{Group, Kind};
+use super::offsets::{Place, find_place, find_topic};
+
+/// The bits of READ, DELETE, DESCRIBE, DESCRIBE_CONFIGS and ALTER_CONFIGS (KIP-430).
+const ALL_OPERATIONS: i32 = 1 << 3 | 1 << 6 | 1 << 8 | 1 << 10 | 1 << 11;
+/// What a response says if nobody asked for the operations.
+const NO_OPERATIONS: i32 = i32::MIN;
+
+impl Coordinator {
+    pub(super) fn list(
+        &self,
+        client: &Client<'_>,
+        request: &ListGroupsRequest,
+    ) -> ListGroupsResponse {
+        let lowercase = |filter: &[KafkaString]| -> HashSet<_> {
+            filter.iter().map(|one| one.trim().to_ascii_lowercase()).collect()
+        };
+        let (states, types) = (lowercase(&request.states_filter), lowercase(&request.types_filter));
+        let passes = |filter: &HashSet<String>, value: &str| {
+            filter.is_empty() || filter.contains(&value.to_ascii_lowercase())
+        };
+        let listed = self.sorted_ids().into_iter().filter_map(|group_id| {
+            client.admit(Resource::Group(&group_id)).ok()?;
+            let group = self.groups.get(&group_id)?;
+            let (group_type, protocol_type) = match &group.kind {
+                Kind::Classic(group) => ("classic", group.protocol_type().clone()),
+                Kind::Consumer(_) => ("consumer", "consumer".into()),
+            };
+            let state = group.summary().state.to_string();
+            (passes(&states, &state) && passes(&types, group_type)).then(|| ListedGroup {
+                group_id,
+                protocol_type,
+                group_state: state.into(),
+                group_type: group_type.into(),
+                ..Default::default()
+            })
+        });
+        ListGroupsResponse { groups: listed.collect(), ..Default::default() }
+    }
+
+    fn find(&self, client: &Client<'_>, id: &str) -> Result<&Group, ErrorCode> {
+        client.admit(Resource::Group(id))?;
+        self.groups.get(id).ok_or(ErrorCode::GROUP_ID_NOT_FOUND)
+    }
+
+    pub(super) fn describe(
+        &self,
+        client: &Client<'_>,
+        version: ApiVersion,
+        request: DescribeGroupsRequest,
+    ) -> DescribeGroupsResponse {
+        let groups = distinct(request.groups).map(|group_id| {
+            let mut described = describe_groups::DescribedGroup { group_id, ..Default::default() };
+            match self.find(client, &described.group_id).map(|group| &group.kind) {
+                Ok(Kind::Classic(group)) => described = group.describe(),
+                Ok(Kind::Consumer(_)) | Err(ErrorCode::GROUP_ID_NOT_FOUND) => {
+                    described.group_state = "Dead".into();
+                    if version >= 6 {
+                        described.error_code = ErrorCode::GROUP_ID_NOT_FOUND;
+                        described.error_message = Some("no classic group has this id".into());
+                    }
+                }
+                Err(code) => described.error_code = code,
+            }
+            described.authorized_operations =
+                operations(request.include_authorized_operations, described.error_code);
+            described
+        });
+        DescribeGroupsResponse { groups: groups.collect(), ..Default::default() }
+    }
+
+    pub(super) fn describe_consumer_groups(
+        &self,
+        client: &Client<'_>,
+        request: ConsumerGroupDescribeRequest,
+    ) -> ConsumerGroupDescribeResponse {
+        let groups = distinct(request.group_ids).map(|group_id| {
+            let found = client.admit_named(&group_id).and_then(|()| {
+                match self.groups.get(&group_id).map(|group| &group.kind) {
+                    Some(Kind::Consumer(group)) => Ok(group.describe(&self.cx)),
+                    _ => Err(ErrorCode::GROUP_ID_NOT_FOUND),
+                }
+            });
+            let mut described = found.unwrap_or_else(|error_code| {
+                let missing = error_code == ErrorCode::GROUP_ID_NOT_FOUND;
+                let error_message = missing.then(|| "no consumer group has this id".into());
+                consumer_group_describe::DescribedGroup {
+                    group_id,
+                    error_code,
+                    error_message,
+                    ..Default::default()
+                }
+            });
+            described.authorized_operations =
+                operations(request.include_authorized_operations, described.error_code);
+            described
+        });
+        ConsumerGroupDescribeResponse { groups: groups.collect(), ..Default::default() }
+    }
+
+    pub(super) fn delete_groups(
+        &mut self,
+        client: &Client<'_>,
+        request: DeleteGroupsRequest,
+    ) -> DeleteGroupsResponse {
+        let results = distinct(request.groups_names).map(|group_id| {
+            let error_code = match self.find(client, &group_id) {
+                Ok(group) if group.is_empty() => {
+                    self.delete_group(&group_id);
+                    ErrorCode::NONE
+                }
+                Ok(_) => ErrorCode::NON_EMPTY_GROUP,
+                Err(code) => code,
+            };
+            DeletableGroupResult { group_id, error_code, ..Default::default() }
+        });
+        DeleteGroupsResponse { results: results.collect(), ..Default::default() }
+    }
+
+    /// Deletes an empty group with its offsets.
+    pub(super) fn delete_group(&mut self, id: &KafkaString) {
+        let places = self.groups.get(id).map(|group| group.offsets.places(None));
+        places.into_iter().flatten().for_each(|place| self.erase_offset(id, place));
+        if let Some(group) = self.groups.get(id) {
+            group.erase(&mut self.cx);
+        }
+        self.forget(id);
+    }
+
+    pub(super) fn forget(&mut self, id: &KafkaString) {
+        self.groups.remove(id);
+        self.cx.reviews.cancel(id);
+    }
+
+    pub(super) fn delete_offsets(
+        &mut self,
+        client: &Client<'_>,
+        request: OffsetDeleteRequest,
+    ) -> OffsetDeleteResponse {
+        let id = &request.group_id;
+        let admitted = client.admit_named(id).and_then(|()| {
+            let group = self.groups.get(id).ok_or(ErrorCode::GROUP_ID_NOT_FOUND)?;
+            // Nobody can tell which offsets the members of another protocol use.
+            let opaque = matches!(&group.kind, Kind::Classic(group) if !group.has_consumers());
+            if opaque && !group.is_empty() { Err(ErrorCode::NON_EMPTY_GROUP) } else { Ok(()) }
+        });
+        if let Err(error_code) = admitted {
+            return OffsetDeleteResponse { error_code, ..Default::default() };
+        }
+        let topics = request.topics.into_iter().map(|asked| {
+            let topic = find_topic(&self.cx.topics, client, &asked.name, None).cloned();
+            let partitions = asked.partitions.iter().map(|partition| {
+                let partition_index = partition.partition_index;
+                let place = topic.clone().and_then(|topic| find_place(&topic, partition_index));
+                let result = place.and_then(|place| self.delete_offset(id, place));
+                OffsetDeleteResponsePartition {
+                    partition_index,
+                    error_code: ErrorCode::of(&result),
+                }
+            });
+            OffsetDeleteResponseTopic { partitions: partitions.collect(), name: asked.name }
+        });
+        OffsetDeleteResponse { topics: topics.collect(), ..Default::default() }
+    }
+
+    fn delete_offset(&mut self, id: &KafkaString, place: Place) -> Result<(), ErrorCode> {
+        let group = self.groups.get(id).ok_or(ErrorCode::GROUP_ID_NOT_FOUND)?;
+        if group.is_subscribed(&place.0) {
+            return Err(ErrorCode::GROUP_SUBSCRIBED_TO_TOPIC);
+        }
+        if group.offsets.has(&place) {
+            self.erase_offset(id, place);
+        }
+        Ok(())
+    }
+}
+
+/// A group that a request names twice is answered once, so that a response cannot outgrow the state.
+fn distinct(ids: Vec<KafkaString>) -> impl Iterator<Item = KafkaString> {
+    let mut seen = HashSet::new();
+    ids.into_iter().filter(move |id| seen.insert(id.clone()))
+}
+
+fn operations(asked: bool, code: ErrorCode) -> i32 {
+    if asked && !code.is_error() { ALL_OPERATIONS } else { NO_OPERATIONS }
+}

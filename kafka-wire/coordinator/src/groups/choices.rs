@@ -1,0 +1,38 @@
+//! The decisions that the protocol leaves to the coordinator.
+
+use std::fmt::Debug;
+
+use uuid::{Builder, Uuid};
+
+/// The source of member ids and tie-breaks.
+pub trait Choices: Debug + Send + 'static {
+    /// Returns the unique part of a new member id.
+    fn uuid(&mut self) -> Uuid;
+
+    /// Ranks member ids, and the names of protocols and assignors. The lowest rank takes over from
+    /// a leader that is gone, and wins a tied vote. With equal ranks, the oldest member and the
+    /// first name win.
+    fn rank(&self, name: &str) -> u32 {
+        let _ = name;
+        0
+    }
+}
+
+/// Makes ids from a seed, with SplitMix64.
+#[derive(Debug)]
+pub(super) struct Seeded(pub(super) u64);
+
+impl Seeded {
+    fn next(&mut self) -> u128 {
+        self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
+        let mixed = (self.0 ^ (self.0 >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
+        let mixed = (mixed ^ (mixed >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
+        (mixed ^ (mixed >> 31)).into()
+    }
+}
+
+impl Choices for Seeded {
+    fn uuid(&mut self) -> Uuid {
+        Builder::from_random_bytes((self.next() << 64 | self.next()).to_be_bytes()).into_uuid()
+    }
+}

@@ -1,0 +1,226 @@
+//! A classic group: its members, and what it stores and tells about them.
+
+use std::collections::{BTreeSet, HashMap};
+
+use kafka_wire::messages::describe_groups::{DescribedGroup, DescribedGroupMember};
+use kafka_wire::messages::group_metadata_record::MemberMetadata;
+use kafka_wire::messages::{
+    ConsumerProtocolSubscription, GroupMetadataKey, GroupMetadataValue, JoinGroupResponse,
+    SyncGroupResponse,
+};
+use kafka_wire::{DecodeOptions, ErrorCode, KafkaBytes, KafkaMessage, KafkaString, Reader};
+
+use crate::Timestamp;
+
+use super::context::{Context, Wait, is_full};
+use super::group::{GroupState, Summary};
+use super::memory::Lease;
+
+mod join;
+mod members;
+mod rebalance;
+mod requests;
+
+use members::{Member, Members, Profile};
+
+/// Kafka writes this version of the group's record.
+const RECORD_VERSION: i16 = 3;
+
+#[derive(Debug, Default)]
+pub(super) struct Classic {
+    id: KafkaString,
+    state: GroupState,
+    /// When the group entered its state.
+    since: Option<Timestamp>,
+    generation: i32,
+    /// Empty until the first member joins.
+    protocol_type: KafkaString,
+    protocol: Option<KafkaString>,
+    members: Members,
+    /// The ids that were handed out, and with which nobody has joined yet (KIP-394).
+    pending: HashMap<KafkaString, Lease>,
+    /// The members that have not sent SyncGroup in this generation.
+    unsynced: BTreeSet<KafkaString>,
+    /// Whether the current rebalance began in an empty group. It then waits out the initial delay.
+    from_empty: bool,
+    /// Whether a member joined during the current initial delay.
+    newcomer: bool,
+    /// By how much the initial delay may still be extended.
+    delay_left_ms: i32,
+    /// The topics that the members read, if they are consumers whose metadata can be decoded.
+    topics: Option<(BTreeSet<KafkaString>, Lease)>,
+}
+
+impl Classic {
+    pub(super) fn new(id: &KafkaString, now: Timestamp) -> Self {
+        Self { id: id.clone(), since: Some(now), ..Self::default() }
+    }
+
+    pub(super) fn load(cx: &Context, id: &KafkaString, value: GroupMetadataValue) -> Self {
+        let mut group = Self {
+            id: id.clone(),
+            state: if value.members.is_empty() { GroupState::Empty } else { GroupState::Stable },
+            since: Some(value.current_state_timestamp).filter(|since| *since != -1),
+            generation: value.generation,
+            protocol_type: value.protocol_type,
+            protocol: value.protocol,
+            ..Self::default()
+        };
+        group.members.leader = value.leader;
+        for stored in value.members {
+            let name = group.protocol.clone().unwrap_or_default();
+            let profile = Profile {
+                instance_id: stored.group_instance_id,
+                client_id: stored.client_id,
+                client_host: stored.client_host,
+                session_timeout_ms: stored.session_timeout,
+                rebalance_timeout_ms: match stored.rebalance_timeout {
+                    -1 => stored.session_timeout,
+                    timeout => timeout,
+                },
+                protocols: vec![(name, stored.subscription.to_vec().into())],
+            };
+            let mut member = Member::new(cx, stored.member_id, profile);
+            member.assign(cx, &stored.assignment);
+            group.members.insert(cx, member);
+        }
+        group.read_subscriptions(cx);
+        group
+    }
+
+    pub(super) fn resume(&mut self, cx: &mut Context) {
+        for member in self.members.iter() {
+            member.keep_alive(cx, &self.id);
+        }
+        if is_full(self.members.len().saturating_sub(1), cx.config.group_max_size) {
+            self.start_rebalance(cx);
+        }
+    }
+
+    pub(super) fn store(&self, cx: &mut Context) {
+        let stored = |member: &Member| MemberMetadata {
+            member_id: member.id.clone(),
+            group_instance_id: member.profile.instance_id.clone(),
+            client_id: member.profile.client_id.clone(),
+            client_host: member.profile.client_host.clone(),
+            rebalance_timeout: member.profile.rebalance_timeout_ms,
+            session_timeout: member.profile.session_timeout_ms,
+            subscription: self.metadata(member),
+            assignment: member.assignment.clone(),
+            ..Default::default()
+        };
+        let value = GroupMetadataValue {
+            protocol_type: self.protocol_type.clone(),
+            generation: self.generation,
+            protocol: self.protocol.clone(),
+            leader: self.members.leader.clone(),
+            current_state_timestamp: self.since.unwrap_or(-1),
+            members: self.members.iter().map(stored).collect(),
+            ..Default::default()
+        };
+        cx.write(&GroupMetadataKey { group: self.id.clone() }, &value, RECORD_VERSION);
+    }
+
+    /// Writes one tombstone, and stops the timers that an empty group can have.
+    pub(super) fn erase(&self, cx: &mut Context) {
+        cx.erase(&GroupMetadataKey { group: self.id.clone() });
+        for id in self.pending.keys() {
+            cx.cancel(&self.id, Wait::Session(id.clone()));
+        }
+    }
+
+    pub(super) fn summary(&self) -> Summary {
+        Summary { state: self.state, members: self.members.len(), epoch: self.generation }
+    }
+
+    pub(super) fn protocol_type(&self) -> &KafkaString {
+        &self.protocol_type
+    }
+
+    pub(super) fn describe(&self) -> DescribedGroup {
+        let stable = self.state == GroupState::Stable;
+        let describe = |member: &Member| DescribedGroupMember {
+            member_id: member.id.clone(),
+            group_instance_id: member.profile.instance_id.clone(),
+            client_id: member.profile.client_id.clone(),
+            client_host: member.profile.client_host.clone(),
+            member_metadata: if stable { self.metadata(member) } else { KafkaBytes::new() },
+            member_assignment: member.assignment.clone(),
+            ..Default::default()
+        };
+        DescribedGroup {
+            group_id: self.id.clone(),
+            group_state: self.state.to_string().into(),
+            protocol_type: self.protocol_type.clone(),
+            protocol_data: self.protocol.clone().filter(|_| stable).unwrap_or_default(),
+            members: self.members.iter().map(describe).collect(),
+            ..Default::default()
+        }
+    }
+
+    /// Whether the members speak the protocol of consumers, rather than Connect's or another.
+    pub(super) fn has_consumers(&self) -> bool {
+        self.protocol_type == "consumer"
+    }
+
+    /// Consumers whose subscriptions are unknown may read any topic.
+    pub(super) fn is_subscribed(&self, topic: &KafkaString) -> bool {
+        let topics = self.topics.as_ref();
+        topics.map_or_else(|| self.has_consumers(), |(topics, _)| topics.contains(topic))
+    }
+
+    /// The time from which the retention of an offset counts (KIP-211); `None` while it is safe.
+    pub(super) fn retained_since(&self, committed: Timestamp) -> Option<Timestamp> {
+        match self.state {
+            _ if self.protocol_type.is_empty() => Some(committed),
+            GroupState::Empty => Some(self.since.unwrap_or(committed)),
+            GroupState::Stable if self.topics.is_some() => Some(committed),
+            _ => None,
+        }
+    }
+
+    /// A member's metadata for the group's protocol.
+    fn metadata(&self, member: &Member) -> KafkaBytes {
+        let mut protocols = member.profile.protocols.iter();
+        let chosen = protocols.find(|(name, _)| Some(name) == self.protocol.as_ref());
+        chosen.map(|(_, metadata)| metadata.clone()).unwrap_or_default()
+    }
+
+    fn read_subscriptions(&mut self, cx: &Context) {
+        // After its version, every subscription starts like version 0.
+        let read = |member: &Member| {
+            let metadata = self.metadata(member);
+            let mut reader = Reader::new(metadata.get(2..)?, &DecodeOptions::new());
+            Some(ConsumerProtocolSubscription::read(&mut reader, 0).ok()?.topics)
+        };
+        let lists = self.has_consumers().then(|| self.members.iter().map(read).collect());
+        self.topics = lists.flatten().map(|lists: Vec<_>| {
+            let topics: BTreeSet<KafkaString> = lists.into_iter().flatten().collect();
+            let bytes = topics.iter().map(|topic| 2 * size_of_val(topic) + topic.len()).sum();
+            (topics, cx.memory.take(bytes))
+        });
+    }
+
+    /// Withdraws an id that was handed out, and returns whether it was one.
+    fn drop_pending(&mut self, cx: &mut Context, id: &KafkaString) -> bool {
+        let was_pending = self.pending.remove(id).is_some();
+        if was_pending {
+            cx.cancel(&self.id, Wait::Session(id.clone()));
+        }
+        was_pending
+    }
+
+    fn enter(&mut self, cx: &mut Context, state: GroupState) {
+        self.state = state;
+        self.since = Some(cx.now);
+        cx.review(&self.id);
+    }
+}
+
+pub(super) fn join_error(error_code: ErrorCode, member_id: &KafkaString) -> JoinGroupResponse {
+    JoinGroupResponse { error_code, member_id: member_id.clone(), ..Default::default() }
+}
+
+pub(super) fn sync_error(error_code: ErrorCode) -> SyncGroupResponse {
+    SyncGroupResponse { error_code, ..Default::default() }
+}

@@ -1,0 +1,140 @@
+//! The phases of a classic group's rebalance, and its timeouts.
+
+use std::collections::HashMap;
+
+use kafka_wire::{ErrorCode, KafkaString};
+
+use crate::groups::context::{Context, Wait};
+use crate::groups::group::GroupState;
+
+use super::members::Member;
+use super::{Classic, sync_error};
+
+impl Classic {
+    /// Reacts to a change of the members: starts a rebalance, or ends the join phase if it can.
+    pub(super) fn rebalance(&mut self, cx: &mut Context) {
+        if self.state != GroupState::PreparingRebalance {
+            self.start_rebalance(cx);
+        } else if !self.from_empty {
+            self.end_join_if_ready(cx);
+        }
+    }
+
+    pub(super) fn start_rebalance(&mut self, cx: &mut Context) {
+        if self.state == GroupState::CompletingRebalance {
+            for id in self.members.ids() {
+                let Some(member) = self.members.get_mut(&id) else { continue };
+                member.assign(cx, &[]);
+                if let Some(ticket) = member.syncing.take() {
+                    cx.answer(ticket, sync_error(ErrorCode::REBALANCE_IN_PROGRESS));
+                    member.keep_alive(cx, &self.id);
+                }
+            }
+        }
+        self.unsynced.clear();
+        cx.cancel(&self.id, Wait::Sync);
+        self.from_empty = self.state == GroupState::Empty;
+        self.enter(cx, GroupState::PreparingRebalance);
+
+        let (timeout, delay) =
+            (self.members.rebalance_timeout_ms(), cx.config.group_initial_rebalance_delay_ms);
+        self.delay_left_ms = if self.from_empty { timeout.saturating_sub(delay).max(0) } else { 0 };
+        cx.wait(&self.id, Wait::Join, if self.from_empty { delay } else { timeout });
+        self.rebalance(cx);
+    }
+
+    fn end_join_if_ready(&mut self, cx: &mut Context) {
+        let all_joined = self.members.joining() == self.members.len() && self.pending.is_empty();
+        if self.state == GroupState::PreparingRebalance && all_joined {
+            self.end_join(cx);
+        }
+    }
+
+    /// Starts the next generation without the dynamic members that did not join.
+    fn end_join(&mut self, cx: &mut Context) {
+        cx.cancel(&self.id, Wait::Join);
+        self.delay_left_ms = 0;
+        let late = |member: &&Member| !member.is_joining() && member.profile.instance_id.is_none();
+        for id in Vec::from_iter(self.members.iter().filter(late).map(|member| member.id.clone())) {
+            self.members.remove(cx, &self.id, &id, ErrorCode::UNKNOWN_MEMBER_ID);
+        }
+        let leader = self.members.leader.as_ref().and_then(|id| self.members.get(id));
+        let present = leader.into_iter().chain(self.members.iter()).find(|one| one.is_joining());
+        match present.map(|member| member.id.clone()) {
+            Some(id) => self.members.leader = Some(id),
+            None if self.members.len() == 0 => {}
+            // Only absent static members remain. One returns, or their sessions end.
+            None => {
+                return cx.wait(&self.id, Wait::Join, self.members.rebalance_timeout_ms().max(1));
+            }
+        }
+
+        self.generation = self.generation.wrapping_add(1);
+        self.protocol = self.vote(cx);
+        self.read_subscriptions(cx);
+        if self.members.len() == 0 {
+            self.enter(cx, GroupState::Empty);
+            return self.store(cx);
+        }
+        self.enter(cx, GroupState::CompletingRebalance);
+        for id in self.members.ids() {
+            if let Some(ticket) = self.members.set_joining(&id, None) {
+                cx.answer(ticket, self.joined(&id));
+            }
+            if let Some(member) = self.members.get_mut(&id) {
+                member.is_new = false;
+                member.keep_alive(cx, &self.id);
+            }
+            self.unsynced.insert(id);
+        }
+        cx.wait(&self.id, Wait::Sync, self.members.rebalance_timeout_ms());
+    }
+
+    /// Each member votes for its favourite among the protocols that all support.
+    pub(super) fn vote(&self, cx: &Context) -> Option<KafkaString> {
+        let mut votes = HashMap::new();
+        for member in self.members.iter() {
+            let mut names = member.profile.protocols.iter().map(|(name, _)| name);
+            if let Some(name) = names.find(|name| self.members.all_support(name)) {
+                *votes.entry(name).or_default() += 1;
+            }
+        }
+        cx.elect(votes.iter().map(|(name, count)| (*name, count))).cloned()
+    }
+
+    pub(in crate::groups) fn time_out(&mut self, cx: &mut Context, wait: Wait) {
+        match wait {
+            Wait::Join if self.newcomer && self.delay_left_ms > 0 => {
+                let delay = cx.config.group_initial_rebalance_delay_ms.min(self.delay_left_ms);
+                self.newcomer = false;
+                self.delay_left_ms -= delay;
+                cx.wait(&self.id, Wait::Join, delay);
+            }
+            Wait::Join => self.end_join(cx),
+            Wait::Sync => {
+                for id in std::mem::take(&mut self.unsynced) {
+                    self.members.remove(cx, &self.id, &id, ErrorCode::UNKNOWN_MEMBER_ID);
+                }
+                self.start_rebalance(cx);
+            }
+            Wait::Session(id) if self.pending.remove(&id).is_some() => self.end_join_if_ready(cx),
+            Wait::Session(id) => {
+                let Some(member) = self.members.get(&id) else { return };
+                // A member that waits for an answer cannot send heartbeats.
+                if !member.is_new && (member.is_joining() || member.syncing.is_some()) {
+                    let timeout = member.profile.session_timeout_ms.max(1);
+                    return cx.wait(&self.id, Wait::Session(id), timeout);
+                }
+                self.members.remove(cx, &self.id, &id, ErrorCode::UNKNOWN_MEMBER_ID);
+                self.rebalance(cx);
+            }
+            Wait::Revocation(_) => {}
+        }
+    }
+
+    pub(in crate::groups) fn dismiss(&mut self, cx: &mut Context) {
+        for id in self.members.ids() {
+            self.members.refuse_waiting(cx, &id, ErrorCode::NOT_COORDINATOR);
+        }
+    }
+}

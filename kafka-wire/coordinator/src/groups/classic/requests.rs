@@ -1,0 +1,158 @@
+//! What members of a classic group send after JoinGroup: SyncGroup, Heartbeat, LeaveGroup, commits.
+
+use std::collections::HashMap;
+
+use kafka_wire::messages::leave_group::MemberIdentity;
+use kafka_wire::messages::{HeartbeatRequest, SyncGroupRequest, SyncGroupResponse};
+use kafka_wire::{ErrorCode, KafkaString};
+
+use crate::groups::context::{Context, Ticket, Wait};
+use crate::groups::group::GroupState;
+use crate::groups::offsets::Committer;
+
+use super::members::Member;
+use super::{Classic, sync_error};
+
+impl Classic {
+    /// Finds a member of the current generation.
+    fn current(
+        &self,
+        id: &str,
+        instance_id: Option<&str>,
+        generation: i32,
+    ) -> Result<&Member, ErrorCode> {
+        let member = self.members.identify(id, instance_id)?;
+        if generation == self.generation { Ok(member) } else { Err(ErrorCode::ILLEGAL_GENERATION) }
+    }
+
+    pub(in crate::groups) fn heartbeat(
+        &self,
+        cx: &mut Context,
+        request: &HeartbeatRequest,
+    ) -> Result<(), ErrorCode> {
+        let instance_id = request.group_instance_id.as_deref();
+        let member = self.current(&request.member_id, instance_id, request.generation_id)?;
+        member.keep_alive(cx, &self.id);
+        match self.state {
+            GroupState::PreparingRebalance => Err(ErrorCode::REBALANCE_IN_PROGRESS),
+            _ => Ok(()),
+        }
+    }
+
+    /// Answers the request now or later, unless it returns an error.
+    pub(in crate::groups) fn sync(
+        &mut self,
+        cx: &mut Context,
+        ticket: Ticket,
+        request: &SyncGroupRequest,
+    ) -> Result<(), ErrorCode> {
+        let id = &request.member_id;
+        self.current(id, request.group_instance_id.as_deref(), request.generation_id)?;
+        let differs = |given: &Option<KafkaString>, own: Option<&KafkaString>| {
+            given.as_ref().zip(own).is_some_and(|(given, own)| given != own)
+        };
+        if differs(&request.protocol_type, Some(&self.protocol_type))
+            || differs(&request.protocol_name, self.protocol.as_ref())
+        {
+            return Err(ErrorCode::INCONSISTENT_GROUP_PROTOCOL);
+        }
+        if self.state == GroupState::PreparingRebalance {
+            return Err(ErrorCode::REBALANCE_IN_PROGRESS);
+        }
+        let assigns = self.state == GroupState::CompletingRebalance && self.members.is_leader(id);
+        if assigns {
+            let new: usize = request.assignments.iter().map(|one| one.assignment.len()).sum();
+            let old = self.members.iter().map(|member| member.assignment.len()).sum();
+            cx.memory.check(new.saturating_sub(old), None)?;
+        }
+
+        self.unsynced.remove(id);
+        if self.unsynced.is_empty() {
+            cx.cancel(&self.id, Wait::Sync);
+        }
+        if self.state == GroupState::Stable {
+            cx.answer(ticket, self.synced(id));
+            return Ok(());
+        }
+        if let Some(earlier) = self.members.get_mut(id).and_then(|one| one.syncing.replace(ticket))
+        {
+            cx.answer(earlier, sync_error(ErrorCode::REBALANCE_IN_PROGRESS));
+        }
+        if assigns {
+            self.assign(cx, request);
+        }
+        Ok(())
+    }
+
+    /// Stores the leader's assignment and hands it to the members that wait.
+    fn assign(&mut self, cx: &mut Context, request: &SyncGroupRequest) {
+        let given: HashMap<_, _> =
+            request.assignments.iter().map(|one| (&one.member_id, &one.assignment[..])).collect();
+        for id in self.members.ids() {
+            let Some(member) = self.members.get_mut(&id) else { continue };
+            member.assign(cx, given.get(&id).copied().unwrap_or_default());
+            if let Some(ticket) = member.syncing.take() {
+                member.keep_alive(cx, &self.id);
+                cx.answer(ticket, self.synced(&id));
+            }
+        }
+        self.store(cx);
+        self.enter(cx, GroupState::Stable);
+    }
+
+    fn synced(&self, id: &str) -> SyncGroupResponse {
+        SyncGroupResponse {
+            protocol_type: Some(self.protocol_type.clone()),
+            protocol_name: self.protocol.clone(),
+            assignment: self.members.get(id).map(|one| one.assignment.clone()).unwrap_or_default(),
+            ..Default::default()
+        }
+    }
+
+    pub(in crate::groups) fn leave(
+        &mut self,
+        cx: &mut Context,
+        leaving: &[MemberIdentity],
+    ) -> Vec<Result<(), ErrorCode>> {
+        let results: Vec<_> = leaving.iter().map(|who| self.release(cx, who)).collect();
+        if self.state != GroupState::Empty && results.iter().any(Result::is_ok) {
+            self.rebalance(cx);
+        }
+        results
+    }
+
+    fn release(&mut self, cx: &mut Context, who: &MemberIdentity) -> Result<(), ErrorCode> {
+        let unknown = ErrorCode::UNKNOWN_MEMBER_ID;
+        if self.drop_pending(cx, &who.member_id) {
+            return Ok(());
+        }
+        let member = match who.group_instance_id.as_deref() {
+            // An administrator removes a static member by its instance id alone.
+            Some(instance_id) if who.member_id.is_empty() => {
+                self.members.with_instance(instance_id).ok_or(unknown)?
+            }
+            instance_id => self.members.identify(&who.member_id, instance_id)?,
+        };
+        self.members.remove(cx, &self.id, &member.id.clone(), unknown);
+        Ok(())
+    }
+
+    /// Checks who commits offsets. A commit outside a transaction also counts as a heartbeat.
+    pub(in crate::groups) fn admit_commit(
+        &self,
+        cx: &mut Context,
+        who: &Committer<'_>,
+    ) -> Result<(), ErrorCode> {
+        if who.epoch < 0 && self.state == GroupState::Empty || who.is_bare_producer() {
+            return Ok(());
+        }
+        let member = self.current(who.member_id, who.instance_id, who.epoch)?;
+        if who.producer.is_none() {
+            if self.state == GroupState::CompletingRebalance {
+                return Err(ErrorCode::REBALANCE_IN_PROGRESS);
+            }
+            member.keep_alive(cx, &self.id);
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,121 @@
+//! The settings of the group coordinator.
+
+use std::sync::Arc;
+
+use crate::ConfigError;
+use crate::config::parse;
+
+use super::assignor::{Assignor, Range, Uniform};
+
+macro_rules! settings {
+    ($($(#[$doc:meta])* $field:ident: $name:literal = $default:expr, from $least:literal;)*) => {
+        /// The settings, with Kafka's names and defaults, and two limits that Kafka lacks.
+        #[derive(Debug, Clone)]
+        #[non_exhaustive]
+        pub struct GroupConfig {
+            $(
+                #[doc = concat!("`", $name, "` (", stringify!($default), "):")]
+                $(#[$doc])*
+                pub $field: i32,
+            )*
+            /// `group.consumer.assignors` (`uniform,range`): the assignors that members may ask for.
+            /// The first is the default.
+            pub group_consumer_assignors: Vec<Arc<dyn Assignor>>,
+            /// The number of groups (100,000). See [`max_bytes`](Self::max_bytes) for the errors.
+            pub max_groups: usize,
+            /// The estimated memory of all groups, members and offsets (256 MiB). What would grow
+            /// past it gets `GROUP_MAX_SIZE_REACHED`, or `INVALID_COMMIT_OFFSET_SIZE` in a commit.
+            /// Replayed records, and the assignments of consumer groups that are already admitted,
+            /// count but are never refused.
+            pub max_bytes: usize,
+        }
+
+        impl Default for GroupConfig {
+            fn default() -> Self {
+                Self {
+                    $($field: $default,)*
+                    group_consumer_assignors: vec![Arc::new(Uniform), Arc::new(Range)],
+                    max_groups: 100_000,
+                    max_bytes: 256 << 20,
+                }
+            }
+        }
+
+        impl GroupConfig {
+            /// Sets a setting by Kafka's name. Returns whether the coordinator has that setting.
+            ///
+            /// # Errors
+            /// If the setting does not allow the value.
+            pub fn set(&mut self, name: &str, value: &str) -> Result<bool, ConfigError> {
+                match name {
+                    $($name => self.$field = parse(name, value, $least..=i32::MAX)?,)*
+                    "group.consumer.assignors" => self.choose_assignors(name, value)?,
+                    "group.consumer.migration.policy" if value.eq_ignore_ascii_case("disabled") => {}
+                    "group.consumer.migration.policy" => {
+                        return Err(ConfigError::new(name, value, "disabled"));
+                    }
+                    _ => return Ok(false),
+                }
+                Ok(true)
+            }
+
+            /// The names and values of all settings that [`set`](Self::set) knows.
+            #[must_use]
+            pub fn entries(&self) -> Vec<(&'static str, String)> {
+                vec![
+                    $(($name, self.$field.to_string()),)*
+                    ("group.consumer.assignors", self.assignor_names().join(",")),
+                    ("group.consumer.migration.policy", "disabled".to_owned()),
+                ]
+            }
+        }
+    };
+}
+
+settings! {
+    /// the shortest session that a classic member may ask for.
+    group_min_session_timeout_ms: "group.min.session.timeout.ms" = 6000, from 0;
+    /// the longest session that a classic member may ask for.
+    group_max_session_timeout_ms: "group.max.session.timeout.ms" = 1_800_000, from 0;
+    /// how long an empty classic group waits for more members after one joined.
+    group_initial_rebalance_delay_ms: "group.initial.rebalance.delay.ms" = 3000, from 0;
+    /// the members of a classic group.
+    group_max_size: "group.max.size" = i32::MAX, from 1;
+    /// the session of a member of a consumer group.
+    group_consumer_session_timeout_ms: "group.consumer.session.timeout.ms" = 45_000, from 1;
+    /// the pause between heartbeats that members of consumer groups are told.
+    group_consumer_heartbeat_interval_ms: "group.consumer.heartbeat.interval.ms" = 5000, from 1;
+    /// the members of a consumer group.
+    group_consumer_max_size: "group.consumer.max.size" = i32::MAX, from 1;
+    /// the least time between two runs of a group's assignor.
+    group_consumer_assignment_interval_ms: "group.consumer.assignment.interval.ms" = 1000, from 0;
+    /// how often regular expressions are matched again although no topic was created.
+    group_consumer_regex_refresh_interval_ms: "group.consumer.regex.refresh.interval.ms" = 600_000, from 10_000;
+    /// the size of the metadata of a committed offset.
+    offset_metadata_max_bytes: "offset.metadata.max.bytes" = 4096, from 0;
+    /// how long offsets stay after their group became empty or stopped reading the topic.
+    offsets_retention_minutes: "offsets.retention.minutes" = 10_080, from 1;
+    /// how often expired offsets and groups are deleted.
+    offsets_retention_check_interval_ms: "offsets.retention.check.interval.ms" = 600_000, from 1;
+}
+
+impl GroupConfig {
+    pub(super) fn assignor(&self, name: &str) -> Option<&Arc<dyn Assignor>> {
+        self.group_consumer_assignors.iter().find(|assignor| assignor.name() == name)
+    }
+
+    fn assignor_names(&self) -> Vec<&str> {
+        self.group_consumer_assignors.iter().map(|assignor| assignor.name()).collect()
+    }
+
+    /// Picks from the current assignors and the built-in ones.
+    fn choose_assignors(&mut self, name: &str, value: &str) -> Result<(), ConfigError> {
+        let built_in = Self::default();
+        let find = |one: &str| self.assignor(one).or_else(|| built_in.assignor(one)).cloned();
+        let chosen: Option<_> = value.split(',').map(str::trim).map(find).collect();
+        self.group_consumer_assignors = chosen.ok_or_else(|| {
+            ConfigError::new(name, value, "a list of assignors, such as uniform,range")
+        })?;
+        Ok(())
+    }
+}

@@ -1,0 +1,291 @@
+//! A consumer group (KIP-848): its members, its epoch, and the indexes over them.
+
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::sync::Arc;
+
+use kafka_wire::messages::consumer_group_describe as describe;
+use kafka_wire::{ErrorCode, KafkaString};
+
+use crate::Timestamp;
+
+use super::assignor::Partition;
+use super::context::{Context, Wait};
+use super::group::{GroupState, Summary};
+use super::memory::Lease;
+use super::offsets::Committer;
+
+mod heartbeat;
+mod member;
+mod patterns;
+mod reconcile;
+mod stored;
+mod target;
+mod validate;
+
+use member::{Current, Member, Profile, Progress, Subscription, by_topic};
+use patterns::Subscribed;
+pub(super) use stored::Stored;
+pub(super) use validate::{IS_CLASSIC, Refusal, validate};
+
+/// The epoch of a group that has had no member. Epoch 0 is that of a member that joins.
+const FIRST_EPOCH: i32 = 1;
+
+#[derive(Debug, Default)]
+pub(super) struct Consumer {
+    id: KafkaString,
+    /// Rises with every change that needs a new target assignment.
+    epoch: i32,
+    /// The hash of the subscribed topics in this epoch.
+    hash: i64,
+    /// The number of changes of topics when `hash` was last checked.
+    hashed_at: Option<u64>,
+    /// The group's epoch for which the target assignment was computed.
+    target_epoch: i32,
+    /// When it was computed; 0 for never.
+    target_time: Timestamp,
+    members: BTreeMap<KafkaString, Member>,
+    by_instance: HashMap<KafkaString, KafkaString>,
+    /// The distinct subscriptions, with the number of members that share each.
+    subscriptions: BTreeMap<Arc<Subscription>, usize>,
+    patterns: BTreeMap<KafkaString, Subscribed>,
+    /// How many members ask for each assignor.
+    votes: BTreeMap<KafkaString, usize>,
+    /// The partitions that a member owns or has yet to give up.
+    owned: BTreeSet<Partition>,
+    /// The memory of the assignments.
+    lease: Option<Lease>,
+}
+
+impl Consumer {
+    pub(super) fn new(id: &KafkaString) -> Self {
+        Self { id: id.clone(), epoch: FIRST_EPOCH, target_epoch: FIRST_EPOCH, ..Self::default() }
+    }
+
+    /// Builds the indexes over the replayed members, and starts their timers.
+    pub(super) fn resume(&mut self, cx: &mut Context) {
+        for (id, member) in std::mem::take(&mut self.members) {
+            self.keep_alive(cx, &id);
+            self.await_revocation(cx, &id, &member);
+            self.insert(id, member);
+        }
+        self.check_loaded_patterns(cx);
+        self.lease_assignments(cx);
+    }
+
+    pub(super) fn is_empty(&self) -> bool {
+        self.members.is_empty()
+    }
+
+    pub(super) fn summary(&self) -> Summary {
+        let state = if self.is_empty() {
+            GroupState::Empty
+        } else if self.epoch > self.target_epoch {
+            GroupState::Assigning
+        } else if self.members.values().all(|member| member.current.is_at(self.target_epoch)) {
+            GroupState::Stable
+        } else {
+            GroupState::Reconciling
+        };
+        Summary { state, members: self.members.len(), epoch: self.epoch }
+    }
+
+    pub(super) fn is_subscribed(&self, topic: &KafkaString) -> bool {
+        self.subscriptions.keys().any(|subscription| self.includes(subscription, topic))
+    }
+
+    fn includes(&self, subscription: &Subscription, topic: &KafkaString) -> bool {
+        subscription.names.binary_search(topic).is_ok()
+            || self.matches(&subscription.pattern).binary_search(topic).is_ok()
+    }
+
+    /// The names of the topics that any member subscribes to, existing or not.
+    fn subscribed(&self) -> BTreeSet<&KafkaString> {
+        let named = self.subscriptions.keys().flat_map(|subscription| &subscription.names);
+        named.chain(self.patterns.keys().flat_map(|pattern| self.matches(pattern))).collect()
+    }
+
+    fn insert(&mut self, id: KafkaString, mut member: Member) {
+        self.index(&id, &mut member.profile);
+        self.owned.extend(member.current.held());
+        self.members.insert(id, member);
+    }
+
+    /// Counts a profile, and makes it share its subscription with equal ones.
+    fn index(&mut self, id: &KafkaString, profile: &mut Profile) {
+        let entry = self.subscriptions.entry(profile.subscription.clone());
+        profile.subscription = entry.key().clone();
+        *entry.or_default() += 1;
+        if let Some(instance_id) = &profile.instance_id {
+            self.by_instance.insert(instance_id.clone(), id.clone());
+        }
+        if let Some(assignor) = &profile.assignor {
+            *self.votes.entry(assignor.clone()).or_default() += 1;
+        }
+        if !profile.subscription.pattern.is_empty() {
+            self.patterns.entry(profile.subscription.pattern.clone()).or_default().members += 1;
+        }
+    }
+
+    /// Undoes [`index`](Self::index), except that an unused pattern stays until it is dropped.
+    fn unindex(&mut self, profile: &Profile) {
+        uncount(&mut self.subscriptions, &profile.subscription);
+        if let Some(instance_id) = &profile.instance_id {
+            self.by_instance.remove(instance_id);
+        }
+        if let Some(assignor) = &profile.assignor {
+            uncount(&mut self.votes, assignor);
+        }
+        if let Some(pattern) = self.patterns.get_mut(&profile.subscription.pattern) {
+            pattern.members -= 1;
+        }
+    }
+
+    /// Removes a member with its records and timers.
+    fn remove(&mut self, cx: &mut Context, id: &KafkaString) -> Option<Member> {
+        let member = self.members.remove(id)?;
+        self.unindex(&member.profile);
+        member.current.held().for_each(|partition| _ = self.owned.remove(partition));
+        self.erase_member(cx, id);
+        cx.cancel(&self.id, Wait::Session(id.clone()));
+        cx.cancel(&self.id, Wait::Revocation(id.clone()));
+        Some(member)
+    }
+
+    /// Removes members for good, which frees their partitions for the others.
+    fn fence<'a>(&mut self, cx: &mut Context, ids: impl IntoIterator<Item = &'a KafkaString>) {
+        let count = self.members.len();
+        for id in ids {
+            if let Some(member) = self.remove(cx, id) {
+                self.drop_unused_pattern(cx, &member.profile.subscription.pattern);
+            }
+        }
+        if self.members.len() == count {
+            return;
+        }
+        self.refresh(cx, true);
+        if self.is_empty() {
+            (self.target_epoch, self.target_time, self.lease) = (self.epoch, 0, None);
+            self.store_target_epoch(cx);
+        }
+    }
+
+    /// Starts a new epoch if the subscribed topics changed, or if `changed` is set.
+    fn refresh(&mut self, cx: &mut Context, changed: bool) {
+        if !changed && self.hashed_at == Some(cx.topics.changes) {
+            return;
+        }
+        self.hashed_at = Some(cx.topics.changes);
+        let hash = cx.topics.hash(self.subscribed());
+        if changed || hash != self.hash {
+            (self.epoch, self.hash) = (self.epoch.saturating_add(1), hash);
+            self.store_epoch(cx);
+            cx.review(&self.id);
+        }
+    }
+
+    fn set_current(&mut self, cx: &mut Context, id: &KafkaString, current: Current) {
+        self.store_current(cx, id, &current);
+        let Some(member) = self.members.get_mut(id) else { return };
+        member.current.held().for_each(|partition| _ = self.owned.remove(partition));
+        self.owned.extend(current.held());
+        member.current = current;
+    }
+
+    fn keep_alive(&self, cx: &mut Context, id: &KafkaString) {
+        cx.wait(&self.id, Wait::Session(id.clone()), cx.config.group_consumer_session_timeout_ms);
+    }
+
+    fn await_revocation(&self, cx: &mut Context, id: &KafkaString, member: &Member) {
+        let wait = Wait::Revocation(id.clone());
+        match member.current.progress {
+            Progress::Revoking => cx.wait(&self.id, wait, member.profile.rebalance_timeout_ms),
+            _ => cx.cancel(&self.id, wait),
+        }
+    }
+
+    pub(super) fn time_out(&mut self, cx: &mut Context, wait: Wait) {
+        if let Wait::Session(id) | Wait::Revocation(id) = wait {
+            self.fence(cx, [&id]);
+        }
+    }
+
+    /// Checks who commits offsets for these partitions. A member in an older epoch may commit for
+    /// the partitions that it has owned ever since (KIP-1251).
+    pub(super) fn admit_commit(
+        &self,
+        who: &Committer<'_>,
+        mut partitions: impl Iterator<Item = Partition>,
+    ) -> Result<(), ErrorCode> {
+        if who.epoch < 0 && self.is_empty() || who.is_bare_producer() && who.epoch == -1 {
+            return Ok(());
+        }
+        let current = &self.members.get(who.member_id).ok_or(ErrorCode::UNKNOWN_MEMBER_ID)?.current;
+        if who.producer.is_none() && !who.knows_epochs {
+            return Err(ErrorCode::UNSUPPORTED_VERSION);
+        }
+        let kept = |partition| current.since(&partition).is_some_and(|since| since <= who.epoch);
+        if who.epoch == current.epoch || who.epoch < current.epoch && partitions.all(kept) {
+            return Ok(());
+        }
+        Err(match who.knows_epochs {
+            true => ErrorCode::STALE_MEMBER_EPOCH,
+            false => ErrorCode::ILLEGAL_GENERATION,
+        })
+    }
+
+    /// Checks who fetches offsets. Tools name no member.
+    pub(super) fn admit_fetch(&self, id: Option<&str>, epoch: i32) -> Result<(), ErrorCode> {
+        match id.and_then(|id| self.members.get(id)) {
+            None if id.is_none() && epoch < 0 => Ok(()),
+            None => Err(ErrorCode::UNKNOWN_MEMBER_ID),
+            Some(member) if member.current.epoch == epoch => Ok(()),
+            Some(_) => Err(ErrorCode::STALE_MEMBER_EPOCH),
+        }
+    }
+
+    pub(super) fn describe(&self, cx: &Context) -> describe::DescribedGroup {
+        let assignment = |partitions: &mut dyn Iterator<Item = &Partition>| {
+            let topics = by_topic(partitions).into_iter().filter_map(|(topic_id, partitions)| {
+                let topic_name = cx.topics.with_id(topic_id)?.name.clone();
+                Some(describe::TopicPartitions {
+                    topic_id,
+                    topic_name,
+                    partitions,
+                    ..Default::default()
+                })
+            });
+            describe::Assignment { topic_partitions: topics.collect(), ..Default::default() }
+        };
+        let member = |(id, member): (&KafkaString, &Member)| describe::Member {
+            member_id: id.clone(),
+            instance_id: member.profile.instance_id.clone(),
+            rack_id: member.profile.rack_id.clone(),
+            member_epoch: member.current.epoch,
+            client_id: member.profile.client_id.clone(),
+            client_host: member.profile.client_host.clone(),
+            subscribed_topic_names: member.profile.subscription.names.clone(),
+            subscribed_topic_regex: Some(member.profile.subscription.pattern.clone()),
+            assignment: assignment(&mut BTreeSet::from_iter(member.current.held()).into_iter()),
+            target_assignment: assignment(&mut member.target().iter()),
+            // 1 is the consumer protocol, and 0 the classic one.
+            member_type: 1,
+            ..Default::default()
+        };
+        describe::DescribedGroup {
+            group_id: self.id.clone(),
+            group_state: self.summary().state.to_string().into(),
+            group_epoch: self.epoch,
+            assignment_epoch: self.target_epoch,
+            assignor_name: self.assignor(cx).name().into(),
+            members: self.members.iter().map(member).collect(),
+            ..Default::default()
+        }
+    }
+}
+
+fn uncount<K: Ord>(counts: &mut BTreeMap<K, usize>, key: &K) {
+    match counts.get_mut(key) {
+        Some(count) if *count > 1 => *count -= 1,
+        _ => _ = counts.remove(key),
+    }
+}

@@ -1,0 +1,125 @@
+//! A member of a consumer group, in the three parts that its records have.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use kafka_wire::KafkaString;
+use uuid::Uuid;
+
+use crate::groups::assignor::Partition;
+use crate::groups::memory::{ENTRY, ITEM, Lease};
+
+#[derive(Debug, Default)]
+pub(super) struct Member {
+    pub(super) profile: Profile,
+    /// What the member should own, sorted; `None` until the assignor has seen the member.
+    pub(super) target: Option<Vec<Partition>>,
+    pub(super) current: Current,
+    pub(super) lease: Option<Lease>,
+}
+
+impl Member {
+    pub(super) fn joining() -> Self {
+        Self { current: Current { previous_epoch: -1, ..Current::default() }, ..Self::default() }
+    }
+
+    pub(super) fn target(&self) -> &[Partition] {
+        self.target.as_deref().unwrap_or_default()
+    }
+}
+
+#[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Subscription {
+    /// Sorted and distinct.
+    pub(super) names: Vec<KafkaString>,
+    /// A regular expression; empty for none.
+    pub(super) pattern: KafkaString,
+}
+
+impl Subscription {
+    pub(super) fn new(mut names: Vec<KafkaString>, pattern: KafkaString) -> Arc<Self> {
+        names.sort_unstable();
+        names.dedup();
+        Arc::new(Self { names, pattern })
+    }
+}
+
+/// What a member says about itself.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(super) struct Profile {
+    pub(super) instance_id: Option<KafkaString>,
+    pub(super) rack_id: Option<KafkaString>,
+    pub(super) client_id: KafkaString,
+    pub(super) client_host: KafkaString,
+    pub(super) subscription: Arc<Subscription>,
+    pub(super) rebalance_timeout_ms: i32,
+    pub(super) assignor: Option<KafkaString>,
+}
+
+impl Profile {
+    pub(super) fn size(&self, id: &KafkaString) -> usize {
+        let texts = [id, &self.client_id, &self.client_host, &self.subscription.pattern];
+        let texts = texts.into_iter().chain(&self.instance_id).chain(&self.rack_id);
+        let names = &self.subscription.names;
+        ENTRY + names.len() * ITEM / 4 + texts.chain(names).map(|text| text.len()).sum::<usize>()
+    }
+}
+
+/// How far a member is on its way to its target. The numbers are those in its record.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(super) enum Progress {
+    /// It has all of its target in its epoch.
+    #[default]
+    Stable = 0,
+    /// It must give up partitions before it enters the next epoch.
+    Revoking = 1,
+    /// It waits for partitions that others still own.
+    Waiting = 2,
+}
+
+/// Partitions, each with the epoch in which the member got it.
+pub(super) type Owned = BTreeMap<Partition, i32>;
+
+/// What a member owns.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(super) struct Current {
+    pub(super) epoch: i32,
+    pub(super) previous_epoch: i32,
+    pub(super) progress: Progress,
+    pub(super) assigned: Owned,
+    /// What it was told to give up, and still owns.
+    pub(super) revoking: Owned,
+}
+
+impl Current {
+    pub(super) fn is_at(&self, target_epoch: i32) -> bool {
+        self.progress == Progress::Stable && self.epoch == target_epoch
+    }
+
+    pub(super) fn held(&self) -> impl Iterator<Item = &Partition> {
+        self.assigned.keys().chain(self.revoking.keys())
+    }
+
+    /// The epoch since which the member owns a partition.
+    pub(super) fn since(&self, partition: &Partition) -> Option<i32> {
+        self.assigned.get(partition).or_else(|| self.revoking.get(partition)).copied()
+    }
+}
+
+/// Groups sorted partitions by topic.
+pub(super) fn by_topic<'a>(
+    sorted: impl IntoIterator<Item = &'a Partition>,
+) -> Vec<(Uuid, Vec<i32>)> {
+    let mut topics: Vec<(Uuid, Vec<i32>)> = Vec::new();
+    for partition in sorted {
+        match topics.last_mut() {
+            Some((topic, indexes)) if *topic == partition.topic => indexes.push(partition.index),
+            _ => topics.push((partition.topic, vec![partition.index])),
+        }
+    }
+    topics
+}
+
+pub(super) fn of_topic(topic: Uuid, indexes: &[i32]) -> impl Iterator<Item = Partition> {
+    indexes.iter().map(move |&index| Partition { topic, index })
+}

@@ -1,0 +1,103 @@
+//! Subscriptions by regular expression, and the topics that they match.
+
+use kafka_wire::KafkaString;
+
+use crate::Timestamp;
+use crate::groups::context::Context;
+use crate::groups::memory::Lease;
+use crate::pattern::Pattern;
+
+use super::Consumer;
+
+/// The least time between two passes of a group's patterns over all topics.
+const PAUSE_MS: i64 = 10_000;
+
+/// A pattern that members subscribe to.
+#[derive(Debug, Default)]
+pub(super) struct Subscribed {
+    pub(super) members: usize,
+    pub(super) resolved: Option<Resolved>,
+}
+
+#[derive(Debug)]
+pub(super) struct Resolved {
+    /// Sorted.
+    pub(super) topics: Vec<KafkaString>,
+    /// The version of the table of topics.
+    pub(super) version: i64,
+    pub(super) time: Timestamp,
+    _lease: Lease,
+}
+
+impl Resolved {
+    pub(super) fn new(
+        cx: &Context,
+        mut topics: Vec<KafkaString>,
+        version: i64,
+        time: Timestamp,
+    ) -> Self {
+        topics.sort_unstable();
+        Self { _lease: cx.memory.take(size_of_val(&topics[..])), topics, version, time }
+    }
+}
+
+impl Consumer {
+    pub(super) fn matches(&self, pattern: &str) -> &[KafkaString] {
+        let resolved = self.patterns.get(pattern).and_then(|pattern| pattern.resolved.as_ref());
+        resolved.map_or(&[], |resolved| &resolved.topics)
+    }
+
+    pub(super) fn is_resolved(&self, pattern: &str) -> bool {
+        self.patterns.get(pattern).is_some_and(|pattern| pattern.resolved.is_some())
+    }
+
+    pub(super) fn drop_unused_pattern(&mut self, cx: &mut Context, pattern: &KafkaString) {
+        if self.patterns.get(pattern).is_some_and(|pattern| pattern.members == 0) {
+            self.patterns.remove(pattern);
+            self.store_pattern(cx, pattern, None);
+        }
+    }
+
+    /// Marks the loaded results that are out of date. Versions from before a restart need not be
+    /// comparable with today's.
+    pub(super) fn check_loaded_patterns(&mut self, cx: &Context) {
+        for (text, pattern) in &mut self.patterns {
+            if let Some(resolved) = &mut pattern.resolved
+                && (resolved.version != cx.topics.version() || resolved.topics != find(cx, text))
+            {
+                resolved.version = i64::MIN;
+            }
+        }
+    }
+
+    /// When the patterns were last matched.
+    pub(super) fn last_resolved(&self) -> Option<Timestamp> {
+        self.patterns.values().filter_map(|pattern| Some(pattern.resolved.as_ref()?.time)).max()
+    }
+
+    /// Matches all patterns again if one is new, a topic is new, or the results are old.
+    pub(super) fn resolve_patterns(&mut self, cx: &mut Context, last: Option<Timestamp>) {
+        let mut results = self.patterns.values().map(|pattern| pattern.resolved.as_ref());
+        let age = last.map_or(i64::MAX, |last| cx.now.saturating_sub(last));
+        let is_old = age > cx.config.group_consumer_regex_refresh_interval_ms.into();
+        let is_stale = |result: Option<&Resolved>| {
+            is_old || result.is_none_or(|resolved| resolved.version < cx.topics.newest)
+        };
+        if age <= PAUSE_MS || !results.any(is_stale) {
+            return;
+        }
+        let mut changed = false;
+        for text in Vec::from_iter(self.patterns.keys().cloned()) {
+            let resolved = Resolved::new(cx, find(cx, &text), cx.topics.version(), cx.now);
+            changed |= resolved.topics != self.matches(&text);
+            self.store_pattern(cx, &text, Some(&resolved));
+            self.patterns.entry(text).or_default().resolved = Some(resolved);
+        }
+        self.refresh(cx, changed);
+    }
+}
+
+fn find(cx: &Context, text: &str) -> Vec<KafkaString> {
+    let Ok(pattern) = Pattern::new(text) else { return Vec::new() };
+    cx.topics.names().filter(|name| pattern.matches(name)).cloned().collect()
+}

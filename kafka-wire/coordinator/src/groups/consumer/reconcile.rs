@@ -1,0 +1,108 @@
+//! Moves a member towards its target, so that no partition ever has two owners.
+//!
+//! A member first gives up what it must lose, in its old epoch. Then it enters the target's epoch,
+//! and gets each new partition as soon as nobody else holds it.
+
+use std::collections::BTreeSet;
+
+use kafka_wire::KafkaString;
+
+use crate::groups::assignor::Partition;
+use crate::groups::context::Context;
+
+use super::Consumer;
+use super::member::{Current, Member, Owned, Progress};
+
+impl Consumer {
+    /// Takes the next step, given the partitions that the member reported, if it did. Returns
+    /// whether its assignment changed.
+    pub(super) fn reconcile(
+        &mut self,
+        cx: &mut Context,
+        id: &KafkaString,
+        reported: Option<&BTreeSet<Partition>>,
+        resubscribed: bool,
+    ) -> bool {
+        let Some(member) = self.members.get(id) else { return false };
+        let step = Step { group: self, cx, member, reported };
+        let current = &member.current;
+        let stays = current.is_at(self.target_epoch)
+            || current.progress == Progress::Revoking && step.still_owns(&current.revoking);
+        let next = match (stays, resubscribed) {
+            (false, _) => Some(step.approach_target()),
+            (true, true) => step.drop_unsubscribed(),
+            (true, false) => None,
+        };
+        let Some(next) = next.filter(|next| next != current) else { return false };
+        let reassigned = next.assigned != current.assigned;
+        self.set_current(cx, id, next);
+        if let Some(member) = self.members.get(id) {
+            self.await_revocation(cx, id, member);
+        }
+        reassigned
+    }
+}
+
+struct Step<'a> {
+    group: &'a Consumer,
+    cx: &'a Context,
+    member: &'a Member,
+    reported: Option<&'a BTreeSet<Partition>>,
+}
+
+impl Step<'_> {
+    /// Without a report, the member must be assumed to own them.
+    fn still_owns(&self, partitions: &Owned) -> bool {
+        partitions.keys().any(|one| self.reported.is_none_or(|reported| reported.contains(one)))
+    }
+
+    fn is_subscribed(&self, partition: &Partition) -> bool {
+        let topic = self.cx.topics.with_id(partition.topic);
+        topic.is_some_and(|one| self.group.includes(&self.member.profile.subscription, &one.name))
+    }
+
+    /// Splits the assigned partitions into those to keep and those to revoke.
+    fn split(&self, keep: impl Fn(&Partition) -> bool) -> (Owned, Owned) {
+        let assigned = self.member.current.assigned.iter().map(|(one, since)| (*one, *since));
+        assigned.partition(|(one, _)| keep(one) && self.is_subscribed(one))
+    }
+
+    fn next(&self, epoch: i32, progress: Progress, assigned: Owned, revoking: Owned) -> Current {
+        Current { epoch, previous_epoch: self.member.current.epoch, progress, assigned, revoking }
+    }
+
+    fn approach_target(&self) -> Current {
+        let (current, target) = (&self.member.current, self.member.target());
+        let (mut assigned, revoking) = self.split(|one| target.binary_search(one).is_ok());
+        if self.still_owns(&revoking) {
+            return self.next(current.epoch, Progress::Revoking, assigned, revoking);
+        }
+        let (epoch, mut progress) = (self.group.target_epoch, Progress::Stable);
+        for partition in target.iter().filter(|one| self.is_subscribed(one)) {
+            if self.group.owned.contains(partition) && current.since(partition).is_none() {
+                progress = Progress::Waiting;
+            } else {
+                assigned.entry(*partition).or_insert(epoch);
+            }
+        }
+        self.next(epoch, progress, assigned, Owned::new())
+    }
+
+    /// Revokes the topics that left the subscription, without waiting for a new target.
+    fn drop_unsubscribed(&self) -> Option<Current> {
+        let current = &self.member.current;
+        let (assigned, mut revoking) = self.split(|_| true);
+        let subscription = &self.member.profile.subscription;
+        // Like Kafka, a member that is left without any topic counts as changed.
+        let has_topics =
+            !subscription.names.is_empty() || !self.group.matches(&subscription.pattern).is_empty();
+        if revoking.is_empty() && (has_topics || !current.revoking.is_empty()) {
+            return None;
+        }
+        revoking.extend(&current.revoking);
+        Some(match self.still_owns(&revoking) {
+            true => self.next(current.epoch, Progress::Revoking, assigned, revoking),
+            false => self.next(current.epoch, current.progress, assigned, current.revoking.clone()),
+        })
+    }
+}

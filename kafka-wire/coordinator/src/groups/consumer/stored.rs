@@ -1,0 +1,239 @@
+//! Writes and reads the records of a consumer group.
+
+use kafka_wire::coordinator_record::CoordinatorRecord;
+use kafka_wire::messages::consumer_group_current_member_assignment_record::{
+    ConsumerGroupCurrentMemberAssignmentKey as CurrentKey,
+    ConsumerGroupCurrentMemberAssignmentValue as CurrentValue, TopicPartitions,
+};
+use kafka_wire::messages::consumer_group_target_assignment_member_record::{
+    ConsumerGroupTargetAssignmentMemberKey as TargetKey,
+    ConsumerGroupTargetAssignmentMemberValue as TargetValue, TopicPartition,
+};
+use kafka_wire::messages::{
+    ConsumerGroupMemberMetadataKey as ProfileKey, ConsumerGroupMemberMetadataValue as ProfileValue,
+    ConsumerGroupMetadataKey as EpochKey, ConsumerGroupMetadataValue as EpochValue,
+    ConsumerGroupPartitionMetadataKey, ConsumerGroupRegularExpressionKey as PatternKey,
+    ConsumerGroupRegularExpressionValue as PatternValue,
+    ConsumerGroupTargetAssignmentMetadataKey as TargetEpochKey,
+    ConsumerGroupTargetAssignmentMetadataValue as TargetEpochValue,
+};
+use kafka_wire::{DecodeError, KafkaString};
+
+use crate::groups::assignor::Partition;
+use crate::groups::context::Context;
+use crate::groups::replay::read;
+
+use super::Consumer;
+use super::member::{Current, Owned, Profile, Progress, Subscription, by_topic, of_topic};
+use super::patterns::Resolved;
+
+/// A decoded record of a consumer group, without its group id. `None` is a tombstone.
+#[derive(Debug)]
+pub(in crate::groups) enum Stored {
+    Epoch(Option<EpochValue>),
+    TargetEpoch(Option<TargetEpochValue>),
+    Profile(KafkaString, Option<Box<ProfileValue>>),
+    Target(KafkaString, Option<TargetValue>),
+    Current(KafkaString, Option<CurrentValue>),
+    Pattern(KafkaString, Option<PatternValue>),
+}
+
+impl Stored {
+    /// Returns the group id and the rest, if the record is one of a consumer group.
+    pub(in crate::groups) fn decode(
+        record: &CoordinatorRecord,
+    ) -> Result<Option<(KafkaString, Self)>, DecodeError> {
+        Ok(Some(if let Some((key, value)) = read::<EpochKey, _>(record)? {
+            (key.group_id, Self::Epoch(value))
+        } else if let Some((key, value)) = read::<TargetEpochKey, _>(record)? {
+            (key.group_id, Self::TargetEpoch(value))
+        } else if let Some((key, value)) = read::<ProfileKey, _>(record)? {
+            (key.group_id, Self::Profile(key.member_id, value.map(Box::new)))
+        } else if let Some((key, value)) = read::<TargetKey, _>(record)? {
+            (key.group_id, Self::Target(key.member_id, value))
+        } else if let Some((key, value)) = read::<CurrentKey, _>(record)? {
+            (key.group_id, Self::Current(key.member_id, value))
+        } else if let Some((key, value)) = read::<PatternKey, _>(record)? {
+            (key.group_id, Self::Pattern(key.regular_expression, value))
+        } else {
+            return Ok(None);
+        }))
+    }
+
+    pub(in crate::groups) fn is_tombstone(&self) -> bool {
+        matches!(
+            self,
+            Self::Epoch(None)
+                | Self::TargetEpoch(None)
+                | Self::Profile(_, None)
+                | Self::Target(_, None)
+                | Self::Current(_, None)
+                | Self::Pattern(_, None)
+        )
+    }
+}
+
+impl Consumer {
+    /// Applies a record, but not to the indexes. After compaction, records come in any order.
+    pub(in crate::groups) fn replay(&mut self, cx: &Context, stored: Stored) {
+        match stored {
+            Stored::Epoch(Some(value)) => {
+                (self.epoch, self.hash) = (value.epoch, value.metadata_hash)
+            }
+            Stored::TargetEpoch(Some(value)) => {
+                self.target_epoch = value.assignment_epoch;
+                self.target_time = value.assignment_timestamp;
+            }
+            Stored::Profile(id, Some(value)) => {
+                let pattern = value.subscribed_topic_regex.unwrap_or_default();
+                let profile = Profile {
+                    instance_id: value.instance_id,
+                    rack_id: value.rack_id,
+                    client_id: value.client_id,
+                    client_host: value.client_host,
+                    subscription: Subscription::new(value.subscribed_topic_names, pattern),
+                    rebalance_timeout_ms: value.rebalance_timeout_ms,
+                    assignor: value.server_assignor,
+                };
+                let lease = cx.memory.take(profile.size(&id));
+                let member = self.members.entry(id).or_default();
+                (member.profile, member.lease) = (profile, Some(lease));
+            }
+            Stored::Target(id, Some(value)) => {
+                let topics = value.topic_partitions.iter();
+                let mut target: Vec<_> =
+                    topics.flat_map(|topic| of_topic(topic.topic_id, &topic.partitions)).collect();
+                target.sort_unstable();
+                self.members.entry(id).or_default().target = Some(target);
+            }
+            Stored::Current(id, Some(value)) => {
+                self.members.entry(id).or_default().current = Current {
+                    epoch: value.member_epoch,
+                    previous_epoch: value.previous_member_epoch,
+                    progress: match value.state {
+                        0 => Progress::Stable,
+                        1 => Progress::Revoking,
+                        _ => Progress::Waiting,
+                    },
+                    assigned: read_owned(&value.assigned_partitions, value.member_epoch),
+                    revoking: read_owned(&value.partitions_pending_revocation, value.member_epoch),
+                };
+            }
+            Stored::Pattern(text, Some(value)) => {
+                let resolved = Resolved::new(cx, value.topics, value.version, value.timestamp);
+                self.patterns.entry(text).or_default().resolved = Some(resolved);
+            }
+            Stored::Pattern(text, None) => _ = self.patterns.remove(&text),
+            Stored::Profile(id, None) => _ = self.members.remove(&id),
+            // These go together with the tombstone of the member or of the group.
+            Stored::Target(_, None)
+            | Stored::Current(_, None)
+            | Stored::TargetEpoch(None)
+            | Stored::Epoch(None) => {}
+        }
+    }
+
+    pub(super) fn store_epoch(&self, cx: &mut Context) {
+        let value =
+            EpochValue { epoch: self.epoch, metadata_hash: self.hash, ..Default::default() };
+        cx.write(&EpochKey { group_id: self.id.clone() }, &value, 0);
+    }
+
+    pub(super) fn store_target_epoch(&self, cx: &mut Context) {
+        let value = TargetEpochValue {
+            assignment_epoch: self.target_epoch,
+            assignment_timestamp: self.target_time,
+            ..Default::default()
+        };
+        cx.write(&TargetEpochKey { group_id: self.id.clone() }, &value, 0);
+    }
+
+    pub(super) fn store_profile(&self, cx: &mut Context, id: &KafkaString, profile: &Profile) {
+        let value = ProfileValue {
+            instance_id: profile.instance_id.clone(),
+            rack_id: profile.rack_id.clone(),
+            client_id: profile.client_id.clone(),
+            client_host: profile.client_host.clone(),
+            subscribed_topic_names: profile.subscription.names.clone(),
+            subscribed_topic_regex: Some(profile.subscription.pattern.clone()),
+            rebalance_timeout_ms: profile.rebalance_timeout_ms,
+            server_assignor: profile.assignor.clone(),
+            classic_member_metadata: None,
+            ..Default::default()
+        };
+        cx.write(&ProfileKey { group_id: self.id.clone(), member_id: id.clone() }, &value, 0);
+    }
+
+    pub(super) fn store_target(&self, cx: &mut Context, id: &KafkaString, target: &[Partition]) {
+        let topic =
+            |(topic_id, partitions)| TopicPartition { topic_id, partitions, ..Default::default() };
+        let topic_partitions = by_topic(target).into_iter().map(topic).collect();
+        let value = TargetValue { topic_partitions, ..Default::default() };
+        cx.write(&TargetKey { group_id: self.id.clone(), member_id: id.clone() }, &value, 0);
+    }
+
+    pub(super) fn store_current(&self, cx: &mut Context, id: &KafkaString, current: &Current) {
+        let value = CurrentValue {
+            member_epoch: current.epoch,
+            previous_member_epoch: current.previous_epoch,
+            state: current.progress as i8,
+            assigned_partitions: write_owned(&current.assigned),
+            partitions_pending_revocation: write_owned(&current.revoking),
+            ..Default::default()
+        };
+        cx.write(&CurrentKey { group_id: self.id.clone(), member_id: id.clone() }, &value, 0);
+    }
+
+    pub(super) fn store_pattern(
+        &self,
+        cx: &mut Context,
+        text: &KafkaString,
+        resolved: Option<&Resolved>,
+    ) {
+        let key = PatternKey { group_id: self.id.clone(), regular_expression: text.clone() };
+        let Some(resolved) = resolved else { return cx.erase(&key) };
+        let value = PatternValue {
+            topics: resolved.topics.clone(),
+            version: resolved.version,
+            timestamp: resolved.time,
+            ..Default::default()
+        };
+        cx.write(&key, &value, 0);
+    }
+
+    pub(super) fn erase_member(&self, cx: &mut Context, id: &KafkaString) {
+        cx.erase(&CurrentKey { group_id: self.id.clone(), member_id: id.clone() });
+        cx.erase(&TargetKey { group_id: self.id.clone(), member_id: id.clone() });
+        cx.erase(&ProfileKey { group_id: self.id.clone(), member_id: id.clone() });
+    }
+
+    /// Writes the tombstones of an empty group.
+    pub(in crate::groups) fn erase(&self, cx: &mut Context) {
+        cx.erase(&TargetEpochKey { group_id: self.id.clone() });
+        self.patterns.keys().for_each(|text| self.store_pattern(cx, text, None));
+        // Kafka 4.0 wrote this record, and the group may come from there.
+        cx.erase(&ConsumerGroupPartitionMetadataKey { group_id: self.id.clone() });
+        cx.erase(&EpochKey { group_id: self.id.clone() });
+    }
+}
+
+fn write_owned(owned: &Owned) -> Vec<TopicPartitions> {
+    let mut epochs = owned.values().copied();
+    let topic = |(topic_id, partitions): (_, Vec<i32>)| TopicPartitions {
+        topic_id,
+        assignment_epochs: Some(epochs.by_ref().take(partitions.len()).collect()),
+        partitions,
+        ..Default::default()
+    };
+    by_topic(owned.keys()).into_iter().map(topic).collect()
+}
+
+/// Records from before KIP-1251 have no epochs of partitions; the member's stands in.
+fn read_owned(topics: &[TopicPartitions], member_epoch: i32) -> Owned {
+    let owned = topics.iter().flat_map(|topic| {
+        let epochs = topic.assignment_epochs.iter().flatten().copied();
+        let epochs = epochs.chain(std::iter::repeat(member_epoch.max(0)));
+        of_topic(topic.topic_id, &topic.partitions).zip(epochs)
+    });
+    owned.collect()
+}

@@ -1,0 +1,71 @@
+//! The checks of a ConsumerGroupHeartbeat that need no group.
+
+use kafka_wire::messages::{ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse};
+use kafka_wire::{ApiVersion, ErrorCode, KafkaString};
+
+use crate::groups::client::{Client, Resource};
+use crate::groups::context::Context;
+
+/// The epoch with which a member joins.
+pub(super) const JOIN: i32 = 0;
+/// The epoch with which a member leaves.
+const LEAVE: i32 = -1;
+/// The epoch with which a static member leaves and keeps its partitions for its return.
+pub(super) const PAUSE: i32 = -2;
+
+pub(in crate::groups) const IS_CLASSIC: &str = "the group uses the classic protocol";
+
+/// An error code, with a text if the code does not say enough.
+#[derive(Debug)]
+pub(in crate::groups) struct Refusal(pub ErrorCode, pub Option<&'static str>);
+
+impl From<ErrorCode> for Refusal {
+    fn from(code: ErrorCode) -> Self {
+        Self(code, None)
+    }
+}
+
+impl Refusal {
+    pub(in crate::groups) fn into_response(self) -> ConsumerGroupHeartbeatResponse {
+        let (error_code, error_message) = (self.0, self.1.map(KafkaString::from));
+        ConsumerGroupHeartbeatResponse { error_code, error_message, ..Default::default() }
+    }
+}
+
+pub(in crate::groups) fn validate(
+    cx: &Context,
+    client: &Client<'_>,
+    version: ApiVersion,
+    request: &ConsumerGroupHeartbeatRequest,
+) -> Result<(), Refusal> {
+    client.admit(Resource::Group(&request.group_id))?;
+    for name in request.subscribed_topic_names.iter().flatten() {
+        client.admit(Resource::Topic(name))?;
+    }
+    let blank = |text: &KafkaString| text.chars().all(|c| c <= ' ');
+    let (epoch, joins) = (request.member_epoch, request.member_epoch == JOIN);
+    // From version 1, the client makes its own id (KIP-1082).
+    let needs_id = version >= 1 || epoch > JOIN || epoch == LEAVE;
+    let owns_nothing = request.topic_partitions.as_ref().is_some_and(Vec::is_empty);
+    let subscribes =
+        request.subscribed_topic_names.is_some() || request.subscribed_topic_regex.is_some();
+    let mistakes = [
+        (needs_id && blank(&request.member_id), "the member id is empty"),
+        (blank(&request.group_id), "the group id is empty"),
+        (request.instance_id.as_ref().is_some_and(blank), "the instance id is empty"),
+        (request.rack_id.as_ref().is_some_and(blank), "the rack id is empty"),
+        (joins && request.rebalance_timeout_ms == -1, "joining needs a rebalance timeout"),
+        (joins && !owns_nothing, "joining needs an empty list of owned partitions"),
+        (joins && !subscribes, "joining needs topic names or a regular expression"),
+        (epoch == PAUSE && request.instance_id.is_none(), "epoch -2 needs an instance id"),
+        (epoch < PAUSE, "the member epoch is below -2"),
+    ];
+    if let Some((_, text)) = mistakes.into_iter().find(|(made, _)| *made) {
+        return Err(Refusal(ErrorCode::INVALID_REQUEST, Some(text)));
+    }
+    if request.server_assignor.as_ref().is_some_and(|name| cx.config.assignor(name).is_none()) {
+        let text = "the assignor is not in group.consumer.assignors";
+        return Err(Refusal(ErrorCode::UNSUPPORTED_ASSIGNOR, Some(text)));
+    }
+    Ok(())
+}

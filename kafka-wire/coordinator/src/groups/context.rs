@@ -1,0 +1,126 @@
+//! What all groups share: time, settings, topics, and the results of the current event.
+
+use kafka_wire::{ApiVersion, Codec, EncodeError, KafkaMessage, KafkaString};
+
+use crate::timers::Timers;
+use crate::{Producer, Record, Timestamp};
+
+use super::api::GroupResponse;
+use super::choices::Choices;
+use super::config::GroupConfig;
+use super::memory::Memory;
+use super::topics::Topics;
+
+/// Stands for the embedder's ticket, so that the groups are not generic.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Ticket(pub(super) u64);
+
+#[derive(Debug, Clone, PartialEq, Eq, Hash)]
+pub(super) enum Timer {
+    /// The periodic deletion of expired offsets and groups.
+    Retention,
+    Group(KafkaString, Wait),
+}
+
+/// What a group waits for.
+#[derive(Debug, Clone, PartialEq, Eq, Hash)]
+pub(super) enum Wait {
+    /// The JoinGroup of all members.
+    Join,
+    /// The SyncGroup of all members.
+    Sync,
+    /// A member's next sign of life.
+    Session(KafkaString),
+    /// A member's report that it gave up partitions.
+    Revocation(KafkaString),
+}
+
+#[derive(Debug)]
+pub(super) struct Context {
+    pub(super) now: Timestamp,
+    pub(super) config: GroupConfig,
+    pub(super) choices: Box<dyn Choices>,
+    pub(super) topics: Topics,
+    pub(super) memory: Memory,
+    pub(super) timers: Timers<Timer>,
+    /// The earliest time at which each group may have something that expired.
+    pub(super) reviews: Timers<KafkaString>,
+    pub(super) records: Vec<Record>,
+    /// The producer whose transaction `records` belong to.
+    pub(super) producer: Option<Producer>,
+    /// Set if a record could not be encoded, so that the state is ahead of the log for good.
+    pub(super) unwritable: bool,
+    pub(super) answers: Vec<(Ticket, GroupResponse)>,
+}
+
+impl Context {
+    pub(super) fn new(config: GroupConfig, choices: Box<dyn Choices>) -> Self {
+        Self {
+            now: 0,
+            memory: Memory::new(config.max_bytes),
+            config,
+            choices,
+            topics: Topics::default(),
+            timers: Timers::default(),
+            reviews: Timers::default(),
+            records: Vec::new(),
+            producer: None,
+            unwritable: false,
+            answers: Vec::new(),
+        }
+    }
+
+    pub(super) fn answer(&mut self, ticket: Ticket, response: impl Into<GroupResponse>) {
+        self.answers.push((ticket, response.into()));
+    }
+
+    pub(super) fn write<'de, K, V>(&mut self, key: &K, value: &V, version: ApiVersion)
+    where
+        K: KafkaMessage + Codec<'de>,
+        V: KafkaMessage + Codec<'de>,
+    {
+        self.push(Record::new(key, value, version));
+    }
+
+    pub(super) fn erase<'de, K: KafkaMessage + Codec<'de>>(&mut self, key: &K) {
+        self.push(Record::tombstone(key));
+    }
+
+    fn push(&mut self, record: Result<Record, EncodeError>) {
+        match record {
+            Ok(record) => self.records.push(record),
+            Err(_) => self.unwritable = true,
+        }
+    }
+
+    /// Starts or restarts a group's timer.
+    pub(super) fn wait(&mut self, group: &KafkaString, wait: Wait, ms: i32) {
+        let deadline = self.now.saturating_add(ms.max(0).into());
+        self.timers.set(Timer::Group(group.clone(), wait), deadline);
+    }
+
+    pub(super) fn cancel(&mut self, group: &KafkaString, wait: Wait) {
+        self.timers.cancel(&Timer::Group(group.clone(), wait));
+    }
+
+    /// Makes the next retention check look at a group that has changed.
+    pub(super) fn review(&mut self, group: &KafkaString) {
+        self.reviews.set(group.clone(), self.now);
+    }
+
+    /// Returns the name with the most votes.
+    pub(super) fn elect<'a>(
+        &self,
+        votes: impl IntoIterator<Item = (&'a KafkaString, &'a usize)>,
+    ) -> Option<&'a KafkaString> {
+        let order = |(name, count): &(&'a KafkaString, &usize)| {
+            (std::cmp::Reverse(**count), self.choices.rank(name), *name)
+        };
+        votes.into_iter().min_by_key(order).map(|(name, _)| name)
+    }
+}
+
+/// Whether `count` members fill a group of at most `max`.
+pub(super) fn is_full(count: usize, max: i32) -> bool {
+    count >= usize::try_from(max).unwrap_or(0)
+}

@@ -1,0 +1,196 @@
+//! OffsetFetch.
+
+use std::cell::Cell;
+
+use kafka_wire::messages::offset_fetch::{
+    OffsetFetchRequestGroup, OffsetFetchRequestTopics, OffsetFetchResponseGroup,
+    OffsetFetchResponsePartition, OffsetFetchResponsePartitions, OffsetFetchResponseTopic,
+    OffsetFetchResponseTopics,
+};
+use kafka_wire::messages::{OffsetFetchRequest, OffsetFetchResponse};
+use kafka_wire::{ApiVersion, ErrorCode, KafkaString};
+
+use crate::groups::client::{Client, Resource};
+use crate::groups::coordinator::Coordinator;
+use crate::groups::group::Kind;
+
+use super::{Offsets, find_topic, size};
+
+/// By how much the offsets in a response may exceed the size of all groups.
+const SPARE_ROOM: usize = 1 << 20;
+
+struct Fetch<'a> {
+    coordinator: &'a Coordinator,
+    client: &'a Client<'a>,
+    by_id: bool,
+    /// Whether offsets in open transactions make their partitions fail (KIP-447).
+    stable: bool,
+    /// The bytes that the response may still take. Repeating a group or a partition in a request
+    /// repeats its offsets, so a small request could ask for any amount.
+    room: Cell<usize>,
+}
+
+impl Coordinator {
+    pub(in crate::groups) fn fetch(
+        &self,
+        client: &Client<'_>,
+        version: ApiVersion,
+        request: OffsetFetchRequest,
+    ) -> OffsetFetchResponse {
+        let (by_id, stable) = (version >= 10, request.require_stable);
+        let room = Cell::new(self.cx.memory.used() + SPARE_ROOM);
+        let fetch = Fetch { coordinator: self, client, by_id, stable, room };
+        if version >= 8 {
+            let groups = request.groups.iter().map(|asked| {
+                let result = fetch.group(asked);
+                OffsetFetchResponseGroup {
+                    group_id: asked.group_id.clone(),
+                    error_code: ErrorCode::of(&result),
+                    topics: result.unwrap_or_default(),
+                    ..Default::default()
+                }
+            });
+            return OffsetFetchResponse { groups: groups.collect(), ..Default::default() };
+        }
+
+        let topics = request.topics.map(|topics| {
+            Vec::from_iter(
+                topics.into_iter().map(|topic| named(topic.name, topic.partition_indexes)),
+            )
+        });
+        let asked =
+            OffsetFetchRequestGroup { group_id: request.group_id, topics, ..Default::default() };
+        let result = fetch.group(&asked);
+        let error_code = ErrorCode::of(&result);
+        let topics = result.unwrap_or_else(|code| {
+            // Version 1 has no error code but those of the partitions.
+            let topics = asked.topics.iter().flatten().filter(|_| version < 2);
+            topics.map(|topic| answer(topic, |index| without_offset(index, code))).collect()
+        });
+        OffsetFetchResponse {
+            error_code,
+            topics: topics.into_iter().map(old).collect(),
+            ..Default::default()
+        }
+    }
+}
+
+impl Fetch<'_> {
+    fn group(
+        &self,
+        asked: &OffsetFetchRequestGroup,
+    ) -> Result<Vec<OffsetFetchResponseTopics>, ErrorCode> {
+        self.client.admit(Resource::Group(&asked.group_id))?;
+        self.check_room()?;
+        let group = self.coordinator.groups.get(&asked.group_id);
+        if let Some(Kind::Consumer(group)) = group.map(|group| &group.kind) {
+            group.admit_fetch(asked.member_id.as_deref(), asked.member_epoch)?;
+        }
+        let none = Offsets::default();
+        let offsets = group.map_or(&none, |group| &group.offsets);
+        let all = if asked.topics.is_none() { self.all_topics(offsets) } else { Vec::new() };
+        let topics = asked.topics.as_ref().unwrap_or(&all);
+        let topics = topics.iter().map(|topic| self.topic(offsets, topic)).collect();
+        self.check_room().map(|()| topics)
+    }
+
+    fn check_room(&self) -> Result<(), ErrorCode> {
+        if self.room.get() == 0 { Err(ErrorCode::INVALID_REQUEST) } else { Ok(()) }
+    }
+
+    fn spend(&self, bytes: usize) {
+        self.room.set(self.room.get().saturating_sub(bytes));
+    }
+
+    /// The partitions with committed offsets that the client may see.
+    fn all_topics(&self, offsets: &Offsets) -> Vec<OffsetFetchRequestTopics> {
+        let mut topics: Vec<OffsetFetchRequestTopics> = Vec::new();
+        for (name, index) in offsets.committed.keys() {
+            match topics.last_mut() {
+                Some(last) if last.name == *name => last.partition_indexes.push(*index),
+                _ => topics.push(named(name.clone(), vec![*index])),
+            }
+        }
+        topics.retain_mut(|topic| {
+            let known = self.coordinator.cx.topics.named(&topic.name).filter(|_| self.by_id);
+            topic.topic_id = known.map(|known| known.id).unwrap_or_default();
+            known.is_some() == self.by_id && self.client.admit(Resource::Topic(&topic.name)).is_ok()
+        });
+        topics
+    }
+
+    fn topic(
+        &self,
+        offsets: &Offsets,
+        asked: &OffsetFetchRequestTopics,
+    ) -> OffsetFetchResponseTopics {
+        let topics = &self.coordinator.cx.topics;
+        let name = match self.by_id {
+            true => find_topic(topics, self.client, "", Some(asked.topic_id)).map(|one| &one.name),
+            false => self.client.admit(Resource::Topic(&asked.name)).map(|()| &asked.name),
+        };
+        answer(asked, |index| {
+            let place = match name {
+                Ok(name) => (name.clone(), index),
+                Err(code) => return without_offset(index, code),
+            };
+            if self.stable && offsets.is_pending(&place) {
+                return without_offset(index, ErrorCode::UNSTABLE_OFFSET_COMMIT);
+            }
+            let offset = offsets.committed.get(&place);
+            self.spend(offset.map_or(0, |offset| size(&place.0, &offset.value.metadata)));
+            match offset.filter(|offset| offset.is_of(asked.topic_id)) {
+                Some(offset) => OffsetFetchResponsePartitions {
+                    partition_index: index,
+                    committed_offset: offset.value.offset,
+                    committed_leader_epoch: offset.value.leader_epoch.max(-1),
+                    metadata: Some(offset.value.metadata.clone()),
+                    ..Default::default()
+                },
+                None => without_offset(index, ErrorCode::NONE),
+            }
+        })
+    }
+}
+
+fn named(name: KafkaString, partition_indexes: Vec<i32>) -> OffsetFetchRequestTopics {
+    OffsetFetchRequestTopics { name, partition_indexes, ..Default::default() }
+}
+
+fn answer(
+    asked: &OffsetFetchRequestTopics,
+    partition: impl Fn(i32) -> OffsetFetchResponsePartitions,
+) -> OffsetFetchResponseTopics {
+    OffsetFetchResponseTopics {
+        name: asked.name.clone(),
+        topic_id: asked.topic_id,
+        partitions: asked.partition_indexes.iter().copied().map(partition).collect(),
+        ..Default::default()
+    }
+}
+
+fn without_offset(partition_index: i32, error_code: ErrorCode) -> OffsetFetchResponsePartitions {
+    OffsetFetchResponsePartitions {
+        partition_index,
+        committed_offset: -1,
+        error_code,
+        ..Default::default()
+    }
+}
+
+/// Converts a topic for the versions before 8.
+fn old(topic: OffsetFetchResponseTopics) -> OffsetFetchResponseTopic {
+    let partitions = topic.partitions.into_iter().map(|new| OffsetFetchResponsePartition {
+        partition_index: new.partition_index,
+        committed_offset: new.committed_offset,
+        committed_leader_epoch: new.committed_leader_epoch,
+        metadata: new.metadata,
+        error_code: new.error_code,
+        ..Default::default()
+    });
+    OffsetFetchResponseTopic {
+        name: topic.name,
+        partitions: partitions.collect(),
+        ..Default::default()
+    }
+}

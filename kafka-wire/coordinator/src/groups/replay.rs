@@ -1,0 +1,87 @@
+//! Rebuilds the groups from the records of `__consumer_offsets`.
+
+use kafka_wire::coordinator_record::CoordinatorRecord;
+use kafka_wire::messages::{
+    GroupMetadataKey, LegacyOffsetCommitKey, LegacyOffsetCommitValue, OffsetCommitKey,
+    OffsetCommitValue,
+};
+use kafka_wire::{Codec, DecodeError, KafkaMessage, KafkaString};
+
+use super::classic::Classic;
+use super::consumer::{Consumer, Stored};
+use super::coordinator::Coordinator;
+use super::group::Kind;
+
+/// Decodes a record if it has the type of `K`.
+pub(super) fn read<'de, K, V>(
+    record: &'de CoordinatorRecord,
+) -> Result<Option<(K, Option<V>)>, DecodeError>
+where
+    K: KafkaMessage + Codec<'de>,
+    V: KafkaMessage + Codec<'de>,
+{
+    if K::SCHEMA.api_key != Some(record.key.record_type) {
+        return Ok(None);
+    }
+    Ok(Some((record.decode_key()?, record.decode_value()?)))
+}
+
+impl Coordinator {
+    pub(super) fn replay(
+        &mut self,
+        record: &CoordinatorRecord,
+        producer_id: Option<i64>,
+    ) -> Result<(), DecodeError> {
+        if let Some((key, value)) = read::<OffsetCommitKey, _>(record)? {
+            self.apply_offset(key, value, producer_id);
+        } else if let Some((key, value)) = read::<LegacyOffsetCommitKey, _>(record)? {
+            let key =
+                OffsetCommitKey { group: key.group, topic: key.topic, partition: key.partition };
+            let value = value.map(|value: LegacyOffsetCommitValue| OffsetCommitValue {
+                offset: value.offset,
+                metadata: value.metadata,
+                commit_timestamp: value.commit_timestamp,
+                ..Default::default()
+            });
+            self.apply_offset(key, value, producer_id);
+        } else if let Some((key, value)) = read::<GroupMetadataKey, _>(record)? {
+            match value {
+                Some(value) => {
+                    let (group, cx) = self.get_or_create(&key.group);
+                    group.kind = Kind::Classic(Classic::load(cx, &key.group, value));
+                }
+                None => self.replay_deletion(&key.group),
+            }
+        } else if let Some((id, stored)) = Stored::decode(record)? {
+            self.replay_consumer(&id, stored);
+        }
+        Ok(())
+    }
+
+    fn replay_consumer(&mut self, id: &KafkaString, stored: Stored) {
+        let exists = self.groups.get(id).is_some_and(|one| matches!(one.kind, Kind::Consumer(_)));
+        if stored.is_tombstone() && !exists {
+            return;
+        }
+        if matches!(stored, Stored::Epoch(None)) {
+            return self.replay_deletion(id);
+        }
+        let (group, cx) = self.get_or_create(id);
+        if !exists {
+            group.kind = Kind::Consumer(Consumer::new(id));
+        }
+        if let Kind::Consumer(group) = &mut group.kind {
+            group.replay(cx, stored);
+        }
+    }
+
+    /// A group's offsets have tombstones of their own. If they remain, it changes its protocol.
+    fn replay_deletion(&mut self, id: &KafkaString) {
+        match self.groups.get_mut(id) {
+            Some(group) if !group.offsets.is_empty() => {
+                group.kind = Kind::Classic(Classic::new(id, self.cx.now));
+            }
+            _ => self.forget(id),
+        }
+    }
+}

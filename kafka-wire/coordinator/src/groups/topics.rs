@@ -1,0 +1,96 @@
+//! The coordinator's table of topics.
+
+use std::collections::{BTreeMap, HashMap};
+
+use kafka_wire::KafkaString;
+use twox_hash::XxHash3_64;
+use uuid::Uuid;
+
+/// What the coordinator must know of a topic.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Topic {
+    /// The topic's name.
+    pub name: KafkaString,
+    /// The topic's id.
+    pub id: Uuid,
+    /// The number of partitions.
+    pub partitions: i32,
+}
+
+impl Topic {
+    /// The hash that Kafka computes for a topic whose brokers have no racks. With it, a group that
+    /// a real broker stored loads without a rebalance.
+    fn fingerprint(&self) -> u64 {
+        let (high, low) = self.id.as_u64_pair();
+        let mut bytes = [&[0][..], &high.to_le_bytes(), &low.to_le_bytes()].concat();
+        let mut length = 0_u32;
+        for unit in self.name.encode_utf16() {
+            bytes.extend(unit.to_le_bytes());
+            length += 1;
+        }
+        bytes.extend(length.to_le_bytes());
+        bytes.extend(self.partitions.to_le_bytes());
+        bytes.extend((0..self.partitions).flat_map(i32::to_le_bytes));
+        XxHash3_64::oneshot(&bytes)
+    }
+}
+
+#[derive(Debug, Default)]
+pub(super) struct Topics {
+    by_name: BTreeMap<KafkaString, (Topic, u64)>,
+    names: HashMap<Uuid, KafkaString>,
+    /// The number of changes so far.
+    pub(super) changes: u64,
+    /// The metadata offset, if the embedder tells it.
+    offset: Option<i64>,
+    /// The [`version`](Self::version) in which the newest topic was created.
+    pub(super) newest: i64,
+}
+
+impl Topics {
+    pub(super) fn put(&mut self, topic: Topic) {
+        if self.named(&topic.name) == Some(&topic) {
+            return;
+        }
+        self.changes += 1;
+        self.names.insert(topic.id, topic.name.clone());
+        let fingerprint = topic.fingerprint();
+        if self.by_name.insert(topic.name.clone(), (topic, fingerprint)).is_none() {
+            self.newest = self.version();
+        }
+    }
+
+    pub(super) fn remove(&mut self, name: &str) -> Option<Topic> {
+        let (topic, _) = self.by_name.remove(name)?;
+        self.names.remove(&topic.id);
+        self.changes += 1;
+        Some(topic)
+    }
+
+    pub(super) fn set_offset(&mut self, offset: i64) {
+        self.offset = Some(offset);
+    }
+
+    pub(super) fn version(&self) -> i64 {
+        self.offset.unwrap_or_else(|| self.changes.cast_signed())
+    }
+
+    pub(super) fn named(&self, name: &str) -> Option<&Topic> {
+        self.by_name.get(name).map(|(topic, _)| topic)
+    }
+
+    pub(super) fn with_id(&self, id: Uuid) -> Option<&Topic> {
+        self.named(self.names.get(&id)?)
+    }
+
+    pub(super) fn names(&self) -> impl Iterator<Item = &KafkaString> {
+        self.by_name.keys()
+    }
+
+    /// The hash of those topics that exist, from their sorted names; 0 for none.
+    pub(super) fn hash<'a>(&self, names: impl IntoIterator<Item = &'a KafkaString>) -> i64 {
+        let found = names.into_iter().filter_map(|name| self.by_name.get(name));
+        let bytes: Vec<u8> = found.flat_map(|(_, fingerprint)| fingerprint.to_le_bytes()).collect();
+        if bytes.is_empty() { 0 } else { XxHash3_64::oneshot(&bytes).cast_signed() }
+    }
+}

@@ -1,0 +1,10 @@
+//! The group coordinator. `tests/interop/groups` compares it with Kafka's and restarts it after
+//! every step; these tests cover what Kafka's cannot judge.
+
+mod assignors;
+mod limits;
+mod ownership;
+#[cfg(feature = "server")]
+mod service;
+mod storage;
+mod support;

@@ -1,0 +1,140 @@
+//! Limits on memory and work, the embedder's checks, and settings.
+
+use kafka_coordinator::groups::{Client, GroupConfig, Resource};
+use kafka_wire::ErrorCode;
+use kafka_wire::messages::offset_fetch::OffsetFetchRequestTopic;
+use kafka_wire::messages::{DescribeGroupsRequest, ListGroupsRequest, OffsetFetchRequest};
+
+use super::support::{Broker, commit, config, enter, join, topic};
+
+const FULL: ErrorCode = ErrorCode::GROUP_MAX_SIZE_REACHED;
+
+#[test]
+fn groups_beyond_the_limit_are_refused() {
+    let mut config = config();
+    config.max_groups = 1;
+    let mut broker = Broker::new(config, &[topic(0, 1)]);
+    assert_eq!(broker.commit(commit("g", 0, 1, "")), ErrorCode::NONE);
+    assert_eq!(broker.commit(commit("h", 0, 1, "")), ErrorCode::INVALID_COMMIT_OFFSET_SIZE);
+    assert_eq!(broker.ask(3, join("h", 0)).error_code, FULL);
+    assert_eq!(broker.ask(1, enter("h", "m")).error_code, FULL);
+    assert_eq!(broker.ask(1, enter("g", "m")).error_code, ErrorCode::NONE);
+}
+
+#[test]
+fn memory_is_bounded_and_all_of_it_returns() {
+    let mut config = config();
+    config.max_bytes = 50_000;
+    let metadata = "m".repeat(1000);
+    let fills: [&dyn Fn(&mut Broker, i32) -> ErrorCode; 4] = [
+        &|broker, n| broker.commit(commit("g", n, 1, &metadata)),
+        &|broker, _| broker.ask(9, join("g", 0)).error_code,
+        &|broker, n| broker.ask(3, join(&format!("g{n}"), 1000)).error_code,
+        &|broker, n| broker.ask(1, enter("g", &format!("m{n}"))).error_code,
+    ];
+    for fill in fills {
+        let mut broker = Broker::new(config.clone(), &[topic(0, 100)]);
+        let refused = |code| code == FULL || code == ErrorCode::INVALID_COMMIT_OFFSET_SIZE;
+        let admitted = (0..100).take_while(|&n| !refused(fill(&mut broker, n))).count();
+        assert!((10..100).contains(&admitted), "{admitted}");
+        assert!(broker.groups.memory() <= 50_000);
+        broker.wait(8 * 24 * 3_600_000);
+        assert_eq!(broker.groups.memory(), 0);
+        assert!(!refused(fill(&mut broker, 0)));
+    }
+}
+
+#[test]
+fn a_full_coordinator_still_takes_commits_that_replace_offsets() {
+    let mut config = config();
+    config.max_bytes = 5000;
+    let mut broker = Broker::new(config, &[topic(0, 100)]);
+    assert!((0..100).any(|n| broker.commit(commit("g", n, 1, "")).is_error()));
+    assert_eq!(broker.commit(commit("g", 0, 2, "")), ErrorCode::NONE);
+    assert_eq!(broker.groups.committed("g", "t0", 0), Some(2));
+}
+
+#[test]
+fn repeating_a_partition_cannot_inflate_a_response() {
+    let mut broker = Broker::new(config(), &[topic(0, 1)]);
+    broker.commit(commit("g", 0, 1, &"m".repeat(4000)));
+    for (repeats, code) in [(2, ErrorCode::NONE), (1000, ErrorCode::INVALID_REQUEST)] {
+        let (name, partition_indexes) = ("t0".into(), vec![0; repeats]);
+        let topics =
+            Some(vec![OffsetFetchRequestTopic { name, partition_indexes, ..Default::default() }]);
+        let request = OffsetFetchRequest { group_id: "g".into(), topics, ..Default::default() };
+        assert_eq!(broker.ask(7, request).error_code, code);
+    }
+}
+
+#[test]
+fn the_longest_client_id_still_gets_a_member_id() {
+    let mut broker = Broker::new(config(), &[]);
+    let id = "c".repeat(32_767);
+    let answer = broker.ask_as(&Client::new(&id, ""), 3, join("g", 0));
+    assert_eq!((answer.error_code, answer.member_id.len()), (ErrorCode::NONE, 37));
+}
+
+#[test]
+fn the_clock_may_jump_far_ahead_and_does_not_go_back() {
+    let mut broker = Broker::new(config(), &[topic(0, 1)]);
+    broker.commit(commit("g", 0, 1, ""));
+    broker.ask(3, join("h", 0));
+    broker.wait(-1_000_000);
+    assert_eq!(broker.groups.summary("h").unwrap().members, 1);
+    broker.wait(i64::MAX - broker.now);
+    assert_eq!(broker.groups.memory(), 0);
+}
+
+#[test]
+fn the_embedder_refuses_single_groups_and_topics() {
+    let mut broker = Broker::new(config(), &[topic(0, 1)]);
+    broker.commit(commit("here", 0, 1, ""));
+    broker.commit(commit("moved", 0, 1, ""));
+    let client = Client::new("c", "").with_admit(&|resource| match resource {
+        Resource::Group("moved") => Err(ErrorCode::NOT_COORDINATOR),
+        Resource::Topic(_) => Err(ErrorCode::TOPIC_AUTHORIZATION_FAILED),
+        _ => Ok(()),
+    });
+    let listed = broker.ask_as(&client, 5, ListGroupsRequest::default()).groups;
+    assert_eq!(Vec::from_iter(listed.iter().map(|group| &*group.group_id)), ["here"]);
+    let describe =
+        DescribeGroupsRequest { groups: vec!["here".into(), "moved".into()], ..Default::default() };
+    let described = broker.ask_as(&client, 6, describe).groups;
+    assert_eq!(
+        [described[0].error_code, described[1].error_code],
+        [ErrorCode::NONE, ErrorCode::NOT_COORDINATOR]
+    );
+
+    let forbidden = ErrorCode::TOPIC_AUTHORIZATION_FAILED;
+    assert_eq!(broker.ask_as(&client, 1, enter("here", "m")).error_code, forbidden);
+    assert_eq!(
+        broker.ask_as(&client, 9, commit("here", 0, 2, "")).topics[0].partitions[0].error_code,
+        forbidden
+    );
+    let fetch = OffsetFetchRequest { group_id: "here".into(), topics: None, ..Default::default() };
+    assert_eq!(broker.ask_as(&client, 7, fetch).topics, []);
+    assert_eq!(broker.groups.committed("here", "t0", 0), Some(1));
+}
+
+#[test]
+fn settings_go_by_kafkas_names() {
+    let mut config = GroupConfig::default();
+    for (name, value) in config.entries() {
+        assert_eq!(config.set(name, &value), Ok(true));
+    }
+    assert_eq!(config.set("num.partitions", "3"), Ok(false));
+    assert_eq!(
+        config.set("group.max.size", "0").unwrap_err().to_string(),
+        "group.max.size: expected a number from 1 to 2147483647, found \"0\""
+    );
+    assert!(config.set("group.consumer.migration.policy", "upgrade").is_err());
+    assert!(config.set("group.consumer.assignors", "range,sticky").is_err());
+    config.set("group.consumer.assignors", "range").unwrap();
+    let mut request = enter("g", "m");
+    request.server_assignor = Some("uniform".into());
+    assert_eq!(
+        Broker::new(config, &[]).ask(1, request).error_code,
+        ErrorCode::UNSUPPORTED_ASSIGNOR
+    );
+}

@@ -1,0 +1,155 @@
+//! The coordinator in a server, reached by clients over streams in memory.
+
+use std::io;
+use std::sync::Arc;
+use std::sync::atomic::AtomicI64;
+use std::sync::atomic::Ordering::Relaxed;
+
+use kafka_coordinator::groups::{
+    GroupHost, GroupRequest, GroupService, GroupState, Groups, Resource, Write,
+};
+use kafka_coordinator::{Producer, Record};
+use kafka_wire::messages::ApiVersionsRequest;
+use kafka_wire::server::{Context, Include, Peer, Server};
+use kafka_wire::tokio::Client;
+use kafka_wire::{ErrorCode, KafkaMessage};
+use tokio::io::DuplexStream;
+use tokio::sync::{mpsc, oneshot};
+
+use super::support::{START, commit, config, enter, join, topic};
+
+#[derive(KafkaMessage)]
+#[kafka(requests)]
+enum Api {
+    Groups(GroupRequest),
+}
+
+struct Broker(GroupService);
+
+impl Include<GroupRequest> for Broker {
+    type Handler = GroupService;
+
+    fn handler(&self) -> &GroupService {
+        &self.0
+    }
+}
+
+/// Records, and the way to report the end of their write. Dropping it fails the write.
+type Started = (Vec<Record>, oneshot::Sender<()>);
+
+/// A clock that the test moves, and a disk that it completes, if it has one.
+#[derive(Default)]
+struct Host {
+    elapsed: Arc<AtomicI64>,
+    disk: Option<mpsc::UnboundedSender<Started>>,
+}
+
+impl GroupHost for Host {
+    fn store(&self, records: Vec<Record>, _: Option<Producer>) -> Write {
+        let Some(disk) = &self.disk else { return Write::done() };
+        let (done, stored) = oneshot::channel();
+        disk.send((records, done)).unwrap();
+        Write::later(async { stored.await.map_err(|_| io::Error::other("disk full")) })
+    }
+
+    fn admit(&self, resource: Resource<'_>, _: &Context) -> Result<(), ErrorCode> {
+        if resource == Resource::Group("moved") { Err(ErrorCode::NOT_COORDINATOR) } else { Ok(()) }
+    }
+
+    fn now(&self) -> i64 {
+        START + self.elapsed.load(Relaxed)
+    }
+}
+
+fn groups<T>(initial_delay_ms: i32) -> Groups<T> {
+    let mut config = config();
+    config.group_initial_rebalance_delay_ms = initial_delay_ms;
+    let mut groups = Groups::new(config, 1);
+    groups.put_topic(topic(0, 2));
+    groups
+}
+
+async fn connect(service: &GroupService) -> Client<DuplexStream> {
+    let server = Server::new::<Api, _>(Broker(service.clone()));
+    let (near, far) = tokio::io::duplex(1 << 16);
+    let peer = Peer::new(([127, 0, 0, 1], 1).into());
+    tokio::spawn(async move { server.serve_connection(far, peer).await });
+    let mut client = Client::new(near, Some("c".into()));
+    client
+        .negotiate(&ApiVersionsRequest {
+            client_software_name: "test".into(),
+            client_software_version: "1".into(),
+            ..Default::default()
+        })
+        .await
+        .unwrap();
+    client
+}
+
+#[tokio::test]
+async fn a_join_waits_until_the_hosts_clock_ends_the_delay() {
+    let host = Host::default();
+    let elapsed = host.elapsed.clone();
+    let service = GroupService::new(groups(3000), host);
+    let mut client = connect(&service).await;
+    assert_eq!(
+        client.send(&enter("moved", "m")).await.unwrap().error_code,
+        ErrorCode::NOT_COORDINATOR
+    );
+
+    let request = join("g", 0);
+    let (answer, ()) = tokio::join!(client.send_at(&request, 3), async {
+        let preparing = |state| state == GroupState::PreparingRebalance;
+        service.wait_until(|groups| groups.summary("g").filter(|g| preparing(g.state))).await;
+        elapsed.store(3000, Relaxed);
+        service.with(|_, _| ());
+    });
+    let answer = answer.unwrap();
+    assert_eq!((answer.error_code, answer.generation_id), (ErrorCode::NONE, 1));
+    assert!(answer.member_id.starts_with("c-"));
+}
+
+#[tokio::test]
+async fn run_fires_timers_by_the_systems_clock() {
+    struct Forgetful;
+    impl GroupHost for Forgetful {
+        fn store(&self, _: Vec<Record>, _: Option<Producer>) -> Write {
+            Write::done()
+        }
+    }
+    let service = GroupService::new(groups(5), Forgetful);
+    let (mut client, request) = (connect(&service).await, join("g", 0));
+    tokio::select! {
+        error = service.run() => panic!("{error}"),
+        answer = client.send_at(&request, 3) => assert_eq!(answer.unwrap().generation_id, 1),
+    }
+}
+
+#[tokio::test]
+async fn a_failed_write_is_refused_and_a_reloaded_coordinator_goes_on() {
+    let (disk, mut writes) = mpsc::unbounded_channel();
+    let service = GroupService::new(groups(0), Host { disk: Some(disk), ..Default::default() });
+    let running = tokio::spawn({
+        let service = service.clone();
+        async move { service.run().await }
+    });
+    let mut client = connect(&service).await;
+    let mut log = Vec::new();
+    for (offset, code) in [(5, ErrorCode::NONE), (6, ErrorCode::NOT_COORDINATOR)] {
+        let request = commit("g", 0, offset, "");
+        let (answer, ()) = tokio::join!(client.send_at(&request, 9), async {
+            let (records, done) = writes.recv().await.unwrap();
+            if !code.is_error() {
+                log.extend(records);
+                done.send(()).unwrap();
+            }
+        });
+        assert_eq!(answer.unwrap().topics[0].partitions[0].error_code, code);
+    }
+    assert_eq!(running.await.unwrap().to_string(), "disk full");
+
+    let mut loaded = groups(0);
+    log.iter().for_each(|record| loaded.replay(record, None).unwrap());
+    service.replace(loaded);
+    assert_eq!(service.wait_until(|groups| groups.committed("g", "t0", 0)).await, 5);
+}

@@ -1,0 +1,129 @@
+//! Answers wait for their records, and a failed write acknowledges nothing.
+
+use kafka_coordinator::groups::{Client, GroupRequest, GroupResponse, Groups, Output};
+use kafka_coordinator::{Mark, Record};
+use kafka_wire::ErrorCode;
+use kafka_wire::messages::OffsetFetchRequest;
+use kafka_wire::records::{BatchOptions, ControlRecordType, RecordBatch, RecordBatchBuilder};
+
+use super::support::{Broker, START, commit, config, enter, join, topic};
+
+type Answers = Vec<(u8, GroupResponse)>;
+
+fn groups() -> Groups<u8> {
+    let mut groups = Groups::new(config(), 1);
+    groups.put_topic(topic(0, 2));
+    groups
+}
+
+fn outputs(groups: &mut Groups<u8>) -> (Vec<Mark>, Answers) {
+    let (mut marks, mut answers) = (Vec::new(), Vec::new());
+    while let Some(output) = groups.poll() {
+        match output {
+            Output::Store { mark, .. } => marks.push(mark),
+            Output::Answer { ticket, response } => answers.push((ticket, response)),
+        }
+    }
+    (marks, answers)
+}
+
+fn send(groups: &mut Groups<u8>, ticket: u8, version: i16, request: impl Into<GroupRequest>) {
+    groups.handle(START, ticket, &Client::new("c", "/127.0.0.1"), version, request.into());
+}
+
+fn fetch() -> OffsetFetchRequest {
+    OffsetFetchRequest { group_id: "g".into(), topics: None, ..Default::default() }
+}
+
+fn tickets(groups: &mut Groups<u8>) -> Vec<u8> {
+    outputs(groups).1.into_iter().map(|(ticket, _)| ticket).collect()
+}
+
+#[test]
+fn answers_and_reads_wait_for_the_writes_before_them() {
+    let mut groups = groups();
+    send(&mut groups, 1, 9, commit("g", 0, 5, ""));
+    send(&mut groups, 2, 7, fetch());
+    send(&mut groups, 3, 9, commit("g", 0, 6, ""));
+    let (marks, answers) = outputs(&mut groups);
+    assert_eq!((marks.len(), answers.len()), (2, 0));
+    groups.stored(marks[0]);
+    assert_eq!(tickets(&mut groups), [1, 2]);
+    groups.stored(marks[1]);
+    assert_eq!(tickets(&mut groups), [3]);
+}
+
+#[test]
+fn after_a_failed_write_every_request_is_sent_elsewhere_and_nothing_is_written() {
+    let mut groups = groups();
+    send(&mut groups, 1, 9, commit("g", 0, 5, ""));
+    let (failed, _) = outputs(&mut groups);
+    send(&mut groups, 2, 7, fetch());
+    send(&mut groups, 3, 3, join("classic", 0));
+    send(&mut groups, 4, 3, join("classic", 0));
+    groups.resign();
+    groups.stored(failed[0]);
+    send(&mut groups, 5, 1, enter("modern", "m"));
+
+    let (marks, answers) = outputs(&mut groups);
+    assert!(marks.is_empty() && groups.has_resigned() && groups.deadline().is_none());
+    let codes = answers.into_iter().map(|(ticket, response)| match response {
+        GroupResponse::OffsetCommit(r) => (ticket, r.topics[0].partitions[0].error_code),
+        GroupResponse::OffsetFetch(r) if r.topics[0].partitions[0].committed_offset == -1 => {
+            (ticket, r.error_code)
+        }
+        GroupResponse::JoinGroup(r) => (ticket, r.error_code),
+        GroupResponse::ConsumerGroupHeartbeat(r) => (ticket, r.error_code),
+        other => panic!("{other:?}"),
+    });
+    assert_eq!(Vec::from_iter(codes), [1, 2, 3, 4, 5].map(|n| (n, ErrorCode::NOT_COORDINATOR)));
+}
+
+#[test]
+fn a_record_that_cannot_be_encoded_ends_the_coordinator() {
+    let mut broker = Broker::new(config(), &[topic(0, 2)]);
+    assert_eq!(broker.commit(commit(&"g".repeat(40_000), 0, 5, "")), ErrorCode::NOT_COORDINATOR);
+    assert!(broker.groups.has_resigned() && broker.log.is_empty());
+}
+
+#[test]
+fn batches_replay_with_their_transactions() {
+    let mut broker = Broker::new(config(), &[topic(0, 2)]);
+    for offset in [5, 6, 7] {
+        broker.commit(commit("g", 0, offset, ""));
+    }
+    let mut groups = groups();
+    let mut replay = |batch: &[u8]| {
+        groups.replay_batch(&RecordBatch::from_slice(batch).unwrap()).unwrap();
+        groups.committed("g", "t0", 0)
+    };
+    let batch = |options: BatchOptions, record: &Record| {
+        let mut builder = RecordBatchBuilder::new(options).unwrap();
+        builder.append(START, Some(&record.key), record.value.as_deref(), &[]).unwrap();
+        builder.build().unwrap()
+    };
+    let transaction = BatchOptions::new().with_producer(9, 0, 0).with_transactional(true);
+    let [plain, aborted, committed] = &broker.log[..] else { panic!() };
+    assert_eq!(replay(&batch(BatchOptions::new(), plain)), Some(5));
+    for (record, end, after) in
+        [(aborted, ControlRecordType::ABORT, 5), (committed, ControlRecordType::COMMIT, 7)]
+    {
+        assert_eq!(replay(&batch(transaction, record)), Some(5));
+        let mut marker = RecordBatchBuilder::new(transaction.with_control(true)).unwrap();
+        marker.append_control(START, end, &[0; 6]).unwrap();
+        assert_eq!(replay(&marker.build().unwrap()), Some(after));
+    }
+}
+
+#[test]
+fn a_malformed_record_is_an_error_and_an_unknown_one_is_skipped() {
+    let mut broker = Broker::new(config(), &[topic(0, 2)]);
+    broker.commit(commit("g", 0, 5, ""));
+    let Record { key, value } = broker.log.remove(0);
+    let mut groups = groups();
+    assert!(
+        groups.replay(&Record { key, value: value.map(|value| value.slice(..9)) }, None).is_err()
+    );
+    groups.replay(&Record { key: vec![0x7f, 0, 1].into(), value: None }, None).unwrap();
+    assert_eq!((groups.summary("g"), groups.memory()), (None, 0));
+}
