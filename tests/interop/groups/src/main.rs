@@ -1,0 +1,44 @@
+//! Replays histories that Kafka's group coordinator answered, and compares every answer and record.
+//!
+//! Reads one history a line, as `checks/group_histories.py` writes them. Prints each difference that
+//! is not listed in `compare.rs`, then the counts. The exit code is 1 if there was such a difference.
+
+use std::collections::BTreeMap;
+use std::io::{BufRead, stdin};
+use std::process::ExitCode;
+
+mod compare;
+mod follow;
+mod history;
+mod restart;
+
+/// How often each thing happened.
+type Counts = BTreeMap<&'static str, usize>;
+
+/// Restarting after every step costs the square of a history's length, so most histories skip it.
+const RESTART_EVERY: usize = 25;
+
+fn main() -> ExitCode {
+    let (mut counts, mut failed) = (Counts::new(), false);
+    for (number, line) in stdin().lock().lines().enumerate() {
+        let line = line.expect("reads standard input");
+        if let Err(difference) = history::play(&line, number % RESTART_EVERY == 0, &mut counts) {
+            println!("{difference}");
+            failed = true;
+        }
+    }
+    for (what, count) in counts {
+        println!("{count} {what}");
+    }
+    ExitCode::from(u8::from(failed))
+}
+
+#[test]
+fn recorded_histories_are_answered_as_kafka_did_and_survive_restarts() {
+    let mut counts = Counts::new();
+    for line in include_str!("../../../data/groups.jsonl").lines() {
+        history::play(line, true, &mut counts).unwrap_or_else(|difference| panic!("{difference}"));
+    }
+    assert!(counts["steps"] > 500, "{counts:?}");
+    assert_eq!(counts["steps compared"], counts["steps"]);
+}
