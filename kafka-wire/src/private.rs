@@ -25,7 +25,7 @@ pub use crate::frame::RequestFrame;
 pub use crate::logs::{LogRecords, RecordBytes, RecordType};
 pub use crate::metadata_record::MetadataRecord;
 pub use crate::requests::{
-    Received, RequestApi, RequestError, Requests, Variant, VisitVariants, Visitor,
+    FallbackVisitor, Received, RequestApi, RequestError, Requests, Variant, VisitVariants, Visitor,
 };
 pub use crate::{
     ApiKey, ApiVersion, Codec, DecodeError, DefaultValue, EncodeError, EntityType, FieldSchema,

@@ -74,7 +74,7 @@ pub use included::Included;
 #[doc(hidden)]
 pub use request_codec::RequestCodec;
 pub use responder::{Responder, ResponseTo};
-pub use variant::{Variant, VisitVariants, Visitor};
+pub use variant::{FallbackVisitor, Variant, VisitVariants, Visitor};
 
 /// The requests that a server supports: an enum with `#[kafka(requests)]` and the derive.
 ///

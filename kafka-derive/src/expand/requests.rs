@@ -78,18 +78,18 @@ fn visit(impls: &Impl, shape: &Requests) -> TokenStream {
     let Impl { ty, de, params, predicates, .. } = impls;
     let de = impls.has_lifetimes().then_some(de).into_iter();
     let types = shape.variants.iter().map(|variant| impls.ty(&variant.request));
-    let fallback = shape.fallback.iter().map(|_| quote!(__kafka::RequestFrame));
-    let types: Vec<_> = types.chain(fallback).collect();
+    let fallback = shape.fallback.iter().map(|_| quote!(__kafka::FallbackVisitor));
+    let traits: Vec<_> = types.map(|ty| quote!(__kafka::Visitor<#ty>)).chain(fallback).collect();
     let idents = shape.variants.iter().map(|variant| &variant.ident);
     quote! {
         #[automatically_derived]
         impl<#(#de,)* #params __Visitor> __kafka::VisitVariants<__Visitor> for #ty
-        where #predicates #(__Visitor: __kafka::Visitor<#types>),*
+        where #predicates #(__Visitor: #traits),*
         {
             fn visit_variants(__visitor: &mut __Visitor) {
                 // A server never matches on the enum, and rustc would warn that no field is read.
                 let _ = |__value: &Self| match __value { #(Self::#idents(__field) => {})* _ => {} };
-                #(<__Visitor as __kafka::Visitor<#types>>::visit(__visitor);)*
+                #(<__Visitor as #traits>::visit(__visitor);)*
             }
         }
     }

@@ -33,7 +33,7 @@ impl Included {
         while index < own.len() {
             let mut apis = self.apis(own, index);
             assert!(
-                !self.0[index].is_empty() || own[index].schema.api_key.is_some(),
+                !self.0[index].is_empty() || !own[index].schema.versions.is_empty(),
                 "a variant whose type has a parameter cannot include an enum; name the enum instead"
             );
             while let [api, rest @ ..] = apis {

@@ -55,13 +55,23 @@ impl<'de, M: RequestCodec<'de>> Variant<'de> for M {
 /// Calls a [`Visitor`] with the type in each variant of an enum of requests, without a `Box` around
 /// it. The derive implements it for every visitor that accepts all of these types.
 pub trait VisitVariants<V> {
-    /// Visits the types in the order of the variants. The fallback comes last.
+    /// Visits the types in the order of the variants. A [fallback](FallbackVisitor) comes last.
     fn visit_variants(visitor: &mut V);
 }
 
 /// Does something for the type `T`. See [`VisitVariants`].
 pub trait Visitor<T> {
     /// Called for the variant that holds a `T`.
+    fn visit(&mut self);
+}
+
+/// A [`Visitor`] that also accepts an enum with a fallback.
+#[diagnostic::on_unimplemented(
+    message = "a server answers only the requests that its enum lists; remove the variant with `#[kafka(fallback)]`",
+    label = "has a fallback"
+)]
+pub trait FallbackVisitor {
+    /// Called for the fallback.
     fn visit(&mut self);
 }
 
