@@ -117,8 +117,10 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
             self.frames = None;
             self.session.closed.set();
         }
-        self.in_flight.iter_mut().for_each(|request| request.poll(cx));
-        self.answer();
+        if !self.in_flight.is_empty() {
+            self.in_flight.iter_mut().for_each(|request| request.poll(cx));
+            self.answer();
+        }
         self.awaits_frame = false;
         let mut started = 0;
         loop {
@@ -251,6 +253,9 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
     /// Writes the buffer. After a failure, the requests that have arrived still run: their client may
     /// have sent them with `acks = 0` and left.
     fn poll_write(&mut self, cx: &mut Context<'_>) -> Poll<()> {
+        if !self.out.has_remaining() && !self.has_unsent && self.writing != Writing::Closing {
+            return Poll::Ready(());
+        }
         if let Err(error) = ready!(self.try_write(cx)) {
             (self.writing, self.out, self.has_unsent) = (Writing::Closed, SendBuffer::new(), false);
             self.error.get_or_insert(error);

@@ -30,9 +30,16 @@ pub struct Outcome {
 }
 
 enum Kind {
-    Response(Box<dyn AnyResponse>),
+    Response(Box<Keyed<dyn AnyResponse>>),
     Refused(Refused),
     Close(io::Error),
+}
+
+/// A response with its API key. The key also keeps the box of a response that is all zeros from
+/// becoming a `calloc`, which bypasses the allocator's cache.
+struct Keyed<R: ?Sized> {
+    api_key: ApiKey,
+    response: R,
 }
 
 /// What a response needs from its request.
@@ -47,7 +54,8 @@ pub(super) struct Asked<'a> {
 impl Outcome {
     /// Answers with `response`. A response of another API closes the connection.
     pub fn respond<R: Response + Codec<'static> + Send + 'static>(response: R) -> Self {
-        Self { kind: Kind::Response(Box::new(response)), throttle_time_ms: 0 }
+        let keyed = Box::new(Keyed { api_key: R::API_KEY, response });
+        Self { kind: Kind::Response(keyed), throttle_time_ms: 0 }
     }
 
     /// Answers with an error: an [`ErrorCode`](crate::ErrorCode) or a [`Refused`].
@@ -73,14 +81,14 @@ impl Outcome {
     /// The response, if there is one and it is an `R`.
     #[must_use]
     pub fn response<R: 'static>(&self) -> Option<&R> {
-        let Kind::Response(response) = &self.kind else { return None };
-        <dyn Any>::downcast_ref(&**response)
+        let Kind::Response(keyed) = &self.kind else { return None };
+        <dyn Any>::downcast_ref(&keyed.response)
     }
 
     /// Same as [`response`](Self::response), to change it.
     pub fn response_mut<R: 'static>(&mut self) -> Option<&mut R> {
-        let Kind::Response(response) = &mut self.kind else { return None };
-        <dyn Any>::downcast_mut(&mut **response)
+        let Kind::Response(keyed) = &mut self.kind else { return None };
+        <dyn Any>::downcast_mut(&mut keyed.response)
     }
 
     /// The error, if the request was refused as a whole.
@@ -94,8 +102,8 @@ impl Outcome {
     /// response, or if it cannot be encoded in `version`.
     #[must_use]
     pub fn body(&self, version: ApiVersion) -> Option<Bytes> {
-        let Kind::Response(response) = &self.kind else { return None };
-        response.body(version).ok()
+        let Kind::Response(keyed) = &self.kind else { return None };
+        keyed.response.body(version).ok()
     }
 
     /// Appends the response, if one is expected. An error means that the connection must close.
@@ -107,15 +115,15 @@ impl Outcome {
         }
         let frame = match self.kind {
             Kind::Close(error) => return Err(error),
-            Kind::Response(response) if response.api_key() != api.api_key => {
-                let text = format!("a response of {} to {}", response.api_key(), api.api_key);
+            Kind::Response(keyed) if keyed.api_key != api.api_key => {
+                let text = format!("a response of {} to {}", keyed.api_key, api.api_key);
                 return Err(io::Error::other(text));
             }
-            Kind::Response(response) if self.throttle_time_ms == 0 => {
-                return Ok(response.put(&header, version, out)?);
+            Kind::Response(keyed) if self.throttle_time_ms == 0 => {
+                return Ok(keyed.response.put(&header, version, out)?);
             }
-            Kind::Response(response) => {
-                let body = response.body(version)?;
+            Kind::Response(keyed) => {
+                let body = keyed.response.body(version)?;
                 let body = with_throttle_time(body, api.response, version, self.throttle_time_ms);
                 Some(ResponseFrame::new(api.response, version, header, body))
             }
@@ -153,7 +161,7 @@ impl Outcome {
 impl fmt::Debug for Outcome {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &self.kind {
-            Kind::Response(response) => write!(f, "Response({})", response.api_key()),
+            Kind::Response(keyed) => write!(f, "Response({})", keyed.api_key),
             Kind::Refused(refused) => refused.fmt(f),
             Kind::Close(error) => write!(f, "Close({error})"),
         }
@@ -183,7 +191,6 @@ fn with_throttle_time(
 
 /// A type-erased response.
 trait AnyResponse: Any + Send {
-    fn api_key(&self) -> ApiKey;
     fn body(&self, version: ApiVersion) -> Result<Bytes, EncodeError>;
     fn put(
         &self,
@@ -194,10 +201,6 @@ trait AnyResponse: Any + Send {
 }
 
 impl<R: Response + Codec<'static> + Send + 'static> AnyResponse for R {
-    fn api_key(&self) -> ApiKey {
-        R::API_KEY
-    }
-
     fn body(&self, version: ApiVersion) -> Result<Bytes, EncodeError> {
         self.to_bytes(version)
     }
