@@ -3,9 +3,12 @@
 
 mod accepting;
 mod built_in;
+mod guide;
 mod handlers;
 mod hook;
 mod included;
 mod limits;
 mod schedules;
 mod support;
+#[cfg(feature = "tls")]
+mod tls;
