@@ -1,4 +1,6 @@
-//! Generates the impls. The expansion calls the runtime, which it imports as `__kafka`, instead of
+//! The third stage: generates the impls.
+//!
+//! The expansion calls the runtime, which it imports as `__kafka`, instead of
 //! containing its code: one statement for each field and direction. Its locals start with `__` too,
 //! except for the parameters that rustdoc shows.
 
@@ -7,9 +9,7 @@ use quote::{quote, quote_spanned};
 use syn::spanned::Spanned;
 use syn::{DeriveInput, Path};
 
-use crate::check::{Analysis, Lists};
-use crate::ctxt::Assertion;
-use crate::model::{Model, Shape};
+use crate::model::{Analysis, Assertion, Model, Output, Role, Shape, Stubs};
 use crate::types;
 
 mod acyclic;
@@ -44,8 +44,18 @@ mod tags;
 mod variants;
 mod wrapper;
 
-/// Generates the impls of the derive's input.
-pub(crate) fn expand(model: &Model) -> TokenStream {
+/// Generates everything for the derive's input but its errors.
+pub(crate) fn item(input: &DeriveInput, analysis: &Analysis) -> TokenStream {
+    let impls = match &analysis.output {
+        Output::Impls(model) => impls(model),
+        Output::Stubs(what) => stubs(input, what),
+        Output::Nothing => TokenStream::new(),
+    };
+    let assertions = assertions(&analysis.assertions);
+    imported(quote!(#impls #assertions), analysis.re_export.as_ref())
+}
+
+fn impls(model: &Model) -> TokenStream {
     match &model.shape {
         Shape::Struct(shape) => structs::expand(model, shape),
         Shape::Newtype(shape) => newtype::expand(model, shape),
@@ -55,31 +65,22 @@ pub(crate) fn expand(model: &Model) -> TokenStream {
     }
 }
 
-/// If errors leave no shape to work on, generates impls that do nothing next to the errors, so that
-/// no other error follows.
-pub(crate) fn fallback(input: &DeriveInput, checked: &Analysis) -> TokenStream {
+/// Generates impls that do nothing next to the errors, so that no other error follows.
+fn stubs(input: &DeriveInput, stubs: &Stubs) -> TokenStream {
     let (ident, generics) = (&input.ident, &input.generics);
-    let acyclic = match checked.refused {
-        Some(_) => TokenStream::new(),
-        None => acyclic::beside_errors(input),
-    };
-    let list = |lists| match lists {
-        Lists::Requests => requests::fallback(ident, generics),
-        Lists::Records => records::fallback(ident, generics),
-    };
-    let impls = match checked.lists {
-        Some(lists) => list(lists),
-        None => {
-            let codec = fallback::expand(ident, generics, checked);
-            let listed = checked.meant.map(list);
-            quote!(#codec #listed)
-        }
-    };
-    quote!(#impls #acyclic)
+    let codec = || fallback::expand(input, stubs);
+    let requests = || requests::fallback(ident, generics);
+    let records = || records::fallback(ident, generics);
+    match stubs.role {
+        Role::Requests => requests(),
+        Role::Records => records(),
+        Role::AnyEnum => [codec(), requests(), records()].into_iter().collect(),
+        Role::Field | Role::Integer(_) | Role::Message(_) | Role::AnyMessage => codec(),
+    }
 }
 
 /// The checks that are left to rustc, each at the tokens that would be wrong.
-pub(crate) fn assertions(assertions: &[Assertion]) -> TokenStream {
+fn assertions(assertions: &[Assertion]) -> TokenStream {
     let all = assertions.iter().map(|Assertion { ty, key, also, on }| {
         let known = quote!(__kafka::Known::<#ty>);
         let written = types::spelled(ty);
@@ -93,7 +94,7 @@ pub(crate) fn assertions(assertions: &[Assertion]) -> TokenStream {
 
 /// Puts `impls` into a block that imports the runtime, or its re-export in `crate = …`. If the path leads
 /// nowhere, rustc reports this import instead of every name in the expansion.
-pub(crate) fn imported(impls: TokenStream, re_export: Option<&Path>) -> TokenStream {
+fn imported(impls: TokenStream, re_export: Option<&Path>) -> TokenStream {
     let import = re_export.map_or_else(
         || quote!(::kafka_wire::__private as __kafka),
         |path| {

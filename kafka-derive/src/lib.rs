@@ -3,32 +3,35 @@
 #![doc = "[attribute reference]: macro@crate::KafkaMessage\n\n"]
 #![doc = include_str!("../README.md")]
 
-use proc_macro::TokenStream;
+use proc_macro2::TokenStream;
 use quote::quote;
 use syn::{DeriveInput, parse_macro_input};
 
-mod attr;
-mod check;
-mod ctxt;
+use diagnostic::Diagnostics;
+use model::Goal;
+
+mod diagnostic;
 mod expand;
+#[cfg(test)]
+mod fix_tests;
+mod hints;
+mod keys;
 mod model;
+mod parse;
 mod types;
-mod versions;
+mod validate;
 
 #[doc = include_str!("../ATTRIBUTES.md")]
 #[proc_macro_derive(KafkaMessage, attributes(kafka, default))]
-pub fn kafka_message(input: TokenStream) -> TokenStream {
-    let input = parse_macro_input!(input as DeriveInput);
-    let errors = ctxt::Ctxt::new();
-    let checked = check::check(&errors, &input);
-    // Always emits both: with the impls, no other errors follow from the reported ones.
-    let impls = match &checked.model {
-        Some(model) => expand::expand(model),
-        None if !checked.sized => proc_macro2::TokenStream::new(),
-        None => expand::fallback(&input, &checked),
-    };
-    let assertions = expand::assertions(&errors.assertions());
-    let errors = errors.into_compile_errors(&input);
-    let impls = expand::imported(quote!(#impls #assertions), checked.re_export.as_ref());
-    quote!(#impls #errors).into()
+pub fn kafka_message(input: proc_macro::TokenStream) -> proc_macro::TokenStream {
+    derive(&parse_macro_input!(input as DeriveInput), Goal::Speed).into()
+}
+
+/// `default_goal` applies to a struct without `optimize_for`.
+fn derive(input: &DeriveInput, default_goal: Goal) -> TokenStream {
+    let mut errors = Diagnostics::default();
+    let item = parse::item(input, &mut errors);
+    let analysis = validate::item(&item, default_goal, &mut errors);
+    let (impls, errors) = (expand::item(input, &analysis), errors.into_compile_errors());
+    quote!(#impls #errors)
 }

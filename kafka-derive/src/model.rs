@@ -1,14 +1,63 @@
-//! The input of the derive, parsed, with all defaults of the attribute language filled in.
+//! The result of validation, with all defaults of the attribute language filled in.
 
 use kafka_rules::HeaderVersion;
-pub(crate) use kafka_rules::{EntityType as Entity, Listener, MessageKind as Kind};
-use std::fmt;
+pub(crate) use kafka_rules::{
+    EntityType as Entity, Listener, MessageKind as Kind, VersionRange as Versions,
+};
+use proc_macro2::{Span, TokenStream};
+use syn::{Generics, Ident, Path, Type};
 
-use proc_macro2::Span;
-use syn::{Generics, Ident, Type};
+use crate::types::Int;
 
-use crate::attr::Attrs;
-use crate::versions::Versions;
+/// What to expand.
+pub(crate) struct Analysis {
+    /// The path in `crate = …`.
+    pub(crate) re_export: Option<Path>,
+    pub(crate) output: Output,
+    pub(crate) assertions: Vec<Assertion>,
+}
+
+pub(crate) enum Output {
+    Impls(Model),
+    Stubs(Stubs),
+    /// The type is unsized, so it can have no impl at all.
+    Nothing,
+}
+
+/// The impls of a type with mistakes. They do nothing, and keep its uses from failing too.
+pub(crate) struct Stubs {
+    pub(crate) role: Role,
+    /// The parts without mistakes, for rustc's checks between types.
+    pub(crate) known: Option<Model>,
+    pub(crate) std_traits: bool,
+}
+
+/// How other code uses a type.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Role {
+    /// As the type of a field.
+    Field,
+    /// As the type of a field that is this integer.
+    Integer(Int),
+    Message(Kind),
+    /// As a field, or as a message of any kind.
+    AnyMessage,
+    Requests,
+    Records,
+    /// As a field, or as an enum of requests or records.
+    AnyEnum,
+}
+
+/// A key that mentions null on a type that is not spelled `Option`. Only rustc knows whether the type is
+/// an alias of one, and so which error to report.
+pub(crate) struct Assertion {
+    pub(crate) ty: Type,
+    pub(crate) key: &'static str,
+    /// What else to write for an `Option`.
+    pub(crate) also: &'static str,
+    /// The tokens that the error points at.
+    pub(crate) on: TokenStream,
+}
 
 /// The whole input.
 pub(crate) struct Model {
@@ -47,7 +96,7 @@ pub(crate) struct Struct {
     pub(crate) name: String,
     /// The `versions` of a nested struct, or a message's valid versions.
     pub(crate) versions: Versions,
-    /// Whether the versions and flexible versions are known, so that the fields can be checked.
+    /// Whether the versions are known, so that the fields can be checked.
     pub(crate) has_versions: bool,
     /// The message's attributes; `None` for a nested struct.
     pub(crate) message: Option<Message>,
@@ -55,8 +104,6 @@ pub(crate) struct Struct {
     pub(crate) fields: Vec<Field>,
     /// The field that keeps unknown tagged fields.
     pub(crate) unknown_tagged_fields: Option<(Ident, Type)>,
-    /// Whether a mistake leaves only the schema to generate, for example a field's wrong type.
-    pub(crate) is_refused: bool,
 }
 
 pub(crate) struct Message {
@@ -71,14 +118,6 @@ pub(crate) struct Message {
     pub(crate) header_versions: Vec<HeaderVersion>,
 }
 
-/// `header_versions = …` as written.
-pub(crate) struct HeaderVersions {
-    /// The entries that are written or meant; empty if the text does not tell.
-    pub(crate) entries: Vec<HeaderVersion>,
-    /// The mistake in their syntax. The advice depends on the message.
-    pub(crate) wrong: Option<String>,
-}
-
 pub(crate) struct Field {
     pub(crate) ident: Ident,
     /// The name in the schema.
@@ -86,19 +125,19 @@ pub(crate) struct Field {
     /// The type as written, or the `T` of an `Option<T>`.
     pub(crate) inner: Type,
     pub(crate) optional: bool,
-    /// Whether the written type is wrong; `inner` then is what was meant.
-    pub(crate) is_refused: bool,
     pub(crate) versions: Versions,
     pub(crate) tag: Option<u32>,
     /// None without a tag.
     pub(crate) tagged_versions: Versions,
+    /// Whether `tagged_versions` is written out.
+    pub(crate) has_tagged_versions: bool,
     /// None unless `optional`.
     pub(crate) nullable_versions: Versions,
     pub(crate) flexible_versions: Option<Versions>,
     pub(crate) default: Option<FieldDefault>,
     pub(crate) ignorable: bool,
-    /// The attributes, from which keys that do not change bytes are read.
-    pub(crate) attrs: Attrs,
+    pub(crate) map_key: bool,
+    pub(crate) entity: Option<Entity>,
     pub(crate) docs: String,
 }
 
@@ -108,6 +147,7 @@ pub(crate) struct FieldDefault {
     pub(crate) span: Span,
 }
 
+#[derive(Clone)]
 pub(crate) enum DefaultLiteral {
     Null,
     Empty,
@@ -115,27 +155,6 @@ pub(crate) enum DefaultLiteral {
     Int(i128),
     Float(f64),
     Text(String),
-    /// A mistake. The advice depends on the field's type.
-    Wrong(String),
-    /// A mistake, and the intended value, if the field's type has it.
-    Meant(String, Box<Self>),
-}
-
-impl fmt::Display for DefaultLiteral {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Null => f.write_str("null"),
-            Self::Empty | Self::Wrong(_) => f.write_str("empty"),
-            Self::Bool(value) => write!(f, "{value}"),
-            Self::Int(value) => write!(f, "{value}"),
-            Self::Float(value) if value.is_infinite() => {
-                f.write_str(if *value < 0.0 { "-Infinity" } else { "Infinity" })
-            }
-            Self::Float(value) => write!(f, "{value}"),
-            Self::Text(text) => write!(f, "{text:?}"),
-            Self::Meant(_, value) => write!(f, "{value}"),
-        }
-    }
 }
 
 /// `struct BrokerId(i32);`

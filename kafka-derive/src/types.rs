@@ -124,14 +124,12 @@ fn spell(tokens: TokenStream, text: &mut String) {
 }
 
 impl Int {
-    pub(crate) const WIDEST: Self = Self(Primitive::Int64);
-
     fn all() -> impl Iterator<Item = Self> {
         Primitive::ALL.iter().filter(|ty| ty.range().is_some()).map(|ty| Self(*ty))
     }
 
     /// The integers that Rust has too. Errors suggest only these.
-    pub(crate) fn of_rust() -> impl Iterator<Item = Self> {
+    fn of_rust() -> impl Iterator<Item = Self> {
         Self::all().filter(|int| int.rust().starts_with(['i', 'u']))
     }
 
@@ -162,7 +160,7 @@ impl Int {
     }
 
     /// The row in the table of Kafka's types.
-    pub(crate) fn primitive(self) -> Primitive {
+    fn primitive(self) -> Primitive {
         self.0
     }
 }
@@ -313,20 +311,18 @@ pub(crate) fn is_sized(ty: &Type) -> bool {
     !is_named(ty, "str") && !matches!(bare(ty), Type::Slice(_) | Type::TraitObject(_))
 }
 
-/// The lifetime of a reference, or the first one between the angle brackets.
-pub(crate) fn lifetime(ty: &Type) -> Option<&Lifetime> {
-    let path = match bare(ty) {
-        Type::Reference(reference) => return reference.lifetime.as_ref(),
-        Type::Path(ty) => &ty.path,
-        _ => return None,
-    };
-    let PathArguments::AngleBracketed(brackets) = &path.segments.last()?.arguments else {
-        return None;
-    };
-    brackets.args.iter().find_map(|arg| match arg {
-        GenericArgument::Lifetime(lifetime) => Some(lifetime),
-        _ => None,
-    })
+/// Whether the type is a path without arguments.
+pub(crate) fn is_plain_path(ty: &Type) -> bool {
+    matches!(bare(ty), Type::Path(path) if path.qself.is_none()
+        && path.path.segments.iter().all(|segment| segment.arguments.is_none()))
+}
+
+/// The first `'static` in the type.
+pub(crate) fn static_lifetime(ty: &Type) -> Option<Lifetime> {
+    let mut names = Vec::new();
+    collect_lifetimes(ty.to_token_stream(), &mut names);
+    let ident = names.into_iter().find(|name| name == "static")?;
+    Some(Lifetime { apostrophe: ident.span(), ident })
 }
 
 /// The number of lifetimes, and the types, between the angle brackets.

@@ -9,10 +9,10 @@ use std::collections::BTreeSet;
 use proc_macro2::{Span, TokenStream};
 use quote::{ToTokens, quote, quote_spanned};
 use syn::spanned::Spanned;
-use syn::{Data, DeriveInput, Lifetime, Type};
+use syn::{Lifetime, Type};
 
 use super::generics::Impl;
-use crate::types::{Kind, arguments, bare, classify, names_owner};
+use crate::types::{Kind, arguments, bare, classify};
 
 /// The proof for a type that holds values of `types`. Types with type parameters are left out: the
 /// argument is only known where the generic type is used, so the proof is made there.
@@ -90,21 +90,6 @@ impl Proof<'_> {
         let same =
             self.impls.is_one_type().then(|| quote_spanned!(span=> #same: __kafka::#acyclic,));
         quote_spanned!(span=> #derived: __kafka::Through<#through>, #same)
-    }
-}
-
-/// If a field contains its own struct by name, which is already reported, this still proves the
-/// other fields.
-pub(super) fn beside_errors(input: &DeriveInput) -> TokenStream {
-    let Data::Struct(data) = &input.data else { return TokenStream::new() };
-    let is_own = |ty: &&Type| nested(ty).is_some_and(|ty| names_owner(ty, &input.ident));
-    let types = || data.fields.iter().map(|field| &field.ty);
-    match types().any(|ty| is_own(&ty)) {
-        true => {
-            let others = types().filter(|ty| !is_own(ty));
-            expand(&Impl::new(&input.ident, &input.generics, []), false, others)
-        }
-        false => TokenStream::new(),
     }
 }
 

@@ -44,12 +44,11 @@ pub(super) fn pair_check(context: &Context<'_>, own: &TokenStream) -> Option<Tok
 /// field has a tag or flexible versions, which depend on the types that use the struct.
 fn may_be_wrong(planned: &FieldPlan<'_>) -> bool {
     let field = planned.field;
-    !field.is_refused
-        && !matches!(planned.width, Width::Bytes(_))
+    !matches!(planned.width, Width::Bytes(_))
         && (!types::is_known(&field.inner)
             || field.tag.is_some()
             || field.flexible_versions.is_some()
-            || field.attrs.entity.is_some() && may_be_ones_own(innermost(&field.inner)))
+            || field.entity.is_some() && may_be_ones_own(innermost(&field.inner)))
 }
 
 /// Whether a type of the user's can have this name.
@@ -109,7 +108,7 @@ pub(super) fn defaults_of(context: &Context<'_>, schema: &TokenStream) -> Vec<To
         let index = planned.index;
         let field = planned.field;
         let is_unknown = matches!(classify(&field.inner), types::Kind::Other);
-        if field.is_refused || !is_unknown && !may_be_ones_own(&field.inner) {
+        if !is_unknown && !may_be_ones_own(&field.inner) {
             return None;
         }
         let written = types::spelled(&field.inner);

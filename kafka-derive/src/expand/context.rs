@@ -7,7 +7,7 @@ use syn::{Ident, Lifetime, Type, parse_quote};
 use super::generics::{Impl, Qualified};
 use super::presence::Presence;
 use crate::model::{DefaultLiteral, Field, Goal, Kind, Model, Struct};
-use crate::types::{self, bare, classify};
+use crate::types::{self, classify, is_plain_path};
 
 /// The input for generating a struct's impls.
 pub(super) struct Context<'m> {
@@ -307,10 +307,4 @@ fn width(ty: &Type, impls: &Impl) -> Width {
         types::Kind::Other if is_plain_path(ty) && !impls.is_generic(ty) => Width::Unknown,
         _ => Width::Variable,
     }
-}
-
-/// Whether the type is a path without arguments, so that a constant can ask for its width.
-fn is_plain_path(ty: &Type) -> bool {
-    matches!(bare(ty), Type::Path(path) if path.qself.is_none()
-        && path.path.segments.iter().all(|segment| segment.arguments.is_none()))
 }

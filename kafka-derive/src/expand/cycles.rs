@@ -1,4 +1,4 @@
-//! Tests for dependency cycles between files: there are none below `expand`, and two small ones in
+//! Tests for dependency cycles between files: there are none in the derive, and two small ones in
 //! the runtime.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -179,13 +179,10 @@ fn crate_folder(sources: &str) -> PathBuf {
 }
 
 #[test]
-fn the_expansion_has_no_cycles() {
+fn the_derive_has_no_cycles() {
     let modules = Modules::of(&crate_folder("src"));
-    let is_here = |module: &&Segments| module.first().is_some_and(|first| first == "expand");
-    assert!(modules.0.keys().filter(is_here).count() > 15);
-    let cycles = modules.cycles();
-    let here = |cycle: &&Vec<String>| cycle.iter().any(|module| module.starts_with("expand"));
-    assert_eq!(cycles.iter().filter(here).collect::<Vec<_>>(), [&[""; 0]; 0]);
+    assert!(modules.0.len() > 40);
+    assert_eq!(modules.cycles(), BTreeSet::new());
 }
 
 /// First, `KafkaMessage` calls the functions for whole messages, which take any `KafkaMessage`. Second,

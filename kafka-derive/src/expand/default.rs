@@ -120,8 +120,7 @@ pub(super) fn is_default(context: &Context<'_>) -> TokenStream {
 /// `DefaultValue::…`
 pub(super) fn in_schema(default: Option<&FieldDefault>) -> TokenStream {
     let value = match default.map(|default| &default.value) {
-        // A wrong default was reported.
-        None | Some(DefaultLiteral::Wrong(_) | DefaultLiteral::Meant(..)) => quote!(Unset),
+        None => quote!(Unset),
         Some(DefaultLiteral::Null) => quote!(Null),
         Some(DefaultLiteral::Empty) => quote!(Empty),
         Some(DefaultLiteral::Bool(value)) => quote!(Bool(#value)),

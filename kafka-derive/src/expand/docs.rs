@@ -11,9 +11,8 @@ use quote::quote;
 use syn::ext::IdentExt;
 use syn::{Type, TypePath};
 
-use crate::model::{DefaultLiteral, Field, Kind, Message, Model, Struct};
+use crate::model::{DefaultLiteral, Field, Kind, Message, Model, Struct, Versions};
 use crate::types::{self, bare, classify};
-use crate::versions::Versions;
 
 pub(super) fn expand(model: &Model, shape: &Struct) -> TokenStream {
     if is_compiler() {
@@ -118,7 +117,7 @@ fn headers(message: &Message, versions: Versions) -> String {
 }
 
 fn name(field: &Field) -> String {
-    let map_key = if field.attrs.map_key.is_some() { " (map key)" } else { "" };
+    let map_key = if field.map_key { " (map key)" } else { "" };
     format!("{}{map_key}", field.name)
 }
 
@@ -170,7 +169,7 @@ fn tag(field: &Field) -> String {
 }
 
 fn entity(field: &Field) -> String {
-    let entity = field.attrs.entity.as_ref().and_then(|attr| attr.value);
+    let entity = field.entity;
     entity.map_or_else(String::new, |entity| entity.as_str().to_owned())
 }
 
@@ -188,8 +187,6 @@ fn default(field: &Field) -> String {
         Some(DefaultLiteral::Int(value)) => code(&value.to_string()),
         Some(DefaultLiteral::Float(value)) => code(&format!("{value:?}")),
         Some(DefaultLiteral::Text(value)) => code(&format!("{value:?}")),
-        // A wrong default was reported.
-        Some(DefaultLiteral::Wrong(_) | DefaultLiteral::Meant(..)) => String::new(),
         None if field.optional => code("null"),
         None => match classify(&field.inner) {
             types::Kind::Bool => code("false"),
@@ -217,17 +214,12 @@ fn code(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::text;
-    use crate::check;
-    use crate::ctxt::Ctxt;
     use crate::model::Shape;
+    use crate::validate::model_of;
 
     /// The generated docs of the struct that `declaration` contains.
     fn docs(declaration: &str) -> String {
-        let input = syn::parse_str(declaration).expect("a struct");
-        let errors = Ctxt::new();
-        let model = check::check(&errors, &input).model;
-        assert_eq!(errors.into_compile_errors(&input).to_string(), "");
-        let model = model.expect("no errors");
+        let model = model_of(declaration);
         let Shape::Struct(shape) = &model.shape else { panic!("not a struct") };
         text(&model, shape)
     }

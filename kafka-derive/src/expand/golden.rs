@@ -3,10 +3,7 @@
 
 use std::path::Path;
 
-use syn::DeriveInput;
-
-use crate::check::check;
-use crate::ctxt::Ctxt;
+use crate::validate::model_of;
 
 fn expansion(goal: &str) -> String {
     let input = format!(
@@ -20,11 +17,8 @@ fn expansion(goal: &str) -> String {
             unknown_tagged_fields: TaggedFields,
         }}"
     );
-    let input: DeriveInput = syn::parse_str(&input).expect("a struct");
-    let errors = Ctxt::new();
-    let model = check(&errors, &input).model.expect("a struct without mistakes");
-    assert_eq!(errors.into_compile_errors(&input).to_string(), "");
-    let file = syn::parse2(super::imported(super::expand(&model), None)).expect("items");
+    let model = model_of(&input);
+    let file = syn::parse2(super::imported(super::impls(&model), None)).expect("items");
     prettyplease::unparse(&file)
 }
 

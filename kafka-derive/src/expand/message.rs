@@ -24,8 +24,8 @@ pub(super) fn expand(context: &Context<'_>) -> TokenStream {
         schema = quote!({ let __schema = #schema; #(#fields;)* __schema });
         api_key = quote!({ #pair; #api_key });
     }
-    let traits =
-        Traits { kind: message.kind, schema, api_key, response: message.response.as_ref() };
+    let kinds = &[message.kind];
+    let traits = Traits { kinds, schema, api_key, response: message.response.as_ref() };
     let traits = traits.expand(impls, &context.bounds(&impls.plain_de()));
     let checks = impls.is_one_type().then(|| checks(context));
     quote!(#traits #defaults #checks)
@@ -33,7 +33,8 @@ pub(super) fn expand(context: &Context<'_>) -> TokenStream {
 
 /// The items of `KafkaMessage`, and of the traits of a message's kind.
 pub(super) struct Traits<'m> {
-    pub(super) kind: Kind,
+    /// Several if a mistake hides the kind.
+    pub(super) kinds: &'m [Kind],
     pub(super) schema: TokenStream,
     pub(super) api_key: TokenStream,
     /// `None` in a request is already reported.
@@ -42,7 +43,7 @@ pub(super) struct Traits<'m> {
 
 impl Traits<'_> {
     pub(super) fn expand(self, impls: &Impl, bounds: &[TokenStream]) -> TokenStream {
-        let (Self { kind, schema, api_key, response }, de) = (self, &impls.de);
+        let (Self { kinds, schema, api_key, response }, de) = (self, &impls.de);
         let schema = quote!(const SCHEMA: &'static __kafka::MessageSchema = &#schema;);
         let api_key = quote!(const API_KEY: __kafka::ApiKey = __kafka::ApiKey(#api_key););
         let in_variants = |codec, message| {
@@ -51,28 +52,35 @@ impl Traits<'_> {
             impls.with_de(codec, bound.as_slice(), quote!())
         };
         let mut all = impls.plain(quote!(__kafka::KafkaMessage), bounds, schema);
-        match kind {
-            Kind::Request => {
-                // rustc reports a response that is more private than its request at the whole item.
-                let span = response.map_or_else(Span::call_site, Type::span);
-                let response =
-                    response.map_or_else(|| quote!(__kafka::NoResponse), |ty| impls.ty(ty));
-                let response = at(quote!(type Response = #response;), span);
-                all.extend(impls.plain(
-                    quote!(__kafka::Request),
-                    bounds,
-                    quote!(#api_key #response),
-                ));
-                all.extend(in_variants(quote!(__kafka::RequestCodec), quote!(__kafka::Request)));
+        for kind in kinds {
+            match kind {
+                Kind::Request => {
+                    // rustc reports a response that is more private than its request at the whole item.
+                    let span = response.map_or_else(Span::call_site, Type::span);
+                    let response =
+                        response.map_or_else(|| quote!(__kafka::NoResponse), |ty| impls.ty(ty));
+                    let response = at(quote!(type Response = #response;), span);
+                    all.extend(impls.plain(
+                        quote!(__kafka::Request),
+                        bounds,
+                        quote!(#api_key #response),
+                    ));
+                    all.extend(in_variants(
+                        quote!(__kafka::RequestCodec),
+                        quote!(__kafka::Request),
+                    ));
+                }
+                Kind::Response => {
+                    all.extend(impls.plain(quote!(__kafka::Response), bounds, api_key.clone()))
+                }
+                Kind::Metadata | Kind::CoordinatorKey | Kind::CoordinatorValue => {
+                    all.extend(in_variants(
+                        quote!(__kafka::RecordCodec),
+                        quote!(__kafka::KafkaMessage),
+                    ));
+                }
+                _ => {}
             }
-            Kind::Response => all.extend(impls.plain(quote!(__kafka::Response), bounds, api_key)),
-            Kind::Metadata | Kind::CoordinatorKey | Kind::CoordinatorValue => {
-                all.extend(in_variants(
-                    quote!(__kafka::RecordCodec),
-                    quote!(__kafka::KafkaMessage),
-                ));
-            }
-            _ => {}
         }
         all
     }

@@ -3,8 +3,7 @@
 use proc_macro2::TokenStream;
 use quote::quote;
 
-use crate::model::Field;
-use crate::versions::Versions;
+use crate::model::{Field, Versions};
 
 /// Some of the versions of a struct.
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -9,9 +9,8 @@ use super::const_checks::defaults_of;
 use super::context::{Context, FieldPlan};
 use super::default;
 use super::generics::Impl;
-use crate::model::Message;
-use crate::types::{self, Kind, classify};
-use crate::versions::Versions;
+use crate::model::{Message, Versions};
+use crate::types::{self, classify};
 
 /// `&[FieldSchema::new(…), …]`
 fn fields(context: &Context<'_>) -> TokenStream {
@@ -35,9 +34,8 @@ fn field(context: &Context<'_>, planned: &FieldPlan<'_>) -> TokenStream {
         let versions = range(field.tagged_versions);
         quote!(.tagged(#tag, #versions))
     });
-    let is_repeated = field.tag.is_some()
-        && field.attrs.tagged_versions.is_some()
-        && field.tagged_versions == field.versions;
+    let is_repeated =
+        field.tag.is_some() && field.has_tagged_versions && field.tagged_versions == field.versions;
     let repeats_versions = is_repeated.then(|| quote!(.repeats_versions()));
     let nullable = (!field.nullable_versions.is_empty())
         .then(|| with_range(quote!(nullable), field.nullable_versions));
@@ -47,15 +45,14 @@ fn field(context: &Context<'_>, planned: &FieldPlan<'_>) -> TokenStream {
         quote!(.default(#value))
     });
     let ignorable = field.ignorable.then(|| quote!(.ignorable()));
-    let map_key = field.attrs.map_key.is_some().then(|| quote!(.map_key()));
-    let entity = field.attrs.entity.as_ref().and_then(|attr| attr.value);
-    let entity = entity.map(|entity| {
+    let map_key = field.map_key.then(|| quote!(.map_key()));
+    let entity = field.entity.map(|entity| {
         let entity = format_ident!("{}", entity.variant());
         quote!(.entity(__kafka::EntityType::#entity))
     });
     let docs = docs(&field.docs);
-    let ty = match field.is_refused || planned.is_primitive() {
-        true => type_meant(&field.inner),
+    let ty = match planned.is_primitive() {
+        true => primitive(&field.inner),
         false => if_known(&context.impls, &field.inner).unwrap_or_else(|| planned.item("TYPE")),
     };
     quote! {
@@ -72,20 +69,10 @@ pub(super) fn if_known(impls: &Impl, ty: &Type) -> Option<TokenStream> {
         .then(|| quote!(__kafka::Known::<#ty>::TYPE))
 }
 
-/// The `FieldType` by the spelling of a type. The name of one that replaces a wrong type may not be in scope.
-fn type_meant(ty: &Type) -> TokenStream {
-    match classify(ty) {
-        Kind::Option(inner) | Kind::Box(inner) => type_meant(inner),
-        Kind::Array(element) => {
-            let element = type_meant(element);
-            quote!(__kafka::FieldType::Array(&#element))
-        }
-        Kind::Other => quote!(__kafka::FieldType::Struct(&__kafka::StructSchema::new("", &[]))),
-        kind => {
-            let primitive = format_ident!("{}", format!("{:?}", kind.primitive()));
-            quote!(__kafka::FieldType::#primitive)
-        }
-    }
+/// The `FieldType` of a number or a bool.
+fn primitive(ty: &Type) -> TokenStream {
+    let primitive = format_ident!("{}", format!("{:?}", classify(ty).primitive()));
+    quote!(__kafka::FieldType::#primitive)
 }
 
 /// `StructSchema::new(…)`

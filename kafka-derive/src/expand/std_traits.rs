@@ -7,6 +7,7 @@ use quote::quote;
 use syn::ext::IdentExt;
 
 use super::context::Context;
+use super::generics::Impl;
 
 /// The impls of both traits.
 pub(super) fn expand(context: &Context<'_>) -> TokenStream {
@@ -14,15 +15,24 @@ pub(super) fn expand(context: &Context<'_>) -> TokenStream {
     let bounds = &context.bounds(&impls.plain_de());
     let name = context.model.ident.unraw().to_string();
     let kept = context.kept().map(|ident| ident.unraw().to_string()).unwrap_or_default();
+    let fmt = quote!(__kafka::Struct::fmt(self, #name, #kept, f));
+    self::impls(impls, bounds, &fmt, &quote!(__kafka::Struct::eq(self, other)))
+}
+
+/// The impls with these bodies.
+pub(super) fn impls(
+    impls: &Impl,
+    bounds: &[TokenStream],
+    fmt: &TokenStream,
+    eq: &TokenStream,
+) -> TokenStream {
     let fmt = quote! {
         #[inline]
-        fn fmt(&self, f: &mut ::core::fmt::Formatter<'_>) -> ::core::fmt::Result {
-            __kafka::Struct::fmt(self, #name, #kept, f)
-        }
+        fn fmt(&self, f: &mut ::core::fmt::Formatter<'_>) -> ::core::fmt::Result { #fmt }
     };
     let eq = quote! {
         #[inline]
-        fn eq(&self, other: &Self) -> ::core::primitive::bool { __kafka::Struct::eq(self, other) }
+        fn eq(&self, other: &Self) -> ::core::primitive::bool { #eq }
     };
     let debug = impls.plain(quote!(::core::fmt::Debug), bounds, fmt);
     let partial_eq = impls.plain(quote!(::core::cmp::PartialEq), bounds, eq);

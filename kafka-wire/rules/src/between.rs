@@ -2,6 +2,7 @@
 
 use crate::facts::Place;
 use crate::rule::{Rule, Verdict};
+use crate::text::Part;
 use crate::{Key, Syntax, Text, VersionRange};
 
 /// These rules, as the reference lists them.
@@ -76,7 +77,7 @@ impl Use<'_> {
             if meant.is_empty() {
                 return Some(Verdict::value(Key::Versions, self.without_the_field(text)));
             }
-            return Some(self.verdict(text.push("; write "), meant));
+            return Some(self.verdict(text.fix("write "), meant));
         }
         if self.exists.contains_range(here) {
             return None;
@@ -95,10 +96,10 @@ impl Use<'_> {
             return Some(Verdict::value(Key::Versions, self.without_the_field(text)));
         }
         if matches!(self.syntax, Syntax::Json) {
-            return Some(self.verdict(text.push("; write "), meant));
+            return Some(self.verdict(text.fix("write "), meant));
         }
         // Of the two ways, the first one keeps the field in all of its versions.
-        let text = self.widen(text.push("; write ")).push(", or write ");
+        let text = self.widen(text.fix("write ")).or("write ");
         let text = text.setting(self.syntax, Key::Versions, meant);
         Some(Verdict::value(
             Key::Versions,
@@ -118,22 +119,23 @@ impl Use<'_> {
         let text = match (self.syntax, self.place) {
             (Syntax::Attribute, None) => {
                 let meant = VersionRange::new(self.within.min(), self.field.min());
-                text.push("; write ")
+                text.fix("write ")
                     .setting(self.syntax, Key::Versions, meant)
                     .push(" on the message")
+                    .mark(Part::Elsewhere)
             }
             _ => {
-                let text = text.push("; raise the versions of the message to ");
+                let text = text.fix("raise the versions of the message to ");
                 text.number(self.field.min() as i128)
             }
         };
         let text = text.push(" if it has version ").number(self.field.min() as i128);
-        text.push(", or else correct the field's versions")
+        text.or("else correct the field's versions")
     }
 
     #[inline]
     const fn remove_the_field(&self, text: Text) -> Text {
-        self.name_the_field(text.push("; remove the field"))
+        self.name_the_field(text.fix("remove the field"))
     }
 
     #[inline]
@@ -149,10 +151,10 @@ impl Use<'_> {
     const fn without_the_field(&self, text: Text) -> Text {
         if matches!(self.syntax, Syntax::Json) || self.here().is_empty() {
             let text = self.remove_the_field(text);
-            return text.push(", or widen the versions of ").push(self.name);
+            return text.or("widen the versions of ").push(self.name);
         }
-        let text = self.widen(text.push("; write "));
-        self.name_the_field(text.push(", or remove the field"))
+        let text = self.widen(text.fix("write "));
+        self.name_the_field(text.or("remove the field"))
     }
 
     /// The versions of the struct that include those of the field. A struct whose versions have no end
@@ -164,7 +166,7 @@ impl Use<'_> {
         let min = if here.min() < exists.min() { here.min() } else { exists.min() };
         let max = if here.max() > exists.max() { here.max() } else { exists.max() };
         let text = text.setting(self.syntax, Key::Versions, VersionRange::new(min, max));
-        text.push(" on `").push(self.name).push("`")
+        text.push(" on `").push(self.name).push("`").mark(Part::Elsewhere)
     }
 
     #[inline]
@@ -181,7 +183,7 @@ pub const fn no_version(versions: VersionRange, syntax: Syntax) -> Option<Verdic
     if !versions.is_empty() {
         return None;
     }
-    let text = Text::new("a struct that exists in no version cannot be used; write ");
+    let text = Text::new("a struct that exists in no version cannot be used").fix("write ");
     let text = text.setting(syntax, Key::Versions, VersionRange::ALL);
     Some(Verdict::value(Key::Versions, text))
 }
@@ -198,9 +200,9 @@ pub const fn no_common_version(
     }
     let text = Text::new(request.0).push(" has versions ").range(request.1).push(", and ");
     let text = text.push(response.0).push(" ").range(response.1);
-    let text = text.push(", none in common; write ");
+    let text = text.push(", none in common").fix("write ");
     let text = text.setting(Syntax::Attribute, Key::Versions, response.1);
-    let text = text.push(" if the response is right, or write ");
+    let text = text.push(" if the response is right").or("write ");
     let text = text.setting(Syntax::Attribute, Key::Versions, request.1);
-    Some(text.push(" on `").push(response.0).push("`"))
+    Some(text.push(" on `").push(response.0).push("`").mark(Part::Elsewhere))
 }

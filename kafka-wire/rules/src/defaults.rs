@@ -5,6 +5,7 @@ use alloc::string::String;
 use crate::facts::{Fact, Field, Parent, Value};
 use crate::field::FieldRule;
 use crate::rule::{Group, Subject, Verdict, rules};
+use crate::text::Part;
 use crate::{Key, Primitive, Syntax, Text, uuid};
 
 /// The maximum length of a string on the wire, in bytes.
@@ -62,19 +63,27 @@ pub const fn a_default_null_is_legal_everywhere(
         && nullable.contains_range(reached.intersect(versions))
         && !legal.is_empty()
     {
-        let text = text.push("; write ").setting(parent.syntax, Key::Versions, legal);
+        let text = text.fix("write ").setting(parent.syntax, Key::Versions, legal);
         return Some(Verdict::range(key, text, Key::Versions, legal));
     }
     Some(Verdict::value(
         key,
         match (parent.syntax, key) {
-            (Syntax::Json, _) => text.push("; remove `default`"),
-            (Syntax::Attribute, Key::Default) => text.push(
-                "; write `default = empty`, or remove `nullable` to allow null in all versions",
-            ),
-            (Syntax::Attribute, _) => text.push("; add `default = empty`"),
+            (Syntax::Json, _) => text.fix("remove ").removed(Syntax::Json, Key::Default),
+            (Syntax::Attribute, Key::Default) => {
+                let text = set_empty(text.fix("write ")).or("remove ");
+                text.removed(Syntax::Attribute, Key::Nullable)
+                    .push(" to allow null in all versions")
+            }
+            (Syntax::Attribute, _) => set_empty(text.fix("add ")),
         },
     ))
+}
+
+#[inline]
+const fn set_empty(text: Text) -> Text {
+    let text = text.push("`default = ");
+    text.push("empty").mark_since(text.end(), Part::Value(Key::Default)).push("`")
 }
 
 /// A default must be a value of its field's type.
@@ -86,7 +95,7 @@ pub const fn a_default_is_of_its_type(field: &Field<'_>, parent: &Parent<'_>) ->
         // An `Option` of a type that cannot be null is a separate mistake.
         Value::Null if ty.can_be_null() || field.is_nullable => return None,
         Value::Null => {
-            let text = crate::field::never_null(ty).push("; write ");
+            let text = crate::field::never_null(ty).fix("write ");
             text.push(example(ty, parent.syntax))
         }
         value => match misfit(ty, &value, parent.syntax) {
@@ -111,7 +120,7 @@ pub const fn misfit(ty: Primitive, value: &Value<'_>, syntax: Syntax) -> Option<
                 .number(MAX_STRING as i128)
                 .push(" bytes, and this one ")
                 .number(text.len() as i128)
-                .push("; write a shorter one"),
+                .fix("write a shorter one"),
         ),
         (Uuid, Value::Text(text)) => uuid::misspelled(text, syntax),
         (ty, Value::Int(value)) => match ty.range() {
@@ -128,10 +137,8 @@ const fn out_of_range(ty: Primitive, value: i128, low: i64, high: i64) -> Option
         return None;
     }
     let text = Text::new("").number(value).push(" does not fit ");
-    let text = text.push(ty.article()).push(ty.name()).push("; write a number from ");
-    Some(
-        text.number(low as i128).push(" to ").number(high as i128).push(", or choose another type"),
-    )
+    let text = text.push(ty.article()).push(ty.name()).fix("write a number from ");
+    Some(text.number(low as i128).push(" to ").number(high as i128).or("choose another type"))
 }
 
 /// Begins an error: `the default of an int8 is not text; write `. The caller appends the advice.
@@ -142,11 +149,11 @@ pub const fn mismatch(ty: Primitive, value: &Value<'_>, syntax: Syntax) -> Text 
         // In Kafka's JSON, every default is a string.
         (Syntax::Json, Value::Text(text)) => {
             let text = Text::new("").quoted(text).push(" is not a default of ");
-            text.push(ty.article()).push(ty.name()).push("; write ")
+            text.push(ty.article()).push(ty.name()).fix("write ")
         }
         _ => {
             let text = Text::new("the default of ").push(ty.article()).push(ty.name());
-            text.push(" is not ").push(found(value)).push("; write ")
+            text.push(" is not ").push(found(value)).fix("write ")
         }
     }
 }

@@ -2,6 +2,7 @@
 
 use crate::facts::{Fact, Field, Parent};
 use crate::rule::{Change, Group, Rule, Subject, Verdict, rules};
+use crate::text::Part;
 use crate::types::Type;
 use crate::{EntityType, Key, Primitive, Syntax, Text, defaults, tags};
 
@@ -97,7 +98,7 @@ pub const fn an_array_has_no_records(field: &Field<'_>, _: &Parent<'_>) -> Optio
 const fn of_element(ty: Type) -> Option<Verdict> {
     match element(ty) {
         Some(Refused { why, advice }) => {
-            Some(Verdict::value(Key::Type, Text::new(why).push("; ").push(advice)))
+            Some(Verdict::value(Key::Type, Text::new(why).fix("").push(advice)))
         }
         None => None,
     }
@@ -112,7 +113,10 @@ pub const fn a_message_is_no_element(field: &Field<'_>, parent: &Parent<'_>) -> 
     }
     let text = Text::new("").key(parent.syntax, Key::MapKey);
     let text = text
-        .push(" is only valid in a struct used as an array element; remove it, or move it there");
+        .push(" is only valid in a struct used as an array element")
+        .fix("remove it")
+        .mark(Part::Removal(Key::MapKey))
+        .or("move it there");
     Some(Verdict::key(Key::MapKey, text))
 }
 
@@ -128,10 +132,10 @@ pub const fn a_map_key_is_not_tagged(field: &Field<'_>, parent: &Parent<'_>) -> 
         return None;
     }
     let syntax = parent.syntax;
-    let text = Text::new("a map key cannot be tagged; remove ").key(syntax, Key::Tag);
+    let text = Text::new("a map key cannot be tagged").fix("remove ").removed(syntax, Key::Tag);
     let text = match field.tagged_versions {
         Fact::Absent => text,
-        _ => text.push(" and ").key(syntax, Key::TaggedVersions),
+        _ => text.push(" and ").removed(syntax, Key::TaggedVersions),
     };
     let text = text
         .push(" to encode it inline (or keep the tag and drop ")
@@ -154,13 +158,13 @@ pub const fn an_entity_has_its_type(field: &Field<'_>, parent: &Parent<'_>) -> O
     let text = text.push(found.article()).push(found.name());
     let text = match sibling(entity, found) {
         Some(sibling) => {
-            let text = text.push("; write ");
+            let text = text.fix("write ");
             let text = text.text_setting(parent.syntax, Key::Entity, sibling.as_str());
-            text.place(parent.place).push(", or write `")
+            text.place(parent.place).or("write `")
         }
         None => {
-            let text = text.push("; remove ").key(parent.syntax, Key::Entity).place(parent.place);
-            text.push(" if this is no ").push(entity.as_str()).push(", or else write `")
+            let text = text.fix("remove ").removed(parent.syntax, Key::Entity).place(parent.place);
+            text.push(" if this is no ").push(entity.as_str()).or("else write `")
         }
     };
     let (open, close) = match (field.ty.arrays, parent.syntax) {
@@ -168,7 +172,11 @@ pub const fn an_entity_has_its_type(field: &Field<'_>, parent: &Parent<'_>) -> O
         (_, Syntax::Attribute) => ("Vec<", ">"),
         (_, Syntax::Json) => ("[]", ""),
     };
-    let text = text.push(open).push(wanted.word(parent.syntax)).push(close);
+    let text = text
+        .push(open)
+        .push(wanted.word(parent.syntax))
+        .push(close)
+        .mark_since(text.end(), Part::Type);
     let aside = match found {
         Primitive::Struct => " (a field of the struct can have the entity instead)",
         _ => "",
@@ -227,7 +235,7 @@ pub const fn the_type_can_be_null(field: &Field<'_>, parent: &Parent<'_>) -> Opt
     if outer.can_be_null() {
         return None;
     }
-    let text = never_null(outer).push("; remove ").key(parent.syntax, Key::Nullable);
+    let text = never_null(outer).fix("remove ").removed(parent.syntax, Key::Nullable);
     Some(Verdict::key(Key::Nullable, text))
 }
 
@@ -250,8 +258,8 @@ pub const fn only_strings_and_bytes_are_compact(
         return None;
     }
     let text = Text::new("only strings and bytes have flexible versions of their own, not ");
-    let text = text.push(outer.article()).push(outer.name()).push("; remove ");
-    let text = text.key(parent.syntax, Key::Flexible);
+    let text = text.push(outer.article()).push(outer.name()).fix("remove ");
+    let text = text.removed(parent.syntax, Key::Flexible);
     Some(Verdict::key(Key::Flexible, text.place(parent.place)))
 }
 
@@ -272,11 +280,11 @@ pub const fn a_compact_length_is_flexible(
     Some(match within.is_empty() {
         true => Verdict::key(
             Key::Flexible,
-            text.push("; remove ").key(parent.syntax, Key::Flexible).place(parent.place),
+            text.fix("remove ").removed(parent.syntax, Key::Flexible).place(parent.place),
         ),
         false => Verdict::value(
             Key::Flexible,
-            text.push("; write ").setting(parent.syntax, Key::Flexible, within).place(parent.place),
+            text.fix("write ").setting(parent.syntax, Key::Flexible, within).place(parent.place),
         ),
     })
 }

@@ -17,6 +17,7 @@ pub mod between;
 pub mod defaults;
 pub mod facts;
 pub mod field;
+mod fix;
 pub mod header;
 pub mod message;
 pub mod names;
@@ -31,6 +32,7 @@ pub mod uuid;
 mod version;
 mod words;
 
+pub use fix::{Edit, Fix};
 pub use header::HeaderVersion;
 pub use rule::{At, Change, Group, Rule, Subject, Verdict};
 pub use syntax::{Key, Syntax};

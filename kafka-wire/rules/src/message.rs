@@ -5,6 +5,7 @@ use alloc::string::String;
 use crate::facts::{Fact, Message};
 use crate::names::pascal_case;
 use crate::rule::{Group, Rule, Subject, Verdict, rules};
+use crate::text::Part;
 use crate::{Key, MessageKind, Syntax, Text, VersionRange};
 
 mod header_versions;
@@ -74,7 +75,7 @@ pub fn a_request_is_called_so(message: &Message<'_>) -> Option<Verdict> {
     }
     let meant: String = [&pascal_case(api_name(name)), "Request"].concat();
     let text = Text::new("the schema name of a request ends in `Request`, and ").quoted(name);
-    let text = text.push(" does not; write ");
+    let text = text.push(" does not").fix("write ");
     Some(Verdict::value(Key::Name, text.text_setting(message.syntax, Key::Name, &meant)))
 }
 
@@ -96,7 +97,10 @@ pub fn the_kind_has_an_api_key(message: &Message<'_>) -> Option<Verdict> {
         return None;
     }
     let text = Text::new("a `").push(word(message)).push("` message has no api key");
-    Some(Verdict::key(Key::ApiKey, text.push("; remove it, or change the kind")))
+    Some(Verdict::key(
+        Key::ApiKey,
+        text.fix("remove it").mark(Part::Removal(Key::ApiKey)).or("change the kind"),
+    ))
 }
 
 #[inline]
@@ -129,7 +133,7 @@ pub fn not_an_api_key(number: i128, syntax: Syntax) -> Option<Text> {
         return None;
     }
     let text = Text::new("api keys are 0 to 32767, and ").number(number);
-    let text = text.push(" is not; write Kafka's number, such as ");
+    let text = text.push(" is not").fix("write Kafka's number, such as ");
     Some(text.number_setting(syntax, Key::ApiKey, 54))
 }
 
@@ -161,9 +165,12 @@ fn versions_are_given(message: &Message<'_>) -> Option<Verdict> {
 #[inline]
 fn versions_are_some(message: &Message<'_>) -> Option<Verdict> {
     message.versions.known().filter(|versions| versions.is_empty())?;
-    let text =
-        Text::new("a message without versions cannot be written; write the valid ones, such as ");
-    Some(Verdict::value(Key::ValidVersions, text.range(VersionRange::new(0, 1))))
+    let text = Text::new("a message without versions cannot be written")
+        .fix("write the valid ones, such as ");
+    Some(Verdict::value(
+        Key::ValidVersions,
+        text.new_range(Key::ValidVersions, VersionRange::new(0, 1)),
+    ))
 }
 
 #[inline]
@@ -176,8 +183,8 @@ fn versions_end(message: &Message<'_>) -> Option<Verdict> {
     let first = versions.min().min(i16::MAX - 1);
     let last = message.newest.unwrap_or(first).clamp(first, i16::MAX - 1);
     let text = Text::new("valid versions end with the newest, and neither + nor 32767 is an end");
-    let text = text.push("; write a range up to the newest, such as ");
-    let text = text.range(VersionRange::new(first, last));
+    let text = text.fix("write a range up to the newest, such as ");
+    let text = text.new_range(Key::ValidVersions, VersionRange::new(first, last));
     Some(Verdict::value(Key::ValidVersions, text))
 }
 
@@ -200,7 +207,7 @@ fn flexible_is_given(message: &Message<'_>) -> Option<Verdict> {
         let text = match header_versions::first_with_tags(message) {
             Some(first) => {
                 let flexible = VersionRange::from(first);
-                text.setting(message.syntax, Key::Flexible, flexible).push(", or ")
+                text.setting(message.syntax, Key::Flexible, flexible).or("")
             }
             None => return begin.setting(message.syntax, Key::Flexible, VersionRange::NONE),
         };
@@ -220,7 +227,10 @@ fn flexible_has_no_end(message: &Message<'_>) -> Option<Verdict> {
         return None;
     }
     let text = Text::new("flexible versions have no end, and ").range(flexible);
-    let text = text.push(" has; write ").range(VersionRange::from(flexible.min()));
+    let text = text
+        .push(" has")
+        .fix("write ")
+        .new_range(Key::Flexible, VersionRange::from(flexible.min()));
     Some(Verdict::value(Key::Flexible, text))
 }
 
@@ -247,7 +257,7 @@ fn only(
         return None;
     }
     let text = Text::new("the only ").push(what).push(" of a coordinator key is ").range(only);
-    Some(Verdict::value(key, text.push("; write ").range(only)))
+    Some(Verdict::value(key, text.fix("write ").new_range(key, only)))
 }
 
 #[inline]
@@ -257,9 +267,9 @@ fn a_request_names_its_response(message: &Message<'_>) -> Option<Verdict> {
     }
     let stem = message.name.map(api_name);
     Some(missing(message, Key::Response, |text| {
-        text.push("its response struct, such as `response = ")
-            .push(stem.unwrap_or("…"))
-            .push("Response`")
+        let text = text.push("its response struct, such as `response = ");
+        let named = text.push(stem.unwrap_or("Foo")).push("Response");
+        named.mark_since(text.end(), Part::Value(Key::Response)).push("`")
     }))
 }
 
@@ -284,8 +294,8 @@ fn only_a_request(message: &Message<'_>, given: bool, key: Key) -> Option<Verdic
         return None;
     }
     let text = Text::new("only a request has ").key(message.syntax, key);
-    let text = text.push(", and this one is `").push(word(message)).push("`; remove it");
-    Some(Verdict::key(key, text))
+    let text = text.push(", and this one is `").push(word(message)).push("`").fix("remove it");
+    Some(Verdict::key(key, text.mark(Part::Removal(key))))
 }
 
 #[inline]
@@ -294,8 +304,8 @@ fn only_a_record_has_a_log(message: &Message<'_>) -> Option<Verdict> {
         return None;
     }
     let text = Text::new("only the records of a log have ").key(message.syntax, Key::Log);
-    let text = text.push(", and this one is `").push(word(message)).push("`; remove it");
-    Some(Verdict::key(Key::Log, text))
+    let text = text.push(", and this one is `").push(word(message)).push("`").fix("remove it");
+    Some(Verdict::key(Key::Log, text.mark(Part::Removal(Key::Log))))
 }
 
 /// A topic of Kafka's that has records of this kind.
@@ -322,15 +332,15 @@ fn a_log_is_a_topic(message: &Message<'_>) -> Option<Verdict> {
     let text = Text::new(
         "a log is a topic, whose name is up to 249 ASCII letters, digits, `.`, `_` and `-`",
     );
-    let text = text.push("; write ");
+    let text = text.fix("write ");
     let text = text.text_setting(message.syntax, Key::Log, topic(Some(message.kind)));
-    Some(Verdict::value(Key::Log, text.push(", or another topic")))
+    Some(Verdict::value(Key::Log, text.or("another topic")))
 }
 
 #[inline]
 fn missing(message: &Message<'_>, key: Key, write: impl FnOnce(Text) -> Text) -> Verdict {
     let text = Text::new("`").push(word(message)).push("` also needs ").key(message.syntax, key);
-    Verdict::key(Key::Kind, write(text.push("; add ")))
+    Verdict::key(Key::Kind, write(text.fix("add ")))
 }
 
 /// The word for the message's kind, in the message's syntax.

@@ -46,9 +46,9 @@ pub fn not_a_name(name: &str) -> Option<Text> {
         return None;
     }
     let text = Text::new("schema names are letters and digits of ASCII, a letter first; ");
-    let text = text.quoted(name).push(" is not one; write ");
+    let text = text.quoted(name).push(" is not one").fix("write ");
     let plain = pascal_case(&name.replace(|c: char| !c.is_ascii_alphanumeric(), "_"));
-    Some(if is_name(&plain) { text.quoted(&plain) } else { text.push("another") })
+    Some(if is_name(&plain) { text.new_text(Key::Name, &plain) } else { text.push("another") })
 }
 
 /// Returns the error if a struct's name is not valid.
@@ -59,7 +59,7 @@ pub fn not_a_struct_name(name: &str, syntax: Syntax) -> Option<Text> {
         return None;
     }
     let text = Text::new("a struct's schema name starts with a capital, ").quoted(name);
-    let text = text.push(" does not; write ");
+    let text = text.push(" does not").fix("write ");
     Some(text.text_setting(syntax, Key::Name, &pascal_case(name)))
 }
 
@@ -94,7 +94,7 @@ pub fn are_distinct<'n>(
             };
             let mut numbered = (2..).map(|number| format!("{name}{number}"));
             let free = numbered.find(is_free).unwrap_or_default();
-            let text = text.push("; write another one, such as ");
+            let text = text.fix("write another one, such as ");
             report(index, text.text_setting(syntax, Key::Name, &free));
             suggested.push(free);
         }

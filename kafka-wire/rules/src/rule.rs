@@ -48,7 +48,7 @@ pub enum Subject {
 pub struct Verdict {
     /// The part that must change.
     pub at: At,
-    /// The text of the error, with advice.
+    /// The error: its [problem](Text::problem) and its [fixes](Text::fixes).
     pub text: Text,
     /// What the advice changes, for the rules that are checked after it.
     pub change: Change,

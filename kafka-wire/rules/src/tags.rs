@@ -3,6 +3,7 @@
 use crate::facts::{Fact, Field, Parent, Value};
 use crate::field::FieldRule;
 use crate::rule::{Change, Group, Subject, Verdict, rules};
+use crate::text::Part;
 use crate::{Key, Primitive, Syntax, Text, VersionRange};
 
 mod advice;
@@ -10,7 +11,7 @@ mod numbers;
 
 use advice::{decisive, from_later, has_none, reached, tagged_later, without_its_own};
 pub(crate) use numbers::OF_STRUCT;
-pub use numbers::of_struct;
+pub use numbers::{are_distinct, first_gap, of_struct};
 
 /// The rules of a single field's tag.
 pub(crate) const OF_FIELD: Group<FieldRule> = Group {
@@ -45,10 +46,10 @@ pub const fn tagged_versions_need_a_tag(field: &Field<'_>, parent: &Parent<'_>) 
     }
     let syntax = parent.syntax;
     if let Some(text) = never_tagged(field, parent) {
-        let text = text.push("; remove ").key(syntax, Key::TaggedVersions);
+        let text = text.fix("remove ").removed(syntax, Key::TaggedVersions);
         return Some(Verdict::key(Key::TaggedVersions, text));
     }
-    let text = Text::new("").key(syntax, Key::TaggedVersions).push(" without a tag; add ");
+    let text = Text::new("").key(syntax, Key::TaggedVersions).push(" without a tag").fix("add ");
     let text = text.number_setting(syntax, Key::Tag, parent.next_tag as i128);
     Some(Verdict::change(Key::TaggedVersions, text, Change::AddTag(parent.next_tag)))
 }
@@ -102,7 +103,8 @@ pub const fn not_a_tag(number: i128, free: u32, syntax: Syntax) -> Option<Text> 
     if number >= 0 && number <= i32::MAX as i128 {
         return None;
     }
-    let text = Text::new("tags are 0 to 2147483647, and ").number(number).push(" is not; write ");
+    let text =
+        Text::new("tags are 0 to 2147483647, and ").number(number).push(" is not").fix("write ");
     Some(text.number_setting(syntax, Key::Tag, free as i128))
 }
 
@@ -121,10 +123,10 @@ pub const fn records_are_not_tagged(field: &Field<'_>, parent: &Parent<'_>) -> O
         return None;
     }
     let syntax = parent.syntax;
-    let text = Text::new("records cannot be tagged; remove ").key(syntax, Key::Tag);
+    let text = Text::new("records cannot be tagged").fix("remove ").removed(syntax, Key::Tag);
     let text = match field.tagged_versions {
         Fact::Absent => text,
-        _ => text.push(" and ").key(syntax, Key::TaggedVersions),
+        _ => text.push(" and ").removed(syntax, Key::TaggedVersions),
     };
     Some(Verdict::change(Key::Tag, text.place(parent.place), Change::Remove(Key::Tag)))
 }
@@ -143,12 +145,12 @@ pub const fn a_tag_is_tagged_somewhere(field: &Field<'_>, parent: &Parent<'_>) -
         _ => 0,
     };
     let meant = from_later(from, field.versions);
-    let text = Text::new("the field has a tag and is tagged in no version; ");
+    let text = Text::new("the field has a tag and is tagged in no version");
     let text = match (key, field.versions) {
         (Key::Versions, Some(versions)) if versions.is_empty() => {
-            text.push("remove the field, or write ")
+            text.fix("remove the field").or("write ")
         }
-        _ => text.push("write "),
+        _ => text.fix("write "),
     };
     Some(Verdict::range(key, text.setting(parent.syntax, key, meant), key, meant))
 }
@@ -172,7 +174,8 @@ pub const fn tagged_versions_have_no_end(
         None => VersionRange::from(tagged.min()),
     };
     let meant = from_later(meant.min(), field.versions);
-    let text = Text::new("tagged versions have no end, and ").range(tagged).push(" has; write ");
+    let text =
+        Text::new("tagged versions have no end, and ").range(tagged).push(" has").fix("write ");
     if matches!(key, Key::Versions) && meant.min() > tagged.min() {
         let text = tagged_later(text, meant, field, parent).push(NEVER_RETIRED);
         return Some(Verdict::range(key, text, Key::TaggedVersions, meant));
@@ -203,7 +206,7 @@ pub const fn tagged_versions_lie_within_versions(
         return None;
     }
     let text = Text::new("tagged in ").range(tagged).push(", but the field exists in ");
-    let text = text.range(versions).push("; write ");
+    let text = text.range(versions).fix("write ");
     let (key, meant) = match (versions.is_open_ended(), flexible_in(field, parent)) {
         (true, Some(flexible)) if !flexible.is_empty() => {
             (Key::TaggedVersions, from_later(flexible.min(), Some(versions)))
@@ -250,10 +253,10 @@ pub const fn tagged_versions_are_flexible(
     let text = Text::new("only flexible versions have tags, and ").push(whose);
     if reached(flexible, tagged, parent).is_empty() {
         let text = has_none(text, flexible, parent);
-        let text = text.push("; remove ").key(syntax, Key::Tag);
+        let text = text.fix("remove ").removed(syntax, Key::Tag);
         let text = match field.tagged_versions {
             Fact::Absent => text,
-            _ => text.push(" and ").key(syntax, Key::TaggedVersions),
+            _ => text.push(" and ").removed(syntax, Key::TaggedVersions),
         };
         let text = text.place(parent.place);
         // If the tagged versions end, they would be wrong in a flexible message too. Those of a
@@ -275,14 +278,14 @@ pub const fn tagged_versions_are_flexible(
             Some(first) if first < tagged.min() => VersionRange::from(first),
             _ => VersionRange::from(tagged.min()),
         };
-        let text = text.push(", or write ").setting(syntax, Key::Flexible, meant);
-        let text = text.push(" on ").push(whose);
+        let text = text.or("write ").setting(syntax, Key::Flexible, meant);
+        let text = text.push(" on ").push(whose).mark(Part::Elsewhere);
         let change = Change::RemoveOrMakeFlexible(Key::Tag);
         return Some(Verdict::change(Key::Tag, text, change));
     }
     let text = text.push(" is flexible in ").range(flexible).push(", not in ").range(tagged);
     let both = from_later(flexible.min(), Some(tagged));
-    let text = text.push("; write ");
+    let text = text.fix("write ");
     if matches!(key, Key::Versions) {
         let text = tagged_later(text, both, field, parent);
         return Some(Verdict::range(key, text, Key::TaggedVersions, both));
@@ -308,7 +311,7 @@ pub const fn tagged_versions_are_nullable_or_not(
         return None;
     }
     let text = Text::new("a tagged field is nullable in all of its tagged versions (");
-    let text = text.range(tagged).push(") or in none, not in ").range(nullable).push("; write ");
+    let text = text.range(tagged).push(") or in none, not in ").range(nullable).fix("write ");
     // A null default must be legal in the versions without the tag too.
     let meant = match (field.default, parent.syntax, field.versions) {
         (Fact::Is(Value::Null), _, Some(versions)) => versions,

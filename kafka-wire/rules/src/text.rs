@@ -1,7 +1,10 @@
-//! A text that const evaluation can build.
+//! The text of an error, which const evaluation can build. It records its fixes as data while it is written.
+
+use alloc::vec::Vec;
 
 use crate::VersionRange;
 use crate::facts::Place;
+use crate::fix::{Edit, Fix};
 use crate::syntax::{Key, Syntax};
 
 const CAPACITY: usize = 1280;
@@ -12,6 +15,29 @@ pub struct Text {
     bytes: [u8; CAPACITY],
     len: usize,
     is_cut: bool,
+    marks: [Option<Mark>; 8],
+}
+
+/// Says what the bytes `start..end` of a text are.
+#[derive(Debug, Clone, Copy)]
+struct Mark {
+    part: Part,
+    start: u16,
+    end: u16,
+}
+
+/// A part of the advice. The parts after a `Fix` belong to it.
+#[derive(Debug, Clone, Copy)]
+pub(crate) enum Part {
+    /// The separator before a fix.
+    Fix,
+    /// The new value of a key.
+    Value(Key),
+    Type,
+    Removal(Key),
+    PrivateTags,
+    /// The fix applies to another field or struct.
+    Elsewhere,
 }
 
 impl Text {
@@ -19,7 +45,7 @@ impl Text {
     #[must_use]
     #[inline]
     pub const fn new(text: &str) -> Self {
-        Self { bytes: [0; CAPACITY], len: 0, is_cut: false }.push(text)
+        Self { bytes: [0; CAPACITY], len: 0, is_cut: false, marks: [None; 8] }.push(text)
     }
 
     /// The text so far.
@@ -30,6 +56,108 @@ impl Text {
             Ok(text) => text,
             Err(_) => "",
         }
+    }
+
+    /// What is wrong: the text before the first fix.
+    #[must_use]
+    #[inline]
+    pub fn problem(&self) -> &str {
+        self.slice(0, self.separators().next().map(|first| first.start))
+    }
+
+    /// The alternative ways to remove the mistake, the likeliest first.
+    #[must_use]
+    #[inline]
+    pub fn fixes(&self) -> Vec<Fix<'_>> {
+        let mut ends = self.separators().skip(1).map(|next| next.start);
+        let (mut fixes, mut is_elsewhere) = (Vec::<Fix<'_>>::new(), false);
+        for &Mark { part, start, end } in self.marks.iter().flatten() {
+            let edit = match part {
+                Part::Fix => {
+                    fixes.push(Fix { sentence: self.slice(end, ends.next()), edits: Vec::new() });
+                    is_elsewhere = false;
+                    continue;
+                }
+                Part::Value(key) => Some(Edit::Set(key, self.slice(start, Some(end)))),
+                Part::Type => Some(Edit::ChangeType(self.slice(start, Some(end)))),
+                Part::Removal(key) => Some(Edit::Remove(key)),
+                Part::PrivateTags => Some(Edit::AllowPrivateTags),
+                Part::Elsewhere => None,
+            };
+            is_elsewhere |= edit.is_none();
+            match fixes.last_mut() {
+                Some(fix) if is_elsewhere => fix.edits.clear(),
+                Some(fix) => fix.edits.extend(edit),
+                None => {}
+            }
+        }
+        fixes
+    }
+
+    #[inline]
+    fn separators(&self) -> impl Iterator<Item = &Mark> {
+        self.marks.iter().flatten().filter(|mark| matches!(mark.part, Part::Fix))
+    }
+
+    #[inline]
+    fn slice(&self, start: u16, end: Option<u16>) -> &str {
+        self.as_str().get(start.into()..end.map_or(self.len, usize::from)).unwrap_or_default()
+    }
+
+    /// Marks what was appended since the text had the length `start`.
+    #[inline]
+    #[allow(clippy::cast_possible_truncation, reason = "the capacity fits")]
+    pub(crate) const fn mark_since(mut self, start: usize, part: Part) -> Self {
+        let mut rest = self.marks.as_mut_slice();
+        while let [mark, others @ ..] = rest {
+            if mark.is_none() {
+                *mark = Some(Mark { part, start: start as u16, end: self.len as u16 });
+                break;
+            }
+            rest = others;
+        }
+        self
+    }
+
+    /// Adds a part without words to the current fix.
+    #[inline]
+    pub(crate) const fn mark(self, part: Part) -> Self {
+        self.mark_since(self.len, part)
+    }
+
+    #[inline]
+    pub(crate) const fn end(&self) -> usize {
+        self.len
+    }
+
+    /// Ends the problem, and begins the first fix with `words`.
+    #[inline]
+    pub(crate) const fn fix(self, words: &str) -> Self {
+        self.push("; ").mark_since(self.len, Part::Fix).push(words)
+    }
+
+    /// Begins another fix with `words`.
+    #[inline]
+    pub(crate) const fn or(self, words: &str) -> Self {
+        self.push(", or ").mark_since(self.len, Part::Fix).push(words)
+    }
+
+    /// Appends a key that the current fix removes.
+    #[inline]
+    pub(crate) const fn removed(self, syntax: Syntax, key: Key) -> Self {
+        self.key(syntax, key).mark(Part::Removal(key))
+    }
+
+    /// Appends the range that the current fix gives to `key`.
+    #[inline]
+    pub(crate) const fn new_range(self, key: Key, range: VersionRange) -> Self {
+        self.range(range).mark_since(self.len, Part::Value(key))
+    }
+
+    /// Appends the string that the current fix gives to `key`.
+    #[inline]
+    pub(crate) const fn new_text(self, key: Key, text: &str) -> Self {
+        self.quoted(text).mark_since(self.len, Part::Value(key))
     }
 
     /// Appends `text`.
@@ -112,7 +240,7 @@ impl Text {
     #[must_use]
     #[inline]
     pub const fn setting(self, syntax: Syntax, key: Key, value: VersionRange) -> Self {
-        self.begin_setting(syntax, key).range(value).push("`")
+        self.begin_setting(syntax, key).new_range(key, value).push("`")
     }
 
     /// Appends two keys with their values in one pair of backticks.
@@ -124,22 +252,24 @@ impl Text {
         first: (Key, VersionRange),
         second: (Key, VersionRange),
     ) -> Self {
-        let text = self.push("`").assignment(syntax, first.0).range(first.1).push(", ");
-        text.assignment(syntax, second.0).range(second.1).push("`")
+        let text =
+            self.push("`").assignment(syntax, first.0).new_range(first.0, first.1).push(", ");
+        text.assignment(syntax, second.0).new_range(second.0, second.1).push("`")
     }
 
     /// Appends a key with a number in backticks.
     #[must_use]
     #[inline]
     pub const fn number_setting(self, syntax: Syntax, key: Key, value: i128) -> Self {
-        self.begin_setting(syntax, key).number(value).push("`")
+        let text = self.begin_setting(syntax, key);
+        text.number(value).mark_since(text.len, Part::Value(key)).push("`")
     }
 
     /// Appends a key with a string in backticks.
     #[must_use]
     #[inline]
     pub const fn text_setting(self, syntax: Syntax, key: Key, value: &str) -> Self {
-        self.begin_setting(syntax, key).quoted(value).push("`")
+        self.begin_setting(syntax, key).new_text(key, value).push("`")
     }
 
     /// Appends the field and struct where the advice applies, if the error is reported elsewhere.
@@ -147,7 +277,13 @@ impl Text {
     #[inline]
     pub const fn place(self, place: Place<'_>) -> Self {
         match place {
-            Some((field, of)) => self.push(" on `").push(field).push("` in `").push(of).push("`"),
+            Some((field, of)) => self
+                .push(" on `")
+                .push(field)
+                .push("` in `")
+                .push(of)
+                .push("`")
+                .mark(Part::Elsewhere),
             None => self,
         }
     }
@@ -177,6 +313,24 @@ mod tests {
         assert_eq!(text(Syntax::Attribute).as_str(), r#"`tagged_versions = "2-4"`"#);
         assert_eq!(text(Syntax::Json).as_str(), r#"`"taggedVersions": "2-4"`"#);
         assert_eq!(Text::new("").number(i128::from(i64::MIN)).as_str(), "-9223372036854775808");
+    }
+
+    #[test]
+    fn fixes_are_data() {
+        let (syntax, range) = (Syntax::Attribute, VersionRange::from(2));
+        let text = Text::new("wrong").fix("remove ").removed(syntax, Key::Tag).push(" and write ");
+        let text = text.setting(syntax, Key::Versions, range).or("write ");
+        let text = text.setting(syntax, Key::Flexible, range).place(Some(("a", "A")));
+        assert_eq!(text.problem(), "wrong");
+        let fixes: Vec<_> = text.fixes().into_iter().map(|fix| (fix.sentence, fix.edits)).collect();
+        let edits = [Edit::Remove(Key::Tag), Edit::Set(Key::Versions, r#""2+""#)];
+        assert_eq!(
+            fixes,
+            [
+                (r#"remove `tagged` and write `versions = "2+"`"#, edits.to_vec()),
+                (r#"write `flexible = "2+"` on `a` in `A`"#, Vec::new()),
+            ]
+        );
     }
 
     #[test]

@@ -5,6 +5,7 @@ use alloc::vec::Vec;
 use crate::facts::{Fact, Message};
 use crate::header::{self, HeaderVersion};
 use crate::rule::{Group, Subject, Verdict, rules};
+use crate::text::Part;
 use crate::{ApiVersion, Key, MessageKind, Syntax, Text, VersionRange};
 
 use super::MessageRule;
@@ -30,8 +31,8 @@ fn only_a_frame_has_a_header(message: &Message<'_>) -> Option<Verdict> {
         return None;
     }
     let text = Text::new("only requests and responses have a header, and this one is a `");
-    let text = text.push(message.kind.word(message.syntax)).push("`; remove it");
-    Some(Verdict::key(Key::HeaderVersions, text))
+    let text = text.push(message.kind.word(message.syntax)).push("`").fix("remove it");
+    Some(Verdict::key(Key::HeaderVersions, text.mark(Part::Removal(Key::HeaderVersions))))
 }
 
 fn headers_begin_with_version_0(message: &Message<'_>) -> Option<Verdict> {
@@ -157,7 +158,10 @@ fn wrong(message: &Message<'_>, text: Text) -> Verdict {
         _ if mended.is_empty() || is_pinned(message) || kept.as_str() == usual.as_str() => usual,
         Syntax::Json => kept,
         // The headers may be pasted from another message.
-        Syntax::Attribute => kept.push(" to keep these headers, or remove it for the usual ones"),
+        Syntax::Attribute => kept
+            .push(" to keep these headers")
+            .or("remove it for the usual ones")
+            .mark(Part::Removal(Key::HeaderVersions)),
     };
     Verdict::value(Key::HeaderVersions, text)
 }
@@ -275,12 +279,13 @@ pub fn follow_from_flexible(message: &Message<'_>, text: Text) -> Text {
 
 /// Appends these header versions to `text`, as the advice.
 fn write(message: &Message<'_>, text: Text, headers: &[HeaderVersion]) -> Text {
-    let text = text.push("; write `");
-    let text = match message.syntax {
-        Syntax::Attribute => text.push("header_versions = \""),
-        Syntax::Json => text.push("\"headerVersions\": {"),
+    let text = text.fix("write `");
+    let (key, open, close) = match message.syntax {
+        Syntax::Attribute => ("header_versions = ", "\"", "\""),
+        Syntax::Json => ("\"headerVersions\": ", "{", "}"),
     };
-    let mut text = text;
+    let before_value = text.push(key);
+    let mut text = before_value.push(open);
     let mut separator = "";
     for HeaderVersion { versions, header } in headers.iter().copied() {
         text = text.push(separator);
@@ -290,7 +295,7 @@ fn write(message: &Message<'_>, text: Text, headers: &[HeaderVersion]) -> Text {
         };
         separator = ", ";
     }
-    text.push(if message.syntax == Syntax::Json { "}`" } else { "\"`" })
+    text.push(close).mark_since(before_value.end(), Part::Value(Key::HeaderVersions)).push("`")
 }
 
 #[cfg(test)]

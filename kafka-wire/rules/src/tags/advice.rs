@@ -28,12 +28,12 @@ pub(super) const fn without_its_own(
 ) -> Text {
     let syntax = parent.syntax;
     let Some(flexible) = parent.flexible else {
-        return text.push(", or remove ").key(syntax, Key::Flexible);
+        return text.or("remove ").removed(syntax, Key::Flexible);
     };
     if reached(flexible, tagged, parent).is_empty() {
         return text;
     }
-    let text = text.push(", or remove ").key(syntax, Key::Flexible);
+    let text = text.or("remove ").removed(syntax, Key::Flexible);
     if flexible.contains_range(tagged) {
         return text;
     }
@@ -55,7 +55,7 @@ pub(super) const fn tagged_later(
     parent: &Parent<'_>,
 ) -> Text {
     let text = inline_before(text, meant, field, parent).place(parent.place);
-    let text = text.push(", or write ");
+    let text = text.or("write ");
     let text = text.setting(parent.syntax, Key::Versions, meant);
     let text = match parent.place {
         Some(_) => text.push(" there"),

@@ -1,8 +1,10 @@
 //! Rules of the numbers of a struct's tags.
 
+use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use crate::rule::{Rule, Verdict};
+use crate::text::Part;
 use crate::{Key, Syntax, Text};
 
 /// The rules of a struct's tags.
@@ -16,7 +18,7 @@ pub(crate) const OF_STRUCT: &[Rule<()>] = &[
     Rule {
         name: "tags_count_up_from_0",
         mistake: "tags that leave a gap",
-        instead: "the missing field, or the missing number",
+        instead: "the missing number or field, or `private_tags` on the struct",
         check: (),
     },
 ];
@@ -29,25 +31,12 @@ pub fn of_struct<'n>(
     syntax: Syntax,
     tags: &[(usize, Option<i64>)],
     name: impl Fn(usize) -> &'n str,
-    mut free_tag: impl FnMut(usize) -> u32,
+    free_tag: impl FnMut(usize) -> u32,
     mut report: impl FnMut(usize, Verdict),
 ) {
-    let mut known: Vec<(i64, usize)> =
-        tags.iter().filter_map(|(field, tag)| Some(((*tag)?, *field))).collect();
-    let is_whole = known.len() == tags.len();
-    known.sort_unstable();
-    let mut renumbered = Vec::new();
-    for same in known.chunk_by(|one, other| one.0 == other.0) {
-        let Some((&(tag, first), others)) = same.split_first() else { continue };
-        for &(_, field) in others {
-            let next = i128::from(free_tag(field));
-            let text = Text::new("tag ").number(tag.into()).push(" is already taken by `");
-            let text = text.push(name(first)).push("`; write ");
-            report(field, Verdict::value(Key::Tag, text.number_setting(syntax, Key::Tag, next)));
-            renumbered.push((field, next));
-        }
-    }
-    if !is_whole {
+    let renumbered = report_duplicates(syntax, tags, name, free_tag, &mut report);
+    let mut known = sorted_by_tag(tags);
+    if known.len() != tags.len() {
         return;
     }
     // Applies the suggested numbers, so that only the remaining gaps are reported.
@@ -64,11 +53,79 @@ pub fn of_struct<'n>(
             // Peers know a field by its tag, so only the author can tell whether the number may change.
             let missing = *first_missing.get_or_insert(expected);
             let text = Text::new("tags count up from 0, and there is no tag ");
-            let text = text.number(missing.into()).push("; write ");
+            let text = text.number(missing.into()).fix("write ");
             let text = text.number_setting(syntax, Key::Tag, expected.into());
             let text = text.push(" if no peer uses tag ").number((*tag).into());
-            let text = text.push(" yet, or add a field for each missing tag");
+            let text = match syntax {
+                Syntax::Attribute => {
+                    text.push(" yet").or("add `private_tags` to the struct").mark(Part::PrivateTags)
+                }
+                Syntax::Json => text.push(" yet"),
+            };
+            let text = text.or("add a field for each missing tag");
             report(*field, Verdict::value(Key::Tag, text));
         }
+    }
+}
+
+/// Same as [`of_struct`] for a struct with private tags, which may leave gaps.
+#[inline]
+pub fn are_distinct<'n>(
+    syntax: Syntax,
+    tags: &[(usize, Option<i64>)],
+    name: impl Fn(usize) -> &'n str,
+    free_tag: impl FnMut(usize) -> u32,
+    report: impl FnMut(usize, Verdict),
+) {
+    report_duplicates(syntax, tags, name, free_tag, report);
+}
+
+/// The lowest tag that is missing below the highest one.
+#[inline]
+pub fn first_gap(tags: impl IntoIterator<Item = i64>) -> Option<i64> {
+    let tags: BTreeSet<i64> = tags.into_iter().collect();
+    (0..*tags.last()?).find(|tag| !tags.contains(tag))
+}
+
+/// The known tags, each with the index of its field.
+#[inline]
+fn sorted_by_tag(tags: &[(usize, Option<i64>)]) -> Vec<(i64, usize)> {
+    let mut known: Vec<_> =
+        tags.iter().filter_map(|(field, tag)| Some(((*tag)?, *field))).collect();
+    known.sort_unstable();
+    known
+}
+
+/// Returns each reported field with the tag that its verdict suggests.
+#[inline]
+fn report_duplicates<'n>(
+    syntax: Syntax,
+    tags: &[(usize, Option<i64>)],
+    name: impl Fn(usize) -> &'n str,
+    mut free_tag: impl FnMut(usize) -> u32,
+    mut report: impl FnMut(usize, Verdict),
+) -> Vec<(usize, i128)> {
+    let mut renumbered = Vec::new();
+    for same in sorted_by_tag(tags).chunk_by(|one, other| one.0 == other.0) {
+        let Some((&(tag, first), others)) = same.split_first() else { continue };
+        for &(_, field) in others {
+            let next = i128::from(free_tag(field));
+            let text = Text::new("tag ").number(tag.into()).push(" is already taken by `");
+            let text = text.push(name(first)).push("`").fix("write ");
+            report(field, Verdict::value(Key::Tag, text.number_setting(syntax, Key::Tag, next)));
+            renumbered.push((field, next));
+        }
+    }
+    renumbered
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn the_first_gap_is_the_lowest_missing_tag() {
+        assert_eq!(super::first_gap([]), None);
+        assert_eq!(super::first_gap([1, 0, 1]), None);
+        assert_eq!(super::first_gap([10_000, 0]), Some(1));
+        assert_eq!(super::first_gap([i32::MAX.into()]), Some(0));
     }
 }

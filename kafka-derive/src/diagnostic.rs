@@ -1,0 +1,163 @@
+//! Mistakes as data, and the one function that puts them into words.
+
+use std::fmt;
+use std::panic::Location;
+
+use kafka_rules::{Edit, Text};
+use proc_macro2::TokenStream;
+use quote::ToTokens;
+
+use crate::keys::Key;
+
+/// A mistake in the input.
+pub(crate) struct Diagnostic {
+    /// The smallest tokens that must change.
+    pub(crate) at: TokenStream,
+    problem: String,
+    /// Alternatives, the likeliest first.
+    pub(crate) fixes: Vec<Fix>,
+    #[cfg_attr(not(test), expect(dead_code, reason = "tests tell errors apart by it"))]
+    pub(crate) origin: Origin,
+}
+
+/// The check that found a mistake.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub(crate) enum Origin {
+    Derive(&'static Location<'static>),
+    /// The name of a rule in `kafka-rules`.
+    Rule(&'static str),
+}
+
+/// A way to remove a mistake.
+#[derive(Debug, Clone, PartialEq)]
+pub(crate) enum Fix {
+    /// Adds a key or replaces its value. The value of a flag is empty.
+    Set(Key, String),
+    Remove(Key),
+    /// Removes the key at the error, which may be unknown or given twice.
+    RemoveEntry,
+    /// Replaces the key at the error, and keeps its value.
+    Rename(Key),
+    /// Replaces the type at the error, or else the type of the field.
+    ChangeType(String),
+    /// A sentence, and the edits that carry it out. It has none if only a person can follow it.
+    Sentence(String, Vec<Self>),
+}
+
+impl Fix {
+    /// Advice that is not an edit, such as "move the inner array into a struct".
+    pub(crate) fn manual(advice: impl Into<String>) -> Self {
+        Self::Sentence(advice.into(), Vec::new())
+    }
+
+    /// Sets a key to text in quotes.
+    pub(crate) fn set_quoted(key: Key, text: impl fmt::Display) -> Self {
+        Self::Set(key, format!("\"{text}\""))
+    }
+
+    /// Replaces the key at the error, and its value, with this fix.
+    pub(crate) fn instead_of_entry(self) -> Self {
+        let sentence = match &self {
+            Self::Set(key, value) => format!("write `{}`", key.entry(value)),
+            other => other.to_string(),
+        };
+        Self::Sentence(sentence, vec![Self::RemoveEntry, self])
+    }
+
+    fn from_rule(fix: kafka_rules::Fix<'_>) -> Self {
+        let edit = |edit| match edit {
+            Edit::Set(key, value) => Some(Self::Set(Key::from_rule(key)?, value.to_owned())),
+            Edit::Remove(key) => Key::from_rule(key).map(Self::Remove),
+            Edit::ChangeType(ty) => Some(Self::ChangeType(ty.to_owned())),
+            Edit::AllowPrivateTags => Some(Self::Set(Key::PrivateTags, String::new())),
+            _ => None,
+        };
+        let edits: Option<Vec<_>> = fix.edits.into_iter().map(edit).collect();
+        Self::Sentence(fix.sentence.to_owned(), edits.unwrap_or_default())
+    }
+}
+
+impl fmt::Display for Fix {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Set(key, value) if value.is_empty() => write!(f, "add `{key}`"),
+            Self::Set(key, value) => write!(f, "write `{}`", key.entry(value)),
+            Self::Remove(key) => write!(f, "remove `{key}`"),
+            Self::RemoveEntry => f.write_str("remove it"),
+            Self::Rename(key) => write!(f, "write `{key}`"),
+            Self::ChangeType(ty) => write!(f, "write `{ty}` as the type"),
+            Self::Sentence(sentence, _) => f.write_str(sentence),
+        }
+    }
+}
+
+impl Diagnostic {
+    pub(crate) fn fix(&mut self, fix: Fix) -> &mut Self {
+        self.fixes([fix])
+    }
+
+    pub(crate) fn fixes(&mut self, fixes: impl IntoIterator<Item = Fix>) -> &mut Self {
+        self.fixes.extend(fixes);
+        self
+    }
+}
+
+impl fmt::Display for Diagnostic {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.problem)?;
+        self.fixes.iter().enumerate().try_for_each(|(index, fix)| {
+            write!(f, "{}{fix}", if index == 0 { "; " } else { ", or " })
+        })
+    }
+}
+
+/// The mistakes in one item. Nothing removes or changes an earlier one.
+#[derive(Default)]
+pub(crate) struct Diagnostics(Vec<Diagnostic>);
+
+impl Diagnostics {
+    #[track_caller]
+    pub(crate) fn report(
+        &mut self,
+        at: impl ToTokens,
+        problem: impl Into<String>,
+    ) -> &mut Diagnostic {
+        self.push(at.into_token_stream(), problem.into(), Origin::Derive(Location::caller()))
+    }
+
+    /// Reports the verdict of the rule with this name.
+    pub(crate) fn report_rule(&mut self, at: impl ToTokens, rule: &'static str, verdict: &Text) {
+        self.push(at.into_token_stream(), verdict.problem().to_owned(), Origin::Rule(rule))
+            .fixes(verdict.fixes().into_iter().map(Fix::from_rule));
+    }
+
+    fn push(&mut self, at: TokenStream, problem: String, origin: Origin) -> &mut Diagnostic {
+        self.0.push(Diagnostic { at, problem, fixes: Vec::new(), origin });
+        self.0.last_mut().expect("the diagnostic that was pushed")
+    }
+
+    pub(crate) fn all(&self) -> &[Diagnostic] {
+        &self.0
+    }
+
+    /// Runs `check`. Returns its result if it reported nothing.
+    pub(crate) fn if_none<T>(&mut self, check: impl FnOnce(&mut Self) -> T) -> Option<T> {
+        let before = self.0.len();
+        let result = check(self);
+        (self.0.len() == before).then_some(result)
+    }
+
+    /// A `compile_error!` for each mistake, in the order of the source.
+    pub(crate) fn into_compile_errors(self) -> TokenStream {
+        let error = |error: &Diagnostic| syn::Error::new_spanned(&error.at, error);
+        let mut errors: Vec<_> = self.0.iter().map(error).collect();
+        // Only the compiler's spans know their position.
+        if proc_macro::is_available() {
+            errors.sort_by_key(|error| {
+                let span = error.span().unwrap();
+                (span.line(), span.column())
+            });
+        }
+        errors.into_iter().map(syn::Error::into_compile_error).collect()
+    }
+}

@@ -1,0 +1,208 @@
+//! Tests fixes as data: applies each one to the source, and validates the result.
+
+use std::ops::Range;
+use std::path::Path;
+
+use proc_macro2::{TokenStream, TokenTree};
+use syn::spanned::Spanned;
+use syn::{Attribute, Data, DeriveInput, Item, Meta, Type, parse_quote};
+
+use crate::diagnostic::{Diagnostic, Diagnostics, Fix};
+use crate::keys::Key;
+use crate::model::{Goal, Kind};
+use crate::{parse, validate};
+
+fn diagnose(input: &DeriveInput) -> Diagnostics {
+    let mut errors = Diagnostics::default();
+    validate::item(&parse::item(input, &mut errors), Goal::Speed, &mut errors);
+    errors
+}
+
+fn range(tokens: &impl Spanned) -> Range<usize> {
+    tokens.span().byte_range()
+}
+
+/// The attributes of the innermost item, variant or field around the byte `at`, and a field's type.
+fn owner(input: &mut DeriveInput, at: usize) -> (&mut Vec<Attribute>, Option<&mut Type>) {
+    let (fields, attrs) = match &mut input.data {
+        Data::Struct(data) => (Some(&mut data.fields), &mut input.attrs),
+        Data::Enum(data) => match data.variants.iter_mut().find(|it| range(it).contains(&at)) {
+            Some(variant) => (Some(&mut variant.fields), &mut variant.attrs),
+            None => (None, &mut input.attrs),
+        },
+        Data::Union(_) => (None, &mut input.attrs),
+    };
+    match fields.into_iter().flatten().find(|field| range(field).contains(&at)) {
+        Some(field) => (&mut field.attrs, Some(&mut field.ty)),
+        None => (attrs, None),
+    }
+}
+
+/// Takes the entries out of all `#[kafka(…)]`.
+fn take_entries(attrs: &mut Vec<Attribute>) -> Vec<TokenStream> {
+    let mut entries = Vec::new();
+    attrs.retain(|attr| {
+        let Meta::List(list) = &attr.meta else { return true };
+        let tokens: Vec<_> = list.tokens.clone().into_iter().collect();
+        let parts =
+            tokens.split(|it| matches!(it, TokenTree::Punct(sign) if sign.as_char() == ','));
+        let is_ours = list.path.is_ident("kafka");
+        entries.extend(parts.filter(|_| is_ours).map(|part| part.iter().cloned().collect()));
+        !is_ours
+    });
+    entries
+}
+
+fn has_key(entry: &TokenStream, key: Key) -> bool {
+    let mut tokens = entry.clone().into_iter();
+    let name = tokens.next().map(|name| name.to_string()).unwrap_or_default();
+    Key::named(&name, tokens.next().is_some()) == Some(key)
+}
+
+/// Applies a fix for the error at the bytes `at` of `source`, which `input` was parsed from.
+fn apply(fix: &Fix, at: &Range<usize>, source: &str, input: &mut DeriveInput) {
+    if let Fix::Sentence(_, edits) = fix {
+        return edits.iter().for_each(|edit| apply(edit, at, source, input));
+    }
+    let is_for_struct = matches!(fix, Fix::Set(Key::PrivateTags, _));
+    let (attrs, ty) = owner(input, if is_for_struct { usize::MAX } else { at.start });
+    let mut entries = take_entries(attrs);
+    let here = entries.iter().position(|entry| range(entry).contains(&at.start));
+    match fix {
+        Fix::Set(key, value) => {
+            entries.retain(|entry| !has_key(entry, *key));
+            entries.push(key.entry(value).parse().expect("an entry"));
+        }
+        Fix::Remove(key) => entries.retain(|entry| !has_key(entry, *key)),
+        Fix::RemoveEntry => _ = entries.remove(here.expect("an entry at the error")),
+        Fix::Rename(key) => {
+            let value = entries.remove(here.expect("an entry at the error")).into_iter().skip(1);
+            entries.push(
+                format!("{key} {}", value.collect::<TokenStream>()).parse().expect("an entry"),
+            );
+        }
+        Fix::ChangeType(new) => {
+            let ty = ty.expect("a field at the error");
+            let whole = range(ty);
+            let part = if whole.contains(&at.start) { at } else { &whole };
+            let text =
+                [&source[whole.start..part.start], new, &source[part.end..whole.end]].concat();
+            *ty = syn::parse_str(&text).expect("a type");
+        }
+        Fix::Sentence(..) => unreachable!(),
+    }
+    attrs.extend(entries.iter().map(|entry| -> Attribute { parse_quote!(#[kafka(#entry)]) }));
+}
+
+/// Collects the source of each struct and enum.
+fn declarations(items: &[Item], file: &str, found: &mut Vec<String>) {
+    for item in items {
+        match item {
+            Item::Struct(_) | Item::Enum(_) => found.push(file[range(item)].to_owned()),
+            Item::Mod(module) => {
+                module.content.iter().for_each(|(_, items)| declarations(items, file, found))
+            }
+            _ => {}
+        }
+    }
+}
+
+#[test]
+fn each_fix_in_the_compile_fail_cases_removes_its_error() {
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../tests/compile-fail/ui");
+    let mut sources = Vec::new();
+    for entry in std::fs::read_dir(folder).expect("the cases") {
+        let path = entry.expect("a file").path();
+        if path.extension().is_some_and(|extension| extension == "rs") {
+            let file = std::fs::read_to_string(path).expect("a case");
+            declarations(&syn::parse_file(&file).expect("Rust").items, &file, &mut sources);
+        }
+    }
+    let (mut applied, mut failures) = (0, String::new());
+    for source in &sources {
+        let input: DeriveInput = syn::parse_str(source).expect("a type");
+        let errors = diagnose(&input);
+        for error in errors.all() {
+            for fix in error
+                .fixes
+                .iter()
+                .filter(|fix| !matches!(fix, Fix::Sentence(_, edits) if edits.is_empty()))
+            {
+                let mut fixed = input.clone();
+                apply(fix, &range(&error.at), source, &mut fixed);
+                applied += 1;
+                // A wrong type can hide another one inside it.
+                let is_same = |other: &&Diagnostic| {
+                    other.origin == error.origin
+                        && (!matches!(fix, Fix::ChangeType(_))
+                            || other.at.to_string() == error.at.to_string())
+                };
+                let count = |errors: &Diagnostics| errors.all().iter().filter(is_same).count();
+                if count(&diagnose(&fixed)) >= count(&errors) {
+                    failures += &format!("\n{source}\n{error}\nstays after {fix:?}\n");
+                }
+            }
+        }
+    }
+    assert!(failures.is_empty(), "{failures}");
+    assert!(applied > 500, "only {applied} fixes");
+}
+
+/// The edits that the errors of a declaration offer, in order.
+fn edits(source: &str) -> Vec<Fix> {
+    let errors = diagnose(&syn::parse_str(source).expect("a type"));
+    let fixes = errors.all().iter().flat_map(|error| error.fixes.clone());
+    fixes
+        .flat_map(|fix| if let Fix::Sentence(_, edits) = fix { edits } else { vec![fix] })
+        .collect()
+}
+
+fn set(key: Key, value: &str) -> Fix {
+    Fix::Set(key, value.to_owned())
+}
+
+#[test]
+fn hints_name_the_likely_fix() {
+    let change = |ty: &str| Fix::ChangeType(ty.to_owned());
+    for (field, expected) in [
+        (r#"#[kafka(verisons = "1+")] a: i32"#, vec![Fix::Rename(Key::Versions)]),
+        (
+            r#"#[kafka(nullableVersions = "1+")] a: Option<String>"#,
+            vec![Fix::Rename(Key::Nullable)],
+        ),
+        ("#[kafka(tag = 0)] a: i32", vec![Fix::Rename(Key::Tagged)]),
+        ("#[kafka(since = 2)] a: i32", vec![Fix::RemoveEntry, set(Key::Versions, "\"2+\"")]),
+        ("#[kafka(until = 2)] a: i32", vec![Fix::RemoveEntry, set(Key::Versions, "\"0-2\"")]),
+        ("#[kafka(versions = 0..=3)] a: i32", vec![set(Key::Versions, "\"0-3\"")]),
+        (r#"#[kafka(entity = "broker")] a: i32"#, vec![set(Key::Entity, "\"brokerId\"")]),
+        ("#[kafka(default = None)] a: Option<String>", vec![set(Key::Default, "null")]),
+        (r#"#[kafka(default = "null")] a: Option<String>"#, vec![set(Key::Default, "null")]),
+        (r#"#[kafka(default = "-1")] a: i32"#, vec![set(Key::Default, "-1")]),
+        ("#[kafka(tagged = 0)] a: i32, #[kafka(tagged)] b: i32", vec![set(Key::Tagged, "1")]),
+        ("#[kafka(tagged = 10000)] a: i32", vec![set(Key::Tagged, "0"), set(Key::PrivateTags, "")]),
+        ("a: Vec<u64>", vec![change("i64")]),
+        ("a: Option<i32>", vec![change("i32")]),
+        ("a: HashSet<Topic>", vec![change("Vec<Topic>")]),
+    ] {
+        assert_eq!(edits(&format!("struct A {{ {field} }}")), expected, "{field}");
+    }
+    let without_kind = r#"#[kafka(api_key = 1, response = B)] struct A;"#;
+    assert_eq!(edits(without_kind), [set(Key::Kind(Kind::Request), "")]);
+}
+
+#[test]
+fn a_wrong_key_or_value_is_one_error() {
+    for source in [
+        r#"#[kafka(data, versions = "0-1", flexibel = "0+")] struct A { #[kafka(tagged = 0)] a: i32 }"#,
+        r#"#[kafka(dta, versions = "0-1", flexible = "0+")] struct A;"#,
+        r#"#[kafka(data, versions = "0-1" flexible = "0+")] struct A;"#,
+        r#"#[kafka("type": "data", "validVersions": "0-1")] struct A;"#,
+        r#"#[kafka(data, versions = "0-2", flexible = "1+")] struct A { #[kafka(tagged = 0, since = 1)] a: i32 }"#,
+        r#"struct A { #[kafka(tagged = "0")] a: i32, #[kafka(tagged = 1)] b: i32 }"#,
+        r#"struct A { #[kafka(nullable = "1+", default = -1)] a: Option<usize> }"#,
+        "#[repr(i8)] enum A { One, #[kafka(falback)] Other(i8) }",
+        "#[kafka(request)] enum A { Fetch(FetchRequest) }",
+    ] {
+        assert_eq!(diagnose(&syn::parse_str(source).expect("a type")).all().len(), 1, "{source}");
+    }
+}

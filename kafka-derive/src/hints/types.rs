@@ -1,0 +1,112 @@
+//! Rust types that Kafka's protocol lacks, and what replaces them.
+
+use std::ops::RangeInclusive;
+
+use kafka_rules::Primitive;
+use syn::{Path, PathSegment, Type};
+
+use crate::diagnostic::Fix;
+use crate::types::{arguments, bare, is_named, is_sized, spelled};
+
+/// Names of types, how many type arguments they have, what is wrong with them, and what to write.
+type Row = (&'static [&'static str], RangeInclusive<usize>, &'static str, Instead);
+
+enum Instead {
+    /// `T` stands for the first type argument.
+    Types(&'static [&'static str]),
+    Advice(&'static str),
+}
+
+use Instead::{Advice, Types};
+
+const NOT_ON_THE_WIRE: &str = "is not a type of Kafka's protocol";
+const IS_AN_ARRAY: &str = "is an array in Kafka's protocol";
+const STRING: &str = "kafka_wire::KafkaString";
+const BYTES: &str = "bytes::Bytes";
+
+#[rustfmt::skip]
+const TYPES: &[Row] = &[
+    (&["usize", "isize"], 0..=0, "is as wide as the machine", Types(&["i32", "i64"])),
+    (&["u8"], 0..=0, "is on the wire only in `Vec<u8>` and `&[u8]`", Types(&["i8", "bool"])),
+    (&["u64", "u128", "i128"], 0..=0, "is wider than any integer of Kafka's", Types(&["i64"])),
+    (&["f32"], 0..=0, NOT_ON_THE_WIRE, Types(&["f64"])),
+    (&["str", "char", "PathBuf", "OsString", "CString"], 0..=0, NOT_ON_THE_WIRE, Types(&[STRING])),
+    (&["IpAddr", "Ipv4Addr", "Ipv6Addr", "SocketAddr"], 0..=0, NOT_ON_THE_WIRE, Types(&[STRING])),
+    (&["SystemTime", "Instant"], 0..=0, "is a number of milliseconds in Kafka's protocol", Types(&["i64"])),
+    (&["RequestFrame"], 0..=0, "is for the fallback of an enum of requests", Types(&[BYTES])),
+    (&["HashMap", "BTreeMap", "IndexMap"], 2..=3, IS_AN_ARRAY,
+        Advice("write a `Vec` of a struct whose key has `map_key`")),
+    (&["HashSet", "BTreeSet", "IndexSet", "VecDeque", "LinkedList", "BinaryHeap"], 1..=2, IS_AN_ARRAY,
+        Types(&["Vec<T>"])),
+    (&["Arc", "Rc", "Cow", "Cell", "RefCell", "Mutex", "RwLock", "OnceCell", "OnceLock"], 1..=1, NOT_ON_THE_WIRE,
+        Types(&["T"])),
+    (&["NonZero", "Wrapping", "Saturating", "Reverse"], 1..=1, NOT_ON_THE_WIRE, Types(&["T"])),
+    (&["PhantomData"], 1..=1, NOT_ON_THE_WIRE, Advice("remove the field")),
+    (&["Result"], 1..=2, NOT_ON_THE_WIRE, Advice("write a field for each of its two cases")),
+];
+
+/// The endings of `NonZeroI32`, `AtomicBool` and so on, by the type that replaces them.
+const WIDTHS: &[(&str, &[&str])] = &[
+    ("bool", &["Bool"]),
+    ("i8", &["I8", "U8"]),
+    ("i16", &["I16"]),
+    ("u16", &["U16"]),
+    ("i32", &["I32", "Usize", "Isize"]),
+    ("u32", &["U32"]),
+    ("i64", &["I64", "U64", "I128", "U128"]),
+];
+
+/// What is wrong with a type that [`classify`](crate::types::classify) does not know, and its fixes;
+/// `None` if it can be a type of the user's.
+pub(crate) fn unsupported_type(ty: &Type) -> Option<(&'static str, Vec<Fix>)> {
+    let vec_or_bytes = |element| match is_named(element, "u8") {
+        true => BYTES.to_owned(),
+        false => format!("Vec<{}>", spelled(element)),
+    };
+    let fix = match bare(ty) {
+        Type::Path(path) if path.qself.is_none() => return by_name(library_type(&path.path)?),
+        Type::Path(_) | Type::Macro(_) | Type::Verbatim(_) => return None,
+        Type::Slice(slice) => Fix::ChangeType(vec_or_bytes(&slice.elem)),
+        Type::Array(array) => Fix::ChangeType(vec_or_bytes(&array.elem)),
+        Type::Reference(_) => Fix::manual(
+            "write an owned type, or borrow with `&'a str`, `&'a [u8]` or `LazyArray<'a, T>`",
+        ),
+        _ => Fix::manual("write a struct with the derive"),
+    };
+    Some((NOT_ON_THE_WIRE, vec![fix]))
+}
+
+/// The last segment of a path, unless the path leads to a type of the user's.
+fn library_type(path: &Path) -> Option<&PathSegment> {
+    let first = &path.segments.first()?.ident;
+    let is_library = ["std", "core", "alloc", "hashbrown"].iter().any(|name| first == name);
+    path.segments.last().filter(|_| path.segments.len() == 1 || is_library)
+}
+
+fn by_name(segment: &PathSegment) -> Option<(&'static str, Vec<Fix>)> {
+    let (name, (_, types)) = (segment.ident.to_string(), arguments(segment));
+    let change = |ty: &str| Fix::ChangeType(ty.to_owned());
+    let is_row =
+        |(names, count, ..): &&Row| names.contains(&&*name) && count.contains(&types.len());
+    if let Some((.., problem, instead)) = TYPES.iter().find(is_row) {
+        let argument = types.first().map(|ty| spelled(ty)).unwrap_or_default();
+        let fixes = match instead {
+            // `Arc<str>` and `Arc<[u8]>`
+            Types(_) if !types.iter().all(|ty| is_sized(ty)) => {
+                unsupported_type(types.first()?).map(|(_, fixes)| fixes).unwrap_or_default()
+            }
+            Types(all) => all.iter().map(|ty| change(&ty.replace('T', &argument))).collect(),
+            Advice(advice) => vec![Fix::manual(*advice)],
+        };
+        return Some((problem, fixes));
+    }
+    if !types.is_empty() {
+        return None;
+    }
+    if let Some(ty) = Primitive::named(&name).filter(|ty| ty.rust() != name) {
+        return Some(("is spelled as in Kafka's JSON", vec![change(ty.rust())]));
+    }
+    let width = name.strip_prefix("NonZero").or_else(|| name.strip_prefix("Atomic"))?;
+    let (ty, _) = WIDTHS.iter().find(|(_, widths)| widths.contains(&width))?;
+    Some((NOT_ON_THE_WIRE, vec![change(ty)]))
+}

@@ -1,0 +1,151 @@
+//! Hints for values that are missing or written in another notation.
+
+use kafka_rules::{Json, Primitive};
+
+use super::nearest::{nearest, normalize};
+use crate::diagnostic::Fix;
+use crate::keys::{Key, Place};
+use crate::model::{Entity, Listener, Versions};
+
+/// The fix that shows a plausible value, if nothing suggests the intended one.
+pub(crate) fn example(key: Key, place: Place) -> Fix {
+    let value = key.example(place);
+    let sentence = format!("write it like `{}`", key.entry(value));
+    Fix::Sentence(sentence, vec![Fix::Set(key, value.to_owned())])
+}
+
+pub(crate) fn missing_value(key: Key, place: Place) -> Vec<Fix> {
+    match key {
+        // As flags, they would say what holds without them.
+        Key::Nullable | Key::Default => vec![Fix::Remove(key), example(key, place)],
+        _ => vec![example(key, place)],
+    }
+}
+
+pub(crate) fn flag_with_value(key: Key, value: &str) -> Fix {
+    match value {
+        "false" => Fix::RemoveEntry,
+        _ => Fix::Set(key, String::new()).instead_of_entry(),
+    }
+}
+
+/// The lowest and highest version for the numbers in a notation.
+type Bounds = fn(i32, i32) -> (i32, i32);
+
+const NO_END: i32 = i16::MAX as i32;
+
+/// Notations of ranges, with `#` for each number.
+const RANGES: &[(&[&str], Bounds)] = &[
+    (&["#", "#+", "#-", "#..", ">=#"], |first, _| (first, NO_END)),
+    (&["#"], |only, _| (only, only)),
+    (&[">#"], |before, _| (before + 1, NO_END)),
+    (&["<=#", "..=#"], |last, _| (0, last)),
+    (&["<#", "..#"], |end, _| (0, end - 1)),
+    (&["#-#", "#..=#"], |one, other| (one.min(other), one.max(other))),
+    (&["#..#"], |first, end| (first, end - 1)),
+];
+
+/// The ranges that `text` may stand for.
+pub(crate) fn version_range(key: Key, text: &str) -> Vec<Fix> {
+    let text = text.to_lowercase().replace([' ', 'v'], "");
+    if text == "none" {
+        return vec![Fix::set_quoted(key, Versions::NONE)];
+    }
+    let mut notation = text.replace(|c: char| c.is_ascii_digit(), "#");
+    while notation.contains("##") {
+        notation = notation.replace("##", "#");
+    }
+    let numbers = text.split(|c: char| !c.is_ascii_digit()).filter(|digits| !digits.is_empty());
+    let Ok(numbers) = numbers.map(str::parse).collect::<Result<Vec<i16>, _>>() else {
+        return Vec::new();
+    };
+    let number = |index| numbers.get(index).copied().map_or(0, i32::from);
+    let rows = RANGES.iter().filter(|(notations, _)| notations.contains(&notation.as_str()));
+    let ranges = rows.filter_map(|(_, bounds)| {
+        let (min, max) = bounds(number(0), number(1));
+        Some(Versions::new(min.try_into().ok()?, max.try_into().ok()?))
+    });
+    ranges.filter(|range| !range.is_empty()).map(|range| Fix::set_quoted(key, range)).collect()
+}
+
+pub(crate) fn entity(word: &str) -> Vec<Fix> {
+    let all = || Entity::ALL.iter().copied();
+    let start = normalize(word);
+    let longer =
+        all().find(|entity| start.len() > 3 && normalize(entity.as_str()).starts_with(&start));
+    match longer.or_else(|| nearest(word, all(), Entity::as_str)) {
+        Some(entity) => vec![Fix::set_quoted(Key::Entity, entity.as_str())],
+        None => {
+            let names: Vec<_> = all().map(Entity::as_str).collect();
+            vec![
+                Fix::manual(format!("write one of {}", names.join(", "))),
+                Fix::Remove(Key::Entity),
+            ]
+        }
+    }
+}
+
+/// The list of the listeners that are nearest to `words`.
+pub(crate) fn listeners<'w>(words: impl Iterator<Item = &'w str>) -> Fix {
+    let all = || Listener::ALL.iter().copied();
+    let near: Vec<_> = words.filter_map(|word| nearest(word, all(), Listener::as_str)).collect();
+    let names: Vec<_> = all().filter(|it| near.contains(it)).map(Listener::as_str).collect();
+    match names.is_empty() {
+        true => example(Key::Listeners, Place::Struct),
+        false => Fix::Set(Key::Listeners, names.join(", ")),
+    }
+}
+
+/// Defaults, and how Rust and other languages spell them.
+const DEFAULTS: &[(&str, &[&str])] = &[
+    ("null", &["None", "Option::None", "Null", "NULL", "nil", "none"]),
+    ("empty", &["Empty", "[]", "vec![]", "Vec::new()", "String::new()"]),
+    ("true", &["True", "TRUE"]),
+    ("false", &["False", "FALSE"]),
+    ("NaN", &["nan", "NAN", "f64::NAN"]),
+    ("Infinity", &["inf", "f64::INFINITY"]),
+    ("-Infinity", &["-inf", "f64::NEG_INFINITY"]),
+];
+
+pub(crate) fn default_word(word: &str) -> Option<&'static str> {
+    DEFAULTS.iter().find(|(_, others)| others.contains(&word)).map(|(default, _)| *default)
+}
+
+/// The default for a number or bool that is in quotes, as in Kafka's JSON.
+pub(crate) fn unquoted_default(text: &str, ty: Primitive) -> Option<Fix> {
+    let value = match ty.json() {
+        Json::Bool => text.parse::<bool>().ok()?.to_string(),
+        Json::Integer => text.parse::<i64>().ok()?.to_string(),
+        Json::Float => format!("{:?}", text.parse::<f64>().ok().filter(|it| it.is_finite())?),
+        _ => return None,
+    };
+    Some(Fix::Set(Key::Default, value))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn ranges_in_other_notations_are_translated() {
+        for (text, ranges) in [
+            ("3", &["3+", "3"][..]),
+            ("0..=3", &["0-3"]),
+            ("1..4", &["1-3"]),
+            (">= 13", &["13+"]),
+            (">3", &["4+"]),
+            ("<3", &["0-2"]),
+            ("9-7", &["7-9"]),
+            ("v0-v3", &["0-3"]),
+            ("NONE", &["none"]),
+            ("<0", &[]),
+            (">32767", &[]),
+            ("0-70000", &[]),
+            ("0,3", &[]),
+        ] {
+            let fixes: Vec<_> =
+                ranges.iter().map(|it| Fix::set_quoted(Key::Versions, it)).collect();
+            assert_eq!(version_range(Key::Versions, text), fixes, "{text}");
+        }
+    }
+}

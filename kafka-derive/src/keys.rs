@@ -1,0 +1,272 @@
+//! The keys of the attribute language: their names, their places, and their rows in `ATTRIBUTES.md`.
+
+use std::fmt;
+
+use kafka_rules::Syntax;
+
+use crate::model::Kind;
+
+/// What an attribute is attached to.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Place {
+    Struct,
+    Newtype,
+    Enum,
+    Field,
+    /// The field that keeps unknown tagged fields.
+    TagSection,
+    /// The field of a tuple struct or of a variant.
+    InnerField,
+    NumberVariant,
+    RequestVariant,
+    RecordVariant,
+}
+
+use Place::{
+    Enum, Field, InnerField, Newtype, NumberVariant, RecordVariant, RequestVariant, Struct,
+    TagSection,
+};
+
+impl fmt::Display for Place {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Struct => "a struct with named fields",
+            Newtype => "a tuple struct",
+            Enum => "an enum",
+            Field => "a field",
+            TagSection => "the field for unknown tagged fields",
+            InnerField => "the field of a tuple struct or variant",
+            NumberVariant => "a variant that is a number",
+            RequestVariant => "a variant that holds a request",
+            RecordVariant => "a variant that holds a record",
+        })
+    }
+}
+
+/// A use of a key: `versions` means one thing on a message and another on a field.
+#[cfg_attr(not(test), expect(dead_code, reason = "a test compares the reference with the rows"))]
+struct Use {
+    places: &'static [Place],
+    /// A plausible value; empty for a flag.
+    example: &'static str,
+    /// The places, in the reference's words.
+    on: &'static str,
+    meaning: &'static str,
+}
+
+macro_rules! keys {
+    ($($key:ident $name:literal { $($places:expr, $example:literal, $on:literal, $meaning:literal;)+ })+) => {
+        #[derive(Debug, Clone, Copy, PartialEq, Eq)]
+        #[expect(clippy::enum_variant_names, reason = "the keys' own names")]
+        pub(crate) enum Key {
+            /// `request`, `data` and so on.
+            Kind(Kind),
+            $($key,)+
+        }
+
+        impl Key {
+            const WITHOUT_KINDS: &[Self] = &[$(Self::$key),+];
+
+            pub(crate) fn name(self) -> &'static str {
+                match self {
+                    Self::Kind(kind) => kind.word(Syntax::Attribute),
+                    $(Self::$key => $name,)+
+                }
+            }
+
+            /// `response` is two keys: the kind without a value, and the response type with one.
+            pub(crate) fn named(name: &str, has_value: bool) -> Option<Self> {
+                match name {
+                    "response" if !has_value => Some(Self::Kind(Kind::Response)),
+                    $($name => Some(Self::$key),)+
+                    _ => Self::kinds().find(|kind| kind.name() == name),
+                }
+            }
+
+            fn uses(self) -> &'static [Use] {
+                match self {
+                    Self::Kind(_) => &[KIND],
+                    $(Self::$key => &[
+                        $(Use { places: &$places, example: $example, on: $on, meaning: $meaning }),+
+                    ],)+
+                }
+            }
+        }
+    };
+}
+
+const KIND: Use = Use {
+    places: &[Struct],
+    example: "",
+    on: "struct",
+    meaning: "the kind of message; a struct without a kind is nested in messages",
+};
+
+keys! {
+    ApiKey "api_key" {
+        [Struct], "54", "message", "Kafka's number for the API or record type";
+    }
+    Versions "versions" {
+        [Struct], "\"0-1\"", "message", "the valid versions";
+        [Struct], "\"1+\"", "nested struct", "the versions in which it exists";
+        [Field], "\"1+\"", "field", "the versions that have the field";
+        [RequestVariant], "\"3-9\"", "variant that holds a request",
+            "the versions that the server decodes and advertises";
+    }
+    Flexible "flexible" {
+        [Struct], "\"1+\"", "message", "the versions with compact lengths and tag sections, or `\"none\"`";
+        [Field], "\"none\"", "string or bytes field",
+            "the versions with a compact length, if not the message's flexible versions";
+    }
+    Response "response" {
+        [Struct], "FooResponse", "request", "the response struct";
+    }
+    Listeners "listeners" {
+        [Struct], "broker, controller", "request", "which servers answer the request";
+    }
+    LatestVersionUnstable "latest_version_unstable" {
+        [Struct], "", "request", "the highest version may still change";
+    }
+    HeaderVersions "header_versions" {
+        [Struct], "\"0: 1, 1+: 2\"", "request, response",
+            "the header version for each version; follows from the flexible versions by default";
+    }
+    Log "log" {
+        [Struct], "\"__cluster_metadata\"", "record",
+            "the topic that contains these records; all records in an enum must name the same topic";
+    }
+    Name "name" {
+        [Struct, Field], "\"TopicData\"", "struct, field",
+            "its name in the schema, if not the Rust name in PascalCase";
+    }
+    Crate "crate" {
+        [Struct, Newtype, Enum], "path::to::wire", "any type", "the path of a re-exported runtime";
+    }
+    Tagged "tagged" {
+        [Field], "0", "field", "its tag";
+    }
+    TaggedVersions "tagged_versions" {
+        [Field], "\"3+\"", "field", "the versions in which it is tagged, if not all of its versions";
+    }
+    PrivateTags "private_tags" {
+        [Struct], "", "struct", "its tags may leave gaps, as those of a fork do";
+    }
+    Nullable "nullable" {
+        [Field], "\"2+\"", "`Option` field", "the versions in which it can be null, if not all of its versions";
+    }
+    Default "default" {
+        [Field], "-1", "field", "the value if the bytes do not contain the field";
+    }
+    Ignorable "ignorable" {
+        [Field], "", "field", "versions without the field drop its value instead of failing";
+    }
+    MapKey "map_key" {
+        [Field], "", "nested field",
+            "the field is the key, or part of the key, of the array that holds the struct";
+    }
+    Entity "entity" {
+        [Field], "\"brokerId\"", "field", "what the value identifies";
+    }
+    UnknownTaggedFields "unknown_tagged_fields" {
+        [Field, TagSection], "", "field", "keeps unknown tagged fields; implied by the type `TaggedFields`";
+    }
+    OptimizeFor "optimize_for" {
+        [Struct], "code_size", "struct", "smaller but slower code; `speed` is the default";
+    }
+    Inline "inline" {
+        [Struct], "", "struct", "the crates that use it compile its codec, not the crate that defines it";
+    }
+    StdTraits "std_traits" {
+        [Struct], "", "struct", "implements `Debug` and `PartialEq`, with less code to compile than `#[derive]`";
+    }
+    Requests "requests" {
+        [Enum], "", "enum", "it lists the requests that a server supports";
+    }
+    Records "records" {
+        [Enum], "", "enum", "it lists the records of one log";
+    }
+    Fallback "fallback" {
+        [NumberVariant, RequestVariant, RecordVariant], "", "variant",
+            "keeps what no other variant matches: a number, a frame or a record";
+    }
+}
+
+impl Key {
+    fn kinds() -> impl Iterator<Item = Self> {
+        Kind::ALL.iter().map(|kind| Self::Kind(*kind))
+    }
+
+    pub(crate) fn all() -> impl Iterator<Item = Self> {
+        Self::kinds().chain(Self::WITHOUT_KINDS.iter().copied())
+    }
+
+    /// The key for a property in a verdict; `None` for the kind and the type.
+    pub(crate) fn from_rule(key: kafka_rules::Key) -> Option<Self> {
+        Self::named(key.name(Syntax::Attribute), true)
+    }
+
+    /// The places where the key belongs. A place can occur twice.
+    pub(crate) fn places(self) -> impl Iterator<Item = Place> {
+        self.uses().iter().flat_map(|one| one.places).copied()
+    }
+
+    pub(crate) fn belongs_on(self, place: Place) -> bool {
+        self.places().any(|one| one == place)
+    }
+
+    pub(crate) fn is_flag(self) -> bool {
+        self.uses().iter().all(|one| one.example.is_empty())
+    }
+
+    /// Whether a struct with this key needs a kind.
+    pub(crate) fn is_for_messages(self) -> bool {
+        use Key::{ApiKey, Flexible, HeaderVersions, Log};
+        self.is_for_requests() || matches!(self, ApiKey | Flexible | HeaderVersions | Log)
+    }
+
+    pub(crate) fn is_for_requests(self) -> bool {
+        matches!(self, Self::Response | Self::Listeners | Self::LatestVersionUnstable)
+    }
+
+    /// A plausible value at `place`, or elsewhere if the key does not belong there.
+    pub(crate) fn example(self, place: Place) -> &'static str {
+        let here = self.uses().iter().find(|one| one.places.contains(&place));
+        here.or_else(|| self.uses().first()).map_or("", |one| one.example)
+    }
+
+    /// The key with a value, as an attribute contains it.
+    pub(crate) fn entry(self, value: &str) -> String {
+        match self {
+            _ if value.is_empty() => self.to_string(),
+            Self::Listeners => format!("{self}({value})"),
+            _ => format!("{self} = {value}"),
+        }
+    }
+}
+
+impl fmt::Display for Key {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.name())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_reference_lists_every_key() {
+        let row =
+            |keys: &str, Use { on, meaning, .. }: &Use| format!("| {keys} | {on} | {meaning} |\n");
+        let kinds: Vec<_> = Key::kinds().map(|kind| format!("`{kind}`")).collect();
+        let mut table =
+            "| key | on | meaning |\n|---|---|---|\n".to_owned() + &row(&kinds.join(" "), &KIND);
+        for key in Key::WITHOUT_KINDS {
+            table.extend(
+                key.uses().iter().map(|one| row(&format!("`{}`", key.entry(one.example)), one)),
+            );
+        }
+        let reference = include_str!("../ATTRIBUTES.md");
+        assert!(reference.contains(&format!("\n{table}\n")), "the table is:\n{table}");
+    }
+}

@@ -1,0 +1,109 @@
+//! The first stage: reads the attributes of an item, its fields and its variants, each once.
+//!
+//! It knows only syntax. A wrong value is reported here and stays unknown to the later stages.
+
+use kafka_rules::facts::Fact;
+use syn::{Attribute, Data, DeriveInput, Fields, Ident, Lit, Type};
+
+use crate::diagnostic::Diagnostics;
+use crate::keys::{Key, Place};
+
+mod attrs;
+mod default;
+mod entries;
+mod literal;
+mod values;
+
+pub(crate) use attrs::Attrs;
+pub(crate) use entries::Entry;
+
+/// The input of the derive.
+pub(crate) struct Item<'a> {
+    pub(crate) syntax: &'a DeriveInput,
+    pub(crate) attrs: Attrs,
+    /// The words in `#[repr(…)]`: `C`, `i8`, `align`.
+    pub(crate) repr: Vec<Ident>,
+    /// The fields of a struct.
+    pub(crate) fields: Vec<Field<'a>>,
+    /// The variants of an enum.
+    pub(crate) variants: Vec<Variant<'a>>,
+}
+
+pub(crate) struct Field<'a> {
+    pub(crate) ident: Option<&'a Ident>,
+    pub(crate) ty: &'a Type,
+    pub(crate) attrs: Attrs,
+}
+
+pub(crate) struct Variant<'a> {
+    pub(crate) syntax: &'a syn::Variant,
+    pub(crate) attrs: Attrs,
+    pub(crate) fields: Vec<Field<'a>>,
+    /// The explicit discriminant; unknown if it is not an integer literal.
+    pub(crate) discriminant: Fact<i128>,
+}
+
+impl<'a> Variant<'a> {
+    /// The types in `Name(A, B)`; none for a variant with named fields.
+    pub(crate) fn tuple(&self) -> Vec<&'a Type> {
+        self.fields.iter().filter(|field| field.ident.is_none()).map(|field| field.ty).collect()
+    }
+
+    pub(crate) fn is_fallback(&self) -> bool {
+        self.attrs.has(Key::Fallback)
+    }
+}
+
+pub(crate) fn item<'a>(syntax: &'a DeriveInput, errors: &mut Diagnostics) -> Item<'a> {
+    let place = if matches!(syntax.data, Data::Enum(_)) { Place::Enum } else { Place::Struct };
+    let attrs = attrs::parse(&syntax.attrs, place, errors);
+    let (fields, variants) = match &syntax.data {
+        Data::Struct(data) => (fields(&data.fields, errors), Vec::new()),
+        Data::Enum(data) => {
+            let place = match (attrs.has(Key::Requests), attrs.has(Key::Records)) {
+                (true, _) => Place::RequestVariant,
+                (_, true) => Place::RecordVariant,
+                _ => Place::NumberVariant,
+            };
+            (Vec::new(), data.variants.iter().map(|one| variant(one, place, errors)).collect())
+        }
+        Data::Union(_) => (Vec::new(), Vec::new()),
+    };
+    Item { syntax, attrs, repr: repr_words(&syntax.attrs), fields, variants }
+}
+
+fn fields<'a>(fields: &'a Fields, errors: &mut Diagnostics) -> Vec<Field<'a>> {
+    let field = |field: &'a syn::Field| Field {
+        ident: field.ident.as_ref(),
+        ty: &field.ty,
+        attrs: attrs::parse(&field.attrs, Place::Field, errors),
+    };
+    fields.iter().map(field).collect()
+}
+
+fn variant<'a>(syntax: &'a syn::Variant, place: Place, errors: &mut Diagnostics) -> Variant<'a> {
+    let discriminant = match syntax.discriminant.as_ref().map(|(_, expr)| literal::in_expr(expr)) {
+        None => Fact::Absent,
+        Some(Some((negative, Lit::Int(digits)))) => {
+            literal::integer(negative, &digits).map_or(Fact::Unknown, Fact::Is)
+        }
+        Some(_) => Fact::Unknown,
+    };
+    let attrs = attrs::parse(&syntax.attrs, place, errors);
+    Variant { syntax, attrs, fields: fields(&syntax.fields, errors), discriminant }
+}
+
+fn repr_words(attrs: &[Attribute]) -> Vec<Ident> {
+    let mut words = Vec::new();
+    for attr in attrs.iter().filter(|attr| attr.path().is_ident("repr")) {
+        // rustc reports a malformed `repr`.
+        let _ = attr.parse_nested_meta(|meta| {
+            words.extend(meta.path.get_ident().cloned());
+            if meta.input.peek(syn::token::Paren) {
+                meta.input.parse::<proc_macro2::Group>()?;
+            }
+            Ok(())
+        });
+    }
+    words
+}

@@ -1,0 +1,178 @@
+//! The attributes of one item, field or variant.
+
+use kafka_rules::facts::Fact;
+use kafka_rules::{At, HeaderVersion};
+use proc_macro2::TokenStream;
+use quote::ToTokens;
+use syn::{Attribute, Lit, Meta, Path, Type};
+
+use super::entries::{self, Entry, Form};
+use super::values::Value;
+use super::{default, literal};
+use crate::diagnostic::{Diagnostics, Fix};
+use crate::hints;
+use crate::keys::{Key, Place};
+use crate::model::{DefaultLiteral, Entity, Goal, Kind, Listener, Versions};
+
+/// The keys and their values. A value is `None` if its key is absent or the value is wrong.
+#[derive(Default)]
+pub(crate) struct Attrs {
+    /// Each key that is given, once.
+    pub(crate) entries: Vec<Entry>,
+    /// Whether every entry was understood. If not, a key that seems absent may be misspelled.
+    pub(crate) is_complete: bool,
+    /// Whether the values were understood too.
+    pub(crate) is_well_formed: bool,
+    /// The doc comment, if schemas keep it.
+    pub(crate) docs: String,
+    pub(crate) api_key: Option<i64>,
+    pub(crate) versions: Option<Versions>,
+    pub(crate) flexible: Option<Versions>,
+    pub(crate) response: Option<Type>,
+    pub(crate) listeners: Option<Vec<Listener>>,
+    pub(crate) header_versions: Option<Vec<HeaderVersion>>,
+    pub(crate) log: Option<String>,
+    pub(crate) name: Option<String>,
+    pub(crate) re_export: Option<Path>,
+    pub(crate) tag: Option<i64>,
+    pub(crate) tagged_versions: Option<Versions>,
+    pub(crate) nullable: Option<Versions>,
+    pub(crate) default: Option<DefaultLiteral>,
+    pub(crate) entity: Option<Entity>,
+    pub(crate) optimize_for: Option<Goal>,
+}
+
+pub(super) fn parse(attributes: &[Attribute], place: Place, errors: &mut Diagnostics) -> Attrs {
+    let mut attrs = Attrs { docs: docs(attributes), ..Attrs::default() };
+    let mut entries = Vec::new();
+    let is_split = errors.if_none(|errors| {
+        attributes.iter().for_each(|attribute| split(attribute, place, &mut entries, errors));
+    });
+    attrs.is_complete = is_split.is_some();
+    let has_values = errors.if_none(|errors| {
+        entries.into_iter().for_each(|entry| attrs.add(entry, place, errors));
+    });
+    attrs.is_well_formed = attrs.is_complete && has_values.is_some();
+    attrs
+}
+
+fn split(attribute: &Attribute, place: Place, entries: &mut Vec<Entry>, errors: &mut Diagnostics) {
+    match &attribute.meta {
+        Meta::List(list) if list.path.is_ident("kafka") => {
+            entries::split(list.tokens.clone(), place, entries, errors);
+        }
+        meta if meta.path().is_ident("kafka") => {
+            errors.report(meta, "expected keys in parentheses: `#[kafka(…)]`");
+        }
+        // The derive declares this attribute, because rustc would suggest `#[derive(Default)]`, which
+        // conflicts with the generated impl.
+        meta if meta.path().is_ident("default") => {
+            errors.report(meta, "this derive does not read `#[default]`").fix(Fix::manual(
+                "remove it, and write `#[kafka(default = …)]` on each field whose default is not zero or empty",
+            ));
+        }
+        _ => {}
+    }
+}
+
+fn docs(attributes: &[Attribute]) -> String {
+    if !cfg!(feature = "doc-comments") {
+        return String::new();
+    }
+    let docs = attributes.iter().filter(|attribute| attribute.path().is_ident("doc"));
+    let lines = docs.filter_map(|doc| {
+        let (_, Lit::Str(line)) = literal::in_expr(&doc.meta.require_name_value().ok()?.value)?
+        else {
+            return None;
+        };
+        let line = line.value();
+        Some(line.strip_prefix(' ').unwrap_or(&line).to_owned())
+    });
+    lines.collect::<Vec<_>>().join("\n").trim().to_owned()
+}
+
+impl Attrs {
+    fn add(&mut self, entry: Entry, place: Place, errors: &mut Diagnostics) {
+        let Entry { key, ident, form, value } = &entry;
+        if self.has(*key) {
+            errors.report(ident, format!("`{key}` is given twice")).fix(Fix::RemoveEntry);
+            return;
+        }
+        let expected = if *key == Key::Listeners { Form::List } else { Form::Assignment };
+        match form {
+            // Only validation knows the next free tag.
+            Form::Flag if key.is_flag() || *key == Key::Tagged => {}
+            _ if key.is_flag() => {
+                let fix = hints::flag_with_value(*key, &literal::unquoted(value));
+                errors.report(entry.value_or_key(), format!("`{key}` takes no value")).fix(fix);
+                self.is_complete = false;
+                return;
+            }
+            _ if value.is_empty() => {
+                let fixes = hints::missing_value(*key, place);
+                errors.report(ident, format!("`{key}` has no value")).fixes(fixes);
+            }
+            _ if *form != expected => {
+                let problem = format!("expected `{}`", key.entry("…"));
+                errors.report(value, problem).fix(hints::example(*key, place));
+            }
+            _ => self.parse_value(Value { key: *key, tokens: value, place, errors }),
+        }
+        self.entries.push(entry);
+    }
+
+    fn parse_value(&mut self, value: Value<'_>) {
+        match value.key {
+            Key::ApiKey => self.api_key = value.integer(),
+            Key::Versions => self.versions = value.versions(),
+            Key::Flexible => self.flexible = value.versions(),
+            Key::Response => self.response = value.ty(),
+            Key::Listeners => self.listeners = value.listeners(),
+            Key::HeaderVersions => self.header_versions = value.header_versions(),
+            Key::Log => self.log = value.text(),
+            Key::Name => self.name = value.text(),
+            Key::Crate => self.re_export = value.path(),
+            Key::Tagged => self.tag = value.integer(),
+            Key::TaggedVersions => self.tagged_versions = value.versions(),
+            Key::Nullable => self.nullable = value.versions(),
+            Key::Default => self.default = default::parse(value.tokens, value.errors),
+            Key::Entity => self.entity = value.entity(),
+            Key::OptimizeFor => self.optimize_for = value.goal(),
+            key => debug_assert!(key.is_flag(), "`{key}` has no parser"),
+        }
+    }
+
+    pub(crate) fn entry(&self, key: Key) -> Option<&Entry> {
+        self.entries.iter().find(|entry| entry.key == key)
+    }
+
+    pub(crate) fn has(&self, key: Key) -> bool {
+        self.entry(key).is_some()
+    }
+
+    /// The kinds of message that are given.
+    pub(crate) fn kinds(&self) -> impl Iterator<Item = (Kind, &Entry)> {
+        self.entries.iter().filter_map(|entry| match entry.key {
+            Key::Kind(kind) => Some((kind, entry)),
+            _ => None,
+        })
+    }
+
+    /// The `value` of `key`, as the rules take it.
+    pub(crate) fn fact<T>(&self, key: Key, value: Option<T>) -> Fact<T> {
+        match value {
+            Some(value) => Fact::Is(value),
+            None if self.has(key) => Fact::Unknown,
+            None => Fact::Absent,
+        }
+    }
+
+    /// The tokens that a verdict is about, if their key is given.
+    pub(crate) fn tokens_at(&self, at: At) -> Option<TokenStream> {
+        let entry = self.entry(Key::from_rule(at.key())?)?;
+        Some(match at {
+            At::Key(_) => entry.ident.to_token_stream(),
+            At::Value(_) => entry.value_or_key(),
+        })
+    }
+}

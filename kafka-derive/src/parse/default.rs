@@ -1,0 +1,82 @@
+//! Parses `default = …`. Validation checks the value against the field's type.
+
+use proc_macro2::TokenStream;
+use syn::{Lit, LitFloat, LitInt};
+
+use super::literal;
+use crate::diagnostic::{Diagnostics, Fix};
+use crate::hints;
+use crate::keys::Key;
+use crate::model::DefaultLiteral;
+
+/// What is wrong with a value, and how else to write it.
+type Mistake = (&'static str, Option<String>);
+
+const SUFFIX: &str = "the field's type decides what the number is, so it has no suffix";
+
+pub(super) fn parse(tokens: &TokenStream, errors: &mut Diagnostics) -> Option<DefaultLiteral> {
+    let parsed = match literal::in_tokens(tokens) {
+        Some((_, Lit::Str(text))) => Ok(DefaultLiteral::Text(text.value())),
+        Some((_, Lit::Bool(value))) => Ok(DefaultLiteral::Bool(value.value)),
+        Some((negative, Lit::Int(digits))) => integer(negative, &digits),
+        Some((negative, Lit::Float(digits))) => float(negative, &digits),
+        _ => word(tokens),
+    };
+    let report = |(problem, value): Mistake| {
+        let fix = value.map_or(Fix::Remove(Key::Default), |value| Fix::Set(Key::Default, value));
+        errors.report(tokens, problem).fix(fix);
+    };
+    parsed.map_err(report).ok()
+}
+
+fn integer(negative: bool, literal: &LitInt) -> Result<DefaultLiteral, Mistake> {
+    let number =
+        literal::integer(negative, literal).ok_or(("this number is beyond int64", None))?;
+    let text = literal.to_string();
+    let digits = text.trim_start_matches('-');
+    let is_decimal = digits.chars().all(|c| matches!(c, '0'..='9' | '_'));
+    let problem = if !literal.suffix().is_empty() {
+        SUFFIX
+    } else if negative && text.starts_with("0x") {
+        "Kafka's schemas have no sign before `0x`"
+    } else if is_decimal && digits.len() > 1 && digits.starts_with('0') {
+        "Kafka's schemas read a leading 0 as octal, and Rust does not"
+    } else {
+        return Ok(DefaultLiteral::Int(number));
+    };
+    // In `0X10` and `0x1p3`, what Rust reads as a suffix is part of the number.
+    let is_value_clear =
+        literal.suffix().is_empty() || literal.suffix().starts_with(['i', 'u', 'f']);
+    Err((problem, is_value_clear.then(|| number.to_string())))
+}
+
+fn float(negative: bool, literal: &LitFloat) -> Result<DefaultLiteral, Mistake> {
+    let number = literal.base10_parse::<f64>().ok().filter(|number| number.is_finite());
+    let number = number.ok_or(("this number is beyond float64", None))?;
+    let number = if negative { -number } else { number };
+    match literal.suffix() {
+        "" => Ok(DefaultLiteral::Float(number)),
+        _ => Err((SUFFIX, Some(format!("{number:?}")))),
+    }
+}
+
+fn word(tokens: &TokenStream) -> Result<DefaultLiteral, Mistake> {
+    let word = literal::unquoted(tokens);
+    Ok(match word.as_str() {
+        "null" => DefaultLiteral::Null,
+        "empty" => DefaultLiteral::Empty,
+        "NaN" => DefaultLiteral::Float(f64::NAN),
+        "Infinity" => DefaultLiteral::Float(f64::INFINITY),
+        "-Infinity" => DefaultLiteral::Float(f64::NEG_INFINITY),
+        _ => return Err(not_a_default(&word)),
+    })
+}
+
+fn not_a_default(word: &str) -> Mistake {
+    match hints::default_word(word) {
+        Some(value) => ("a schema spells this default differently", Some(value.to_owned())),
+        None => {
+            ("a default is a literal, `null`, `empty`, or a path such as `ErrorCode::NONE`", None)
+        }
+    }
+}

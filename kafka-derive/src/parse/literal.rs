@@ -1,0 +1,43 @@
+//! Finds literals inside the parentheses and invisible groups that macros put around them.
+
+use proc_macro2::TokenStream;
+use syn::{Expr, ExprUnary, Lit, LitInt, UnOp};
+
+/// A literal, and whether a minus precedes it.
+pub(super) fn in_tokens(tokens: &TokenStream) -> Option<(bool, Lit)> {
+    in_expr(&syn::parse2(tokens.clone()).ok()?)
+}
+
+/// Same as [`in_tokens`], for an expression that syn has parsed.
+pub(super) fn in_expr(expr: &Expr) -> Option<(bool, Lit)> {
+    match expr {
+        Expr::Lit(lit) => Some((false, lit.lit.clone())),
+        Expr::Group(group) => in_expr(&group.expr),
+        Expr::Paren(paren) => in_expr(&paren.expr),
+        Expr::Unary(ExprUnary { op: UnOp::Neg(_), expr, .. }) => match in_expr(expr)? {
+            (false, lit @ (Lit::Int(_) | Lit::Float(_))) => Some((true, lit)),
+            _ => None,
+        },
+        _ => None,
+    }
+}
+
+/// The text of a string literal.
+pub(super) fn string(tokens: &TokenStream) -> Option<String> {
+    match in_tokens(tokens)? {
+        (false, Lit::Str(text)) => Some(text.value()),
+        _ => None,
+    }
+}
+
+/// The value of an integer; `None` if it exceeds every type.
+pub(super) fn integer(negative: bool, literal: &LitInt) -> Option<i128> {
+    // The digits of a macro's `$l:literal` can contain the minus.
+    let number: i128 = literal.base10_parse().ok()?;
+    if negative { number.checked_neg() } else { Some(number) }
+}
+
+/// The text of a string literal, or else the tokens without spaces.
+pub(super) fn unquoted(tokens: &TokenStream) -> String {
+    string(tokens).unwrap_or_else(|| tokens.to_string().split_whitespace().collect())
+}

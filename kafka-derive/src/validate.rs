@@ -1,0 +1,143 @@
+//! The second stage: checks the parsed item against Kafka's rules and Rust's, and builds the model.
+//!
+//! Every check reports and continues. Checks skip what is unknown, and the model leaves out what is
+//! wrong, so that neither the derive nor rustc reports a mistake twice.
+
+use std::collections::HashSet;
+
+use syn::{Data, Fields, Ident};
+
+use crate::diagnostic::{Diagnostics, Fix};
+use crate::keys::{Key, Place};
+use crate::model::{Analysis, Assertion, Goal, Model, Output, Role, Stubs};
+use crate::parse::Item;
+use crate::types;
+
+mod body;
+mod field;
+mod field_type;
+mod lists;
+mod message;
+mod names;
+mod null;
+mod numbers;
+mod places;
+mod records;
+mod requests;
+mod structs;
+mod tuple;
+
+use body::Body;
+use places::check_places;
+
+pub(crate) fn item(item: &Item<'_>, default_goal: Goal, errors: &mut Diagnostics) -> Analysis {
+    let Item { syntax, attrs, .. } = item;
+    let mut assertions = Vec::new();
+    let Body { role, shape } = check_body(item, &mut assertions, errors);
+    // A codec takes references to fields, which a packed struct does not allow.
+    if let Some(packed) = item.repr.iter().find(|word| *word == "packed") {
+        errors
+            .report(packed, "the bytes on the wire do not depend on how Rust lays out the struct")
+            .fix(Fix::manual("remove `packed`"));
+    }
+    let model = shape.filter(|_| is_valid_rust(item)).map(|shape| Model {
+        ident: syntax.ident.clone(),
+        generics: syntax.generics.clone(),
+        docs: attrs.docs.clone(),
+        optimize_for: attrs.optimize_for.unwrap_or(default_goal),
+        inline: attrs.has(Key::Inline),
+        std_traits: attrs.has(Key::StdTraits),
+        shape,
+    });
+    let is_list = matches!(role, Role::Requests | Role::Records);
+    let output = match model {
+        // A list without its wrong variants is still a list.
+        Some(model) if errors.all().is_empty() || is_list => Output::Impls(model),
+        _ if item.fields.last().is_some_and(|last| !types::is_sized(last.ty)) => Output::Nothing,
+        known => Output::Stubs(Stubs { role, known, std_traits: attrs.has(Key::StdTraits) }),
+    };
+    Analysis { re_export: attrs.re_export.clone(), output, assertions }
+}
+
+fn check_body(item: &Item<'_>, assertions: &mut Vec<Assertion>, errors: &mut Diagnostics) -> Body {
+    match &item.syntax.data {
+        Data::Struct(data) => match &data.fields {
+            Fields::Unnamed(fields) => tuple::check(item, fields, errors),
+            Fields::Named(_) | Fields::Unit => structs::check(item, assertions, errors),
+        },
+        Data::Enum(_) => check_enum(item, errors),
+        Data::Union(data) => {
+            errors
+                .report(data.union_token, "Kafka has no unions")
+                .fix(Fix::manual("write a struct"));
+            Body::unknown(Role::AnyMessage)
+        }
+    }
+}
+
+fn check_enum(item: &Item<'_>, errors: &mut Diagnostics) -> Body {
+    let attrs = &item.attrs;
+    let has_message_keys = attrs.entries.iter().any(|entry| entry.key.is_for_messages());
+    if let Some((_, kind)) = attrs.kinds().next().filter(|_| has_message_keys) {
+        errors
+            .report(&kind.ident, "a message is a struct, and this is an enum")
+            .fix(Fix::manual("write a struct with named fields"));
+        return Body::unknown(Role::AnyMessage);
+    }
+    let is_placed = check_places(attrs, Place::Enum, errors);
+    match (attrs.has(Key::Requests), attrs.entry(Key::Records)) {
+        (true, None) => requests::check(item, errors),
+        (false, Some(_)) => records::check(item, errors),
+        (true, Some(records)) => {
+            errors
+                .report(&records.ident, "an enum lists either requests or records")
+                .fixes([Fix::Remove(Key::Records), Fix::Remove(Key::Requests)]);
+            Body::unknown(Role::AnyEnum)
+        }
+        // The wrong key may be the one that says what the enum lists.
+        (false, None) if item.repr.is_empty() && !(is_placed && attrs.is_complete) => {
+            Body::unknown(Role::AnyEnum)
+        }
+        (false, None) => numbers::check(item, errors),
+    }
+}
+
+/// Whether names are distinct, and lifetimes are written and declared. If not, rustc reports the
+/// mistake, and would repeat it for each impl.
+fn is_valid_rust(item: &Item<'_>) -> bool {
+    let fields = item.fields.iter().filter_map(|field| field.ident);
+    let mut names = fields.chain(item.variants.iter().map(|variant| &variant.syntax.ident));
+    let mut seen = HashSet::new();
+    let generics = &item.syntax.generics;
+    let is_declared = |name: &Ident| {
+        name == "static" || name == "_" || generics.lifetimes().any(|it| it.lifetime.ident == *name)
+    };
+    let in_variants = item.variants.iter().flat_map(|variant| &variant.fields);
+    names.all(|name| seen.insert(name))
+        && item.fields.iter().chain(in_variants).all(|field| {
+            types::lifetimes(field.ty).is_none_or(|names| names.iter().all(is_declared))
+                && !types::omits_lifetime(field.ty)
+        })
+}
+
+/// The model of a type without mistakes.
+#[cfg(test)]
+pub(crate) fn model_of(declaration: &str) -> Model {
+    let input = syn::parse_str(declaration).expect("a type");
+    let mut errors = Diagnostics::default();
+    let parsed = crate::parse::item(&input, &mut errors);
+    match item(&parsed, Goal::Speed, &mut errors).output {
+        Output::Impls(model) if errors.all().is_empty() => model,
+        _ => panic!("{}", errors.into_compile_errors()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn the_reference_lists_every_rule() {
+        let table = kafka_rules::table();
+        let reference = include_str!("../ATTRIBUTES.md");
+        assert!(reference.contains(&format!("\n{table}\n")), "the table is:\n{table}");
+    }
+}

@@ -1,0 +1,183 @@
+//! Checks one field of a struct: collects its facts and asks the shared rules.
+
+use kafka_rules::facts::{self, Fact, Parent, Value};
+use kafka_rules::field::OF_FIELD;
+use kafka_rules::{Key as Property, Subject};
+use quote::ToTokens;
+use syn::spanned::Spanned;
+use syn::{Ident, Type};
+
+use super::field_type::{check_field_type, kafka_type};
+use super::null::check_null;
+use super::places::check_places;
+use crate::diagnostic::{Diagnostics, Fix};
+use crate::hints;
+use crate::keys::{Key, Place};
+use crate::model::{self, Assertion, DefaultLiteral, FieldDefault, Versions};
+use crate::parse::{Attrs, Entry, Field, Item};
+use crate::types::{Kind, classify};
+
+/// Returns the field if it has no mistake. `name` is its schema name, if that is valid.
+pub(super) fn check(
+    item: &Item<'_>,
+    ident: &Ident,
+    field: &Field<'_>,
+    name: Option<String>,
+    parent: &Parent<'_>,
+    assertions: &mut Vec<Assertion>,
+    errors: &mut Diagnostics,
+) -> Option<model::Field> {
+    let Field { ty, attrs, .. } = field;
+    let (inner, optional) = match classify(ty) {
+        Kind::Option(inner) => (inner, true),
+        _ => (*ty, false),
+    };
+    let mut facts = facts(attrs, inner, optional);
+    errors.if_none(|errors| {
+        check_places(attrs, Place::Field, errors);
+        if errors.if_none(|errors| check_field_type(ty, item, errors)).is_some() {
+            check_null(item, field, &mut facts, parent, assertions, errors);
+            check_default_spelling(attrs, &mut facts, errors);
+        } else {
+            // The right type decides which of these are legal.
+            facts.ty = kafka_rules::Type::UNKNOWN;
+            (facts.nullable, facts.default) = (Fact::Absent, Fact::Unknown);
+        }
+        check_tag_has_number(attrs, parent.next_tag, errors);
+        check_rules(ident, attrs, &mut facts, parent, errors);
+    })?;
+    if !attrs.is_well_formed {
+        return None;
+    }
+    Some(model::Field {
+        ident: ident.clone(),
+        name: name?,
+        inner: inner.clone(),
+        optional,
+        versions: facts.versions?,
+        tag: attrs.tag.and_then(|tag| tag.try_into().ok()),
+        tagged_versions: facts.tagged_in()?,
+        has_tagged_versions: attrs.has(Key::TaggedVersions),
+        nullable_versions: facts.nullable_in()?,
+        flexible_versions: attrs.flexible,
+        default: default(attrs, inner).filter(|_| facts.default.is_given()),
+        ignorable: attrs.has(Key::Ignorable),
+        map_key: facts.map_key,
+        entity: attrs.entity,
+        docs: attrs.docs.clone(),
+    })
+}
+
+fn facts<'a>(attrs: &'a Attrs, inner: &Type, optional: bool) -> facts::Field<'a> {
+    let mut facts = facts::Field {
+        ty: kafka_type(inner),
+        versions: None,
+        written_versions: attrs.fact(Key::Versions, attrs.versions),
+        tag: attrs.fact(Key::Tagged, attrs.tag),
+        tagged_versions: attrs.fact(Key::TaggedVersions, attrs.tagged_versions),
+        is_nullable: optional,
+        nullable: attrs.fact(Key::Nullable, attrs.nullable),
+        flexible: attrs.fact(Key::Flexible, attrs.flexible),
+        default: attrs.fact(Key::Default, attrs.default.as_ref().and_then(default_value)),
+        map_key: attrs.has(Key::MapKey),
+        entity: attrs.entity,
+    };
+    facts.versions = match (facts.written_versions, facts.tagged_versions) {
+        (Fact::Absent, _) if !attrs.is_complete => None,
+        (Fact::Absent, Fact::Absent) => Some(Versions::ALL),
+        (Fact::Absent, versions) | (versions, _) => versions.known(),
+    };
+    // The key that the parser has reported may be one that another key needs.
+    if !attrs.is_complete {
+        if facts.tag.is_given() || facts.tagged_versions.is_given() {
+            mark_absent_as_unknown(&mut facts.tag);
+            mark_absent_as_unknown(&mut facts.tagged_versions);
+        }
+        mark_absent_as_unknown(&mut facts.default);
+    }
+    facts
+}
+
+fn mark_absent_as_unknown<T: Copy>(fact: &mut Fact<T>) {
+    if !fact.is_given() {
+        *fact = Fact::Unknown;
+    }
+}
+
+/// The default as the rules take it; `None` if only rustc knows its value.
+fn default_value(literal: &DefaultLiteral) -> Option<Value<'_>> {
+    Some(match literal {
+        DefaultLiteral::Null => Value::Null,
+        DefaultLiteral::Empty => Value::Empty,
+        DefaultLiteral::Bool(value) => Value::Bool(*value),
+        DefaultLiteral::Int(value) => Value::Int(*value),
+        DefaultLiteral::Float(value) => Value::Float(*value),
+        DefaultLiteral::Text(text) => Value::Text(text),
+    })
+}
+
+/// Reports a number or bool in quotes.
+fn check_default_spelling(attrs: &Attrs, facts: &mut facts::Field<'_>, errors: &mut Diagnostics) {
+    let (Some(default), Some(ty)) = (&attrs.default, facts.ty.outer()) else { return };
+    let at = attrs.entry(Key::Default).map(Entry::value_or_key);
+    if let DefaultLiteral::Text(text) = default
+        && let Some(fix) = hints::unquoted_default(text, ty)
+    {
+        errors
+            .report(at, format!("the default of {}{} has no quotes", ty.article(), ty.name()))
+            .fix(fix);
+        facts.default = Fact::Unknown;
+    }
+}
+
+fn check_tag_has_number(attrs: &Attrs, next_tag: u32, errors: &mut Diagnostics) {
+    if let Some(entry) = attrs.entry(Key::Tagged).filter(|entry| entry.is_flag()) {
+        errors
+            .report(&entry.ident, "`tagged` has no value")
+            .fix(Fix::Set(Key::Tagged, next_tag.to_string()));
+    }
+}
+
+/// Reports the first broken rule of each group. What a rule finds wrong is unknown to later rules.
+fn check_rules(
+    ident: &Ident,
+    attrs: &Attrs,
+    facts: &mut facts::Field<'_>,
+    parent: &Parent<'_>,
+    errors: &mut Diagnostics,
+) {
+    // `check_field_type` asks the rules of types, because it knows the tokens of each part.
+    for group in OF_FIELD.iter().filter(|group| group.subject != Subject::Type) {
+        for rule in group.rules {
+            let Some(verdict) = (rule.check)(facts, parent) else { continue };
+            let at = attrs.tokens_at(verdict.at);
+            let at = at.or_else(|| attrs.entry(Key::Tagged).map(|tag| tag.ident.to_token_stream()));
+            errors.report_rule(
+                at.unwrap_or_else(|| ident.to_token_stream()),
+                rule.name,
+                &verdict.text,
+            );
+            match verdict.at.key() {
+                Property::MapKey => facts.map_key = false,
+                Property::Flexible => facts.flexible = Fact::Unknown,
+                Property::Nullable => facts.nullable = Fact::Unknown,
+                Property::Versions | Property::TaggedVersions => facts.versions = None,
+                Property::Tag => (facts.tag, facts.tagged_versions) = (Fact::Absent, Fact::Absent),
+                _ => {}
+            }
+            // Notes do not build on each other.
+            if group.subject != Subject::Note {
+                break;
+            }
+        }
+    }
+}
+
+fn default(attrs: &Attrs, inner: &Type) -> Option<FieldDefault> {
+    let value = match (attrs.default.clone()?, classify(inner)) {
+        // Integers up to 2^53 are exact; larger ones are rounded, as in Kafka.
+        (DefaultLiteral::Int(value), Kind::Float64) => DefaultLiteral::Float(value as f64),
+        (value, _) => value,
+    };
+    Some(FieldDefault { value, span: attrs.entry(Key::Default)?.value.span() })
+}

@@ -1,0 +1,112 @@
+//! Checks that a type exists in Kafka's protocol, as far as its spelling tells. rustc checks the rest.
+
+use kafka_rules::field::{self, Refused};
+use syn::Type;
+
+use crate::diagnostic::{Diagnostics, Fix};
+use crate::hints;
+use crate::parse::Item;
+use crate::types::{
+    Int, Kind, classify, ends_in, is_sized, is_tagged_fields, names_owner, spelled, static_lifetime,
+};
+
+/// The type as the rules take it.
+pub(super) fn kafka_type(ty: &Type) -> kafka_rules::Type {
+    match classify(ty) {
+        Kind::Array(element) => {
+            let element = kafka_type(element);
+            kafka_rules::Type { arrays: element.arrays + 1, ..element }
+        }
+        // A struct, a tuple struct or an enum, which only rustc can tell apart.
+        Kind::Option(_) | Kind::Other => kafka_rules::Type::UNKNOWN,
+        kind => kafka_rules::Type::of(kind.primitive()),
+    }
+}
+
+/// Checks the type of a named field, which can be an `Option`.
+pub(super) fn check_field_type(ty: &Type, item: &Item<'_>, errors: &mut Diagnostics) {
+    let Kind::Option(inner) = classify(ty) else { return check_type(ty, item, errors) };
+    match kafka_type(inner).outer().filter(|ty| !ty.can_be_null()) {
+        Some(number) => {
+            let bare = spelled(inner);
+            let advice = format!("write `{bare}`, with a default that stands for no value");
+            errors
+                .report(ty, field::never_null(number))
+                .fix(Fix::Sentence(advice, vec![Fix::ChangeType(bare)]));
+        }
+        None => check_type(inner, item, errors),
+    }
+}
+
+/// Checks a type that cannot be null.
+pub(super) fn check_type(ty: &Type, item: &Item<'_>, errors: &mut Diagnostics) {
+    if errors.if_none(|errors| check_part(ty, item, errors)).is_some() {
+        check_lifetimes(ty, errors);
+    }
+}
+
+/// Reports the outermost wrong part of a type.
+fn check_part(ty: &Type, item: &Item<'_>, errors: &mut Diagnostics) {
+    match classify(ty) {
+        Kind::Option(inner) => {
+            let problem =
+                "only a whole named field can be an `Option`, because Kafka has no other null";
+            errors.report(ty, problem).fix(Fix::ChangeType(spelled(inner)));
+        }
+        Kind::Array(element) => check_array(ty, element, item, errors),
+        Kind::Box(inner) => match classify(inner) {
+            Kind::Other | Kind::Box(_) | Kind::Option(_) if is_sized(inner) => {
+                check_part(inner, item, errors)
+            }
+            _ => {
+                let unboxed = || vec![Fix::ChangeType(spelled(inner))];
+                let unsized_type = hints::unsupported_type(inner).filter(|_| !is_sized(inner));
+                let fixes = unsized_type.map_or_else(unboxed, |(_, fixes)| fixes);
+                errors.report(ty, "a `Box` holds a struct").fixes(fixes);
+            }
+        },
+        Kind::Other => check_unknown_type(ty, item, errors),
+        _ => {}
+    }
+}
+
+fn check_array(array: &Type, element: &Type, item: &Item<'_>, errors: &mut Diagnostics) {
+    if let Some(Refused { why, advice }) = field::element(kafka_type(element)) {
+        errors.report(element, why).fix(Fix::manual(advice));
+    } else if ends_in(array, "IntArray") && !matches!(classify(element), Kind::Int(_) | Kind::Other)
+    {
+        errors
+            .report(
+                array,
+                format!("an `IntArray` holds {}, not `{}`", Int::list(), spelled(element)),
+            )
+            .fix(Fix::ChangeType(spelled(array).replacen("IntArray", "LazyArray", 1)));
+    } else {
+        check_part(element, item, errors);
+    }
+}
+
+fn check_unknown_type(ty: &Type, item: &Item<'_>, errors: &mut Diagnostics) {
+    let owner = &item.syntax.ident;
+    // rustc finds longer cycles.
+    if names_owner(ty, owner) {
+        errors
+            .report(ty, format!("`{owner}` contains itself, and a struct of Kafka's cannot"))
+            .fix(Fix::manual("remove the field, or hold another struct"));
+    } else if is_tagged_fields(ty) {
+        errors
+            .report(ty, "unknown tagged fields are a named field of a struct")
+            .fix(Fix::manual("write `unknown_tagged_fields: TaggedFields` there"));
+    } else if let Some((problem, fixes)) = hints::unsupported_type(ty) {
+        errors.report(ty, format!("`{}` {problem}", spelled(ty))).fixes(fixes);
+    }
+}
+
+/// Reports a `'static` in the type. If a type of the user's has a codec for it, an alias can hide it.
+pub(super) fn check_lifetimes(ty: &Type, errors: &mut Diagnostics) {
+    if let Some(lifetime) = static_lifetime(ty) {
+        errors
+            .report(lifetime, "the bytes that a field is decoded from do not live for `'static`")
+            .fix(Fix::manual("write a lifetime that the type declares, such as `'a`"));
+    }
+}

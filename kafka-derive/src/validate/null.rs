@@ -1,0 +1,104 @@
+//! Checks that a field's keys and its `Option` agree about null.
+
+use kafka_rules::Primitive;
+use kafka_rules::facts::{self, Fact, Parent, Value};
+use proc_macro2::TokenStream;
+use quote::ToTokens;
+use syn::{Generics, Type};
+
+use crate::diagnostic::{Diagnostics, Fix};
+use crate::keys::Key;
+use crate::model::{Assertion, Versions};
+use crate::parse::{Field, Item};
+use crate::types::{Kind, classify, lifetimes, mentions, spelled};
+
+/// Removes from `facts` what it reports, and what it leaves to rustc in `assertions`.
+pub(super) fn check_null(
+    item: &Item<'_>,
+    field: &Field<'_>,
+    facts: &mut facts::Field<'_>,
+    parent: &Parent<'_>,
+    assertions: &mut Vec<Assertion>,
+    errors: &mut Diagnostics,
+) {
+    // The shared rules report null in a number.
+    let Some(ty) =
+        facts.ty.outer().map_or(Some(Primitive::Struct), |ty| ty.can_be_null().then_some(ty))
+    else {
+        return;
+    };
+    let (nullable, default) = (field.attrs.entry(Key::Nullable), field.attrs.entry(Key::Default));
+    let is_text = ty == Primitive::String || facts.ty.outer().is_none();
+    if facts.default == Fact::Is(Value::Text("null")) && (is_text || facts.is_nullable) {
+        let fix = if facts.is_nullable {
+            Fix::Set(Key::Default, "null".to_owned())
+        } else {
+            Fix::Remove(Key::Default)
+        };
+        errors
+            .report(default.map(|it| &it.value), "the text \"null\" means null in Kafka's schemas")
+            .fix(fix);
+        facts.default = Fact::Unknown;
+    }
+    if let Kind::Option(inner) = classify(field.ty) {
+        if is_never_null(facts, parent) {
+            let without_option = vec![Fix::ChangeType(spelled(inner)), Fix::Remove(Key::Nullable)];
+            errors
+                .report(
+                    nullable.map(|it| &it.value),
+                    "this `Option` is null in none of its versions",
+                )
+                .fix(Fix::Sentence("remove `nullable` and the `Option`".to_owned(), without_option))
+                .fix(Fix::Sentence(
+                    "remove only `nullable` to allow null".to_owned(),
+                    vec![Fix::Remove(Key::Nullable)],
+                ));
+            facts.nullable = Fact::Unknown;
+        }
+        return;
+    }
+    // With an `Option`, the default would be null, which must be legal in all versions.
+    let is_partial = facts
+        .nullable
+        .known()
+        .zip(facts.versions)
+        .is_some_and(|(null, all)| !null.contains_range(all));
+    let mut report = |key: Key, on: TokenStream, also| {
+        if may_hide_option(field.ty, &item.syntax.generics) {
+            assertions.push(Assertion { ty: field.ty.clone(), key: key.name(), also, on });
+            return;
+        }
+        let option = Fix::ChangeType(format!("Option<{}>", spelled(field.ty)));
+        errors.report(on, "only an `Option` can be null").fixes([option, Fix::Remove(key)]);
+    };
+    if let Some(entry) = nullable.filter(|_| facts.nullable != Fact::Unknown) {
+        let also = if is_partial && default.is_none() { ", and add `default = empty`" } else { "" };
+        report(Key::Nullable, entry.ident.to_token_stream(), also);
+    }
+    facts.nullable = Fact::Absent;
+    if let Some(entry) = default.filter(|_| facts.default == Fact::Is(Value::Null)) {
+        let also = if is_partial { ", and write `default = empty`" } else { "" };
+        report(Key::Default, entry.value.clone(), also);
+        facts.default = Fact::Absent;
+    }
+}
+
+/// Whether `nullable` leaves an `Option` no version in which it is null.
+fn is_never_null(facts: &facts::Field<'_>, parent: &Parent<'_>) -> bool {
+    let Fact::Is(nullable) = facts.nullable else { return false };
+    let reached = facts.versions.zip(parent.versions).map(|(own, valid)| own.intersect(valid));
+    // With a legal default, a range that does not matter is harmless.
+    let is_apart = |reached: Versions| {
+        !facts.default.is_given() && !reached.is_empty() && nullable.intersect(reached).is_empty()
+    };
+    nullable.is_empty() || reached.is_some_and(is_apart)
+}
+
+/// Whether the type can be an alias of an `Option`, and rustc can tell at the definition of the struct.
+fn may_hide_option(ty: &Type, generics: &Generics) -> bool {
+    let types = generics.type_params().map(|param| param.ident.clone());
+    let params: Vec<_> = types.chain(generics.const_params().map(|it| it.ident.clone())).collect();
+    matches!(classify(ty), Kind::Other)
+        && !mentions(ty, &params)
+        && lifetimes(ty).is_some_and(|names| names.is_empty())
+}

@@ -1,0 +1,201 @@
+//! Checks enums over an integer.
+
+use kafka_rules::facts::Fact;
+use syn::{Fields, Ident};
+
+use super::body::Body;
+use super::places::check_variant_places;
+use crate::diagnostic::{Diagnostics, Fix};
+use crate::keys::{Key, Place};
+use crate::model::{Enum, Role, Shape};
+use crate::parse::{Item, Variant};
+use crate::types::{Int, Kind, classify, ends_in};
+
+pub(super) fn check(item: &Item<'_>, errors: &mut Diagnostics) -> Body {
+    let ident = &item.syntax.ident;
+    let mut fields = item.variants.iter().flat_map(|variant| &variant.fields);
+    if item.repr.is_empty() && fields.any(|field| !matches!(classify(field.ty), Kind::Int(_))) {
+        let add = |key| {
+            Fix::Sentence(
+                format!("add `#[kafka({key})]` to list {key}"),
+                vec![Fix::Set(key, String::new())],
+            )
+        };
+        errors
+            .report(ident, format!("the variants of `{ident}` hold data, and Kafka has no unions"))
+            .fixes([add(Key::Requests), add(Key::Records)])
+            .fix(Fix::manual("write a struct with a field for each variant"));
+        return Body::unknown(Role::AnyEnum);
+    }
+    let repr = check_repr(item, errors);
+    let int = repr.map(|(_, int)| int);
+    if !item.syntax.generics.params.is_empty() {
+        errors
+            .report(&item.syntax.generics, "an enum over an integer has no parameters")
+            .fix(Fix::manual("remove them"));
+    }
+    for variant in &item.variants {
+        check_variant_places(variant, Place::NumberVariant, errors);
+    }
+    let fallback = check_fallback(item, int, errors);
+    let numbers = check_discriminants(item, int, errors);
+    let shape = repr.zip(fallback).zip(numbers).map(|(((repr, int), fallback), numbers)| {
+        let numbered =
+            item.variants.iter().map(|variant| variant.syntax.ident.clone()).zip(numbers);
+        let (own, variants): (Vec<_>, Vec<_>) = numbered.partition(|(name, _)| name == fallback);
+        for (_, number) in own {
+            check_fallback_number(fallback, number, &variants, int, errors);
+        }
+        Shape::Enum(Enum { repr: repr.clone(), variants, fallback: fallback.clone() })
+    });
+    Body { role: int.map_or(Role::Field, Role::Integer), shape }
+}
+
+fn check_repr<'i>(item: &'i Item<'_>, errors: &mut Diagnostics) -> Option<(&'i Ident, Int)> {
+    let repr = item.repr.iter().find_map(|word| Some((word, Int::named(&word.to_string())?)));
+    if repr.is_none() {
+        let other = item.repr.iter().find(|word| word.to_string().starts_with(['i', 'u']));
+        errors
+            .report(
+                other.unwrap_or(&item.syntax.ident),
+                format!("an enum is one of Kafka's integers on the wire: {}", Int::list()),
+            )
+            .fix(Fix::manual("write the schema's integer, such as `#[repr(i8)]`"));
+    }
+    repr
+}
+
+/// Checks that one variant keeps unknown numbers, and that no other holds a value. Returns its name
+/// if it is right.
+fn check_fallback<'i>(
+    item: &Item<'i>,
+    int: Option<Int>,
+    errors: &mut Diagnostics,
+) -> Option<&'i Ident> {
+    let mut fallbacks = item.variants.iter().filter(|variant| variant.is_fallback());
+    let (first, name) = (fallbacks.next(), int.map_or("…", Int::rust));
+    // A key that the parser has reported may be `fallback`.
+    let unmarked = item.variants.iter().filter(|it| !it.is_fallback() && it.attrs.is_complete);
+    let with_value: Vec<_> =
+        unmarked.filter(|it| !matches!(it.syntax.fields, Fields::Unit)).collect();
+    for variant in &with_value {
+        errors
+            .report(
+                &variant.syntax.fields,
+                "only the fallback holds a value, which is the unknown number",
+            )
+            .fixes(first.is_none().then(|| Fix::Set(Key::Fallback, String::new())))
+            .fix(Fix::manual("remove the value"));
+    }
+    let Some(first) = first else {
+        if with_value.is_empty() && item.variants.iter().all(|variant| variant.attrs.is_complete) {
+            errors
+                .report(&item.syntax.ident, "an unknown number must not be lost")
+                .fix(Fix::manual(format!("add the variant `#[kafka(fallback)] Other({name})`")));
+        }
+        return None;
+    };
+    let ident = &first.syntax.ident;
+    errors.if_none(|errors| {
+        for other in fallbacks {
+            errors
+                .report(&other.syntax.ident, format!("`{ident}` already keeps the unknown numbers"))
+                .fix(Fix::manual("remove this variant"));
+        }
+        if let Some((_, number)) = &first.syntax.discriminant {
+            errors
+                .report(number, format!("`{ident}` stands for all other numbers"))
+                .fix(Fix::manual("remove its number"));
+        }
+        match first.tuple().as_slice() {
+            [ty] if int.is_none() || ends_in(ty, name) => {}
+            [ty] => {
+                errors
+                    .report(ty, format!("the fallback holds the enum's integer, `{name}`"))
+                    .fix(Fix::ChangeType(name.to_owned()));
+            }
+            _ => {
+                errors
+                    .report(ident, "the fallback holds the unknown number")
+                    .fix(Fix::manual(format!("write `{ident}({name})`")));
+            }
+        }
+        ident
+    })
+}
+
+/// Returns the discriminant of each variant, as rustc counts them, if all are known and fit.
+fn check_discriminants(
+    item: &Item<'_>,
+    int: Option<Int>,
+    errors: &mut Diagnostics,
+) -> Option<Vec<i128>> {
+    let (mut numbers, mut previous) = (Vec::new(), None::<&Variant<'_>>);
+    let mut next = Some(0);
+    for variant in &item.variants {
+        let (ident, written) = (&variant.syntax.ident, variant.syntax.discriminant.as_ref());
+        let number = match (variant.discriminant, written) {
+            // `check_fallback` reports a number on the fallback, and `check_fallback_number` a wrong one.
+            (_, Some(_)) if variant.is_fallback() => None,
+            (_, None) if variant.is_fallback() => next,
+            (Fact::Is(number), Some((_, expr))) => check_fit(number, int, expr, errors),
+            (_, Some((_, expr))) => {
+                errors
+                    .report(
+                        expr,
+                        "a variant's number is an integer literal, because a macro cannot run code",
+                    )
+                    .fix(Fix::manual("write the number"));
+                None
+            }
+            (_, None) if previous.is_some_and(Variant::is_fallback) => next.and_then(|number| {
+                errors
+                    .report(
+                        ident,
+                        format!(
+                            "`{ident}` is {number}, because Rust numbers the fallback before it too"
+                        ),
+                    )
+                    .fix(Fix::manual(format!("write the number of `{ident}`")));
+                None
+            }),
+            (_, None) => next.and_then(|number| check_fit(number, int, ident, errors)),
+        };
+        numbers.push(number);
+        (next, previous) = (number.and_then(|number| number.checked_add(1)), Some(variant));
+    }
+    numbers.into_iter().collect()
+}
+
+/// Returns the number, unless the integer cannot hold it.
+fn check_fit(
+    number: i128,
+    int: Option<Int>,
+    at: impl quote::ToTokens,
+    errors: &mut Diagnostics,
+) -> Option<i128> {
+    let Some(int) = int.filter(|int| !int.range().contains(&number)) else { return Some(number) };
+    let (low, high) = int.range().into_inner();
+    errors
+        .report(at, format!("{number} does not fit `{}`", int.rust()))
+        .fix(Fix::manual(format!("write a number from {low} to {high}")));
+    None
+}
+
+/// Rust numbers the fallback like any other variant, so its `number` must be free.
+fn check_fallback_number(
+    fallback: &Ident,
+    number: i128,
+    variants: &[(Ident, i128)],
+    int: Int,
+    errors: &mut Diagnostics,
+) {
+    let reason = match variants.iter().find(|(_, other)| *other == number) {
+        Some((other, _)) => format!("`{other}` has"),
+        None if !int.range().contains(&number) => format!("does not fit `{}`", int.rust()),
+        None => return,
+    };
+    errors
+        .report(fallback, format!("Rust numbers the fallback too, here {number}, which {reason}"))
+        .fix(Fix::manual("move it after a variant whose next number is free"));
+}

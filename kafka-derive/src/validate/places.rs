@@ -1,0 +1,35 @@
+//! Checks that keys are where they belong.
+
+use crate::diagnostic::Diagnostics;
+use crate::hints;
+use crate::keys::{Key, Place};
+use crate::parse::{Attrs, Entry, Variant};
+
+/// Reports each key that does not belong on `place`. Returns whether all do.
+pub(super) fn check_places(attrs: &Attrs, place: Place, errors: &mut Diagnostics) -> bool {
+    let misplaced = attrs.entries.iter().filter(|entry| !entry.key.belongs_on(place));
+    let report = |errors: &mut Diagnostics| {
+        for Entry { key, ident, .. } in misplaced {
+            let problem = format!("`{key}` belongs on {}, not on {place}", describe_places(*key));
+            errors.report(ident, problem).fixes(hints::misplaced_key(*key, place));
+        }
+    };
+    errors.if_none(report).is_some()
+}
+
+/// Same as [`check_places`], for a variant and its fields.
+pub(super) fn check_variant_places(variant: &Variant<'_>, place: Place, errors: &mut Diagnostics) {
+    check_places(&variant.attrs, place, errors);
+    for field in &variant.fields {
+        check_places(&field.attrs, Place::InnerField, errors);
+    }
+}
+
+fn describe_places(key: Key) -> String {
+    if key == Key::Fallback {
+        return "a variant".to_owned();
+    }
+    let mut places: Vec<_> = key.places().map(|place| place.to_string()).collect();
+    places.dedup();
+    places.join(" or ")
+}

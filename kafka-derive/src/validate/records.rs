@@ -1,0 +1,78 @@
+//! Checks enums of records.
+
+use super::body::Body;
+use super::lists::List;
+use crate::diagnostic::{Diagnostics, Fix};
+use crate::keys::Place;
+use crate::model::{Framing, RecordVariant, Records, Role, Shape};
+use crate::parse::{Item, Variant};
+use crate::types::{Kind, classify, ends_in, spelled};
+
+const METADATA: List =
+    List { what: "record", place: Place::RecordVariant, frame: "MetadataRecord" };
+const COORDINATOR: List = List { frame: "CoordinatorRecord", ..METADATA };
+
+pub(super) fn check(item: &Item<'_>, errors: &mut Diagnostics) -> Body {
+    let framing = framing(item);
+    let (variants, fallback) = match framing {
+        Framing::Metadata => METADATA.check(item, errors, check_value),
+        Framing::Coordinator => COORDINATOR.check(item, errors, check_key_and_value),
+    };
+    let is_partial = variants.len() + usize::from(fallback.is_some()) < item.variants.len();
+    let records = Records { framing, variants, fallback, is_partial };
+    Body { role: Role::Records, shape: Some(Shape::Records(records)) }
+}
+
+/// The first record decides the form of all. Without records, the fallback does.
+fn framing(item: &Item<'_>) -> Framing {
+    let first =
+        item.variants.iter().filter(|it| !it.fields.is_empty()).min_by_key(|it| it.is_fallback());
+    match first.map(|variant| variant.fields.as_slice()) {
+        Some([only]) if ends_in(only.ty, COORDINATOR.frame) => Framing::Coordinator,
+        Some([_, _]) => Framing::Coordinator,
+        _ => Framing::Metadata,
+    }
+}
+
+fn report_form(variant: &Variant<'_>, form: &str, example: &str, errors: &mut Diagnostics) {
+    let ident = &variant.syntax.ident;
+    errors
+        .report(
+            ident,
+            format!(
+                "each variant of this enum holds {form}, and all records of a log have one form"
+            ),
+        )
+        .fix(Fix::manual(format!("write `{ident}({example})`")));
+}
+
+fn check_value(variant: &Variant<'_>, errors: &mut Diagnostics) -> Option<RecordVariant> {
+    let ident = variant.syntax.ident.clone();
+    let [value] = *variant.tuple() else {
+        report_form(variant, "one record", &format!("{ident}Record"), errors);
+        return None;
+    };
+    Some(RecordVariant { ident, key: None, value: METADATA.check_message(value, errors)?.clone() })
+}
+
+fn check_key_and_value(variant: &Variant<'_>, errors: &mut Diagnostics) -> Option<RecordVariant> {
+    let ident = variant.syntax.ident.clone();
+    let [key, value] = *variant.tuple() else {
+        report_form(
+            variant,
+            "a key and a value",
+            &format!("{ident}Key, Option<{ident}Value>"),
+            errors,
+        );
+        return None;
+    };
+    let key = COORDINATOR.check_message(key, errors);
+    let Kind::Option(value) = classify(value) else {
+        errors
+            .report(value, "a record's value is an `Option`, in which `None` is a tombstone")
+            .fix(Fix::ChangeType(format!("Option<{}>", spelled(value))));
+        return None;
+    };
+    let value = COORDINATOR.check_message(value, errors)?.clone();
+    Some(RecordVariant { ident, key: Some(key?.clone()), value })
+}

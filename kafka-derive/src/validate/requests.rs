@@ -1,0 +1,46 @@
+//! Checks enums of requests.
+
+use syn::spanned::Spanned;
+
+use super::body::Body;
+use super::lists::List;
+use crate::diagnostic::{Diagnostics, Fix};
+use crate::keys::{Key, Place};
+use crate::model::{RequestVariant, Requests, Role, Shape, Versions};
+use crate::parse::{Item, Variant};
+use crate::types::{renamed, spelled};
+
+const REQUESTS: List =
+    List { what: "request", place: Place::RequestVariant, frame: "RequestFrame" };
+
+pub(super) fn check(item: &Item<'_>, errors: &mut Diagnostics) -> Body {
+    let (variants, fallback) = REQUESTS.check(item, errors, check_variant);
+    Body { role: Role::Requests, shape: Some(Shape::Requests(Requests { variants, fallback })) }
+}
+
+fn check_variant(variant: &Variant<'_>, errors: &mut Diagnostics) -> Option<RequestVariant> {
+    let (ident, attrs) = (&variant.syntax.ident, &variant.attrs);
+    let written = attrs.entry(Key::Versions).map(|entry| &entry.value);
+    if attrs.versions == Some(Versions::NONE) {
+        errors
+            .report(written, "a request in no version is not served")
+            .fixes([Fix::manual("remove the variant"), Fix::Remove(Key::Versions)]);
+    }
+    let [ty] = *variant.tuple() else {
+        errors
+            .report(ident, "a variant holds one request")
+            .fix(Fix::manual(format!("write `{ident}({ident}Request)`")));
+        return None;
+    };
+    let request = REQUESTS.check_message(ty, errors)?;
+    if let Some(instead) = renamed(request, "Response", "Request") {
+        errors
+            .report(request, format!("`{}` is a response", spelled(request)))
+            .fix(Fix::ChangeType(instead));
+    }
+    let versions = match written {
+        Some(tokens) => Some((attrs.versions?, tokens.span())),
+        None => None,
+    };
+    Some(RequestVariant { ident: ident.clone(), request: request.clone(), versions })
+}

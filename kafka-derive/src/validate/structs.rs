@@ -1,0 +1,120 @@
+//! Checks a struct with named fields or without fields: its keys, each field, and what lies between
+//! fields.
+
+use kafka_rules::{Syntax, facts, tags};
+use syn::{Ident, Type};
+
+use super::body::Body;
+use super::message::{self, first_tagged_version};
+use super::places::check_places;
+use super::{field, names};
+use crate::diagnostic::{Diagnostics, Fix};
+use crate::keys::{Key, Place};
+use crate::model::{Assertion, Kind, Role, Shape, Struct, Versions};
+use crate::parse::{Entry, Field, Item};
+use crate::types::{
+    self, classify, holds_tagged_fields, is_plain_path, is_tagged_fields, is_value, spelled,
+};
+
+/// A field with its name.
+type Named<'a> = (&'a Ident, &'a Field<'a>);
+
+pub(super) fn check(
+    item: &Item<'_>,
+    assertions: &mut Vec<Assertion>,
+    errors: &mut Diagnostics,
+) -> Body {
+    check_places(&item.attrs, Place::Struct, errors);
+    let name = names::check_struct_name(item, errors);
+    let head = message::check(item, name.as_deref(), errors);
+    let all: Vec<_> = item.fields.iter().filter_map(|field| Some((field.ident?, field))).collect();
+    let (sections, fields): (Vec<Named<'_>>, Vec<Named<'_>>) =
+        all.iter().partition(|field| keeps_unknown_tags(field, &all));
+    let unknown_tagged_fields = check_tag_sections(&sections, errors);
+    let parent = facts::Parent {
+        syntax: Syntax::Attribute,
+        is_message: head.message.is_some(),
+        versions: head.versions,
+        flexible: head.flexible,
+        is_never_flexible: head.role == Role::Message(Kind::CoordinatorKey),
+        first_tagged: first_tagged_version(item),
+        next_tag: free_tags(&fields).next().unwrap_or_default(),
+        place: None,
+    };
+    let attrs: Vec<_> = fields.iter().map(|(ident, field)| (*ident, &field.attrs)).collect();
+    let names = names::check_field_names(&attrs, errors);
+    let check_field = |((ident, field), name): (&Named<'_>, Option<String>)| {
+        field::check(item, ident, field, name, &parent, assertions, errors)
+    };
+    let valid_fields = fields.iter().zip(names).filter_map(check_field).collect();
+    check_tag_numbers(&fields, item, errors);
+    let shape = Struct {
+        name: name.unwrap_or_else(|| item.syntax.ident.to_string()),
+        versions: head.versions.unwrap_or(Versions::ALL),
+        has_versions: head.versions.is_some(),
+        message: head.message,
+        fields: valid_fields,
+        unknown_tagged_fields,
+    };
+    Body { role: head.role, shape: (head.role != Role::AnyMessage).then_some(Shape::Struct(shape)) }
+}
+
+/// Whether a field is for unknown tagged fields: by its key, its type or its name.
+fn keeps_unknown_tags((ident, field): &Named<'_>, all: &[Named<'_>]) -> bool {
+    // A schema can have a field with this name. The unknown ones are then in another field.
+    let is_named = || {
+        *ident == Key::UnknownTaggedFields.name()
+            && !is_value(field.ty)
+            && !all.iter().any(|(_, other)| holds_tagged_fields(other.ty))
+    };
+    field.attrs.has(Key::UnknownTaggedFields) || holds_tagged_fields(field.ty) || is_named()
+}
+
+/// Checks the fields for unknown tagged fields. Returns the first one if its type is right.
+fn check_tag_sections(fields: &[Named<'_>], errors: &mut Diagnostics) -> Option<(Ident, Type)> {
+    let ((first, field), others) = fields.split_first()?;
+    for (other, _) in others {
+        errors
+            .report(other, format!("`{first}` already keeps the unknown tagged fields"))
+            .fix(Fix::manual("remove this field"));
+    }
+    check_places(&field.attrs, Place::TagSection, errors);
+    // rustc checks what another name stands for.
+    let may_be_alias = matches!(classify(field.ty), types::Kind::Other) && is_plain_path(field.ty);
+    if !is_tagged_fields(field.ty) && !may_be_alias {
+        errors
+            .report(field.ty, format!("`{}` cannot keep unknown tagged fields", spelled(field.ty)))
+            .fix(Fix::ChangeType("kafka_wire::TaggedFields".to_owned()));
+        return None;
+    }
+    Some(((*first).clone(), field.ty.clone()))
+}
+
+/// The tags that no field has, ascending.
+fn free_tags(fields: &[Named<'_>]) -> impl Iterator<Item = u32> {
+    (0..).filter(|tag| fields.iter().all(|(_, field)| field.attrs.tag != Some(i64::from(*tag))))
+}
+
+/// Reports duplicate tags and, without `private_tags`, gaps in the sequence 0, 1, 2, …
+fn check_tag_numbers(fields: &[Named<'_>], item: &Item<'_>, errors: &mut Diagnostics) {
+    let tag = |(index, (_, Field { attrs, .. })): (usize, &Named<'_>)| {
+        let may_be_tagged =
+            attrs.has(Key::Tagged) || attrs.has(Key::TaggedVersions) || !attrs.is_complete;
+        let is_tag = |tag: &i64| tags::not_a_tag((*tag).into(), 0, Syntax::Attribute).is_none();
+        may_be_tagged.then(|| (index, attrs.tag.filter(is_tag)))
+    };
+    let given: Vec<_> = fields.iter().enumerate().filter_map(tag).collect();
+    let name = |index: usize| fields.get(index).map(|(ident, _)| ident.to_string());
+    let names: Vec<_> = (0..fields.len()).filter(|_| !given.is_empty()).filter_map(name).collect();
+    let name = |index: usize| names.get(index).map_or("", String::as_str);
+    let mut free = free_tags(fields);
+    let free_tag = |_| free.next().unwrap_or_default();
+    let report = |index: usize, verdict: kafka_rules::Verdict| {
+        let entry = fields.get(index).and_then(|(_, field)| field.attrs.entry(Key::Tagged));
+        errors.report_rule(entry.map(Entry::value_or_key), "tag_numbers", &verdict.text);
+    };
+    match item.attrs.has(Key::PrivateTags) || !item.attrs.is_complete {
+        true => tags::are_distinct(Syntax::Attribute, &given, name, free_tag, report),
+        false => tags::of_struct(Syntax::Attribute, &given, name, free_tag, report),
+    }
+}
