@@ -4,7 +4,7 @@ use std::fmt;
 use std::panic::Location;
 
 use kafka_rules::{Edit, Text};
-use proc_macro2::TokenStream;
+use proc_macro2::{Delimiter, TokenStream, TokenTree};
 use quote::ToTokens;
 
 use crate::keys::Key;
@@ -85,7 +85,7 @@ impl fmt::Display for Fix {
             Self::Remove(key) => write!(f, "remove `{key}`"),
             Self::RemoveEntry => f.write_str("remove it"),
             Self::Rename(key) => write!(f, "write `{key}`"),
-            Self::ChangeType(ty) => write!(f, "write `{ty}` as the type"),
+            Self::ChangeType(ty) => write!(f, "write `{ty}`"),
             Self::Sentence(sentence, _) => f.write_str(sentence),
         }
     }
@@ -132,6 +132,7 @@ impl Diagnostics {
     }
 
     fn push(&mut self, at: TokenStream, problem: String, origin: Origin) -> &mut Diagnostic {
+        let at = at.into_iter().map(without_invisible_group).collect();
         self.0.push(Diagnostic { at, problem, fixes: Vec::new(), origin });
         self.0.last_mut().expect("the diagnostic that was pushed")
     }
@@ -159,5 +160,13 @@ impl Diagnostics {
             });
         }
         errors.into_iter().map(syn::Error::into_compile_error).collect()
+    }
+}
+
+/// The group around a macro's fragment has the span of `$name`, and its content that of the argument.
+fn without_invisible_group(token: TokenTree) -> TokenStream {
+    match token {
+        TokenTree::Group(group) if group.delimiter() == Delimiter::None => group.stream(),
+        token => token.into(),
     }
 }

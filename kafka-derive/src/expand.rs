@@ -74,7 +74,11 @@ fn stubs(input: &DeriveInput, stubs: &Stubs) -> TokenStream {
     match stubs.role {
         Role::Requests => requests(),
         Role::Records => records(),
-        Role::AnyEnum => [codec(), requests(), records()].into_iter().collect(),
+        // Each list has a block of its own, because both define the same helpers.
+        Role::AnyEnum => {
+            let (codec, lists) = (codec(), [requests(), records()]);
+            quote!(#codec #(const _: () = { #lists };)*)
+        }
         Role::Field | Role::Integer(_) | Role::Message(_) | Role::AnyMessage => codec(),
     }
 }

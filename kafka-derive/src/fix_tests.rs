@@ -59,37 +59,42 @@ fn has_key(entry: &TokenStream, key: Key) -> bool {
     Key::named(&name, tokens.next().is_some()) == Some(key)
 }
 
-/// Applies a fix for the error at the bytes `at` of `source`, which `input` was parsed from.
-fn apply(fix: &Fix, at: &Range<usize>, source: &str, input: &mut DeriveInput) {
-    if let Fix::Sentence(_, edits) = fix {
-        return edits.iter().for_each(|edit| apply(edit, at, source, input));
-    }
-    let is_for_struct = matches!(fix, Fix::Set(Key::PrivateTags, _));
-    let (attrs, ty) = owner(input, if is_for_struct { usize::MAX } else { at.start });
+/// The edits that carry out a fix; none if only a person can.
+fn edits_of(fix: &Fix) -> &[Fix] {
+    if let Fix::Sentence(_, edits) = fix { edits } else { std::slice::from_ref(fix) }
+}
+
+/// Applies the edits for the error at the bytes `at` of `source`, which `input` was parsed from.
+fn apply(edits: &[Fix], at: &Range<usize>, source: &str, input: &mut DeriveInput) {
+    let is_for_struct = matches!(edits, [Fix::Set(Key::PrivateTags, _)]);
+    let (attrs, mut ty) = owner(input, if is_for_struct { usize::MAX } else { at.start });
     let mut entries = take_entries(attrs);
     let here = entries.iter().position(|entry| range(entry).contains(&at.start));
-    match fix {
-        Fix::Set(key, value) => {
-            entries.retain(|entry| !has_key(entry, *key));
-            entries.push(key.entry(value).parse().expect("an entry"));
+    for edit in edits {
+        match edit {
+            Fix::Set(key, value) => {
+                entries.retain(|entry| !has_key(entry, *key));
+                entries.push(key.entry(value).parse().expect("an entry"));
+            }
+            Fix::Remove(key) => entries.retain(|entry| !has_key(entry, *key)),
+            Fix::RemoveEntry => _ = entries.remove(here.expect("an entry at the error")),
+            Fix::Rename(key) => {
+                let value =
+                    entries.remove(here.expect("an entry at the error")).into_iter().skip(1);
+                entries.push(
+                    format!("{key} {}", value.collect::<TokenStream>()).parse().expect("an entry"),
+                );
+            }
+            Fix::ChangeType(new) => {
+                let ty = ty.as_deref_mut().expect("a field at the error");
+                let whole = range(ty);
+                let part = if whole.contains(&at.start) { at } else { &whole };
+                let text =
+                    [&source[whole.start..part.start], new, &source[part.end..whole.end]].concat();
+                *ty = syn::parse_str(&text).expect("a type");
+            }
+            Fix::Sentence(..) => unreachable!("sentences do not nest"),
         }
-        Fix::Remove(key) => entries.retain(|entry| !has_key(entry, *key)),
-        Fix::RemoveEntry => _ = entries.remove(here.expect("an entry at the error")),
-        Fix::Rename(key) => {
-            let value = entries.remove(here.expect("an entry at the error")).into_iter().skip(1);
-            entries.push(
-                format!("{key} {}", value.collect::<TokenStream>()).parse().expect("an entry"),
-            );
-        }
-        Fix::ChangeType(new) => {
-            let ty = ty.expect("a field at the error");
-            let whole = range(ty);
-            let part = if whole.contains(&at.start) { at } else { &whole };
-            let text =
-                [&source[whole.start..part.start], new, &source[part.end..whole.end]].concat();
-            *ty = syn::parse_str(&text).expect("a type");
-        }
-        Fix::Sentence(..) => unreachable!(),
     }
     attrs.extend(entries.iter().map(|entry| -> Attribute { parse_quote!(#[kafka(#entry)]) }));
 }
@@ -123,13 +128,9 @@ fn each_fix_in_the_compile_fail_cases_removes_its_error() {
         let input: DeriveInput = syn::parse_str(source).expect("a type");
         let errors = diagnose(&input);
         for error in errors.all() {
-            for fix in error
-                .fixes
-                .iter()
-                .filter(|fix| !matches!(fix, Fix::Sentence(_, edits) if edits.is_empty()))
-            {
+            for fix in error.fixes.iter().filter(|fix| !edits_of(fix).is_empty()) {
                 let mut fixed = input.clone();
-                apply(fix, &range(&error.at), source, &mut fixed);
+                apply(edits_of(fix), &range(&error.at), source, &mut fixed);
                 applied += 1;
                 // A wrong type can hide another one inside it.
                 let is_same = |other: &&Diagnostic| {
@@ -151,10 +152,7 @@ fn each_fix_in_the_compile_fail_cases_removes_its_error() {
 /// The edits that the errors of a declaration offer, in order.
 fn edits(source: &str) -> Vec<Fix> {
     let errors = diagnose(&syn::parse_str(source).expect("a type"));
-    let fixes = errors.all().iter().flat_map(|error| error.fixes.clone());
-    fixes
-        .flat_map(|fix| if let Fix::Sentence(_, edits) = fix { edits } else { vec![fix] })
-        .collect()
+    errors.all().iter().flat_map(|error| &error.fixes).flat_map(edits_of).cloned().collect()
 }
 
 fn set(key: Key, value: &str) -> Fix {

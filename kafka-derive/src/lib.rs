@@ -27,6 +27,13 @@ pub fn kafka_message(input: proc_macro::TokenStream) -> proc_macro::TokenStream 
     derive(&parse_macro_input!(input as DeriveInput), Goal::Speed).into()
 }
 
+/// Same as [`KafkaMessage`](macro@KafkaMessage) with `optimize_for = code_size`.
+#[deprecated = "derive `KafkaMessage`, and add `#[kafka(optimize_for = code_size)]` to a struct"]
+#[proc_macro_derive(SmallKafkaMessage, attributes(kafka, default))]
+pub fn small_kafka_message(input: proc_macro::TokenStream) -> proc_macro::TokenStream {
+    derive(&parse_macro_input!(input as DeriveInput), Goal::CodeSize).into()
+}
+
 /// `default_goal` applies to a struct without `optimize_for`.
 fn derive(input: &DeriveInput, default_goal: Goal) -> TokenStream {
     let mut errors = Diagnostics::default();

@@ -29,6 +29,7 @@ pub(crate) struct Stubs {
     pub(crate) role: Role,
     /// The parts without mistakes, for rustc's checks between types.
     pub(crate) known: Option<Model>,
+    pub(crate) response: Option<Type>,
     pub(crate) std_traits: bool,
 }
 
@@ -155,6 +156,8 @@ pub(crate) enum DefaultLiteral {
     Int(i128),
     Float(f64),
     Text(String),
+    /// `ErrorCode::NONE` or `State::Stable`. Only rustc knows its number.
+    Named(Path),
 }
 
 /// `struct BrokerId(i32);`

@@ -9,7 +9,7 @@ use syn::{Data, Fields, Ident};
 
 use crate::diagnostic::{Diagnostics, Fix};
 use crate::keys::{Key, Place};
-use crate::model::{Analysis, Assertion, Goal, Model, Output, Role, Stubs};
+use crate::model::{Analysis, Assertion, Goal, Model, Output, Role, Shape, Stubs};
 use crate::parse::Item;
 use crate::types;
 
@@ -54,7 +54,15 @@ pub(crate) fn item(item: &Item<'_>, default_goal: Goal, errors: &mut Diagnostics
         // A list without its wrong variants is still a list.
         Some(model) if errors.all().is_empty() || is_list => Output::Impls(model),
         _ if item.fields.last().is_some_and(|last| !types::is_sized(last.ty)) => Output::Nothing,
-        known => Output::Stubs(Stubs { role, known, std_traits: attrs.has(Key::StdTraits) }),
+        known => {
+            let response = match known.as_ref().map(|model| &model.shape) {
+                Some(Shape::Struct(shape)) => {
+                    shape.message.as_ref().and_then(|it| it.response.clone())
+                }
+                _ => attrs.response.clone(),
+            };
+            Output::Stubs(Stubs { role, known, response, std_traits: attrs.has(Key::StdTraits) })
+        }
     };
     Analysis { re_export: attrs.re_export.clone(), output, assertions }
 }

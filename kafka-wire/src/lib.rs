@@ -136,6 +136,9 @@ pub use error::{
 pub use error_code::ErrorCode;
 pub use header::{RequestHeader, ResponseHeader};
 pub use kafka_derive::KafkaMessage;
+#[doc(hidden)]
+#[allow(deprecated, reason = "programs that use it keep compiling")]
+pub use kafka_derive::SmallKafkaMessage;
 pub use message::{KafkaMessage, Request, Response};
 pub use options::DecodeOptions;
 pub use schema::{

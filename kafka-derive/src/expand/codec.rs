@@ -60,3 +60,16 @@ pub(super) fn never_null(impls: &Impl, span: Span) -> TokenStream {
     let bound = quote!(__kafka::Misplaced<#de, #ty>: __kafka::NumberInOption<#ty>);
     as_written(impls.with_de(quote!(__kafka::Nullable), &[bound], quote!()), span)
 }
+
+/// The function that turns a named default into its number, which `number` computes from `self`. It is
+/// inherent, because a constant cannot call a trait's method.
+pub(super) fn named_defaults(impls: &Impl, number: &TokenStream) -> Option<TokenStream> {
+    let ty = &impls.ty;
+    (impls.is_one_type() && !impls.has_lifetimes()).then(|| quote! {
+        impl #ty {
+            #[doc(hidden)]
+            #[inline]
+            pub const fn __number_of_named_default(&self) -> ::core::primitive::i64 { #number as _ }
+        }
+    })
+}

@@ -3,10 +3,12 @@
 use proc_macro2::TokenStream;
 use quote::quote;
 use syn::Type;
+use syn::spanned::Spanned;
 
 use super::codec;
 use super::context::{Context, FieldPlan};
-use crate::model::{DefaultLiteral, FieldDefault};
+use super::spans::at;
+use crate::model::{DefaultLiteral, Field};
 use crate::types::{self, Kind, classify, ends_in};
 
 /// The impl of `Default`.
@@ -71,7 +73,7 @@ pub(super) fn value(context: &Context<'_>, planned: &FieldPlan<'_>) -> TokenStre
             true => quote!(__kafka::Codec::from_default),
             false => planned.item("from_default"),
         };
-        let default = in_schema(planned.field.default.as_ref());
+        let default = in_schema(planned.field);
         quote!(#from_default(#default))
     };
     if optional { quote!(__kafka::Some(#value)) } else { value }
@@ -92,8 +94,7 @@ pub(super) fn test(planned: &FieldPlan<'_>) -> TokenStream {
     if let Some(literal) = literal(planned) {
         return quote!((self.#ident == #literal));
     }
-    let (is_default, default) =
-        (planned.item("is_default"), in_schema(planned.field.default.as_ref()));
+    let (is_default, default) = (planned.item("is_default"), in_schema(planned.field));
     quote!(#is_default(&self.#ident, #default))
 }
 
@@ -118,8 +119,8 @@ pub(super) fn is_default(context: &Context<'_>) -> TokenStream {
 }
 
 /// `DefaultValue::…`
-pub(super) fn in_schema(default: Option<&FieldDefault>) -> TokenStream {
-    let value = match default.map(|default| &default.value) {
+pub(super) fn in_schema(field: &Field) -> TokenStream {
+    let value = match field.default.as_ref().map(|default| &default.value) {
         None => quote!(Unset),
         Some(DefaultLiteral::Null) => quote!(Null),
         Some(DefaultLiteral::Empty) => quote!(Empty),
@@ -135,6 +136,11 @@ pub(super) fn in_schema(default: Option<&FieldDefault>) -> TokenStream {
             quote!(Float(::core::primitive::f64::from_bits(#bits)))
         }
         Some(DefaultLiteral::Text(text)) => quote!(Text(#text)),
+        Some(DefaultLiteral::Named(path)) => {
+            let number_of = at(quote!(__number_of_named_default), path.span());
+            let ty = &field.inner;
+            quote!(Int(const { <#ty>::#number_of(&#path) }))
+        }
     };
     quote!(__kafka::DefaultValue::#value)
 }

@@ -7,7 +7,7 @@ use std::sync::LazyLock;
 
 use kafka_rules::header;
 use proc_macro2::TokenStream;
-use quote::quote;
+use quote::{ToTokens, quote};
 use syn::ext::IdentExt;
 use syn::{Type, TypePath};
 
@@ -187,6 +187,9 @@ fn default(field: &Field) -> String {
         Some(DefaultLiteral::Int(value)) => code(&value.to_string()),
         Some(DefaultLiteral::Float(value)) => code(&format!("{value:?}")),
         Some(DefaultLiteral::Text(value)) => code(&format!("{value:?}")),
+        Some(DefaultLiteral::Named(path)) => {
+            code(&path.to_token_stream().to_string().replace(' ', ""))
+        }
         None if field.optional => code("null"),
         None => match classify(&field.inner) {
             types::Kind::Bool => code("false"),

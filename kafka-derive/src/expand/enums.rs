@@ -13,6 +13,7 @@ pub(super) fn expand(model: &Model, shape: &Enum) -> TokenStream {
     let ident = &model.ident;
     let impls = Impl::new(ident, &model.generics, []);
     let never_null = codec::never_null(&impls, ident.span());
+    let named_defaults = codec::named_defaults(&impls, &quote!(number_of(self)));
     let repr = parse_quote!(::core::primitive::#repr);
     let unwrap = |value| quote!(&number_of(#value));
     let codec = wrapper::expand(&impls, &repr, &quote!(from_number), unwrap, |_| quote!());
@@ -40,6 +41,6 @@ pub(super) fn expand(model: &Model, shape: &Enum) -> TokenStream {
             }
         }
 
-        #codec #never_null
+        #codec #never_null #named_defaults
     }
 }

@@ -2,7 +2,7 @@
 
 use proc_macro2::TokenStream;
 use quote::{ToTokens, format_ident, quote};
-use syn::{DeriveInput, Type};
+use syn::DeriveInput;
 
 use super::codec::{self, Codec};
 use super::const_checks::{checks, default_checks};
@@ -22,7 +22,6 @@ pub(super) fn expand(input: &DeriveInput, stubs: &Stubs) -> TokenStream {
     });
     let types = known.iter().flat_map(|it| &it.fields).map(|planned| &planned.field.inner);
     let impls = &Impl::new(ident, &input.generics, types);
-    let response = known.as_ref().and_then(|it| it.shape.message.as_ref()?.response.as_ref());
     let asserted = known.as_ref().map(asserted);
     // The schema of a generic struct needs the bounds of a codec.
     let known = known.as_ref().filter(|_| impls.is_one_type());
@@ -42,6 +41,7 @@ pub(super) fn expand(input: &DeriveInput, stubs: &Stubs) -> TokenStream {
     };
     let never = quote!(::core::unimplemented!());
     let (default, decode) = (codec::default(impls, &[], &never), quote!(#asserted #never));
+    let named_defaults = codec::named_defaults(impls, &quote!(0));
     let std_traits = stubs.std_traits.then(|| std_traits::impls(impls, &[], &never, &never));
     let codec = Codec {
         ty,
@@ -51,20 +51,18 @@ pub(super) fn expand(input: &DeriveInput, stubs: &Stubs) -> TokenStream {
         is_default: (quote!(_), never),
     };
     let codec = codec.expand(impls, &[], quote!());
-    let message =
-        message(&stubs.role, known, response, &root).map(|traits| traits.expand(impls, &[]));
+    let message = message(stubs, known, &root).map(|traits| traits.expand(impls, &[]));
     let (schema, checks) = (known.and_then(schema::item), known.map(between_types));
-    quote!(#schema #default #codec #nullable #message #std_traits #checks)
+    quote!(#schema #default #codec #nullable #message #std_traits #named_defaults #checks)
 }
 
 /// What is known of a message whose struct has the schema `root`.
 fn message<'m>(
-    role: &'m Role,
+    stubs: &'m Stubs,
     known: Option<&Context<'_>>,
-    response: Option<&'m Type>,
     root: &TokenStream,
 ) -> Option<Traits<'m>> {
-    let kinds = match role {
+    let kinds = match &stubs.role {
         Role::Message(kind) => std::slice::from_ref(kind),
         Role::AnyMessage => &[Kind::Request, Kind::Response, Kind::Metadata],
         _ => return None,
@@ -78,7 +76,7 @@ fn message<'m>(
     };
     let api_key =
         message.and_then(|message| message.api_key).unwrap_or_default().into_token_stream();
-    Some(Traits { kinds, schema, api_key, response })
+    Some(Traits { kinds, schema, api_key, response: stubs.response.as_ref() })
 }
 
 /// Names each type that only rustc knows, so that rustc reports one without a codec.

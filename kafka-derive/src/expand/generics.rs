@@ -92,8 +92,11 @@ impl Impl {
         // After a lifetime with the user's span, rustc advises making an unknown type a parameter.
         let de = has_de.then(|| Lifetime::new(&de.to_string(), Span::mixed_site())).into_iter();
         let params = (has_de || !params.is_empty()).then(|| quote!(<#(#de,)* #params>));
+        let unlisted =
+            (is_runtime() && bounds.is_empty()).then(|| quote!(#[diagnostic::do_not_recommend]));
         quote! {
             #[automatically_derived]
+            #unlisted
             impl #params #of for #ty where #predicates #(#bounds),* { #items }
         }
     }
@@ -277,4 +280,11 @@ fn replace(tokens: TokenStream, lifetimes: &[Lifetime], by: &Lifetime) -> TokenS
             }
         })
         .collect()
+}
+
+/// Whether the runtime itself is being compiled. Its impls stay out of rustc's lists of the types that
+/// implement a trait, so that an error does not change with the catalogue. Other crates do not get the
+/// attribute, because a module of theirs named `diagnostic` would shadow it.
+fn is_runtime() -> bool {
+    std::env::var_os("CARGO_CRATE_NAME").is_some_and(|name| name == "kafka_wire")
 }

@@ -20,7 +20,9 @@ pub(super) fn expand(model: &Model, Newtype { ty }: &Newtype) -> TokenStream {
     let schema = impls.through(ty, &quote!(__kafka::Field<'_>)).item("TYPE");
     let boxed = const_checks::box_check(ty, &schema).filter(|_| model.generics.params.is_empty());
     let (boxed, acyclic) = (const_checks::evaluated(boxed), acyclic::expand(impls, false, [ty]));
-    quote!(#codec #nullable #boxed #acyclic)
+    let is_integer = is_number(ty) && matches!(classify(ty), types::Kind::Int(_));
+    let named_defaults = codec::named_defaults(impls, &quote!(self.0)).filter(|_| is_integer);
+    quote!(#codec #nullable #boxed #acyclic #named_defaults)
 }
 
 fn nullable(impls: &Impl, ty: &Type) -> TokenStream {

@@ -40,8 +40,8 @@ fn field(context: &Context<'_>, planned: &FieldPlan<'_>) -> TokenStream {
     let nullable = (!field.nullable_versions.is_empty())
         .then(|| with_range(quote!(nullable), field.nullable_versions));
     let flexible = field.flexible_versions.map(|versions| with_range(quote!(flexible), versions));
-    let default = field.default.as_ref().map(|default| {
-        let value = default::in_schema(Some(default));
+    let default = field.default.is_some().then(|| {
+        let value = default::in_schema(field);
         quote!(.default(#value))
     });
     let ignorable = field.ignorable.then(|| quote!(.ignorable()));

@@ -2,7 +2,7 @@
 
 use std::ops::RangeInclusive;
 
-use kafka_rules::Primitive;
+use kafka_rules::{Primitive, Syntax};
 use syn::{Path, PathSegment, Type};
 
 use crate::diagnostic::Fix;
@@ -104,7 +104,7 @@ fn by_name(segment: &PathSegment) -> Option<(&'static str, Vec<Fix>)> {
         return None;
     }
     if let Some(ty) = Primitive::named(&name).filter(|ty| ty.rust() != name) {
-        return Some(("is spelled as in Kafka's JSON", vec![change(ty.rust())]));
+        return Some(("is spelled as in Kafka's JSON", vec![change(ty.word(Syntax::Attribute))]));
     }
     let width = name.strip_prefix("NonZero").or_else(|| name.strip_prefix("Atomic"))?;
     let (ty, _) = WIDTHS.iter().find(|(_, widths)| widths.contains(&width))?;

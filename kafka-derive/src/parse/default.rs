@@ -1,7 +1,8 @@
 //! Parses `default = …`. Validation checks the value against the field's type.
 
 use proc_macro2::TokenStream;
-use syn::{Lit, LitFloat, LitInt};
+use syn::parse::Parser;
+use syn::{Lit, LitFloat, LitInt, Path};
 
 use super::literal;
 use crate::diagnostic::{Diagnostics, Fix};
@@ -12,6 +13,8 @@ use crate::model::DefaultLiteral;
 /// What is wrong with a value, and how else to write it.
 type Mistake = (&'static str, Option<String>);
 
+const NOT_A_DEFAULT: &str =
+    "a default is a literal, `null`, `empty`, or a path such as `ErrorCode::NONE`";
 const SUFFIX: &str = "the field's type decides what the number is, so it has no suffix";
 
 pub(super) fn parse(tokens: &TokenStream, errors: &mut Diagnostics) -> Option<DefaultLiteral> {
@@ -23,8 +26,14 @@ pub(super) fn parse(tokens: &TokenStream, errors: &mut Diagnostics) -> Option<De
         _ => word(tokens),
     };
     let report = |(problem, value): Mistake| {
-        let fix = value.map_or(Fix::Remove(Key::Default), |value| Fix::Set(Key::Default, value));
-        errors.report(tokens, problem).fix(fix);
+        let error = errors.report(tokens, problem);
+        match value {
+            Some(value) => error.fix(Fix::Set(Key::Default, value)),
+            None => error.fixes([
+                Fix::manual("write a value of the field's type"),
+                Fix::Remove(Key::Default),
+            ]),
+        };
     };
     parsed.map_err(report).ok()
 }
@@ -68,15 +77,16 @@ fn word(tokens: &TokenStream) -> Result<DefaultLiteral, Mistake> {
         "NaN" => DefaultLiteral::Float(f64::NAN),
         "Infinity" => DefaultLiteral::Float(f64::INFINITY),
         "-Infinity" => DefaultLiteral::Float(f64::NEG_INFINITY),
-        _ => return Err(not_a_default(&word)),
+        _ => match hints::default_word(&word) {
+            Some(value) => {
+                return Err(("a schema spells this default differently", Some(value.to_owned())));
+            }
+            None => DefaultLiteral::Named(path(tokens).ok_or((NOT_A_DEFAULT, None))?),
+        },
     })
 }
 
-fn not_a_default(word: &str) -> Mistake {
-    match hints::default_word(word) {
-        Some(value) => ("a schema spells this default differently", Some(value.to_owned())),
-        None => {
-            ("a default is a literal, `null`, `empty`, or a path such as `ErrorCode::NONE`", None)
-        }
-    }
+/// A path with several segments. A single word is more likely a misspelling, or text without quotes.
+fn path(tokens: &TokenStream) -> Option<Path> {
+    Path::parse_mod_style.parse2(tokens.clone()).ok().filter(|path| path.segments.len() > 1)
 }

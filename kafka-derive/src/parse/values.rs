@@ -62,7 +62,8 @@ impl Value<'_> {
     pub(super) fn text(self) -> Option<String> {
         literal::string(self.tokens).or_else(|| {
             let (key, word) = (self.key, syn::parse2::<Ident>(self.tokens.clone()).ok());
-            let problem = format!("`{key}` takes text in quotes; a macro cannot read a constant");
+            let problem =
+                format!("`{key}` takes text in quotes, because a macro cannot read a constant");
             self.reject(&problem, word.map(|word| Fix::set_quoted(key, word)))
         })
     }

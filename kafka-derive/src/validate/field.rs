@@ -2,7 +2,7 @@
 
 use kafka_rules::facts::{self, Fact, Parent, Value};
 use kafka_rules::field::OF_FIELD;
-use kafka_rules::{Key as Property, Subject};
+use kafka_rules::{Key as Property, Subject, Syntax};
 use quote::ToTokens;
 use syn::spanned::Spanned;
 use syn::{Ident, Type};
@@ -113,10 +113,11 @@ fn default_value(literal: &DefaultLiteral) -> Option<Value<'_>> {
         DefaultLiteral::Int(value) => Value::Int(*value),
         DefaultLiteral::Float(value) => Value::Float(*value),
         DefaultLiteral::Text(text) => Value::Text(text),
+        DefaultLiteral::Named(_) => return None,
     })
 }
 
-/// Reports a number or bool in quotes.
+/// Reports a number or bool in quotes, and a named default on a type that has no names.
 fn check_default_spelling(attrs: &Attrs, facts: &mut facts::Field<'_>, errors: &mut Diagnostics) {
     let (Some(default), Some(ty)) = (&attrs.default, facts.ty.outer()) else { return };
     let at = attrs.entry(Key::Default).map(Entry::value_or_key);
@@ -127,6 +128,11 @@ fn check_default_spelling(attrs: &Attrs, facts: &mut facts::Field<'_>, errors: &
             .report(at, format!("the default of {}{} has no quotes", ty.article(), ty.name()))
             .fix(fix);
         facts.default = Fact::Unknown;
+    } else if let DefaultLiteral::Named(_) = default {
+        let example = kafka_rules::defaults::example(ty, Syntax::Attribute);
+        errors
+            .report(at, "only an enum, or a tuple struct of an integer such as `ErrorCode`, has named defaults")
+            .fix(Fix::manual(format!("write {example}")));
     }
 }
 

@@ -54,20 +54,21 @@ fn check_part(ty: &Type, item: &Item<'_>, errors: &mut Diagnostics) {
             errors.report(ty, problem).fix(Fix::ChangeType(spelled(inner)));
         }
         Kind::Array(element) => check_array(ty, element, item, errors),
-        Kind::Box(inner) => match classify(inner) {
-            Kind::Other | Kind::Box(_) | Kind::Option(_) if is_sized(inner) => {
-                check_part(inner, item, errors)
-            }
-            _ => {
-                let unboxed = || vec![Fix::ChangeType(spelled(inner))];
-                let unsized_type = hints::unsupported_type(inner).filter(|_| !is_sized(inner));
-                let fixes = unsized_type.map_or_else(unboxed, |(_, fixes)| fixes);
-                errors.report(ty, "a `Box` holds a struct").fixes(fixes);
-            }
-        },
+        Kind::Box(inner) => check_box(ty, inner, item, errors),
         Kind::Other => check_unknown_type(ty, item, errors),
         _ => {}
     }
+}
+
+/// Checks `inner`, which is inside the box `outer` or inside further boxes in it.
+fn check_box(outer: &Type, inner: &Type, item: &Item<'_>, errors: &mut Diagnostics) {
+    let fixes = match classify(inner) {
+        Kind::Box(inner) => return check_box(outer, inner, item, errors),
+        Kind::Other | Kind::Option(_) if is_sized(inner) => return check_part(inner, item, errors),
+        Kind::Other => hints::unsupported_type(inner).map(|(_, fixes)| fixes).unwrap_or_default(),
+        _ => vec![Fix::ChangeType(spelled(inner))],
+    };
+    errors.report(outer, "a `Box` holds a struct").fixes(fixes);
 }
 
 fn check_array(array: &Type, element: &Type, item: &Item<'_>, errors: &mut Diagnostics) {

@@ -43,6 +43,7 @@ fn report_second_kind(item: &Item<'_>, first: Kind, second: &Entry, errors: &mut
     let error = errors.report(&second.ident, problem);
     if (first, second.key) == (Kind::Request, Key::Kind(Kind::Response))
         && !item.attrs.has(Key::Response)
+        && item.syntax.ident.to_string().ends_with("Request")
     {
         error.fix(Fix::Set(Key::Response, response_name(item)).instead_of_entry());
     }
@@ -100,9 +101,9 @@ fn check_message(
             at => attrs.tokens_at(at).unwrap_or_else(|| item.syntax.ident.to_token_stream()),
         };
         errors.report_rule(at, rule, &verdict.text);
-        wrong.push(verdict.at.key());
+        wrong.push(verdict.at);
     }
-    let is_right = |property| !wrong.contains(&property);
+    let is_right = |property| wrong.iter().all(|at| at.key() != property);
     let flexible = match kind {
         Kind::CoordinatorKey => Some(Versions::NONE),
         _ => attrs.flexible.filter(|_| is_right(Property::Flexible)),
@@ -129,7 +130,14 @@ fn check_message(
         header_versions: header_versions.unwrap_or_default(),
     };
     let versions = attrs.versions.filter(|_| is_right(Property::ValidVersions));
-    Head { role: Role::Message(kind), message: Some(message), versions, flexible }
+    // If a key or the name does not fit the kind, the kind may be the mistake.
+    let contradicts_kind = |at: &At| match at {
+        At::Key(property) => *property != Property::Kind,
+        At::Value(property) => *property == Property::Name,
+    };
+    let is_certain = response.is_some() || !wrong.iter().any(contradicts_kind);
+    let role = if is_certain { Role::Message(kind) } else { Role::AnyMessage };
+    Head { role, message: Some(message), versions, flexible }
 }
 
 fn facts<'a>(item: &'a Item<'_>, kind: Kind, name: Option<&'a str>) -> facts::Message<'a> {

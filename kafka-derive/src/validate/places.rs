@@ -26,10 +26,11 @@ pub(super) fn check_variant_places(variant: &Variant<'_>, place: Place, errors: 
 }
 
 fn describe_places(key: Key) -> String {
-    if key == Key::Fallback {
-        return "a variant".to_owned();
+    match key {
+        Key::Fallback => "a variant".to_owned(),
+        Key::Versions => "a struct, a field or a variant that holds a request".to_owned(),
+        Key::Name => "a struct or a field".to_owned(),
+        Key::Crate => "a type".to_owned(),
+        _ => key.places().take(1).map(|place| place.to_string()).collect(),
     }
-    let mut places: Vec<_> = key.places().map(|place| place.to_string()).collect();
-    places.dedup();
-    places.join(" or ")
 }

@@ -18,7 +18,7 @@ pub(super) fn check(item: &Item<'_>, errors: &mut Diagnostics) -> Body {
         Framing::Metadata => METADATA.check(item, errors, check_value),
         Framing::Coordinator => COORDINATOR.check(item, errors, check_key_and_value),
     };
-    let is_partial = variants.len() + usize::from(fallback.is_some()) < item.variants.len();
+    let is_partial = !errors.all().is_empty();
     let records = Records { framing, variants, fallback, is_partial };
     Body { role: Role::Records, shape: Some(Shape::Records(records)) }
 }

@@ -36,7 +36,7 @@ pub(super) fn check(
         is_message: head.message.is_some(),
         versions: head.versions,
         flexible: head.flexible,
-        is_never_flexible: head.role == Role::Message(Kind::CoordinatorKey),
+        is_never_flexible: item.attrs.has(Key::Kind(Kind::CoordinatorKey)),
         first_tagged: first_tagged_version(item),
         next_tag: free_tags(&fields).next().unwrap_or_default(),
         place: None,

@@ -21,6 +21,8 @@ use std::{
     sync::{Mutex, RwLock},
 };
 
+use bytes::{Bytes, BytesMut};
+
 use super::{
     Codec, DecodeError, DecodeErrorKind, DefaultValue, EncodeError, EncodeErrorKind, FieldType,
     MISPLACED, Misplaced, Nullable, Reader, StructSchema, Writer,
@@ -80,6 +82,7 @@ misplaced! {
     impl<'de> isize where OnTheWire<isize, i32>, NumberOnTheWire<isize, i32>;
     impl<'de> Duration where OnTheWire<Duration, i64>, NumberOnTheWire<Duration, i64>;
     impl<'de> char where OnTheWire<char, KafkaString>, OnTheWire<char, KafkaString>;
+    impl<'de> BytesMut where OnTheWire<Self, Bytes>, OnTheWire<Self, Bytes>;
     impl<'de, T> BTreeSet<T> where OnTheWire<Self, Vec<T>>, OnTheWire<Self, Vec<T>>;
     impl<'de, T> VecDeque<T> where OnTheWire<Self, Vec<T>>, OnTheWire<Self, Vec<T>>;
     impl<'de, T> LinkedList<T> where OnTheWire<Self, Vec<T>>, OnTheWire<Self, Vec<T>>;

@@ -1,0 +1,46 @@
+//! Tests defaults that name a variant or a constant.
+
+use kafka_wire::{DefaultValue, ErrorCode, KafkaMessage};
+
+#[derive(Debug, PartialEq, KafkaMessage)]
+#[repr(u32)]
+enum State {
+    Empty,
+    Stable = 4_000_000_000,
+    #[kafka(fallback)]
+    Other(u32),
+}
+
+#[derive(Debug, PartialEq, KafkaMessage)]
+struct BrokerId(i32);
+
+const NO_LEADER: BrokerId = BrokerId(-1);
+
+#[derive(Debug, PartialEq, KafkaMessage)]
+#[kafka(data, versions = "0-1", flexible = "1+")]
+struct Status<'a, T> {
+    #[kafka(default = ErrorCode::NONE)]
+    error_code: ErrorCode,
+    #[kafka(versions = "1+", default = State::Stable)]
+    state: State,
+    #[kafka(versions = "1+", tagged = 0, default = self::NO_LEADER)]
+    leader: BrokerId,
+    name: &'a str,
+    extra: T,
+}
+
+#[test]
+fn the_schema_has_their_numbers() {
+    let fields = Status::<i8>::SCHEMA.root.fields.iter().take(3);
+    let defaults: Vec<_> = fields.map(|field| field.default).collect();
+    assert_eq!(defaults, [0, 4_000_000_000, -1].map(DefaultValue::Int));
+}
+
+#[test]
+fn they_are_defaults_like_any_other() {
+    let status = Status::<i8>::default();
+    assert_eq!((&status.state, &status.leader), (&State::Stable, &NO_LEADER));
+    assert_eq!(Status::from_slice(b"\0\0\0\0\0", 0).as_ref().ok(), Some(&status));
+    assert_eq!(status.to_bytes(1).expect("bytes"), &b"\0\0\xee\x6b\x28\0\x01\0\0"[..]); // no tag
+    assert!(Status { state: State::Empty, ..status }.to_bytes(0).is_err());
+}
