@@ -2,7 +2,6 @@
 #![allow(dead_code, reason = "each test uses a part")]
 
 use std::io::Write;
-use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 use std::{env, fs};
@@ -13,16 +12,12 @@ const BUILT_WITH: (&str, &[&str]) = rustc_arguments::rustc_arguments!();
 const RUSTC: &str = BUILT_WITH.0;
 const LIBRARIES: &[&str] = BUILT_WITH.1;
 
-/// A diagnostic of rustc and its primary span.
+/// A diagnostic of rustc.
 pub(crate) struct Diagnostic {
     pub(crate) is_error: bool,
     pub(crate) message: String,
     /// The text as rustc prints it.
     pub(crate) rendered: String,
-    /// The file as rustc names it, relative to the folder that rustc runs in.
-    pub(crate) file: String,
-    /// The byte range in the file.
-    pub(crate) span: Range<usize>,
 }
 
 /// Type checks a library. `root` is the code of its root; the paths of its modules start at
@@ -31,30 +26,6 @@ pub(crate) fn check_library(name: &str, folder: &Path, root: &str) -> Vec<Diagno
     let mut rustc = rustc(name, folder);
     rustc.args(["--crate-type=lib", "--emit=metadata"]);
     diagnostics_of_root(rustc, root)
-}
-
-/// Type checks the program `file` of `folder`.
-pub(crate) fn check_program(name: &str, folder: &Path, file: &str) -> Vec<Diagnostic> {
-    let mut rustc = rustc(name, folder);
-    rustc.args(["--emit=metadata", file]);
-    diagnostics(&rustc.output().expect("rustc runs"))
-}
-
-/// Same as [`check_program`], if the program knows the library `library` as `name_there`.
-pub(crate) fn check_program_with_renamed(
-    name: &str,
-    folder: &Path,
-    file: &str,
-    (library, name_there): (&str, &str),
-) -> Vec<Diagnostic> {
-    let mut rustc = rustc_with(name, folder, |argument| {
-        match argument.strip_prefix(library).and_then(|rest| rest.strip_prefix('=')) {
-            Some(path) => format!("{name_there}={path}"),
-            None => argument.to_owned(),
-        }
-    });
-    rustc.args(["--emit=metadata", file]);
-    diagnostics(&rustc.output().expect("rustc runs"))
 }
 
 /// Builds and runs the program with this code as its root; the paths of its modules start at
@@ -81,21 +52,11 @@ fn program(name: &str, found: &[Diagnostic]) -> PathBuf {
     output_folder().join(format!("{name}{}", env::consts::EXE_SUFFIX))
 }
 
-/// The version that the compiler prints, such as "rustc 1.95.0".
-pub(crate) fn version() -> String {
-    let output = Command::new(RUSTC).arg("--version").output().expect("rustc runs");
-    String::from_utf8(output.stdout).expect("UTF-8")
-}
-
 fn rustc(name: &str, folder: &Path) -> Command {
-    rustc_with(name, folder, str::to_owned)
-}
-
-fn rustc_with(name: &str, folder: &Path, argument: impl Fn(&str) -> String) -> Command {
     let mut command = Command::new(RUSTC);
     command
         .current_dir(folder)
-        .args(LIBRARIES.iter().map(|library| argument(library)))
+        .args(LIBRARIES)
         .args(["--error-format=json", "--diagnostic-width=140", "--crate-name", name, "--out-dir"])
         .arg(output_folder())
         .stdout(Stdio::null())
@@ -131,13 +92,10 @@ fn diagnostics(output: &Output) -> Vec<Diagnostic> {
 /// read more.
 fn diagnostic(line: &str) -> Option<Diagnostic> {
     let line: Value = serde_json::from_str(line).ok()?;
-    let primary = line["spans"].as_array()?.iter().find(|span| span["is_primary"] == true)?;
-    let byte = |key: &str| primary[key].as_u64().and_then(|byte| usize::try_from(byte).ok());
+    line["spans"].as_array()?.iter().find(|span| span["is_primary"] == true)?;
     Some(Diagnostic {
         is_error: line["level"] == "error",
         message: line["message"].as_str()?.to_owned(),
         rendered: line["rendered"].as_str()?.to_owned(),
-        file: primary["file_name"].as_str()?.to_owned(),
-        span: byte("byte_start")?..byte("byte_end")?,
     })
 }

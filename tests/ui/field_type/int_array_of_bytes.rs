@@ -1,8 +1,0 @@
-use kafka_wire::{IntArray, KafkaMessage};
-
-#[derive(KafkaMessage)]
-pub struct Row<'a> {
-    pub payload: IntArray<'a, u8>,
-}
-
-fn main() {}

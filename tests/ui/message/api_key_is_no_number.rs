@@ -1,9 +1,0 @@
-use kafka_wire::KafkaMessage;
-
-#[derive(KafkaMessage)]
-#[kafka(metadata, api_key = Ledger, versions = "0-1", flexible = "1+")]
-pub struct Ledger {
-    pub count: i32,
-}
-
-fn main() {}

@@ -1,8 +1,0 @@
-use kafka_wire::KafkaMessage;
-
-#[derive(KafkaMessage)]
-pub struct Row {
-    pub ß: i32,
-}
-
-fn main() {}

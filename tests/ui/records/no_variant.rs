@@ -1,7 +1,0 @@
-use kafka_wire::KafkaMessage;
-
-#[derive(KafkaMessage)]
-#[kafka(records)]
-pub enum Record {}
-
-fn main() {}

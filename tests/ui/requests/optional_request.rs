@@ -1,9 +1,0 @@
-use kafka_wire::KafkaMessage;
-use kafka_wire::messages::EndQuorumEpochRequest;
-#[derive(KafkaMessage)]
-#[kafka(requests)]
-pub enum Request {
-    EndQuorumEpoch(Option<EndQuorumEpochRequest>),
-}
-
-fn main() {}

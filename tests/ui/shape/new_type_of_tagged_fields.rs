@@ -1,6 +1,0 @@
-use kafka_wire::{KafkaMessage, TaggedFields};
-
-#[derive(KafkaMessage)]
-pub struct Unknown(TaggedFields);
-
-fn main() {}
