@@ -15,14 +15,17 @@ pub(crate) const fn misspelled(text: &str, syntax: Syntax) -> Option<Text> {
         return None;
     }
     Some(if let Some(bytes) = from_hex(text) {
-        with(Text::new("Kafka writes UUIDs in base64; write "), &to_base64(bytes), syntax)
+        with(Text::new("Kafka writes UUIDs in base64").fix("write "), &to_base64(bytes), syntax)
     } else if is_base64(text, true) {
         let text_in_urls = in_urls(text);
-        with(Text::new("Kafka's base64 has - and _ for + and /; write "), &text_in_urls, syntax)
-    } else {
-        Text::new(
-            "a UUID is 16 bytes in URL-safe base64; write its 22 digits, or remove `default` for zeros",
+        with(
+            Text::new("Kafka's base64 has - and _ for + and /").fix("write "),
+            &text_in_urls,
+            syntax,
         )
+    } else {
+        let text = Text::new("a UUID is 16 bytes in URL-safe base64").fix("write its 22 digits");
+        text.or("remove ").removed(syntax, Key::Default).push(" for zeros")
     })
 }
 
