@@ -108,7 +108,7 @@ impl Text {
     #[inline]
     #[allow(clippy::cast_possible_truncation, reason = "the capacity fits")]
     pub(crate) const fn mark_since(mut self, start: usize, part: Part) -> Self {
-        let mut rest = self.marks.as_mut_slice();
+        let mut rest: &mut [Option<Mark>] = &mut self.marks;
         while let [mark, others @ ..] = rest {
             if mark.is_none() {
                 *mark = Some(Mark { part, start: start as u16, end: self.len as u16 });

@@ -38,6 +38,22 @@ pub const fn check_field(message: &MessageSchema, index: usize) {
 /// How long the list of a field's mistakes may become.
 const ROOM: usize = 1240;
 
+/// A rule that a field of a nested struct breaks. Several fields of a message can lead to it.
+struct Mistake {
+    rule: &'static str,
+    of: &'static str,
+    field: &'static str,
+}
+
+impl Mistake {
+    #[inline]
+    const fn is(&self, other: &Self) -> bool {
+        is_same_name(self.rule, other.rule)
+            && is_same_name(self.of, other.of)
+            && is_same_name(self.field, other.field)
+    }
+}
+
 /// A walk over the mistakes of one field.
 struct Walk<'w> {
     /// The index of the field in the message.
@@ -48,14 +64,14 @@ struct Walk<'w> {
     mistakes: Option<Text>,
     /// How many mistakes there is no room for.
     more: usize,
-    /// Instead of reporting: the text to find, and the ordinal of the first mistake with this text.
-    sought: Option<&'w Text>,
+    /// Instead of reporting: the mistake to find, and the ordinal at which it first occurs.
+    sought: Option<&'w Mistake>,
     first: Option<usize>,
 }
 
 impl<'w> Walk<'w> {
     #[inline]
-    const fn new(index: usize, sought: Option<&'w Text>) -> Self {
+    const fn new(index: usize, sought: Option<&'w Mistake>) -> Self {
         Self { index, ordinal: 0, mistakes: None, more: 0, sought, first: None }
     }
 }
@@ -128,16 +144,20 @@ const fn check_rules(
         place: context.place(),
     };
     let facts = facts(schema, versions, context.message.flexible);
-    context.report(field::an_array_has_no_arrays(&facts, &parent), walk);
-    context.report(field::an_array_has_no_records(&facts, &parent), walk);
-    context.report(field::an_entity_has_its_type(&facts, &parent), walk);
+    context.report("arrays", field::an_array_has_no_arrays(&facts, &parent), walk);
+    context.report("records", field::an_array_has_no_records(&facts, &parent), walk);
+    context.report("entity", field::an_entity_has_its_type(&facts, &parent), walk);
     if schema.tag.is_none() && schema.flexible_versions.is_none() {
         return;
     }
-    context.report(field::only_strings_and_bytes_are_compact(&facts, &parent), walk);
-    context.report(field::a_compact_length_is_flexible(&facts, &parent), walk);
-    context.report(tags::records_are_not_tagged(&facts, &parent), walk);
-    context.report(tags::tagged_versions_are_flexible(&facts, &parent), walk);
+    context.report(
+        "compact type",
+        field::only_strings_and_bytes_are_compact(&facts, &parent),
+        walk,
+    );
+    context.report("compact versions", field::a_compact_length_is_flexible(&facts, &parent), walk);
+    context.report("tagged records", tags::records_are_not_tagged(&facts, &parent), walk);
+    context.report("tagged versions", tags::tagged_versions_are_flexible(&facts, &parent), walk);
 }
 
 #[inline]
@@ -157,7 +177,8 @@ const fn check_struct(
         exists: nested.versions,
         place: context.place(),
     };
-    context.report(held.check(), walk);
+    // Each argument of a generic struct can have its own mistake here.
+    context.report(nested.name, held.check(), walk);
     // The versions that are left if the advice is followed.
     let here = held.here().intersect(nested.versions);
     if here.is_empty() {
@@ -272,16 +293,17 @@ pub const fn check_pair<R: Request>() {
 
 impl<'m> Context<'m> {
     #[inline]
-    const fn report(&self, verdict: Option<Verdict>, walk: &mut Walk<'_>) {
+    const fn report(&self, rule: &'static str, verdict: Option<Verdict>, walk: &mut Walk<'_>) {
         let Some(verdict) = verdict else { return };
+        let mistake = Mistake { rule, of: self.of, field: self.field };
         walk.ordinal += 1;
         if let Some(sought) = walk.sought {
-            if walk.first.is_none() && is_same_text(sought.as_str(), verdict.text.as_str()) {
+            if walk.first.is_none() && sought.is(&mistake) {
                 walk.first = Some(walk.ordinal);
             }
             return;
         }
-        if self.outer.is_some() && is_told_before(self.message, walk, &verdict.text) {
+        if self.outer.is_some() && is_told_before(self.message, walk, &mistake) {
             return;
         }
         let text = self.path(Text::new("`")).push("`: ").push(verdict.text.as_str());
@@ -323,10 +345,10 @@ impl<'m> Context<'m> {
 
 /// Whether an earlier field, or this one earlier, leads to the same mistake in the same nested struct.
 #[inline]
-const fn is_told_before(message: &MessageSchema, walk: &Walk<'_>, text: &Text) -> bool {
+const fn is_told_before(message: &MessageSchema, walk: &Walk<'_>, mistake: &Mistake) -> bool {
     let mut index = 0;
     while index <= walk.index {
-        let mut search = Walk::new(index, Some(text));
+        let mut search = Walk::new(index, Some(mistake));
         walk_field(message, index, &mut search);
         if let Some(first) = search.first {
             return index < walk.index || first < walk.ordinal;
@@ -337,7 +359,7 @@ const fn is_told_before(message: &MessageSchema, walk: &Walk<'_>, text: &Text) -
 }
 
 #[inline]
-const fn is_same_text(one: &str, other: &str) -> bool {
+const fn is_same_name(one: &str, other: &str) -> bool {
     let (mut one, mut other) = (one.as_bytes(), other.as_bytes());
     loop {
         match (one, other) {

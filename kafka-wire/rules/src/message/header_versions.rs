@@ -152,13 +152,14 @@ const fn least_flexible(kind: MessageKind) -> ApiVersion {
 /// it suggests those that follow from the flexible versions.
 fn wrong(message: &Message<'_>, text: Text) -> Verdict {
     let mended = mended(message, ranges(message).unwrap_or_default());
-    let usual = follow_from_flexible(message, text);
-    let kept = write(message, text, &mended);
+    let usual = usual_headers(message);
     let text = match message.syntax {
-        _ if mended.is_empty() || is_pinned(message) || kept.as_str() == usual.as_str() => usual,
-        Syntax::Json => kept,
+        _ if mended.is_empty() || is_pinned(message) || mended == usual => {
+            write(message, text, &usual)
+        }
+        Syntax::Json => write(message, text, &mended),
         // The headers may be pasted from another message.
-        Syntax::Attribute => kept
+        Syntax::Attribute => write(message, text, &mended)
             .push(" to keep these headers")
             .or("remove it for the usual ones")
             .mark(Part::Removal(Key::HeaderVersions)),
@@ -251,6 +252,11 @@ pub(super) fn first_with_tags(message: &Message<'_>) -> Option<ApiVersion> {
 #[must_use]
 #[inline]
 pub fn follow_from_flexible(message: &Message<'_>, text: Text) -> Text {
+    write(message, text, &usual_headers(message))
+}
+
+/// The header versions that follow from the flexible versions.
+fn usual_headers(message: &Message<'_>) -> Vec<HeaderVersion> {
     let reachable = |flexible: &VersionRange| {
         message.versions.known().is_none_or(|valid| flexible.min() <= valid.max())
     };
@@ -272,9 +278,7 @@ pub fn follow_from_flexible(message: &Message<'_>, text: Text) -> Text {
         ],
     };
     let headers = headers.into_iter().flatten();
-    let headers: Vec<_> =
-        headers.map(|(versions, header)| HeaderVersion::new(versions, header)).collect();
-    write(message, text, &headers)
+    headers.map(|(versions, header)| HeaderVersion::new(versions, header)).collect()
 }
 
 /// Appends these header versions to `text`, as the advice.

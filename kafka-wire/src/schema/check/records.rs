@@ -2,7 +2,7 @@
 
 use kafka_rules::{Key, Syntax, Text};
 
-use super::{is_same_text, panic};
+use super::{is_same_name, panic};
 use crate::logs::RecordType;
 use crate::schema::{MessageKind, MessageSchema};
 
@@ -184,7 +184,7 @@ const fn type_of_key(key: &MessageSchema, value: &MessageSchema) -> Option<Text>
     let text = text.number(there as i128).push("; write ");
     let names = (stem(key.root.name, "Key"), stem(value.root.name, "Value"));
     Some(match names {
-        (Some(stem), Some(other)) if !is_same_text(stem, other) => {
+        (Some(stem), Some(other)) if !is_same_name(stem, other) => {
             text.push("`").push(stem).push("Value`, the value that belongs to the key")
         }
         _ => {
@@ -205,7 +205,7 @@ const fn type_of_key(key: &MessageSchema, value: &MessageSchema) -> Option<Text>
 const fn stem<'a>(name: &'a str, end: &str) -> Option<&'a str> {
     let Some(length) = name.len().checked_sub(end.len()) else { return None };
     let (stem, rest) = name.split_at(length);
-    if is_same_text(rest, end) { Some(stem) } else { None }
+    if is_same_name(rest, end) { Some(stem) } else { None }
 }
 
 /// Checks that a key and its value are in one log.
@@ -220,7 +220,7 @@ const fn log_of_key(
         (_, _, Some(first)) => return log_of(first, key, false),
         _ => return None,
     };
-    if is_same_text(log, other) || is_unknown(log) || is_unknown(other) {
+    if is_same_name(log, other) || is_unknown(log) || is_unknown(other) {
         return None;
     }
     let text = Text::new(value.root.name).push(" is a record of the log ").quoted(other);
@@ -242,7 +242,7 @@ const fn log_of(first: &MessageSchema, schema: &MessageSchema, is_taken: bool) -
     }
     Some(match (first.log, schema.log) {
         (Some(log), _) | (_, Some(log)) if is_unknown(log) => return None,
-        (Some(log), Some(here)) if !is_same_text(log, here) => {
+        (Some(log), Some(here)) if !is_same_name(log, here) => {
             let text = Text::new(other).push(" is a record of the log ").quoted(log);
             let text = text.push(", and ").push(name).push(" of ").quoted(here);
             let text = text.push(", which numbers its records on its own; ");

@@ -2,7 +2,7 @@
 
 use kafka_rules::{Key, Syntax, Text};
 
-use super::{is_same_text, panic};
+use super::{is_same_name, panic};
 use crate::requests::RequestApi;
 use crate::version::VersionRange;
 
@@ -24,7 +24,7 @@ pub const fn check_api_key(apis: &[RequestApi], variants: &[&str], index: usize,
             let text = variant(name).push(" has api key ").number(api.api_key.0 as i128);
             let text =
                 text.push(", which `").push(other_name).push("` has already; remove the variant");
-            if !is_same_text(api.schema.root.name, other.schema.root.name) {
+            if !is_same_name(api.schema.root.name, other.schema.root.name) {
                 panic(&text.push(", or correct the api key of one request and its response"));
             }
             let all = served_by_all(apis, api);
@@ -89,7 +89,7 @@ pub const fn check_served(
 const fn served_by_all(mut apis: &[RequestApi], api: &RequestApi) -> VersionRange {
     let mut all = VersionRange::NONE;
     while let [RequestApi { schema, versions, .. }, rest @ ..] = apis {
-        if is_same_text(schema.root.name, api.schema.root.name) && !versions.is_empty() {
+        if is_same_name(schema.root.name, api.schema.root.name) && !versions.is_empty() {
             let known = if all.is_empty() { *versions } else { all };
             let min = if known.min() < versions.min() { known.min() } else { versions.min() };
             let max = if known.max() > versions.max() { known.max() } else { versions.max() };
