@@ -17,6 +17,7 @@ pub(crate) struct Analysis {
     pub(crate) assertions: Vec<Assertion>,
 }
 
+#[expect(clippy::large_enum_variant, reason = "there is one of it")]
 pub(crate) enum Output {
     Impls(Model),
     Stubs(Stubs),
