@@ -2,6 +2,7 @@
 
 use kafka_wire::MessageKind;
 use kafka_wire::explain::{Form, Guess};
+use kafka_wire::records::Batches;
 
 use crate::arguments::form_name;
 use crate::capture::Request;
@@ -42,6 +43,13 @@ pub(crate) fn likeliest<'g>(
 pub(crate) fn advice(best: &Guess, guesses: usize) -> String {
     let more = if guesses > 1 { "; --guess lists what else they may be" } else { "" };
     format!("these bytes look like {}; write {}{more}", described(best), options(best))
+}
+
+/// Advises `--form batches` if the bytes begin with a record batch.
+pub(crate) fn as_batches(bytes: &[u8]) -> Option<String> {
+    let batch = Batches::new(bytes).next()?.ok()?;
+    (batch.magic() == 2)
+        .then(|| "these bytes look like record batches; write `--form batches`".into())
 }
 
 /// Describes a guess, such as `a response without its size: MetadataResponse v12`.

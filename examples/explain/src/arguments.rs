@@ -98,7 +98,7 @@ Limits:
   Captures, frames and batches stream. Batches are shown in parts of about 256 KiB.
   A missing packet is awaited for 32 MiB of later ones, or for a second on a pipe.
   The latest 10,000 connections and 50,000 unanswered requests are followed.
-  A page has at most 1,000 frames and 100,000 rows, and says what it leaves out.
+  A page has at most 1,000 frames and 200,000 rows, and says what it leaves out.
 
 Exit status: 0 all of it decodes; 1 something is broken or not recognized; 2 wrong usage, unreadable
 input or a failed write";

@@ -10,7 +10,7 @@ use kafka_wire::messages::{SCHEMAS, request_schema};
 use kafka_wire::{ApiKey, ApiVersion, MessageKind, MessageSchema};
 
 use self::ahead::{Ahead, frame_length};
-use crate::advice::{advice, likeliest};
+use crate::advice::{advice, as_batches, likeliest};
 use crate::arguments::Stated;
 use crate::capture::{Request, removal};
 use crate::input::Reader;
@@ -122,15 +122,15 @@ fn message(bytes: &[u8], shape: Shape, scope: &Scope, out: &mut Output) -> io::R
     out.subject(&subject)?;
     let Some(error) = error else { return Ok(true) };
     out.error("", &error)?;
-    let is_api = matches!(schema.kind, MessageKind::Request | MessageKind::Response);
-    let removed = schema.api_key.filter(|_| is_api).and_then(|key| removal(ApiKey(key), version));
+    let removed = schema.api_key.and_then(|key| removal(ApiKey(key), version));
+    let removed = removed.filter(|_| schema.kind == MessageKind::Request && Request::begins(bytes));
     let resized = || {
         let size = right_size(bytes, &shape, scope)?;
         Some(format!("with the size {size}, {size:08x}, all of it decodes"))
     };
     let advice = resized().or_else(|| best.map(|best| advice(best, guesses.len())));
     // A response's correlation id can look like an old version of Produce.
-    if let Some(text) = advice.or(removed) {
+    if let Some(text) = as_batches(bytes).or(advice).or(removed) {
         out.error("", &text)?;
     }
     Ok(false)
@@ -222,7 +222,7 @@ fn no_request(bytes: &[u8], scope: &Scope, out: &mut Output) -> io::Result<bool>
             None if guesses.is_empty() => "no message decodes as all of these bytes".into(),
             None => "--guess lists the messages that these bytes happen to fit".into(),
         };
-        out.error("", &text)?;
+        out.error("", &as_batches(bytes).unwrap_or(text))?;
     }
     Ok(false)
 }

@@ -8,7 +8,7 @@ use crate::view::{Inner, View};
 
 /// The most frames on a page, and the most rows of trees and of hex.
 const FRAMES: usize = 1_000;
-const ROWS: usize = 100_000;
+const ROWS: usize = 200_000;
 /// The number of bytes in a row.
 const ROW: usize = 16;
 
@@ -63,9 +63,13 @@ impl Document {
 
     /// Says what the page leaves out, if anything.
     pub(crate) fn omissions(&self) -> Option<String> {
-        let counts = self.left_out.iter().zip(["frame", "tree inside of a frame", "note"]);
-        let counts = counts.filter(|(count, _)| **count > 0);
-        let counts: Vec<String> = counts.map(|(count, what)| format!("{count} × {what}")).collect();
+        let counts = self.left_out.iter().zip(["frame", "inner tree", "note"]);
+        let counted = |(count, what)| match count {
+            &0 => None,
+            &1 => Some(format!("1 {what}")),
+            _ => Some(format!("{count} {what}s")),
+        };
+        let counts: Vec<String> = counts.filter_map(counted).collect();
         (!counts.is_empty()).then(|| {
             format!(
                 "a page has at most {FRAMES} frames and {ROWS} rows; left out: {}; choose with --only, \

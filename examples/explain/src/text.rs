@@ -1,6 +1,7 @@
 //! Reads text: bytes in any form of `examples::hex` or in base64, or a dump of packets.
 
 use std::io::{self, BufReader, Read};
+use std::mem;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD_NO_PAD;
@@ -8,7 +9,7 @@ use bytes::Bytes;
 use examples::hex::{self, Dump, Pasted};
 use examples::text::{Lines, sniff};
 
-use crate::capture::{Link, Packet, Segment};
+use crate::capture::{Link, Packet, Segment, proxy_header};
 use crate::input::Reader;
 
 /// The most bytes in a text, or in a line of a dump of packets.
@@ -31,21 +32,36 @@ pub(crate) struct PacketDump {
 
 /// Whether the input that begins with these bytes is text, in whatever encoding.
 pub(crate) fn is_text(head: &[u8]) -> bool {
-    // The head may end inside of a character, and a legacy code page is text too.
-    let ascii: Vec<u8> =
-        head.iter().map(|byte| if byte.is_ascii() { *byte } else { b'?' }).collect();
-    let is_mostly_ascii = head.iter().filter(|byte| byte.is_ascii()).count() * 2 >= head.len();
-    let is_text = |bytes: &[u8]| sniff(bytes).is_some();
-    let cuts = (0..4).filter_map(|cut| head.get(..head.len().checked_sub(cut)?));
-    cuts.take(if head.len() > 64 { 4 } else { 1 }).any(is_text)
-        || is_mostly_ascii && is_text(&ascii)
+    // The head may end inside of a character.
+    let mut cuts =
+        (0..if head.len() > 64 { 4 } else { 1 }).filter_map(|cut| head.get(..head.len() - cut));
+    // Lines in a legacy code page, or with a stray control character, are text too.
+    let is_plain = |byte: &&u8| byte.is_ascii_graphic() || byte.is_ascii_whitespace();
+    let controls = head.iter().filter(|byte| byte.is_ascii() && !is_plain(byte)).count();
+    let is_almost_text = head.iter().filter(is_plain).count() * 4 >= head.len() * 3
+        && (controls == 0 || controls * 50 <= head.len() && head.contains(&b'\n'))
+        && head.iter().take(4).all(|byte| *byte != 0)
+        && proxy_header(head).is_none();
+    is_almost_text || cuts.any(|head| sniff(head).is_some())
+}
+
+/// Removes the codes with which a tool has colored a line.
+fn without_colors(line: String) -> String {
+    if !line.contains('\x1b') {
+        return line;
+    }
+    let mut parts = line.split("\x1b[");
+    let first = parts.next();
+    let parts =
+        parts.map(|part| part.split_once(char::is_alphabetic).map_or(part, |(_, rest)| rest));
+    first.into_iter().chain(parts).collect()
 }
 
 /// Reads a text to its end, or until it turns out to be a dump of packets.
 pub(crate) fn read(reader: Reader) -> io::Result<Text> {
     let mut lines = Lines::new(BufReader::new(ShortLines { reader, length: 0 }));
     let (mut text, mut dump) = (String::new(), Some(Dump::default()));
-    while let Some(line) = lines.next().transpose()? {
+    while let Some(line) = lines.next().transpose()?.map(without_colors) {
         text += &line;
         if text.len() > LARGEST {
             return Err(io::Error::other(TOO_LARGE));
@@ -102,10 +118,18 @@ impl PacketDump {
         let mut dump = Dump::default();
         // Whether the current block was passed on; more rows can only be padding.
         let mut is_passed = false;
+        // Whether the next block is no packet, but bytes that tshark has reassembled or decompressed.
+        let mut is_derived = false;
         let read = self.read.lines().map(|line| Ok(line.to_owned()));
         for line in read.chain(self.rest) {
-            if let Some(block) = dump.push(&line?).map_err(unreadable)?
-                && !std::mem::take(&mut is_passed)
+            let line = without_colors(line?);
+            if line.trim_end().ends_with(" bytes):") {
+                is_derived = !dump.bytes().is_empty()
+                    && !line.contains("Frame (")
+                    && !line.contains("Packet (");
+            }
+            if let Some(block) = dump.push(&line).map_err(unreadable)?
+                && !mem::replace(&mut is_passed, mem::take(&mut is_derived))
                 && !emit(&block.bytes)
             {
                 return Ok(());

@@ -133,7 +133,9 @@ impl<'a> View<'a> {
                 Inner::Message(*message, View { is_in_input: self.is_in_input, ..view })
             }
             What::Records { batch, log } => {
-                let tree = Tree::batches(batch, &self.scope.options);
+                // The tree around it and the decompressed bytes take memory too.
+                let memory = self.scope.options.memory_limit(batch.len()) / 2;
+                let tree = Tree::batches(batch, &self.scope.options.with_memory_limit(memory));
                 // Messages of magic 0 and 1 have no rows for records.
                 let record =
                     tree.nodes().iter().find(|it| matches!(it.role(), Role::Record { .. }));

@@ -9,6 +9,8 @@ const BASES: [(u32, &str); 3] = [(16, "hex"), (10, "decimal"), (8, "octal")];
 /// The most bytes in a dump. A `*` can stand for any number of them.
 const LARGEST: usize = 64 << 20;
 const TOO_LARGE: &str = "the dump has more than 64 MiB; pass the file itself";
+const TWO_DIRECTIONS: &str = "a dump with another indent begins, as for the other direction of a \
+                              stream in Wireshark; pass one direction, or the capture";
 
 /// Whether a text has a row that is one beyond doubt, or two rows whose offsets count their bytes.
 pub(super) fn is_dump(text: &str) -> bool {
@@ -66,6 +68,8 @@ struct Block {
     /// The number of bytes in a group, and in the last row.
     word: usize,
     row: usize,
+    /// The number of characters before the last row's offset.
+    indent: usize,
     has_text: bool,
     /// Whether a `*` follows the last row.
     repeats: bool,
@@ -98,6 +102,13 @@ impl Dump {
             }
             (Some(row), _) if row.is_certain() || row.is_plausible() && row.text.is_empty() => {
                 row.check().map_err(at_line)?;
+                if self
+                    .block
+                    .as_ref()
+                    .is_some_and(|block| block.indent != row.indent() && block.digits == 8)
+                {
+                    return Err(at_line(Error::at(line, row.offset, TWO_DIRECTIONS)));
+                }
                 let before = self.finish()?;
                 self.block = Some(Block::new(&row, number));
                 return Ok(before);
@@ -165,6 +176,7 @@ impl Block {
             digits: row.offset.len(),
             word: row.word(),
             row: row.bytes(false).len(),
+            indent: row.indent(),
             has_text: !row.text.is_empty(),
             repeats: false,
         }
@@ -199,7 +211,7 @@ impl Block {
             bytes.extend(row.bytes(reading.is_swapped));
             follows
         });
-        self.row = row.bytes(false).len();
+        (self.row, self.indent) = (row.bytes(false).len(), row.indent());
         if self.readings.is_empty() { Err(problem) } else { Ok(()) }
     }
 }

@@ -93,6 +93,11 @@ impl<'l> Row<'l> {
         !self.is_marked && matches!(self.offset.len(), 6 | 7) && self.word() > 1
     }
 
+    /// The number of characters before the offset.
+    pub(super) fn indent(&self) -> usize {
+        offset(self.line, self.offset)
+    }
+
     /// Whether the offset is 0.
     pub(super) fn is_zero(&self) -> bool {
         self.offset.bytes().all(|digit| digit == b'0')

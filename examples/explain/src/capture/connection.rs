@@ -67,7 +67,9 @@ impl Connection {
 
     /// Whether a segment opens a new connection on the same ports.
     pub(super) fn is_restarted_by(&self, side: usize, segment: &Segment<'_>) -> bool {
-        segment.syn && !segment.ack && self.side(side).stream.is_restarted_by(segment)
+        let (own, other) = (&self.side(side).stream, &self.side(side ^ 1).stream);
+        let is_old = own.is_restarted_by(segment) || other.is_entered() && !own.has_start;
+        segment.syn && !segment.ack && is_old
     }
 
     /// Same as [`Stream::push`].

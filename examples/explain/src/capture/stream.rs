@@ -89,6 +89,11 @@ impl Stream {
         self.is_ended || self.origin.is_some_and(|origin| origin != syn.sequence.wrapping_add(1))
     }
 
+    /// Whether the capture has bytes of the stream, but not its start.
+    pub(super) fn is_entered(&self) -> bool {
+        self.origin.is_some() && !self.has_start
+    }
+
     /// Whether all bytes up to `reach` were passed on.
     pub(super) fn has_reached(&self, reach: Reach) -> bool {
         self.passed.is_some_and(|(_, next)| next >= reach.end)

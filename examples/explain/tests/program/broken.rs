@@ -115,6 +115,15 @@ fn no_guess_follows_that_any_frame_fits() {
 }
 
 #[test]
+fn batches_taken_for_a_request_are_recognized() {
+    let done = explain(
+        &[],
+        &crate::nested::batch(kafka_wire::records::Compression::NONE, &[(None, None)]),
+    );
+    assert!(done.err.ends_with("write `--form batches`\n"), "{}", done.err);
+}
+
+#[test]
 fn bytes_that_are_nothing() {
     let done = explain(&[], &[0xff; 40]);
     assert_eq!(done.code, Some(1));

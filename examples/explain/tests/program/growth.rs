@@ -126,6 +126,6 @@ fn a_page_says_what_it_leaves_out() {
     let done = explain(&["--html", path.to_str().expect("UTF-8")], &small(1).repeat(1_003));
     let page = std::fs::read_to_string(path).expect("a page");
     assert_eq!((done.code, page.matches("<h2>").count()), (Some(0), 1_000));
-    let note = "left out: 3 × frame";
+    let note = "left out: 3 frames";
     assert!(page.contains(note) && done.err.contains(note), "{}", done.err);
 }

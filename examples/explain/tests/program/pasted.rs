@@ -93,6 +93,7 @@ fn the_program_reads_each_form() {
     for saved in [
         format!("\u{feff}{}", dump.replace('\n', "\r\n")).into_bytes(),
         dump.replace('\n', "\r").into_bytes(),
+        dump.replace("00", "\x1b[1;37m00\x1b[0m").into_bytes(),
         units().flat_map(u16::to_le_bytes).collect(),
         units().flat_map(u16::to_be_bytes).collect(),
     ] {
@@ -106,11 +107,14 @@ fn dumps_of_packets_and_of_captures() {
     talk.client(&read(REQUEST).expect("hex"), 10);
     let cooked = [8, 0, 0, 0, 0, 0, 0, 1, 0, 1, 0, 6, 0, 0, 0, 0, 0, 0, 0, 0];
     let ethernet: Vec<Vec<u8>> = talk.segments.iter().map(|it| it.ethernet()).collect();
-    let any = talk.segments.iter().map(|it| [&cooked[..], &it.ip()].concat()).collect();
+    let any: Vec<Vec<u8>> =
+        talk.segments.iter().map(|it| [&cooked[..], &it.ip()].concat()).collect();
     let wireshark = DUMPS.iter().find(|(name, _)| *name == "Wireshark").expect("a form").1;
-    let tshark =
-        |packets: &[Vec<u8>]| packets.iter().map(|it| wireshark(it) + "\n").collect::<String>();
-    let any: Vec<Vec<u8>> = any;
+    let packet = |bytes: &Vec<u8>| {
+        let joined = wireshark(b"bytes of several packets");
+        format!("Frame (9 bytes):\n{}Reassembled TCP (24 bytes):\n{joined}\n", wireshark(bytes))
+    };
+    let tshark = |packets: &[Vec<u8>]| packets.iter().map(packet).collect::<String>();
     for text in [tshark(&ethernet), tshark(&any), STANDARD.encode(pcap(&ethernet, 1))] {
         let done = explain(&["--list"], text.as_bytes());
         assert_eq!(done.code, Some(0), "{}{text}", done.err);
@@ -155,6 +159,8 @@ fn text_is_never_taken_for_bytes() {
         (b"0000  00 00 00 0e\n*\nffffffff\n", "line 3, column 1: the dump has more than 64 MiB"),
         (b"0000000 0100 0302\n0000004\n", "can be bytes in order or words with swapped bytes"),
         (b"00000000: 64636261 68676665      abcdefgh\n", "the words are swapped"),
+        (b"00000000  00 01\n    00000000  02 03\n", "line 2, column 5: a dump with another indent"),
+        (b"00 00 00 0e 00 12 00 00 00 00 00 07\n00 04 74 65 73 \0 74\n", "line 2, column 16"),
         (b"[0, 0, 10, 12]", "can be decimal numbers or hex numbers"),
         (b"[0, 0, 300, 12]", "line 1, column 8: this number is not a byte"),
         (b"<Buffer 00 00 00 21 ... 12 more bytes>", "column 21: the list was cut short"),
