@@ -65,7 +65,7 @@ impl Schemas {
     /// Reads all `.json` files in a folder and its subfolders. Each folder is one of Kafka's
     /// modules: API keys of records are unique in it, and it has the response of each request. If
     /// `strict`, everything that Kafka's newest generator rejects is an error. Otherwise, what
-    /// older generators accept is read with a [note](Self::notes).
+    /// older generators accept, and the private tags of forks, are read with a [note](Self::notes).
     ///
     /// # Errors
     /// If a file or folder cannot be read.

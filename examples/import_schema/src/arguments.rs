@@ -41,9 +41,9 @@ pub struct Args {
     /// Replace and prune files of messages that this program did not write
     #[arg(long)]
     pub(crate) force: bool,
-    /// Reject what only Kafka's newest generator rejects: the listener zkBroker,
-    /// other entity types, no flexibleVersions, text after the schema. By
-    /// default, these are read with a note
+    /// Reject all that Kafka's newest generator rejects: the listener zkBroker,
+    /// other entity types, gaps between tags, no flexibleVersions, text after
+    /// the schema. By default, these are read with a note
     #[arg(long, verbatim_doc_comment)]
     pub(crate) strict: bool,
     /// Write only these APIs or messages: Fetch,Metadata,TopicRecord

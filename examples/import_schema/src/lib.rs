@@ -40,6 +40,7 @@ use target::Target;
 #[derive(Debug)]
 pub struct Schemas {
     own: kafka_wire::schemas::Schemas,
+    strict: bool,
     base: Option<Box<Base>>,
 }
 
@@ -62,8 +63,8 @@ pub struct Options {
 impl Schemas {
     /// Reads all `.json` files in a folder and its subfolders. Each folder is one of Kafka's
     /// modules: API keys of records are unique in it. If `strict`, everything that Kafka's newest
-    /// generator rejects is an error. Otherwise, what older generators accept is read with a
-    /// [note](Self::notes).
+    /// generator rejects is an error. Otherwise, what older generators accept, and the private tags of
+    /// forks, are read with a [note](Self::notes).
     ///
     /// # Errors
     /// If a file or folder cannot be read.
@@ -82,7 +83,7 @@ impl Schemas {
         files: impl IntoIterator<Item = (&'t Path, &'t str)>,
         strict: bool,
     ) -> Self {
-        Self { own: kafka_wire::schemas::Schemas::parse_as(files, strict), base: None }
+        Self { own: kafka_wire::schemas::Schemas::parse_as(files, strict), strict, base: None }
     }
 
     /// Makes these schemas a release over `base`: only the APIs and records that differ from it get
@@ -167,7 +168,7 @@ impl Schemas {
         let (mut groups, inherited) = self.groups(&target, options);
         let is_wanted = |group: &Group<'_>| is_selected(&options.only, group);
         groups.retain(|group| is_wanted(group) || options.path(group).exists());
-        let style = target.style(options);
+        let style = target.style(options, self.strict);
         let mut files = Vec::new();
         for group in groups.iter().filter(|group| is_wanted(group)) {
             let models = inherited.as_ref().map(|it| target.models(&it.from, group));
@@ -205,8 +206,10 @@ impl Schemas {
         options: &Options,
     ) -> (Vec<Group<'_>>, Option<Inherited<'_>>) {
         let mut groups = group::all(self.living().filter(|message| target.holds(message)));
-        let inherited =
-            self.base.as_ref().map(|it| it.inherit(&mut groups, &target.style(options)));
+        let inherited = self
+            .base
+            .as_ref()
+            .map(|it| it.inherit(&mut groups, &target.style(options, self.strict)));
         (groups, inherited)
     }
 }

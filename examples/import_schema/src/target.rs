@@ -36,13 +36,13 @@ impl Target {
         Ok(Self::Crate)
     }
 
-    pub(crate) fn style(&self, options: &Options) -> Style {
+    pub(crate) fn style(&self, options: &Options, strict: bool) -> Style {
         let (catalogue, runtime) = match (self, options.runtime.as_deref()) {
             (Self::Catalogue(_), _) => (true, "crate"),
             (Self::Crate, path) => (false, path.unwrap_or("kafka_wire")),
         };
-        let about = !options.no_about;
-        Style { runtime: runtime.to_owned(), borrowed: options.borrowed, catalogue, about }
+        let (about, borrowed) = (!options.no_about, options.borrowed);
+        Style { runtime: runtime.to_owned(), borrowed, catalogue, about, private_tags: !strict }
     }
 
     /// Whether the target contains a message. In kafka-wire, the headers are written by hand.

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use kafka_rules::tags;
 use kafka_wire::{MessageKind, VersionRange};
 
 use crate::docs::{self, Docs};
@@ -27,6 +28,8 @@ pub(crate) struct Style {
     pub(crate) borrowed: bool,
     /// Whether the schemas' `about` becomes docs where the file has none.
     pub(crate) about: bool,
+    /// Whether a struct whose tags leave a gap gets `private_tags`; if not, the derive refuses it.
+    pub(crate) private_tags: bool,
 }
 
 /// The Rust text of a group, with the docs of the existing file.
@@ -101,6 +104,10 @@ fn write_struct(
         None => {
             attribute::lines(out, "", &attribute::of_struct(item));
         }
+    }
+    let tags = item.fields.iter().filter_map(|field| field.tag);
+    if types.style.private_tags && tags::first_gap(tags).is_some() {
+        out.push_str("#[kafka(private_tags)]\n");
     }
     let lifetime = if types.borrows(&item.rust_name) { "<'a>" } else { "" };
     out.push_str(&format!("pub struct {}{lifetime}", item.rust_name));

@@ -158,6 +158,8 @@ fn a_commit_can_be_the_old_side() {
         let output = git.args(arguments).current_dir(&sets.0).output().unwrap();
         assert!(output.status.success(), "{output:?}");
     };
+    fs::create_dir(sets.0.join("upper")).unwrap();
+    fs::write(sets.0.join("upper/PING.JSON"), PING).unwrap();
     git(&["init", "-q"]);
     git(&["add", "."]);
     git(&["commit", "-qm", "Begin"]);
@@ -166,7 +168,7 @@ fn a_commit_can_be_the_old_side() {
         let arguments = ["--against", commit, path, "--quiet"];
         split(program().args(arguments).current_dir(&sets.0).output().unwrap())
     };
-    assert_eq!(run("v1", "new").0, Some(0));
+    assert_eq!([run("v1", "new").0, run("v1", "upper").0], [Some(0); 2]);
     sets.replace("\"type\": \"int32\"", "\"type\": \"int64\"");
     for path in ["new", "new/deeper", "new/deeper/PingRequest.json"] {
         let (code, out, err) = run("v1", path);
@@ -341,4 +343,13 @@ fn a_file_past_the_limit_is_refused() {
     fs::File::create(sets.0.join("new/Large.json")).unwrap().set_len((16 << 20) + 1).unwrap();
     let (code, _, err) = sets.run(&[]);
     assert!(code == Some(2) && err.contains("Large.json: a schema file can have at most"), "{err}");
+}
+
+#[test]
+fn a_new_private_tag_breaks_nothing() {
+    let sets = Sets::new("private_tag");
+    let tagged = r#"{ "name": "Tier", "type": "int8", "taggedVersions": "1+", "tag": 10000 },"#;
+    sets.replace("\"fields\": [", &format!("\"fields\": [{tagged}"));
+    let (code, out, _) = sets.run(&[]);
+    assert!(code == Some(0) && out.contains("Tier, versions 1+: is new and tagged"), "{out}");
 }

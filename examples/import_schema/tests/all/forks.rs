@@ -1,6 +1,7 @@
 //! Schemas of Kafka before 4.0 and of its forks, and folders with files that `--only` leaves out.
 
 use crate::support::folder::{DISK, Folder, VOTE, run, stdout};
+use crate::support::project::Project;
 
 const REQUEST: &str = include_str!("data/OldRequest.json");
 const RESPONSE: &str = include_str!("data/OldResponse.json");
@@ -119,4 +120,40 @@ fn a_broken_file_is_reported_without_its_partners() {
         );
         assert!(!stderr(&output).contains("VoteResponse"), "{output:?}");
     }
+}
+
+#[test]
+fn private_tags_are_noted_and_give_the_same_bytes_at_run_time() {
+    let tagged = r#"{ "name": "Tier", "type": "int8", "versions": "2+", "taggedVersions": "2+", "tag": 10000 },"#;
+    let schema = DISK
+        .replace(r#"{ "name": "Rack""#, &format!(r#"{tagged} {{ "name": "Rack""#))
+        .replace(r#"{ "name": "Path""#, &format!(r#"{tagged} {{ "name": "Path""#));
+    let (folder, project) = (Folder::new("private_tags"), Project::new("private_tags"));
+    folder.write("schemas/DiskReport.json", &schema);
+    let output = folder.import(&["--strict"]);
+    assert_eq!(output.status.code(), Some(1));
+    assert!(stderr(&output).contains("DiskReport.Tier: tags count up from 0"), "{output:?}");
+
+    let output = run(&[&folder.path.join("schemas"), "--out".as_ref(), &project.src.join("fork")]);
+    assert!(output.status.success(), "{output:?}");
+    let notes = stderr(&output);
+    assert_eq!(notes.matches(".Tier: there is no tag 0, which Kafka's").count(), 2, "{notes}");
+    project.run(&format!(
+        r#"
+        pub mod fork;
+        use kafka_wire::{{KafkaMessage, inspect, schemas::OwnedMessage}};
+        fn main() {{
+            let disk = fork::disk_report::Disk {{ tier: 8, ..Default::default() }};
+            let report = fork::DiskReport {{ tier: 7, r#type: vec![disk], ..Default::default() }};
+            let bytes = report.to_bytes(2).unwrap();
+            // For each struct: one tagged field, tag 10000, one byte.
+            assert!(bytes.ends_with(&[1, 0x90, 0x4e, 1, 8, 1, 0x90, 0x4e, 1, 7]));
+            let schema = OwnedMessage::parse({schema:?}).unwrap().leak();
+            let value = inspect::read(schema, &bytes, 2, &Default::default()).unwrap();
+            assert_eq!(inspect::write(schema, &value, 2).unwrap(), bytes);
+            let tree = inspect::Tree::body(schema, &bytes, 2, &Default::default());
+            assert_eq!(tree.nodes().iter().filter(|it| it.to_string().contains("Tier")).count(), 2);
+        }}
+        "#
+    ));
 }

@@ -5,7 +5,6 @@ pub mod next;
 use bytes::{Buf, Bytes};
 use kafka_wire::client::Client;
 use kafka_wire::frame::{RequestFrame, SendBuffer};
-use kafka_wire::gateway::Refusal;
 use kafka_wire::requests::{Received, Requests};
 use kafka_wire::{ApiKey, ErrorCode, KafkaMessage, MessageKind, Request, messages};
 
@@ -112,7 +111,6 @@ fn main() {
     let frame = RequestFrame::from_bytes(&bytes(out)).unwrap();
     let [request, response] = [MessageKind::Request, MessageKind::Response]
         .map(|kind| schema(kind, frame.header.request_api_key).unwrap());
-    let refusal = Refusal::new(ErrorCode::NOT_COORDINATOR, None);
-    let refused = refusal.answer_frame_by(&frame, request, response).unwrap().unwrap();
+    let refused = frame.refuse_by(ErrorCode::NOT_COORDINATOR, None, request, response).unwrap().unwrap();
     assert_eq!(call.decode(&refused).unwrap().error_code, ErrorCode::NOT_COORDINATOR);
 }

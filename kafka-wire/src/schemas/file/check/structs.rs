@@ -5,7 +5,7 @@ use std::hash::Hash;
 
 use crate::schema::MessageKind;
 use kafka_rules::names::{are_distinct, not_a_name, not_a_struct_name, snake_case};
-use kafka_rules::{Key, Syntax, between, tags};
+use kafka_rules::{Key, Syntax, Verdict, between, tags};
 
 use super::super::error::{At, Errors};
 use super::super::written::{Common, Field, Message};
@@ -136,11 +136,24 @@ impl<'m> Checker<'m> {
         let name = |i: usize| fields.get(i).map_or("", |field| field.name.as_str());
         let mut free = facts::free_tags(fields);
         let free_tag = |_| free.next().unwrap_or_default();
-        tags::of_struct(Syntax::Json, &given, name, free_tag, |i, verdict| {
+        let report = |i, verdict: Verdict| {
             if let Some(at) = at(i, verdict.at.key()) {
                 self.errors.at(&at, verdict.text);
             }
-        });
+        };
+        if self.errors.is_strict() {
+            return tags::of_struct(Syntax::Json, &given, name, free_tag, report);
+        }
+        tags::are_distinct(Syntax::Json, &given, name, free_tag, report);
+        if let Some(gap) = tags::first_gap(given.iter().filter_map(|(_, tag)| *tag))
+            && let Some((i, _)) = given.iter().find(|(_, tag)| *tag > Some(gap))
+            && let Some(at) = at(*i, Key::Tag)
+        {
+            let note = format!(
+                "there is no tag {gap}, which Kafka's generator refuses; the higher tags are read as private tags"
+            );
+            self.errors.note(&at, note);
+        }
     }
 }
 
