@@ -18,6 +18,8 @@ pub(crate) struct Diagnostic {
     pub(crate) message: String,
     /// The text as rustc prints it.
     pub(crate) rendered: String,
+    /// The file as rustc names it, relative to the folder that rustc runs in.
+    pub(crate) file: String,
 }
 
 /// Type checks a library. `root` is the code of its root; the paths of its modules start at
@@ -92,10 +94,11 @@ fn diagnostics(output: &Output) -> Vec<Diagnostic> {
 /// read more.
 fn diagnostic(line: &str) -> Option<Diagnostic> {
     let line: Value = serde_json::from_str(line).ok()?;
-    line["spans"].as_array()?.iter().find(|span| span["is_primary"] == true)?;
+    let primary = line["spans"].as_array()?.iter().find(|span| span["is_primary"] == true)?;
     Some(Diagnostic {
         is_error: line["level"] == "error",
         message: line["message"].as_str()?.to_owned(),
         rendered: line["rendered"].as_str()?.to_owned(),
+        file: primary["file_name"].as_str()?.to_owned(),
     })
 }
