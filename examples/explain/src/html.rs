@@ -63,10 +63,10 @@ impl Document {
 
     /// Says what the page leaves out, if anything.
     pub(crate) fn omissions(&self) -> Option<String> {
-        let counts = self.left_out.iter().zip(["frame", "inner tree", "note"]);
+        let counts = self.left_out.into_iter().zip(["frame", "inner tree", "note"]);
         let counted = |(count, what)| match count {
-            &0 => None,
-            &1 => Some(format!("1 {what}")),
+            0 => None,
+            1 => Some(format!("1 {what}")),
             _ => Some(format!("{count} {what}s")),
         };
         let counts: Vec<String> = counts.filter_map(counted).collect();

@@ -80,8 +80,8 @@ impl Connection {
         packet: &Bytes,
         stamp: Stamp,
     ) -> Option<Reach> {
-        if segment.syn {
-            self.opener.get_or_insert(side ^ usize::from(segment.ack));
+        if segment.syn && self.opener.is_none() {
+            self.opener = Some(side ^ usize::from(segment.ack));
         }
         self.side_mut(side).stream.push(segment, packet, stamp)
     }
