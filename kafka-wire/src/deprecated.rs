@@ -12,8 +12,8 @@ use crate::pairing::PairingError;
 use crate::requests::{Responder, ResponseTo};
 use crate::version::ApiVersion;
 
-#[doc(hidden)]
 impl Client {
+    #[doc(hidden)]
     #[deprecated = "use `enqueue`"]
     pub fn put<'de, M: Request + Codec<'de>>(
         &mut self,
@@ -23,6 +23,7 @@ impl Client {
         self.enqueue(request, out)
     }
 
+    #[doc(hidden)]
     #[deprecated = "use `enqueue_at`"]
     pub fn put_at<'de, M: Request + Codec<'de>>(
         &mut self,
@@ -33,6 +34,7 @@ impl Client {
         self.enqueue_at(request, version, out)
     }
 
+    #[doc(hidden)]
     #[deprecated = "use `put_one_way`"]
     pub fn put_unanswered<'de, M: Request + Codec<'de>>(
         &mut self,
@@ -43,6 +45,7 @@ impl Client {
     }
 
     #[cfg(feature = "messages")]
+    #[doc(hidden)]
     #[deprecated = "use `enqueue_api_versions`"]
     #[inline]
     pub fn put_api_versions(
@@ -55,6 +58,7 @@ impl Client {
     }
 
     #[cfg(feature = "messages")]
+    #[doc(hidden)]
     #[deprecated = "use `handle_api_versions`"]
     #[inline]
     pub fn take_api_versions(
@@ -65,28 +69,30 @@ impl Client {
         self.handle_api_versions(asked, response)
     }
 
+    #[doc(hidden)]
     #[deprecated = "use `handle_frame`"]
     pub fn accept(&mut self, frame: &Bytes) -> Result<ResponseFrame, ClientError> {
         self.handle_frame(frame)
     }
 }
 
-#[doc(hidden)]
 impl ClientError {
     /// A value only: a constant cannot be a pattern of a type without `PartialEq`.
+    #[doc(hidden)]
     #[deprecated = "use `ClientError::Pairing(PairingError::UnsolicitedResponse)`"]
     #[allow(non_upper_case_globals, reason = "it stands for a variant")]
     pub const NothingAsked: Self = Self::Pairing(PairingError::UnsolicitedResponse);
 }
 
 #[cfg(feature = "tokio")]
-#[doc(hidden)]
 impl<S: tokio::io::AsyncRead + tokio::io::AsyncWrite + Unpin> crate::tokio::Client<S> {
+    #[doc(hidden)]
     #[deprecated = "use `inner`"]
     pub fn core(&mut self) -> &mut Client {
         self.inner()
     }
 
+    #[doc(hidden)]
     #[deprecated = "use `send_one_way`"]
     pub async fn send_unanswered<M>(&mut self, request: &M) -> Result<(), ClientError>
     where
@@ -96,13 +102,14 @@ impl<S: tokio::io::AsyncRead + tokio::io::AsyncWrite + Unpin> crate::tokio::Clie
     }
 }
 
-#[doc(hidden)]
 impl Responder {
+    #[doc(hidden)]
     #[deprecated = "use `for_request`"]
     pub fn to<M: Request>(self, request: &M) -> ResponseTo<M> {
         self.for_request(request)
     }
 
+    #[doc(hidden)]
     #[deprecated = "use `expects_response`"]
     #[must_use]
     pub fn is_awaited(&self) -> bool {
@@ -110,8 +117,8 @@ impl Responder {
     }
 }
 
-#[doc(hidden)]
 impl<M: Request> ResponseTo<M> {
+    #[doc(hidden)]
     #[deprecated = "use `expects_response`"]
     #[must_use]
     pub fn is_awaited(&self) -> bool {
@@ -119,8 +126,8 @@ impl<M: Request> ResponseTo<M> {
     }
 }
 
-#[doc(hidden)]
 impl RequestFrame {
+    #[doc(hidden)]
     #[deprecated = "use `expects_response`"]
     #[must_use]
     pub fn awaits_response(&self) -> bool {

@@ -13,7 +13,7 @@
         feature = "evolution",
         feature = "explain",
         feature = "values",
-        feature = "tokio"
+        feature = "server"
     ),
     doc = include_str!("../docs/modules.md")
 )]
