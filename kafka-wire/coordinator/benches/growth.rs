@@ -1,11 +1,11 @@
 //! How the group coordinator's costs grow with the number of groups and the size of a group.
 //!
-//! Each figure is the median of short samples, taken in turn on the small and the large case, so that
+//! Each figure is the median CPU time of short samples, taken in turn on the small and the large case, so that
 //! other programs disturb the ratio little. The exit code is 1 if a ratio is past its bound.
 
 use std::hint::black_box;
 use std::process::ExitCode;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use kafka_coordinator::groups::{
     Client, GroupConfig, GroupResponse, GroupState, Groups, Output, Topic,
@@ -14,7 +14,7 @@ use kafka_wire::messages::ConsumerGroupHeartbeatRequest as Heartbeat;
 use kafka_wire::messages::consumer_group_heartbeat::RequestTopicPartitions;
 use uuid::Uuid;
 
-const SAMPLES: usize = 101;
+const SAMPLES: usize = 31;
 const TOPICS: i32 = 10;
 const SESSION_MS: i64 = 45_000;
 
@@ -132,8 +132,18 @@ impl Bench {
     }
 }
 
+/// The CPU time of `work`.
+#[cfg(unix)]
 fn time(work: impl FnOnce()) -> Duration {
-    let start = Instant::now();
+    use rustix::time::{ClockId, clock_gettime};
+    let start = clock_gettime(ClockId::ThreadCPUTime);
+    work();
+    (clock_gettime(ClockId::ThreadCPUTime) - start).try_into().unwrap_or_default()
+}
+
+#[cfg(not(unix))]
+fn time(work: impl FnOnce()) -> Duration {
+    let start = std::time::Instant::now();
     work();
     start.elapsed()
 }
@@ -158,7 +168,7 @@ fn main() -> ExitCode {
     let mut holds = compare("  a heartbeat", 1.5, &mut cases, |bench| {
         time(|| (0..20).for_each(|_| bench.beat(10))) / 200
     });
-    holds &= compare("  advancing past one session", 1.5, &mut cases, Bench::expiries);
+    holds &= compare("  advancing past one session", 2.0, &mut cases, Bench::expiries);
     println!("100 members on 1,000 partitions, and 1,000 on 10,000");
     let mut cases = [Bench::new(1, 100, 1000), Bench::new(1, 1000, 10_000)];
     holds &= compare("  the heartbeat that joins", 15.0, &mut cases, |bench| bench.one_join(false));

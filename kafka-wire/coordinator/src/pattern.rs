@@ -9,8 +9,10 @@ pub(crate) struct Pattern(regex_lite::Regex);
 #[cfg(feature = "regex")]
 impl Pattern {
     pub(crate) fn new(text: &str) -> Result<Self, ErrorCode> {
+        // The size bounds the work for each name.
+        let build = |text: &str| regex_lite::RegexBuilder::new(text).size_limit(1 << 20).build();
         // Alone first, because a text such as `a)(b` is valid only inside the group.
-        let whole = regex_lite::Regex::new(text).and_then(|_| format!("^(?:{text})$").parse());
+        let whole = build(text).and_then(|_| build(&format!("^(?:{text})$")));
         whole.map(Self).map_err(|_| ErrorCode::INVALID_REGULAR_EXPRESSION)
     }
 

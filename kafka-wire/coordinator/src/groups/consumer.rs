@@ -37,8 +37,8 @@ pub(super) struct Consumer {
     epoch: i32,
     /// The hash of the subscribed topics in this epoch.
     hash: i64,
-    /// The number of changes of topics when `hash` was last checked.
-    hashed_at: Option<u64>,
+    /// The number of changes of topics at the last look, and the hash of the subscribed ones then.
+    seen: Option<(u64, i64)>,
     /// The group's epoch for which the target assignment was computed.
     target_epoch: i32,
     /// When it was computed; 0 for never.
@@ -169,13 +169,23 @@ impl Consumer {
         }
     }
 
-    /// Starts a new epoch if the subscribed topics changed, or if `changed` is set.
-    fn refresh(&mut self, cx: &mut Context, changed: bool) {
-        if !changed && self.hashed_at == Some(cx.topics.changes) {
-            return;
-        }
-        self.hashed_at = Some(cx.topics.changes);
+    /// Returns the hash of the subscribed topics.
+    fn look_at_topics(&mut self, cx: &Context) -> i64 {
         let hash = cx.topics.hash(self.subscribed());
+        self.seen = Some((cx.topics.changes, hash));
+        hash
+    }
+
+    /// Whether a subscribed topic changed since the last look. It costs nothing if no topic did.
+    fn topics_changed(&mut self, cx: &Context) -> bool {
+        self.seen.is_none_or(|(changes, hash)| {
+            changes != cx.topics.changes && hash != self.look_at_topics(cx)
+        })
+    }
+
+    /// Starts a new epoch if the subscribed topics are not those of this one, or if `changed` is set.
+    fn refresh(&mut self, cx: &mut Context, changed: bool) {
+        let hash = self.look_at_topics(cx);
         if changed || hash != self.hash {
             (self.epoch, self.hash) = (self.epoch.saturating_add(1), hash);
             self.store_epoch(cx);

@@ -11,10 +11,14 @@ use std::{fmt, io};
 use kafka_wire::server::{Answer, Context, Handle, Reply};
 use kafka_wire::{ErrorCode, Request};
 use tokio::sync::{Notify, oneshot};
+use tokio::time::{Instant, sleep_until};
 
 use crate::{Mark, Producer, Record, Timestamp};
 
 use super::{Client, GroupRequest, GroupResponse, Groups, Output, Resource};
+
+/// The host's clock has whole milliseconds, so one deadline gives slightly different instants.
+const CLOCK_ROUNDING: Duration = Duration::from_millis(2);
 
 /// What a [`GroupService`] needs from your broker.
 ///
@@ -85,8 +89,8 @@ struct Shared {
 struct State {
     groups: Groups<Waiter>,
     writes: VecDeque<(Mark, Write)>,
-    /// When `run` wakes by itself.
-    alarm: Option<Timestamp>,
+    /// When `run` wakes by itself, on tokio's clock, because the host's may jump.
+    alarm: Option<Instant>,
 }
 
 impl GroupService {
@@ -138,17 +142,17 @@ impl GroupService {
     /// has then resigned: load a new one, [`replace`](Self::replace) it, and call this again.
     pub async fn run(&self) -> io::Error {
         loop {
-            let sleep = {
-                let (mut state, now) = (self.lock(), self.0.host.now());
-                state.groups.advance(now);
-                state.alarm = state.groups.deadline();
+            let alarm = {
+                let mut state = self.lock();
+                state.groups.advance(self.0.host.now());
+                state.alarm = self.next_alarm(&state);
                 self.carry_out(&mut state);
-                state.alarm.map_or(0, |alarm| alarm.saturating_sub(now)).unsigned_abs()
+                state.alarm
             };
             let alarm = async {
-                match sleep {
-                    0 => pending().await,
-                    ms => tokio::time::sleep(Duration::from_millis(ms)).await,
+                match alarm {
+                    Some(alarm) => sleep_until(alarm).await,
+                    None => pending().await,
                 }
             };
             tokio::select! {
@@ -178,6 +182,11 @@ impl GroupService {
         Poll::Pending
     }
 
+    fn next_alarm(&self, state: &State) -> Option<Instant> {
+        let ms = state.groups.deadline()?.saturating_sub(self.0.host.now());
+        Instant::now().checked_add(Duration::from_millis(ms.try_into().unwrap_or(0)))
+    }
+
     fn carry_out(&self, state: &mut State) {
         while let Some(output) = state.groups.poll() {
             match output {
@@ -197,8 +206,8 @@ impl GroupService {
         if state.groups.has_resigned() {
             state.writes.clear();
         }
-        if state.groups.deadline().is_some_and(|next| state.alarm.is_none_or(|alarm| next < alarm))
-        {
+        let is_late = |next| state.alarm.is_none_or(|alarm| next + CLOCK_ROUNDING < alarm);
+        if self.next_alarm(state).is_some_and(is_late) {
             self.0.work.notify_one();
         }
         self.0.changed.notify_waiters();

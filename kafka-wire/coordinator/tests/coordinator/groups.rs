@@ -2,6 +2,8 @@
 //! every step; these tests cover what Kafka's cannot judge.
 
 mod assignors;
+#[cfg(feature = "server")]
+mod guide;
 mod limits;
 mod ownership;
 #[cfg(feature = "server")]

@@ -12,14 +12,17 @@ use crate::history::{Entry, Outcome, text, version};
 const UNANSWERED: &str = "listed: we answer with an error where Kafka never answers";
 /// Kafka throws on a JoinGroup with both an instance id and a pending member id.
 const KAFKA_FAILS: &str = "listed: we name the error where Kafka answers with its own error -1";
-/// Kafka writes a tombstone for the committed offset, and again for each open transaction.
-const TWICE: &str = "listed: Kafka repeats a tombstone";
+/// For example, it writes a tombstone for a committed offset, and again for each open transaction.
+const TWICE: &str = "listed: Kafka repeats a record";
 /// Kafka breaks the tie in two ways, so that it sees a new assignor at every heartbeat.
 const TIED: &str =
     "listed: Kafka starts an epoch for a tied vote on the assignor (ends the history)";
 /// Kafka removes the group from its memory but not from its log. We keep it.
 const FORGOTTEN: &str =
     "listed: Kafka lost an empty consumer group to a JoinGroup that it refused (ends the history)";
+/// Kafka adds the group to its memory but not to its log. We create it with its first offset.
+const CREATED: &str = "listed: Kafka made a group for a commit that it refused (ends the history)";
+const OFFSET_METADATA_TOO_LARGE: &str = r#""errorCode":12,"#;
 /// Kafka then looks for the member's target under the wrong id, and takes its partitions away.
 const RENAMED: &str =
     "listed: a member of a consumer group changed its instance id (ends the history)";
@@ -66,14 +69,16 @@ pub fn step(
         return differ("answers", json!(their_answers), json!(our_answers));
     }
 
-    let [mut their_records, our_records] =
+    let [their_records, our_records] =
         [theirs, ours].map(|side| Vec::from_iter(side.entries.iter().map(record)));
-    let (written, mut seen) = (their_records.len(), BTreeSet::new());
-    if steps[at].get("topics").is_some() {
-        their_records.retain(|(key, _)| seen.insert(key.clone()));
+    let (mut their_values, our_values) = (by_key(&their_records), by_key(&our_records));
+    for (key, values) in &mut their_values {
+        if our_values.get(key).is_some_and(|ours| ours.len() < values.len()) {
+            values.dedup();
+            count(TWICE);
+        }
     }
-    (their_records.len()..written).for_each(|_| count(TWICE));
-    if by_key(&their_records) == by_key(&our_records) {
+    if their_values == our_values {
         return Ok(());
     }
     let last = |records| {
@@ -114,9 +119,22 @@ pub fn parting(step: &Value, theirs: &Outcome, kafka_log: &[Entry]) -> Option<&'
         .or(renamed.then_some(RENAMED))
 }
 
-/// Returns a reason for later differences, if Kafka loses the request's empty group in this step.
-pub fn forgets(step: &Value, log: &[Entry]) -> Option<&'static str> {
-    if step["request"] != "JoinGroupRequest" || step["json"]["memberId"] == "" {
+/// Returns a reason for later differences, if Kafka changes the request's group without a record.
+/// `members` is `None` if the group does not exist.
+pub fn unlogged_change(
+    step: &Value,
+    members: Option<usize>,
+    log: &[Entry],
+) -> Option<&'static str> {
+    if members.is_none()
+        && text(&step["request"]).contains("Commit")
+        && step["records"] == json!([])
+    {
+        let answer = answer(step, &hex::decode(text(&step["answers"][0]["hex"])).unwrap());
+        return answer.to_string().contains(OFFSET_METADATA_TOO_LARGE).then_some(CREATED);
+    }
+    if members != Some(0) || step["request"] != "JoinGroupRequest" || step["json"]["memberId"] == ""
+    {
         return None;
     }
     let wanted =

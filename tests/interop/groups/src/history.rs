@@ -3,14 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use base64::Engine;
-use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use kafka_coordinator::Record;
 use kafka_coordinator::groups::assignor::{Range, Uniform};
 use kafka_coordinator::groups::{Client, GroupConfig, GroupRequest, Groups, Output, Topic};
-use kafka_wire::{ApiKey, StructSchema, json, messages};
+use kafka_wire::{ApiKey, Base64Uuid, StructSchema, json, messages};
 use serde_json::Value;
-use uuid::Uuid;
 
 use crate::follow::{Follower, Following};
 use crate::{Counts, compare, restart};
@@ -90,7 +87,7 @@ pub fn play(line: &str, restarts: bool, counts: &mut Counts) -> Result<(), Strin
     let mut broker = Broker::new(&steps[0]["reset"]);
     let mut groups = broker.load(&[]);
     let (mut log, mut kafka_log) = (Vec::new(), Vec::new());
-    let mut forgotten = None;
+    let mut unlogged = None;
     *counts.entry("histories").or_default() += 1;
     *counts.entry("steps").or_default() += steps.len() - 1;
 
@@ -103,10 +100,11 @@ pub fn play(line: &str, restarts: bool, counts: &mut Counts) -> Result<(), Strin
         });
         broker.follower.prepare(uuid, &Vec::from_iter(records));
         if step.get("request").is_some() {
-            let group = step["json"]["groupId"].as_str().and_then(|id| groups.summary(id));
-            if group.is_some_and(|group| group.members == 0) {
-                forgotten = forgotten.or_else(|| compare::forgets(step, &log));
-            }
+            let members = step["json"]["groupId"]
+                .as_str()
+                .and_then(|id| groups.summary(id))
+                .map(|group| group.members);
+            unlogged = unlogged.or_else(|| compare::unlogged_change(step, members, &log));
             let client = Client::new(text(&step["client_id"]), text(&step["host"]));
             groups.handle(broker.now, at, &client, version(step), request(step));
         } else if let Some(ms) = step["advance_ms"].as_i64() {
@@ -130,7 +128,7 @@ pub fn play(line: &str, restarts: bool, counts: &mut Counts) -> Result<(), Strin
         let failed = |what| format!("history {}, step {at}: {what}", history["seed"]);
         if let Err(difference) = compare::step(steps, at, &answered, &theirs, &ours, counts) {
             let reason = compare::parting(step, &theirs, &kafka_log)
-                .or(forgotten)
+                .or(unlogged)
                 .ok_or_else(|| failed(difference))?;
             *counts.entry(reason).or_default() += 1;
             return Ok(());
@@ -209,7 +207,7 @@ fn prune(value: &mut Value, schema: &StructSchema, version: i16) {
 fn topics(listed: &Value) -> Vec<Topic> {
     let topic = |one: &Value| Topic {
         name: text(&one["name"]).into(),
-        id: Uuid::from_slice(&URL_SAFE_NO_PAD.decode(text(&one["id"])).unwrap()).unwrap(),
+        id: text(&one["id"]).parse::<Base64Uuid>().unwrap().0,
         partitions: number(&one["partitions"]) as i32,
     };
     listed.as_array().unwrap().iter().map(topic).collect()

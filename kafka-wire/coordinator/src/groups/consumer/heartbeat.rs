@@ -2,14 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use base64::Engine;
-use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use kafka_wire::messages::consumer_group_heartbeat::{Assignment, ResponseTopicPartitions};
 use kafka_wire::messages::leave_group::MemberIdentity;
 use kafka_wire::messages::{
     ConsumerGroupHeartbeatRequest as Request, ConsumerGroupHeartbeatResponse as Response,
 };
-use kafka_wire::{ErrorCode, KafkaString};
+use kafka_wire::{Base64Uuid, ErrorCode, KafkaString};
 
 use crate::groups::assignor::Partition;
 use crate::groups::client::Client;
@@ -32,7 +30,7 @@ impl Consumer {
             return Ok(self.leave(cx, request)?);
         }
         let id = match request.member_id.is_empty() {
-            true => URL_SAFE_NO_PAD.encode(cx.choices.uuid()).into(),
+            true => Base64Uuid(cx.choices.uuid()).to_string().into(),
             false => request.member_id.clone(),
         };
         let reported: Option<BTreeSet<_>> = request.topic_partitions.as_ref().map(|topics| {
@@ -54,8 +52,10 @@ impl Consumer {
             }
         }
 
-        // Taken now, because the member may drop the last pattern.
-        let last_resolved = self.last_resolved();
+        let old_pattern = old.map_or("", |old| &old.profile.subscription.pattern);
+        let patterns_due = self.are_patterns_due(cx, old_pattern, &profile.subscription.pattern);
+
+        let topics_changed = self.topics_changed(cx);
         if let Some(old_id) = old_id
             && request.member_epoch == JOIN
             && request.instance_id.as_ref().is_some_and(|one| self.by_instance.contains_key(one))
@@ -63,7 +63,11 @@ impl Consumer {
             self.take_over(cx, &old_id, &id);
         }
         let effect = if changed { self.set_profile(cx, &id, profile) } else { Effect::default() };
-        self.refresh(cx, effect.needs_epoch);
+        if effect.needs_epoch || topics_changed {
+            self.refresh(cx, effect.needs_epoch);
+        } else if effect.resubscribed {
+            self.look_at_topics(cx);
+        }
         self.update_target(cx);
         let reassigned = self.reconcile(cx, &id, reported.as_ref(), effect.resubscribed);
         self.keep_alive(cx, &id);
@@ -73,7 +77,9 @@ impl Consumer {
             request.subscribed_topic_names.is_some() || request.subscribed_topic_regex.is_some();
         let is_full = request.rebalance_timeout_ms != -1 && subscribes && reported.is_some();
         let response = self.respond(cx, id, is_full || reassigned);
-        self.resolve_patterns(cx, last_resolved);
+        if patterns_due {
+            self.resolve_patterns(cx);
+        }
         Ok(response)
     }
 

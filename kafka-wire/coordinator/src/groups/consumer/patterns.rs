@@ -70,22 +70,22 @@ impl Consumer {
         }
     }
 
-    /// When the patterns were last matched.
-    pub(super) fn last_resolved(&self) -> Option<Timestamp> {
-        self.patterns.values().filter_map(|pattern| Some(pattern.resolved.as_ref()?.time)).max()
+    /// Whether to match all patterns again after a heartbeat in which a member goes from the pattern
+    /// `old` to `new`: if they change, a topic is new, or the results are old.
+    pub(super) fn are_patterns_due(&self, cx: &Context, old: &str, new: &str) -> bool {
+        let results = self.patterns.values().filter_map(|pattern| pattern.resolved.as_ref());
+        let last = results.clone().map(|resolved| resolved.time).max();
+        let age = last.map_or(i64::MAX, |last| cx.now.saturating_sub(last));
+        let adds = !new.is_empty() && !self.patterns.contains_key(new);
+        let drops = old != new && self.patterns.get(old).is_some_and(|old| old.members == 1);
+        let is_stale = adds
+            || self.patterns.len() - usize::from(drops) != results.clone().count()
+            || age > cx.config.group_consumer_regex_refresh_interval_ms.into()
+            || results.clone().any(|resolved| resolved.version < cx.topics.newest);
+        is_stale && age > PAUSE_MS
     }
 
-    /// Matches all patterns again if one is new, a topic is new, or the results are old.
-    pub(super) fn resolve_patterns(&mut self, cx: &mut Context, last: Option<Timestamp>) {
-        let mut results = self.patterns.values().map(|pattern| pattern.resolved.as_ref());
-        let age = last.map_or(i64::MAX, |last| cx.now.saturating_sub(last));
-        let is_old = age > cx.config.group_consumer_regex_refresh_interval_ms.into();
-        let is_stale = |result: Option<&Resolved>| {
-            is_old || result.is_none_or(|resolved| resolved.version < cx.topics.newest)
-        };
-        if age <= PAUSE_MS || !results.any(is_stale) {
-            return;
-        }
+    pub(super) fn resolve_patterns(&mut self, cx: &mut Context) {
         let mut changed = false;
         for text in Vec::from_iter(self.patterns.keys().cloned()) {
             let resolved = Resolved::new(cx, find(cx, &text), cx.topics.version(), cx.now);

@@ -165,10 +165,11 @@ impl Coordinator {
                     .map(|(place, value)| Partition { topic: value.topic_id, index: place.1 });
                 group.admit_commit(who, partitions)
             }
+            // The first offset creates the group.
             None if who.epoch < 0 => {
-                self.check_room(id, 0).or(Err(ErrorCode::INVALID_COMMIT_OFFSET_SIZE))?;
-                self.get_or_create(id);
-                Ok(())
+                let sizes =
+                    entries.iter().flatten().map(|(place, value)| size(&place.0, &value.metadata));
+                self.check_room(id, sizes.sum()).or(Err(ErrorCode::INVALID_COMMIT_OFFSET_SIZE))
             }
             None if who.knows_epochs => Err(ErrorCode::GROUP_ID_NOT_FOUND),
             None => Err(ErrorCode::ILLEGAL_GENERATION),

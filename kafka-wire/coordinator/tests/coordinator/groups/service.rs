@@ -5,34 +5,17 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicI64;
 use std::sync::atomic::Ordering::Relaxed;
 
-use kafka_coordinator::groups::{
-    GroupHost, GroupRequest, GroupService, GroupState, Groups, Resource, Write,
-};
+use kafka_coordinator::groups::{GroupHost, GroupService, GroupState, Groups, Resource, Write};
 use kafka_coordinator::{Producer, Record};
+use kafka_wire::ErrorCode;
 use kafka_wire::messages::ApiVersionsRequest;
-use kafka_wire::server::{Context, Include, Peer, Server};
+use kafka_wire::server::{Context, Peer, Server};
 use kafka_wire::tokio::Client;
-use kafka_wire::{ErrorCode, KafkaMessage};
 use tokio::io::DuplexStream;
 use tokio::sync::{mpsc, oneshot};
 
+use super::guide::{Api, Broker};
 use super::support::{START, commit, config, enter, join, topic};
-
-#[derive(KafkaMessage)]
-#[kafka(requests)]
-enum Api {
-    Groups(GroupRequest),
-}
-
-struct Broker(GroupService);
-
-impl Include<GroupRequest> for Broker {
-    type Handler = GroupService;
-
-    fn handler(&self) -> &GroupService {
-        &self.0
-    }
-}
 
 /// Records, and the way to report the end of their write. Dropping it fails the write.
 type Started = (Vec<Record>, oneshot::Sender<()>);
@@ -69,8 +52,8 @@ fn groups<T>(initial_delay_ms: i32) -> Groups<T> {
     groups
 }
 
-async fn connect(service: &GroupService) -> Client<DuplexStream> {
-    let server = Server::new::<Api, _>(Broker(service.clone()));
+pub(super) async fn connect(service: &GroupService) -> Client<DuplexStream> {
+    let server = Server::new::<Api, _>(Broker { groups: service.clone() });
     let (near, far) = tokio::io::duplex(1 << 16);
     let peer = Peer::new(([127, 0, 0, 1], 1).into());
     tokio::spawn(async move { server.serve_connection(far, peer).await });
@@ -110,18 +93,27 @@ async fn a_join_waits_until_the_hosts_clock_ends_the_delay() {
 }
 
 #[tokio::test]
-async fn run_fires_timers_by_the_systems_clock() {
-    struct Forgetful;
-    impl GroupHost for Forgetful {
+async fn run_fires_timers_also_after_the_clock_jumped() {
+    struct Jumping(Arc<AtomicI64>, std::time::Instant);
+    impl GroupHost for Jumping {
         fn store(&self, _: Vec<Record>, _: Option<Producer>) -> Write {
             Write::done()
         }
+
+        fn now(&self) -> i64 {
+            self.0.load(Relaxed) + i64::try_from(self.1.elapsed().as_millis()).unwrap()
+        }
     }
-    let service = GroupService::new(groups(5), Forgetful);
-    let (mut client, request) = (connect(&service).await, join("g", 0));
+    let jumped = Arc::new(AtomicI64::new(START));
+    let service = GroupService::new(groups(5), Jumping(jumped.clone(), std::time::Instant::now()));
+    let joining = async {
+        let mut client = connect(&service).await;
+        jumped.fetch_add(1_000_000, Relaxed);
+        client.send_at(&join("g", 0), 3).await
+    };
     tokio::select! {
         error = service.run() => panic!("{error}"),
-        answer = client.send_at(&request, 3) => assert_eq!(answer.unwrap().generation_id, 1),
+        answer = joining => assert_eq!(answer.unwrap().generation_id, 1),
     }
 }
 
