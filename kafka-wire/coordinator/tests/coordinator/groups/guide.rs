@@ -6,7 +6,6 @@ use kafka_coordinator::groups::{
     GroupConfig, GroupHost, GroupRequest, GroupService, Groups, Topic, Write,
 };
 use kafka_coordinator::{Producer, Record};
-
 use kafka_wire::server::Include;
 use kafka_wire::{DecodeError, KafkaMessage};
 
