@@ -68,6 +68,23 @@ pub enum Request {
     Two(Box<TwoRequest>),
 }
 
+#[derive(KafkaMessage)]
+#[kafka(dta, versions = "0", flexible = "none", std_traits)]
+pub struct MisspelledKind {
+    #[kafka(default = BrokenEnum::One)]
+    pub number: BrokenEnum,
+}
+
+#[derive(KafkaMessage)]
+pub struct NamedDefault {
+    #[kafka(default = BrokenEnum::One)]
+    pub number: BrokenEnum,
+}
+
+pub fn compare(one: &MisspelledKind) {
+    assert_eq!(MisspelledKind::from_slice(&one.to_bytes(0).unwrap(), 0).unwrap(), *one);
+}
+
 pub fn answer(frame: &Bytes, out: &mut SendBuffer) -> Result<(), Box<dyn std::error::Error>> {
     let Received { request, responder, .. } = Request::from_frame(frame)?;
     match request {
