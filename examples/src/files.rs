@@ -223,7 +223,9 @@ mod tests {
         let mut changes = Changes::new(true);
         changes.write(&at("ours"), "ours, new", ours).unwrap();
         changes.remove(&at("theirs"), ours).unwrap();
-        let full = |out: &mut dyn Write| out.write_all(b"half").and(Err(io::Error::other("full")));
+        let full = |out: &mut dyn Write| {
+            out.write_all(b"half").and_then(|()| Err(io::Error::other("full")))
+        };
         let failed: io::Result<()> = changes.write_with(&at("a/b/new"), ours, full);
         assert!(failed.unwrap_err().to_string().ends_with("new: full"));
         drop(changes);

@@ -1,7 +1,7 @@
 //! The arguments, the exit code and the output of a program.
 //!
 //! Unlike `println!` and `eprintln!`, these functions do not panic if the reader has closed the pipe,
-//! and they [escape](crate::escape) what they print.
+//! and they [escape] what they print.
 
 use std::fmt::Display;
 use std::io::{self, ErrorKind, Write as _};

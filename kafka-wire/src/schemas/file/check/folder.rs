@@ -22,7 +22,8 @@ pub(super) fn check(messages: &[Message], broken: &[Rc<Path>], errors: &Errors) 
     // Names that differ only in case would get the same file.
     let mut by_name = HashMap::new();
     for message in messages {
-        let with_its_key = message.api_key.and(by_key.get(&(message.folder(), message.api_key)));
+        let with_its_key =
+            message.api_key.and_then(|key| by_key.get(&(message.folder(), Some(key))));
         let with_its_key = with_its_key.map_or(&[][..], Vec::as_slice);
         let first = || *by_name.entry(message.name.to_ascii_lowercase()).or_insert(message);
         if let Some(other) = (!message.is_gone()).then(first).filter(|it| !ptr::eq(*it, message)) {
