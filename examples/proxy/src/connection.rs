@@ -143,6 +143,8 @@ impl Connection<'_> {
             };
             let mut out = SendBuffer::new();
             self.request(&frame, &mut out)?;
+            // `out` has its own copy, and the wait can be long.
+            drop(frame);
             let passed = async {
                 broker.write_all_buf(&mut out).await?;
                 self.ready().await;
@@ -211,6 +213,7 @@ impl Connection<'_> {
             };
             let Some(frame) = frame else { return self.lock().closed_by_broker() };
             self.response(&frame, &mut out)?;
+            drop(frame);
             client.write_all_buf(&mut out).await?;
         }
     }

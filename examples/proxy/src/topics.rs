@@ -10,7 +10,7 @@ use kafka_wire::frame::ResponseFrame;
 use kafka_wire::gateway::{NameValue, Named};
 use kafka_wire::inspect::{self, StructValue, Value};
 use kafka_wire::messages::response_schema;
-use kafka_wire::{ApiKey, DecodeOptions, EntityType, ErrorCode};
+use kafka_wire::{ApiKey, DecodeOptions, EntityType, ErrorCode, FieldSchema};
 
 use crate::Result;
 
@@ -103,13 +103,14 @@ impl Topics {
         let is_moved = in_moved || names(value).any(|name| self.is_moved(name));
         let is_marked =
             |name: &str| name.strip_suffix(HIDDEN).is_some_and(|name| self.is_shadowed(name));
+        let is_invalid = |field: &FieldSchema, code| {
+            is_moved
+                && field.schema_name.ends_with("ErrorCode")
+                && code == i64::from(ErrorCode::INVALID_TOPIC_EXCEPTION.0)
+        };
         for (field, value) in value.fields_mut() {
             match value {
-                Value::Int(code) if is_moved && field.schema_name.ends_with("ErrorCode") => {
-                    if *code == i64::from(ErrorCode::INVALID_TOPIC_EXCEPTION.0) {
-                        *code = error.0.into();
-                    }
-                }
+                Value::Int(code) if is_invalid(field, *code) => *code = error.0.into(),
                 Value::Text(text) if is_moved && field.schema_name == "ErrorMessage" => {
                     *text = "no topic can have this name behind this proxy".to_owned();
                 }

@@ -151,7 +151,8 @@ impl Secrets {
             Some(key) => {
                 let schemas = [request_schema(key), response_schema(key)];
                 let carries = schemas.into_iter().any(|schema| schema.is_none_or(carries_secrets));
-                if !carries && !(key == ApiKey::FETCH && search::may_hold_records(None, frame)) {
+                let has_records = key == ApiKey::FETCH && search::may_hold_records(None, frame);
+                if !carries && !has_records {
                     return Self::default();
                 }
                 // A request's key and version, or a response's correlation id.

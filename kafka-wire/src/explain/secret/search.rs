@@ -48,7 +48,7 @@ impl Search {
         }
         if tree.error().is_some() {
             let first = tree.nodes().iter().find(|node| may_be_shifted(node));
-            let first = first.map_or(tree.read(), |node| value_range(node).start);
+            let first = first.map_or_else(|| tree.read(), |node| value_range(node).start);
             return self.add(first..tree.bytes().len(), start);
         }
         let mut rest = tree.nodes();
