@@ -61,7 +61,6 @@ mod error;
 #[cfg(feature = "messages")]
 mod identity;
 mod included;
-mod request_codec;
 mod responder;
 pub(crate) mod variant;
 
@@ -71,9 +70,9 @@ pub use error::{RequestError, RequestErrorKind};
 pub use identity::{NodeIdentity, check_api_versions};
 #[doc(hidden)]
 pub use included::Included;
-#[doc(hidden)]
-pub use request_codec::RequestCodec;
 pub use responder::{Responder, ResponseTo};
+#[doc(hidden)]
+pub use variant::RequestCodec;
 pub use variant::{FallbackVisitor, Variant, VisitVariants, Visitor};
 
 /// The requests that a server supports: an enum with `#[kafka(requests)]` and the derive.
@@ -97,9 +96,10 @@ pub trait Requests<'de>: Sized {
     #[doc(hidden)]
     fn position(api_key: ApiKey) -> Option<usize>;
 
-    /// Decodes the message that `header` announces, which must be one of the enum's.
+    /// Decodes the message of the API at `position`, in the header's version.
     #[doc(hidden)]
     fn read_variant(
+        position: usize,
         header: RequestHeader,
         reader: &mut Reader<'de>,
     ) -> Result<Received<Self>, RequestError>;
@@ -181,12 +181,15 @@ pub trait Requests<'de>: Sized {
         let start = reader.peek();
         // If the bytes are too few for an API, reading the header fails.
         let (api_key, version) = frame::peek_api(reader).unwrap_or((ApiKey(-1), -1));
-        let Some(api) = Self::position(api_key).and_then(|at| Self::APIS.get(at)) else {
+        let position = Self::position(api_key);
+        let Some((position, api)) = position.and_then(|at| Some((at, Self::APIS.get(at)?))) else {
             return unknown(reader, start, None);
         };
         let header_version = api.header_layout(version);
         match frame::read_request_header(reader, header_version) {
-            Ok(header) if api.versions.contains(version) => Self::read_variant(header, reader),
+            Ok(header) if api.versions.contains(version) => {
+                Self::read_variant(position, header, reader)
+            }
             Ok(_) => unknown(reader, start, Some(api)),
             Err(error) => Err(RequestError::broken(error, None)),
         }
@@ -207,6 +210,15 @@ pub struct Received<R> {
     /// check, so clients get away with it: librdkafka 2.16 has 3 after Metadata when it lists all
     /// topics. A server for real clients ignores them too.
     pub trailing_bytes: usize,
+}
+
+impl<R> Received<R> {
+    /// Converts the request, and keeps the rest.
+    #[inline]
+    pub fn map<T>(self, convert: impl FnOnce(R) -> T) -> Received<T> {
+        let Self { header, request, responder, trailing_bytes } = self;
+        Received { header, request: convert(request), responder, trailing_bytes }
+    }
 }
 
 /// Handles a request that no variant holds, from `start` on.

@@ -56,8 +56,8 @@ use crate::requests::{NodeIdentity, RequestApi};
 use crate::sasl::Mechanisms;
 use crate::version::VersionRange;
 
-mod api_versions;
 mod authentication;
+mod built_in;
 mod config;
 mod connection;
 mod context;
@@ -71,7 +71,7 @@ mod outcome;
 mod routes;
 mod timer;
 
-use config::Config;
+use config::{Config, advertised};
 pub use context::Context;
 pub use frames::Frames;
 pub use gate::{Gate, Peer, network_of};
@@ -140,7 +140,7 @@ impl Server {
     /// Sets the name that handlers get from [`Context::listener`].
     #[must_use]
     pub fn with_listener_name(self, name: impl Into<KafkaString>) -> Self {
-        self.with(|config| config.listener = name.into())
+        self.with(|config| config.node_mut().listener = name.into())
     }
 
     /// Requires clients to authenticate with one of `mechanisms` before any request but ApiVersions,
@@ -164,7 +164,9 @@ impl Server {
     /// (KIP-1242).
     #[must_use]
     pub fn with_identity(self, cluster_id: impl Into<KafkaString>, node_id: i32) -> Self {
-        self.with(|config| config.identity = Some(NodeIdentity::new(cluster_id.into(), node_id)))
+        self.with(|config| {
+            config.node_mut().identity = Some(NodeIdentity::new(cluster_id.into(), node_id))
+        })
     }
 
     /// Lists features in ApiVersions responses (KIP-584). If they change while the server runs, set
@@ -177,9 +179,10 @@ impl Server {
         finalized_epoch: i64,
     ) -> Self {
         self.with(|config| {
-            config.features.supported_features = supported;
-            config.features.finalized_features = finalized;
-            config.features.finalized_features_epoch = finalized_epoch;
+            let response = &mut config.node_mut().api_versions;
+            response.supported_features = supported;
+            response.finalized_features = finalized;
+            response.finalized_features_epoch = finalized_epoch;
         })
     }
 
@@ -190,7 +193,9 @@ impl Server {
     }
 
     fn with(mut self, change: impl FnOnce(&mut Config)) -> Self {
-        change(Arc::make_mut(&mut self.config));
+        let config = Arc::make_mut(&mut self.config);
+        change(config);
+        config.node_mut().api_versions.api_keys = advertised(&config.routes);
         self
     }
 
@@ -251,7 +256,7 @@ impl Server {
 impl fmt::Debug for Server {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Server")
-            .field("listener", &self.config.listener)
+            .field("listener", &self.config.node.listener)
             .field("apis", &self.config.routes.len())
             .field("gate", &self.config.gate)
             .finish_non_exhaustive()

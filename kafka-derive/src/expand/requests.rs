@@ -3,7 +3,7 @@
 use proc_macro2::TokenStream;
 use quote::quote;
 use syn::spanned::Spanned;
-use syn::{Generics, Ident, Type};
+use syn::{Generics, Ident, Lifetime, Type};
 
 use super::generics::Impl;
 use super::schema;
@@ -40,14 +40,19 @@ pub(super) fn expand(ident: &Ident, generics: &Generics, shape: &Requests) -> To
         }
         #[inline]
         fn read_variant(
+            __position: ::core::primitive::usize,
             __header: __kafka::RequestHeader,
             __cursor: &mut __kafka::Reader<#de>,
         ) -> __kafka::Result<__kafka::Received<Self>, __kafka::RequestError> {
-            #(if #held::position(__header.request_api_key).is_some() {
-                return #held::read_variant(__header, __cursor, |__value| {
-                    Self::#idents(::core::convert::From::from(__value))
-                });
-            })*
+            #(
+                let __count = ::core::cmp::max(#held::INCLUDED.len(), 1);
+                if __position < __count {
+                    return #held::read_variant(__position, __header, __cursor, |__value| {
+                        Self::#idents(::core::convert::From::from(__value))
+                    });
+                }
+                let __position = __position.wrapping_sub(__count);
+            )*
             ::core::unreachable!()
         }
         #(fn fallback(__value: __kafka::RequestFrame) -> __kafka::Option<Self> {
@@ -55,12 +60,31 @@ pub(super) fn expand(ident: &Ident, generics: &Generics, shape: &Requests) -> To
         })*
     };
     let requests = impls.with_de(quote!(__kafka::Requests), bounds, items);
-    let kind = quote!(
-        type Kind = __kafka::Included;
-    );
-    let variant = impls.with_de(quote!(__kafka::Variant), bounds, kind);
+    let variant = impls.with_de(quote!(__kafka::Variant), bounds, as_variant(de));
     let (included, visit) = (included(impls, &types), visit(impls, shape));
     quote!(#included #requests #variant #visit #checks)
+}
+
+/// The items with which another enum includes this one.
+fn as_variant(de: &Lifetime) -> TokenStream {
+    let requests = quote!(<Self as __kafka::Requests<#de>>);
+    quote! {
+        const INCLUDED: &'static [__kafka::RequestApi] = #requests::APIS;
+        type Kind = __kafka::Included;
+        #[inline]
+        fn position(__value: __kafka::ApiKey) -> __kafka::Option<::core::primitive::usize> {
+            #requests::position(__value)
+        }
+        #[inline]
+        fn read_variant<__Outer>(
+            __position: ::core::primitive::usize,
+            __header: __kafka::RequestHeader,
+            __cursor: &mut __kafka::Reader<#de>,
+            __variant: impl ::core::ops::FnOnce(Self) -> __Outer,
+        ) -> __kafka::Result<__kafka::Received<__Outer>, __kafka::RequestError> {
+            #requests::read_variant(__position, __header, __cursor).map(|__value| __value.map(__variant))
+        }
+    }
 }
 
 /// The APIs of the enums in the variants. Their number is the length of an array, which cannot depend

@@ -4,7 +4,12 @@
 use kafka_rules::Text;
 
 use super::RequestApi;
-use super::variant::NAMELESS;
+use crate::schema::{MessageKind, MessageSchema, StructSchema};
+use crate::version::VersionRange;
+
+/// Stands for the messages of a variant that holds an enum. The checks of a variant's own API skip it.
+pub(super) const NAMELESS: &MessageSchema =
+    &MessageSchema::new(MessageKind::Data, VersionRange::NONE, StructSchema::EMPTY);
 
 /// For each variant of an enum, the APIs of the enum that it holds; none if it holds a request.
 ///

@@ -1,14 +1,12 @@
 //! What a variant of an enum of requests can hold: a request, or another enum.
 
-use super::{Included, Received, RequestApi, RequestCodec, RequestError, Requests};
+use super::included::NAMELESS;
+use super::{Received, RequestApi, RequestError, Responder};
 use crate::api_key::ApiKey;
-use crate::codec::Reader;
+use crate::codec::{Codec, Reader};
 use crate::header::RequestHeader;
-use crate::schema::{MessageKind, MessageSchema, StructSchema};
-use crate::version::VersionRange;
-
-/// The schemas of a request and of its response.
-type Schemas = (&'static MessageSchema, &'static MessageSchema);
+use crate::message::{KafkaMessage, Request};
+use crate::schema::MessageSchema;
 
 /// A request, or an enum of requests that another enum includes. The derive implements it.
 // The expansion reaches a variant's type only through this trait, so that rustc reports a wrong type once.
@@ -18,38 +16,70 @@ type Schemas = (&'static MessageSchema, &'static MessageSchema);
 )]
 pub trait Variant<'de>: Sized {
     /// The APIs of an enum; empty for a request.
-    const INCLUDED: &'static [RequestApi] = Self::Kind::INCLUDED;
+    const INCLUDED: &'static [RequestApi];
 
-    /// [`Single`] or [`Included`]. Blanket impls for requests and for enums would overlap, and impls
-    /// for these two types do not.
+    /// [`Single`] or [`Included`](super::Included). Blanket impls for requests and for enums would
+    /// overlap, and impls for these two types do not.
     #[doc(hidden)]
-    type Kind: Kind<'de, Self>;
+    type Kind;
 
+    /// The schemas of a request and of its response.
     #[doc(hidden)]
-    const SCHEMAS: Schemas = Self::Kind::SCHEMAS;
+    const SCHEMAS: (&'static MessageSchema, &'static MessageSchema) = (NAMELESS, NAMELESS);
 
     /// The position of this key among the variant's APIs.
     #[doc(hidden)]
+    fn position(api_key: ApiKey) -> Option<usize>;
+
+    /// Decodes the message of the API at `position` directly into its final place, because moving a
+    /// large request is expensive.
+    #[doc(hidden)]
+    fn read_variant<R>(
+        position: usize,
+        header: RequestHeader,
+        reader: &mut Reader<'de>,
+        variant: impl FnOnce(Self) -> R,
+    ) -> Result<Received<R>, RequestError>;
+}
+
+/// A request that can be decoded, implemented by the derive.
+#[doc(hidden)]
+pub trait RequestCodec<'de>: Request + Codec<'de> {}
+
+/// The kind of a variant that holds a request.
+#[derive(Debug)]
+pub enum Single {}
+
+#[diagnostic::do_not_recommend]
+impl<'de, M: RequestCodec<'de>> Variant<'de> for M {
+    const INCLUDED: &'static [RequestApi] = &[];
+    type Kind = Single;
+    const SCHEMAS: (&'static MessageSchema, &'static MessageSchema) =
+        (M::SCHEMA, <M::Response as KafkaMessage>::SCHEMA);
+
     #[inline(always)]
     fn position(api_key: ApiKey) -> Option<usize> {
-        Self::Kind::position(api_key)
+        if api_key.0 == M::API_KEY.0 { Some(0) } else { None }
     }
 
-    /// Decodes the message that `header` announces.
-    #[doc(hidden)]
     #[inline(always)]
     fn read_variant<R>(
+        _: usize,
         header: RequestHeader,
         reader: &mut Reader<'de>,
         variant: impl FnOnce(Self) -> R,
     ) -> Result<Received<R>, RequestError> {
-        Self::Kind::read_variant(header, reader, variant)
+        let responder = Responder::new(M::API_KEY, &header, reader);
+        match M::read(reader, header.request_api_version) {
+            Ok(message) => Ok(Received {
+                header,
+                request: variant(message),
+                responder,
+                trailing_bytes: reader.remaining(),
+            }),
+            Err(error) => Err(RequestError::broken(error, Some(header))),
+        }
     }
-}
-
-#[diagnostic::do_not_recommend]
-impl<'de, M: RequestCodec<'de>> Variant<'de> for M {
-    type Kind = Single;
 }
 
 /// Calls a [`Visitor`] with the type in each variant of an enum of requests, without a `Box` around
@@ -73,66 +103,4 @@ pub trait Visitor<T> {
 pub trait FallbackVisitor {
     /// Called for the fallback.
     fn visit(&mut self);
-}
-
-/// The hidden items of [`Variant`] for a `T` of one kind.
-pub trait Kind<'de, T> {
-    const INCLUDED: &'static [RequestApi];
-    const SCHEMAS: Schemas;
-
-    fn position(api_key: ApiKey) -> Option<usize>;
-
-    fn read_variant<R>(
-        header: RequestHeader,
-        reader: &mut Reader<'de>,
-        variant: impl FnOnce(T) -> R,
-    ) -> Result<Received<R>, RequestError>;
-}
-
-/// The kind of a request.
-#[derive(Debug)]
-pub enum Single {}
-
-impl<'de, M: RequestCodec<'de>> Kind<'de, M> for Single {
-    const INCLUDED: &'static [RequestApi] = &[];
-    const SCHEMAS: Schemas = M::SCHEMAS;
-
-    #[inline(always)]
-    fn position(api_key: ApiKey) -> Option<usize> {
-        if api_key.0 == M::API_KEY.0 { Some(0) } else { None }
-    }
-
-    #[inline(always)]
-    fn read_variant<R>(
-        header: RequestHeader,
-        reader: &mut Reader<'de>,
-        variant: impl FnOnce(M) -> R,
-    ) -> Result<Received<R>, RequestError> {
-        M::read_variant(header, reader, variant)
-    }
-}
-
-/// The checks of a variant's own API skip a message without a name.
-pub(super) const NAMELESS: &MessageSchema =
-    &MessageSchema::new(MessageKind::Data, VersionRange::NONE, StructSchema::EMPTY);
-
-impl<'de, E: Requests<'de>> Kind<'de, E> for Included {
-    const INCLUDED: &'static [RequestApi] = E::APIS;
-    const SCHEMAS: Schemas = (NAMELESS, NAMELESS);
-
-    #[inline]
-    fn position(api_key: ApiKey) -> Option<usize> {
-        E::position(api_key)
-    }
-
-    #[inline]
-    fn read_variant<R>(
-        header: RequestHeader,
-        reader: &mut Reader<'de>,
-        variant: impl FnOnce(E) -> R,
-    ) -> Result<Received<R>, RequestError> {
-        let Received { header, request, responder, trailing_bytes } =
-            E::read_variant(header, reader)?;
-        Ok(Received { header, request: variant(request), responder, trailing_bytes })
-    }
 }

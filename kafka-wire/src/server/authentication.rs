@@ -1,4 +1,4 @@
-//! Drives the SASL states of a connection, and answers SaslHandshake and SaslAuthenticate.
+//! Drives the SASL states of a connection.
 
 use std::sync::{Arc, Mutex};
 
@@ -6,17 +6,13 @@ use ::tokio::time::Instant;
 use bytes::{Buf, Bytes};
 
 use super::gate::lock;
-use super::{Answer, Context, Handle, Reply};
 use crate::api_key::ApiKey;
 use crate::codec::{Codec, KafkaString};
-use crate::error_code::ErrorCode;
 use crate::frame::{SIZE_LENGTH, SendBuffer, decode_response};
 use crate::message::Response;
-use crate::messages::{
-    SaslAuthenticateRequest, SaslAuthenticateResponse, SaslHandshakeRequest, SaslHandshakeResponse,
-};
 use crate::options::DecodeOptions;
 use crate::sasl::{self, Mechanisms, SaslError, ServerEvent, ServerMechanism};
+use crate::version::ApiVersion;
 
 type AnyMechanism = Box<dyn ServerMechanism + Send>;
 
@@ -114,48 +110,25 @@ impl Authentication {
         Ok(Admitted::Request(state.server.session().map(|session| session.principal.clone())))
     }
 
+    /// Advances the exchange by a SASL request, and returns its response; `None` if the request does
+    /// not belong to an exchange.
+    pub(super) fn exchange<R>(&self, frame: &Bytes, version: ApiVersion) -> Option<R>
+    where
+        R: Response + for<'de> Codec<'de>,
+    {
+        let (mut state, mut out) = (lock(&self.state), SendBuffer::new());
+        match state.server.handle_frame(frame, self.now_ms(), &mut out) {
+            Ok(ServerEvent::Continue) if R::API_KEY == ApiKey::SASL_HANDSHAKE => {
+                state.is_raw = version == 0;
+            }
+            Ok(_) => {}
+            Err(error) => state.failure = Some(error),
+        }
+        let response = out.copy_to_bytes(out.remaining());
+        Some(decode_response(&response, version, &DecodeOptions::new()).ok()?.1)
+    }
+
     fn now_ms(&self) -> u64 {
         self.start.elapsed().as_millis().try_into().unwrap_or(u64::MAX)
-    }
-}
-
-/// Passes the frame of a SASL request to the state machine, and returns its response.
-fn exchange<R: Response + for<'de> Codec<'de>>(context: &Context) -> Reply<R> {
-    let illegal = ErrorCode::ILLEGAL_SASL_STATE;
-    let authentication = context.session.authentication.as_ref().ok_or(illegal)?;
-    let mut state = lock(&authentication.state);
-    let mut out = SendBuffer::new();
-    match state.server.handle_frame(&context.frame, authentication.now_ms(), &mut out) {
-        Ok(ServerEvent::Continue) if R::API_KEY == ApiKey::SASL_HANDSHAKE => {
-            state.is_raw = context.version() == 0;
-        }
-        Ok(_) => {}
-        Err(error) => state.failure = Some(error),
-    }
-    // The buffer is empty if the request does not belong to an exchange.
-    let frame = out.copy_to_bytes(out.remaining());
-    let response = decode_response(&frame, context.version(), &DecodeOptions::new());
-    Ok(Answer::now(response.map_err(|_| illegal)?.1))
-}
-
-#[diagnostic::do_not_recommend]
-impl<H: Send + Sync + 'static> Handle<SaslHandshakeRequest> for H {
-    async fn handle(
-        &self,
-        _: SaslHandshakeRequest,
-        context: &Context,
-    ) -> Reply<SaslHandshakeResponse> {
-        exchange(context)
-    }
-}
-
-#[diagnostic::do_not_recommend]
-impl<H: Send + Sync + 'static> Handle<SaslAuthenticateRequest> for H {
-    async fn handle(
-        &self,
-        _: SaslAuthenticateRequest,
-        context: &Context,
-    ) -> Reply<SaslAuthenticateResponse> {
-        exchange(context)
     }
 }

@@ -3,13 +3,13 @@
 use std::sync::Arc;
 
 use super::authentication::AnyMechanisms;
+use super::context::Node;
 use super::hook::AnyHook;
 use super::routes::{OwnedRequest, Route};
 use super::{Gate, Handle};
 use crate::api_key::ApiKey;
-use crate::codec::KafkaString;
-use crate::messages::ApiVersionsResponse;
-use crate::requests::NodeIdentity;
+use crate::messages::api_versions::ApiVersion;
+use crate::supported_versions::SupportedVersions;
 
 #[derive(Clone, Default)]
 pub(super) struct Config {
@@ -17,14 +17,15 @@ pub(super) struct Config {
     pub(super) routes: Vec<Route>,
     pub(super) hook: Option<Arc<dyn AnyHook>>,
     pub(super) gate: Gate,
-    pub(super) listener: KafkaString,
     pub(super) mechanisms: Option<AnyMechanisms>,
-    pub(super) identity: Option<NodeIdentity>,
-    /// The response to ApiVersions, without its APIs.
-    pub(super) features: ApiVersionsResponse,
+    pub(super) node: Arc<Node>,
 }
 
 impl Config {
+    pub(super) fn node_mut(&mut self) -> &mut Node {
+        Arc::make_mut(&mut self.node)
+    }
+
     pub(super) fn route(&self, api_key: ApiKey) -> Option<&Route> {
         self.routes.get(self.position(api_key).ok()?)
     }
@@ -48,4 +49,10 @@ impl Config {
     fn position(&self, api_key: ApiKey) -> Result<usize, usize> {
         self.routes.binary_search_by_key(&api_key.0, |route| route.api.api_key.0)
     }
+}
+
+/// The routes as an ApiVersions response lists them.
+pub(super) fn advertised<'a>(routes: impl IntoIterator<Item = &'a Route>) -> Vec<ApiVersion> {
+    let apis = routes.into_iter().map(|Route { api, .. }| (api.api_key, api.advertised()));
+    (&apis.collect::<SupportedVersions>()).into()
 }

@@ -33,8 +33,9 @@ pub(super) async fn serve<S>(config: Arc<Config>, mut stream: S, peer: Peer) -> 
 where
     S: AsyncRead + AsyncWrite + Unpin,
 {
-    let session = Arc::new(Session::new(config, peer));
-    let mut connection = Connection::new(&session, &mut stream);
+    let (node, mechanisms) = (Arc::clone(&config.node), config.mechanisms.clone());
+    let session = Arc::new(Session::new(node, mechanisms, peer));
+    let mut connection = Connection::new(&config, &session, &mut stream);
     let mut stopping = pin!(session.peer.stopping());
     let mut registered: Option<Waker> = None;
     poll_fn(|cx| {
@@ -51,6 +52,7 @@ where
 }
 
 struct Connection<'a, S> {
+    config: &'a Config,
     session: &'a Arc<Session>,
     limits: &'a Limits,
     stream: &'a mut S,
@@ -86,12 +88,13 @@ enum Writing {
 }
 
 impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
-    fn new(session: &'a Arc<Session>, stream: &'a mut S) -> Self {
-        let (gate, now) = (&session.config.gate, Instant::now());
+    fn new(config: &'a Config, session: &'a Arc<Session>, stream: &'a mut S) -> Self {
+        let (gate, now) = (&config.gate, Instant::now());
         let (limits, needs_sasl) = (gate.limits(), session.authentication.is_some());
         let mut frames = gate.frames();
         frames.set_authenticated(!needs_sasl);
         Self {
+            config,
             session,
             limits,
             stream,
@@ -191,7 +194,7 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
             }
         }
         let options = self.limits.decode_options();
-        let mut request = InFlight::start(self.session, frame, principal, &options)?;
+        let mut request = InFlight::start(self.config, self.session, frame, principal, &options)?;
         request.poll(cx);
         self.in_flight.push_back(request);
         Ok(())

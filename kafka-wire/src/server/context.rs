@@ -8,11 +8,12 @@ use std::sync::{Arc, Mutex};
 
 use bytes::Bytes;
 
-use super::authentication::Authentication;
-use super::config::Config;
+use super::authentication::{AnyMechanisms, Authentication};
 use super::gate::{Peer, Signal, lock};
 use crate::codec::KafkaString;
 use crate::header::RequestHeader;
+use crate::messages::ApiVersionsResponse;
+use crate::requests::NodeIdentity;
 use crate::version::ApiVersion;
 
 /// The header of a request, and its connection. Clone it to use it in a future that
@@ -27,9 +28,17 @@ pub struct Context {
     pub(super) session: Arc<Session>,
 }
 
+/// What a server tells its handlers and its clients about itself.
+#[derive(Clone, Default)]
+pub(super) struct Node {
+    pub(super) listener: KafkaString,
+    pub(super) identity: Option<NodeIdentity>,
+    pub(super) api_versions: ApiVersionsResponse,
+}
+
 /// The state that the requests of one connection share.
 pub(super) struct Session {
-    pub(super) config: Arc<Config>,
+    pub(super) node: Arc<Node>,
     pub(super) peer: Peer,
     pub(super) authentication: Option<Box<Authentication>>,
     pub(super) closed: Signal,
@@ -39,10 +48,10 @@ pub(super) struct Session {
 }
 
 impl Session {
-    pub(super) fn new(config: Arc<Config>, peer: Peer) -> Self {
+    pub(super) fn new(node: Arc<Node>, mechanisms: Option<AnyMechanisms>, peer: Peer) -> Self {
         Self {
-            authentication: config.mechanisms.clone().map(|it| Box::new(Authentication::new(it))),
-            config,
+            authentication: mechanisms.map(|it| Box::new(Authentication::new(it))),
+            node,
             peer,
             closed: Signal::default(),
             is_deferred: AtomicBool::new(false),
@@ -97,7 +106,7 @@ impl Context {
     /// The [name of the listener](super::Server::with_listener_name); empty if it has none.
     #[must_use]
     pub fn listener(&self) -> &str {
-        &self.session.config.listener
+        &self.session.node.listener
     }
 
     /// The client's principal: from SASL if the server uses it, or else

@@ -7,14 +7,17 @@ use std::task::{self, Poll};
 
 use bytes::Bytes;
 
+use super::config::{Config, advertised};
 use super::context::Session;
 use super::handle::BoxFuture;
 use super::outcome::Asked;
 use super::routes::Route;
-use super::{Call, Context, Outcome, api_versions};
+use super::{Call, Context, Outcome};
 use crate::api_key::ApiKey;
 use crate::codec::KafkaString;
+use crate::error_code::ErrorCode;
 use crate::frame::{self, RequestFrame, expects_response};
+use crate::messages::ApiVersionsResponse;
 use crate::options::DecodeOptions;
 use crate::requests::RequestError;
 
@@ -32,12 +35,12 @@ pub(super) enum Progress<'a> {
 impl<'a> InFlight<'a> {
     /// Decodes `frame` and creates the future of its hook or handler.
     pub(super) fn start(
-        session: &'a Arc<Session>,
+        config: &'a Config,
+        session: &Arc<Session>,
         frame: Bytes,
         principal: Option<KafkaString>,
         options: &DecodeOptions,
     ) -> io::Result<Self> {
-        let config = &session.config;
         let mut reader = frame::reader(&frame, options)?;
         // If the bytes are too few for an API, reading the header fails.
         let (api_key, version) = frame::peek_api(&reader).unwrap_or((ApiKey(-1), -1));
@@ -62,7 +65,8 @@ impl<'a> InFlight<'a> {
         Ok(Self { asked, progress: Progress::Running(future) })
     }
 
-    /// Only ApiVersions has an answer for a version that the server lacks.
+    /// Only ApiVersions has an answer for a version that the server lacks: in version 0, its own
+    /// versions (KIP-511).
     #[cold]
     fn unsupported(
         route: Option<&'a Route>,
@@ -75,7 +79,11 @@ impl<'a> InFlight<'a> {
                 let (correlation_id, frame) = (header.correlation_id, Bytes::new());
                 let asked =
                     Asked { api, version: 0, correlation_id, expects_response: true, frame };
-                let outcome = Outcome::respond(api_versions::unsupported(api));
+                let outcome = Outcome::respond(ApiVersionsResponse {
+                    error_code: ErrorCode::UNSUPPORTED_VERSION,
+                    api_keys: advertised(route),
+                    ..ApiVersionsResponse::default()
+                });
                 Ok(Self { asked, progress: Progress::Done(outcome) })
             }
             api => Err(RequestError::not_served(header, api, &[]).into()),

@@ -47,20 +47,23 @@ pub struct Frames {
     end: Option<io::Result<()>>,
 }
 
-impl Frames {
-    pub(super) fn new(gate: Gate) -> Self {
-        let (options, buffer) = (gate.limits().decode_options(), BytesMut::new());
-        Self {
-            gate,
-            options,
-            buffer,
+impl Gate {
+    /// Creates the reader for the frames of one connection.
+    #[must_use]
+    pub fn frames(&self) -> Frames {
+        Frames {
+            gate: self.clone(),
+            options: self.limits().decode_options(),
+            buffer: BytesMut::new(),
             charged: 0,
             deadline: None,
             timer: Timer::default(),
             end: None,
         }
     }
+}
 
+impl Frames {
     /// With `false`, frames are limited to [`sasl_server_max_receive_size`]. The default is `true`.
     ///
     /// [`sasl_server_max_receive_size`]: super::Limits::sasl_server_max_receive_size

@@ -17,7 +17,7 @@ use ::tokio::time::{Instant, timeout};
 use tracing::{debug, info, warn};
 
 use super::timer::Timer;
-use super::{Frames, Limit, Limits};
+use super::{Limit, Limits};
 use crate::codec::KafkaString;
 
 /// The pause after a failed `accept` doubles from the first time to the second.
@@ -54,12 +54,6 @@ impl Gate {
     #[must_use]
     pub fn limits(&self) -> &Limits {
         &self.0.limits
-    }
-
-    /// Creates the reader for the frames of one connection.
-    #[must_use]
-    pub fn frames(&self) -> Frames {
-        Frames::new(self.clone())
     }
 
     /// Runs the future that `serve` returns in a task for each connection, and logs its error. It

@@ -1,0 +1,55 @@
+//! The handlers that the library brings: ApiVersions, SaslHandshake and SaslAuthenticate.
+
+use super::{Answer, Context, Handle, Reply};
+use crate::codec::Codec;
+use crate::error_code::ErrorCode;
+use crate::message::Response;
+use crate::messages::{
+    ApiVersionsRequest, ApiVersionsResponse, SaslAuthenticateRequest, SaslAuthenticateResponse,
+    SaslHandshakeRequest, SaslHandshakeResponse,
+};
+use crate::requests::check_api_versions;
+
+#[diagnostic::do_not_recommend]
+impl<H: Send + Sync + 'static> Handle<ApiVersionsRequest> for H {
+    async fn handle(
+        &self,
+        request: ApiVersionsRequest,
+        context: &Context,
+    ) -> Reply<ApiVersionsResponse> {
+        let (node, version) = (&context.session.node, context.version());
+        check_api_versions(&request, version, node.identity.as_ref())?;
+        let mut response = node.api_versions.clone();
+        // Clients that know only older versions reject a feature whose lowest level is 0.
+        response.supported_features.retain(|feature| version >= 4 || feature.min_version > 0);
+        Ok(Answer::now(response))
+    }
+}
+
+#[diagnostic::do_not_recommend]
+impl<H: Send + Sync + 'static> Handle<SaslHandshakeRequest> for H {
+    async fn handle(
+        &self,
+        _: SaslHandshakeRequest,
+        context: &Context,
+    ) -> Reply<SaslHandshakeResponse> {
+        exchange(context)
+    }
+}
+
+#[diagnostic::do_not_recommend]
+impl<H: Send + Sync + 'static> Handle<SaslAuthenticateRequest> for H {
+    async fn handle(
+        &self,
+        _: SaslAuthenticateRequest,
+        context: &Context,
+    ) -> Reply<SaslAuthenticateResponse> {
+        exchange(context)
+    }
+}
+
+fn exchange<R: Response + for<'de> Codec<'de>>(context: &Context) -> Reply<R> {
+    let authentication = context.session.authentication.as_ref();
+    let response = authentication.and_then(|it| it.exchange(&context.frame, context.version()));
+    Ok(Answer::now(response.ok_or(ErrorCode::ILLEGAL_SASL_STATE)?))
+}
