@@ -15,7 +15,8 @@ use tokio::sync::watch;
 
 use crate::support::{Worker, stream};
 
-const SOURCES: [&str; 3] = [
+const SOURCES: [&str; 4] = [
+    "kafka-wire/coordinator/tests/coordinator/groups/guide.rs",
     "examples/small_broker/src/main.rs",
     "tests/server/tests/server/guide.rs",
     "tests/server/tests/server/tls.rs",
