@@ -1,0 +1,60 @@
+//! The limits on what clients may take.
+
+use kafka_wire::server;
+
+/// What all clients of a cluster together may take, for [`Builder::limits`](crate::Builder::limits).
+#[derive(Debug, Clone)]
+#[non_exhaustive]
+pub struct Limits {
+    /// Connections, requests and their timeouts, for all nodes together.
+    pub server: server::Limits,
+    /// The decompressed size of one batch: 64 MiB.
+    pub max_batch_bytes: usize,
+    /// The partitions of all topics but the internal ones: 100,000.
+    pub max_partitions: usize,
+    /// The memory for the records of all partitions: 1 GiB. Beyond it, the largest partition drops
+    /// its oldest records.
+    pub max_log_bytes: usize,
+    /// The idempotent producers that a partition remembers: 1,000. Beyond it, the partition forgets
+    /// the one that has been silent for longest.
+    pub max_producers: usize,
+    /// Groups, with members or with committed offsets: 10,000.
+    pub max_groups: usize,
+    /// The memory for all groups: 64 MiB.
+    pub max_group_bytes: usize,
+    /// The memory for [the requests that arrived](crate::Cluster::requests): 16 MiB. Beyond it, the
+    /// oldest ones are dropped.
+    pub max_recorded_bytes: usize,
+}
+
+impl Default for Limits {
+    fn default() -> Self {
+        Self {
+            server: server::Limits::default(),
+            max_batch_bytes: 64 << 20,
+            max_partitions: 100_000,
+            max_log_bytes: 1 << 30,
+            max_producers: 1000,
+            max_groups: 10_000,
+            max_group_bytes: 64 << 20,
+            max_recorded_bytes: 16 << 20,
+        }
+    }
+}
+
+/// The most entries in each of the tables of ACLs, users, quotas and configs, and the most bytes of
+/// a name in them.
+const ENTRIES: usize = 10_000;
+const NAME: usize = 1000;
+
+/// Checks that a table with `entries` may take one more with these names.
+pub(crate) fn check_room<'a>(
+    entries: usize,
+    names: impl IntoIterator<Item = &'a str>,
+) -> Result<(), server::Refused> {
+    if entries < ENTRIES && names.into_iter().all(|name| name.len() <= NAME) {
+        return Ok(());
+    }
+    let text = format!("the limits are {ENTRIES} entries, and {NAME} bytes for a name");
+    Err(server::Refused::new(kafka_wire::ErrorCode::POLICY_VIOLATION, text))
+}

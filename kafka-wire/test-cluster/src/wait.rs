@@ -1,0 +1,114 @@
+//! Waits for something in the cluster, from async code or from a thread that blocks.
+
+use std::fmt;
+use std::pin::{Pin, pin};
+use std::sync::Arc;
+use std::task::{Context, Poll, Wake, Waker};
+use std::thread::{self, Thread};
+use std::time::Duration;
+
+use tokio::runtime::Handle;
+use tokio::task::unconstrained;
+
+type Boxed<T> = Pin<Box<dyn Future<Output = T> + Send>>;
+
+/// Waits until something has happened in the cluster. Either `.await` it, on any runtime, or call
+/// [`blocking`](Self::blocking).
+#[must_use = "write `.await` or `.blocking()` to wait"]
+pub struct Wait<T> {
+    runtime: Handle,
+    until: Boxed<T>,
+    /// Says what was expected and what the state is.
+    describe: Box<dyn FnOnce() -> String + Send>,
+    timeout: Duration,
+}
+
+/// A [`Wait`] has ended before what it waited for. The text says what the state was.
+#[derive(Clone, PartialEq, Eq)]
+pub struct TimedOut(String);
+
+impl<T: Send + 'static> Wait<T> {
+    pub(crate) fn new(
+        runtime: &Handle,
+        until: impl Future<Output = T> + Send + 'static,
+        describe: impl FnOnce() -> String + Send + 'static,
+    ) -> Self {
+        let (until, describe) = (Box::pin(until), Box::new(describe));
+        Self { runtime: runtime.clone(), until, describe, timeout: Duration::from_secs(30) }
+    }
+
+    /// Gives up after this much real time, instead of 30 seconds.
+    pub fn timeout(self, timeout: Duration) -> Self {
+        Self { timeout, ..self }
+    }
+
+    /// Blocks this thread. In an async test, that would stop a client on the same thread too.
+    ///
+    /// # Errors
+    /// If the time is up, or the cluster has been dropped.
+    pub fn blocking(self) -> Result<T, TimedOut> {
+        block_on(self.into_future())
+    }
+}
+
+impl<T: Send + 'static> IntoFuture for Wait<T> {
+    type Output = Result<T, TimedOut>;
+    type IntoFuture = Boxed<Self::Output>;
+
+    fn into_future(self) -> Self::IntoFuture {
+        let Self { runtime, until, describe, timeout } = self;
+        // On the cluster's runtime, because the caller's may have no timers, or a paused clock.
+        let task = runtime.spawn(async move { tokio::time::timeout(timeout, until).await });
+        Box::pin(async move {
+            match task.await {
+                Ok(Ok(found)) => Ok(found),
+                Ok(Err(_)) => Err(TimedOut(format!("waited {timeout:?} for {}", describe()))),
+                Err(_) => {
+                    Err(TimedOut(format!("the cluster stopped during a wait for {}", describe())))
+                }
+            }
+        })
+    }
+}
+
+impl<T> fmt::Debug for Wait<T> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Wait").field("timeout", &self.timeout).finish_non_exhaustive()
+    }
+}
+
+impl fmt::Display for TimedOut {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.0)
+    }
+}
+
+/// The text alone, because that is what `unwrap` prints.
+impl fmt::Debug for TimedOut {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.0)
+    }
+}
+
+impl std::error::Error for TimedOut {}
+
+/// Blocks until another thread completes `future`. Unlike tokio's, it may be called inside a runtime.
+pub(crate) fn block_on<F: Future>(future: F) -> F::Output {
+    struct Unpark(Thread);
+
+    impl Wake for Unpark {
+        fn wake(self: Arc<Self>) {
+            self.0.unpark();
+        }
+    }
+
+    let waker = Waker::from(Arc::new(Unpark(thread::current())));
+    // Inside a runtime, tokio's budget would make the future wait for a yield that never comes.
+    let mut future = pin!(unconstrained(future));
+    loop {
+        match future.as_mut().poll(&mut Context::from_waker(&waker)) {
+            Poll::Ready(output) => return output,
+            Poll::Pending => thread::park(),
+        }
+    }
+}

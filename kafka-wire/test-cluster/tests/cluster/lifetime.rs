@@ -1,0 +1,79 @@
+//! How clusters start and stop.
+
+use std::io::{Read, Write};
+use std::net::TcpStream;
+
+use crate::support::*;
+
+/// Sends ApiVersions, as a client that blocks.
+fn is_answered(stream: &mut TcpStream) -> bool {
+    let mut answer = [0; 8];
+    let sent = stream.write_all(b"\0\0\0\x0a\0\x12\0\0\0\0\0\x07\xff\xff");
+    sent.and_then(|()| stream.read_exact(&mut answer)).is_ok() && answer[4..] == [0, 0, 0, 7]
+}
+
+#[test]
+fn many_run_at_once_and_end_with_their_handles() {
+    let clusters: Vec<_> = (0..100).map(|_| cluster()).collect();
+    std::thread::scope(|scope| {
+        scope.spawn(move || {
+            for cluster in clusters {
+                let mut stream = TcpStream::connect(cluster.bootstrap_servers()).unwrap();
+                assert!(is_answered(&mut stream));
+                drop(cluster);
+                // The rest of the answer, and then the end.
+                stream.read_to_end(&mut Vec::new()).unwrap();
+            }
+        });
+    });
+}
+
+#[tokio::test]
+async fn it_serves_a_client_that_blocks_a_runtime() {
+    let cluster = cluster();
+    cluster.stop_node(1);
+    assert!(TcpStream::connect(cluster.address(1)).is_err());
+    cluster.start_node(1);
+    assert!(is_answered(&mut TcpStream::connect(cluster.address(1)).unwrap()));
+    for _ in 0..200 {
+        cluster.wait_until_stable("nobody", 0).blocking().unwrap();
+    }
+}
+
+#[test]
+fn mistakes_in_the_settings_are_explained() {
+    let running = cluster();
+    let taken = running.bootstrap_servers();
+    for (builder, text) in [
+        (Cluster::builder().nodes(0), "expected 1 to 100 nodes, found 0"),
+        (Cluster::builder().config("colour", "blue"), "unknown config colour"),
+        (
+            Cluster::builder().config("num.partitions", 0),
+            "invalid num.partitions; write a number from 1",
+        ),
+        (Cluster::builder().config("group.max.size", "x"), "group.max.size: expected a number"),
+        (Cluster::builder().topic("a b", 1), "cannot create the topic a b: a topic name has"),
+        (Cluster::builder().nodes(2).advertise("host", 65_535), "the nodes need ports above 65535"),
+        (Cluster::builder().listen(&taken), &format!("cannot listen on {taken}: ")),
+    ] {
+        let error = builder.start().unwrap_err().to_string();
+        assert!(error.starts_with(text), "{error}");
+    }
+}
+
+#[test]
+#[should_panic = "cannot read orders-0: "]
+fn an_unknown_partition_fails_the_test() {
+    let _ = cluster().records("orders", 0);
+}
+
+#[test]
+fn the_guide_quotes_tests_that_run() {
+    let read = |path| {
+        std::fs::read_to_string(format!("{}/../../{path}", env!("CARGO_MANIFEST_DIR"))).unwrap()
+    };
+    let (guide, tests) = (read("docs/testing.md"), read("tests/rust_clients/tests/clients.rs"));
+    let blocks: Vec<_> =
+        guide.split("```rust\n").skip(1).filter_map(|rest| rest.split("```").next()).collect();
+    assert!(!blocks.is_empty() && blocks.iter().all(|block| tests.contains(block)));
+}
