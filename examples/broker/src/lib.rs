@@ -1,54 +1,35 @@
-//! An in-memory broker for Kafka's clients, as an example of how to embed `kafka-wire`.
+//! A Kafka cluster in memory, as a program: a thin `main` over the crate `kafka-test-cluster`.
 //!
-//! `cargo run -p broker -- --listen 127.0.0.1:9092`
+//! `cargo run -p broker -- --listen 127.0.0.1:9092 --nodes 3`
 //!
-//! `requests.rs` lists the requests, and `api/` answers them. `log.rs`, `topics.rs`, `configs.rs` and
-//! `groups.rs` hold the state, and `kafka_wire::server` serves the connections. `limits.rs` bounds what
-//! clients can take from each other; `broker --help` lists the limits.
-//!
-//! It is a single broker that keeps everything in memory and forgets it at exit. It has no
-//! transactions, replication or compaction, no TLS, ACLs or quotas, no share or streams groups, and
-//! no regular expressions in the new consumer groups. It has one user for PLAIN and one for
-//! SCRAM. It answers unsupported requests with an error, or does not advertise the API.
+//! It forgets everything at exit, and has no replication, compaction, share groups or Streams groups.
+//! `docs/testing.md` lists its APIs and how it differs from Kafka; `broker --help` lists its limits.
 
 use std::fmt;
 use std::net::SocketAddr;
 use std::process::ExitCode;
-use std::sync::Arc;
-use std::time::{Duration, Instant};
 
 use clap::Parser;
+use clap::builder::RangedU64ValueParser;
 use examples::program::exit_code;
 use examples::service::{Signals, trace_to_stderr};
-use tokio::net::TcpListener;
-use tokio::runtime::Runtime;
-use tokio::time::interval;
+use kafka_test_cluster::{Builder, Cluster};
+use tokio::runtime;
 use tracing::{Level, info};
 
-use crate::broker::{Broker, Settings};
-
-mod api;
-mod broker;
-mod configs;
-mod distinct;
-mod groups;
 mod limits;
-mod log;
-mod memory;
-mod partition;
-mod requests;
 mod sasl;
-#[cfg(test)]
-mod tests;
-mod topics;
-mod work;
 
-/// An in-memory broker for Kafka's clients.
+const EXAMPLES: &str = "\
+Examples:
+  kafka-wire broker --listen 127.0.0.1:9092
+  kafka-wire broker --nodes 3 --config num.partitions=6 --sasl-scram alice:secret";
+
+/// A Kafka cluster in memory, for tests and trials.
 ///
-/// Topics have all of Kafka's configs. The broker honors compression.type, max.message.bytes,
-/// message.timestamp.type and retention.bytes. It stores the others and returns them in
-/// DescribeConfigs, but ignores them.
+/// It has consumer groups and transactions. It forgets everything at exit.
 #[derive(Parser)]
+#[command(name = "broker", after_help = EXAMPLES)]
 pub struct Args {
     /// The address to listen on; port 0 picks a free port.
     #[arg(long, value_name = "HOST:PORT", default_value = "127.0.0.1:9092")]
@@ -56,11 +37,33 @@ pub struct Args {
     /// The address that clients connect to, if it is not the one to listen on.
     #[arg(long, value_name = "HOST:PORT")]
     advertise: Option<String>,
+    /// The number of nodes. They listen on the given port and on those after it.
+    #[arg(long, value_name = "N", default_value_t = 1)]
+    nodes: usize,
+    /// A config of all nodes, by its name in Kafka's server.properties; may be given again.
+    #[arg(long, value_name = "KEY=VALUE", value_parser = config)]
+    config: Vec<(String, String)>,
     /// Log each connection.
     #[arg(long, short)]
     verbose: bool,
+    /// The number of partitions of a new topic if the client does not give one [default: 1].
+    #[arg(
+        long,
+        value_name = "COUNT",
+        value_parser = RangedU64ValueParser::<usize>::new().range(1..=10_000),
+    )]
+    partitions: Option<usize>,
+    /// Do not create a topic when a client requests its metadata.
+    #[arg(long)]
+    no_auto_create: bool,
+    /// The bytes that a partition keeps if its topic has no retention.bytes. Beyond that, the
+    /// oldest records are dropped [default: 268435456].
+    #[arg(long, value_name = "BYTES")]
+    retention_bytes: Option<usize>,
     #[command(flatten)]
-    settings: Settings,
+    sasl: sasl::Sasl,
+    #[command(flatten)]
+    limits: limits::Limits,
 }
 
 /// Leaves out the settings, which contain passwords.
@@ -74,7 +77,8 @@ impl fmt::Debug for Args {
 #[must_use]
 pub fn run(args: Args) -> ExitCode {
     let log = trace_to_stderr(if args.verbose { Level::DEBUG } else { Level::INFO });
-    let runtime = Runtime::new().map_err(|error| format!("cannot start: {error}"));
+    let runtime = runtime::Builder::new_current_thread().enable_io().build();
+    let runtime = runtime.map_err(|error| format!("cannot start: {error}"));
     let result = runtime.and_then(|runtime| runtime.block_on(serve(args)));
     // Standard error is the only place to report its own failure.
     let _ = log.finish();
@@ -85,33 +89,38 @@ pub fn run(args: Args) -> ExitCode {
 async fn serve(args: Args) -> Result<(), String> {
     let mut signals =
         Signals::new().map_err(|error| format!("cannot wait for signals: {error}"))?;
-    let cannot_listen = |error| format!("cannot listen on {}: {error}", args.listen);
-    let listener = TcpListener::bind(&args.listen).await.map_err(cannot_listen)?;
-    let address = listener.local_addr().map_err(cannot_listen)?;
-    let (host, port) = advertised(args.advertise.as_deref(), address)?;
-    info!("listens on {address}, advertises {host}:{port}");
-    let broker = Arc::new(Broker::new(args.settings, host.into(), port));
-    tokio::spawn(tick(Arc::clone(&broker)));
-    requests::server(&broker).serve(listener, signals.next()).await;
+    let cluster = builder(&args)?.start().map_err(|error| error.to_string())?;
+    info!("listens on {}, advertises {}", cluster.address(1), cluster.bootstrap_servers());
+    signals.next().await;
     Ok(())
 }
 
-/// Removes members that are gone, and ends rebalances that take too long.
-async fn tick(broker: Arc<Broker>) {
-    let mut ticks = interval(Duration::from_millis(100));
-    loop {
-        ticks.tick().await;
-        broker.groups().tick(Instant::now());
+fn builder(args: &Args) -> Result<Builder, String> {
+    let mut builder = Cluster::builder().listen(&args.listen).nodes(args.nodes);
+    builder = args.limits.apply(args.sasl.apply(builder));
+    if let Some(given) = &args.advertise {
+        let (host, port) = advertised(given)?;
+        builder = builder.advertise(&host, port);
     }
+    if let Some(partitions) = args.partitions {
+        builder = builder.config("num.partitions", partitions);
+    }
+    if let Some(bytes) = args.retention_bytes {
+        builder = builder.config("log.retention.bytes", i64::try_from(bytes).unwrap_or(i64::MAX));
+    }
+    if args.no_auto_create {
+        builder = builder.config("auto.create.topics.enable", false);
+    }
+    Ok(args.config.iter().fold(builder, |builder, (key, value)| builder.config(key, value)))
+}
+
+fn config(text: &str) -> Result<(String, String), &'static str> {
+    let (key, value) = text.split_once('=').ok_or("write KEY=VALUE")?;
+    Ok((key.into(), value.into()))
 }
 
 /// The host and port that clients connect to.
-fn advertised(given: Option<&str>, address: SocketAddr) -> Result<(String, u16), String> {
-    let Some(given) = given else {
-        let ip = address.ip();
-        let host = if ip.is_unspecified() { "localhost".to_owned() } else { ip.to_string() };
-        return Ok((host, address.port()));
-    };
+fn advertised(given: &str) -> Result<(String, u16), String> {
     // An IPv6 address has brackets here, but not in the protocol.
     if let Ok(address) = given.parse::<SocketAddr>() {
         return Ok((address.ip().to_string(), address.port()));

@@ -1,6 +1,7 @@
 //! The limits on what clients may take: connections, memory and work.
 
 use clap::Args;
+use kafka_test_cluster::Builder;
 
 /// What all clients together may take, or each of them alone.
 #[derive(Debug, Clone, Args)]
@@ -8,42 +9,65 @@ use clap::Args;
 pub(crate) struct Limits {
     /// Connections at a time. The broker closes any further one at once.
     #[arg(long, value_name = "COUNT", default_value_t = 1000)]
-    pub(crate) max_connections: usize,
+    max_connections: usize,
     /// Connections at a time from one address; for IPv6, from one /64 network.
     #[arg(long, value_name = "COUNT", default_value_t = 500)]
-    pub(crate) max_connections_per_address: usize,
+    max_connections_per_address: usize,
     /// The size of a request. The broker closes a connection that announces more.
     #[arg(long, value_name = "BYTES", default_value_t = 16 << 20)]
-    pub(crate) max_request_bytes: usize,
+    max_request_bytes: usize,
     /// The memory for the unfinished requests of all connections; at least one request fits. The broker
     /// closes a connection that needs more.
     #[arg(long, value_name = "BYTES", default_value_t = 512 << 20)]
-    pub(crate) max_queued_bytes: usize,
+    max_queued_bytes: usize,
     /// The memory that a decoded request takes besides its records, and so the number of its elements.
     #[arg(long, value_name = "BYTES", default_value_t = 8 << 20)]
-    pub(crate) max_request_memory: usize,
+    max_request_memory: usize,
     /// The decompressed size of one batch.
     #[arg(long, value_name = "BYTES", default_value_t = 64 << 20)]
-    pub(crate) max_batch_bytes: usize,
-    /// Partitions of all topics together. A topic name has at most 249 bytes, the value of a topic
-    /// config 255.
+    max_batch_bytes: usize,
+    /// Partitions of all topics but the internal ones. A topic name has at most 249 bytes, the value of a topic
+    /// config 1000.
     #[arg(long, value_name = "COUNT", default_value_t = 10_000)]
-    pub(crate) max_partitions: usize,
+    max_partitions: usize,
     /// The memory for the records of all partitions. Beyond it, the largest partition drops its
     /// oldest records.
     #[arg(long, value_name = "BYTES", default_value_t = 1 << 30)]
-    pub(crate) max_log_bytes: usize,
+    max_log_bytes: usize,
     /// Idempotent producers that a partition remembers. Beyond it, the partition forgets the one
     /// that has been silent for longest.
     #[arg(long, value_name = "COUNT", default_value_t = 1000)]
-    pub(crate) max_producers: usize,
+    max_producers: usize,
     /// Groups, with members or with committed offsets.
     #[arg(long, value_name = "COUNT", default_value_t = 10_000)]
-    pub(crate) max_groups: usize,
-    /// Members of a group. They may subscribe to ten times as many topics together.
+    max_groups: usize,
+    /// Members of a group.
     #[arg(long, value_name = "COUNT", default_value_t = 1000)]
-    pub(crate) max_group_size: usize,
+    max_group_size: usize,
     /// The memory for all groups: ids, members, their metadata and assignments, committed offsets.
     #[arg(long, value_name = "BYTES", default_value_t = 64 << 20)]
-    pub(crate) max_group_bytes: usize,
+    max_group_bytes: usize,
+}
+
+impl Limits {
+    pub(crate) fn apply(&self, builder: Builder) -> Builder {
+        let mut limits = kafka_test_cluster::Limits::default();
+        limits.server.max_connections = self.max_connections;
+        limits.server.max_connections_per_ip = self.max_connections_per_address;
+        limits.server.socket_request_max_bytes = self.max_request_bytes;
+        limits.server.queued_max_request_bytes =
+            self.max_queued_bytes.max(self.max_request_bytes.saturating_add(4));
+        limits.server.request_memory = Some(self.max_request_memory);
+        limits.max_batch_bytes = self.max_batch_bytes;
+        limits.max_partitions = self.max_partitions;
+        limits.max_log_bytes = self.max_log_bytes;
+        limits.max_producers = self.max_producers;
+        limits.max_groups = self.max_groups;
+        limits.max_group_bytes = self.max_group_bytes;
+        // Only a test can list them.
+        limits.max_recorded_bytes = 0;
+        let members = i32::try_from(self.max_group_size).unwrap_or(i32::MAX).max(1);
+        let builder = builder.config("group.max.size", members);
+        builder.config("group.consumer.max.size", members).limits(limits)
+    }
 }

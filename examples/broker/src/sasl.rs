@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use clap::{ArgGroup, Args};
-use kafka_wire::KafkaString;
-use kafka_wire::sasl::{Mechanisms, PasswordMechanism, Passwords, ServerMechanism, Users};
+use kafka_test_cluster::Builder;
+use kafka_test_cluster::kafka_wire::sasl::PasswordMechanism;
 
 /// Contains passwords, so it has no `Debug`.
 #[derive(Clone, Args)]
@@ -27,36 +27,18 @@ fn login(text: &str) -> Result<(String, String), &'static str> {
     Ok((user.into(), password.into()))
 }
 
-/// The mechanisms of each user.
-pub(crate) struct Logins(Vec<Passwords>);
-
 impl Sasl {
-    /// The mechanisms, if clients must authenticate.
-    pub(crate) fn mechanisms(&self) -> Option<Logins> {
-        let plain = vec![PasswordMechanism::Plain];
-        let scram = vec![PasswordMechanism::SCRAM_SHA_256, PasswordMechanism::SCRAM_SHA_512];
-        let mut logins = Vec::new();
-        for (login, mechanisms) in [(&self.sasl_plain, plain), (&self.sasl_scram, scram)] {
-            let Some((user, password)) = login else { continue };
-            let passwords = Passwords::new(Users::new().with(user, password));
-            let passwords = passwords.with_mechanisms(mechanisms);
-            logins.push(match self.sasl_session_ms {
-                Some(time) => passwords.with_session_lifetime(Duration::from_millis(time)),
-                None => passwords,
-            });
+    pub(crate) fn apply(&self, mut builder: Builder) -> Builder {
+        if let Some((user, password)) = &self.sasl_plain {
+            builder = builder.user_with(user, password, &[PasswordMechanism::Plain]);
         }
-        (!logins.is_empty()).then_some(Logins(logins))
-    }
-}
-
-impl Mechanisms for Logins {
-    type Mechanism = Box<dyn ServerMechanism + Send>;
-
-    fn names(&self) -> Vec<KafkaString> {
-        self.0.iter().flat_map(Mechanisms::names).collect()
-    }
-
-    fn start(&self, name: &str) -> Option<Self::Mechanism> {
-        self.0.iter().find_map(|passwords| passwords.start(name))
+        if let Some((user, password)) = &self.sasl_scram {
+            let scram = [PasswordMechanism::SCRAM_SHA_256, PasswordMechanism::SCRAM_SHA_512];
+            builder = builder.user_with(user, password, &scram);
+        }
+        match self.sasl_session_ms {
+            Some(time) => builder.session_lifetime(Duration::from_millis(time)),
+            None => builder,
+        }
     }
 }

@@ -23,6 +23,8 @@ fn a_failure_is_one_line_and_exit_code_2() {
             &["--listen", "127.0.0.1:0", "--advertise", "nowhere"],
             "broker: cannot advertise nowhere: write HOST:PORT",
         ),
+        (&["--listen", "127.0.0.1:0", "--config", "colour=blue"], "broker: unknown config colour"),
+        (&["--listen", "127.0.0.1:0", "--nodes", "0"], "broker: expected 1 to 100 nodes"),
     ] {
         // Keeps the address in use.
         let _held = TcpListener::bind(&taken);
@@ -57,11 +59,12 @@ fn started(arguments: &[&str]) -> (Child, String) {
 }
 
 #[test]
-fn an_ipv6_address_is_advertised_as_the_protocol_has_it() {
-    let arguments = ["--listen", "127.0.0.1:0", "--advertise", "[2001:db8::1]:19092"];
+fn further_nodes_are_advertised_on_the_next_ports() {
+    let arguments =
+        ["--listen", "127.0.0.1:0", "--advertise", "[2001:db8::1]:19092", "--nodes", "2"];
     let (mut broker, address) = started(&arguments);
     broker.kill().and_then(|()| broker.wait()).expect("the broker ends");
-    assert_eq!(address, "2001:db8::1:19092");
+    assert_eq!(address, "[2001:db8::1]:19092,[2001:db8::1]:19093");
 }
 
 #[test]

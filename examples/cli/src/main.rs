@@ -40,7 +40,6 @@ enum Command {
     #[command(long_about = long_about::<quorum::Args>())]
     Quorum(quorum::Args),
     /// Run a cluster in memory, for tests
-    #[cfg(feature = "broker")]
     #[command(long_about = long_about::<broker::Args>())]
     Broker(broker::Args),
     /// Print the script that completes this command in a shell
@@ -66,7 +65,6 @@ fn main() -> ExitCode {
         Command::Site(args) => site::run(args),
         Command::Proxy(args) => proxy::run(args),
         Command::Quorum(args) => quorum::run(args),
-        #[cfg(feature = "broker")]
         Command::Broker(args) => broker::run(args),
         Command::Completions { shell } => print_completions(shell),
     }

@@ -2,8 +2,17 @@
 
 use std::process::Command;
 
-const PROGRAMS: [&str; 8] =
-    ["explain", "dump-log", "convert", "import-schema", "evolution", "site", "proxy", "quorum"];
+const PROGRAMS: [&str; 9] = [
+    "explain",
+    "dump-log",
+    "convert",
+    "import-schema",
+    "evolution",
+    "site",
+    "proxy",
+    "quorum",
+    "broker",
+];
 
 fn kafka_wire(arguments: &[&str], environment: &[(&str, &str)]) -> (Option<i32>, String) {
     let mut command = Command::new(env!("CARGO_BIN_EXE_kafka-wire"));
