@@ -10,6 +10,7 @@ import (
 	"log"
 	"os"
 	"strconv"
+	"strings"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -29,6 +30,9 @@ type record struct {
 var ctx = context.Background()
 
 func main() {
+	if os.Args[1] == "copy" {
+		copyAll(strings.Split(os.Args[2], ","))
+	}
 	step, bootstrap, topic, rest := os.Args[1], os.Args[2], os.Args[3], os.Args[4:]
 	switch step {
 	case "create":

@@ -1,0 +1,119 @@
+"""Single requests to a broker, as dicts with the field names of Kafka's schemas. Tagged fields are left out."""
+
+import functools
+import json
+import pathlib
+import re
+import socket
+import struct
+from collections.abc import Callable
+from typing import Any
+
+SCHEMAS = pathlib.Path(__file__).resolve().parents[2] / "data/schemas/clients"
+NUMBERS = {"bool": ">?", "int8": ">b", "int16": ">h", "int32": ">i", "int64": ">q"}
+
+Message = dict[str, Any]
+
+
+@functools.cache
+def schema(name: str) -> Message:
+    found: Message = json.loads(re.sub(r"(?m)^\s*//.*$", "", (SCHEMAS / f"{name}.json").read_text()))
+    return found
+
+
+def within(versions: str, version: int) -> bool:
+    if versions == "none":
+        return False
+    first, _, last = versions.replace("+", "-32767").partition("-")
+    return int(first) <= version <= int(last or first)
+
+
+def varint(number: int) -> bytes:
+    return bytes([number]) if number < 128 else bytes([number & 127 | 128]) + varint(number >> 7)
+
+
+class Codec:
+    """Encodes and decodes one message in one of its flexible versions."""
+
+    def __init__(self, name: str, version: int) -> None:
+        self.root, self.version = schema(name), version
+        self.common = {struct_["name"]: struct_ for struct_ in self.root.get("commonStructs", [])}
+        if not within(self.root["flexibleVersions"], version):
+            raise ValueError(f"{name} is not flexible in version {version}")
+
+    def fields(self, owner: Message, kind: str) -> list[Message]:
+        every = self.common.get(kind, owner)["fields"]
+        return [field for field in every if within(field["versions"], self.version) and "tag" not in field]
+
+    def encode(self, field: Message, kind: str, value: Any) -> bytes:
+        if kind in NUMBERS:
+            default = str(field.get("default", 0)).replace("false", "0").replace("true", "1")
+            return struct.pack(NUMBERS[kind], int(default, 0) if value is None else value)
+        if kind == "uuid":
+            return bytes(value or 16)
+        if value is None and within(field.get("nullableVersions", "none"), self.version):
+            return b"\0"
+        if kind in ("string", "bytes", "records"):
+            data: bytes = value.encode() if isinstance(value, str) else value or b""
+            return varint(len(data) + 1) + data
+        if kind.startswith("[]"):
+            return varint(len(value or []) + 1) + b"".join(self.encode(field, kind[2:], one) for one in value or [])
+        return b"".join(self.encode(f, f["type"], value.get(f["name"])) for f in self.fields(field, kind)) + b"\0"
+
+    def decode(self, field: Message, kind: str, read: Callable[[int], bytes]) -> Any:
+        def number() -> int:
+            byte = read(1)[0]
+            return byte if byte < 128 else byte & 127 | number() << 7
+
+        if kind in NUMBERS:
+            return struct.unpack(NUMBERS[kind], read(struct.calcsize(NUMBERS[kind])))[0]
+        if kind == "uuid":
+            return read(16)
+        if kind in ("string", "bytes", "records") or kind.startswith("[]"):
+            length = number() - 1
+            if length < 0:
+                return None
+            if kind.startswith("[]"):
+                return [self.decode(field, kind[2:], read) for _ in range(length)]
+            return read(length).decode() if kind == "string" else read(length)
+        message = {f["name"]: self.decode(f, f["type"], read) for f in self.fields(field, kind)}
+        for _ in range(number()):
+            number()
+            read(number())
+        return message
+
+
+class Connection:
+    def __init__(self, address: str) -> None:
+        host, port = address.rsplit(":", 1)
+        self.socket = socket.create_connection((host, int(port)), 60)
+        self.reader = self.socket.makefile("rb")
+
+    def close(self) -> None:
+        self.reader.close()
+        self.socket.close()
+
+    def ask(self, api: str, version: int, **request: Any) -> Message:
+        codec = Codec(f"{api}Request", version)
+        header = struct.pack(">hhih", codec.root["apiKey"], version, 1, -1) + b"\0"
+        frame = header + codec.encode(codec.root, "", request)
+        self.socket.sendall(struct.pack(">i", len(frame)) + frame)
+        # The size, the correlation id and the header's empty tags.
+        if len(self.reader.read(9)) < 9:
+            raise ConnectionError(f"the broker closed the connection after {api} version {version}")
+        codec = Codec(f"{api}Response", version)
+        response: Message = codec.decode(codec.root, "", self.reader.read)
+        return response
+
+
+def batch(producer_id: int, epoch: int, sequence: int, transactional: bool, timestamp: int) -> bytes:
+    """A batch of one record, with the value `x`."""
+    attributes = 16 if transactional else 0
+    rest = struct.pack(">hiqqqhii", attributes, 0, timestamp, timestamp, producer_id, epoch, sequence, 1)
+    rest += b"\x0e\0\0\0\x01\x02x\0"
+    crc = 0xFFFFFFFF
+    for byte in rest:
+        crc ^= byte
+        for _ in range(8):
+            crc = crc >> 1 ^ (0x82F63B78 if crc & 1 else 0)
+    return struct.pack(">qiibI", 0, len(rest) + 9, -1, 2, crc ^ 0xFFFFFFFF) + rest

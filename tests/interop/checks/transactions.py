@@ -1,0 +1,232 @@
+"""Plays generated scripts of raw transactional requests on Kafka and on the example broker. Error codes, epochs, offsets,
+last stable offsets, aborted transactions and the states of coordinator and partitions must be equal after each step.
+"""
+
+import argparse
+import concurrent.futures
+import contextlib
+import dataclasses
+import random
+import time
+from collections.abc import Callable
+from typing import Any
+
+from broker import Example, Kafka
+from programs import Failed, check, ending
+from raw import Connection, Message, batch
+
+STEPS = 20
+PARTITIONS = (0, 1)
+LONG_MS, SHORT_MS = 600_000, 1000
+# Codes that only say "not yet": NOT_LEADER_OR_FOLLOWER, COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE,
+# NOT_COORDINATOR, NOT_ENOUGH_REPLICAS and CONCURRENT_TRANSACTIONS.
+NOT_YET = (6, 14, 15, 16, 19, 51)
+SETTINGS = "transaction.abort.timed.out.transaction.cleanup.interval.ms=100\n"
+
+
+@dataclasses.dataclass
+class Producer:
+    name: str
+    # Whether it speaks the second protocol (KIP-890).
+    is_new: bool
+    id: int = -1
+    epoch: int = -1
+    sequences: dict[int, int] = dataclasses.field(default_factory=dict)
+
+
+def until(ask: Callable[[], Message], is_done: Callable[[Message], bool]) -> Message:
+    end = time.monotonic() + 60
+    while not is_done(answer := ask()):
+        check(time.monotonic() < end, f"still after 60 s: {answer}")
+        time.sleep(0.02)
+    return answer
+
+
+def settled(ask: Callable[[], Message], code: str = "ErrorCode") -> Message:
+    return until(ask, lambda answer: answer[code] not in NOT_YET)
+
+
+class Play:
+    """One script on one broker. Its choices depend on the seed and on the broker's answers."""
+
+    def __init__(self, connection: Connection, seed: str, name: str) -> None:
+        self.ask, self.name, self.random = connection.ask, name, random.Random(seed)
+        # Two producers share an id, and fence each other.
+        self.producers = [Producer(f"{name}-{id_}", self.random.random() < 0.5) for id_ in "aab"]
+        self.numbers: dict[int, int] = {-1: -1}
+        self.lines: list[str] = []
+
+    def run(self) -> list[str]:
+        topic = {"Name": self.name, "NumPartitions": len(PARTITIONS), "ReplicationFactor": 1}
+        self.ask("CreateTopics", 7, Topics=[topic], timeoutMs=60_000)
+        for partition in PARTITIONS:
+            until(lambda: self.fetch(partition, 0), lambda answer: answer["ErrorCode"] == 0)  # noqa: B023
+        steps = [self.init, self.add, self.produce, self.end, self.commit_offset]
+        for _ in range(STEPS):
+            producer = self.random.choice(self.producers)
+            step = self.init if producer.id < 0 else self.random.choices(steps, [2, 3, 8, 4, 2])[0]
+            self.note(f"{self.producers.index(producer)} {step.__name__}", *step(producer))
+            self.look(producer)
+        self.ask("DeleteTopics", 6, Topics=[{"Name": self.name}], TimeoutMs=60_000)
+        return self.lines
+
+    def note(self, *words: Any) -> None:
+        self.lines.append(" ".join(map(str, words)))
+
+    def number(self, producer_id: int) -> int:
+        """Brokers give out different producer ids, so count them in order of appearance."""
+        return self.numbers.setdefault(producer_id, len(self.numbers))
+
+    def who(self, producer: Producer) -> Message:
+        epoch = max(0, producer.epoch + self.random.choices([0, -1, 1], [18, 2, 1])[0])
+        producer_id = producer.id + (1 << 40) * (self.random.random() < 0.02)
+        self.note("  as", self.number(producer_id), epoch)
+        return {"TransactionalId": producer.name, "ProducerId": producer_id, "ProducerEpoch": epoch}
+
+    def take(self, producer: Producer, answer: Message) -> tuple[int, ...]:
+        if answer["ErrorCode"] or "ProducerId" not in answer:
+            return (answer["ErrorCode"],)
+        if (producer.id, producer.epoch) != (answer["ProducerId"], answer["ProducerEpoch"]):
+            producer.id, producer.epoch, producer.sequences = answer["ProducerId"], answer["ProducerEpoch"], {}
+        return 0, self.number(producer.id), producer.epoch
+
+    def init(self, producer: Producer) -> tuple[Any, ...]:
+        version = self.random.choice([3, 4, 5])
+        timeout = self.random.choices([LONG_MS, SHORT_MS, 0, 900_001], [40, 3, 1, 1])[0]
+        goes_on = producer.id >= 0 and self.random.random() < 0.6
+        who = self.who(producer) if goes_on else {"TransactionalId": producer.name}
+        answer = settled(lambda: self.ask("InitProducerId", version, TransactionTimeoutMs=timeout, **who))
+        return version, timeout, "->", self.take(producer, answer)
+
+    def add(self, producer: Producer) -> tuple[Any, ...]:
+        partitions = self.random.choices([[0], [1], [0, 1], [0, 9]], [3, 3, 6, 1])[0]
+        request = {f"V3AndBelow{key}": value for key, value in self.who(producer).items()}
+        request["V3AndBelowTopics"] = [{"Name": self.name, "Partitions": partitions}]
+
+        def ask() -> Message:
+            results = self.ask("AddPartitionsToTxn", 3, **request)["ResultsByTopicV3AndBelow"][0]["ResultsByPartition"]
+            codes = sorted((result["PartitionIndex"], result["PartitionErrorCode"]) for result in results)
+            return {"ErrorCode": codes[0][1], "codes": codes}
+
+        return partitions, "->", settled(ask)["codes"]
+
+    def produce(self, producer: Producer) -> tuple[Any, ...]:
+        version = 12 if producer.is_new else self.random.choice([9, 11])
+        partition, who = self.random.choice(PARTITIONS), self.who(producer)
+        sequence = max(0, producer.sequences.get(partition, 0) + self.random.choices([0, -1, 1], [12, 2, 1])[0])
+        transactional = self.random.random() < 0.95
+        records = batch(who["ProducerId"], who["ProducerEpoch"], sequence, transactional, int(time.time() * 1000))
+        topics = [{"Name": self.name, "PartitionData": [{"Index": partition, "Records": records}]}]
+        name = producer.name if self.random.random() < 0.97 else None
+
+        def ask() -> Message:
+            response = self.ask("Produce", version, TransactionalId=name, Acks=-1, TimeoutMs=60_000, TopicData=topics)
+            answer: Message = response["Responses"][0]["PartitionResponses"][0]
+            return answer
+
+        answer = settled(ask)
+        if answer["ErrorCode"] == 0:
+            producer.sequences[partition] = sequence + 1
+        asked = f"v{version} partition {partition} sequence {sequence} transactional {transactional} id {bool(name)}"
+        return asked, "->", answer["ErrorCode"], answer["BaseOffset"]
+
+    def end(self, producer: Producer) -> tuple[Any, ...]:
+        version, who = 5 if producer.is_new else self.random.choice([3, 4]), self.who(producer)
+        first = self.random.random() < 0.5
+        # Once, repeated, or contradicted.
+        ends = self.random.choices([[first], [first, first], [first, not first]], [4, 1, 1])[0]
+        answers = []
+        for commit in ends:
+            answer = settled(lambda: self.ask("EndTxn", version, Committed=commit, **who))  # noqa: B023
+            answers.append(self.take(producer, answer))
+            self.describe(producer)
+        return version, ends, "->", answers
+
+    def commit_offset(self, producer: Producer) -> tuple[Any, ...]:
+        version, who = 5 if producer.is_new else self.random.choice([3, 4]), self.who(producer)
+        added = None
+        if not producer.is_new and self.random.random() < 0.8:
+            added = settled(lambda: self.ask("AddOffsetsToTxn", 3, GroupId=self.name, **who))["ErrorCode"]
+        offsets = [{"PartitionIndex": 0, "CommittedOffset": len(self.lines)}]
+        request = {"GroupId": self.name, "Topics": [{"Name": self.name, "Partitions": offsets}], **who}
+        answer = settled(lambda: self.ask("TxnOffsetCommit", version, **request)["Topics"][0]["Partitions"][0])
+        return version, "->", added, answer["ErrorCode"]
+
+    def describe(self, producer: Producer) -> Message:
+        """Waits for the markers, and for the end of a transaction with the short timeout."""
+
+        def is_done(state: Message) -> bool:
+            status = state["TransactionState"]
+            times_out = status == "Ongoing" and state["TransactionTimeoutMs"] == SHORT_MS
+            return state["ErrorCode"] not in NOT_YET and not status.startswith("Prepare") and not times_out
+
+        names = [producer.name]
+        return until(
+            lambda: self.ask("DescribeTransactions", 0, TransactionalIds=names)["TransactionStates"][0], is_done
+        )
+
+    def fetch(self, partition: int, offset: int) -> Message:
+        asked = {"Partition": partition, "FetchOffset": offset, "PartitionMaxBytes": 1 << 20}
+        response = self.ask("Fetch", 12, IsolationLevel=1, Topics=[{"Topic": self.name, "Partitions": [asked]}])
+        answer: Message = response["Responses"][0]["Partitions"][0]
+        return answer
+
+    def look(self, producer: Producer) -> None:
+        state = self.describe(producer)
+        topics = sorted((topic["Topic"] == self.name, sorted(topic["Partitions"])) for topic in state["Topics"])
+        self.note("    state", state["ErrorCode"], state["TransactionState"], state["ProducerEpoch"], topics)
+        for partition in PARTITIONS:
+            end = self.fetch(partition, 0)["HighWatermark"]
+            offset = self.random.randint(0, end)
+            read = self.fetch(partition, offset)
+            aborted = [(self.number(a["ProducerId"]), a["FirstOffset"]) for a in read["AbortedTransactions"] or []]
+            size = len(read["Records"])
+            self.note("    from", offset, "to", read["LastStableOffset"], "of", end, size, "bytes, aborted", aborted)
+        response = self.ask("DescribeProducers", 0, Topics=[{"Name": self.name, "PartitionIndexes": PARTITIONS}])
+        keys = ("ProducerEpoch", "LastSequence", "CurrentTxnStartOffset")
+        for answer in response["Topics"][0]["Partitions"]:
+            active = [(self.number(p["ProducerId"]), *map(p.get, keys)) for p in answer["ActiveProducers"]]
+            self.note("    producers", sorted(active))
+        groups = [{"GroupId": self.name, "Topics": [{"Name": self.name, "PartitionIndexes": [0]}]}]
+        group = settled(lambda: self.ask("OffsetFetch", 8, Groups=groups, RequireStable=True)["Groups"][0])
+        offset_ = group["Topics"][0]["Partitions"][0]
+        self.note("    committed", offset_["ErrorCode"], offset_["CommittedOffset"])
+
+
+def play(address: str, seed: str, attempt: int) -> list[str]:
+    with contextlib.closing(Connection(address)) as connection:
+        # The first request for a coordinator makes Kafka create its topic.
+        for kind in (0, 1):
+            keys = {"KeyType": kind, "CoordinatorKeys": ["any"]}
+            settled(lambda: connection.ask("FindCoordinator", 4, **keys)["Coordinators"][0])  # noqa: B023
+        return Play(connection, seed, f"script-{seed}-{attempt}").run()
+
+
+def difference(kafka: str, ours: str, seed: str) -> str | None:
+    """A stalled broker may time a transaction out in the middle of a step, so a difference must show twice."""
+    for attempt in range(2):
+        theirs, mine = play(kafka, seed, attempt), play(ours, seed, attempt)
+        if theirs == mine:
+            return None
+    at = next(at for at, pair in enumerate(zip(theirs, mine, strict=False)) if pair[0] != pair[1])
+    before = [line for line in theirs[:at] if not line.startswith("    ")]
+    return "\n".join([f"script {seed}:", *before, f"Kafka: {theirs[at]}", f"ours:  {mine[at]}"])
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--scripts", type=int, default=50)
+    parser.add_argument("--seed", type=int, default=random.randrange(1 << 32))
+    parser.add_argument("--program", help="the example broker's program, instead of building it")
+    arguments = parser.parse_args()
+    seeds = [f"{arguments.seed}.{number}" for number in range(arguments.scripts)]
+    example = Example(arguments.program, ["--config", "offsets.topic.num.partitions=1"])
+    with Kafka(SETTINGS) as kafka, example as ours, concurrent.futures.ThreadPoolExecutor(8) as pool:
+        found = [text for text in pool.map(lambda seed: difference(kafka.address, ours.address, seed), seeds) if text]
+    if found:
+        raise Failed(f"{len(found)} of {len(seeds)} scripts differ; the shortest:\n{min(found, key=len)}")
+    print(f"{len(seeds)} scripts of {STEPS} steps with seed {arguments.seed}: no difference")
+
+
+if __name__ == "__main__":
+    ending(main)
