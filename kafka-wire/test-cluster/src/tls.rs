@@ -32,6 +32,7 @@ mod imp {
     }
 
     impl Tls {
+        #[allow(deprecated, reason = "ring lacks post-quantum algorithms, but builds quickly")]
         fn new(host: &str) -> io::Result<Self> {
             let names = ["localhost".to_owned(), host.to_owned()];
             let made = rcgen::generate_simple_self_signed(names).map_err(io::Error::other)?;

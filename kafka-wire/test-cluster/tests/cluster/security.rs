@@ -227,6 +227,7 @@ async fn quotas_are_stored_and_found() {
 
 #[cfg(feature = "tls")]
 #[tokio::test]
+#[allow(deprecated, reason = "ring lacks post-quantum algorithms, but builds quickly")]
 async fn a_client_that_trusts_the_certificate_connects_with_tls() {
     use tokio_rustls::rustls::pki_types::{CertificateDer, pem::PemObject};
     use tokio_rustls::rustls::{ClientConfig, RootCertStore, crypto};
