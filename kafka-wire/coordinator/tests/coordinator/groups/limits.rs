@@ -26,7 +26,8 @@ fn memory_is_bounded_and_all_of_it_returns() {
     let mut config = config();
     config.max_bytes = 50_000;
     let metadata = "m".repeat(1000);
-    let fills: [&dyn Fn(&mut Broker, i32) -> ErrorCode; 4] = [
+    type Fill<'a> = &'a dyn Fn(&mut Broker, i32) -> ErrorCode;
+    let fills: [Fill<'_>; 4] = [
         &|broker, n| broker.commit(commit("g", n, 1, &metadata)),
         &|broker, _| broker.ask(9, join("g", 0)).error_code,
         &|broker, n| broker.ask(3, join(&format!("g{n}"), 1000)).error_code,
