@@ -19,4 +19,8 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - run: rustup toolchain install ${{ matrix.rust }} --profile minimal
-      - run: cargo +${{ matrix.rust }} build --locked -p kafka-wire --all-features
+      - if: matrix.rust != '1.88.0'
+        run: cargo +${{ matrix.rust }} build --locked -p kafka-wire --all-features
+      - if: matrix.rust == '1.88.0' # all features but crc-fast, which needs 1.89
+        shell: bash
+        run: .ci/run 'Rust 1.88.0'
