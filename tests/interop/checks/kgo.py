@@ -20,7 +20,7 @@ SUITE = CACHE / "kgo.test"
 PACKAGE = "github.com/twmb/franz-go/pkg/kgo"
 ISOLATED = ["unshare", "--user", "--map-root-user", "--net"]
 SETTINGS = {"KGO_TEST_RF": "1", "KGO_TEST_RECORDS": "2000", "KGO_TEST_MAX_TOPIC_PARTS": "7"}
-QUICK = "^Test(TxnEtl|GroupSimple|Client_Produce|ConsumeRegex|848RegexBrokerResolves|AddRemovePartitions)$"
+QUICK = "^Test(TxnEtl|ConsumeRegex|848RegexBrokerResolves|AddRemovePartitions)$"
 # The cluster has no share groups.
 LEFT_OUT = "^TestShare"
 
@@ -58,9 +58,12 @@ def main() -> None:
     except (Failed, FileNotFoundError):
         print("skipped: this system does not let us make a network namespace")
         return
-    program = given.program or cargo("broker")
+    program = os.path.abspath(given.program or cargo("broker"))
     os.environ.update(PATH=f"{CACHE}/go/bin:{os.environ['PATH']}", GOTOOLCHAIN="local")
-    run(["go", "-C", str(HERE / "clients/franz-go"), "test", "-c", "-vet=off", "-o", str(SUITE), PACKAGE], seconds=900)
+    go = ["go", "-C", str(HERE / "clients/franz-go")]
+    run([*go, "test", "-c", "-vet=off", "-o", str(SUITE), PACKAGE], seconds=900)
+    # A test reads the package's sources.
+    os.chdir(run([*go, "list", "-f", "{{.Dir}}", PACKAGE]).decode().strip())
     listed = run([*ISOLATED, str(SUITE), "-test.list=^Test"]).decode().split()
     tests = [test for test in listed if re.search(given.only, test) and not re.search(LEFT_OUT, test)]
     with concurrent.futures.ThreadPoolExecutor(given.jobs) as pool:
