@@ -96,10 +96,9 @@ pub trait Requests<'de>: Sized {
     #[doc(hidden)]
     fn position(api_key: ApiKey) -> Option<usize>;
 
-    /// Decodes the message of the API at `position`, in the header's version.
+    /// Decodes the message that `header` announces, which must be one of the enum's.
     #[doc(hidden)]
     fn read_variant(
-        position: usize,
         header: RequestHeader,
         reader: &mut Reader<'de>,
     ) -> Result<Received<Self>, RequestError>;
@@ -181,15 +180,12 @@ pub trait Requests<'de>: Sized {
         let start = reader.peek();
         // If the bytes are too few for an API, reading the header fails.
         let (api_key, version) = frame::peek_api(reader).unwrap_or((ApiKey(-1), -1));
-        let position = Self::position(api_key);
-        let Some((position, api)) = position.and_then(|at| Some((at, Self::APIS.get(at)?))) else {
+        let Some(api) = Self::position(api_key).and_then(|at| Self::APIS.get(at)) else {
             return unknown(reader, start, None);
         };
         let header_version = api.header_layout(version);
         match frame::read_request_header(reader, header_version) {
-            Ok(header) if api.versions.contains(version) => {
-                Self::read_variant(position, header, reader)
-            }
+            Ok(header) if api.versions.contains(version) => Self::read_variant(header, reader),
             Ok(_) => unknown(reader, start, Some(api)),
             Err(error) => Err(RequestError::broken(error, None)),
         }

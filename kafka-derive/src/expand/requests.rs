@@ -40,19 +40,14 @@ pub(super) fn expand(ident: &Ident, generics: &Generics, shape: &Requests) -> To
         }
         #[inline]
         fn read_variant(
-            __position: ::core::primitive::usize,
             __header: __kafka::RequestHeader,
             __cursor: &mut __kafka::Reader<#de>,
         ) -> __kafka::Result<__kafka::Received<Self>, __kafka::RequestError> {
-            #(
-                let __count = ::core::cmp::max(#held::INCLUDED.len(), 1);
-                if __position < __count {
-                    return #held::read_variant(__position, __header, __cursor, |__value| {
-                        Self::#idents(::core::convert::From::from(__value))
-                    });
-                }
-                let __position = __position.wrapping_sub(__count);
-            )*
+            #(if #held::position(__header.request_api_key).is_some() {
+                return #held::read_variant(__header, __cursor, |__value| {
+                    Self::#idents(::core::convert::From::from(__value))
+                });
+            })*
             ::core::unreachable!()
         }
         #(fn fallback(__value: __kafka::RequestFrame) -> __kafka::Option<Self> {
@@ -77,12 +72,11 @@ fn as_variant(de: &Lifetime) -> TokenStream {
         }
         #[inline]
         fn read_variant<__Outer>(
-            __position: ::core::primitive::usize,
             __header: __kafka::RequestHeader,
             __cursor: &mut __kafka::Reader<#de>,
             __variant: impl ::core::ops::FnOnce(Self) -> __Outer,
         ) -> __kafka::Result<__kafka::Received<__Outer>, __kafka::RequestError> {
-            #requests::read_variant(__position, __header, __cursor).map(|__value| __value.map(__variant))
+            #requests::read_variant(__header, __cursor).map(|__value| __value.map(__variant))
         }
     }
 }

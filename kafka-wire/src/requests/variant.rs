@@ -18,7 +18,7 @@ pub trait Variant<'de>: Sized {
     /// The APIs of an enum; empty for a request.
     const INCLUDED: &'static [RequestApi];
 
-    /// [`Single`] or [`Included`](super::Included). Blanket impls for requests and for enums would
+    /// `Single` or `Included`. Blanket impls for requests and for enums would
     /// overlap, and impls for these two types do not.
     #[doc(hidden)]
     type Kind;
@@ -31,11 +31,10 @@ pub trait Variant<'de>: Sized {
     #[doc(hidden)]
     fn position(api_key: ApiKey) -> Option<usize>;
 
-    /// Decodes the message of the API at `position` directly into its final place, because moving a
+    /// Decodes the message that `header` announces directly into its final place, because moving a
     /// large request is expensive.
     #[doc(hidden)]
     fn read_variant<R>(
-        position: usize,
         header: RequestHeader,
         reader: &mut Reader<'de>,
         variant: impl FnOnce(Self) -> R,
@@ -64,7 +63,6 @@ impl<'de, M: RequestCodec<'de>> Variant<'de> for M {
 
     #[inline(always)]
     fn read_variant<R>(
-        _: usize,
         header: RequestHeader,
         reader: &mut Reader<'de>,
         variant: impl FnOnce(Self) -> R,
