@@ -52,7 +52,8 @@ enum Command {
 /// The program's own description, which a variant's doc comment would replace.
 fn long_about<Args: CommandFactory>() -> String {
     let command = Args::command();
-    command.get_long_about().or(command.get_about()).map(ToString::to_string).unwrap_or_default()
+    let about = command.get_long_about().or_else(|| command.get_about());
+    about.map(ToString::to_string).unwrap_or_default()
 }
 
 fn main() -> ExitCode {
