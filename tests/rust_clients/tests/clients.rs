@@ -84,5 +84,7 @@ fn an_aborted_record_is_not_read() {
 
     assert_eq!(cluster.records("orders", 0).len(), 2);
     let consumer = consumer(&cluster);
-    assert_eq!(consumer.poll(PATIENCE).unwrap().unwrap().payload(), Some(&b"visible"[..]));
+    // A poll also returns after a rebalance, without a record.
+    let first = (0..3).find_map(|_| consumer.poll(PATIENCE)).unwrap().unwrap();
+    assert_eq!(first.payload(), Some(&b"visible"[..]));
 }
