@@ -61,6 +61,7 @@ mod error;
 #[cfg(feature = "messages")]
 mod identity;
 mod included;
+mod request_codec;
 mod responder;
 pub(crate) mod variant;
 
@@ -70,9 +71,9 @@ pub use error::{RequestError, RequestErrorKind};
 pub use identity::{NodeIdentity, check_api_versions};
 #[doc(hidden)]
 pub use included::Included;
-pub use responder::{Responder, ResponseTo};
 #[doc(hidden)]
-pub use variant::RequestCodec;
+pub use request_codec::RequestCodec;
+pub use responder::{Responder, ResponseTo};
 pub use variant::{FallbackVisitor, Variant, VisitVariants, Visitor};
 
 /// The requests that a server supports: an enum with `#[kafka(requests)]` and the derive.

@@ -1,11 +1,11 @@
 //! What a variant of an enum of requests can hold: a request, or another enum.
 
 use super::included::NAMELESS;
-use super::{Received, RequestApi, RequestError, Responder};
+use super::{Received, RequestApi, RequestCodec, RequestError, Responder};
 use crate::api_key::ApiKey;
-use crate::codec::{Codec, Reader};
+use crate::codec::Reader;
 use crate::header::RequestHeader;
-use crate::message::{KafkaMessage, Request};
+use crate::message::KafkaMessage;
 use crate::schema::MessageSchema;
 
 /// A request, or an enum of requests that another enum includes. The derive implements it.
@@ -40,10 +40,6 @@ pub trait Variant<'de>: Sized {
         variant: impl FnOnce(Self) -> R,
     ) -> Result<Received<R>, RequestError>;
 }
-
-/// A request that can be decoded, implemented by the derive.
-#[doc(hidden)]
-pub trait RequestCodec<'de>: Request + Codec<'de> {}
 
 /// The kind of a variant that holds a request.
 #[derive(Debug)]

@@ -1,0 +1,9 @@
+//! What a variant requires of its request.
+
+use crate::codec::Codec;
+use crate::message::Request;
+
+// cargo-semver-checks knows a derived trait by its module, so this one stays here.
+/// A request that can be decoded, implemented by the derive.
+#[doc(hidden)]
+pub trait RequestCodec<'de>: Request + Codec<'de> {}
