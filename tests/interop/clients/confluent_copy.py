@@ -1,5 +1,6 @@
 """Copies the topic `in` to `out` in transactions with librdkafka, for ../faults. Any error ends it."""
 
+import faulthandler
 import sys
 
 from confluent_kafka import Consumer, Producer, TopicPartition
@@ -11,6 +12,9 @@ consumer = Consumer({**common, "group.id": "copy", "auto.offset.reset": "earlies
 producer.init_transactions()
 consumer.subscribe(["in"])
 while True:
+    # When a coordinator leaves the metadata and returns, librdkafka 2.16 may wait for good on its closed handle of that
+    # broker. So a transaction that hangs ends the process too, and the next one goes on.
+    faulthandler.dump_traceback_later(10, exit=True)
     if records := [record for record in consumer.consume(100, 0.1) if not record.error()]:
         producer.begin_transaction()
         for record in records:
