@@ -49,13 +49,15 @@ mod partition;
 mod producer;
 mod requests;
 mod state;
+mod verification;
 
 pub use add::Write;
 pub use config::TransactionConfig;
 pub use coordinator::{Markers, Output, ReplayError, Transactions};
 pub use marker::{Marker, Protocol};
-pub use partition::{PartitionProducers, Verification};
+pub use partition::PartitionProducers;
 pub use requests::{TransactionRequest, TransactionResponse};
+pub use verification::Verification;
 
 /// The topic of the group coordinator. A marker for it ends the offsets of a transaction.
 pub const OFFSETS_TOPIC: &str = "__consumer_offsets";

@@ -10,6 +10,7 @@ use kafka_wire::{DecodeError, ErrorCode};
 
 use super::marker::{Marker, Protocol};
 use super::producer::{Batch, Producer};
+use super::verification::{Openings, Verification};
 
 /// What the leader of a partition knows of its idempotent and transactional producers.
 ///
@@ -27,7 +28,7 @@ use super::producer::{Batch, Producer};
 /// let batch = ValidationOptions::new().validate(&records, 12, 0, &mut Decompressor::default())?;
 ///
 /// let mut producers = PartitionProducers::new(1000);
-/// let verification = producers.verification(&batch, Protocol::V2)?;
+/// let verification = producers.verification(&batch, Protocol::V2, 0)?;
 /// assert!(verification.is_some()); // so ask the coordinator, with `Transactions::verify`
 /// producers.append(&batch, 40, verification)?;
 /// assert_eq!(producers.last_stable_offset(41), 40);
@@ -44,6 +45,9 @@ use super::producer::{Batch, Producer};
 /// Beyond the limit given to [`new`](Self::new), it forgets the producer that has been silent for
 /// longest, but never one with an open transaction; the coordinator limits those. It keeps 32 bytes
 /// for each ended transaction until the log [starts after it](Self::set_log_start).
+///
+/// The same limit applies to the producers that have asked for a [`Verification`] and have not
+/// opened their transaction. Beyond it, the oldest verification lapses.
 #[derive(Debug)]
 pub struct PartitionProducers {
     by_id: BTreeMap<i64, Producer>,
@@ -51,6 +55,7 @@ pub struct PartitionProducers {
     idle: BTreeMap<i64, i64>,
     /// The producers with an open transaction, by its first offset.
     open: BTreeMap<i64, i64>,
+    openings: Openings,
     /// In the order of their markers.
     ended: VecDeque<Ended>,
     log_start: i64,
@@ -72,59 +77,52 @@ struct Ended {
 /// The producer id in [`Ended`] for a commit, which only holds back the last stable offset.
 const COMMITTED: i64 = -1;
 
-/// Permission for a batch to open a transaction in a partition, once the coordinator has agreed.
-///
-/// It lapses if a marker of the producer arrives in the meantime, because the batch would open a
-/// transaction that nobody ends (KIP-890).
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Verification {
-    producer_id: i64,
-    last_marker: Option<i64>,
-    protocol: Protocol,
-}
-
 impl PartitionProducers {
     /// Remembers at most `limit` producers without an open transaction.
     #[must_use]
     pub fn new(limit: usize) -> Self {
         let (by_id, idle, open) = (BTreeMap::new(), BTreeMap::new(), BTreeMap::new());
-        Self { by_id, idle, open, ended: VecDeque::new(), log_start: 0, limit }
+        let openings = Openings::new(limit);
+        Self { by_id, idle, open, openings, ended: VecDeque::new(), log_start: 0, limit }
     }
 
-    /// The number of remembered producers.
+    /// The number of remembered producers and pending verifications, as a measure of memory.
     #[must_use]
     pub fn len(&self) -> usize {
-        self.by_id.len()
+        self.by_id.len() + self.openings.len()
     }
 
-    /// Whether no producer is remembered.
+    /// Whether it has neither a producer nor a pending verification.
     #[must_use]
     pub fn is_empty(&self) -> bool {
-        self.by_id.is_empty()
+        self.len() == 0
     }
 
     /// Returns `Some` if `batch` would open a transaction here. In that case, ask the coordinator
     /// with [`Transactions::verify`](super::Transactions::verify), and pass the value to
     /// [`append`](Self::append) if it agrees.
     ///
+    /// The partition remembers the batch's sequence number even if the coordinator refuses, so that
+    /// no later batch overtakes the one that the producer sends again.
+    ///
     /// # Errors
     /// `INVALID_PRODUCER_EPOCH` for a transactional batch of a fenced producer.
     pub fn verification(
-        &self,
+        &mut self,
         batch: &ValidatedBatch,
         protocol: Protocol,
+        now: i64,
     ) -> Result<Option<Verification>, ErrorCode> {
         if !batch.is_transactional() {
             return Ok(None);
         }
-        let (producer_id, epoch) = (batch.producer_id(), batch.producer_epoch());
-        let producer = self.by_id.get(&producer_id);
-        match producer {
+        let (id, epoch) = (batch.producer_id(), batch.producer_epoch());
+        match self.by_id.get(&id) {
             Some(known) if epoch < known.epoch => Err(ErrorCode::INVALID_PRODUCER_EPOCH),
             Some(known) if known.is_in_transaction(epoch) => Ok(None),
             _ => {
-                let last_marker = producer.and_then(|known| known.last_marker);
-                Ok(Some(Verification { producer_id, last_marker, protocol }))
+                let producer = crate::Producer { id, epoch };
+                Ok(Some(self.openings.attempt(producer, batch.base_sequence(), protocol, now)))
             }
         }
     }
@@ -135,7 +133,8 @@ impl PartitionProducers {
     /// - `INVALID_TXN_STATE` if it opens a transaction without a valid [`Verification`], or is not
     ///   transactional although its producer's transaction is open.
     /// - `INVALID_PRODUCER_EPOCH` if its producer is fenced.
-    /// - `OUT_OF_ORDER_SEQUENCE_NUMBER` for a gap, or for a new epoch that does not start with 0.
+    /// - `OUT_OF_ORDER_SEQUENCE_NUMBER` for a gap, for a new epoch that does not start with 0, and
+    ///   for a batch that overtakes one that asked for a [`verification`](Self::verification).
     pub fn append(
         &mut self,
         batch: &ValidatedBatch,
@@ -158,11 +157,8 @@ impl PartitionProducers {
         if let Some(base_offset) = producer.repeated(&batch) {
             return Ok(Sequence::Repeated { base_offset });
         }
-        let holds = |given: &Verification| {
-            (given.producer_id, given.last_marker) == (producer_id, producer.last_marker)
-        };
-        producer.check(&batch, verification.filter(holds).map(|given| given.protocol))?;
-        self.change(producer_id, |producer| producer.append(batch));
+        producer.check(&batch, self.openings.get(producer_id), verification)?;
+        self.remember(producer_id, batch);
         Ok(Sequence::Next)
     }
 
@@ -204,7 +200,7 @@ impl PartitionProducers {
                 base_offset,
                 timestamp,
             };
-            self.change(producer_id, |producer| producer.append(batch));
+            self.remember(producer_id, batch);
             return Ok(());
         }
         let mut decompressor = Decompressor::default();
@@ -261,8 +257,10 @@ impl PartitionProducers {
     }
 
     /// Forgets the producers without an open transaction whose last timestamp is `timestamp` or
-    /// older. Kafka does so every ten minutes, for the time `producer.id.expiration.ms` ago.
+    /// older, and the verifications that are as old. Kafka does so every ten minutes, for the time
+    /// `producer.id.expiration.ms` ago.
     pub fn expire(&mut self, timestamp: i64) {
+        self.openings.expire(timestamp);
         let by_id = &mut self.by_id;
         self.idle.retain(|_, id| {
             let stays = by_id.get(id).is_some_and(|known| known.last_timestamp > timestamp);
@@ -277,7 +275,15 @@ impl PartitionProducers {
         self.ended.range(self.ended.partition_point(|ended| ended.marker_offset < offset)..)
     }
 
+    fn remember(&mut self, producer_id: i64, batch: Batch) {
+        if batch.is_transactional {
+            self.openings.remove(producer_id);
+        }
+        self.change(producer_id, |producer| producer.append(batch));
+    }
+
     fn end(&mut self, marker: &Marker, marker_offset: i64, timestamp: i64) {
+        self.openings.end(marker);
         let open = self.by_id.get(&marker.producer_id).and_then(|known| known.open_since);
         if let Some(first_offset) = open {
             self.ended.push_back(Ended {

@@ -6,6 +6,7 @@ use kafka_wire::ErrorCode;
 use kafka_wire::messages::describe_producers::ProducerState;
 
 use super::marker::{Marker, Protocol};
+use super::verification::{Opening, Verification};
 
 /// How many batches a producer may have in flight, any of which it may send again.
 const IN_FLIGHT: usize = 5;
@@ -29,7 +30,6 @@ pub(super) struct Producer {
     recent: VecDeque<Batch>,
     /// The first offset of the open transaction.
     pub(super) open_since: Option<i64>,
-    pub(super) last_marker: Option<i64>,
     /// Where the last batch or marker starts.
     pub(super) last_offset: i64,
     pub(super) last_timestamp: i64,
@@ -42,7 +42,6 @@ impl Default for Producer {
             epoch: -1,
             recent: VecDeque::new(),
             open_since: None,
-            last_marker: None,
             last_offset: -1,
             last_timestamp: -1,
             coordinator_epoch: -1,
@@ -61,21 +60,28 @@ impl Producer {
         self.recent.iter().find(is_same).map(|old| old.base_offset)
     }
 
-    /// Checks a new batch. `verified` is the protocol in which the coordinator agreed to it.
-    pub(super) fn check(&self, batch: &Batch, verified: Option<Protocol>) -> Result<(), ErrorCode> {
+    /// Checks a new batch. It opens a transaction only with the verification of `opening`.
+    pub(super) fn check(
+        &self,
+        batch: &Batch,
+        opening: Option<&Opening>,
+        verification: Option<Verification>,
+    ) -> Result<(), ErrorCode> {
         if batch.epoch < self.epoch {
             return Err(ErrorCode::INVALID_PRODUCER_EPOCH);
         }
-        if batch.is_transactional && !self.is_in_transaction(batch.epoch) && verified.is_none() {
+        let is_verified = opening.is_some_and(|opening| Some(opening.verification) == verification);
+        if batch.is_transactional && !self.is_in_transaction(batch.epoch) && !is_verified {
             return Err(ErrorCode::INVALID_TXN_STATE);
         }
         // An unknown producer may be one that the partition has forgotten, with any sequence
         // number. In the second protocol, each transaction starts with 0.
-        let is_free = self.epoch < 0 && verified != Some(Protocol::V2);
+        let is_free = self.epoch < 0 && opening.is_none_or(|it| it.protocol == Protocol::V1);
         let last = self.last_sequence().filter(|_| batch.epoch == self.epoch);
         // 2147483647 is followed by 0.
         let next = last.map_or(0, |last| last.wrapping_add(1) & i32::MAX);
-        if !is_free && batch.sequences.0 != next {
+        let overtakes = opening.is_some_and(|opening| batch.sequences.0 > opening.lowest_sequence);
+        if overtakes || (!is_free && batch.sequences.0 != next) {
             return Err(ErrorCode::OUT_OF_ORDER_SEQUENCE_NUMBER);
         }
         if !batch.is_transactional && self.open_since.is_some() {
@@ -113,7 +119,6 @@ impl Producer {
     pub(super) fn end(&mut self, marker: &Marker, offset: i64, timestamp: i64) {
         self.wrote(marker.producer_epoch, offset, timestamp);
         self.open_since = None;
-        self.last_marker = Some(offset);
         self.coordinator_epoch = marker.coordinator_epoch;
     }
 

@@ -123,13 +123,17 @@ fn verify(
     if !batch.is_transactional() {
         return Ok(None);
     }
-    let protocol = Protocol::of_produce(context.version());
-    let verification =
-        state.topics.partition(topic, partition)?.log.producers.verification(batch, protocol)?;
+    let (protocol, now) = (Protocol::of_produce(context.version()), state.now());
+    let producers = &mut state.topics.partition_mut(topic, partition)?.log.producers;
+    let verification = producers.verification(batch, protocol, now)?;
     if verification.is_some() {
         let producer = Producer { id: batch.producer_id(), epoch: batch.producer_epoch() };
         let write = Write { transactional_id, producer, topic, partition, protocol };
-        state.verify(&write, context.version() >= 11)?;
+        if let Err(error) = state.verify(&write, context.version() >= 11) {
+            // The partition remembers the attempt. This expires nothing, and counts its memory.
+            state.topics.partition_mut(topic, partition)?.log.expire_producers(i64::MIN);
+            return Err(error);
+        }
     }
     Ok(verification)
 }

@@ -2,7 +2,7 @@
 
 use kafka_coordinator::Producer;
 use kafka_coordinator::transactions::Protocol::{V1, V2};
-use kafka_coordinator::transactions::{Marker, PartitionProducers, Protocol};
+use kafka_coordinator::transactions::{Marker, PartitionProducers, Protocol, Verification};
 use kafka_wire::ErrorCode as E;
 use kafka_wire::records::Sequence::{self, Next, Repeated};
 
@@ -10,6 +10,7 @@ use super::support::{START, batch, bumped};
 
 const A: Producer = Producer { id: 1, epoch: 3 };
 const B: Producer = Producer { id: 2, epoch: 0 };
+const OUT_OF_ORDER: Result<Sequence, E> = Err(E::OUT_OF_ORDER_SEQUENCE_NUMBER);
 
 struct Partition {
     producers: PartitionProducers,
@@ -29,10 +30,15 @@ impl Partition {
         protocol: Option<Protocol>,
     ) -> Result<Sequence, E> {
         let batch = batch(by, sequence, protocol.is_some());
-        let verification = self.producers.verification(&batch, protocol.unwrap_or(V1))?;
+        let verification = self.producers.verification(&batch, protocol.unwrap_or(V1), START)?;
         let appended = self.producers.append(&batch, self.end, verification)?;
         self.end += i64::from(appended == Next);
         Ok(appended)
+    }
+
+    /// Starts a verification. Without an `append`, that is a batch that the coordinator refuses.
+    fn ask(&mut self, by: Producer, sequence: i32, protocol: Protocol) -> Option<Verification> {
+        self.producers.verification(&batch(by, sequence, true), protocol, START).unwrap()
     }
 
     fn mark(&mut self, marker: Marker) -> Result<(), E> {
@@ -65,9 +71,9 @@ fn sequences_count_up_and_the_last_five_may_be_repeated() {
     }
     p.producers.set_log_start(6);
     assert_eq!(p.send(A, 0, None), Ok(Repeated { base_offset: 1 }));
-    assert_eq!(p.send(A, i32::MAX, None), Err(E::OUT_OF_ORDER_SEQUENCE_NUMBER));
-    assert_eq!(p.send(A, 6, None), Err(E::OUT_OF_ORDER_SEQUENCE_NUMBER));
-    assert_eq!(p.send(bumped(A, 1), 5, None), Err(E::OUT_OF_ORDER_SEQUENCE_NUMBER));
+    assert_eq!(p.send(A, i32::MAX, None), OUT_OF_ORDER);
+    assert_eq!(p.send(A, 6, None), OUT_OF_ORDER);
+    assert_eq!(p.send(bumped(A, 1), 5, None), OUT_OF_ORDER);
     assert_eq!(p.send(bumped(A, 1), 0, None), Ok(Next));
     assert_eq!(p.send(A, 5, None), Err(E::INVALID_PRODUCER_EPOCH));
 }
@@ -77,16 +83,71 @@ fn a_transaction_opens_only_with_a_verification_that_no_marker_has_overtaken() {
     let mut p = Partition::new(10);
     let late = batch(A, 0, true);
     assert_eq!(p.producers.append(&late, 0, None), Err(E::INVALID_TXN_STATE));
-    let of_other = p.producers.verification(&batch(B, 0, true), V1).unwrap();
+    let of_other = p.ask(B, 0, V1);
     assert_eq!(p.producers.append(&late, 0, of_other), Err(E::INVALID_TXN_STATE));
-    let verification = p.producers.verification(&late, V1).unwrap();
+    let verification = p.ask(A, 0, V1);
     p.mark(marker(A, false)).unwrap();
     assert_eq!(p.producers.append(&late, 1, verification), Err(E::INVALID_TXN_STATE));
 
     assert_eq!(p.send(A, 0, Some(V1)), Ok(Next));
-    assert_eq!(p.producers.verification(&batch(A, 1, true), V1), Ok(None));
+    assert_eq!(p.ask(A, 1, V1), None);
     assert_eq!(p.send(A, 1, None), Err(E::INVALID_TXN_STATE));
-    assert_eq!(p.send(B, 7, Some(V2)), Err(E::OUT_OF_ORDER_SEQUENCE_NUMBER));
+}
+
+#[test]
+fn no_batch_overtakes_one_that_the_coordinator_refused() {
+    let mut p = Partition::new(10);
+    for (by, sequence) in [(A, 5), (A, 3), (A, 4), (bumped(A, -1), 0)] {
+        p.ask(by, sequence, V1);
+    }
+    assert_eq!(p.send(A, 4, Some(V1)), OUT_OF_ORDER);
+    assert_eq!(p.send(A, 4, None), OUT_OF_ORDER);
+    // A batch outside a transaction leaves the lowest sequence number in force.
+    assert_eq!(p.send(A, 3, None), Ok(Next));
+    assert_eq!(p.send(A, 4, Some(V1)), OUT_OF_ORDER);
+    p.mark(marker(A, false)).unwrap();
+    assert_eq!(p.send(A, 4, Some(V1)), Ok(Next));
+    assert_eq!(p.send(A, 5, Some(V1)), Ok(Next));
+
+    p.ask(B, 0, V1);
+    assert_eq!(p.send(bumped(B, 1), 7, Some(V1)), Ok(Next));
+}
+
+#[test]
+fn the_first_attempt_decides_whether_an_unknown_producer_starts_with_zero() {
+    let mut p = Partition::new(10);
+    assert_eq!(p.send(A, 7, Some(V2)), OUT_OF_ORDER);
+    assert_eq!(p.send(A, 7, Some(V1)), OUT_OF_ORDER);
+    assert_eq!(p.send(A, 7, None), OUT_OF_ORDER);
+    p.ask(B, 7, V1);
+    assert_eq!(p.send(B, 7, Some(V2)), Ok(Next));
+}
+
+#[test]
+fn a_verification_in_the_second_protocol_outlives_the_marker_of_the_transaction_before() {
+    let mut p = Partition::new(10);
+    let next = bumped(A, 1);
+    p.send(A, 0, Some(V2)).unwrap();
+    let verification = p.ask(next, 0, V2);
+    p.mark(Marker { protocol: V2, ..marker(next, true) }).unwrap();
+    assert_eq!(p.producers.append(&batch(next, 0, true), 2, verification), Ok(Next));
+}
+
+#[test]
+fn verifications_are_limited_and_expire() {
+    let mut p = Partition::new(2);
+    let oldest = p.ask(A, 0, V1);
+    for id in [10, 11, B.id] {
+        p.ask(Producer { id, epoch: 0 }, 0, V1);
+    }
+    assert_eq!((p.producers.len(), p.producers.describe()), (2, vec![]));
+    assert_eq!(p.producers.append(&batch(A, 0, true), 0, oldest), Err(E::INVALID_TXN_STATE));
+    p.producers.expire(START - 1);
+    assert_eq!(p.send(B, 1, Some(V1)), OUT_OF_ORDER);
+    p.producers.expire(START);
+    assert!(p.producers.is_empty());
+    assert_eq!(p.send(B, 1, Some(V1)), Ok(Next));
+    assert_eq!(Partition::new(0).send(A, 0, Some(V1)), Ok(Next));
 }
 
 #[test]

@@ -8,7 +8,7 @@ use kafka_coordinator::Producer;
 use kafka_coordinator::transactions::{PartitionProducers, Protocol};
 use kafka_wire::records::{Decompressor, ReadCommitted, RecordBatch, Sequence};
 
-use super::support::{Coordinator, TIMEOUT_MS, batch};
+use super::support::{Coordinator, START, TIMEOUT_MS, batch};
 
 const IDS: [&str; 2] = ["a", "b"];
 
@@ -91,7 +91,8 @@ impl World {
             return None;
         }
         let mut batch = batch(producer, client.sequences[at], true);
-        let verification = self.logs[at].producers.verification(&batch, client.protocol).ok()?;
+        let verification =
+            self.logs[at].producers.verification(&batch, client.protocol, START).ok()?;
         if verification.is_some() {
             self.coordinator.verify(id, producer, index, client.protocol).ok()?;
         }

@@ -1,0 +1,105 @@
+//! The producers that have asked to open a transaction in a partition (KIP-890).
+
+use std::collections::BTreeMap;
+
+use super::marker::{Marker, Protocol};
+use crate::{Producer, Timestamp};
+
+/// Permission for a batch to open a transaction in a partition, once the coordinator has agreed.
+///
+/// It lapses if the transaction's marker arrives in the meantime, because the batch would open a
+/// transaction that nobody ends (KIP-890).
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Verification {
+    serial: u64,
+}
+
+/// A producer's attempts to open a transaction. A refusal by the coordinator does not end them: the
+/// producer may send the batch again, and its later batches must not overtake that one.
+#[derive(Debug)]
+pub(super) struct Opening {
+    pub(super) verification: Verification,
+    /// The protocol of the first attempt.
+    pub(super) protocol: Protocol,
+    /// The highest epoch of the attempts.
+    epoch: i16,
+    /// The lowest first sequence number of the attempts in `epoch`.
+    pub(super) lowest_sequence: i32,
+    since: Timestamp,
+}
+
+/// The openings of a partition.
+#[derive(Debug)]
+pub(super) struct Openings {
+    by_id: BTreeMap<i64, Opening>,
+    /// The producer ids by the serial number of their verification, so the oldest comes first.
+    by_age: BTreeMap<u64, i64>,
+    serial: u64,
+    limit: usize,
+}
+
+impl Openings {
+    /// Keeps the newest `limit` openings, and at least one, so that a transaction can open.
+    pub(super) fn new(limit: usize) -> Self {
+        Self { by_id: BTreeMap::new(), by_age: BTreeMap::new(), serial: 0, limit: limit.max(1) }
+    }
+
+    pub(super) fn len(&self) -> usize {
+        self.by_id.len()
+    }
+
+    pub(super) fn get(&self, producer_id: i64) -> Option<&Opening> {
+        self.by_id.get(&producer_id)
+    }
+
+    /// Notes an attempt with a batch that starts with `sequence`.
+    pub(super) fn attempt(
+        &mut self,
+        Producer { id, epoch }: Producer,
+        sequence: i32,
+        protocol: Protocol,
+        now: Timestamp,
+    ) -> Verification {
+        if let Some(known) = self.by_id.get_mut(&id) {
+            if epoch > known.epoch || (epoch == known.epoch && sequence < known.lowest_sequence) {
+                (known.epoch, known.lowest_sequence) = (epoch, sequence);
+            }
+            return known.verification;
+        }
+        if self.by_id.len() == self.limit
+            && let Some((_, oldest)) = self.by_age.pop_first()
+        {
+            self.by_id.remove(&oldest);
+        }
+        self.serial += 1;
+        let verification = Verification { serial: self.serial };
+        let new = Opening { verification, protocol, epoch, lowest_sequence: sequence, since: now };
+        self.by_id.insert(id, new);
+        self.by_age.insert(self.serial, id);
+        verification
+    }
+
+    pub(super) fn remove(&mut self, producer_id: i64) {
+        if let Some(opening) = self.by_id.remove(&producer_id) {
+            self.by_age.remove(&opening.verification.serial);
+        }
+    }
+
+    /// Removes the opening of the transaction that `marker` ends.
+    pub(super) fn end(&mut self, marker: &Marker) {
+        // In the second protocol, a marker has the epoch of the producer's next transaction, whose
+        // first batch may arrive before it.
+        let is_next = |opening: &Opening| {
+            opening.protocol == Protocol::V2 && opening.epoch == marker.producer_epoch
+        };
+        if !self.get(marker.producer_id).is_some_and(is_next) {
+            self.remove(marker.producer_id);
+        }
+    }
+
+    /// Removes the openings that began at `timestamp` or before.
+    pub(super) fn expire(&mut self, timestamp: Timestamp) {
+        self.by_id.retain(|_, opening| opening.since > timestamp);
+        self.by_age.retain(|_, id| self.by_id.contains_key(id));
+    }
+}
