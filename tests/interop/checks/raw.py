@@ -10,6 +10,8 @@ from collections.abc import Callable
 from typing import Any
 
 SCHEMAS = pathlib.Path(__file__).resolve().parents[2] / "data/schemas/clients"
+# How long a stalled broker may take for an answer.
+PATIENCE_S = 120
 NUMBERS = {"bool": ">?", "int8": ">b", "int16": ">h", "int32": ">i", "int64": ">q"}
 
 Message = dict[str, Any]
@@ -21,6 +23,7 @@ def schema(name: str) -> Message:
     return found
 
 
+@functools.cache
 def within(versions: str, version: int) -> bool:
     if versions == "none":
         return False
@@ -86,7 +89,7 @@ class Codec:
 class Connection:
     def __init__(self, address: str) -> None:
         host, port = address.rsplit(":", 1)
-        self.socket = socket.create_connection((host, int(port)), 60)
+        self.socket = socket.create_connection((host, int(port)), PATIENCE_S)
         self.reader = self.socket.makefile("rb")
 
     def close(self) -> None:

@@ -6,22 +6,34 @@ import argparse
 import concurrent.futures
 import contextlib
 import dataclasses
+import itertools
 import random
+import threading
 import time
 from collections.abc import Callable
 from typing import Any
 
 from broker import Example, Kafka
 from programs import Failed, check, ending
-from raw import Connection, Message, batch
+from raw import PATIENCE_S, Connection, Message, batch
 
 STEPS = 20
 PARTITIONS = (0, 1)
-LONG_MS, SHORT_MS = 600_000, 1000
+LONG_MS = 900_000
+# The timeouts that a script waits for, in its first play and in those after a stall.
+SHORT_MS = (1000, 4000, 16_000, 64_000)
 # Codes that only say "not yet": NOT_LEADER_OR_FOLLOWER, COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE,
 # NOT_COORDINATOR, NOT_ENOUGH_REPLICAS and CONCURRENT_TRANSACTIONS.
 NOT_YET = (6, 14, 15, 16, 19, 51)
-SETTINGS = "transaction.abort.timed.out.transaction.cleanup.interval.ms=100\n"
+# The controller must not fence a stalled broker, whose coordinators would forget what their records do not hold.
+SETTINGS = """
+transaction.abort.timed.out.transaction.cleanup.interval.ms=100
+broker.session.timeout.ms=900000
+"""
+PLAYS = itertools.count()
+# Kafka verifies waiting writes together, and answers all as if they had the same version: one client may get the 48
+# or 120 that suits another. So the scripts take turns to write.
+WRITING = threading.Lock()
 
 
 @dataclasses.dataclass
@@ -35,9 +47,10 @@ class Producer:
 
 
 def until(ask: Callable[[], Message], is_done: Callable[[Message], bool]) -> Message:
-    end = time.monotonic() + 60
+    end = time.monotonic() + PATIENCE_S
     while not is_done(answer := ask()):
-        check(time.monotonic() < end, f"still after 60 s: {answer}")
+        if time.monotonic() > end:
+            raise TimeoutError(f"still after {PATIENCE_S} s: {answer}")
         time.sleep(0.02)
     return answer
 
@@ -49,14 +62,19 @@ def settled(ask: Callable[[], Message], code: str = "ErrorCode") -> Message:
 class Play:
     """One script on one broker. Its choices depend on the seed and on the broker's answers."""
 
-    def __init__(self, connection: Connection, seed: str, name: str) -> None:
-        self.ask, self.name, self.random = connection.ask, name, random.Random(seed)
+    def __init__(self, connection: Connection, seed: str, short_ms: int) -> None:
+        self.ask, self.random, self.short_ms = connection.ask, random.Random(seed), short_ms
+        self.name = f"script-{seed}-{next(PLAYS)}"
         # Two producers share an id, and fence each other.
-        self.producers = [Producer(f"{name}-{id_}", self.random.random() < 0.5) for id_ in "aab"]
+        self.producers = [Producer(f"{self.name}-{id_}", self.random.random() < 0.5) for id_ in "aab"]
         self.numbers: dict[int, int] = {-1: -1}
         self.lines: list[str] = []
 
     def run(self) -> list[str]:
+        # The first request for a coordinator makes Kafka create its topic.
+        for kind in (0, 1):
+            keys = {"KeyType": kind, "CoordinatorKeys": ["any"]}
+            settled(lambda: self.ask("FindCoordinator", 4, **keys)["Coordinators"][0])  # noqa: B023
         topic = {"Name": self.name, "NumPartitions": len(PARTITIONS), "ReplicationFactor": 1}
         self.ask("CreateTopics", 7, Topics=[topic], timeoutMs=60_000)
         for partition in PARTITIONS:
@@ -65,13 +83,23 @@ class Play:
         for _ in range(STEPS):
             producer = self.random.choice(self.producers)
             step = self.init if producer.id < 0 else self.random.choices(steps, [2, 3, 8, 4, 2])[0]
+            start = time.monotonic()
             self.note(f"{self.producers.index(producer)} {step.__name__}", *step(producer))
-            self.look(producer)
+            took_ms = (time.monotonic() - start) * 1000
+            state = self.describe(producer)
+            # A transaction with the short timeout begins in a step, and must not end before the step does.
+            if state["TransactionTimeoutMs"] == self.short_ms and took_ms > 0.9 * self.short_ms:
+                raise TimeoutError(f"a step took {took_ms:.0f} ms")
+            self.look(state)
         self.ask("DeleteTopics", 6, Topics=[{"Name": self.name}], TimeoutMs=60_000)
         return self.lines
 
     def note(self, *words: Any) -> None:
         self.lines.append(" ".join(map(str, words)))
+
+    def write(self, api: str, version: int, **request: Any) -> Message:
+        with WRITING:
+            return self.ask(api, version, **request)
 
     def number(self, producer_id: int) -> int:
         """Brokers give out different producer ids, so count them in order of appearance."""
@@ -92,10 +120,11 @@ class Play:
 
     def init(self, producer: Producer) -> tuple[Any, ...]:
         version = self.random.choice([3, 4, 5])
-        timeout = self.random.choices([LONG_MS, SHORT_MS, 0, 900_001], [40, 3, 1, 1])[0]
+        timeouts = {"long": LONG_MS, "short": self.short_ms, "zero": 0, "too long": 900_001}
+        timeout = self.random.choices(list(timeouts), [40, 3, 1, 1])[0]
         goes_on = producer.id >= 0 and self.random.random() < 0.6
         who = self.who(producer) if goes_on else {"TransactionalId": producer.name}
-        answer = settled(lambda: self.ask("InitProducerId", version, TransactionTimeoutMs=timeout, **who))
+        answer = settled(lambda: self.ask("InitProducerId", version, TransactionTimeoutMs=timeouts[timeout], **who))
         return version, timeout, "->", self.take(producer, answer)
 
     def add(self, producer: Producer) -> tuple[Any, ...]:
@@ -120,7 +149,7 @@ class Play:
         name = producer.name if self.random.random() < 0.97 else None
 
         def ask() -> Message:
-            response = self.ask("Produce", version, TransactionalId=name, Acks=-1, TimeoutMs=60_000, TopicData=topics)
+            response = self.write("Produce", version, TransactionalId=name, Acks=-1, TimeoutMs=60_000, TopicData=topics)
             answer: Message = response["Responses"][0]["PartitionResponses"][0]
             return answer
 
@@ -149,7 +178,7 @@ class Play:
             added = settled(lambda: self.ask("AddOffsetsToTxn", 3, GroupId=self.name, **who))["ErrorCode"]
         offsets = [{"PartitionIndex": 0, "CommittedOffset": len(self.lines)}]
         request = {"GroupId": self.name, "Topics": [{"Name": self.name, "Partitions": offsets}], **who}
-        answer = settled(lambda: self.ask("TxnOffsetCommit", version, **request)["Topics"][0]["Partitions"][0])
+        answer = settled(lambda: self.write("TxnOffsetCommit", version, **request)["Topics"][0]["Partitions"][0])
         return version, "->", added, answer["ErrorCode"]
 
     def describe(self, producer: Producer) -> Message:
@@ -157,7 +186,7 @@ class Play:
 
         def is_done(state: Message) -> bool:
             status = state["TransactionState"]
-            times_out = status == "Ongoing" and state["TransactionTimeoutMs"] == SHORT_MS
+            times_out = status == "Ongoing" and state["TransactionTimeoutMs"] == self.short_ms
             return state["ErrorCode"] not in NOT_YET and not status.startswith("Prepare") and not times_out
 
         names = [producer.name]
@@ -171,8 +200,7 @@ class Play:
         answer: Message = response["Responses"][0]["Partitions"][0]
         return answer
 
-    def look(self, producer: Producer) -> None:
-        state = self.describe(producer)
+    def look(self, state: Message) -> None:
         topics = sorted((topic["Topic"] == self.name, sorted(topic["Partitions"])) for topic in state["Topics"])
         self.note("    state", state["ErrorCode"], state["TransactionState"], state["ProducerEpoch"], topics)
         for partition in PARTITIONS:
@@ -193,39 +221,46 @@ class Play:
         self.note("    committed", offset_["ErrorCode"], offset_["CommittedOffset"])
 
 
-def play(address: str, seed: str, attempt: int) -> list[str]:
-    with contextlib.closing(Connection(address)) as connection:
-        # The first request for a coordinator makes Kafka create its topic.
-        for kind in (0, 1):
-            keys = {"KeyType": kind, "CoordinatorKeys": ["any"]}
-            settled(lambda: connection.ask("FindCoordinator", 4, **keys)["Coordinators"][0])  # noqa: B023
-        return Play(connection, seed, f"script-{seed}-{attempt}").run()
+def play(address: str, seed: str) -> list[str]:
+    """Plays a script. After a stall, it starts again with a new topic, new ids and more time."""
+    for short_ms in SHORT_MS:
+        try:
+            with contextlib.closing(Connection(address)) as connection:
+                return Play(connection, seed, short_ms).run()
+        except TimeoutError as stall:
+            print(f"script {seed} stalled on {address}: {stall}", flush=True)
+    raise Failed(f"script {seed} stalled {len(SHORT_MS)} times on {address}")
 
 
-def difference(kafka: str, ours: str, seed: str) -> str | None:
-    """A stalled broker may time a transaction out in the middle of a step, so a difference must show twice."""
-    for attempt in range(2):
-        theirs, mine = play(kafka, seed, attempt), play(ours, seed, attempt)
+def differs(kafka: str, ours: str, seed: str) -> bool:
+    """Prints each play's first difference. Kafka has timeouts and races of its own, so it gets three plays."""
+    mine = play(ours, seed)
+    for attempt in (1, 2, 3):
+        theirs = play(kafka, seed)
         if theirs == mine:
-            return None
-    at = next(at for at, pair in enumerate(zip(theirs, mine, strict=False)) if pair[0] != pair[1])
-    before = [line for line in theirs[:at] if not line.startswith("    ")]
-    return "\n".join([f"script {seed}:", *before, f"Kafka: {theirs[at]}", f"ours:  {mine[at]}"])
+            return False
+        at = next(at for at, pair in enumerate(zip(theirs, mine, strict=False)) if pair[0] != pair[1])
+        steps = [line for line in theirs[:at] if attempt == 3 and not line.startswith("    ")]
+        lines = [f"script {seed}, play {attempt} of 3:", *steps, f"Kafka: {theirs[at]}", f"ours:  {mine[at]}\n"]
+        print("\n".join(lines), flush=True)
+    return True
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--scripts", type=int, default=50)
     parser.add_argument("--seed", type=int, default=random.randrange(1 << 32))
+    parser.add_argument("--replay", nargs="+", metavar="SEED.NUMBER", help="play only these scripts, such as 1.296")
     parser.add_argument("--program", help="the example broker's program, instead of building it")
     arguments = parser.parse_args()
-    seeds = [f"{arguments.seed}.{number}" for number in range(arguments.scripts)]
+    seeds = arguments.replay or [f"{arguments.seed}.{number}" for number in range(arguments.scripts)]
     example = Example(arguments.program, ["--config", "offsets.topic.num.partitions=1"])
     with Kafka(SETTINGS) as kafka, example as ours, concurrent.futures.ThreadPoolExecutor(8) as pool:
-        found = [text for text in pool.map(lambda seed: difference(kafka.address, ours.address, seed), seeds) if text]
-    if found:
-        raise Failed(f"{len(found)} of {len(seeds)} scripts differ; the shortest:\n{min(found, key=len)}")
-    print(f"{len(seeds)} scripts of {STEPS} steps with seed {arguments.seed}: no difference")
+        results = pool.map(lambda seed: differs(kafka.address, ours.address, seed), seeds)
+        found = list(itertools.compress(seeds, results))
+    check(not found, f"{len(found)} of {len(seeds)} scripts differ; to see them again: --replay {' '.join(found)}")
+    which = "" if arguments.replay else f" with seed {arguments.seed}"
+    print(f"{len(seeds)} scripts of {STEPS} steps{which}: no difference")
 
 
 if __name__ == "__main__":
