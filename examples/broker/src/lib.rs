@@ -23,7 +23,9 @@ mod sasl;
 const EXAMPLES: &str = "\
 Examples:
   kafka-wire broker --listen 127.0.0.1:9092
-  kafka-wire broker --nodes 3 --config num.partitions=6 --sasl-scram alice:secret";
+  kafka-wire broker --nodes 3 --config num.partitions=6 --sasl-scram alice:secret
+
+Exit status: 0 after a signal; 2 wrong usage, or the broker cannot start.";
 
 /// A Kafka cluster in memory, for tests and trials.
 ///

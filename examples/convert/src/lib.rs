@@ -34,7 +34,8 @@ Examples:
 Limits: the bytes are a message's body, without size and header. The messages are those of
 Kafka 4.4. One line at a time is in memory, and its JSON can nest 128 deep. Secrets are not hidden.
 
-Exit status: 0 success; 1 reading or writing failed, or with --strict a line; 2 wrong usage"#;
+Exit status: 0 success; 1 reading or writing failed, or with --strict a line cannot be converted;
+2 wrong usage"#;
 
 /// Converts Kafka's messages between bytes and Kafka's JSON, a line in and a line out
 #[derive(Debug, clap::Parser)]

@@ -35,9 +35,9 @@ mod segment;
 
 const MORE_HELP: &str = "\
 Examples:
-  dump_log /var/kafka/__cluster_metadata-0/00000000000000000000.log
-  dump_log --json --from-offset 1200 --count 10 /var/kafka/orders-3
-  dump_log --verify /var/kafka
+  kafka-wire dump-log /var/kafka/__cluster_metadata-0/00000000000000000000.log
+  kafka-wire dump-log --json --from-offset 1200 --count 10 /var/kafka/orders-3
+  kafka-wire dump-log --verify /var/kafka
 
 Limits:
   Holds one batch at a time; a batch of more than 1 GiB counts as broken.

@@ -85,11 +85,11 @@ pub struct Args {
 
 const EXAMPLES: &str = "\
 Examples:
-  explain 00000010 0012 0000 00000007 0006 636c69656e74
-  xxd -p response.bin | explain --response --message Metadata --version 12
-  explain --message FeatureLevelRecord 116d657461646174612e76657273696f6e001400
-  explain capture.pcapng --only Fetch --json
-  tcpdump -i lo -U -w - port 9092 | explain --list
+  kafka-wire explain 00000010 0012 0000 00000007 0006 636c69656e74
+  xxd -p response.bin | kafka-wire explain --response --message Metadata --version 12
+  kafka-wire explain --message FeatureLevelRecord 116d657461646174612e76657273696f6e001400
+  kafka-wire explain capture.pcapng --only Fetch --json
+  tcpdump -i lo -U -w - port 9092 | kafka-wire explain --list
 
 Secrets are hidden in every output unless you pass --show-secrets.
 

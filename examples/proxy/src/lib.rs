@@ -47,9 +47,9 @@ static ERRORS: LazyLock<Log> = LazyLock::new(|| trace_to_stderr(tracing::Level::
 
 const MORE_HELP: &str = "\
 Examples:
-  proxy --listen 127.0.0.1:9000 --upstream 127.0.0.1:9092 --log
-  proxy --listen 0.0.0.0:9000 --advertise proxy.example --upstream kafka:9092 \\
-        --no-controllers --refuse DeleteTopics=POLICY_VIOLATION --rename-topic orders=eu.orders
+  kafka-wire proxy --listen 127.0.0.1:9000 --upstream 127.0.0.1:9092 --log
+  kafka-wire proxy --listen 0.0.0.0:9000 --advertise proxy.example --upstream kafka:9092 \\
+      --no-controllers --refuse DeleteTopics=POLICY_VIOLATION --rename-topic orders=eu.orders
 
 Controllers:
   A broker's answer to DescribeQuorum names the controllers, and the proxy then opens a way to them
@@ -119,7 +119,7 @@ pub struct Args {
     /// The most clients at a time from one address.
     #[arg(long, value_name = "NUMBER", default_value = "1000")]
     max_connections_per_ip: NonZeroUsize,
-    /// The memory for the unfinished frames of all clients; the brokers' get as much again.
+    /// The memory for the unfinished frames of all clients. Frames from brokers get as much again.
     #[arg(long, value_name = "BYTES", default_value_t = 256 << 20)]
     queued_max_request_bytes: usize,
     /// Close a connection after this long without a frame in either direction.

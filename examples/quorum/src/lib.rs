@@ -36,13 +36,13 @@ type Result<T, E = String> = std::result::Result<T, E>;
 
 const MORE_HELP: &str = "\
 Examples:
-  quorum --bootstrap localhost:9092 describe
-  quorum --bootstrap localhost:9092 --json watch --until-now
-  quorum --bootstrap localhost:9093 end-epoch
+  kafka-wire quorum --bootstrap localhost:9092 describe
+  kafka-wire quorum --bootstrap localhost:9092 --json watch --until-now
+  kafka-wire quorum --bootstrap localhost:9093 end-epoch
 
 Limits:
   Speaks neither TLS nor SASL. watch and end-epoch connect to the controllers, whose addresses
-  Kafka 3.9 and later tell. end-epoch refuses an epoch above the current one.
+  they learn from Kafka 3.9 or later. end-epoch refuses an epoch above the current one.
 
 Exit status: 0 success; 1 the quorum answered with an error or elected no leader; 2 wrong usage,
 or no node can be reached.";

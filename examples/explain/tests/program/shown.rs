@@ -149,7 +149,7 @@ fn many_bytes_are_shown_in_part() {
 fn help_and_mistakes() {
     let help = explain(&["--help"], b"");
     assert_eq!(help.code, Some(0));
-    let examples = help.out.lines().filter_map(|line| line.trim().strip_prefix("explain "));
+    let examples = help.out.lines().filter_map(|line| line.strip_prefix("  kafka-wire explain "));
     let hex: Vec<&str> = examples.filter(|example| !example.contains("capture")).collect();
     assert_eq!(hex.len(), 2, "{}", help.out);
     for example in hex {
