@@ -49,12 +49,12 @@
 //! Each codec has a feature of the same name. Without the feature, you can forward a batch, but its
 //! records give an error that names the feature. A [`CompressionCodec`] of your own takes precedence.
 //!
-//! | feature | crate | reason (instructions to decompress and to compress 110 kB of JSON) |
+//! | feature | crate | reason |
 //! |---|---|---|
-//! | `gzip` | `flate2` over `zlib-rs`, in Rust | 1.50 M and 10.0 M. `miniz_oxide` takes 1.84 M and 21.1 M. `libdeflater` takes 0.95 M and 7.7 M, but does not report where a member ends, so it cannot read two |
-//! | `snappy` | `snap`, in Rust | 0.46 M and 1.04 M. No other crate is maintained |
-//! | `lz4` | `lz4`, the C library | 0.27 M and 1.15 M, with Kafka's levels. `lz4_flex`, in Rust, takes 0.41 M and 2.11 M, and has no levels |
-//! | `zstd` | `zstd-safe`, the C library | 1.01 M and 3.80 M. `ruzstd`, in Rust, takes 4.75 M and 11.0 M, and has one level |
+//! | `gzip` | `flate2` over `zlib-rs`, in Rust | faster than `miniz_oxide`. `libdeflater` does not report where a member ends, so it cannot read two |
+//! | `snappy` | `snap`, in Rust | it needs no C compiler |
+//! | `lz4` | `lz4`, the C library | it has Kafka's levels, which `lz4_flex` lacks, and is faster |
+//! | `zstd` | `zstd-safe`, the C library | it has Kafka's levels, which `ruzstd` lacks, and is faster |
 //!
 //! [`RecordsOptions`] limits decompression: a decompression bomb is detected when it passes the
 //! limit, and takes hardly more memory than that (LZ4 at most one more block, 4 MiB). Whatever

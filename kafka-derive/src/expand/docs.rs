@@ -30,8 +30,8 @@ pub(super) fn expand(model: &Model, shape: &Struct) -> TokenStream {
     }
 }
 
-/// Whether the running compiler drops `cfg(doc)` items anyway. Building the texts takes 0.1 s for
-/// the catalogue, 3 % of its `cargo check`.
+/// Whether the running compiler drops `cfg(doc)` items anyway. Building the texts would only
+/// slow it down.
 fn is_compiler() -> bool {
     static IS_COMPILER: LazyLock<bool> = LazyLock::new(|| {
         let program = std::env::current_exe().unwrap_or_default();

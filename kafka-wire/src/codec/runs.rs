@@ -37,8 +37,7 @@ fn too_long<'de, T: Codec<'de>>(_: &[u8]) -> Option<Vec<T>> {
     None
 }
 
-// A slice of arrays has a length, for which LLVM unrolls a loop. With `chunks_exact`, `FetchRequest` takes a
-// quarter more instructions.
+// A slice of arrays has a length, for which LLVM unrolls a loop. It does not unroll one over `chunks_exact`.
 
 #[inline(always)]
 fn from_plain<'de, T: Codec<'de>, const N: usize>(run: &[u8]) -> Option<Vec<T>> {

@@ -167,7 +167,7 @@ impl<'r> Iterator for RecordIter<'r> {
     type Item = Result<Record<'r>, DecodeError>;
 
     /// Always inline: as a function, it returns the record in memory, and a caller that keeps the
-    /// record waits for the stores of its parts: a third of the time to decode a list.
+    /// record waits for the stores of its parts.
     #[inline(always)]
     fn next(&mut self) -> Option<Self::Item> {
         if self.left == 0 {

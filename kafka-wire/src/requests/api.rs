@@ -44,7 +44,7 @@ impl RequestApi {
         Self { api_key, versions, schema: request, response, before_flexible_header }
     }
 
-    /// The layout of the header before `version`. Asking the schema takes 18 instructions.
+    /// The layout of the header before `version`. The usual case needs no lookup in the schema.
     #[inline(always)]
     pub(crate) fn header_layout(&self, version: i16) -> i16 {
         match version > self.before_flexible_header {

@@ -6,7 +6,7 @@
 //!
 //! - [`Text`] is built from three words in registers. If a string were copied byte by byte into an
 //!   array, wider loads would move it right after that. A processor stalls on a load that overlaps
-//!   several unfinished stores: 20 ns each time, which instruction counts do not show.
+//!   several unfinished stores, which instruction counts do not show.
 //! - Text in a frame is nearly always short ASCII, and more of the frame follows it.
 //!   [`ascii_prefix`] and [`Text::from_ascii_prefix`] then check three words without a loop.
 //! - [`Buffer`] is a vector that is taken apart: its functions write where there is room, and contain
