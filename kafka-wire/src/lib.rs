@@ -1,6 +1,6 @@
 // The README is the documentation of this crate, and its code is tested. Markdown uses the first
 // definition of a link: in these docs the links lead to items, in the README to files.
-#![doc = "[attribute reference]: macro@crate::KafkaMessage\n[features]: #features\n\n"]
+#![doc = "[attribute reference]: macro@crate::KafkaMessage\n[features]: #features\n[guides]: #guides\n\n"]
 #![doc = include_str!("../README.md")]
 #![cfg_attr(
     all(
@@ -15,7 +15,7 @@
         feature = "values",
         feature = "server"
     ),
-    doc = include_str!("../docs/modules.md")
+    doc = include_str!("guide/modules.md")
 )]
 #![cfg_attr(
     all(doc, feature = "messages", feature = "records", feature = "gateway"),
