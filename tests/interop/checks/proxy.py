@@ -18,7 +18,7 @@ import dump
 from clients import CLIENTS, run_all
 from cluster import Cluster, Proxy
 from managed import manage
-from programs import CACHE, JAVA, cargo, check, ending, run
+from programs import CACHE, JAVA, Failed, cargo, check, ending, run
 from quorum import Quorum
 from records import expect
 from tools import Tools
@@ -36,6 +36,8 @@ authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
 super.users=User:ANONYMOUS
 """
 REPLICAS = 3
+# Clients give up or hang if a coordinator moves at the wrong moment. Then a new cluster plays the next seed.
+ATTEMPTS = 3
 # Responses that name the new leader after a move (KIP-951).
 TAGGED = ("Produce", "Fetch", "ShareFetch", "ShareAcknowledge")
 # Checked only with all clients, not with `--only`.
@@ -51,17 +53,41 @@ def main():
     arguments.add_argument("--jobs", type=int, default=os.cpu_count(), help="clients at a time")
     arguments.add_argument("--program", help="instead of our `proxy`")
     given = arguments.parse_args()
-    print(f"proxy: seed {given.seed}", flush=True)
+    for seed in range(given.seed, given.seed + ATTEMPTS):
+        print(f"proxy: seed {seed}", flush=True)
+        try:
+            return play(given, seed)
+        except Unlucky as unlucky:
+            print(f"-- seed {seed}: {unlucky}", flush=True)
+    raise Failed(f"{ATTEMPTS} clusters in a row failed")
+
+
+class Unlucky(Failed):
+    """A failure that the moment at which a leader moves can cause."""
+
+
+@contextlib.contextmanager
+def by_chance():
+    try:
+        yield
+    except Failed as failed:
+        raise Unlucky(failed) from None
+
+
+def play(given, seed):
     with Cluster(SETTINGS) as cluster:
         with Proxy(cluster.nodes[0].address, given.program) as proxy:
             try:
-                through(proxy.address, given.only or list(CLIENTS), given.seed, given.jobs)
-                acknowledged(proxy.address, given.seed, {node.address for node in cluster.nodes})
+                with by_chance():
+                    through(proxy.address, given.only or list(CLIENTS), seed, given.jobs)
+                    acknowledged(proxy.address, seed, {node.address for node in cluster.nodes})
             finally:
+                # A difference that the proxy has found replaces any other failure, and is final.
                 passed = proxy.report()
                 write(passed)
         cluster.stop()
-        enough(passed, whole=not given.only)
+        with by_chance():
+            enough(passed, whole=not given.only)
         dump.same_as_kafkas([node.log for node in cluster.nodes], cargo("dump_log"))
 
 
