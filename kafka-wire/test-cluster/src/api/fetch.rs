@@ -20,6 +20,9 @@ use crate::partition::{Fetch, Partition};
 /// The longest wait and the largest answer, whatever a client requests.
 const LONGEST: Duration = Duration::from_secs(60);
 const LARGEST: usize = 64 << 20;
+/// How many offsets after its records a fetch lists aborted transactions for. Kafka lists them up to
+/// the next entry of its index, which has one for every 4 KiB: that is 60 of the smallest batches.
+const ABORTED_BEYOND: i64 = 60;
 
 impl Handle<FetchRequest> for Broker {
     /// Waits until there are as many bytes as the client wants, or until its time is up.
@@ -148,7 +151,8 @@ impl<'a> Read<'a> {
         if let Some(aborted) = &mut data.aborted_transactions
             && let Some(last) = batches().last()
         {
-            *aborted = log.producers.aborted(asked.fetch_offset..last.last_offset() + 1);
+            let end = last.last_offset() + 1 + ABORTED_BEYOND;
+            *aborted = log.producers.aborted(asked.fetch_offset..end);
         }
         self.bytes += bytes.len();
         self.is_final |= has_more;

@@ -15,27 +15,32 @@ use crate::support::*;
 
 struct Producer {
     client: Client,
+    name: &'static str,
     id: i64,
     epoch: i16,
 }
 
 impl Producer {
     async fn new(cluster: &Cluster) -> Self {
+        Self::named(cluster, "copy").await
+    }
+
+    async fn named(cluster: &Cluster, name: &'static str) -> Self {
         let mut client = client(cluster).await;
         let request = InitProducerIdRequest {
-            transactional_id: Some("copy".into()),
+            transactional_id: Some(name.into()),
             transaction_timeout_ms: 600_000,
             ..Default::default()
         };
         let response = client.send(&request).await.unwrap();
-        Self { client, id: response.producer_id, epoch: response.producer_epoch }
+        Self { client, name, id: response.producer_id, epoch: response.producer_epoch }
     }
 
     async fn write(&mut self, version: i16, value: &str) -> E {
         let options =
             BatchOptions::new().with_producer(self.id, self.epoch, 0).with_transactional(true);
         let request = produce("orders", Default::default(), batch(options, &[value]));
-        let request = ProduceRequest { transactional_id: Some("copy".into()), ..request };
+        let request = ProduceRequest { transactional_id: Some(self.name.into()), ..request };
         self.client.send_at(&request, version).await.unwrap().responses[0].partition_responses[0]
             .error_code
     }
@@ -44,7 +49,7 @@ impl Producer {
         let partitions =
             vec![TxnOffsetCommitRequestPartition { committed_offset, ..Default::default() }];
         let request = TxnOffsetCommitRequest {
-            transactional_id: "copy".into(),
+            transactional_id: self.name.into(),
             group_id: "group".into(),
             producer_id: self.id,
             producer_epoch: self.epoch,
@@ -61,7 +66,7 @@ impl Producer {
     async fn end(&mut self, committed: bool) -> E {
         let (producer_id, producer_epoch) = (self.id, self.epoch);
         let request = EndTxnRequest {
-            transactional_id: "copy".into(),
+            transactional_id: self.name.into(),
             producer_id,
             producer_epoch,
             committed,
@@ -125,6 +130,23 @@ async fn a_timeout_releases_the_fetch_that_waits_behind_a_transaction() {
         (committed(&cluster), producer.write(12, "late").await),
         (vec![1], E::INVALID_PRODUCER_EPOCH)
     );
+}
+
+#[tokio::test]
+async fn a_fetch_lists_a_transaction_that_aborted_just_after_its_records() {
+    let cluster = orders(1);
+    let mut open = Producer::new(&cluster).await;
+    let mut aborting = Producer::named(&cluster, "other").await;
+    cluster.append("orders", 0, ["stable"]);
+    open.write(12, "open").await;
+    aborting.write(12, "aborted").await;
+    aborting.end(false).await;
+    let id = topic(&mut open.client, "orders").await;
+    let request = FetchRequest { isolation_level: 1, ..fetch(id, 0) };
+    let response = open.client.send(&request).await.unwrap();
+    let aborted = &partition(&response).aborted_transactions.as_ref().unwrap()[0];
+    assert_eq!(values(partition(&response)), [(0, "stable".into())]);
+    assert_eq!((aborted.producer_id, aborted.first_offset), (aborting.id, 2));
 }
 
 #[tokio::test]
