@@ -11,6 +11,8 @@ from programs import Failed
 # The largest request that the example takes by default.
 MOST = 16 * 1024 * 1024
 PATIENCE = 60
+# The peers' address on loopback. The broker limits the connections of each address, and the clients use 127.0.0.1.
+OWN = "127.0.0.2"
 
 
 def frame(api_key, version, body=b"", correlation_id=7):
@@ -92,7 +94,7 @@ async def reset(address, stop):
 @contextlib.asynccontextmanager
 async def connected(address):
     host, port = address.rsplit(":", 1)
-    reader, writer = await within(asyncio.open_connection(host, int(port)), "a connection")
+    reader, writer = await within(asyncio.open_connection(host, int(port), local_addr=(OWN, 0)), "a connection")
     try:
         yield reader, writer
     finally:

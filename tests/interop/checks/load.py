@@ -84,8 +84,7 @@ def main():
         with Kafka() as kafka:
             rounds(kafka, given.records)
         return
-    # Clients and hostile peers share one address. On a busy machine, they come near the default limit for it.
-    with Example(given.program, ["--max-connections-per-address", "1000"]) as broker:
+    with Example(given.program) as broker:
         before = sockets(broker.process.pid)
         sizes = rounds(broker, given.records)
         most = sizes[0] + sizes[0] // 5 + 16 * MIB
