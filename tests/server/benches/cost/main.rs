@@ -34,7 +34,7 @@ fn main() -> ExitCode {
         holds &= is_within;
     };
     let [by_hand, server, hooked] = ["loop", "server", "hook"].map(|kind| instructions(&own, kind));
-    row("Heartbeat, instructions of the hand-written loop", by_hand, 0.0, f64::MAX);
+    row("Heartbeat, instructions of the plain loop", by_hand, 0.0, f64::MAX);
     row("  the server, relative to that", server / by_hand, 0.0, 1.1);
     row("  the server with a hook", hooked / by_hand, 0.0, f64::MAX);
     for program in [own.clone()].into_iter().chain(env::var("BROKER")) {
