@@ -271,7 +271,14 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
         let mut stream = Pin::new(&mut *self.stream);
         self.out_peak = self.out_peak.max(self.out.remaining());
         while self.out.has_remaining() {
-            if ready!(poll_write_buf(stream.as_mut(), cx, &mut self.out))? == 0 {
+            // A plain write costs the kernel less than a vectored one.
+            let written = match self.out.chunk() {
+                all if all.len() == self.out.remaining() => {
+                    ready!(stream.as_mut().poll_write(cx, all)).inspect(|n| self.out.advance(*n))
+                }
+                _ => ready!(poll_write_buf(stream.as_mut(), cx, &mut self.out)),
+            };
+            if written? == 0 {
                 return Poll::Ready(Err(io::ErrorKind::WriteZero.into()));
             }
             (self.is_active, self.has_unsent) = (true, true);
