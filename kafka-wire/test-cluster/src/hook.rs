@@ -103,7 +103,8 @@ impl Hook for Interceptor {
             rules.iter().find_map(|rule| rule.fire(&call, context, || &names))
         };
         match firing {
-            Some(firing) => firing.run(call, context).await,
+            // Boxed, so that a request without a fault has a small future.
+            Some(firing) => Box::pin(firing.run(call, context)).await,
             None => call.run().await,
         }
     }

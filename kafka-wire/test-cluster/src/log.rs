@@ -13,7 +13,7 @@ use crate::memory::Share;
 
 /// The largest chunk.
 const CHUNK: usize = 1 << 20;
-/// The memory to reserve at a time for appended batches.
+/// The least memory to reserve at a time for appended batches.
 const ROOM: usize = 4 << 10;
 /// The most bytes that a read copies to return more than one chunk.
 const COPIED: usize = 64 << 10;
@@ -223,7 +223,11 @@ impl Log {
         if self.open.bytes.len() + size > self.chunk_limit() {
             self.seal();
         }
-        self.open.bytes.reserve(size.max(ROOM));
+        if self.open.bytes.capacity() - self.open.bytes.len() < size {
+            // A long log gets a whole chunk at once, which saves the copies of growing it.
+            let rest = self.chunk_limit().saturating_sub(self.open.bytes.len());
+            self.open.bytes.reserve(size.max(ROOM).max(rest.min(self.bytes / 4)));
+        }
         put(&mut self.open);
         (self.end, self.bytes, self.batches) = (end, self.bytes + size, self.batches + 1);
         self.forget(Self::is_too_large);
