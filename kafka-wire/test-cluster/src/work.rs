@@ -3,7 +3,7 @@
 
 use std::collections::HashMap;
 use std::net::IpAddr;
-use std::sync::{Arc, Mutex, Weak};
+use std::sync::{Arc, Mutex, PoisonError, Weak};
 use std::thread::available_parallelism;
 
 use bytes::Bytes;
@@ -11,8 +11,6 @@ use kafka_wire::ErrorCode;
 use kafka_wire::records::{Batches, Compression};
 use tokio::sync::Semaphore;
 use tokio::task::spawn_blocking;
-
-use crate::broker::lock;
 
 /// The most bytes to read on the cluster's thread.
 const LIGHT: usize = 1 << 20;
@@ -28,7 +26,10 @@ pub(crate) struct Work {
 
 impl Work {
     pub(crate) fn new() -> Self {
-        let count = available_parallelism().map_or(2, usize::from).max(2);
+        Self::with_threads(available_parallelism().map_or(2, usize::from).max(2))
+    }
+
+    pub(crate) fn with_threads(count: usize) -> Self {
         Self {
             threads: Arc::new(Semaphore::new(count)),
             turns: Mutex::default(),
@@ -57,7 +58,7 @@ impl Work {
     }
 
     fn turns_of(&self, address: IpAddr) -> Arc<Semaphore> {
-        let mut all = lock(&self.turns);
+        let mut all = self.turns.lock().unwrap_or_else(PoisonError::into_inner);
         all.retain(|_, turns| turns.strong_count() > 0);
         let known = all.entry(address).or_default();
         let turns = known.upgrade().unwrap_or_else(|| Arc::new(Semaphore::new(self.for_one)));

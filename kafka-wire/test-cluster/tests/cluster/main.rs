@@ -13,14 +13,18 @@ mod offsets;
 mod records;
 mod security;
 mod support;
+mod threads;
 mod topics;
 mod transactions;
 mod versions;
 
-// The log is private. Its tests are here too, which saves linking another binary.
+// These modules are private. Their tests are here too, which saves linking another binary.
 #[allow(dead_code)]
 #[path = "../../src/log.rs"]
 mod log;
 #[allow(dead_code)]
 #[path = "../../src/memory.rs"]
 mod memory;
+#[allow(dead_code)]
+#[path = "../../src/work.rs"]
+mod work;
