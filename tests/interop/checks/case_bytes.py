@@ -9,6 +9,7 @@ import subprocess
 import uuid
 
 from programs import JAVA, ROOT, check
+from raw import crc32c
 
 NOW = 1_700_000_000_000
 SCHEMAS = {path.stem: path for path in (ROOT / "tests/data/schemas").rglob("*.json")}
@@ -124,12 +125,7 @@ def batch(*records, magic=2, codec="none", base=0, append_time=-1, delete_horizo
 
 def sealed(data):
     """A batch of magic 2 with the CRC-32C of what it holds now."""
-    crc = 0xFFFFFFFF
-    for byte in data[21:]:
-        crc ^= byte
-        for _ in range(8):
-            crc = crc >> 1 ^ 0x82F63B78 * (crc & 1)
-    return data[:17] + struct.pack(">I", crc ^ 0xFFFFFFFF) + data[21:]
+    return data[:17] + struct.pack(">I", crc32c(data[21:])) + data[21:]
 
 
 def read_by_kafka(data):

@@ -1,12 +1,13 @@
 """Single requests to a broker, as dicts with the field names of Kafka's schemas. Tagged fields are left out."""
 
 import functools
+import io
 import json
 import pathlib
 import re
 import socket
 import struct
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from typing import Any
 
 SCHEMAS = pathlib.Path(__file__).resolve().parents[2] / "data/schemas/clients"
@@ -97,26 +98,44 @@ class Connection:
         self.socket.close()
 
     def ask(self, api: str, version: int, **request: Any) -> Message:
-        codec = Codec(f"{api}Request", version)
-        header = struct.pack(">hhih", codec.root["apiKey"], version, 1, -1) + b"\0"
-        frame = header + codec.encode(codec.root, "", request)
-        self.socket.sendall(struct.pack(">i", len(frame)) + frame)
-        # The size, the correlation id and the header's empty tags.
-        if len(self.reader.read(9)) < 9:
-            raise ConnectionError(f"the broker closed the connection after {api} version {version}")
         codec = Codec(f"{api}Response", version)
-        response: Message = codec.decode(codec.root, "", self.reader.read)
+        body = self.exchange(frame(api, version, **request))
+        response: Message = codec.decode(codec.root, "", io.BytesIO(body).read)
         return response
 
+    def exchange(self, request: bytes) -> bytes:
+        """Sends a frame, and returns the response without its header."""
+        self.socket.sendall(request)
+        # The size, the correlation id and the header's empty tags.
+        if len(header := self.reader.read(9)) < 9:
+            api, version = struct.unpack_from(">hh", request, 4)
+            raise ConnectionError(f"the broker closed the connection after API {api} version {version}")
+        return self.reader.read(int.from_bytes(header[:4], "big") - 5)
 
-def batch(producer_id: int, epoch: int, sequence: int, transactional: bool, timestamp: int) -> bytes:
-    """A batch of one record, with the value `x`."""
-    attributes = 16 if transactional else 0
-    rest = struct.pack(">hiqqqhii", attributes, 0, timestamp, timestamp, producer_id, epoch, sequence, 1)
-    rest += b"\x0e\0\0\0\x01\x02x\0"
+
+def frame(api: str, version: int, **request: Any) -> bytes:
+    codec = Codec(f"{api}Request", version)
+    header = struct.pack(">hhih", codec.root["apiKey"], version, 1, -1) + b"\0"
+    content = header + codec.encode(codec.root, "", request)
+    return struct.pack(">i", len(content)) + content
+
+
+def batch(
+    producer_id: int, epoch: int, sequence: int, transactional: bool, timestamp: int, values: Sequence[bytes] = (b"x",)
+) -> bytes:
+    """A batch of records without keys."""
+    attributes, count = 16 if transactional else 0, len(values)
+    rest = struct.pack(">hiqqqhii", attributes, count - 1, timestamp, timestamp, producer_id, epoch, sequence, count)
+    # Numbers in records are zigzag-encoded: 2n for n, and 1 for -1.
+    records = (b"\0\0%b\1%b%b\0" % (varint(2 * n), varint(2 * len(value)), value) for n, value in enumerate(values))
+    rest += b"".join(varint(2 * len(record)) + record for record in records)
+    return struct.pack(">qiibI", 0, len(rest) + 9, -1, 2, crc32c(rest)) + rest
+
+
+def crc32c(data: bytes) -> int:
     crc = 0xFFFFFFFF
-    for byte in rest:
+    for byte in data:
         crc ^= byte
         for _ in range(8):
             crc = crc >> 1 ^ (0x82F63B78 if crc & 1 else 0)
-    return struct.pack(">qiibI", 0, len(rest) + 9, -1, 2, crc ^ 0xFFFFFFFF) + rest
+    return crc ^ 0xFFFFFFFF
