@@ -27,15 +27,15 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("bin", type=Path, help="the folder of the programs")
     parser.add_argument("programs", nargs="*", help="check only these")
-    parser.add_argument("--record", action="store_true", help="BIN has the released programs: write expected.jsonl")
+    parser.add_argument("--record", action="store_true", help="BIN has the released programs: record the new cases")
     args = parser.parse_args()
     lines = (HERE / "cases.txt").read_text(encoding="utf-8").splitlines()
     cases = [line for line in lines if line and not line.startswith("#")]
+    expected = {line["case"]: line for line in map(json.loads, EXPECTED.read_text(encoding="utf-8").splitlines())}
     if args.record:
-        recorded = [{"case": case, **observe(args.bin.resolve(), case)} for case in cases]
+        recorded = [expected.get(case) or {"case": case, **observe(args.bin.resolve(), case)} for case in cases]
         EXPECTED.write_text("".join(json.dumps(line) + "\n" for line in recorded), encoding="utf-8")
         return 0
-    expected = {line["case"]: line for line in map(json.loads, EXPECTED.read_text(encoding="utf-8").splitlines())}
     cases = [case for case in cases if not args.programs or case.split()[0] in args.programs]
     failed = 0
     for case in cases:
