@@ -50,7 +50,8 @@ use kafka_wire::records::{ControlRecordType, Decompressor, RecordBatch};
 use kafka_wire::{ApiVersion, DecodeError, ErrorCode};
 
 use crate::outbox::Outbox;
-use crate::{Mark, Producer, Record, Timestamp};
+use crate::transactions::Marker;
+use crate::{Mark, Producer, Record, Timestamp, Usage};
 
 mod admin;
 mod api;
@@ -63,6 +64,7 @@ mod consumer;
 mod context;
 mod coordinator;
 mod group;
+mod guard;
 mod memory;
 mod offsets;
 mod replay;
@@ -75,6 +77,7 @@ pub use choices::Choices;
 pub use client::{Client, Resource};
 pub use config::GroupConfig;
 pub use group::{GroupState, Summary};
+pub use guard::Guard;
 #[cfg(feature = "server")]
 pub use service::{GroupHost, GroupService, Waiter, Write};
 pub use topics::Topic;
@@ -129,8 +132,19 @@ impl<T> Groups<T> {
     /// Same as [`new`](Self::new), with your own member ids and tie-breaks.
     #[must_use]
     pub fn with_choices(config: GroupConfig, choices: impl Choices) -> Self {
+        Self::with_context(Context::new(config, Box::new(choices), &Usage::default()))
+    }
+
+    /// Same as [`new`](Self::new), but [`GroupConfig::max_groups`] and [`GroupConfig::max_bytes`]
+    /// hold for all coordinators with this `usage` together.
+    #[must_use]
+    pub fn with_usage(config: GroupConfig, seed: u64, usage: &Usage) -> Self {
+        Self::with_context(Context::new(config, Box::new(Seeded(seed)), usage))
+    }
+
+    fn with_context(cx: Context) -> Self {
         Self {
-            coordinator: Coordinator::new(Context::new(config, Box::new(choices))),
+            coordinator: Coordinator::new(cx),
             outbox: Outbox::default(),
             waiting: BTreeMap::new(),
             tickets: 0,
@@ -252,9 +266,23 @@ impl<T> Groups<T> {
         self.resigned
     }
 
+    /// Takes a guard for a TxnOffsetCommit, before you ask the transaction coordinator about it.
+    #[must_use]
+    pub fn guard(&self) -> Guard {
+        self.coordinator.markers.guard()
+    }
+
     /// Applies or drops the offsets of a producer's transaction. Call this when you append its
     /// marker to `__consumer_offsets`, and when you replay the marker.
+    pub fn apply_marker(&mut self, marker: &Marker) {
+        self.coordinator.markers.push(marker.producer_id, Some(marker.producer_epoch));
+        self.coordinator.end_transaction(marker.producer_id, marker.committed);
+    }
+
+    /// Same as [`apply_marker`](Self::apply_marker), which you should prefer. Without the marker's
+    /// epoch, a [`Guard`] also refuses the offsets of the producer's next transaction.
     pub fn end_transaction(&mut self, producer_id: i64, commit: bool) {
+        self.coordinator.markers.push(producer_id, None);
         self.coordinator.end_transaction(producer_id, commit);
     }
 
@@ -292,7 +320,7 @@ impl<T> Groups<T> {
         Some(offsets.committed.get(&(topic.into(), partition))?.value.offset)
     }
 
-    /// The estimated bytes that count against [`GroupConfig::max_bytes`].
+    /// The estimated bytes of this coordinator, which count against [`GroupConfig::max_bytes`].
     #[must_use]
     pub fn memory(&self) -> usize {
         self.coordinator.cx.memory.used()

@@ -8,8 +8,10 @@ mod pattern;
 mod record;
 mod timers;
 pub mod transactions;
+mod usage;
 
 pub use config::ConfigError;
 pub use outbox::Mark;
 pub use record::{Producer, Record};
 pub use timers::Timestamp;
+pub use usage::Usage;

@@ -1,6 +1,6 @@
 //! The requests of tools: list, describe and delete groups, and delete offsets.
 
-use std::collections::HashSet;
+use std::collections::{BTreeSet, HashSet};
 
 use kafka_wire::messages::delete_groups::DeletableGroupResult;
 use kafka_wire::messages::list_groups::ListedGroup;
@@ -96,7 +96,7 @@ impl Coordinator {
         let groups = distinct(request.group_ids).map(|group_id| {
             let found = client.admit_named(&group_id).and_then(|()| {
                 match self.groups.get(&group_id).map(|group| &group.kind) {
-                    Some(Kind::Consumer(group)) => Ok(group.describe(&self.cx)),
+                    Some(Kind::Consumer(group)) => admit_topics(client, group.describe(&self.cx)),
                     _ => Err(ErrorCode::GROUP_ID_NOT_FOUND),
                 }
             });
@@ -192,6 +192,19 @@ impl Coordinator {
         }
         Ok(())
     }
+}
+
+/// Refuses a description if its assignments have a topic that the client may not see.
+fn admit_topics(
+    client: &Client<'_>,
+    group: consumer_group_describe::DescribedGroup,
+) -> Result<consumer_group_describe::DescribedGroup, ErrorCode> {
+    let assignments =
+        group.members.iter().flat_map(|one| [&one.assignment, &one.target_assignment]);
+    let topics = assignments.flat_map(|assignment| &assignment.topic_partitions);
+    let names: BTreeSet<_> = topics.map(|topic| &topic.topic_name).collect();
+    names.into_iter().try_for_each(|name| client.admit(Resource::Topic(name)))?;
+    Ok(group)
 }
 
 /// A group that a request names twice is answered once, so that a response cannot outgrow the state.

@@ -6,6 +6,8 @@ use kafka_wire::ErrorCode;
 
 use crate::Producer;
 
+use super::guard::Guard;
+
 /// Something that a request names. The request's API tells what it wants to do with it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
@@ -14,9 +16,12 @@ pub enum Resource<'a> {
     /// out the groups that you refuse.
     Group(&'a str),
     /// A topic in a subscription or with offsets. Refuse it with `TOPIC_AUTHORIZATION_FAILED`.
-    /// Topics that only a regular expression matches are not asked for.
+    ///
+    /// A regular expression skips the topics that you refuse to the member whose heartbeat resolves
+    /// it. ConsumerGroupDescribe refuses a group whose assignments have such a topic.
     Topic(&'a str),
     /// The transaction of a TxnOffsetCommit. Refuse it unless it is open and includes the group.
+    /// If you must wait to learn that, use a [`Guard`].
     Transaction {
         /// The transactional id.
         id: &'a str,
@@ -35,6 +40,7 @@ pub struct Client<'a> {
     pub(super) id: &'a str,
     pub(super) host: &'a str,
     admit: Admit<'a>,
+    pub(super) guard: Option<Guard>,
 }
 
 impl<'a> Client<'a> {
@@ -42,7 +48,7 @@ impl<'a> Client<'a> {
     /// peer's address. Kafka writes addresses as `/127.0.0.1`.
     #[must_use]
     pub fn new(id: &'a str, host: &'a str) -> Self {
-        Self { id, host, admit: &|_| Ok(()) }
+        Self { id, host, admit: &|_| Ok(()), guard: None }
     }
 
     /// Sets a check for everything that the request names. Its error goes to the matching place in
@@ -50,6 +56,12 @@ impl<'a> Client<'a> {
     #[must_use]
     pub fn with_admit(self, admit: Admit<'a>) -> Self {
         Self { admit, ..self }
+    }
+
+    /// Makes a TxnOffsetCommit fail if its transaction has ended since you took `guard`.
+    #[must_use]
+    pub fn with_guard(self, guard: Guard) -> Self {
+        Self { guard: Some(guard), ..self }
     }
 
     pub(super) fn admit(&self, resource: Resource<'_>) -> Result<(), ErrorCode> {

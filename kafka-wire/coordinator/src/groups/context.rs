@@ -3,7 +3,7 @@
 use kafka_wire::{ApiVersion, Codec, EncodeError, KafkaMessage, KafkaString};
 
 use crate::timers::Timers;
-use crate::{Producer, Record, Timestamp};
+use crate::{Producer, Record, Timestamp, Usage};
 
 use super::api::GroupResponse;
 use super::choices::Choices;
@@ -54,10 +54,10 @@ pub(super) struct Context {
 }
 
 impl Context {
-    pub(super) fn new(config: GroupConfig, choices: Box<dyn Choices>) -> Self {
+    pub(super) fn new(config: GroupConfig, choices: Box<dyn Choices>, usage: &Usage) -> Self {
         Self {
             now: 0,
-            memory: Memory::new(config.max_bytes),
+            memory: Memory::new(usage, config.max_bytes),
             config,
             choices,
             topics: Topics::default(),

@@ -17,6 +17,7 @@ use super::client::Client;
 use super::consumer::{self, Consumer, Refusal};
 use super::context::{Context, Ticket, Timer};
 use super::group::{Group, Kind};
+use super::guard::RecentMarkers;
 use super::memory::ENTRY;
 
 #[derive(Debug)]
@@ -24,13 +25,20 @@ pub(super) struct Coordinator {
     pub(super) groups: HashMap<KafkaString, Group>,
     /// The groups in which each producer's open transaction has offsets.
     pub(super) transactions: HashMap<i64, BTreeSet<KafkaString>>,
+    pub(super) markers: RecentMarkers,
     pub(super) cx: Context,
     resumed: bool,
 }
 
 impl Coordinator {
     pub(super) fn new(cx: Context) -> Self {
-        Self { groups: HashMap::new(), transactions: HashMap::new(), cx, resumed: false }
+        Self {
+            groups: HashMap::new(),
+            transactions: HashMap::new(),
+            markers: RecentMarkers::new(),
+            cx,
+            resumed: false,
+        }
     }
 
     /// The group ids in an order that repeats.
@@ -45,7 +53,7 @@ impl Coordinator {
         if self.groups.contains_key(id) {
             return Ok(());
         }
-        if self.groups.len() >= self.cx.config.max_groups {
+        if self.cx.memory.account.all().groups() >= self.cx.config.max_groups {
             return Err(ErrorCode::GROUP_MAX_SIZE_REACHED);
         }
         self.cx.memory.check(ENTRY + id.len() + bytes, None)

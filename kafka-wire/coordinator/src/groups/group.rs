@@ -4,6 +4,8 @@ use std::fmt;
 
 use kafka_wire::KafkaString;
 
+use crate::usage::Seat;
+
 use super::classic::Classic;
 use super::consumer::Consumer;
 use super::context::Context;
@@ -59,6 +61,7 @@ pub(super) struct Group {
     pub(super) kind: Kind,
     pub(super) offsets: Offsets,
     _lease: Lease,
+    _seat: Seat,
 }
 
 impl Group {
@@ -69,6 +72,7 @@ impl Group {
             kind: Kind::Classic(Classic::new(id, cx.now)),
             offsets: Offsets::default(),
             _lease: cx.memory.take(ENTRY + id.len()),
+            _seat: cx.memory.account.take_seat(),
         }
     }
 

@@ -1,10 +1,10 @@
 //! Counts the memory that clients make the coordinator hold.
 
-use std::sync::Arc;
-use std::sync::atomic::AtomicUsize;
-use std::sync::atomic::Ordering::Relaxed;
-
 use kafka_wire::ErrorCode;
+
+use crate::Usage;
+use crate::usage::Account;
+pub(super) use crate::usage::Lease;
 
 /// The estimated size of a group or a member with its timers and index entries, without its texts.
 pub(super) const ENTRY: usize = 1024;
@@ -13,43 +13,27 @@ pub(super) const ITEM: usize = 192;
 
 #[derive(Debug)]
 pub(super) struct Memory {
-    used: Arc<AtomicUsize>,
+    pub(super) account: Account,
     limit: usize,
 }
 
-/// A share of the memory, which returns when it is dropped.
-#[derive(Debug)]
-pub(super) struct Lease {
-    used: Arc<AtomicUsize>,
-    bytes: usize,
-}
-
 impl Memory {
-    pub(super) fn new(limit: usize) -> Self {
-        Self { used: Arc::default(), limit }
+    pub(super) fn new(usage: &Usage, limit: usize) -> Self {
+        Self { account: Account::new(usage), limit }
     }
 
+    /// The bytes of this coordinator alone.
     pub(super) fn used(&self) -> usize {
-        self.used.load(Relaxed)
+        self.account.own_bytes()
     }
 
     /// Checks that `bytes` may take the place of `old`. What does not grow always may.
     pub(super) fn check(&self, bytes: usize, old: Option<&Lease>) -> Result<(), ErrorCode> {
-        let growth = bytes.saturating_sub(old.map_or(0, |old| old.bytes));
-        if growth > 0 && self.used().saturating_add(growth) > self.limit {
-            return Err(ErrorCode::GROUP_MAX_SIZE_REACHED);
-        }
-        Ok(())
+        let growth = bytes.saturating_sub(old.map_or(0, Lease::bytes));
+        self.account.fits(growth, self.limit).then_some(()).ok_or(ErrorCode::GROUP_MAX_SIZE_REACHED)
     }
 
     pub(super) fn take(&self, bytes: usize) -> Lease {
-        self.used.fetch_add(bytes, Relaxed);
-        Lease { used: self.used.clone(), bytes }
-    }
-}
-
-impl Drop for Lease {
-    fn drop(&mut self) {
-        self.used.fetch_sub(self.bytes, Relaxed);
+        self.account.take(bytes)
     }
 }

@@ -12,7 +12,8 @@ use super::requests::{TransactionRequest, TransactionResponse};
 use super::state::{Status, Transaction, owned};
 use crate::outbox::Outbox;
 use crate::timers::Timers;
-use crate::{Mark, Record, Timestamp};
+use crate::usage::{Account, Lease};
+use crate::{Mark, Record, Timestamp, Usage};
 
 /// How long a timer waits before it tries again, if there was no producer id for it.
 const RETRY_MS: i64 = 1000;
@@ -34,7 +35,9 @@ pub struct Transactions<T> {
     producer_ids: Range<i64>,
     coordinator_epoch: i32,
     serial: u64,
-    bytes: usize,
+    account: Account,
+    /// The memory of all ids.
+    lease: Lease,
     pub(super) has_resigned: bool,
 }
 
@@ -93,6 +96,19 @@ impl<T> Transactions<T> {
         coordinator_epoch: i32,
         producer_ids: Range<i64>,
     ) -> Self {
+        Self::with_usage(config, coordinator_epoch, producer_ids, &Usage::default())
+    }
+
+    /// Same as [`new`](Self::new), but [`TransactionConfig::max_bytes`] holds for all coordinators
+    /// with this `usage` together.
+    #[must_use]
+    pub fn with_usage(
+        config: TransactionConfig,
+        coordinator_epoch: i32,
+        producer_ids: Range<i64>,
+        usage: &Usage,
+    ) -> Self {
+        let account = Account::new(usage);
         Self {
             config,
             by_id: BTreeMap::new(),
@@ -101,7 +117,8 @@ impl<T> Transactions<T> {
             producer_ids,
             coordinator_epoch,
             serial: 0,
-            bytes: 0,
+            lease: account.take(0),
+            account,
             has_resigned: false,
         }
     }
@@ -186,12 +203,12 @@ impl<T> Transactions<T> {
         if state.serial != markers.serial {
             return;
         }
-        self.bytes -= state.size(id);
+        let others = self.lease.bytes() - state.size(id);
         for (topic, partition) in &markers.partitions {
             state.partitions.get_mut(topic).map(|partitions| partitions.remove(partition));
         }
         state.partitions.retain(|_, partitions| !partitions.is_empty());
-        self.bytes += state.size(id);
+        self.lease.resize(others + state.size(id));
         if state.partitions.is_empty() {
             let next = state.completed(committed);
             // This fails only after `resign`, and then the next coordinator completes it.
@@ -253,7 +270,7 @@ impl<T> Transactions<T> {
         next: Transaction,
     ) -> Result<(), ErrorCode> {
         let more = next.size(id).saturating_sub(self.by_id.get(id).map_or(0, |old| old.size(id)));
-        if more > self.config.max_bytes.saturating_sub(self.bytes) {
+        if !self.account.fits(more, self.config.max_bytes) {
             return Err(ErrorCode::POLICY_VIOLATION);
         }
         self.store(id, Some(Transaction { updated: now, ..next }))
@@ -302,7 +319,9 @@ impl<T> Transactions<T> {
     /// Replaces the state of an id, with its memory and its timer.
     fn put(&mut self, id: &str, state: Option<Transaction>) {
         let id = owned(id);
-        self.bytes -= self.by_id.remove(&id).map_or(0, |old| old.size(&id));
+        let old = self.by_id.remove(&id).map_or(0, |old| old.size(&id));
+        let new = state.as_ref().map_or(0, |state| state.size(&id));
+        self.lease.resize(self.lease.bytes() - old + new);
         self.timers.cancel(&id);
         let Some(state) = state else { return };
         let deadline = match state.status {
@@ -313,7 +332,6 @@ impl<T> Transactions<T> {
         if let Some(deadline) = deadline {
             self.timers.set(id.clone(), deadline);
         }
-        self.bytes += state.size(&id);
         self.by_id.insert(id, state);
     }
 }

@@ -2,6 +2,7 @@
 //! every step; these tests cover what Kafka's cannot judge.
 
 mod assignors;
+mod guard;
 #[cfg(feature = "server")]
 mod guide;
 mod limits;

@@ -78,7 +78,7 @@ impl Consumer {
         let is_full = request.rebalance_timeout_ms != -1 && subscribes && reported.is_some();
         let response = self.respond(cx, id, is_full || reassigned);
         if patterns_due {
-            self.resolve_patterns(cx);
+            self.resolve_patterns(cx, client);
         }
         Ok(response)
     }

@@ -3,6 +3,7 @@
 use kafka_wire::KafkaString;
 
 use crate::Timestamp;
+use crate::groups::client::{Client, Resource};
 use crate::groups::context::Context;
 use crate::groups::memory::Lease;
 use crate::pattern::Pattern;
@@ -85,10 +86,13 @@ impl Consumer {
         is_stale && age > PAUSE_MS
     }
 
-    pub(super) fn resolve_patterns(&mut self, cx: &mut Context) {
+    /// Matches all patterns against the topics that `client` may see, as Kafka does.
+    pub(super) fn resolve_patterns(&mut self, cx: &mut Context, client: &Client<'_>) {
         let mut changed = false;
         for text in Vec::from_iter(self.patterns.keys().cloned()) {
-            let resolved = Resolved::new(cx, find(cx, &text), cx.topics.version(), cx.now);
+            let mut topics = find(cx, &text);
+            topics.retain(|name| client.admit(Resource::Topic(name)).is_ok());
+            let resolved = Resolved::new(cx, topics, cx.topics.version(), cx.now);
             changed |= resolved.topics != self.matches(&text);
             self.store_pattern(cx, &text, Some(&resolved));
             self.patterns.entry(text).or_default().resolved = Some(resolved);

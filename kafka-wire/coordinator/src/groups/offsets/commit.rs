@@ -17,6 +17,7 @@ use crate::groups::assignor::Partition;
 use crate::groups::client::{Client, Resource};
 use crate::groups::coordinator::Coordinator;
 use crate::groups::group::Kind;
+use crate::transactions::Protocol;
 
 use super::{Place, find_place, find_topic, size};
 
@@ -116,7 +117,11 @@ impl Coordinator {
         let producer = Producer { id: request.producer_id, epoch: request.producer_epoch };
         let admitted = client
             .admit(Resource::Group(group))
-            .and_then(|()| client.admit(Resource::Transaction { id, producer, group }));
+            .and_then(|()| client.admit(Resource::Transaction { id, producer, group }))
+            .and_then(|()| {
+                let protocol = Protocol::of_txn_offset_commit(version);
+                client.guard.map_or(Ok(()), |guard| self.markers.check(guard, producer, protocol))
+            });
         let who = Committer {
             member_id: &request.member_id,
             instance_id: request.group_instance_id.as_deref(),

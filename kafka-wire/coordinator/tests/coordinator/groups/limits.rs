@@ -1,6 +1,7 @@
 //! Limits on memory and work, the embedder's checks, and settings.
 
-use kafka_coordinator::groups::{Client, GroupConfig, Resource};
+use kafka_coordinator::Usage;
+use kafka_coordinator::groups::{Client, GroupConfig, Groups, Resource};
 use kafka_wire::ErrorCode;
 use kafka_wire::messages::offset_fetch::OffsetFetchRequestTopic;
 use kafka_wire::messages::{DescribeGroupsRequest, ListGroupsRequest, OffsetFetchRequest};
@@ -138,4 +139,54 @@ fn settings_go_by_kafkas_names() {
         Broker::new(config, &[]).ask(1, request).error_code,
         ErrorCode::UNSUPPORTED_ASSIGNOR
     );
+}
+
+#[test]
+fn coordinators_share_their_limits_but_replay_is_never_refused() {
+    for (max_groups, max_bytes) in [(1, usize::MAX), (100, 2000)] {
+        let (usage, mut config) = (Usage::default(), config());
+        config.max_groups = max_groups;
+        config.max_bytes = max_bytes;
+        let [mut first, mut second, mut loaded] = [(); 3].map(|()| {
+            let mut groups = Groups::with_usage(config.clone(), 1, &usage);
+            groups.put_topic(topic(0, 1));
+            Broker { groups, ..Broker::new(config.clone(), &[]) }
+        });
+        assert_eq!(first.commit(commit("g", 0, 1, "")), ErrorCode::NONE);
+        assert_eq!(second.commit(commit("h", 0, 1, "")), ErrorCode::INVALID_COMMIT_OFFSET_SIZE);
+
+        loaded.groups.replay(&first.log[0], None).unwrap();
+        assert_eq!((usage.groups(), usage.bytes()), (2, 2 * first.groups.memory()));
+
+        drop((first, loaded));
+        assert_eq!((usage.groups(), usage.bytes()), (0, 0));
+        assert_eq!(second.commit(commit("h", 0, 1, "")), ErrorCode::NONE);
+    }
+}
+
+#[cfg(feature = "regex")]
+#[test]
+fn refused_topics_are_hidden_from_patterns_and_descriptions() {
+    use kafka_wire::messages::ConsumerGroupDescribeRequest;
+
+    let forbidden = ErrorCode::TOPIC_AUTHORIZATION_FAILED;
+    let admit = |resource: Resource<'_>| match resource {
+        Resource::Topic("t0") => Err(forbidden),
+        _ => Ok(()),
+    };
+    let client = Client::new("c", "").with_admit(&admit);
+    let mut broker = Broker::new(config(), &[topic(0, 1), topic(1, 1)]);
+    let mut request = enter("matching", "m");
+    request.subscribed_topic_names = None;
+    request.subscribed_topic_regex = Some(".*".into());
+    broker.ask_as(&client, 1, request.clone());
+    let assigned = broker.ask_as(&client, 1, request).assignment.unwrap().topic_partitions;
+    assert_eq!(Vec::from_iter(assigned.iter().map(|one| one.topic_id)), [topic(1, 1).id]);
+
+    broker.ask(1, enter("named", "m"));
+    let group_ids = vec!["matching".into(), "named".into()];
+    let describe = ConsumerGroupDescribeRequest { group_ids, ..Default::default() };
+    let groups = broker.ask_as(&client, 1, describe).groups;
+    let seen = Vec::from_iter(groups.iter().map(|one| (one.error_code, one.members.len())));
+    assert_eq!(seen, [(ErrorCode::NONE, 1), (forbidden, 0)]);
 }

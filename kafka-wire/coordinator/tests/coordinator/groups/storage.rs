@@ -3,8 +3,12 @@
 use kafka_coordinator::groups::{Client, GroupRequest, GroupResponse, Groups, Output};
 use kafka_coordinator::{Mark, Record};
 use kafka_wire::ErrorCode;
-use kafka_wire::messages::OffsetFetchRequest;
-use kafka_wire::records::{BatchOptions, ControlRecordType, RecordBatch, RecordBatchBuilder};
+use kafka_wire::messages::{
+    ConsumerGroupDescribeRequest, DescribeGroupsRequest, OffsetFetchRequest,
+};
+use kafka_wire::records::{
+    BatchOptions, Batches, ControlRecordType, RecordBatch, RecordBatchBuilder,
+};
 
 use super::support::{Broker, START, commit, config, enter, join, topic};
 
@@ -126,4 +130,44 @@ fn a_malformed_record_is_an_error_and_an_unknown_one_is_skipped() {
     );
     groups.replay(&Record { key: vec![0x7f, 0, 1].into(), value: None }, None).unwrap();
     assert_eq!((groups.summary("g"), groups.memory()), (None, 0));
+}
+
+#[test]
+fn the_records_of_release_0_1_1_load_whole() {
+    let mut broker = Broker::new(config(), &[topic(0, 4), topic(1, 2)]);
+    for batch in Batches::new(&bytes::Bytes::from_static(include_bytes!("written_by_0.1.1.log"))) {
+        broker.groups.replay_batch(&batch.unwrap()).unwrap();
+    }
+
+    let request = DescribeGroupsRequest { groups: vec!["classic".into()], ..Default::default() };
+    let classic = broker.ask(6, request).groups.remove(0);
+    assert_eq!([&*classic.group_state, &*classic.protocol_data], ["Stable", "range"]);
+    let [member] = &classic.members[..] else { panic!() };
+    assert_eq!(
+        [&member.member_metadata[..], &member.member_assignment[..]],
+        [&[0; 3][..], b"share"]
+    );
+
+    let group_ids = vec!["consumer".into()];
+    let request = ConsumerGroupDescribeRequest { group_ids, ..Default::default() };
+    let consumer = broker.ask(1, request).groups.remove(0);
+    let [matching, named] = &consumer.members[..] else { panic!() };
+    assert_eq!((consumer.group_epoch, matching.member_epoch, named.member_epoch), (3, 3, 2));
+    assert_eq!(matching.subscribed_topic_regex.as_deref(), Some("t[1-9]"));
+    assert_eq!(matching.assignment.topic_partitions[0].partitions, [0, 1]);
+    assert_eq!(
+        [named.instance_id.as_deref(), named.rack_id.as_deref()],
+        [Some("static"), Some("rack")]
+    );
+    assert_eq!(named.assignment.topic_partitions[0].partitions, [0, 1, 2, 3]);
+
+    // The transaction on partition 1 is aborted, that on 2 committed, and that on 3 open.
+    let offsets =
+        |broker: &Broker| [0, 1, 2, 3].map(|n| broker.groups.committed("offsets", "t0", n));
+    assert_eq!(offsets(&broker), [Some(10), Some(11), Some(22), None]);
+    (1..=3).for_each(|producer_id| broker.groups.end_transaction(producer_id, true));
+    assert_eq!(offsets(&broker), [Some(10), Some(11), Some(22), Some(23)]);
+    let fetched = broker.ask(7, OffsetFetchRequest { group_id: "offsets".into(), ..fetch() });
+    assert_eq!(fetched.topics[0].partitions[0].metadata.as_deref(), Some("note"));
+    assert_eq!(broker.groups.summary("deleted"), None);
 }

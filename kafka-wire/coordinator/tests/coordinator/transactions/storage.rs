@@ -2,8 +2,10 @@
 
 use bytes::Bytes;
 use kafka_coordinator::transactions::Protocol::{V1, V2};
-use kafka_coordinator::transactions::{Output, TransactionResponse};
-use kafka_coordinator::{Mark, Producer, Record};
+use kafka_coordinator::transactions::{
+    Output, TransactionConfig, TransactionResponse, Transactions,
+};
+use kafka_coordinator::{Mark, Producer, Record, Usage};
 use kafka_wire::ErrorCode as E;
 use kafka_wire::messages::TransactionLogValue;
 use kafka_wire::records::{Batches, Decompressor};
@@ -133,4 +135,55 @@ fn it_loads_each_state_that_kafka_stored() {
         c.log.truncate(records);
     }
     assert_eq!(seen, [true; 6]);
+}
+
+/// Each id is the name of its state.
+#[test]
+fn the_records_of_release_0_1_1_load_whole() {
+    let mut c = Coordinator::new();
+    for batch in Batches::new(&Bytes::from_static(include_bytes!("written_by_0.1.1.log"))) {
+        for record in &batch.unwrap().records(&mut Decompressor::default()).unwrap() {
+            let record = record.unwrap();
+            let key = Bytes::copy_from_slice(record.key.unwrap());
+            c.log.push(Record { key, value: record.value.map(Bytes::copy_from_slice) });
+        }
+    }
+    c.restart();
+
+    let states = [
+        ("CompleteCommit", 1, 0),
+        ("CompleteAbort", 0, 0),
+        ("PrepareCommit", 0, 2),
+        ("PrepareAbort", 1, 2),
+        ("Ongoing", 0, 2),
+        ("Empty", 0, 0),
+    ];
+    for ((id, epoch, partitions), producer_id) in states.into_iter().zip(0..) {
+        let state = c.describe(id);
+        assert_eq!((&*state.transaction_state, state.transaction_timeout_ms), (id, TIMEOUT_MS));
+        assert_eq!((state.producer_id, state.producer_epoch), (producer_id, epoch));
+        assert_eq!(state.topics.iter().flat_map(|topic| &topic.partitions).count(), partitions);
+    }
+    let markers = c.write_markers().into_iter().map(|one| (one.committed, one.protocol));
+    assert_eq!(Vec::from_iter(markers), [(false, V2), (true, V1)]);
+}
+
+#[test]
+fn coordinators_share_their_limit_but_replay_is_never_refused() {
+    let (usage, mut config) = (Usage::default(), TransactionConfig::default());
+    config.max_bytes = 600;
+    let [mut first, mut second, mut loaded] = [(); 3].map(|()| {
+        let mut c = Coordinator::new();
+        c.inner = Transactions::with_usage(config.clone(), 0, 0..10, &usage);
+        c
+    });
+    first.init(ID, None).unwrap();
+    assert_eq!(second.init("other", None), Err(E::POLICY_VIOLATION));
+
+    loaded.inner.replay(&first.log[0]).unwrap();
+    assert_eq!(loaded.status(), "Empty");
+
+    drop((first, loaded));
+    assert_eq!(usage.bytes(), 0);
+    second.init("other", None).unwrap();
 }

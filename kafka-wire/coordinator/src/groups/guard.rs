@@ -1,0 +1,83 @@
+//! Keeps offsets out of a transaction that ended while it was verified (KIP-890).
+
+use std::collections::VecDeque;
+use std::sync::atomic::AtomicU64;
+use std::sync::atomic::Ordering::Relaxed;
+
+use kafka_wire::ErrorCode;
+
+use crate::Producer;
+use crate::transactions::Protocol;
+
+/// The number of markers that a guard outlasts.
+const KEPT: usize = 4096;
+
+/// Tells the coordinators of this process apart. No output depends on the number.
+static COORDINATORS: AtomicU64 = AtomicU64::new(0);
+
+/// The moment before you asked the transaction coordinator about a TxnOffsetCommit (KIP-890).
+///
+/// If the transaction's marker arrives before the answer, the offsets would stay pending, and the
+/// producer's next transaction would commit them. So take a [`guard`](super::Groups::guard), then
+/// [`verify`](crate::transactions::Transactions::verify), then handle the request
+/// [`with_guard`](super::Client::with_guard). Its partitions get
+///
+/// - `INVALID_PRODUCER_EPOCH` if a marker has given the producer a higher epoch since;
+/// - `INVALID_TXN_STATE` if another marker has ended the transaction;
+/// - `COORDINATOR_LOAD_IN_PROGRESS`, which clients retry, after more than 4,096 markers;
+/// - `NOT_COORDINATOR` if the guard is from another coordinator.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Guard {
+    coordinator: u64,
+    markers: usize,
+}
+
+#[derive(Debug)]
+pub(super) struct RecentMarkers {
+    now: Guard,
+    /// The producer id of each, with its epoch if the embedder told it. The newest comes first.
+    recent: VecDeque<(i64, Option<i16>)>,
+}
+
+impl RecentMarkers {
+    pub(super) fn new() -> Self {
+        let now = Guard { coordinator: COORDINATORS.fetch_add(1, Relaxed), markers: 0 };
+        Self { now, recent: VecDeque::new() }
+    }
+
+    pub(super) fn guard(&self) -> Guard {
+        self.now
+    }
+
+    pub(super) fn push(&mut self, producer_id: i64, epoch: Option<i16>) {
+        self.now.markers = self.now.markers.wrapping_add(1);
+        self.recent.truncate(KEPT - 1);
+        self.recent.push_front((producer_id, epoch));
+    }
+
+    /// Checks that no marker since `guard` has ended the transaction of `producer`.
+    pub(super) fn check(
+        &self,
+        guard: Guard,
+        producer: Producer,
+        protocol: Protocol,
+    ) -> Result<(), ErrorCode> {
+        if guard.coordinator != self.now.coordinator {
+            return Err(ErrorCode::NOT_COORDINATOR);
+        }
+        let count = self.now.markers.wrapping_sub(guard.markers);
+        if count > self.recent.len() {
+            return Err(ErrorCode::COORDINATOR_LOAD_IN_PROGRESS);
+        }
+
+        let mut own = self.recent.iter().take(count).filter(|(id, _)| *id == producer.id);
+        own.try_for_each(|(_, epoch)| match *epoch {
+            // The producer is fenced, or its transaction ended in the second protocol.
+            Some(epoch) if epoch > producer.epoch => Err(ErrorCode::INVALID_PRODUCER_EPOCH),
+            // The marker ends an earlier transaction. In the second protocol, it has the epoch of
+            // the next one.
+            Some(epoch) if epoch < producer.epoch || protocol == Protocol::V2 => Ok(()),
+            _ => Err(ErrorCode::INVALID_TXN_STATE),
+        })
+    }
+}
