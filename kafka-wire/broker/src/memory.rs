@@ -1,0 +1,166 @@
+//! A store in memory.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::ops::Range;
+use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
+use std::sync::{Arc, Mutex, MutexGuard};
+
+use crate::store::{Block, Log, LogName, Store, StoreError};
+use crate::sync::lock;
+
+/// The memory of a block besides its bytes: its entry, its reference count and the allocator's.
+const OVERHEAD: usize = 128;
+
+/// A store in memory, without a limit. Clones share the logs, so a test can start a broker again
+/// on what an earlier one stored.
+#[derive(Debug, Clone, Default)]
+pub struct MemoryStore {
+    logs: Arc<Mutex<BTreeMap<LogName, Arc<Mutex<Stored>>>>>,
+    used: Arc<AtomicUsize>,
+}
+
+/// An open log of a [`MemoryStore`].
+#[derive(Debug)]
+pub struct MemoryLog {
+    stored: Arc<Mutex<Stored>>,
+    /// How often the log had been opened, with this handle.
+    opening: u64,
+    used: Arc<AtomicUsize>,
+}
+
+#[derive(Debug, Default)]
+struct Stored {
+    epoch: u64,
+    openings: u64,
+    blocks: VecDeque<Block>,
+    end: i64,
+}
+
+impl MemoryStore {
+    /// Creates a store without logs.
+    #[must_use]
+    pub fn new() -> Self {
+        Self::default()
+    }
+
+    /// The estimated memory of all blocks, in bytes.
+    #[must_use]
+    pub fn size(&self) -> usize {
+        self.used.load(Relaxed)
+    }
+
+    /// Removes the blocks that end after `offset`, as a replica that lags lacks them.
+    #[expect(dead_code)]
+    pub(crate) fn truncate(&self, name: &LogName, offset: i64) {
+        let Some(stored) = lock(&self.logs).get(name).cloned() else { return };
+        let mut stored = lock(&stored);
+
+        let start = stored.offsets().start;
+        let kept = stored.position(offset);
+        self.used.fetch_sub(size(stored.blocks.range(kept..)), Relaxed);
+        stored.blocks.truncate(kept);
+        stored.end =
+            stored.blocks.back().map_or_else(|| start.min(offset), |last| last.offsets.end);
+    }
+}
+
+impl Store for MemoryStore {
+    type Log = MemoryLog;
+
+    async fn open(&self, name: &LogName, epoch: u64) -> Result<MemoryLog, StoreError> {
+        let stored = Arc::clone(lock(&self.logs).entry(name.clone()).or_default());
+        let opening = {
+            let mut stored = lock(&stored);
+            if epoch < stored.epoch {
+                return Err(StoreError::Fenced);
+            }
+            stored.epoch = epoch;
+            stored.openings += 1;
+            stored.openings
+        };
+        Ok(MemoryLog { stored, opening, used: Arc::clone(&self.used) })
+    }
+
+    async fn delete(&self, name: &LogName) -> Result<(), StoreError> {
+        if let Some(stored) = lock(&self.logs).remove(name) {
+            let mut stored = lock(&stored);
+            // Its handles stop working.
+            stored.openings += 1;
+            self.used.fetch_sub(size(&std::mem::take(&mut stored.blocks)), Relaxed);
+        }
+        Ok(())
+    }
+}
+
+impl MemoryLog {
+    /// The log, unless it has been opened again.
+    fn own(&self) -> Result<MutexGuard<'_, Stored>, StoreError> {
+        let stored = lock(&self.stored);
+        if stored.openings == self.opening { Ok(stored) } else { Err(StoreError::Fenced) }
+    }
+}
+
+impl Log for MemoryLog {
+    async fn offsets(&self) -> Result<Range<i64>, StoreError> {
+        Ok(self.own()?.offsets())
+    }
+
+    async fn append(&self, blocks: &[Block]) -> Result<(), StoreError> {
+        let mut stored = self.own()?;
+        stored.blocks.extend(blocks.iter().cloned());
+        stored.end = blocks.last().map_or(stored.end, |last| last.offsets.end);
+        self.used.fetch_add(size(blocks), Relaxed);
+        Ok(())
+    }
+
+    async fn read(&self, offset: i64, max_bytes: usize) -> Result<Vec<Block>, StoreError> {
+        let stored = lock(&self.stored);
+        let mut blocks = Vec::new();
+        let mut bytes = 0;
+        for block in stored.blocks.range(stored.position(offset)..) {
+            blocks.push(block.clone());
+            bytes += block.bytes.len();
+            if bytes >= max_bytes {
+                break;
+            }
+        }
+        Ok(blocks)
+    }
+
+    async fn trim(&self, offset: i64) -> Result<(), StoreError> {
+        let mut stored = self.own()?;
+        let gone = stored.position(offset);
+        self.used.fetch_sub(size(stored.blocks.range(..gone)), Relaxed);
+        stored.blocks.drain(..gone);
+        Ok(())
+    }
+
+    async fn replace(&self, blocks: &[Block]) -> Result<(), StoreError> {
+        let mut stored = self.own()?;
+        let (Some(first), Some(last)) = (blocks.first(), blocks.last()) else { return Ok(()) };
+        let old = stored.position(first.offsets.start)..stored.position(last.offsets.end);
+        self.used.fetch_add(size(blocks), Relaxed);
+        self.used.fetch_sub(size(stored.blocks.range(old.clone())), Relaxed);
+
+        let mut later = stored.blocks.split_off(old.end);
+        stored.blocks.truncate(old.start);
+        stored.blocks.extend(blocks.iter().cloned());
+        stored.blocks.append(&mut later);
+        Ok(())
+    }
+}
+
+impl Stored {
+    fn offsets(&self) -> Range<i64> {
+        self.blocks.front().map_or(self.end, |first| first.offsets.start)..self.end
+    }
+
+    /// The number of blocks that end at `offset` or before.
+    fn position(&self, offset: i64) -> usize {
+        self.blocks.partition_point(|block| block.offsets.end <= offset)
+    }
+}
+
+fn size<'a>(blocks: impl IntoIterator<Item = &'a Block>) -> usize {
+    blocks.into_iter().map(|block| block.bytes.len() + OVERHEAD).sum()
+}

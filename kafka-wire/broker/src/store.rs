@@ -1,0 +1,202 @@
+//! What a broker needs of its storage.
+
+use std::error::Error;
+use std::fmt;
+use std::ops::Range;
+use std::sync::Arc;
+
+use bytes::Bytes;
+
+/// A set of append-only logs. Write the methods as `async fn`.
+///
+/// A store knows no request, topic or record. [`check_store`](crate::check_store) tests it against
+/// the rules on this page and on that of [`Log`].
+///
+/// The broker calls different logs at the same time. It drops a call that takes longer than its
+/// timeout, and treats that call like one that [failed](StoreError::Failed). So does a panic.
+pub trait Store: Send + Sync + 'static {
+    /// An open log.
+    type Log: Log;
+
+    /// Opens a log for a writer in `epoch`, or creates it with the offsets `0..0`.
+    ///
+    /// The log keeps the highest epoch that it has seen, durably. Once this returns, no append or
+    /// replacement of an earlier handle can land, in any process: not even one that failed or was
+    /// dropped. That holds for handles of the same epoch too, because the broker opens a log again
+    /// after each failure.
+    ///
+    /// An epoch is below 2^63.
+    ///
+    /// # Errors
+    /// [`Fenced`](StoreError::Fenced) if the log has seen a higher epoch.
+    fn open(
+        &self,
+        name: &LogName,
+        epoch: u64,
+    ) -> impl Future<Output = Result<Self::Log, StoreError>> + Send;
+
+    /// Removes a log with its epoch. It is no error if the log does not exist.
+    ///
+    /// This need not be atomic: the broker repeats it until it succeeds.
+    ///
+    /// # Errors
+    /// If a part of the log may be left.
+    fn delete(&self, name: &LogName) -> impl Future<Output = Result<(), StoreError>> + Send;
+}
+
+/// An open log: [blocks](Block) with consecutive offsets. Write the methods as `async fn`.
+///
+/// The broker has one write in flight for each log: an `append`, a `trim` or a `replace`. Reads run
+/// beside it. After a write has failed, the broker writes only through a new handle.
+///
+/// # Errors
+/// Once the log was opened in a higher epoch, `offsets`, `append` and `replace` answer
+/// [`Fenced`](StoreError::Fenced). Once it was opened again in the same epoch, any error will do.
+pub trait Log: Send + Sync + 'static {
+    /// The first offset of the first block, and the offset after the last block. When all blocks
+    /// are trimmed, the range is empty and keeps its end.
+    ///
+    /// The broker calls this after `open`. It also calls it every few seconds on one log, to learn
+    /// whether another broker has taken over.
+    fn offsets(&self) -> impl Future<Output = Result<Range<i64>, StoreError>> + Send;
+
+    /// Stores all blocks or none, and returns when they are durable.
+    ///
+    /// There is at least one block, and the first starts at the log's end. Together they have at
+    /// most 8 MiB. Only a single record batch that is larger than that comes alone, as it is.
+    fn append(&self, blocks: &[Block]) -> impl Future<Output = Result<(), StoreError>> + Send;
+
+    /// Returns consecutive blocks as they were stored, from the one that has `offset`.
+    ///
+    /// It returns at least that block, whatever its size. `max_bytes` says how much the broker
+    /// wants: return less, or the rest of the last append that you touch, if that is easier. At the
+    /// log's end, it returns no block.
+    ///
+    /// If a `trim` removes that block meanwhile, any error or any later blocks will do.
+    fn read(
+        &self,
+        offset: i64,
+        max_bytes: usize,
+    ) -> impl Future<Output = Result<Vec<Block>, StoreError>> + Send;
+
+    /// Allows the store to remove the blocks that end at `offset` or before, from the oldest on.
+    /// `offset` is at most the log's end.
+    ///
+    /// This only frees space. A store may keep some of these blocks, and a trim that lands late,
+    /// even from a fenced handle, does no harm as long as the log keeps its epoch and its end.
+    fn trim(&self, offset: i64) -> impl Future<Output = Result<(), StoreError>> + Send;
+
+    /// Replaces stored blocks by others that cover the same offsets, all or none, and returns when
+    /// that is durable. A read beside it sees only the old blocks or only the new ones.
+    ///
+    /// The blocks are consecutive, and limited as for `append`. The first starts where a stored
+    /// block starts, and the last ends where one ends. Without blocks, it changes nothing.
+    ///
+    /// This method is optional. Without it, compacted topics keep all their records.
+    fn replace(&self, blocks: &[Block]) -> impl Future<Output = Result<(), StoreError>> + Send {
+        let _ = blocks;
+        async { Err(StoreError::Unsupported) }
+    }
+}
+
+/// Opaque bytes, and the offsets that they cover in their log.
+#[derive(Clone, PartialEq, Eq)]
+pub struct Block {
+    /// At least one offset. The next block starts at the end of this range.
+    pub offsets: Range<i64>,
+    /// The content. It has a checksum, which the broker checks.
+    pub bytes: Bytes,
+}
+
+/// Leaves out the bytes, which may contain secrets.
+impl fmt::Debug for Block {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "Block({:?}, {} bytes)", self.offsets, self.bytes.len())
+    }
+}
+
+/// The name of a log: 1 to 64 of the characters `a-z`, `0-9` and `-`. It is safe as a file name, as
+/// an object key and in SQL.
+///
+/// It is made of a topic's id and a partition, never of a client's text. A topic that is created
+/// again has new logs. One name may be a prefix of another.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct LogName(Arc<str>);
+
+impl LogName {
+    /// Returns `None` if `name` is not a valid name.
+    #[must_use]
+    pub fn new(name: &str) -> Option<Self> {
+        let is_legal = |byte: u8| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'-');
+        let is_valid = (1..=64).contains(&name.len()) && name.bytes().all(is_legal);
+        is_valid.then(|| Self::own(name))
+    }
+
+    /// A name that this crate has made, and so is valid.
+    pub(crate) fn own(name: &str) -> Self {
+        Self(name.into())
+    }
+
+    /// The name as text.
+    #[must_use]
+    pub fn as_str(&self) -> &str {
+        &self.0
+    }
+}
+
+impl fmt::Display for LogName {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.0)
+    }
+}
+
+/// Why a call of a store did not succeed. `?` turns any error into [`Failed`](Self::Failed).
+#[derive(Debug)]
+#[non_exhaustive]
+pub enum StoreError {
+    /// The call may or may not have taken effect. The broker opens the log again and looks.
+    Failed(Box<dyn Error + Send + Sync>),
+    /// The log has a newer owner. The broker stops.
+    Fenced,
+    /// The store lacks this optional method.
+    Unsupported,
+}
+
+impl StoreError {
+    /// Creates [`Failed`](Self::Failed) from a text or an error.
+    pub fn failed(cause: impl Into<Box<dyn Error + Send + Sync>>) -> Self {
+        Self::Failed(cause.into())
+    }
+}
+
+impl<E: Error + Send + Sync + 'static> From<E> for StoreError {
+    fn from(error: E) -> Self {
+        Self::failed(error)
+    }
+}
+
+/// `StoreError` cannot implement `Error`, because every error converts into it.
+impl From<StoreError> for Box<dyn Error + Send + Sync> {
+    fn from(error: StoreError) -> Self {
+        match error {
+            StoreError::Failed(cause) => cause,
+            other => other.to_string().into(),
+        }
+    }
+}
+
+impl From<StoreError> for Box<dyn Error> {
+    fn from(error: StoreError) -> Self {
+        Box::<dyn Error + Send + Sync>::from(error)
+    }
+}
+
+impl fmt::Display for StoreError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Failed(cause) => cause.fmt(f),
+            Self::Fenced => f.write_str("the log has a newer owner"),
+            Self::Unsupported => f.write_str("the store does not have this method"),
+        }
+    }
+}
