@@ -11,7 +11,7 @@ import random
 import uuid
 
 import broker
-from programs import CACHE, HERE, JAVA, PYTHON, check, ending, run
+from programs import CACHE, HERE, JAVA, PYTHON, GaveUp, check, ending, run, settled
 from records import expect
 from script import Client, Script
 
@@ -59,8 +59,10 @@ def run_all(address, names, seed, jobs, log=None, replicas=1, moving=False):
             all_of(pool, scripts, lambda s: s.step("codecs", lambda: s.codecs(log)))
         creator.step("create shared", lambda: creator.do("create", shared, 1, replicas))
         all_of(pool, scripts, lambda s: s.write_shared(shared))
-        written = [r for s in scripts if s.steps["write shared"] == "ok" for r in s.shared]
-        all_of(pool, scripts, lambda s: s.read_shared(shared, written))
+        # A client that gave up has written an unknown part of its records.
+        if all(s.steps["write shared"] == "ok" for s in scripts):
+            written = [r for s in scripts for r in s.shared]
+            all_of(pool, scripts, lambda s: s.read_shared(shared, written))
         all_of(pool, scripts, Script.manage)
         all_of(pool, scripts, Script.delete)
     if not moving:
@@ -69,6 +71,8 @@ def run_all(address, names, seed, jobs, log=None, replicas=1, moving=False):
     table(scripts)
     failed = [s.name for s in [creator, *scripts] if "failed" in s.steps.values()]
     check(not failed, f"failed: {', '.join(failed)}")
+    gave_up = [s.name for s in [creator, *scripts] if "gave up" in s.steps.values()]
+    check(not gave_up, f"gave up: {', '.join(gave_up)}", GaveUp)
 
 
 def all_of(pool, scripts, work):
@@ -83,11 +87,13 @@ def streams(address):
 
 
 def deleted(creator, shared, scripts):
-    group = next((s.group for s in scripts if s.steps["read shared"] == "ok"), creator.group)
-    seen = json.loads(creator.do("list", shared, f"{group}-shared"))["topics"]
-    expect(
-        "topics that were deleted", [], [s.topic for s in scripts if s.steps.get("delete") == "ok" and s.topic in seen]
-    )
+    group = next((s.group for s in scripts if s.steps.get("read shared") == "ok"), creator.group)
+
+    def listed():
+        seen = json.loads(creator.do("list", shared, f"{group}-shared"))["topics"]
+        return [s.topic for s in scripts if s.steps.get("delete") == "ok" and s.topic in seen]
+
+    expect("topics that were deleted", [], settled(listed, lambda topics: not topics))
 
 
 def table(scripts):

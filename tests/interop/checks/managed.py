@@ -4,7 +4,7 @@ import json
 import re
 import tempfile
 
-from programs import check
+from programs import check, settled
 
 NOBODY = "AAAAAAAAAAAAAAAAAAAAAQ"
 
@@ -19,7 +19,7 @@ def manage(tools, address, seed):
     transactions(tools, seed)
     groups(tools, topic, seed)
     tools("TopicCommand", "--delete", "--topic", topic)
-    left = tools("TopicCommand", "--list").split()
+    left = settled(lambda: tools("TopicCommand", "--list").split(), lambda names: topic not in names)
     check(topic not in left, f"the deleted topic is listed: {left}")
 
 
@@ -27,11 +27,15 @@ def shows(text, pattern, what):
     check(re.search(pattern, text, re.M | re.S), f"{what}: {pattern} is not in {text[-2000:]}")
 
 
+def soon(tools, command, pattern, what):
+    """Like `shows`, for a change that the node which answers may not know yet."""
+    shows(settled(lambda: tools(*command), lambda text: re.search(pattern, text, re.M | re.S)), pattern, what)
+
+
 def topics(tools, topic):
     tools("TopicCommand", "--create", "--topic", topic, "--partitions", "2", "--replication-factor", "3")
     tools("TopicCommand", "--alter", "--topic", topic, "--partitions", "3")
-    described = tools("TopicCommand", "--describe", "--topic", topic)
-    shows(described, r"PartitionCount: 3\s+ReplicationFactor: 3", "the topic")
+    soon(tools, ("TopicCommand", "--describe", "--topic", topic), r"PartitionCount: 3\s+ReplicationFactor: 3", "the topic")
     tools("LeaderElectionCommand", "--election-type", "preferred", "--all-topic-partitions")
     with tempfile.NamedTemporaryFile("w", suffix=".json") as file:
         partition = {"topic": topic, "partition": 0, "replicas": [3, 1, 2], "log_dirs": ["any", "any", "any"]}
@@ -39,13 +43,13 @@ def topics(tools, topic):
         file.flush()
         plan = ("--reassignment-json-file", file.name)
         shows(tools("reassign.ReassignPartitionsCommand", *plan, "--execute"), "Successfully started", "the plan")
-        shows(tools("reassign.ReassignPartitionsCommand", *plan, "--verify"), f"{topic}-0 is completed", "the plan")
+        soon(tools, ("reassign.ReassignPartitionsCommand", *plan, "--verify"), f"{topic}-0 is completed", "the plan")
         tools("reassign.ReassignPartitionsCommand", "--list")
 
 
 def records(tools, topic):
     tools("ProducerPerformance", "--topic", topic, "--num-records", "500", "--record-size", "100", "--throughput", "-1")
-    shows(tools("GetOffsetShell", "--topic", topic), rf"^{topic}:0:\d+$", "its ends")
+    soon(tools, ("GetOffsetShell", "--topic", topic), rf"^{topic}:0:\d+$", "its ends")
     tools("ConsumerPerformance", "--topic", topic, "--num-records", "500", "--timeout", "60000")
     tools("LogDirsCommand", "--describe", "--topic-list", topic)
 
@@ -54,16 +58,15 @@ def settings(tools, topic):
     user = ("--entity-type", "users", "--entity-name", "alice")
     tools("ConfigCommand", "--alter", *user, "--add-config", "producer_byte_rate=1000000")
     tools("ConfigCommand", "--alter", *user, "--add-config", "SCRAM-SHA-256=[iterations=4096,password=secret]")
-    shown = tools("ConfigCommand", "--describe", *user)
-    shows(shown, r"producer_byte_rate=1000000", "the quota")
-    shows(shown, r"SCRAM-SHA-256=iterations=4096", "the credentials")
+    soon(tools, ("ConfigCommand", "--describe", *user), r"producer_byte_rate=1000000", "the quota")
+    soon(tools, ("ConfigCommand", "--describe", *user), r"SCRAM-SHA-256=iterations=4096", "the credentials")
     tools("ConfigCommand", "--alter", *user, "--delete-config", "SCRAM-SHA-256")
     tools("ConfigCommand", "--describe", "--entity-type", "brokers", "--all")
     shows(tools("ClientMetricsCommand", "--list"), "^all$", "the metrics")
     tools("ClientMetricsCommand", "--delete", "--name", "all")
     acl = ("--allow-principal", "User:bob", "--operation", "Read", "--topic", topic)
     tools("AclCommand", "--add", *acl)
-    shows(tools("AclCommand", "--list", "--topic", topic), "User:bob", "the ACL")
+    soon(tools, ("AclCommand", "--list", "--topic", topic), "User:bob", "the ACL")
     tools("AclCommand", "--remove", *acl, "--force")
     # Delegation tokens require an authenticated connection, so these commands fail.
     with tempfile.NamedTemporaryFile(suffix=".properties") as file:
@@ -103,7 +106,7 @@ def transactions(tools, seed):
     check(len(starts) == 1, f"one open transaction was expected: {producers}")
     tools("TransactionsCommand", "find-hanging", "--topic", partition[1])
     tools("TransactionsCommand", "abort", *partition, "--start-offset", starts[0])
-    shows(tools("TransactionsCommand", "describe-producers", *partition), r"\sNone\s*$", "no open transaction")
+    soon(tools, ("TransactionsCommand", "describe-producers", *partition), r"\sNone\s*$", "no open transaction")
     tools("TransactionsCommand", "forceTerminateTransaction", "--transactionalId", hanging)
 
 

@@ -8,7 +8,7 @@ import tempfile
 import threading
 import time
 
-from programs import CACHE, Failed, run, tail
+from programs import CACHE, GaveUp, run, tail
 from records import contents, expect, text_record
 
 PARTITIONS = 4
@@ -26,12 +26,18 @@ def share(consume, address, topic, replicas):
             had = f"of {len(produced)} records, one member has {len(one.records)}, the other {len(other.records)}"
             if time.monotonic() > end or not (one.runs() and other.runs()):
                 why = "a member ended" if time.monotonic() < end else f"not done after {SECONDS} s"
-                raise Failed(f"{why}: {had}\n{one.errors()}\n{other.errors()}")
+                compare(produced, one, other)
+                raise GaveUp(f"{why}: {had}\n{one.errors()}\n{other.errors()}")
             if not (one.records and other.records):
                 produce(client, address, topic, produced)
             time.sleep(0.2)
-        for at, record in (one.records | other.records).items():
-            expect(f"partition and offset {at}", contents(produced[at]), contents(record))
+        compare(produced, one, other)
+
+
+def compare(produced, *members):
+    for member in members:
+        for at, record in member.records.items():
+            expect(f"partition and offset {at}", at in produced and contents(produced[at]), contents(record))
 
 
 def produce(client, address, topic, produced):

@@ -18,7 +18,7 @@ import dump
 from clients import CLIENTS, run_all
 from cluster import Cluster, Proxy
 from managed import manage
-from programs import CACHE, JAVA, Failed, cargo, check, ending, run
+from programs import CACHE, JAVA, Failed, GaveUp, cargo, check, ending, results, run
 from quorum import Quorum
 from records import expect
 from tools import Tools
@@ -36,7 +36,8 @@ authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
 super.users=User:ANONYMOUS
 """
 REPLICAS = 3
-# Clients give up or hang if a coordinator moves at the wrong moment. Then a new cluster plays the next seed.
+# Clients give up or hang if a coordinator moves at the wrong moment. Then a new cluster plays the next seed, as it
+# does if too little has moved to prove anything. Every other failure is final.
 ATTEMPTS = 3
 # This client loses records when leaders move, without a proxy too. It runs when they have stopped moving.
 LOSSY = "kafkajs"
@@ -59,48 +60,38 @@ def main():
         print(f"proxy: seed {seed}", flush=True)
         try:
             return play(given, seed)
-        except Unlucky as unlucky:
-            print(f"-- seed {seed}: {unlucky}", flush=True)
+        except GaveUp as reason:
+            print(f"-- seed {seed}: {reason}", flush=True)
     raise Failed(f"{ATTEMPTS} clusters in a row failed")
-
-
-class Unlucky(Failed):
-    """A failure that the moment at which a leader moves can cause."""
-
-
-@contextlib.contextmanager
-def by_chance():
-    try:
-        yield
-    except Failed as failed:
-        raise Unlucky(failed) from None
 
 
 def play(given, seed):
     with Cluster(SETTINGS) as cluster:
         with Proxy(cluster.nodes[0].address, given.program) as proxy:
             try:
-                with by_chance():
-                    through(proxy.address, given.only or list(CLIENTS), seed, given.jobs)
-                    acknowledged(proxy.address, seed, {node.address for node in cluster.nodes})
+                through(proxy.address, given.only or list(CLIENTS), seed, given.jobs)
+                acknowledged(proxy.address, seed, {node.address for node in cluster.nodes})
             finally:
                 # A difference that the proxy has found replaces any other failure, and is final.
                 passed = proxy.report()
                 write(passed)
         cluster.stop()
-        with by_chance():
-            enough(passed, whole=not given.only)
-        dump.same_as_kafkas([node.log for node in cluster.nodes], cargo("dump_log"))
+        try:
+            dump.same_as_kafkas([node.log for node in cluster.nodes], cargo("dump_log"))
+        except GaveUp as failed:
+            # Files do not move, and `dump_log` reports a damaged batch with exit code 1.
+            raise Failed(failed) from None
+        enough(passed, whole=not given.only)
 
 
 def through(address, names, seed, jobs):
     """Runs all clients against the cluster behind `address`."""
     ready(address)
-    with Moving(address, seed), concurrent.futures.ThreadPoolExecutor(4) as pool:
+    with Moving(address, seed), concurrent.futures.ThreadPoolExecutor(5) as pool:
+        steady = [name for name in names if name != LOSSY]
+        clients = pool.submit(run_all, address, steady, seed, jobs, replicas=REPLICAS, moving=True)
         work = [pool.submit(program, address, *each) for each in programs(seed)]
-        run_all(address, [name for name in names if name != LOSSY], seed, jobs, replicas=REPLICAS, moving=True)
-        for each in work:
-            print(each.result(), flush=True)
+        print(*results([clients, *work])[1:], sep="\n", flush=True)
     if LOSSY in names:
         run_all(address, [LOSSY], seed, jobs, replicas=REPLICAS, moving=True)
     # Leaders must not move while the tools run, because the check compares their output.
@@ -112,9 +103,9 @@ def acknowledged(address, seed, nodes):
     """Checks that a replaced leader names its successor, and that the proxy rewrites the successor's address."""
     command = [cargo("acknowledge"), address, f"acknowledge-{seed}", str(REPLICAS)]
     found = json.loads(run(command))
-    check(found["error"] == "NOT_LEADER_OR_FOLLOWER", f"ShareAcknowledge: {found}")
-    check([node["id"] for node in found["nodes"]] == [found["leader"]], f"not the leader: {found}")
     check(not nodes & {node["address"] for node in found["nodes"]}, f"past the proxy: {found}")
+    check(found["error"] == "NOT_LEADER_OR_FOLLOWER", f"the moment has passed: {found}", GaveUp)
+    check([node["id"] for node in found["nodes"]] == [found["leader"]], f"not the leader: {found}")
 
 
 def ready(address):
@@ -178,7 +169,7 @@ class Moving:
             found = json.loads(printed)
             rounds = f"{found['moved']} leaders in {found['rounds']} rounds"
             print(f"moved: {rounds}, {self.elections} of the quorum", flush=True)
-            check(found["moved"] >= 20 and self.elections, "too few leaders moved")
+            check(found["moved"] >= 20 and self.elections, "too few leaders moved", GaveUp)
 
 
 def write(passed):
@@ -193,11 +184,11 @@ def enough(passed, whole):
     apis = {api for api, _ in passed}
     for api in TAGGED:
         addresses = sum(counts[3] for (name, _), counts in passed.items() if name == api)
-        check(addresses, f"no {api} response named another node")
+        check(addresses, f"no {api} response named another node", GaveUp)
         print(f"{api}: {addresses} addresses", flush=True)
     check(sum(counts[2] for counts in passed.values()), "no batch passed")
-    check(len(apis) >= APIS, f"{len(apis)} APIs: {sorted(apis)}")
-    check(len(passed) >= PAIRS or not whole, f"{len(passed)} APIs and versions")
+    check(len(apis) >= APIS, f"{len(apis)} APIs: {sorted(apis)}", GaveUp)
+    check(len(passed) >= PAIRS or not whole, f"{len(passed)} APIs and versions", GaveUp)
 
 
 if __name__ == "__main__":

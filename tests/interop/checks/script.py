@@ -7,7 +7,7 @@ import time
 import uuid
 
 import members
-from programs import Failed, Late, run
+from programs import Failed, GaveUp, Late, check, run
 from records import CODECS, codecs_in, contents, ends, expect, random_bytes, random_text, text_record
 
 SHARED_PER_CODEC = 10
@@ -118,14 +118,14 @@ class Script:
 
     def step(self, name, work):
         """Runs a step. After a failure, only the steps with the shared topic still run."""
-        if "failed" in self.steps.values() and name not in ("write shared", "read shared"):
+        if set(self.steps.values()) - {"ok"} and name not in ("write shared", "read shared"):
             return
         start = time.monotonic()
         try:
             work()
             self.steps[name] = "ok"
         except Failed as failed:
-            self.steps[name] = "failed"
+            self.steps[name] = "gave up" if isinstance(failed, GaveUp) else "failed"
             print(f"-- {self.name}: {name}: {failed}", flush=True)
         self.seconds += time.monotonic() - start
 
@@ -169,8 +169,9 @@ class Script:
         wanted = {(p, after.get(p, 0) + n) for p, count in ends(records).items() for n in range(count)}
         found = {}
         while wanted - found.keys():
-            got = self.read(self.topic, self.group, len(wanted - found.keys()))
-            found |= {(r["partition"], r["offset"]): r for r in got}
+            for record in self.read(self.topic, self.group, len(wanted - found.keys())):
+                at = record["partition"], record["offset"]
+                expect(f"partition and offset {at}, read again", found.setdefault(at, record), record)
         return [found[at] for at in sorted(found) if at in wanted]
 
     def read(self, topic, group, count):
@@ -187,6 +188,9 @@ class Script:
         expect("partitions of the topic", self.partitions, seen["topics"].get(self.topic))
         expect("ends", wanted, seen["ends"])
         if "groups" in seen:
+            if self.moving:
+                # A member does not repeat its LeaveGroup for long, nor a client its ListGroups, if the coordinator moves.
+                check(self.group in seen["groups"] and seen["state"] == "Empty", f"a group in motion: {seen}", GaveUp)
             expect("the group among the groups", [self.group], [g for g in seen["groups"] if g == self.group])
             expect("state", "Empty", seen["state"])
             committed = seen["committed"]
@@ -200,7 +204,7 @@ class Script:
         for _ in range(4 if self.moving else 0):
             try:
                 return self.do("list", self.topic, self.group)
-            except Failed as failed:
+            except GaveUp as failed:
                 print(f"-- {self.name} once more: {failed}", flush=True)
         return self.do("list", self.topic, self.group)
 

@@ -3,7 +3,7 @@
 import json
 import subprocess
 
-from programs import JAVA, check
+from programs import JAVA, Failed, GaveUp, check
 
 # These tools expect their own options before the action.
 BOOTSTRAP_FIRST = ("FeatureCommand", "MetadataQuorumCommand", "TransactionsCommand")
@@ -30,7 +30,8 @@ class Tools:
         answer = self.process.stdout.readline()
         check(answer, f"{tool} ended the process of the tools")
         answer = json.loads(answer)
-        check(bool(answer["code"]) == fails, f"{tool} {arguments} ended with {answer['code']}: {answer['out'][-2000:]}")
+        ended = f"{tool} {arguments} ended with {answer['code']}: {answer['out'][-2000:]}"
+        check(bool(answer["code"]) == fails, ended, Failed if fails else GaveUp)
         return answer["out"]
 
     def __exit__(self, *_):

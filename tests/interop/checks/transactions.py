@@ -20,7 +20,7 @@ from raw import PATIENCE_S, Connection, Message, batch
 STEPS = 20
 PARTITIONS = (0, 1)
 LONG_MS = 900_000
-# The timeouts that a script waits for, in its first play and in those after a stall.
+# The timeouts that a script waits for, in its first play and in those after a slow step.
 SHORT_MS = (1000, 4000, 16_000, 64_000)
 # Codes that only say "not yet": NOT_LEADER_OR_FOLLOWER, COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE,
 # NOT_COORDINATOR, NOT_ENOUGH_REPLICAS and CONCURRENT_TRANSACTIONS.
@@ -34,6 +34,10 @@ PLAYS = itertools.count()
 # Kafka verifies waiting writes together, and answers all as if they had the same version: one client may get the 48
 # or 120 that suits another. So the scripts take turns to write.
 WRITING = threading.Lock()
+
+
+class Overtaken(Exception):
+    """A transaction's short timeout may have run out inside a step, so the play proves nothing."""
 
 
 @dataclasses.dataclass
@@ -89,7 +93,7 @@ class Play:
             state = self.describe(producer)
             # A transaction with the short timeout begins in a step, and must not end before the step does.
             if state["TransactionTimeoutMs"] == self.short_ms and took_ms > 0.9 * self.short_ms:
-                raise TimeoutError(f"a step took {took_ms:.0f} ms")
+                raise Overtaken(f"a step took {took_ms:.0f} ms")
             self.look(state)
         self.ask("DeleteTopics", 6, Topics=[{"Name": self.name}], TimeoutMs=60_000)
         return self.lines
@@ -221,22 +225,25 @@ class Play:
         self.note("    committed", offset_["ErrorCode"], offset_["CommittedOffset"])
 
 
-def play(address: str, seed: str) -> list[str]:
-    """Plays a script. After a stall, it starts again with a new topic, new ids and more time."""
+def play(address: str, seed: str, *, may_stall: bool) -> list[str]:
+    """Plays a script. After a slow step, or a stall of Kafka, it starts again with a new topic, new ids and more time."""
     for short_ms in SHORT_MS:
         try:
             with contextlib.closing(Connection(address)) as connection:
                 return Play(connection, seed, short_ms).run()
+        except Overtaken as slow:
+            print(f"script {seed} on {address}: {slow}", flush=True)
         except TimeoutError as stall:
+            check(may_stall, f"script {seed} stalled on our broker: {stall}")
             print(f"script {seed} stalled on {address}: {stall}", flush=True)
-    raise Failed(f"script {seed} stalled {len(SHORT_MS)} times on {address}")
+    raise Failed(f"script {seed} did not end in {len(SHORT_MS)} plays on {address}")
 
 
 def differs(kafka: str, ours: str, seed: str) -> bool:
     """Prints each play's first difference. Kafka has timeouts and races of its own, so it gets three plays."""
-    mine = play(ours, seed)
+    mine = play(ours, seed, may_stall=False)
     for attempt in (1, 2, 3):
-        theirs = play(kafka, seed)
+        theirs = play(kafka, seed, may_stall=True)
         if theirs == mine:
             return False
         at = next(at for at, pair in enumerate(zip(theirs, mine, strict=False)) if pair[0] != pair[1])
