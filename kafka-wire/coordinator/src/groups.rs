@@ -41,6 +41,11 @@
 //! # Ok::<(), kafka_wire::DecodeError>(())
 //! ```
 //!
+//! A regular expression has the syntax of RE2/J, as in Kafka. One that nests more than 50 deep,
+//! compiles to more than 2 MiB, or takes more than some million steps to prepare for today's topics
+//! gets `INVALID_REGULAR_EXPRESSION`. One that later topics make too costly keeps the topics that it
+//! has. A group with many patterns matches them over several heartbeats.
+//!
 //! Left out: share groups, Streams groups, settings of single groups, and converting a group with
 //! members between the two protocols (as with `group.consumer.migration.policy=disabled`).
 
@@ -59,6 +64,7 @@ pub mod assignor;
 mod choices;
 mod classic;
 mod client;
+mod committer;
 mod config;
 mod consumer;
 mod context;
@@ -207,10 +213,12 @@ impl<T> Groups<T> {
         self.tickets += 1;
         let own = Ticket(self.tickets);
         self.waiting.insert(own, (ticket, version));
+
         let refused = client.with_admit(&|_| Err(ErrorCode::NOT_COORDINATOR));
         let client = if self.resigned { &refused } else { client };
         self.coordinator.handle(own, client, version, request);
         self.flush();
+
         // The request may have set a timer without a delay.
         self.advance(now);
     }
@@ -249,12 +257,14 @@ impl<T> Groups<T> {
         for output in ready.into_iter().filter(|output| matches!(output, Output::Answer { .. })) {
             self.outbox.now(output);
         }
+
         for mut output in self.outbox.fail() {
             if let Output::Answer { response, .. } = &mut output {
                 response.fail(ErrorCode::NOT_COORDINATOR);
             }
             self.outbox.now(output);
         }
+
         self.coordinator.dismiss();
         self.flush();
     }
@@ -301,6 +311,14 @@ impl<T> Groups<T> {
         self.flush();
     }
 
+    /// Deletes the offsets whose topic does not exist, or has been created again with another id. Call
+    /// this after a replay, with all topics put in: a crash can separate the deletion of a topic from
+    /// that of its offsets.
+    pub fn delete_stale_offsets(&mut self) {
+        self.coordinator.delete_stale_offsets();
+        self.flush();
+    }
+
     /// Sets the offset in the metadata log that the next changes of topics have. The records of
     /// regular expressions mention it. Without it, the coordinator counts the changes.
     pub fn set_metadata_offset(&mut self, offset: i64) {
@@ -332,10 +350,12 @@ impl<T> Groups<T> {
         if std::mem::take(&mut cx.unwritable) {
             return self.resign();
         }
+
         let (records, producer) = (std::mem::take(&mut cx.records), cx.producer.take());
         if !records.is_empty() && !self.resigned {
             self.outbox.store(|mark| Output::Store { records, producer, mark });
         }
+
         for (own, mut response) in cx.answers.drain(..) {
             let Some((ticket, version)) = self.waiting.remove(&own) else { continue };
             if self.resigned {

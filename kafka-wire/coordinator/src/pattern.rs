@@ -1,38 +1,21 @@
-//! Regular expressions that match a whole name.
-
-use kafka_wire::ErrorCode;
+//! Regular expressions that match a whole name, in the syntax of RE2/J, with bounded work.
 
 #[cfg(feature = "regex")]
-#[derive(Debug, Clone)]
-pub(crate) struct Pattern(regex_lite::Regex);
+mod classes;
+#[cfg(feature = "regex")]
+mod engine;
+#[cfg(feature = "regex")]
+mod syntax;
 
 #[cfg(feature = "regex")]
-impl Pattern {
-    pub(crate) fn new(text: &str) -> Result<Self, ErrorCode> {
-        // The size bounds the work for each name.
-        let build = |text: &str| regex_lite::RegexBuilder::new(text).size_limit(1 << 20).build();
-        // Alone first, because a text such as `a)(b` is valid only inside the group.
-        let whole = build(text).and_then(|_| build(&format!("^(?:{text})$")));
-        whole.map(Self).map_err(|_| ErrorCode::INVALID_REGULAR_EXPRESSION)
-    }
-
-    pub(crate) fn matches(&self, name: &str) -> bool {
-        self.0.is_match(name)
-    }
-}
+pub(crate) use engine::select;
 
 /// Without the feature `regex`, there are no patterns.
 #[cfg(not(feature = "regex"))]
-#[derive(Debug, Clone)]
-pub(crate) enum Pattern {}
-
-#[cfg(not(feature = "regex"))]
-impl Pattern {
-    pub(crate) fn new(_: &str) -> Result<Self, ErrorCode> {
-        Err(ErrorCode::UNSUPPORTED_VERSION)
-    }
-
-    pub(crate) fn matches(&self, _: &str) -> bool {
-        match *self {}
-    }
+pub(crate) fn select<'a>(
+    _: &str,
+    _: impl Iterator<Item = &'a kafka_wire::KafkaString> + Clone,
+    _: &mut usize,
+) -> Result<Vec<kafka_wire::KafkaString>, kafka_wire::ErrorCode> {
+    Err(kafka_wire::ErrorCode::UNSUPPORTED_VERSION)
 }

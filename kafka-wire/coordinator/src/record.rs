@@ -6,7 +6,9 @@ use kafka_wire::{ApiVersion, Codec, DecodeError, EncodeError, KafkaMessage, vers
 
 /// A record of `__consumer_offsets` or `__transaction_state`, in Kafka's format.
 ///
-/// A store may compact the records: only the last one of each key counts.
+/// A store may compact the records as Kafka does. It may drop a record once a later one with the same
+/// key is final: written outside a transaction, or in a committed one. A record of an open or aborted
+/// transaction replaces nothing. Keep a transaction's marker for as long as any of its records.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Record {
     /// The record type and the key message.
@@ -45,6 +47,20 @@ impl Record {
     pub fn split(&self) -> Result<CoordinatorRecord, DecodeError> {
         CoordinatorRecord::from_bytes(&self.key, self.value.as_ref())
     }
+}
+
+/// Decodes a record if it has the type of `K`.
+pub(crate) fn read<'de, K, V>(
+    record: &'de CoordinatorRecord,
+) -> Result<Option<(K, Option<V>)>, DecodeError>
+where
+    K: KafkaMessage + Codec<'de>,
+    V: KafkaMessage + Codec<'de>,
+{
+    if K::SCHEMA.api_key != Some(record.key.record_type) {
+        return Ok(None);
+    }
+    Ok(Some((record.decode_key()?, record.decode_value()?)))
 }
 
 /// A producer in one of its epochs.

@@ -20,6 +20,9 @@ use super::coordinator::Coordinator;
 use super::group::{Group, Kind};
 use super::offsets::{Place, find_place, find_topic};
 
+/// From this version, DescribeGroups gives an error for a group that does not exist (KIP-1043).
+const REPORTS_NOT_FOUND: ApiVersion = 6;
+
 /// The bits of READ, DELETE, DESCRIBE, DESCRIBE_CONFIGS and ALTER_CONFIGS (KIP-430).
 const ALL_OPERATIONS: i32 = 1 << 3 | 1 << 6 | 1 << 8 | 1 << 10 | 1 << 11;
 /// What a response says if nobody asked for the operations.
@@ -38,6 +41,7 @@ impl Coordinator {
         let passes = |filter: &HashSet<String>, value: &str| {
             filter.is_empty() || filter.contains(&value.to_ascii_lowercase())
         };
+
         let listed = self.sorted_ids().into_iter().filter_map(|group_id| {
             client.admit(Resource::Group(&group_id)).ok()?;
             let group = self.groups.get(&group_id)?;
@@ -74,7 +78,7 @@ impl Coordinator {
                 Ok(Kind::Classic(group)) => described = group.describe(),
                 Ok(Kind::Consumer(_)) | Err(ErrorCode::GROUP_ID_NOT_FOUND) => {
                     described.group_state = "Dead".into();
-                    if version >= 6 {
+                    if version >= REPORTS_NOT_FOUND {
                         described.error_code = ErrorCode::GROUP_ID_NOT_FOUND;
                         described.error_message = Some("no classic group has this id".into());
                     }
@@ -138,8 +142,9 @@ impl Coordinator {
 
     /// Deletes an empty group with its offsets.
     pub(super) fn delete_group(&mut self, id: &KafkaString) {
-        let places = self.groups.get(id).map(|group| group.offsets.places(None));
-        places.into_iter().flatten().for_each(|place| self.erase_offset(id, place));
+        let Some(group) = self.groups.get(id) else { return };
+        let places = group.offsets.places().cloned().collect();
+        self.erase_offsets(id, places);
         if let Some(group) = self.groups.get(id) {
             group.erase(&mut self.cx);
         }
@@ -157,40 +162,41 @@ impl Coordinator {
         request: OffsetDeleteRequest,
     ) -> OffsetDeleteResponse {
         let id = &request.group_id;
-        let admitted = client.admit_named(id).and_then(|()| {
+        let found = client.admit_named(id).and_then(|()| {
             let group = self.groups.get(id).ok_or(ErrorCode::GROUP_ID_NOT_FOUND)?;
             // Nobody can tell which offsets the members of another protocol use.
             let opaque = matches!(&group.kind, Kind::Classic(group) if !group.has_consumers());
-            if opaque && !group.is_empty() { Err(ErrorCode::NON_EMPTY_GROUP) } else { Ok(()) }
+            if opaque && !group.is_empty() { Err(ErrorCode::NON_EMPTY_GROUP) } else { Ok(group) }
         });
-        if let Err(error_code) = admitted {
-            return OffsetDeleteResponse { error_code, ..Default::default() };
-        }
+        let group = match found {
+            Ok(group) => group,
+            Err(error_code) => return OffsetDeleteResponse { error_code, ..Default::default() },
+        };
+
+        let mut places = BTreeSet::new();
+        let mut delete = |place: Place| {
+            if group.is_subscribed(&place.0) {
+                return Err(ErrorCode::GROUP_SUBSCRIBED_TO_TOPIC);
+            }
+            if group.offsets.has(&place) {
+                places.insert(place);
+            }
+            Ok(())
+        };
         let topics = request.topics.into_iter().map(|asked| {
-            let topic = find_topic(&self.cx.topics, client, &asked.name, None).cloned();
+            let topic = find_topic(&self.cx.topics, client, &asked.name, None);
             let partitions = asked.partitions.iter().map(|partition| {
                 let partition_index = partition.partition_index;
-                let place = topic.clone().and_then(|topic| find_place(&topic, partition_index));
-                let result = place.and_then(|place| self.delete_offset(id, place));
-                OffsetDeleteResponsePartition {
-                    partition_index,
-                    error_code: ErrorCode::of(&result),
-                }
+                let place = topic.and_then(|topic| find_place(topic, partition_index));
+                let error_code = ErrorCode::of(&place.and_then(&mut delete));
+                OffsetDeleteResponsePartition { partition_index, error_code }
             });
             OffsetDeleteResponseTopic { partitions: partitions.collect(), name: asked.name }
         });
-        OffsetDeleteResponse { topics: topics.collect(), ..Default::default() }
-    }
+        let response = OffsetDeleteResponse { topics: topics.collect(), ..Default::default() };
 
-    fn delete_offset(&mut self, id: &KafkaString, place: Place) -> Result<(), ErrorCode> {
-        let group = self.groups.get(id).ok_or(ErrorCode::GROUP_ID_NOT_FOUND)?;
-        if group.is_subscribed(&place.0) {
-            return Err(ErrorCode::GROUP_SUBSCRIBED_TO_TOPIC);
-        }
-        if group.offsets.has(&place) {
-            self.erase_offset(id, place);
-        }
-        Ok(())
+        self.erase_offsets(id, places);
+        response
     }
 }
 

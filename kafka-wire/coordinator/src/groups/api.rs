@@ -11,6 +11,11 @@ use kafka_wire::messages::{
 };
 use kafka_wire::{ApiKey, ApiVersion, DecodeError, EncodeError, ErrorCode, KafkaMessage};
 
+/// From this version, LeaveGroup has a list of members.
+pub(super) const BATCHED_LEAVE: ApiVersion = 3;
+/// From this version, the protocol's name in the answer to JoinGroup may be null.
+const NULLABLE_PROTOCOL: ApiVersion = 7;
+
 macro_rules! apis {
     ($($api:ident: $request:ident => $response:ident,)*) => {
         /// A request for the group coordinator. One variant that holds this enum brings all of them
@@ -158,9 +163,10 @@ impl GroupResponse {
         match self {
             Self::JoinGroup(response) => {
                 let name = response.protocol_name.take().unwrap_or_default();
-                response.protocol_name = (version < 7 || !name.is_empty()).then_some(name);
+                response.protocol_name =
+                    (version < NULLABLE_PROTOCOL || !name.is_empty()).then_some(name);
             }
-            Self::LeaveGroup(response) if version < 3 => {
+            Self::LeaveGroup(response) if version < BATCHED_LEAVE => {
                 if let Some(member) = response.members.pop() {
                     response.error_code = member.error_code;
                 }

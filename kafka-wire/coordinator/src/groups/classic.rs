@@ -4,11 +4,8 @@ use std::collections::{BTreeSet, HashMap};
 
 use kafka_wire::messages::describe_groups::{DescribedGroup, DescribedGroupMember};
 use kafka_wire::messages::group_metadata_record::MemberMetadata;
-use kafka_wire::messages::{
-    ConsumerProtocolSubscription, GroupMetadataKey, GroupMetadataValue, JoinGroupResponse,
-    SyncGroupResponse,
-};
-use kafka_wire::{DecodeOptions, ErrorCode, KafkaBytes, KafkaMessage, KafkaString, Reader};
+use kafka_wire::messages::{ConsumerProtocolSubscription, GroupMetadataKey, GroupMetadataValue};
+use kafka_wire::{DecodeOptions, KafkaBytes, KafkaMessage, KafkaString, Reader};
 
 use crate::Timestamp;
 
@@ -16,11 +13,13 @@ use super::context::{Context, Wait, is_full};
 use super::group::{GroupState, Summary};
 use super::memory::Lease;
 
+mod errors;
 mod join;
 mod members;
 mod rebalance;
 mod requests;
 
+pub(super) use errors::{join_error, sync_error};
 use members::{Member, Members, Profile};
 
 /// Kafka writes this version of the group's record.
@@ -35,6 +34,8 @@ pub(super) struct Classic {
     generation: i32,
     /// Empty until the first member joins.
     protocol_type: KafkaString,
+    /// The memory of the protocol type, which stays when the members leave.
+    type_lease: Option<Lease>,
     protocol: Option<KafkaString>,
     members: Members,
     /// The ids that were handed out, and with which nobody has joined yet (KIP-394).
@@ -62,11 +63,13 @@ impl Classic {
             state: if value.members.is_empty() { GroupState::Empty } else { GroupState::Stable },
             since: Some(value.current_state_timestamp).filter(|since| *since != -1),
             generation: value.generation,
+            type_lease: Some(cx.memory.take(value.protocol_type.len())),
             protocol_type: value.protocol_type,
             protocol: value.protocol,
             ..Self::default()
         };
         group.members.leader = value.leader;
+
         for stored in value.members {
             let name = group.protocol.clone().unwrap_or_default();
             let profile = Profile {
@@ -84,6 +87,7 @@ impl Classic {
             member.assign(cx, &stored.assignment);
             group.members.insert(cx, member);
         }
+
         group.read_subscriptions(cx);
         group
     }
@@ -109,6 +113,7 @@ impl Classic {
             assignment: member.assignment.clone(),
             ..Default::default()
         };
+
         let value = GroupMetadataValue {
             protocol_type: self.protocol_type.clone(),
             generation: self.generation,
@@ -193,9 +198,14 @@ impl Classic {
             let mut reader = Reader::new(metadata.get(2..)?, &DecodeOptions::new());
             Some(ConsumerProtocolSubscription::read(&mut reader, 0).ok()?.topics)
         };
-        let lists = self.has_consumers().then(|| self.members.iter().map(read).collect());
-        self.topics = lists.flatten().map(|lists: Vec<_>| {
-            let topics: BTreeSet<KafkaString> = lists.into_iter().flatten().collect();
+        let add = |mut all: BTreeSet<KafkaString>, member| {
+            all.extend(read(member)?);
+            Some(all)
+        };
+
+        let topics =
+            self.has_consumers().then(|| self.members.iter().try_fold(BTreeSet::new(), add));
+        self.topics = topics.flatten().map(|topics| {
             let bytes = topics.iter().map(|topic| 2 * size_of_val(topic) + topic.len()).sum();
             (topics, cx.memory.take(bytes))
         });
@@ -215,12 +225,4 @@ impl Classic {
         self.since = Some(cx.now);
         cx.review(&self.id);
     }
-}
-
-pub(super) fn join_error(error_code: ErrorCode, member_id: &KafkaString) -> JoinGroupResponse {
-    JoinGroupResponse { error_code, member_id: member_id.clone(), ..Default::default() }
-}
-
-pub(super) fn sync_error(error_code: ErrorCode) -> SyncGroupResponse {
-    SyncGroupResponse { error_code, ..Default::default() }
 }

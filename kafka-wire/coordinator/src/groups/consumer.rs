@@ -9,22 +9,25 @@ use kafka_wire::{ErrorCode, KafkaString};
 use crate::Timestamp;
 
 use super::assignor::Partition;
+use super::committer::Committer;
 use super::context::{Context, Wait};
 use super::group::{GroupState, Summary};
 use super::memory::Lease;
-use super::offsets::Committer;
 
 mod heartbeat;
 mod member;
 mod patterns;
 mod reconcile;
+mod resolved;
 mod stored;
+mod subscribed;
 mod target;
 mod validate;
 
 use member::{Current, Member, Profile, Progress, Subscription, by_topic};
-use patterns::Subscribed;
+use resolved::Patterns;
 pub(super) use stored::Stored;
+use subscribed::{Subscribed, uncount};
 pub(super) use validate::{IS_CLASSIC, Refusal, validate};
 
 /// The epoch of a group that has had no member. Epoch 0 is that of a member that joins.
@@ -47,7 +50,8 @@ pub(super) struct Consumer {
     by_instance: HashMap<KafkaString, KafkaString>,
     /// The distinct subscriptions, with the number of members that share each.
     subscriptions: BTreeMap<Arc<Subscription>, usize>,
-    patterns: BTreeMap<KafkaString, Subscribed>,
+    patterns: Patterns,
+    subscribed: Subscribed,
     /// How many members ask for each assignor.
     votes: BTreeMap<KafkaString, usize>,
     /// The partitions that a member owns or has yet to give up.
@@ -68,7 +72,7 @@ impl Consumer {
             self.await_revocation(cx, &id, &member);
             self.insert(id, member);
         }
-        self.check_loaded_patterns(cx);
+        self.index_loaded_patterns(cx);
         self.lease_assignments(cx);
     }
 
@@ -90,18 +94,12 @@ impl Consumer {
     }
 
     pub(super) fn is_subscribed(&self, topic: &KafkaString) -> bool {
-        self.subscriptions.keys().any(|subscription| self.includes(subscription, topic))
+        self.subscribed.contains(topic)
     }
 
     fn includes(&self, subscription: &Subscription, topic: &KafkaString) -> bool {
         subscription.names.binary_search(topic).is_ok()
-            || self.matches(&subscription.pattern).binary_search(topic).is_ok()
-    }
-
-    /// The names of the topics that any member subscribes to, existing or not.
-    fn subscribed(&self) -> BTreeSet<&KafkaString> {
-        let named = self.subscriptions.keys().flat_map(|subscription| &subscription.names);
-        named.chain(self.patterns.keys().flat_map(|pattern| self.matches(pattern))).collect()
+            || self.patterns.matches(&subscription.pattern).binary_search(topic).is_ok()
     }
 
     fn insert(&mut self, id: KafkaString, mut member: Member) {
@@ -114,7 +112,12 @@ impl Consumer {
     fn index(&mut self, id: &KafkaString, profile: &mut Profile) {
         let entry = self.subscriptions.entry(profile.subscription.clone());
         profile.subscription = entry.key().clone();
-        *entry.or_default() += 1;
+        let sharers = entry.or_default();
+        *sharers += 1;
+        if *sharers == 1 {
+            self.subscribed.add(&profile.subscription.names);
+        }
+
         if let Some(instance_id) = &profile.instance_id {
             self.by_instance.insert(instance_id.clone(), id.clone());
         }
@@ -122,20 +125,27 @@ impl Consumer {
             *self.votes.entry(assignor.clone()).or_default() += 1;
         }
         if !profile.subscription.pattern.is_empty() {
-            self.patterns.entry(profile.subscription.pattern.clone()).or_default().members += 1;
+            self.patterns
+                .by_text
+                .entry(profile.subscription.pattern.clone())
+                .or_default()
+                .members += 1;
         }
     }
 
     /// Undoes [`index`](Self::index), except that an unused pattern stays until it is dropped.
     fn unindex(&mut self, profile: &Profile) {
-        uncount(&mut self.subscriptions, &profile.subscription);
+        if uncount(&mut self.subscriptions, &profile.subscription) {
+            self.subscribed.remove(&profile.subscription.names);
+        }
+
         if let Some(instance_id) = &profile.instance_id {
             self.by_instance.remove(instance_id);
         }
         if let Some(assignor) = &profile.assignor {
             uncount(&mut self.votes, assignor);
         }
-        if let Some(pattern) = self.patterns.get_mut(&profile.subscription.pattern) {
+        if let Some(pattern) = self.patterns.by_text.get_mut(&profile.subscription.pattern) {
             pattern.members -= 1;
         }
     }
@@ -145,6 +155,7 @@ impl Consumer {
         let member = self.members.remove(id)?;
         self.unindex(&member.profile);
         member.current.held().for_each(|partition| _ = self.owned.remove(partition));
+
         self.erase_member(cx, id);
         cx.cancel(&self.id, Wait::Session(id.clone()));
         cx.cancel(&self.id, Wait::Revocation(id.clone()));
@@ -162,16 +173,19 @@ impl Consumer {
         if self.members.len() == count {
             return;
         }
+
         self.refresh(cx, true);
         if self.is_empty() {
-            (self.target_epoch, self.target_time, self.lease) = (self.epoch, 0, None);
+            self.target_epoch = self.epoch;
+            self.target_time = 0;
+            self.lease = None;
             self.store_target_epoch(cx);
         }
     }
 
     /// Returns the hash of the subscribed topics.
     fn look_at_topics(&mut self, cx: &Context) -> i64 {
-        let hash = cx.topics.hash(self.subscribed());
+        let hash = self.subscribed.hash(&cx.topics);
         self.seen = Some((cx.topics.changes, hash));
         hash
     }
@@ -187,7 +201,8 @@ impl Consumer {
     fn refresh(&mut self, cx: &mut Context, changed: bool) {
         let hash = self.look_at_topics(cx);
         if changed || hash != self.hash {
-            (self.epoch, self.hash) = (self.epoch.saturating_add(1), hash);
+            self.epoch = self.epoch.saturating_add(1);
+            self.hash = hash;
             self.store_epoch(cx);
             cx.review(&self.id);
         }
@@ -229,10 +244,12 @@ impl Consumer {
         if who.epoch < 0 && self.is_empty() || who.is_bare_producer() && who.epoch == -1 {
             return Ok(());
         }
+
         let current = &self.members.get(who.member_id).ok_or(ErrorCode::UNKNOWN_MEMBER_ID)?.current;
         if who.producer.is_none() && !who.knows_epochs {
             return Err(ErrorCode::UNSUPPORTED_VERSION);
         }
+
         let kept = |partition| current.since(&partition).is_some_and(|since| since <= who.epoch);
         if who.epoch == current.epoch || who.epoch < current.epoch && partitions.all(kept) {
             return Ok(());
@@ -266,6 +283,7 @@ impl Consumer {
             });
             describe::Assignment { topic_partitions: topics.collect(), ..Default::default() }
         };
+
         let member = |(id, member): (&KafkaString, &Member)| describe::Member {
             member_id: id.clone(),
             instance_id: member.profile.instance_id.clone(),
@@ -281,6 +299,7 @@ impl Consumer {
             member_type: 1,
             ..Default::default()
         };
+
         describe::DescribedGroup {
             group_id: self.id.clone(),
             group_state: self.summary().state.to_string().into(),
@@ -290,12 +309,5 @@ impl Consumer {
             members: self.members.iter().map(member).collect(),
             ..Default::default()
         }
-    }
-}
-
-fn uncount<K: Ord>(counts: &mut BTreeMap<K, usize>, key: &K) {
-    match counts.get_mut(key) {
-        Some(count) if *count > 1 => *count -= 1,
-        _ => _ = counts.remove(key),
     }
 }

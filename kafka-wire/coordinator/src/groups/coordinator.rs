@@ -1,6 +1,6 @@
 //! Leads requests and timers to their groups.
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use kafka_wire::messages::leave_group::{MemberIdentity, MemberResponse};
 use kafka_wire::messages::{
@@ -11,7 +11,7 @@ use kafka_wire::{ApiVersion, ErrorCode, KafkaString};
 
 use crate::Timestamp;
 
-use super::api::{GroupRequest, GroupResponse};
+use super::api::{BATCHED_LEAVE, GroupRequest, GroupResponse};
 use super::classic::{self, Classic};
 use super::client::Client;
 use super::consumer::{self, Consumer, Refusal};
@@ -19,12 +19,18 @@ use super::context::{Context, Ticket, Timer};
 use super::group::{Group, Kind};
 use super::guard::RecentMarkers;
 use super::memory::ENTRY;
+use super::offsets::Place;
+
+/// From this version, SyncGroup must name the protocol (KIP-559).
+const SYNC_NAMES_PROTOCOL: ApiVersion = 5;
 
 #[derive(Debug)]
 pub(super) struct Coordinator {
     pub(super) groups: HashMap<KafkaString, Group>,
-    /// The groups in which each producer's open transaction has offsets.
-    pub(super) transactions: HashMap<i64, BTreeSet<KafkaString>>,
+    /// The groups and places in which each producer's open transaction has offsets.
+    pub(super) transactions: BTreeMap<i64, BTreeSet<(KafkaString, Place)>>,
+    /// The groups that have offsets of each topic.
+    pub(super) readers: BTreeMap<KafkaString, BTreeSet<KafkaString>>,
     pub(super) markers: RecentMarkers,
     pub(super) cx: Context,
     resumed: bool,
@@ -34,7 +40,8 @@ impl Coordinator {
     pub(super) fn new(cx: Context) -> Self {
         Self {
             groups: HashMap::new(),
-            transactions: HashMap::new(),
+            transactions: BTreeMap::new(),
+            readers: BTreeMap::new(),
             markers: RecentMarkers::new(),
             cx,
             resumed: false,
@@ -86,6 +93,7 @@ impl Coordinator {
             cx.now = now;
             return false;
         };
+
         cx.now = deadline;
         match timer {
             Timer::Retention => self.expire(now),
@@ -192,14 +200,18 @@ impl Coordinator {
         if !sessions.contains(&request.session_timeout_ms) {
             return Err(ErrorCode::INVALID_SESSION_TIMEOUT);
         }
+
         let is_new = match self.groups.get(id).map(|group| &group.kind) {
             Some(Kind::Classic(_)) => false,
+            // The members of the two protocols do not mix.
             Some(Kind::Consumer(group)) if !group.is_empty() => {
                 let code = ErrorCode::INCONSISTENT_GROUP_PROTOCOL;
                 self.cx.answer(ticket, classic::join_error(code, &KafkaString::new()));
                 return Ok(());
             }
+            // The member remembers a group that is gone.
             _ if !request.member_id.is_empty() => return Err(ErrorCode::UNKNOWN_MEMBER_ID),
+            // The first member creates the group, or takes over an empty consumer group.
             _ => true,
         };
         if is_new {
@@ -213,6 +225,7 @@ impl Coordinator {
             cx.review(id);
             group.kind = Kind::Classic(fresh);
         }
+
         let (group, cx) = self.classic(id)?;
         group.join(cx, ticket, client, version, request)
     }
@@ -224,7 +237,9 @@ impl Coordinator {
         version: ApiVersion,
         request: &SyncGroupRequest,
     ) -> Result<(), ErrorCode> {
-        if version >= 5 && (request.protocol_type.is_none() || request.protocol_name.is_none()) {
+        if version >= SYNC_NAMES_PROTOCOL
+            && (request.protocol_type.is_none() || request.protocol_name.is_none())
+        {
             return Err(ErrorCode::INCONSISTENT_GROUP_PROTOCOL);
         }
         client.admit_named(&request.group_id)?;
@@ -242,8 +257,11 @@ impl Coordinator {
         if let Err(error_code) = client.admit_named(&request.group_id) {
             return LeaveGroupResponse { error_code, ..Default::default() };
         }
+
         let leaving = match version {
-            ..3 => vec![MemberIdentity { member_id: request.member_id, ..Default::default() }],
+            ..BATCHED_LEAVE => {
+                vec![MemberIdentity { member_id: request.member_id, ..Default::default() }]
+            }
             _ => request.members,
         };
         let results = match self.groups.get_mut(&request.group_id).map(|group| &mut group.kind) {
@@ -251,6 +269,7 @@ impl Coordinator {
             Some(Kind::Consumer(group)) => group.expel(&mut self.cx, &leaving),
             None => vec![Err(ErrorCode::UNKNOWN_MEMBER_ID); leaving.len()],
         };
+
         let members = leaving.into_iter().zip(results).map(|(who, result)| MemberResponse {
             member_id: who.member_id,
             group_instance_id: who.group_instance_id,
@@ -273,17 +292,21 @@ impl Coordinator {
             Some(Group { kind: Kind::Consumer(group), .. }) => {
                 return group.heartbeat(&mut self.cx, client, request);
             }
+            // A classic group gives way only if it is empty, and only to a member that joins.
             Some(group) if request.member_epoch != 0 || !group.is_empty() => {
                 return Err(Refusal(ErrorCode::GROUP_ID_NOT_FOUND, Some(consumer::IS_CLASSIC)));
             }
+            // The member remembers a group that is gone.
             None if request.member_epoch != 0 => return Err(ErrorCode::GROUP_ID_NOT_FOUND.into()),
             _ => self.check_room(&id, ENTRY)?,
         }
+
         // The new group takes its place only if its first member is admitted.
         let mut fresh = Consumer::new(&id);
         let response = fresh.heartbeat(&mut self.cx, client, request)?;
         if let Some(old) = self.groups.get(&id) {
             old.erase(&mut self.cx);
+            // The tombstone of the old group goes before the records of the new one.
             self.cx.records.rotate_right(1);
         }
         self.get_or_create(&id).0.kind = Kind::Consumer(fresh);

@@ -5,26 +5,14 @@ use kafka_wire::messages::{
     GroupMetadataKey, LegacyOffsetCommitKey, LegacyOffsetCommitValue, OffsetCommitKey,
     OffsetCommitValue,
 };
-use kafka_wire::{Codec, DecodeError, KafkaMessage, KafkaString};
+use kafka_wire::{DecodeError, KafkaString};
+
+use crate::record::read;
 
 use super::classic::Classic;
 use super::consumer::{Consumer, Stored};
 use super::coordinator::Coordinator;
 use super::group::Kind;
-
-/// Decodes a record if it has the type of `K`.
-pub(super) fn read<'de, K, V>(
-    record: &'de CoordinatorRecord,
-) -> Result<Option<(K, Option<V>)>, DecodeError>
-where
-    K: KafkaMessage + Codec<'de>,
-    V: KafkaMessage + Codec<'de>,
-{
-    if K::SCHEMA.api_key != Some(record.key.record_type) {
-        return Ok(None);
-    }
-    Ok(Some((record.decode_key()?, record.decode_value()?)))
-}
 
 impl Coordinator {
     pub(super) fn replay(

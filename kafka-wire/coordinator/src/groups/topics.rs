@@ -1,6 +1,7 @@
 //! The coordinator's table of topics.
 
 use std::collections::{BTreeMap, HashMap};
+use std::sync::OnceLock;
 
 use kafka_wire::KafkaString;
 use twox_hash::XxHash3_64;
@@ -37,7 +38,7 @@ impl Topic {
 
 #[derive(Debug, Default)]
 pub(super) struct Topics {
-    by_name: BTreeMap<KafkaString, (Topic, u64)>,
+    by_name: BTreeMap<KafkaString, (Topic, OnceLock<u64>)>,
     names: HashMap<Uuid, KafkaString>,
     /// The number of changes so far.
     pub(super) changes: u64,
@@ -54,8 +55,7 @@ impl Topics {
         }
         self.changes += 1;
         self.names.insert(topic.id, topic.name.clone());
-        let fingerprint = topic.fingerprint();
-        if self.by_name.insert(topic.name.clone(), (topic, fingerprint)).is_none() {
+        if self.by_name.insert(topic.name.clone(), (topic, OnceLock::new())).is_none() {
             self.newest = self.version();
         }
     }
@@ -83,14 +83,13 @@ impl Topics {
         self.named(self.names.get(&id)?)
     }
 
-    pub(super) fn names(&self) -> impl Iterator<Item = &KafkaString> {
+    pub(super) fn names(&self) -> impl Iterator<Item = &KafkaString> + Clone {
         self.by_name.keys()
     }
 
-    /// The hash of those topics that exist, from their sorted names; 0 for none.
-    pub(super) fn hash<'a>(&self, names: impl IntoIterator<Item = &'a KafkaString>) -> i64 {
-        let found = names.into_iter().filter_map(|name| self.by_name.get(name));
-        let bytes: Vec<u8> = found.flat_map(|(_, fingerprint)| fingerprint.to_le_bytes()).collect();
-        if bytes.is_empty() { 0 } else { XxHash3_64::oneshot(&bytes).cast_signed() }
+    /// A topic's part in the hash of a group's topics. It is computed when a group first needs it.
+    pub(super) fn fingerprint(&self, name: &str) -> Option<[u8; 8]> {
+        let (topic, fingerprint) = self.by_name.get(name)?;
+        Some(fingerprint.get_or_init(|| topic.fingerprint()).to_le_bytes())
     }
 }

@@ -1,5 +1,7 @@
 //! Adds partitions to a transaction, and verifies that it has them.
 
+use std::collections::HashSet;
+
 use kafka_wire::messages::add_partitions_to_txn::{
     AddPartitionsToTxnPartitionResult, AddPartitionsToTxnResult, AddPartitionsToTxnTopic,
     AddPartitionsToTxnTopicResult,
@@ -16,6 +18,11 @@ use super::requests::code;
 use super::state::{Status, Transaction, owned};
 use super::{OFFSETS_TOPIC, partition_for};
 use crate::{Producer, Timestamp};
+
+/// From this version, AddPartitionsToTxn comes from brokers, and has several transactions.
+const BATCHED: ApiVersion = 4;
+/// From this version, AddPartitionsToTxn and AddOffsetsToTxn have `PRODUCER_FENCED`.
+const KNOWS_FENCED: ApiVersion = 2;
 
 /// A producer's first write to a partition in a transaction: a batch, or offsets of a group.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -40,19 +47,49 @@ impl<T> Transactions<T> {
     /// `CONCURRENT_TRANSACTIONS` while the last transaction ends, and `TRANSACTION_ABORTABLE` if the
     /// client has not added the partition. Before Produce version 11 and TxnOffsetCommit version 4,
     /// answer `INVALID_TXN_STATE` for the last.
+    ///
+    /// Each added partition stores the whole transaction. For the partitions of a Produce request,
+    /// use [`verify_all`](Self::verify_all).
     pub fn verify(&mut self, now: Timestamp, ticket: T, write: &Write<'_>) {
+        self.verify_all(now, [(ticket, *write)]);
+    }
+
+    /// Same as [`verify`](Self::verify) for each write, but consecutive writes of a producer add their
+    /// partitions with one record, all or none.
+    pub fn verify_all<'a>(
+        &mut self,
+        now: Timestamp,
+        writes: impl IntoIterator<Item = (T, Write<'a>)>,
+    ) {
         self.advance(now);
-        let Write { transactional_id: id, producer, topic, partition, protocol } = *write;
-        let result = match protocol {
-            _ if self.has_resigned => Err(ErrorCode::NOT_COORDINATOR),
-            Protocol::V1 => self.check_added(id, producer, topic, partition),
-            Protocol::V2 => self.add(now, id, producer, protocol, [(topic, partition)].into_iter()),
-        };
-        let result = result.map_err(|error| match error {
-            ErrorCode::PRODUCER_FENCED => ErrorCode::INVALID_PRODUCER_EPOCH,
-            other => other,
-        });
-        self.outbox.after_stored(Output::Verified { ticket, result });
+        let sender = |write: &Write<'a>| (write.transactional_id, write.producer, write.protocol);
+        let mut writes = writes.into_iter().peekable();
+        while let Some(first) = writes.next() {
+            let (id, producer, protocol) = sender(&first.1);
+            let is_alike = |(_, write): &(T, Write<'a>)| sender(write) == (id, producer, protocol);
+            let mut run = vec![first];
+            run.extend(std::iter::from_fn(|| writes.next_if(is_alike)));
+
+            let partitions = run.iter().map(|(_, write)| (write.topic, write.partition));
+            let added = match protocol {
+                _ if self.has_resigned => Err(ErrorCode::NOT_COORDINATOR),
+                // The client has added its partitions itself.
+                Protocol::V1 => Ok(()),
+                Protocol::V2 => self.add(now, id, producer, protocol, partitions),
+            };
+
+            let state =
+                added.and_then(|()| self.writable(id, producer)).map_err(|code| match code {
+                    ErrorCode::PRODUCER_FENCED => ErrorCode::INVALID_PRODUCER_EPOCH,
+                    other => other,
+                });
+            let verified = Vec::from_iter(run.into_iter().map(|(ticket, write)| {
+                let result =
+                    state.and_then(|state| state.check_added(write.topic, write.partition));
+                Output::Verified { ticket, result }
+            }));
+            verified.into_iter().for_each(|output| self.outbox.after_stored(output));
+        }
     }
 
     pub(super) fn add_offsets(
@@ -65,10 +102,12 @@ impl<T> Transactions<T> {
         let partition = partition_for(&request.group_id, self.config.offsets_partitions);
         let partitions = [(OFFSETS_TOPIC, partition)].into_iter();
         let result = self.add(now, &request.transactional_id, producer, Protocol::V1, partitions);
-        AddOffsetsToTxnResponse { error_code: code(&result, version, 2), ..Default::default() }
+        AddOffsetsToTxnResponse {
+            error_code: code(&result, version, KNOWS_FENCED),
+            ..Default::default()
+        }
     }
 
-    /// Clients send versions up to 3. Brokers send the later ones, for several transactions.
     pub(super) fn add_partitions(
         &mut self,
         now: Timestamp,
@@ -76,6 +115,7 @@ impl<T> Transactions<T> {
         request: &AddPartitionsToTxnRequest,
         exists: &dyn Fn(&str, i32) -> bool,
     ) -> AddPartitionsToTxnResponse {
+        let mut changed = HashSet::new();
         let mut answer = |id: &str, producer, verify_only, topics: &[AddPartitionsToTxnTopic]| {
             let named = topics.iter().flat_map(|topic| {
                 topic.partitions.iter().map(|partition| (topic.name.as_str(), *partition))
@@ -87,15 +127,22 @@ impl<T> Transactions<T> {
                 });
             }
             if verify_only {
+                let state = self.writable(id, producer);
                 return results(topics, |topic, partition| {
-                    ErrorCode::of(&self.check_added(id, producer, topic, partition))
+                    ErrorCode::of(&state.and_then(|state| state.check_added(topic, partition)))
                 });
             }
-            let result = self.add(now, id, producer, Protocol::since(4, version), named);
-            results(topics, |_, _| code(&result, version, 2))
+
+            // Each change stores the whole transaction, so a request makes only one for each id.
+            let result = match changed.insert(owned(id)) {
+                true => self.add(now, id, producer, Protocol::since(BATCHED, version), named),
+                false => Err(ErrorCode::CONCURRENT_TRANSACTIONS),
+            };
+            results(topics, |_, _| code(&result, version, KNOWS_FENCED))
         };
+
         let mut response = AddPartitionsToTxnResponse::default();
-        if version < 4 {
+        if version < BATCHED {
             let (id, epoch) =
                 (request.v3_and_below_producer_id, request.v3_and_below_producer_epoch);
             let (name, topics) =
@@ -104,6 +151,7 @@ impl<T> Transactions<T> {
                 answer(name, Producer { id, epoch }, false, topics);
             return response;
         }
+
         for asked in &request.transactions {
             let producer = Producer { id: asked.producer_id, epoch: asked.producer_epoch };
             response.results_by_transaction.push(AddPartitionsToTxnResult {
@@ -133,17 +181,6 @@ impl<T> Transactions<T> {
         }
     }
 
-    fn check_added(
-        &self,
-        id: &str,
-        producer: Producer,
-        topic: &str,
-        partition: i32,
-    ) -> Result<(), ErrorCode> {
-        let is_added = self.writable(id, producer)?.has(topic, partition);
-        if is_added { Ok(()) } else { Err(ErrorCode::TRANSACTION_ABORTABLE) }
-    }
-
     fn add<'a>(
         &mut self,
         now: Timestamp,
@@ -158,10 +195,14 @@ impl<T> Transactions<T> {
         if is_open && new.peek().is_none() {
             return Ok(());
         }
+
         let started = if is_open { state.started } else { now };
         let mut next = Transaction { started, protocol, ..state.successor(Status::Ongoing) };
         for (topic, partition) in new {
-            next.partitions.entry(owned(topic)).or_default().insert(partition);
+            match next.partitions.get_mut(topic) {
+                Some(partitions) => _ = partitions.insert(partition),
+                None => _ = next.partitions.insert(owned(topic), [partition].into()),
+            }
         }
         self.write(now, id, next)
     }

@@ -17,8 +17,11 @@ pub struct TransactionConfig {
     /// timeout or for a new producer. In [`Protocol::V2`], a producer whose transaction timed out
     /// can go on with InitProducerId.
     pub protocol: Protocol,
-    /// The memory for all transactional ids and their partitions. A request that needs more gets
-    /// `POLICY_VIOLATION`. Kafka has no such limit.
+    /// The memory for all transactional ids and their partitions. New ids may fill three quarters
+    /// of it. A request that needs more gets `POLICY_VIOLATION`. Kafka has no such limit.
+    ///
+    /// A known id may always have 1 KiB of partitions, which is 60 of one topic, or a few of four. If
+    /// all ids do that at once, they take up to three times this memory.
     pub max_bytes: usize,
 }
 

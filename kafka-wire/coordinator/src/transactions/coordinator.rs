@@ -17,6 +17,8 @@ use crate::{Mark, Record, Timestamp, Usage};
 
 /// How long a timer waits before it tries again, if there was no producer id for it.
 const RETRY_MS: i64 = 1000;
+/// The bytes of partitions that a known id is never refused.
+const SMALL_TRANSACTION: usize = 1024;
 
 /// The transaction coordinator. `T` is your ticket for a request: it returns with the answer.
 ///
@@ -178,6 +180,7 @@ impl<T> Transactions<T> {
             In::DescribeTransactions(r) => Out::DescribeTransactions(self.describe(&r)),
             In::ListTransactions(r) => Out::ListTransactions(self.list(now, &r)),
         };
+
         if self.has_resigned {
             response.refuse(ErrorCode::NOT_COORDINATOR);
         }
@@ -203,12 +206,11 @@ impl<T> Transactions<T> {
         if state.serial != markers.serial {
             return;
         }
-        let others = self.lease.bytes() - state.size(id);
-        for (topic, partition) in &markers.partitions {
-            state.partitions.get_mut(topic).map(|partitions| partitions.remove(partition));
-        }
-        state.partitions.retain(|_, partitions| !partitions.is_empty());
-        self.lease.resize(others + state.size(id));
+
+        let partitions = markers.partitions.iter();
+        let freed: usize = partitions.map(|(topic, index)| state.remove(topic, *index)).sum();
+        self.lease.resize(self.lease.bytes() - freed);
+
         if state.partitions.is_empty() {
             let next = state.completed(committed);
             // This fails only after `resign`, and then the next coordinator completes it.
@@ -269,10 +271,19 @@ impl<T> Transactions<T> {
         id: &str,
         next: Transaction,
     ) -> Result<(), ErrorCode> {
-        let more = next.size(id).saturating_sub(self.by_id.get(id).map_or(0, |old| old.size(id)));
-        if !self.account.fits(more, self.config.max_bytes) {
+        let old = self.by_id.get(id);
+        let more = next.size(id).saturating_sub(old.map_or(0, |old| old.size(id)));
+        let max = self.config.max_bytes;
+        let fits = match old {
+            // New ids leave a quarter for the transactions of the known ones.
+            None => self.account.fits(more, max - max / 4),
+            // Whatever the others hold, a known id can run a small transaction.
+            Some(_) => next.partitions_size() <= SMALL_TRANSACTION || self.account.fits(more, max),
+        };
+        if !fits {
             return Err(ErrorCode::POLICY_VIOLATION);
         }
+
         self.store(id, Some(Transaction { updated: now, ..next }))
     }
 
@@ -281,6 +292,7 @@ impl<T> Transactions<T> {
         let Some(state) = self.by_id.get_mut(id) else { return };
         self.serial += 1;
         state.serial = self.serial;
+
         let partitions = state.partitions.iter().flat_map(|(topic, partitions)| {
             partitions.iter().map(|partition| (topic.clone(), *partition))
         });
@@ -293,6 +305,7 @@ impl<T> Transactions<T> {
         };
         let (transactional_id, partitions) = (owned(id), partitions.collect());
         let markers = Markers { transactional_id, marker, partitions, serial: self.serial };
+
         if markers.partitions.is_empty() {
             self.markers_written(now, &markers);
         } else {
@@ -311,6 +324,7 @@ impl<T> Transactions<T> {
         };
         // Only a name of more than 32,767 bytes cannot be encoded.
         let record = record.map_err(|_| ErrorCode::INVALID_REQUEST)?;
+
         self.put(id, state);
         self.outbox.store(|mark| Output::Store { transactional_id, record, mark });
         Ok(())
@@ -324,9 +338,13 @@ impl<T> Transactions<T> {
         self.lease.resize(self.lease.bytes() - old + new);
         self.timers.cancel(&id);
         let Some(state) = state else { return };
+
         let deadline = match state.status {
+            // The transaction times out.
             Status::Ongoing => Some(state.started.saturating_add(i64::from(state.timeout_ms) + 1)),
+            // The markers take as long as they take.
             Status::Ending { .. } => None,
+            // The idle id expires.
             _ => Some(state.updated.saturating_add(self.config.id_expiration_ms.into())),
         };
         if let Some(deadline) = deadline {

@@ -10,9 +10,10 @@ use kafka_wire::messages::{
 use kafka_wire::{ErrorCode, KafkaString};
 
 use super::coordinator::Transactions;
+use super::requests::failed;
 use super::state::{STATUS_NAMES, Transaction};
 use crate::Timestamp;
-use crate::pattern::Pattern;
+use crate::pattern::select;
 
 impl<T> Transactions<T> {
     pub(super) fn describe(
@@ -36,12 +37,14 @@ impl<T> Transactions<T> {
         request: &ListTransactionsRequest,
     ) -> ListTransactionsResponse {
         let pattern = request.transactional_id_pattern.as_deref().filter(|text| !text.is_empty());
-        let pattern = match pattern.map(Pattern::new).transpose() {
-            Ok(pattern) => pattern,
+        let matching = match pattern.map(|text| select(text, self.by_id.keys(), &mut 0)).transpose()
+        {
+            Ok(matching) => matching,
             Err(error_code) => {
                 return ListTransactionsResponse { error_code, ..Default::default() };
             }
         };
+
         let states: HashSet<&str> = request.state_filters.iter().map(KafkaString::as_str).collect();
         let producers: HashSet<i64> = request.producer_id_filters.iter().copied().collect();
         let duration = request.duration_filter;
@@ -49,7 +52,7 @@ impl<T> Transactions<T> {
             (states.is_empty() || states.contains(state.status.name()))
                 && (producers.is_empty() || producers.contains(&state.producer.id))
                 && (duration < 0 || now.saturating_sub(state.started) > duration)
-                && pattern.as_ref().is_none_or(|pattern| pattern.matches(id))
+                && matching.as_ref().is_none_or(|ids| ids.binary_search(id).is_ok())
         });
         let listed = listed.map(|(id, state)| list_transactions::TransactionState {
             transactional_id: id.clone(),
@@ -57,6 +60,7 @@ impl<T> Transactions<T> {
             transaction_state: state.status.name().into(),
             ..Default::default()
         });
+
         let unknown =
             request.state_filters.iter().filter(|name| !STATUS_NAMES.contains(&name.as_str()));
         ListTransactionsResponse {
@@ -65,10 +69,6 @@ impl<T> Transactions<T> {
             ..Default::default()
         }
     }
-}
-
-pub(super) fn failed(id: &KafkaString, error_code: ErrorCode) -> TransactionState {
-    TransactionState { error_code, transactional_id: id.clone(), ..Default::default() }
 }
 
 fn described(id: &KafkaString, state: &Transaction) -> TransactionState {

@@ -9,6 +9,11 @@ use super::requests::code;
 use super::state::{LAST_EPOCH, Status, Transaction};
 use crate::{Producer, Timestamp};
 
+/// From this version, EndTxn has `PRODUCER_FENCED`.
+const KNOWS_FENCED: ApiVersion = 2;
+/// From this version, EndTxn bumps the epoch (KIP-890).
+const SECOND_PROTOCOL: ApiVersion = 5;
+
 /// What a valid EndTxn request means.
 enum Meaning {
     /// It ends a transaction.
@@ -24,10 +29,10 @@ impl<T> Transactions<T> {
         version: ApiVersion,
         request: &EndTxnRequest,
     ) -> EndTxnResponse {
-        let result = self.try_end(now, Protocol::since(5, version), request);
+        let result = self.try_end(now, Protocol::since(SECOND_PROTOCOL, version), request);
         let producer = result.unwrap_or(Producer { id: -1, epoch: -1 });
         EndTxnResponse {
-            error_code: code(&result, version, 2),
+            error_code: code(&result, version, KNOWS_FENCED),
             producer_id: producer.id,
             producer_epoch: producer.epoch,
             ..Default::default()
@@ -62,6 +67,7 @@ impl<T> Transactions<T> {
         if matches!(meaning, Meaning::Retry) {
             return Ok(state.producer);
         }
+
         let next = self.ending(now, id, committed, protocol)?;
         let producer = next.next_producer();
         self.decide(now, id, next)?;
@@ -80,9 +86,11 @@ impl<T> Transactions<T> {
         let started = if state.status == Status::Ongoing { state.started } else { now };
         let mut next =
             Transaction { started, protocol, ..state.successor(Status::Ending { committed }) };
+
         if protocol == Protocol::V2 {
             let epoch = next.producer.epoch;
-            (next.last_epoch, next.producer.epoch) = (Some(epoch), epoch.saturating_add(1));
+            next.last_epoch = Some(epoch);
+            next.producer.epoch = epoch.saturating_add(1);
             if epoch >= LAST_EPOCH {
                 next.next_id = Some(self.new_producer_id()?);
             }
@@ -127,11 +135,13 @@ impl Transaction {
         if is_retry && matches!(self.status, Status::Ending { .. } | Status::Ended { .. }) {
             return self.retry(commits);
         }
+
         self.check_owner(producer)?;
         match self.status {
             Status::Ongoing => Ok(Meaning::End),
             // The producer has the newest epoch, and only has to wait for the markers.
             Status::Ending { .. } => Err(ErrorCode::CONCURRENT_TRANSACTIONS),
+            // There is nothing to commit.
             _ if commits => Err(ErrorCode::INVALID_TXN_STATE),
             // A client that does not know whether its writes arrived aborts in any case.
             _ => Ok(Meaning::End),

@@ -8,6 +8,9 @@ use super::requests::code;
 use super::state::{LAST_EPOCH, Status, Transaction};
 use crate::{Producer, Timestamp};
 
+/// From this version, InitProducerId has `PRODUCER_FENCED`.
+const KNOWS_FENCED: ApiVersion = 4;
+
 impl<T> Transactions<T> {
     pub(super) fn init(
         &mut self,
@@ -18,7 +21,7 @@ impl<T> Transactions<T> {
         let result = self.try_init(now, request);
         let producer = result.unwrap_or(Producer { id: -1, epoch: -1 });
         InitProducerIdResponse {
-            error_code: code(&result, version, 4),
+            error_code: code(&result, version, KNOWS_FENCED),
             producer_id: producer.id,
             producer_epoch: producer.epoch,
             ..Default::default()
@@ -37,6 +40,7 @@ impl<T> Transactions<T> {
             (id, epoch) => Some(Producer { id, epoch }),
         };
         let Some(id) = &request.transactional_id else { return self.new_producer() };
+
         let timeout_ms = request.transaction_timeout_ms;
         if id.is_empty() {
             return Err(ErrorCode::INVALID_REQUEST);
@@ -47,6 +51,7 @@ impl<T> Transactions<T> {
         } else if !(1..=self.config.max_timeout_ms).contains(&timeout_ms) {
             return Err(ErrorCode::INVALID_TRANSACTION_TIMEOUT);
         }
+
         let next = match self.by_id.get(id).cloned() {
             None => Transaction::new(self.new_producer()?, timeout_ms),
             Some(old) => {
@@ -76,20 +81,26 @@ impl<T> Transactions<T> {
         if !claimed.is_none_or(is_known) {
             return Err(ErrorCode::PRODUCER_FENCED);
         }
+
+        // The last transaction must end first. The client asks again.
         if old.status == Status::Ongoing {
             self.fence(now, id)?;
         }
         if matches!(old.status, Status::Ongoing | Status::Ending { .. }) {
             return Err(ErrorCode::CONCURRENT_TRANSACTIONS);
         }
+
         match claimed.map(|claimed| claimed.epoch) {
+            // A new producer, or the present one after an error, gets the next epoch.
             epoch if epoch.is_none_or(|epoch| epoch == old.producer.epoch) => {
                 if old.producer.epoch >= LAST_EPOCH {
                     return Ok((self.new_producer()?, epoch));
                 }
                 Ok((Producer { epoch: old.producer.epoch + 1, ..old.producer }, epoch))
             }
+            // The producer missed the answer with its new epoch.
             epoch if epoch == old.last_epoch => Ok((old.producer, epoch)),
+            // Another producer has taken over since.
             _ => Err(ErrorCode::PRODUCER_FENCED),
         }
     }

@@ -1,7 +1,8 @@
 //! The requests that the transaction coordinator answers, and their responses.
 
+use kafka_wire::messages::describe_transactions::TransactionState;
 use kafka_wire::messages::*;
-use kafka_wire::{ApiVersion, ErrorCode};
+use kafka_wire::{ApiVersion, ErrorCode, KafkaString};
 
 macro_rules! apis {
     ($($api:ident($request:ident, $response:ident),)*) => {
@@ -69,7 +70,7 @@ impl TransactionResponse {
             Self::EndTxn(r) => *r = EndTxnResponse { error_code, ..Default::default() },
             Self::DescribeTransactions(r) => {
                 for state in &mut r.transaction_states {
-                    *state = super::describe::failed(&state.transactional_id, error_code);
+                    *state = failed(&state.transactional_id, error_code);
                 }
             }
             Self::ListTransactions(r) => {
@@ -77,6 +78,11 @@ impl TransactionResponse {
             }
         }
     }
+}
+
+/// What DescribeTransactions answers for an id that it cannot describe.
+pub(super) fn failed(id: &KafkaString, error_code: ErrorCode) -> TransactionState {
+    TransactionState { error_code, transactional_id: id.clone(), ..Default::default() }
 }
 
 /// The code of a result for a client. Versions before `first` lack `PRODUCER_FENCED` (KIP-588).

@@ -24,6 +24,11 @@ pub(super) const STATUS_NAMES: [&str; 8] = [
 /// The highest epoch that a producer gets. The one above it is kept for the marker that fences it.
 pub(super) const LAST_EPOCH: i16 = i16::MAX - 1;
 
+/// The estimated sizes of an id, a topic and a partition, without their names.
+const ID_BYTES: usize = 400;
+const TOPIC_BYTES: usize = 160;
+const PARTITION_BYTES: usize = 12;
+
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Status {
     /// The producer has begun no transaction since InitProducerId.
@@ -121,10 +126,30 @@ impl Transaction {
         self.partitions.get(topic).is_some_and(|partitions| partitions.contains(&partition))
     }
 
+    pub(super) fn check_added(&self, topic: &str, partition: i32) -> Result<(), ErrorCode> {
+        if self.has(topic, partition) { Ok(()) } else { Err(ErrorCode::TRANSACTION_ABORTABLE) }
+    }
+
+    /// Removes a partition, and returns by how much the [`size`](Self::size) shrinks.
+    pub(super) fn remove(&mut self, topic: &str, partition: i32) -> usize {
+        let Some(partitions) = self.partitions.get_mut(topic) else { return 0 };
+        let freed = if partitions.remove(&partition) { PARTITION_BYTES } else { 0 };
+        if !partitions.is_empty() {
+            return freed;
+        }
+        self.partitions.remove(topic);
+        freed + TOPIC_BYTES + topic.len()
+    }
+
+    /// An estimate of the memory of the partitions.
+    pub(super) fn partitions_size(&self) -> usize {
+        let topics = self.partitions.iter();
+        topics.map(|(topic, of)| TOPIC_BYTES + topic.len() + PARTITION_BYTES * of.len()).sum()
+    }
+
     /// An estimate of the memory, with the id and its timer.
     pub(super) fn size(&self, id: &str) -> usize {
-        let topics = self.partitions.iter().map(|(topic, of)| 160 + topic.len() + 12 * of.len());
-        400 + id.len() + topics.sum::<usize>()
+        ID_BYTES + id.len() + self.partitions_size()
     }
 
     pub(super) fn to_record(&self, id: &KafkaString) -> Result<Record, EncodeError> {
@@ -133,6 +158,7 @@ impl Transaction {
             partition_ids: partitions.iter().copied().collect(),
             ..Default::default()
         });
+
         let value = TransactionLogValue {
             producer_id: self.producer.id,
             previous_producer_id: self.previous_id,

@@ -7,6 +7,8 @@ mod guard;
 mod guide;
 mod limits;
 mod ownership;
+#[cfg(feature = "regex")]
+mod patterns;
 #[cfg(feature = "server")]
 mod service;
 mod storage;

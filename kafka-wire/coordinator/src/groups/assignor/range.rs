@@ -1,6 +1,6 @@
 //! The assignor `range`.
 
-use super::{Assignor, GroupSpec, Partition};
+use super::{Assignor, GroupSpec, Partition, Subscriber};
 
 /// Gives each subscriber of a topic a run of its partitions. Topics with equally many partitions
 /// and the same subscribers are split alike, which joins need.
@@ -17,13 +17,25 @@ impl Assignor for Range {
         let mut members: Vec<_> = group.members.iter().zip(&mut shares).collect();
         // Static members come first, so that they keep their ranges when their ids change.
         members.sort_by_key(|(one, _)| (one.instance_id.is_none(), one.instance_id, one.id));
-        for (number, topic) in group.topics.iter().enumerate() {
-            let mut left = members.iter().filter(|(one, _)| group.subscribes(one, number)).count();
-            let mut rest = (0..topic.partitions).map(|index| Partition { topic: topic.id, index });
-            for (_, share) in members.iter_mut().filter(|(one, _)| group.subscribes(one, number)) {
-                let count = rest.len().div_ceil(left);
-                share.extend(rest.by_ref().take(count));
-                left -= 1;
+        let topics_of = |member: &Subscriber<'_>| {
+            group.subscriptions.get(member.subscription).into_iter().flatten().copied()
+        };
+
+        // For each topic: the subscribers that have yet to get their run, and the partitions left.
+        let mut rests: Vec<_> =
+            group.topics.iter().map(|one| (0, one.id, 0..one.partitions)).collect();
+        for number in group.members.iter().flat_map(topics_of) {
+            if let Some((subscribers, ..)) = rests.get_mut(number) {
+                *subscribers += 1;
+            }
+        }
+
+        for (member, share) in members {
+            for number in topics_of(member) {
+                let Some((subscribers, topic, rest)) = rests.get_mut(number) else { continue };
+                let count = rest.len().div_ceil(*subscribers);
+                share.extend(rest.take(count).map(|index| Partition { topic: *topic, index }));
+                *subscribers -= 1;
             }
         }
         shares

@@ -1,8 +1,9 @@
 //! The assignor `uniform`.
 
-// Every index is that of a member, a subscription or a topic of the same `GroupSpec`.
+// Every index is that of a member, a subscription, a topic or a pool of the same `GroupSpec`.
 #![allow(clippy::indexing_slicing)]
 
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, BinaryHeap, HashMap};
 
 use super::{Assignor, GroupSpec, Partition};
@@ -20,102 +21,138 @@ impl Assignor for Uniform {
     }
 
     fn assign(&self, group: &GroupSpec<'_>) -> Vec<Vec<Partition>> {
-        let numbers: HashMap<_, _> = group.topics.iter().map(|topic| topic.id).zip(0..).collect();
+        let mut table = Table::new(group);
         let mut free: Vec<Vec<bool>> = group
             .topics
             .iter()
             .map(|topic| (0..topic.partitions).map(|_| true).collect())
             .collect();
-        let mut shares = Vec::new();
-        for member in &group.members {
-            let mut share = Share::default();
+
+        // Members keep what they may.
+        let numbers: HashMap<_, _> = group.topics.iter().map(|topic| topic.id).zip(0..).collect();
+        for (number, member) in group.members.iter().enumerate() {
             for partition in member.target {
                 if let Some(&topic) = numbers.get(&partition.topic)
                     && group.subscribes(member, topic)
                     && let Ok(index) = usize::try_from(partition.index)
                     && free[topic].get_mut(index).is_some_and(std::mem::take)
                 {
-                    share.push(topic, partition.index);
+                    table.shares[number].push(table.pool_of[topic], *partition);
                 }
             }
-            shares.push(share);
         }
+        table.index();
 
-        let mut table = Table::new(group, shares);
         // Topics with few subscribers go first, while those subscribers still have room.
+        let subscribers: Vec<_> =
+            (0..table.readers.len()).map(|one| table.subscribers(one)).collect();
         let mut topics: Vec<_> = (0..group.topics.len()).collect();
-        topics.sort_by_cached_key(|&topic| table.subscribers(topic));
+        topics.sort_by_key(|&topic| subscribers[table.pool_of[topic]]);
         for topic in topics {
+            let pool = table.pool_of[topic];
             for (index, _) in (0..).zip(&free[topic]).filter(|(_, free)| **free) {
-                if let Some((_, member)) = table.lightest(topic) {
-                    table.change(member, |share| share.push(topic, index));
-                }
+                let Some((_, member)) = table.lightest(pool) else { break };
+                let partition = Partition { topic: group.topics[topic].id, index };
+                table.change(member, |share| share.push(pool, partition));
             }
         }
-        while table.level() {}
 
-        let partitions = |(topic, indexes): (usize, Vec<i32>)| {
-            indexes.into_iter().map(move |index| Partition { topic: group.topics[topic].id, index })
-        };
-        let share = |share: Share| share.by_topic.into_iter().flat_map(partitions).collect();
-        table.shares.into_iter().map(share).collect()
+        while table.level() {
+            table.index();
+        }
+        let partitions = |share: Share| share.by_pool.into_values().flatten().collect();
+        table.shares.into_iter().map(partitions).collect()
     }
 }
 
 /// The partitions of one member.
 #[derive(Default)]
 struct Share {
-    by_topic: BTreeMap<usize, Vec<i32>>,
+    by_pool: BTreeMap<usize, Vec<Partition>>,
     len: usize,
 }
 
 impl Share {
-    fn push(&mut self, topic: usize, index: i32) {
-        self.by_topic.entry(topic).or_default().push(index);
+    fn push(&mut self, pool: usize, partition: Partition) {
+        self.by_pool.entry(pool).or_default().push(partition);
         self.len += 1;
     }
 
     /// Takes the partition that came last, which the member is the least likely to own.
-    fn pop(&mut self, topic: usize) -> Option<i32> {
-        let indexes = self.by_topic.get_mut(&topic)?;
-        let index = indexes.pop()?;
-        if indexes.is_empty() {
-            self.by_topic.remove(&topic);
-        }
+    fn pop(&mut self, pool: usize) -> Option<Partition> {
+        let partition = self.by_pool.get_mut(&pool)?.pop()?;
         self.len -= 1;
-        Some(index)
+        Some(partition)
     }
 }
 
+/// A member's number of partitions, and its own number.
+type Load = (usize, usize);
+
+/// Numbers by a key, the least first. A key may have risen since; it is corrected at the top.
+type Queue<K> = BinaryHeap<Reverse<(K, usize)>>;
+
 /// The shares, indexed so that the lightest subscriber of a topic is found without a search.
+///
+/// Topics that the same subscriptions have form a pool, whose partitions are interchangeable.
 struct Table<'a> {
     group: &'a GroupSpec<'a>,
     shares: Vec<Share>,
-    /// The load and number of the members of each subscription.
-    loads: Vec<BTreeSet<(usize, usize)>>,
-    /// The subscriptions that have each topic.
+    /// The pool of each topic.
+    pool_of: Vec<usize>,
+    /// The subscriptions that have each pool.
     readers: Vec<Vec<usize>>,
+    /// The members of each subscription.
+    loads: Vec<BTreeSet<Load>>,
+    /// The subscriptions of each pool, by their lightest member.
+    takers: Vec<Queue<Load>>,
 }
 
 impl<'a> Table<'a> {
-    fn new(group: &'a GroupSpec<'a>, shares: Vec<Share>) -> Self {
-        let mut loads = vec![BTreeSet::new(); group.subscriptions.len()];
-        for (number, (member, share)) in group.members.iter().zip(&shares).enumerate() {
-            loads[member.subscription].insert((share.len, number));
-        }
-        let mut readers = vec![Vec::new(); group.topics.len()];
+    fn new(group: &'a GroupSpec<'a>) -> Self {
+        let mut by_topic = vec![Vec::new(); group.topics.len()];
         for (subscription, topics) in group.subscriptions.iter().enumerate() {
-            topics.iter().for_each(|&topic| readers[topic].push(subscription));
+            topics.iter().for_each(|&topic| by_topic[topic].push(subscription));
         }
-        Self { group, shares, loads, readers }
+
+        let (mut pools, mut readers) = (HashMap::new(), Vec::new());
+        let pool_of = Vec::from_iter(by_topic.iter().map(|subscriptions| {
+            *pools.entry(subscriptions).or_insert_with(|| {
+                readers.push(subscriptions.clone());
+                readers.len() - 1
+            })
+        }));
+
+        let shares = group.members.iter().map(|_| Share::default()).collect();
+        Self { group, shares, pool_of, readers, loads: Vec::new(), takers: Vec::new() }
     }
 
-    fn subscribers(&self, topic: usize) -> usize {
-        self.readers[topic].iter().map(|&subscription| self.loads[subscription].len()).sum()
+    /// Builds the indexes. Until the next call, a member that gives may be overlooked as a taker.
+    fn index(&mut self) {
+        self.loads = vec![BTreeSet::new(); self.group.subscriptions.len()];
+        for (number, (member, share)) in self.group.members.iter().zip(&self.shares).enumerate() {
+            self.loads[member.subscription].insert((share.len, number));
+        }
+
+        let entry = |&one: &usize| Some(Reverse((*self.loads[one].first()?, one)));
+        self.takers =
+            self.readers.iter().map(|all| all.iter().filter_map(entry).collect()).collect();
     }
 
-    fn lightest(&self, topic: usize) -> Option<(usize, usize)> {
-        self.readers[topic].iter().filter_map(|&one| self.loads[one].first().copied()).min()
+    fn subscribers(&self, pool: usize) -> usize {
+        self.readers[pool].iter().map(|&subscription| self.loads[subscription].len()).sum()
+    }
+
+    fn lightest(&mut self, pool: usize) -> Option<Load> {
+        loop {
+            let mut top = self.takers[pool].peek_mut()?;
+            let Reverse((noted, subscription)) = *top;
+            let load = *self.loads[subscription].first()?;
+            if load == noted {
+                return Some(load);
+            }
+            *top = Reverse((load, subscription));
+        }
     }
 
     fn change<R>(&mut self, member: usize, change: impl FnOnce(&mut Share) -> R) -> R {
@@ -131,19 +168,34 @@ impl<'a> Table<'a> {
     /// lowers the sum of the squared loads, so repeating this ends.
     fn level(&mut self) -> bool {
         let mut givers: BinaryHeap<_> = self.shares.iter().map(|one| one.len).zip(0..).collect();
+        // Each member's pools, by the load of their lightest subscriber.
+        let pools = |share: &Share| share.by_pool.keys().map(|&pool| Reverse((0, pool))).collect();
+        let mut offers: Vec<Queue<usize>> = self.shares.iter().map(pools).collect();
+
         let mut moved = false;
         while let Some((_, giver)) = givers.pop() {
-            let share = &self.shares[giver];
-            let takers = share.by_topic.keys().filter_map(|&one| Some((self.lightest(one)?, one)));
-            if let Some(((load, taker), topic)) = takers.min()
-                && load + 1 < share.len
-                && let Some(index) = self.change(giver, |share| share.pop(topic))
-            {
-                self.change(taker, |share| share.push(topic, index));
+            if self.give(giver, &mut offers[giver]) {
                 givers.push((self.shares[giver].len, giver));
                 moved = true;
             }
         }
         moved
+    }
+
+    /// Moves one partition to the lightest member that can take it, if that evens the two out.
+    fn give(&mut self, giver: usize, offers: &mut Queue<usize>) -> bool {
+        while let Some(Reverse((noted, pool))) = offers.pop() {
+            let Some((load, taker)) = self.lightest(pool) else { continue };
+            if load > noted {
+                offers.push(Reverse((load, pool)));
+            } else if load + 1 >= self.shares[giver].len {
+                return false;
+            } else if let Some(partition) = self.change(giver, |share| share.pop(pool)) {
+                self.change(taker, |share| share.push(pool, partition));
+                offers.push(Reverse((load, pool)));
+                return true;
+            }
+        }
+        false
     }
 }

@@ -9,7 +9,7 @@ use kafka_wire::{ApiVersion, ErrorCode, KafkaString};
 use crate::groups::client::Client;
 use crate::groups::context::{Context, Ticket, Wait, is_full};
 use crate::groups::group::GroupState;
-use crate::groups::memory::ENTRY;
+use crate::groups::memory::{ENTRY, Lease};
 
 use super::members::{Member, Profile};
 use super::{Classic, join_error};
@@ -18,6 +18,21 @@ use super::{Classic, join_error};
 const FIRST_JOIN_TIMEOUT_MS: i32 = 300_000;
 /// The longest prefix that leaves room for a UUID in one of Kafka's strings.
 const MAX_ID_PREFIX: usize = 32_767 - 37;
+
+/// From this version, a request has a rebalance timeout beside its session timeout.
+const REBALANCE_TIMEOUT: ApiVersion = 1;
+/// From this version, a new member joins again with the id that it is given (KIP-394).
+const ID_REQUIRED: ApiVersion = 4;
+/// From this version, a leader can be told not to assign (KIP-814).
+const SKIP_ASSIGNMENT: ApiVersion = 9;
+
+/// Who sends a JoinGroup.
+enum Joiner {
+    Restarted { previous: KafkaString },
+    NeedsId,
+    New,
+    Known,
+}
 
 impl Classic {
     /// Answers the request now or later, unless it returns an error.
@@ -29,53 +44,84 @@ impl Classic {
         version: ApiVersion,
         request: &JoinGroupRequest,
     ) -> Result<(), ErrorCode> {
-        let (id, instance_id) = (&request.member_id, request.group_instance_id.as_deref());
-        if !self.has_room(cx, id) {
+        if !self.has_room(cx, &request.member_id) {
             let code = ErrorCode::GROUP_MAX_SIZE_REACHED;
-            self.members.remove(cx, &self.id, id, code);
-            self.drop_pending(cx, id);
+            self.members.remove(cx, &self.id, &request.member_id, code);
+            self.drop_pending(cx, &request.member_id);
             cx.answer(ticket, join_error(code, &KafkaString::new()));
             return Ok(());
         }
         if !self.supports(request) {
             return Err(ErrorCode::INCONSISTENT_GROUP_PROTOCOL);
         }
+
         let profile = profile(client, version, request);
-        let previous = instance_id.and_then(|instance| self.members.with_instance(instance));
-        if id.is_empty() {
-            cx.memory.check(profile.size(), previous.map(|member| &member.lease))?;
-            let prefix = Some(instance_id.unwrap_or(client.id));
-            let prefix = prefix.filter(|prefix| prefix.len() <= MAX_ID_PREFIX).unwrap_or_default();
-            let id = KafkaString::from(format!("{prefix}-{}", cx.choices.uuid()));
-            if let Some(previous) = previous.map(|member| member.id.clone()) {
+        let (joiner, old) = self.who_joins(request, version)?;
+        let new_type =
+            if self.state == GroupState::Empty { request.protocol_type.len() } else { 0 };
+        cx.memory.check(profile.size() + new_type, old)?;
+
+        let id = match request.member_id.is_empty() {
+            true => new_id(cx, &profile),
+            false => request.member_id.clone(),
+        };
+        match joiner {
+            // A static member has restarted. It gets a new id and keeps its assignment (KIP-345).
+            Joiner::Restarted { previous } => {
                 self.restart(cx, ticket, version, (&previous, &id), profile);
-            } else if instance_id.is_none() && version >= 4 {
-                self.pending.insert(id.clone(), cx.memory.take(ENTRY + id.len()));
-                cx.wait(&self.id, Wait::Session(id.clone()), profile.session_timeout_ms);
-                cx.answer(ticket, join_error(ErrorCode::MEMBER_ID_REQUIRED, &id));
-            } else {
-                self.add(cx, ticket, &id, &request.protocol_type, profile);
             }
-        } else if let Some(lease) = self.pending.get(id).filter(|_| instance_id.is_none()) {
-            cx.memory.check(profile.size(), Some(lease))?;
-            self.pending.remove(id);
-            self.add(cx, ticket, id, &request.protocol_type, profile);
-        } else {
-            let member = self.members.identify(id, instance_id)?;
-            cx.memory.check(profile.size(), Some(&member.lease))?;
-            let unchanged = member.profile.protocols == profile.protocols;
-            // A leader that joins a stable group wants to assign again, for example new partitions.
-            let repeats = self.state == GroupState::CompletingRebalance
-                || self.state == GroupState::Stable && !self.members.is_leader(id);
-            if unchanged && repeats {
-                cx.answer(ticket, self.joined(id));
-            } else {
-                self.members.update(cx, id, profile);
-                self.park(cx, ticket, id);
-                self.rebalance(cx);
-            }
+            // A new member first only learns its id, so that its retries leave no ghosts (KIP-394).
+            Joiner::NeedsId => self.offer_id(cx, ticket, &id, &profile),
+            // A new member has the id that it was offered, or needs no offer.
+            Joiner::New => self.add(cx, ticket, &id, &request.protocol_type, profile),
+            // A member joins again, for a rebalance or because it missed the answer.
+            Joiner::Known => self.rejoin(cx, ticket, &id, profile),
         }
         Ok(())
+    }
+
+    /// Also returns the memory that the member takes over.
+    fn who_joins(
+        &self,
+        request: &JoinGroupRequest,
+        version: ApiVersion,
+    ) -> Result<(Joiner, Option<&Lease>), ErrorCode> {
+        let (id, instance_id) = (&request.member_id, request.group_instance_id.as_deref());
+        if id.is_empty() {
+            return Ok(match instance_id.map(|instance| self.members.with_instance(instance)) {
+                Some(Some(old)) => {
+                    (Joiner::Restarted { previous: old.id.clone() }, Some(&old.lease))
+                }
+                None if version >= ID_REQUIRED => (Joiner::NeedsId, None),
+                _ => (Joiner::New, None),
+            });
+        }
+
+        Ok(match self.pending.get(id).filter(|_| instance_id.is_none()) {
+            Some(lease) => (Joiner::New, Some(lease)),
+            None => (Joiner::Known, Some(&self.members.identify(id, instance_id)?.lease)),
+        })
+    }
+
+    fn offer_id(&mut self, cx: &mut Context, ticket: Ticket, id: &KafkaString, profile: &Profile) {
+        self.pending.insert(id.clone(), cx.memory.take(ENTRY + id.len()));
+        cx.wait(&self.id, Wait::Session(id.clone()), profile.session_timeout_ms);
+        cx.answer(ticket, join_error(ErrorCode::MEMBER_ID_REQUIRED, id));
+    }
+
+    fn rejoin(&mut self, cx: &mut Context, ticket: Ticket, id: &KafkaString, profile: Profile) {
+        let unchanged =
+            self.members.get(id).is_some_and(|old| old.profile.protocols == profile.protocols);
+        // A leader that joins a stable group wants to assign again, for example new partitions.
+        let repeats = self.state == GroupState::CompletingRebalance
+            || self.state == GroupState::Stable && !self.members.is_leader(id);
+        if unchanged && repeats {
+            return cx.answer(ticket, self.joined(id));
+        }
+
+        self.members.update(cx, id, profile);
+        self.park(cx, ticket, id);
+        self.rebalance(cx);
     }
 
     fn has_room(&self, cx: &Context, id: &str) -> bool {
@@ -106,8 +152,11 @@ impl Classic {
         protocol_type: &KafkaString,
         profile: Profile,
     ) {
+        self.pending.remove(id);
         self.protocol_type = protocol_type.clone();
+        self.type_lease = Some(cx.memory.take(protocol_type.len()));
         self.newcomer |= self.state == GroupState::PreparingRebalance && self.from_empty;
+
         let mut member = Member::new(cx, id.clone(), profile);
         member.is_new = true;
         self.members.insert(cx, member);
@@ -148,9 +197,10 @@ impl Classic {
             self.park(cx, ticket, id);
             return self.rebalance(cx);
         }
+
         self.store(cx);
         let mut response = self.joined(id);
-        if version >= 9 {
+        if version >= SKIP_ASSIGNMENT {
             response.skip_assignment = leads;
         } else {
             // Without KIP-814, a leader must not learn that it leads, or it would assign.
@@ -181,6 +231,12 @@ impl Classic {
     }
 }
 
+fn new_id(cx: &mut Context, profile: &Profile) -> KafkaString {
+    let prefix = profile.instance_id.as_ref().unwrap_or(&profile.client_id);
+    let prefix = if prefix.len() <= MAX_ID_PREFIX { prefix.as_str() } else { "" };
+    format!("{prefix}-{}", cx.choices.uuid()).into()
+}
+
 fn profile(client: &Client<'_>, version: ApiVersion, request: &JoinGroupRequest) -> Profile {
     let mut seen = HashSet::new();
     let distinct = request.protocols.iter().filter(|protocol| seen.insert(&protocol.name));
@@ -190,7 +246,7 @@ fn profile(client: &Client<'_>, version: ApiVersion, request: &JoinGroupRequest)
         client_host: client.host.into(),
         session_timeout_ms: request.session_timeout_ms,
         rebalance_timeout_ms: match version {
-            0 => request.session_timeout_ms,
+            ..REBALANCE_TIMEOUT => request.session_timeout_ms,
             _ => request.rebalance_timeout_ms,
         },
         // A copy does not keep the frame alive.

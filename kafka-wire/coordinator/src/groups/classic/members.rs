@@ -7,7 +7,7 @@ use kafka_wire::{ErrorCode, KafkaBytes, KafkaString};
 use crate::groups::context::{Context, Ticket, Wait};
 use crate::groups::memory::{ENTRY, ITEM, Lease};
 
-use super::{join_error, sync_error};
+use super::errors::{join_error, sync_error};
 
 /// What a member says about itself when it joins.
 #[derive(Debug)]
@@ -167,11 +167,13 @@ impl Members {
         self.refuse_waiting(cx, id, code);
         let member = self.by_id.remove(id)?;
         cx.cancel(group, Wait::Session(id.clone()));
+
         self.order.remove(&member.order);
         if let Some(instance_id) = &member.profile.instance_id {
             self.by_instance.remove(instance_id);
         }
         count(&mut self.support, &member.profile, false);
+
         if self.is_leader(id) {
             self.leader = self.order.values().next().cloned();
         }

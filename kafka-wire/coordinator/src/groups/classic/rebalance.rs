@@ -31,6 +31,7 @@ impl Classic {
                 }
             }
         }
+
         self.unsynced.clear();
         cx.cancel(&self.id, Wait::Sync);
         self.from_empty = self.state == GroupState::Empty;
@@ -58,6 +59,7 @@ impl Classic {
         for id in Vec::from_iter(self.members.iter().filter(late).map(|member| member.id.clone())) {
             self.members.remove(cx, &self.id, &id, ErrorCode::UNKNOWN_MEMBER_ID);
         }
+
         let leader = self.members.leader.as_ref().and_then(|id| self.members.get(id));
         let present = leader.into_iter().chain(self.members.iter()).find(|one| one.is_joining());
         match present.map(|member| member.id.clone()) {
@@ -76,6 +78,7 @@ impl Classic {
             self.enter(cx, GroupState::Empty);
             return self.store(cx);
         }
+
         self.enter(cx, GroupState::CompletingRebalance);
         for id in self.members.ids() {
             if let Some(ticket) = self.members.set_joining(&id, None) {
@@ -104,20 +107,25 @@ impl Classic {
 
     pub(in crate::groups) fn time_out(&mut self, cx: &mut Context, wait: Wait) {
         match wait {
+            // Members still arrive in a group that was empty, so the initial delay goes on.
             Wait::Join if self.newcomer && self.delay_left_ms > 0 => {
                 let delay = cx.config.group_initial_rebalance_delay_ms.min(self.delay_left_ms);
                 self.newcomer = false;
                 self.delay_left_ms -= delay;
                 cx.wait(&self.id, Wait::Join, delay);
             }
+            // The time to join is over.
             Wait::Join => self.end_join(cx),
+            // Members that did not ask for their assignment are removed.
             Wait::Sync => {
                 for id in std::mem::take(&mut self.unsynced) {
                     self.members.remove(cx, &self.id, &id, ErrorCode::UNKNOWN_MEMBER_ID);
                 }
                 self.start_rebalance(cx);
             }
+            // Nobody came back with an id that was handed out.
             Wait::Session(id) if self.pending.remove(&id).is_some() => self.end_join_if_ready(cx),
+            // A member fell silent.
             Wait::Session(id) => {
                 let Some(member) = self.members.get(&id) else { return };
                 // A member that waits for an answer cannot send heartbeats.
@@ -128,6 +136,7 @@ impl Classic {
                 self.members.remove(cx, &self.id, &id, ErrorCode::UNKNOWN_MEMBER_ID);
                 self.rebalance(cx);
             }
+            // Only consumer groups wait for this.
             Wait::Revocation(_) => {}
         }
     }

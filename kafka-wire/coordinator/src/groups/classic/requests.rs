@@ -6,9 +6,9 @@ use kafka_wire::messages::leave_group::MemberIdentity;
 use kafka_wire::messages::{HeartbeatRequest, SyncGroupRequest, SyncGroupResponse};
 use kafka_wire::{ErrorCode, KafkaString};
 
+use crate::groups::committer::Committer;
 use crate::groups::context::{Context, Ticket, Wait};
 use crate::groups::group::GroupState;
-use crate::groups::offsets::Committer;
 
 use super::members::Member;
 use super::{Classic, sync_error};
@@ -59,6 +59,7 @@ impl Classic {
         if self.state == GroupState::PreparingRebalance {
             return Err(ErrorCode::REBALANCE_IN_PROGRESS);
         }
+
         let assigns = self.state == GroupState::CompletingRebalance && self.members.is_leader(id);
         if assigns {
             let new: usize = request.assignments.iter().map(|one| one.assignment.len()).sum();
@@ -70,6 +71,8 @@ impl Classic {
         if self.unsynced.is_empty() {
             cx.cancel(&self.id, Wait::Sync);
         }
+
+        // A follower that comes after the leader gets its assignment at once. The others wait.
         if self.state == GroupState::Stable {
             cx.answer(ticket, self.synced(id));
             return Ok(());
@@ -96,6 +99,7 @@ impl Classic {
                 cx.answer(ticket, self.synced(&id));
             }
         }
+
         self.store(cx);
         self.enter(cx, GroupState::Stable);
     }
@@ -126,6 +130,7 @@ impl Classic {
         if self.drop_pending(cx, &who.member_id) {
             return Ok(());
         }
+
         let member = match who.group_instance_id.as_deref() {
             // An administrator removes a static member by its instance id alone.
             Some(instance_id) if who.member_id.is_empty() => {

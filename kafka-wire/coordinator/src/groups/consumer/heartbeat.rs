@@ -12,7 +12,6 @@ use kafka_wire::{Base64Uuid, ErrorCode, KafkaString};
 use crate::groups::assignor::Partition;
 use crate::groups::client::Client;
 use crate::groups::context::{Context, Wait, is_full};
-use crate::pattern::Pattern;
 
 use super::Consumer;
 use super::member::{Current, Member, Profile, Subscription, by_topic, of_topic};
@@ -29,6 +28,7 @@ impl Consumer {
         if request.member_epoch < JOIN {
             return Ok(self.leave(cx, request)?);
         }
+
         let id = match request.member_id.is_empty() {
             true => Base64Uuid(cx.choices.uuid()).to_string().into(),
             false => request.member_id.clone(),
@@ -36,22 +36,15 @@ impl Consumer {
         let reported: Option<BTreeSet<_>> = request.topic_partitions.as_ref().map(|topics| {
             topics.iter().flat_map(|topic| of_topic(topic.topic_id, &topic.partitions)).collect()
         });
+
+        // Everything that can refuse the request comes before the first change.
         let old_id = self.admit(cx, &id, &request, reported.as_ref())?.cloned();
         let old = old_id.as_ref().and_then(|id| self.members.get(id));
         let profile = updated(old.map(|member| &member.profile), client, &request);
         let changed = old.is_none_or(|old| old.profile != profile);
         if changed {
-            cx.memory.check(profile.size(&id), old.and_then(|old| old.lease.as_ref()))?;
-            let pattern = &profile.subscription.pattern;
-            if !pattern.is_empty() && !self.patterns.contains_key(pattern) {
-                Pattern::new(pattern)?;
-            }
-            if old.is_none_or(|old| old.profile.subscription != profile.subscription) {
-                // Other topics may have more partitions to keep track of.
-                cx.memory.check(1, None)?;
-            }
+            self.admit_profile(cx, &id, old, &profile)?;
         }
-
         let old_pattern = old.map_or("", |old| &old.profile.subscription.pattern);
         let patterns_due = self.are_patterns_due(cx, old_pattern, &profile.subscription.pattern);
 
@@ -62,12 +55,14 @@ impl Consumer {
         {
             self.take_over(cx, &old_id, &id);
         }
+
         let effect = if changed { self.set_profile(cx, &id, profile) } else { Effect::default() };
         if effect.needs_epoch || topics_changed {
             self.refresh(cx, effect.needs_epoch);
         } else if effect.resubscribed {
             self.look_at_topics(cx);
         }
+
         self.update_target(cx);
         let reassigned = self.reconcile(cx, &id, reported.as_ref(), effect.resubscribed);
         self.keep_alive(cx, &id);
@@ -77,9 +72,11 @@ impl Consumer {
             request.subscribed_topic_names.is_some() || request.subscribed_topic_regex.is_some();
         let is_full = request.rebalance_timeout_ms != -1 && subscribes && reported.is_some();
         let response = self.respond(cx, id, is_full || reassigned);
+
         if patterns_due {
-            self.resolve_patterns(cx, client);
+            self.start_pass(cx);
         }
+        self.continue_pass(cx, client);
         Ok(response)
     }
 
@@ -98,16 +95,20 @@ impl Consumer {
         {
             return Err(ErrorCode::GROUP_MAX_SIZE_REACHED);
         }
+
         if request.member_epoch == JOIN {
             return match holder.and_then(|holder| self.members.get(holder)) {
+                // The holder of the instance id has not left.
                 Some(member) if member.current.epoch != PAUSE => {
                     Err(ErrorCode::UNRELEASED_INSTANCE_ID)
                 }
                 // Taking over would overwrite another member, and lose track of its partitions.
                 Some(_) if known.is_some() && known != holder => Err(ErrorCode::FENCED_INSTANCE_ID),
+                // A static member returns, a known one starts over, or the member is new.
                 _ => Ok(holder.or(known)),
             };
         }
+
         let current = &self.sender(id, request.instance_id.as_ref())?.current;
         // The answer with the new epoch may have been lost.
         let missed_answer = request.member_epoch < current.epoch
@@ -118,6 +119,24 @@ impl Consumer {
         } else {
             Err(ErrorCode::FENCED_MEMBER_EPOCH)
         }
+    }
+
+    /// Checks that there is room for a changed profile, and that its pattern is valid.
+    fn admit_profile(
+        &self,
+        cx: &Context,
+        id: &str,
+        old: Option<&Member>,
+        profile: &Profile,
+    ) -> Result<(), ErrorCode> {
+        cx.memory.check(profile.size(&self.id, id), old.and_then(|old| old.lease.as_ref()))?;
+        if old.is_some_and(|old| old.profile.subscription == profile.subscription) {
+            return Ok(());
+        }
+
+        self.admit_pattern(cx, &profile.subscription.pattern)?;
+        // Other topics may have more partitions to keep track of.
+        cx.memory.check(1, None)
     }
 
     /// Returns the member id if the member exists and holds the instance id.
@@ -144,7 +163,9 @@ impl Consumer {
     /// Gives a static member that paused a new id, without a new epoch of the group.
     fn take_over(&mut self, cx: &mut Context, old_id: &KafkaString, id: &KafkaString) {
         let Some(mut member) = self.remove(cx, old_id) else { return };
-        (member.current.epoch, member.current.previous_epoch) = (JOIN, JOIN);
+        member.current.epoch = JOIN;
+        member.current.previous_epoch = JOIN;
+
         self.store_profile(cx, id, &member.profile);
         self.store_target(cx, id, member.target.get_or_insert_default());
         self.store_current(cx, id, &member.current);
@@ -158,14 +179,14 @@ impl Consumer {
         let mut member = known.unwrap_or_else(Member::joining);
         self.index(id, &mut profile);
         self.store_profile(cx, id, &profile);
-        member.lease = Some(cx.memory.take(profile.size(id)));
+        member.lease = Some(cx.memory.take(profile.size(&self.id, id)));
         let (old, new) = (member.profile.subscription.clone(), profile.subscription.clone());
         member.profile = profile;
         self.members.insert(id.clone(), member);
 
         self.drop_unused_pattern(cx, &old.pattern);
         // A pattern that is not resolved yet starts an epoch when it is.
-        let known = new.pattern.is_empty() || self.is_resolved(&new.pattern);
+        let known = new.pattern.is_empty() || self.patterns.result(&new.pattern).is_some();
         Effect {
             resubscribed: old != new,
             needs_epoch: old.names != new.names

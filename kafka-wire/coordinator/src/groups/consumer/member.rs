@@ -9,6 +9,9 @@ use uuid::Uuid;
 use crate::groups::assignor::Partition;
 use crate::groups::memory::{ENTRY, ITEM, Lease};
 
+/// A member has records for its profile, its target and what it owns, and one for its pattern.
+const RECORDS: usize = 4;
+
 #[derive(Debug, Default)]
 pub(super) struct Member {
     pub(super) profile: Profile,
@@ -57,11 +60,16 @@ pub(super) struct Profile {
 }
 
 impl Profile {
-    pub(super) fn size(&self, id: &KafkaString) -> usize {
-        let texts = [id, &self.client_id, &self.client_host, &self.subscription.pattern];
+    /// An estimate of the member's memory and of its records, each of which repeats both ids.
+    pub(super) fn size(&self, group_id: &str, id: &str) -> usize {
+        let keys = RECORDS * (group_id.len() + id.len());
+        let texts = [&self.client_id, &self.client_host, &self.subscription.pattern];
         let texts = texts.into_iter().chain(&self.instance_id).chain(&self.rack_id);
         let names = &self.subscription.names;
-        ENTRY + names.len() * ITEM / 4 + texts.chain(names).map(|text| text.len()).sum::<usize>()
+        ENTRY
+            + keys
+            + names.len() * ITEM / 2
+            + texts.chain(names).map(|text| text.len()).sum::<usize>()
     }
 }
 

@@ -1,107 +1,128 @@
-//! Subscriptions by regular expression, and the topics that they match.
+//! Matches the regular expressions of a consumer group against the topics.
 
-use kafka_wire::KafkaString;
+use kafka_wire::{ErrorCode, KafkaString};
 
-use crate::Timestamp;
 use crate::groups::client::{Client, Resource};
 use crate::groups::context::Context;
-use crate::groups::memory::Lease;
-use crate::pattern::Pattern;
+use crate::pattern::select;
 
 use super::Consumer;
+use super::resolved::Resolved;
 
 /// The least time between two passes of a group's patterns over all topics.
 const PAUSE_MS: i64 = 10_000;
-
-/// A pattern that members subscribe to.
-#[derive(Debug, Default)]
-pub(super) struct Subscribed {
-    pub(super) members: usize,
-    pub(super) resolved: Option<Resolved>,
-}
-
-#[derive(Debug)]
-pub(super) struct Resolved {
-    /// Sorted.
-    pub(super) topics: Vec<KafkaString>,
-    /// The version of the table of topics.
-    pub(super) version: i64,
-    pub(super) time: Timestamp,
-    _lease: Lease,
-}
-
-impl Resolved {
-    pub(super) fn new(
-        cx: &Context,
-        mut topics: Vec<KafkaString>,
-        version: i64,
-        time: Timestamp,
-    ) -> Self {
-        topics.sort_unstable();
-        Self { _lease: cx.memory.take(size_of_val(&topics[..])), topics, version, time }
-    }
-}
+/// After this many steps, a heartbeat leaves the rest of a pass to the group's next heartbeats.
+const STEPS_PER_HEARTBEAT: usize = 1 << 20;
+/// The steps for compiling and storing the smallest pattern.
+const PATTERN_STEPS: usize = 4096;
 
 impl Consumer {
-    pub(super) fn matches(&self, pattern: &str) -> &[KafkaString] {
-        let resolved = self.patterns.get(pattern).and_then(|pattern| pattern.resolved.as_ref());
-        resolved.map_or(&[], |resolved| &resolved.topics)
-    }
-
-    pub(super) fn is_resolved(&self, pattern: &str) -> bool {
-        self.patterns.get(pattern).is_some_and(|pattern| pattern.resolved.is_some())
-    }
-
-    pub(super) fn drop_unused_pattern(&mut self, cx: &mut Context, pattern: &KafkaString) {
-        if self.patterns.get(pattern).is_some_and(|pattern| pattern.members == 0) {
-            self.patterns.remove(pattern);
-            self.store_pattern(cx, pattern, None);
+    /// Checks a pattern that is new to the group: its syntax, its cost, and the room for its topics.
+    pub(super) fn admit_pattern(&self, cx: &Context, text: &str) -> Result<(), ErrorCode> {
+        if text.is_empty() || self.patterns.by_text.contains_key(text) {
+            return Ok(());
         }
+        cx.memory.check(Resolved::size(&select(text, cx.topics.names(), &mut 0)?), None)
     }
 
-    /// Marks the loaded results that are out of date. Versions from before a restart need not be
-    /// comparable with today's.
-    pub(super) fn check_loaded_patterns(&mut self, cx: &Context) {
-        for (text, pattern) in &mut self.patterns {
-            if let Some(resolved) = &mut pattern.resolved
-                && (resolved.version != cx.topics.version() || resolved.topics != find(cx, text))
-            {
-                resolved.version = i64::MIN;
-            }
+    pub(super) fn drop_unused_pattern(&mut self, cx: &mut Context, text: &KafkaString) {
+        if self.patterns.by_text.get(text).is_none_or(|pattern| pattern.members > 0) {
+            return;
         }
+        if let Some(resolved) = self.patterns.by_text.remove(text).and_then(|old| old.resolved) {
+            self.patterns.resolved -= 1;
+            self.subscribed.remove(&resolved.topics);
+        }
+        self.store_pattern(cx, text, None);
     }
 
-    /// Whether to match all patterns again after a heartbeat in which a member goes from the pattern
-    /// `old` to `new`: if they change, a topic is new, or the results are old.
+    /// Counts the loaded results, and notes whether they are out of date. Versions from before a
+    /// restart need not be comparable with today's.
+    pub(super) fn index_loaded_patterns(&mut self, cx: &Context) {
+        let patterns = &mut self.patterns;
+        let (mut is_current, mut work) = (true, 0);
+        for (text, pattern) in &patterns.by_text {
+            let Some(resolved) = &pattern.resolved else { continue };
+            self.subscribed.add(&resolved.topics);
+            patterns.resolved += 1;
+            patterns.time = patterns.time.max(resolved.time);
+
+            is_current = is_current
+                && work < STEPS_PER_HEARTBEAT
+                && resolved.version == cx.topics.version()
+                && select(text, cx.topics.names(), &mut work).as_ref() == Ok(&resolved.topics);
+        }
+        patterns.version = if is_current { cx.topics.version() } else { i64::MIN };
+    }
+
+    /// Whether to start a pass after a heartbeat in which a member goes from the pattern `old` to
+    /// `new`: if the patterns change, a topic is new, or the results are old.
     pub(super) fn are_patterns_due(&self, cx: &Context, old: &str, new: &str) -> bool {
-        let results = self.patterns.values().filter_map(|pattern| pattern.resolved.as_ref());
-        let last = results.clone().map(|resolved| resolved.time).max();
-        let age = last.map_or(i64::MAX, |last| cx.now.saturating_sub(last));
-        let adds = !new.is_empty() && !self.patterns.contains_key(new);
-        let drops = old != new && self.patterns.get(old).is_some_and(|old| old.members == 1);
+        let patterns = &self.patterns;
+        let has_results = patterns.resolved > 0;
+        let age = if has_results { cx.now.saturating_sub(patterns.time) } else { i64::MAX };
+
+        let adds = !new.is_empty() && !patterns.by_text.contains_key(new);
+        let drops = old != new && patterns.by_text.get(old).is_some_and(|old| old.members == 1);
         let is_stale = adds
-            || self.patterns.len() - usize::from(drops) != results.clone().count()
+            || patterns.by_text.len() - usize::from(drops) != patterns.resolved
             || age > cx.config.group_consumer_regex_refresh_interval_ms.into()
-            || results.clone().any(|resolved| resolved.version < cx.topics.newest);
-        is_stale && age > PAUSE_MS
+            || has_results && patterns.version < cx.topics.newest;
+        is_stale && age > PAUSE_MS && patterns.due.is_empty()
     }
 
-    /// Matches all patterns against the topics that `client` may see, as Kafka does.
-    pub(super) fn resolve_patterns(&mut self, cx: &mut Context, client: &Client<'_>) {
-        let mut changed = false;
-        for text in Vec::from_iter(self.patterns.keys().cloned()) {
-            let mut topics = find(cx, &text);
-            topics.retain(|name| client.admit(Resource::Topic(name)).is_ok());
-            let resolved = Resolved::new(cx, topics, cx.topics.version(), cx.now);
-            changed |= resolved.topics != self.matches(&text);
-            self.store_pattern(cx, &text, Some(&resolved));
-            self.patterns.entry(text).or_default().resolved = Some(resolved);
+    pub(super) fn start_pass(&mut self, cx: &Context) {
+        self.patterns.due = self.patterns.by_text.keys().rev().cloned().collect();
+        self.patterns.version = cx.topics.version();
+    }
+
+    /// Matches the next patterns of the pass against the topics that `client` may see, as Kafka does.
+    pub(super) fn continue_pass(&mut self, cx: &mut Context, client: &Client<'_>) {
+        let (mut changed, mut work) = (false, 0);
+        while work < STEPS_PER_HEARTBEAT
+            && let Some(text) = self.patterns.due.pop()
+        {
+            if !self.patterns.by_text.contains_key(&text) {
+                continue;
+            }
+            work += PATTERN_STEPS + self.id.len() + text.len();
+            let topics = self.find(cx, client, &text, &mut work);
+            changed |= topics != self.patterns.matches(&text);
+            self.set_result(cx, text, topics);
         }
-        self.refresh(cx, changed);
-    }
-}
 
-fn find(cx: &Context, text: &str) -> Vec<KafkaString> {
-    let Ok(pattern) = Pattern::new(text) else { return Vec::new() };
-    cx.topics.names().filter(|name| pattern.matches(name)).cloned().collect()
+        if work > 0 {
+            self.refresh(cx, changed);
+        }
+    }
+
+    /// A pattern that has become too costly, or whose topics find no room, keeps those that it had.
+    fn find(
+        &self,
+        cx: &Context,
+        client: &Client<'_>,
+        text: &str,
+        work: &mut usize,
+    ) -> Vec<KafkaString> {
+        let old = self.patterns.result(text).map(|old| &old.lease);
+        let fits = |topics: &Vec<_>| cx.memory.check(Resolved::size(topics), old).is_ok();
+        let found = select(text, cx.topics.names(), work).ok().filter(fits);
+
+        let mut topics = found.unwrap_or_else(|| self.patterns.matches(text).to_vec());
+        *work += Resolved::size(&topics);
+        topics.retain(|name| client.admit(Resource::Topic(name)).is_ok());
+        topics
+    }
+
+    fn set_result(&mut self, cx: &mut Context, text: KafkaString, topics: Vec<KafkaString>) {
+        let resolved = Resolved::new(cx, topics, cx.topics.version(), cx.now);
+        self.store_pattern(cx, &text, Some(&resolved));
+        self.subscribed.add(&resolved.topics);
+        self.patterns.time = cx.now;
+
+        match self.patterns.by_text.entry(text).or_default().resolved.replace(resolved) {
+            Some(old) => self.subscribed.remove(&old.topics),
+            None => self.patterns.resolved += 1,
+        }
+    }
 }

@@ -29,10 +29,13 @@ impl Consumer {
         let stays = current.is_at(self.target_epoch)
             || current.progress == Progress::Revoking && step.still_owns(&current.revoking);
         let next = match (stays, resubscribed) {
+            // The member is behind its target, and has nothing left to give up.
             (false, _) => Some(step.approach_target()),
+            // It cannot move on, but its new subscription may take topics away at once.
             (true, true) => step.drop_unsubscribed(),
             (true, false) => None,
         };
+
         let Some(next) = next.filter(|next| next != current) else { return false };
         let reassigned = next.assigned != current.assigned;
         self.set_current(cx, id, next);
@@ -77,6 +80,7 @@ impl Step<'_> {
         if self.still_owns(&revoking) {
             return self.next(current.epoch, Progress::Revoking, assigned, revoking);
         }
+
         let (epoch, mut progress) = (self.group.target_epoch, Progress::Stable);
         for partition in target.iter().filter(|one| self.is_subscribed(one)) {
             if self.group.owned.contains(partition) && current.since(partition).is_none() {
@@ -94,11 +98,12 @@ impl Step<'_> {
         let (assigned, mut revoking) = self.split(|_| true);
         let subscription = &self.member.profile.subscription;
         // Like Kafka, a member that is left without any topic counts as changed.
-        let has_topics =
-            !subscription.names.is_empty() || !self.group.matches(&subscription.pattern).is_empty();
+        let has_topics = !subscription.names.is_empty()
+            || !self.group.patterns.matches(&subscription.pattern).is_empty();
         if revoking.is_empty() && (has_topics || !current.revoking.is_empty()) {
             return None;
         }
+
         revoking.extend(&current.revoking);
         Some(match self.still_owns(&revoking) {
             true => self.next(current.epoch, Progress::Revoking, assigned, revoking),

@@ -21,11 +21,11 @@ use kafka_wire::{DecodeError, KafkaString};
 
 use crate::groups::assignor::Partition;
 use crate::groups::context::Context;
-use crate::groups::replay::read;
+use crate::record::read;
 
 use super::Consumer;
 use super::member::{Current, Owned, Profile, Progress, Subscription, by_topic, of_topic};
-use super::patterns::Resolved;
+use super::resolved::Resolved;
 
 /// A decoded record of a consumer group, without its group id. `None` is a tombstone.
 #[derive(Debug)]
@@ -78,7 +78,8 @@ impl Consumer {
     pub(in crate::groups) fn replay(&mut self, cx: &Context, stored: Stored) {
         match stored {
             Stored::Epoch(Some(value)) => {
-                (self.epoch, self.hash) = (value.epoch, value.metadata_hash)
+                self.epoch = value.epoch;
+                self.hash = value.metadata_hash;
             }
             Stored::TargetEpoch(Some(value)) => {
                 self.target_epoch = value.assignment_epoch;
@@ -95,9 +96,10 @@ impl Consumer {
                     rebalance_timeout_ms: value.rebalance_timeout_ms,
                     assignor: value.server_assignor,
                 };
-                let lease = cx.memory.take(profile.size(&id));
+                let lease = cx.memory.take(profile.size(&self.id, &id));
                 let member = self.members.entry(id).or_default();
-                (member.profile, member.lease) = (profile, Some(lease));
+                member.profile = profile;
+                member.lease = Some(lease);
             }
             Stored::Target(id, Some(value)) => {
                 let topics = value.topic_partitions.iter();
@@ -121,9 +123,9 @@ impl Consumer {
             }
             Stored::Pattern(text, Some(value)) => {
                 let resolved = Resolved::new(cx, value.topics, value.version, value.timestamp);
-                self.patterns.entry(text).or_default().resolved = Some(resolved);
+                self.patterns.by_text.entry(text).or_default().resolved = Some(resolved);
             }
-            Stored::Pattern(text, None) => _ = self.patterns.remove(&text),
+            Stored::Pattern(text, None) => _ = self.patterns.by_text.remove(&text),
             Stored::Profile(id, None) => _ = self.members.remove(&id),
             // These go together with the tombstone of the member or of the group.
             Stored::Target(_, None)
@@ -210,7 +212,7 @@ impl Consumer {
     /// Writes the tombstones of an empty group.
     pub(in crate::groups) fn erase(&self, cx: &mut Context) {
         cx.erase(&TargetEpochKey { group_id: self.id.clone() });
-        self.patterns.keys().for_each(|text| self.store_pattern(cx, text, None));
+        self.patterns.by_text.keys().for_each(|text| self.store_pattern(cx, text, None));
         // Kafka 4.0 wrote this record, and the group may come from there.
         cx.erase(&ConsumerGroupPartitionMetadataKey { group_id: self.id.clone() });
         cx.erase(&EpochKey { group_id: self.id.clone() });

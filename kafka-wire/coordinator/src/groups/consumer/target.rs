@@ -26,6 +26,7 @@ impl Consumer {
         if self.epoch <= self.target_epoch || interval > 0 && rests {
             return;
         }
+
         let mut targets = self.assignor(cx).assign(&self.spec(cx)).into_iter();
         let mut members = std::mem::take(&mut self.members);
         for (id, member) in &mut members {
@@ -38,7 +39,9 @@ impl Consumer {
             }
         }
         self.members = members;
-        (self.target_epoch, self.target_time) = (self.epoch, cx.now);
+
+        self.target_epoch = self.epoch;
+        self.target_time = cx.now;
         self.store_target_epoch(cx);
         self.lease_assignments(cx);
     }
@@ -50,17 +53,20 @@ impl Consumer {
 
     fn spec<'a>(&'a self, cx: &'a Context) -> GroupSpec<'a> {
         let topics: Vec<_> =
-            self.subscribed().into_iter().filter_map(|name| cx.topics.named(name)).collect();
+            self.subscribed.names().filter_map(|name| cx.topics.named(name)).collect();
+
         // Members share their subscriptions, so an address identifies one without comparing names.
         let numbers: HashMap<_, _> = self.subscriptions.keys().map(Arc::as_ptr).zip(0..).collect();
         let subscriptions = self.subscriptions.keys().map(|subscription| {
-            let names = subscription.names.iter().chain(self.matches(&subscription.pattern));
+            let names =
+                subscription.names.iter().chain(self.patterns.matches(&subscription.pattern));
             let found = names.filter_map(|name| topics.binary_search_by(|t| t.name.cmp(name)).ok());
             let mut indexes: Vec<_> = found.collect();
             indexes.sort_unstable();
             indexes.dedup();
             indexes
         });
+
         let members = self.members.iter().map(|(id, member)| Subscriber {
             id,
             instance_id: member.profile.instance_id.as_deref(),

@@ -6,6 +6,9 @@ use kafka_wire::{ApiVersion, ErrorCode, KafkaString};
 use crate::groups::client::{Client, Resource};
 use crate::groups::context::Context;
 
+/// From this version, the client makes its own member id (KIP-1082).
+const CLIENT_MAKES_ID: ApiVersion = 1;
+
 /// The epoch with which a member joins.
 pub(super) const JOIN: i32 = 0;
 /// The epoch with which a member leaves.
@@ -42,13 +45,14 @@ pub(in crate::groups) fn validate(
     for name in request.subscribed_topic_names.iter().flatten() {
         client.admit(Resource::Topic(name))?;
     }
+
     let blank = |text: &KafkaString| text.chars().all(|c| c <= ' ');
     let (epoch, joins) = (request.member_epoch, request.member_epoch == JOIN);
-    // From version 1, the client makes its own id (KIP-1082).
-    let needs_id = version >= 1 || epoch > JOIN || epoch == LEAVE;
+    let needs_id = version >= CLIENT_MAKES_ID || epoch > JOIN || epoch == LEAVE;
     let owns_nothing = request.topic_partitions.as_ref().is_some_and(Vec::is_empty);
     let subscribes =
         request.subscribed_topic_names.is_some() || request.subscribed_topic_regex.is_some();
+
     let mistakes = [
         (needs_id && blank(&request.member_id), "the member id is empty"),
         (blank(&request.group_id), "the group id is empty"),
@@ -63,6 +67,7 @@ pub(in crate::groups) fn validate(
     if let Some((_, text)) = mistakes.into_iter().find(|(made, _)| *made) {
         return Err(Refusal(ErrorCode::INVALID_REQUEST, Some(text)));
     }
+
     if request.server_assignor.as_ref().is_some_and(|name| cx.config.assignor(name).is_none()) {
         let text = "the assignor is not in group.consumer.assignors";
         return Err(Refusal(ErrorCode::UNSUPPORTED_ASSIGNOR, Some(text)));

@@ -15,30 +15,29 @@ use kafka_wire::{ApiVersion, ErrorCode, KafkaString};
 use crate::Producer;
 use crate::groups::assignor::Partition;
 use crate::groups::client::{Client, Resource};
+use crate::groups::committer::Committer;
 use crate::groups::coordinator::Coordinator;
 use crate::groups::group::Kind;
 use crate::transactions::Protocol;
 
 use super::{Place, find_place, find_topic, size};
 
-/// The sender of a commit.
-pub(in crate::groups) struct Committer<'a> {
-    pub(in crate::groups) member_id: &'a str,
-    pub(in crate::groups) instance_id: Option<&'a str>,
-    /// The generation or member epoch; negative outside the group.
-    pub(in crate::groups) epoch: i32,
-    pub(in crate::groups) producer: Option<Producer>,
-    /// Whether the request's version has the error codes of KIP-848.
-    pub(in crate::groups) knows_epochs: bool,
-}
+/// From this version, OffsetCommit has the error codes of KIP-848.
+const KNOWS_EPOCHS: ApiVersion = 9;
+/// From this version, OffsetCommit names topics by their ids.
+const TOPIC_IDS: ApiVersion = 10;
+/// From this version, TxnOffsetCommit has both.
+const TXN_EPOCHS_AND_IDS: ApiVersion = 6;
 
-impl Committer<'_> {
-    /// Whether it is a transaction that names no member, as all did before KIP-447.
-    pub(in crate::groups) fn is_bare_producer(&self) -> bool {
-        let is_anonymous = self.member_id.is_empty() && self.instance_id.is_none();
-        self.producer.is_some() && self.epoch < 0 && is_anonymous
-    }
-}
+/// The version of an offset's record.
+const RECORD_VERSION: ApiVersion = 4;
+/// The only version of the record with a time of expiry. It lacks the leader epoch and the topic id.
+const EXPIRING_RECORD_VERSION: ApiVersion = 1;
+
+/// Each record repeats the group id. A commit may do so for this many bytes, which is the size of
+/// Kafka's largest batch, or with any id of an ordinary length.
+const MAX_REPEATED_BYTES: usize = 1 << 20;
+const ORDINARY_ID: usize = 255;
 
 /// The offset for one partition of a request, until something refuses it.
 type Entry = Result<(Place, OffsetCommitValue), ErrorCode>;
@@ -65,6 +64,7 @@ macro_rules! commit {
                 Ok((find_place(topic?, partition.partition_index)?, value))
             }));
         }
+
         let mut codes = $self.commit_entries(&$request.group_id, &$who, entries).into_iter();
         let mut topics = Vec::new();
         for asked in $request.topics.into_iter().filter(|topic| !topic.partitions.is_empty()) {
@@ -94,15 +94,16 @@ impl Coordinator {
             instance_id: request.group_instance_id.as_deref(),
             epoch: request.generation_id_or_member_epoch,
             producer: None,
-            knows_epochs: version >= 9,
+            knows_epochs: version >= KNOWS_EPOCHS,
         };
+
         let expires = match request.retention_time_ms {
             -1 => -1,
             retention => self.cx.now.saturating_add(retention),
         };
         let topics = commit!(
             self, client, request, OffsetCommitResponseTopic, OffsetCommitResponsePartition;
-            admitted, who, version >= 10, expires
+            admitted, who, version >= TOPIC_IDS, expires
         );
         OffsetCommitResponse { topics, ..Default::default() }
     }
@@ -127,11 +128,11 @@ impl Coordinator {
             instance_id: request.group_instance_id.as_deref(),
             epoch: request.generation_id_or_member_epoch,
             producer: Some(producer),
-            knows_epochs: version >= 6,
+            knows_epochs: version >= TXN_EPOCHS_AND_IDS,
         };
         let topics = commit!(
             self, client, request, TxnOffsetCommitResponseTopic, TxnOffsetCommitResponsePartition;
-            admitted, who, version >= 6, -1
+            admitted, who, version >= TXN_EPOCHS_AND_IDS, -1
         );
         TxnOffsetCommitResponse { topics, ..Default::default() }
     }
@@ -162,6 +163,11 @@ impl Coordinator {
         if id.is_empty() && who.producer.is_some() {
             return Err(ErrorCode::INVALID_GROUP_ID);
         }
+        let count = entries.iter().flatten().count();
+        if id.len() > ORDINARY_ID && count.saturating_mul(id.len()) > MAX_REPEATED_BYTES {
+            return Err(ErrorCode::INVALID_COMMIT_OFFSET_SIZE);
+        }
+
         match self.groups.get(id).map(|group| &group.kind) {
             Some(Kind::Classic(group)) => group.admit_commit(&mut self.cx, who),
             Some(Kind::Consumer(group)) => {
@@ -172,10 +178,13 @@ impl Coordinator {
             }
             // The first offset creates the group.
             None if who.epoch < 0 => {
-                let sizes =
-                    entries.iter().flatten().map(|(place, value)| size(&place.0, &value.metadata));
+                let sizes = entries
+                    .iter()
+                    .flatten()
+                    .map(|(place, value)| size(id, &place.0, &value.metadata));
                 self.check_room(id, sizes.sum()).or(Err(ErrorCode::INVALID_COMMIT_OFFSET_SIZE))
             }
+            // The sender claims to be a member of a group that does not exist.
             None if who.knows_epochs => Err(ErrorCode::GROUP_ID_NOT_FOUND),
             None => Err(ErrorCode::ILLEGAL_GENERATION),
         }
@@ -197,18 +206,22 @@ impl Coordinator {
         if !self.fits(&value) {
             return Err(ErrorCode::OFFSET_METADATA_TOO_LARGE);
         }
+
         let old = self.groups.get(id).and_then(|group| match producer {
-            Some(producer) => group.offsets.pending.get(&producer.id)?.get(&place),
+            Some(producer) => group.offsets.pending.get(&place)?.get(&producer.id),
             None => group.offsets.committed.get(&place),
         });
-        let room = self.cx.memory.check(size(&place.0, &value.metadata), old.map(|old| &old.lease));
+        let room =
+            self.cx.memory.check(size(id, &place.0, &value.metadata), old.map(|old| &old.lease));
         room.or(Err(ErrorCode::INVALID_COMMIT_OFFSET_SIZE))?;
 
-        // Only version 1 of the record has a time of expiry, and it lacks two later fields.
-        let version = if value.expire_timestamp == -1 { 4 } else { 1 };
-        if version == 1 {
-            (value.leader_epoch, value.topic_id) = (-1, uuid::Uuid::nil());
+        let expires = value.expire_timestamp != -1;
+        if expires {
+            value.leader_epoch = -1;
+            value.topic_id = uuid::Uuid::nil();
         }
+
+        let version = if expires { EXPIRING_RECORD_VERSION } else { RECORD_VERSION };
         let key = OffsetCommitKey { group: id.clone(), topic: place.0, partition: place.1 };
         self.cx.write(&key, &value, version);
         self.cx.producer = producer;

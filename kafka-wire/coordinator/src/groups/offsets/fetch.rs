@@ -1,6 +1,7 @@
 //! OffsetFetch.
 
-use std::cell::Cell;
+use std::cell::{Cell, RefCell};
+use std::collections::HashSet;
 
 use kafka_wire::messages::offset_fetch::{
     OffsetFetchRequestGroup, OffsetFetchRequestTopics, OffsetFetchResponseGroup,
@@ -13,11 +14,19 @@ use kafka_wire::{ApiVersion, ErrorCode, KafkaString};
 use crate::groups::client::{Client, Resource};
 use crate::groups::coordinator::Coordinator;
 use crate::groups::group::Kind;
+use crate::groups::memory::ITEM;
 
-use super::{Offsets, find_topic, size};
+use super::{Offset, Offsets, find_topic};
 
-/// By how much the offsets in a response may exceed the size of all groups.
-const SPARE_ROOM: usize = 1 << 20;
+/// From this version, a response has an error code of its own, beside those of its partitions.
+const GROUP_ERROR: ApiVersion = 2;
+/// From this version, a request has several groups.
+const BATCHED: ApiVersion = 8;
+/// From this version, a request names topics by their ids.
+const TOPIC_IDS: ApiVersion = 10;
+
+/// The bytes that a response may spend on offsets that it has given before.
+const MAX_REPEATED_BYTES: usize = 1 << 20;
 
 struct Fetch<'a> {
     coordinator: &'a Coordinator,
@@ -25,8 +34,10 @@ struct Fetch<'a> {
     by_id: bool,
     /// Whether offsets in open transactions make their partitions fail (KIP-447).
     stable: bool,
-    /// The bytes that the response may still take. Repeating a group or a partition in a request
+    /// The offsets that the response has looked at. Repeating a group or a partition in a request
     /// repeats its offsets, so a small request could ask for any amount.
+    seen: RefCell<HashSet<*const Offset>>,
+    /// The bytes that repeats may still take.
     room: Cell<usize>,
 }
 
@@ -37,10 +48,16 @@ impl Coordinator {
         version: ApiVersion,
         request: OffsetFetchRequest,
     ) -> OffsetFetchResponse {
-        let (by_id, stable) = (version >= 10, request.require_stable);
-        let room = Cell::new(self.cx.memory.used() + SPARE_ROOM);
-        let fetch = Fetch { coordinator: self, client, by_id, stable, room };
-        if version >= 8 {
+        let fetch = Fetch {
+            coordinator: self,
+            client,
+            by_id: version >= TOPIC_IDS,
+            stable: request.require_stable,
+            seen: RefCell::default(),
+            room: Cell::new(MAX_REPEATED_BYTES),
+        };
+
+        if version >= BATCHED {
             let groups = request.groups.iter().map(|asked| {
                 let result = fetch.group(asked);
                 OffsetFetchResponseGroup {
@@ -63,8 +80,7 @@ impl Coordinator {
         let result = fetch.group(&asked);
         let error_code = ErrorCode::of(&result);
         let topics = result.unwrap_or_else(|code| {
-            // Version 1 has no error code but those of the partitions.
-            let topics = asked.topics.iter().flatten().filter(|_| version < 2);
+            let topics = asked.topics.iter().flatten().filter(|_| version < GROUP_ERROR);
             topics.map(|topic| answer(topic, |index| without_offset(index, code))).collect()
         });
         OffsetFetchResponse {
@@ -86,11 +102,20 @@ impl Fetch<'_> {
         if let Some(Kind::Consumer(group)) = group.map(|group| &group.kind) {
             group.admit_fetch(asked.member_id.as_deref(), asked.member_epoch)?;
         }
+
         let none = Offsets::default();
         let offsets = group.map_or(&none, |group| &group.offsets);
-        let all = if asked.topics.is_none() { self.all_topics(offsets) } else { Vec::new() };
-        let topics = asked.topics.as_ref().unwrap_or(&all);
-        let topics = topics.iter().map(|topic| self.topic(offsets, topic)).collect();
+        let topics = match &asked.topics {
+            Some(topics) => {
+                let charge = |offset: &Offset| self.charge(offset);
+                topics.iter().map(|topic| self.topic(offsets, topic, charge)).collect()
+            }
+            None => self
+                .all_topics(offsets)
+                .iter()
+                .map(|one| self.topic(offsets, one, |_| ()))
+                .collect(),
+        };
         self.check_room().map(|()| topics)
     }
 
@@ -98,19 +123,23 @@ impl Fetch<'_> {
         if self.room.get() == 0 { Err(ErrorCode::INVALID_REQUEST) } else { Ok(()) }
     }
 
-    fn spend(&self, bytes: usize) {
-        self.room.set(self.room.get().saturating_sub(bytes));
+    fn charge(&self, offset: &Offset) {
+        if !self.seen.borrow_mut().insert(offset) {
+            self.room.set(self.room.get().saturating_sub(ITEM + offset.value.metadata.len()));
+        }
     }
 
-    /// The partitions with committed offsets that the client may see.
+    /// The partitions with committed offsets that the client may see. Charges all offsets.
     fn all_topics(&self, offsets: &Offsets) -> Vec<OffsetFetchRequestTopics> {
         let mut topics: Vec<OffsetFetchRequestTopics> = Vec::new();
-        for (name, index) in offsets.committed.keys() {
+        for ((name, index), offset) in &offsets.committed {
+            self.charge(offset);
             match topics.last_mut() {
                 Some(last) if last.name == *name => last.partition_indexes.push(*index),
                 _ => topics.push(named(name.clone(), vec![*index])),
             }
         }
+
         topics.retain_mut(|topic| {
             let known = self.coordinator.cx.topics.named(&topic.name).filter(|_| self.by_id);
             topic.topic_id = known.map(|known| known.id).unwrap_or_default();
@@ -123,6 +152,7 @@ impl Fetch<'_> {
         &self,
         offsets: &Offsets,
         asked: &OffsetFetchRequestTopics,
+        charge: impl Fn(&Offset),
     ) -> OffsetFetchResponseTopics {
         let topics = &self.coordinator.cx.topics;
         let name = match self.by_id {
@@ -137,8 +167,8 @@ impl Fetch<'_> {
             if self.stable && offsets.is_pending(&place) {
                 return without_offset(index, ErrorCode::UNSTABLE_OFFSET_COMMIT);
             }
-            let offset = offsets.committed.get(&place);
-            self.spend(offset.map_or(0, |offset| size(&place.0, &offset.value.metadata)));
+
+            let offset = offsets.committed.get(&place).inspect(|offset| charge(offset));
             match offset.filter(|offset| offset.is_of(asked.topic_id)) {
                 Some(offset) => OffsetFetchResponsePartitions {
                     partition_index: index,

@@ -3,6 +3,8 @@
 //! The check runs at Kafka's interval, but it looks only at the groups that changed since the last
 //! one, or in which an offset is due.
 
+use std::collections::BTreeSet;
+
 use kafka_wire::KafkaString;
 
 use crate::Timestamp;
@@ -33,7 +35,7 @@ impl Coordinator {
     fn expire_group(&mut self, id: &KafkaString) {
         let Some(group) = self.groups.get(id) else { return };
         let retention = i64::from(self.cx.config.offsets_retention_minutes) * 60_000;
-        let (mut expired, mut next) = (Vec::new(), None);
+        let (mut expired, mut next) = (BTreeSet::new(), None);
         for (place, offset) in &group.offsets.committed {
             let since = match &group.kind {
                 Kind::Classic(group) => group.retained_since(offset.value.commit_timestamp),
@@ -41,21 +43,24 @@ impl Coordinator {
             };
             let in_use = || group.is_subscribed(&place.0) || group.offsets.is_pending(place);
             let Some(since) = since.filter(|_| !in_use()) else { continue };
+
             let deadline = match offset.value.expire_timestamp {
                 -1 => since.saturating_add(retention),
                 chosen => chosen,
             };
             if deadline <= self.cx.now {
-                expired.push(place.clone());
+                expired.insert(place.clone());
             } else {
                 next = Some(deadline.min(next.unwrap_or(deadline)));
             }
         }
-        expired.into_iter().for_each(|place| self.erase_offset(id, place));
+
+        self.erase_offsets(id, expired);
         match next {
             Some(next) => self.cx.reviews.set(id.clone(), next),
             None => self.cx.reviews.cancel(id),
         }
+
         if self.groups.get(id).is_some_and(|group| group.is_empty() && group.offsets.is_empty()) {
             self.delete_group(id);
         }

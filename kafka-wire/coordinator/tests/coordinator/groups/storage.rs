@@ -1,6 +1,6 @@
 //! Answers wait for their records, and a failed write acknowledges nothing.
 
-use kafka_coordinator::groups::{Client, GroupRequest, GroupResponse, Groups, Output};
+use kafka_coordinator::groups::{Client, GroupRequest, GroupResponse, Groups, Output, Topic};
 use kafka_coordinator::{Mark, Record};
 use kafka_wire::ErrorCode;
 use kafka_wire::messages::{
@@ -170,4 +170,25 @@ fn the_records_of_release_0_1_1_load_whole() {
     let fetched = broker.ask(7, OffsetFetchRequest { group_id: "offsets".into(), ..fetch() });
     assert_eq!(fetched.topics[0].partitions[0].metadata.as_deref(), Some("note"));
     assert_eq!(broker.groups.summary("deleted"), None);
+}
+
+#[test]
+fn a_loaded_coordinator_deletes_the_offsets_of_topics_that_are_gone() {
+    let mut first = Broker::new(config(), &[topic(0, 2)]);
+    first.commit(commit("g", 0, 5, ""));
+    first.commit(commit("g", 1, 6, ""));
+    let created_again = Topic { id: topic(1, 2).id, ..topic(0, 2) };
+
+    for (topic, kept) in [(topic(0, 2), true), (topic(1, 2), false), (created_again, false)] {
+        let mut broker = Broker::new(config(), &[topic]);
+        broker.groups.replay(&first.log[0], None).unwrap();
+        broker.groups.replay(&first.log[1], Some(9)).unwrap();
+        broker.groups.delete_stale_offsets();
+        broker.groups.end_transaction(9, true);
+        broker.drain();
+
+        let offsets = [0, 1].map(|index| broker.groups.committed("g", "t0", index));
+        assert_eq!(offsets, [kept.then_some(5), kept.then_some(6)]);
+        assert_eq!(broker.log.len(), if kept { 0 } else { 2 });
+    }
 }

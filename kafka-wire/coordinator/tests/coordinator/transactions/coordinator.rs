@@ -350,15 +350,33 @@ fn lists_are_filtered() {
 
 #[test]
 fn memory_is_bounded_and_returned() {
-    let mut c = Coordinator::with(|config| config.max_bytes = 1100);
-    let producer = c.init(ID, None).unwrap();
-    let second = c.init("second", None).unwrap();
-    assert_eq!(c.init("third", None), Err(E::POLICY_VIOLATION));
-    assert_eq!(c.add(ID, producer, &[0]), [E::NONE]);
-    assert_eq!(c.add("second", second, &[0]), [E::POLICY_VIOLATION]);
-    c.end(ID, producer, true, V1).unwrap();
+    let mut c = Coordinator::with(|config| config.max_bytes = 8000);
+    let ids = Vec::from_iter((10..30).map(|n| format!("id{n}")));
+    let known = Vec::from_iter(ids.iter().map_while(|id| Some((&**id, c.init(id, None).ok()?))));
+    assert_eq!(known.len(), 14);
+    assert_eq!(c.init("new", None), Err(E::POLICY_VIOLATION));
+
+    // Large transactions share the last quarter, and small ones are never refused.
+    let [first, second, rest @ ..] = &known[..] else { panic!() };
+    assert_eq!(c.verify_all(first.0, first.1, 0..150), [Ok(()); 150]);
+    assert_eq!(c.verify_all(second.0, second.1, 0..150), [Err(E::POLICY_VIOLATION); 150]);
+    for (id, producer) in rest {
+        assert_eq!(c.add(id, *producer, &[0, 1, 2]), [E::NONE; 3]);
+    }
+    for (id, producer) in rest.iter().chain([first]) {
+        c.end(id, *producer, true, V1).unwrap();
+    }
     c.write_markers();
-    assert_eq!(c.add("second", second, &[0]), [E::NONE]);
+    assert_eq!(c.verify_all(second.0, second.1, 0..150), [Ok(()); 150]);
+}
+
+#[test]
+fn the_partitions_of_one_request_are_added_with_one_record() {
+    let (mut c, producer) = Coordinator::ongoing();
+    let records = c.log.len();
+    assert_eq!(c.verify_all(ID, producer, 0..100), [Ok(()); 100]);
+    assert_eq!((c.log.len(), c.describe(ID).topics[0].partitions.len()), (records + 1, 100));
+    assert_eq!(c.verify_all(ID, bumped(producer, 1), 0..2), [Err(E::INVALID_PRODUCER_EPOCH); 2]);
 }
 
 #[test]

@@ -123,6 +123,36 @@ impl Coordinator {
         result
     }
 
+    pub(super) fn verify_all(
+        &mut self,
+        transactional_id: &str,
+        producer: Producer,
+        partitions: std::ops::Range<i32>,
+    ) -> Vec<Result<(), ErrorCode>> {
+        let write = Write {
+            transactional_id,
+            producer,
+            topic: TOPIC,
+            partition: 0,
+            protocol: Protocol::V2,
+        };
+        self.inner
+            .verify_all(self.now, partitions.map(|partition| ((), Write { partition, ..write })));
+
+        let mut results = Vec::new();
+        while let Some(output) = self.inner.poll() {
+            match output {
+                Output::Store { record, mark, .. } => {
+                    self.log.push(record);
+                    self.inner.stored(mark);
+                }
+                Output::Verified { result, .. } => results.push(result),
+                other => panic!("{other:?}"),
+            }
+        }
+        results
+    }
+
     pub(super) fn end(
         &mut self,
         id: &str,

@@ -1,0 +1,22 @@
+//! Who commits offsets, as the groups of both protocols check it.
+
+use crate::Producer;
+
+/// The sender of a commit.
+pub(super) struct Committer<'a> {
+    pub(super) member_id: &'a str,
+    pub(super) instance_id: Option<&'a str>,
+    /// The generation or member epoch; negative outside the group.
+    pub(super) epoch: i32,
+    pub(super) producer: Option<Producer>,
+    /// Whether the request's version has the error codes of KIP-848.
+    pub(super) knows_epochs: bool,
+}
+
+impl Committer<'_> {
+    /// Whether it is a transaction that names no member, as all did before KIP-447.
+    pub(super) fn is_bare_producer(&self) -> bool {
+        let is_anonymous = self.member_id.is_empty() && self.instance_id.is_none();
+        self.producer.is_some() && self.epoch < 0 && is_anonymous
+    }
+}

@@ -1,0 +1,65 @@
+//! The patterns of a consumer group, and the topics that they matched.
+
+use std::collections::BTreeMap;
+
+use kafka_wire::KafkaString;
+
+use crate::Timestamp;
+use crate::groups::context::Context;
+use crate::groups::memory::Lease;
+
+#[derive(Debug, Default)]
+pub(super) struct Patterns {
+    pub(super) by_text: BTreeMap<KafkaString, Pattern>,
+    /// The number of patterns that have a result.
+    pub(super) resolved: usize,
+    /// When the newest result was made.
+    pub(super) time: Timestamp,
+    /// The version of the table of topics that all results have seen.
+    pub(super) version: i64,
+    /// The patterns that the current pass has yet to match, the next one last.
+    pub(super) due: Vec<KafkaString>,
+}
+
+impl Patterns {
+    pub(super) fn result(&self, text: &str) -> Option<&Resolved> {
+        self.by_text.get(text)?.resolved.as_ref()
+    }
+
+    pub(super) fn matches(&self, text: &str) -> &[KafkaString] {
+        self.result(text).map_or(&[], |resolved| &resolved.topics)
+    }
+}
+
+#[derive(Debug, Default)]
+pub(super) struct Pattern {
+    pub(super) members: usize,
+    pub(super) resolved: Option<Resolved>,
+}
+
+#[derive(Debug)]
+pub(super) struct Resolved {
+    /// Sorted.
+    pub(super) topics: Vec<KafkaString>,
+    /// The version of the table of topics.
+    pub(super) version: i64,
+    pub(super) time: Timestamp,
+    pub(super) lease: Lease,
+}
+
+impl Resolved {
+    pub(super) fn new(
+        cx: &Context,
+        mut topics: Vec<KafkaString>,
+        version: i64,
+        time: Timestamp,
+    ) -> Self {
+        topics.sort_unstable();
+        Self { lease: cx.memory.take(Self::size(&topics)), topics, version, time }
+    }
+
+    /// An estimate of the memory of the topics: here, in the group's index, and in the record.
+    pub(super) fn size(topics: &[KafkaString]) -> usize {
+        topics.iter().map(|name| 4 * size_of_val(name) + name.len()).sum()
+    }
+}

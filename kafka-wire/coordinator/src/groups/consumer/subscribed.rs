@@ -1,0 +1,100 @@
+//! The topics that a consumer group subscribes to, and Kafka's hash of them.
+
+use std::collections::BTreeMap;
+
+use kafka_wire::KafkaString;
+use twox_hash::XxHash3_64;
+
+use crate::groups::topics::Topics;
+
+/// Beyond this many changed names, it is cheaper to list all topics again.
+const MAX_PATCHES: usize = 64;
+
+/// A change costs as much as its names, however many members the group has.
+#[derive(Debug, Default)]
+pub(super) struct Subscribed {
+    /// How many distinct subscriptions and patterns have each name.
+    counts: BTreeMap<KafkaString, usize>,
+    /// The sorted names of the subscribed topics that exist, and their fingerprints.
+    existing: Vec<KafkaString>,
+    fingerprints: Vec<[u8; 8]>,
+    /// The number of changes of topics when these lists were made; `None` if they are void.
+    listed_at: Option<u64>,
+    /// The names that came or went since.
+    patches: Vec<KafkaString>,
+}
+
+impl Subscribed {
+    pub(super) fn contains(&self, name: &KafkaString) -> bool {
+        self.counts.contains_key(name)
+    }
+
+    /// The sorted names, whether their topics exist or not.
+    pub(super) fn names(&self) -> impl Iterator<Item = &KafkaString> {
+        self.counts.keys()
+    }
+
+    pub(super) fn add(&mut self, names: &[KafkaString]) {
+        for name in names {
+            let count = self.counts.entry(name.clone()).or_default();
+            *count += 1;
+            if *count == 1 {
+                self.patch(name);
+            }
+        }
+    }
+
+    pub(super) fn remove(&mut self, names: &[KafkaString]) {
+        for name in names {
+            if uncount(&mut self.counts, name) {
+                self.patch(name);
+            }
+        }
+    }
+
+    fn patch(&mut self, name: &KafkaString) {
+        if self.patches.len() < MAX_PATCHES {
+            self.patches.push(name.clone());
+        } else {
+            self.listed_at = None;
+        }
+    }
+
+    /// The hash of the subscribed topics that exist; 0 for none.
+    pub(super) fn hash(&mut self, topics: &Topics) -> i64 {
+        if self.listed_at.replace(topics.changes) != Some(topics.changes) {
+            let found = |name: &KafkaString| Some((name.clone(), topics.fingerprint(name)?));
+            (self.existing, self.fingerprints) = self.counts.keys().filter_map(found).unzip();
+            self.patches.clear();
+        }
+
+        for name in std::mem::take(&mut self.patches) {
+            let wanted = topics.fingerprint(&name).filter(|_| self.contains(&name));
+            match (self.existing.binary_search(&name), wanted) {
+                (Err(at), Some(fingerprint)) => {
+                    self.existing.insert(at, name);
+                    self.fingerprints.insert(at, fingerprint);
+                }
+                (Ok(at), None) => {
+                    self.existing.remove(at);
+                    self.fingerprints.remove(at);
+                }
+                _ => {}
+            }
+        }
+
+        let bytes = self.fingerprints.as_flattened();
+        if bytes.is_empty() { 0 } else { XxHash3_64::oneshot(bytes).cast_signed() }
+    }
+}
+
+/// Counts one less, and returns whether that was the last.
+pub(super) fn uncount<K: Ord>(counts: &mut BTreeMap<K, usize>, key: &K) -> bool {
+    match counts.get_mut(key) {
+        Some(count) if *count > 1 => {
+            *count -= 1;
+            false
+        }
+        _ => counts.remove(key).is_some(),
+    }
+}

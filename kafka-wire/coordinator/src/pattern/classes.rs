@@ -1,0 +1,54 @@
+//! The named sets of characters in RE2/J's syntax.
+
+use regex_syntax::hir::{Class, ClassUnicode, ClassUnicodeRange, HirKind};
+
+pub(super) fn range(first: char, last: char) -> ClassUnicode {
+    ClassUnicode::new([ClassUnicodeRange::new(first, last)])
+}
+
+/// The set of `\d`, `\s` or `\w`, which have only ASCII.
+pub(super) fn perl(letter: char) -> Option<ClassUnicode> {
+    match letter {
+        'd' => posix("digit"),
+        's' => lookup(r"[\t\n\f\r ]"),
+        'w' => posix("word"),
+        _ => None,
+    }
+}
+
+/// The set of `[:name:]`.
+pub(super) fn posix(name: &str) -> Option<ClassUnicode> {
+    const NAMES: &str =
+        "alnum alpha ascii blank cntrl digit graph lower print punct space upper word xdigit";
+    NAMES.split(' ').find(|known| *known == name).and_then(|_| lookup(&format!("[[:{name}:]]")))
+}
+
+/// The set of `\p{name}`: a general category in its short form, a script, or `Any`.
+pub(super) fn unicode(name: &str) -> Option<ClassUnicode> {
+    let is_word = name.chars().all(|c| c.is_ascii_alphabetic() || c == '_');
+    if !is_word || !name.starts_with(|c: char| c.is_ascii_uppercase()) {
+        return None;
+    }
+    match name {
+        "Any" => Some(range('\0', char::MAX)),
+        // Text has no surrogates.
+        "Cs" => Some(ClassUnicode::empty()),
+        // RE2/J has no category for unassigned code points.
+        "C" => lookup(r"[\p{Cc}\p{Cf}\p{Co}]"),
+        "Cn" | "LC" => None,
+        _ if name.len() <= 2 && name != "Yi" => lookup(&format!(r"\p{{gc={name}}}")),
+        _ => lookup(&format!(r"\p{{sc={name}}}")),
+    }
+}
+
+/// Takes a set from the tables of `regex-syntax`.
+fn lookup(class: &str) -> Option<ClassUnicode> {
+    match regex_syntax::parse(class).ok()?.into_kind() {
+        HirKind::Class(Class::Unicode(class)) => Some(class),
+        HirKind::Literal(literal) => {
+            let only = str::from_utf8(&literal.0).ok()?.chars().next()?;
+            Some(range(only, only))
+        }
+        _ => None,
+    }
+}
