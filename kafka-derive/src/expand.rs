@@ -17,8 +17,6 @@ mod block;
 mod codec;
 mod const_checks;
 mod context;
-#[cfg(test)]
-mod cycles;
 mod decode;
 mod default;
 mod docs;

@@ -1,8 +1,7 @@
-//! Tests for dependency cycles between files: there are none in the derive, and two small ones in
-//! the runtime.
+//! Reads which files of a crate use each other.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use proc_macro2::{Delimiter, Group, TokenStream, TokenTree};
 
@@ -18,11 +17,11 @@ struct Paths {
     exports: BTreeMap<String, Segments>,
 }
 
-struct Modules(BTreeMap<Segments, Paths>);
+pub(crate) struct Modules(BTreeMap<Segments, Paths>);
 
 impl Modules {
     /// Reads the files of a crate.
-    fn of(sources: &Path) -> Self {
+    pub(crate) fn of(sources: &Path) -> Self {
         let mut modules = BTreeMap::new();
         read_folder(sources, &[], &mut modules);
         Self(modules)
@@ -46,7 +45,7 @@ impl Modules {
     }
 
     /// The groups of files that depend on each other.
-    fn cycles(&self) -> BTreeSet<Vec<String>> {
+    pub(crate) fn cycles(&self) -> BTreeSet<Vec<String>> {
         let uses = |module: &Segments, paths: &Paths| {
             let defining = paths.used.iter().filter_map(|path| self.defining(path));
             defining.filter(|used| used != module && !used.is_empty()).collect::<BTreeSet<_>>()
@@ -85,7 +84,7 @@ fn read_folder(folder: &Path, around: &[String], modules: &mut BTreeMap<Segments
         let path = entry.expect("an entry").path();
         let stem = path.file_stem().and_then(|stem| stem.to_str()).expect("a name").to_owned();
         let module = match stem.as_str() {
-            "lib" => Vec::new(),
+            "lib" | "mod" => around.to_vec(),
             _ => around.iter().cloned().chain([stem]).collect(),
         };
         if path.is_dir() {
@@ -105,7 +104,9 @@ fn read_tokens(tokens: TokenStream, module: &[String], paths: &mut Paths) {
     let mut before = String::new();
     let mut exports = false;
     for (at, tree) in trees.iter().enumerate() {
-        let word = tree.to_string();
+        // Printing each group would take quadratic time.
+        let word =
+            if matches!(tree, TokenTree::Group(_)) { String::new() } else { tree.to_string() };
         let rest = trees.get(at..).unwrap_or_default();
         match tree {
             // Tests, and the visibility in `pub(super)`.
@@ -172,24 +173,4 @@ fn from_root(path: &[String], module: &[String]) -> Option<Segments> {
         _ => return None,
     };
     Some(start.iter().chain(rest).cloned().collect())
-}
-
-fn crate_folder(sources: &str) -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join(sources)
-}
-
-#[test]
-fn the_derive_has_no_cycles() {
-    let modules = Modules::of(&crate_folder("src"));
-    assert!(modules.0.len() > 40);
-    assert_eq!(modules.cycles(), BTreeSet::new());
-}
-
-/// First, `KafkaMessage` calls the functions for whole messages, which take any `KafkaMessage`. Second,
-/// an error of decoding can contain an error of a record batch, which converts into one of decoding.
-#[test]
-fn the_runtime_has_two_small_cycles() {
-    let cycles = Modules::of(&crate_folder("../kafka-wire/src")).cycles();
-    let cycles: Vec<_> = cycles.iter().map(|cycle| cycle.join(" ")).collect();
-    assert_eq!(cycles, ["codec::entry message", "error::decode records::error"]);
 }
