@@ -12,7 +12,7 @@ const PAGES = [
   'index', 'EndQuorumEpoch', 'Fetch', 'Produce', 'Metadata', 'ApiVersions', 'StreamsGroupHeartbeat',
   'OffsetCommitRecord', 'PartitionRecord', 'RequestHeader', 'ConsumerProtocolSubscription',
 ];
-const WINDOWS = { wide: { width: 1280, height: 900 }, narrow: { width: 390, height: 844 } };
+const WINDOWS = { wide: { width: 1440, height: 900 }, narrow: { width: 390, height: 844 } };
 
 // An EndQuorumEpochResponse in version 1, as xxd prints it.
 const RESPONSE = `
@@ -184,7 +184,7 @@ const checks = {
   async 'nodes stand in columns, and collapse'() {
     const page = await open('EndQuorumEpoch', { hash: '#m0,v1,s0' });
     const view = page.locator('.view:visible');
-    for (const cell of ['i', 'samp', 'small', 'span']) {
+    for (const cell of ['i', 'samp', 'small']) {
       const edges = await view.locator(`.tree p > ${cell}`).evaluateAll(cells => cells.map(cell => cell.getBoundingClientRect().left));
       assert.equal(new Set(edges).size, 1, cell);
     }
@@ -196,6 +196,17 @@ const checks = {
     await header.click();
     assert.ok(await key.isVisible());
     await page.close();
+  },
+
+  async 'names and types take one line, and so do the values of the first page'() {
+    for (const name of PAGES.slice(1)) {
+      for (const hash of ['#m0,s0', '#m0,s1', '#m1,s0', '#m1,s1']) {
+        const page = await open(name, { hash });
+        const cells = page.locator('.view:visible .tree p').locator(name === 'EndQuorumEpoch' ? 'b, i, samp' : 'b, i');
+        assert.deepEqual(await cells.evaluateAll(wrapped), [], name + hash);
+        await page.close();
+      }
+    }
   },
 
   async 'the accessibility tree has the bytes and nodes'() {
@@ -291,6 +302,16 @@ function faintTexts() {
     if (contrast < 4.5) faint.add(`${element.localName}.${element.className}: ${contrast.toFixed(2)}`);
   }
   return [...faint];
+}
+
+// Runs in the page: finds cells whose text takes several lines.
+function wrapped(cells) {
+  const lines = cell => {
+    const range = document.createRange();
+    range.selectNodeContents(cell);
+    return range.getClientRects().length;
+  };
+  return cells.filter(cell => lines(cell) > 1).map(cell => cell.textContent);
 }
 
 function repeatedIds() {

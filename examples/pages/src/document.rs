@@ -3,7 +3,8 @@
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 
 /// Style sheet of all pages.
-pub const STYLE: &str = include_str!("assets/pages.css");
+pub const STYLE: &str =
+    concat!(include_str!("assets/colors.css"), include_str!("assets/pages.css"));
 
 /// Script of all pages. It highlights the bytes of a node and the node of bytes, and collapses
 /// nodes; without it, the pages are still readable.

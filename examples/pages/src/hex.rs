@@ -6,15 +6,15 @@ use maud::{Markup, html};
 use crate::parts::{Class, Classes, NAMES, UNREAD};
 
 /// Bytes in a row.
-const WIDTH: usize = 16;
+pub(crate) const WIDTH: usize = 16;
 
 /// Bytes of one leaf, or bytes without a node.
 #[derive(Clone, Copy)]
-struct Run {
-    class: Class,
+pub(crate) struct Run {
+    pub(crate) class: Class,
     is_offending: bool,
-    start: usize,
-    end: usize,
+    pub(crate) start: usize,
+    pub(crate) end: usize,
 }
 
 /// Renders the rows. Each run of bytes that belong to one leaf of the tree becomes an element, split
@@ -50,7 +50,7 @@ pub(crate) fn bytes(tree: &Tree<'_>, classes: &Classes) -> Markup {
 }
 
 /// Splits all bytes into runs: one for each leaf, then the unread bytes. Marks the run with the error.
-fn runs(tree: &Tree<'_>, classes: &Classes) -> Vec<Run> {
+pub(crate) fn runs(tree: &Tree<'_>, classes: &Classes) -> Vec<Run> {
     let end = tree.bytes().len();
     let offending = tree.error().map(|error| error.offset());
     let run = |class, start: usize, end: usize| {
@@ -72,7 +72,7 @@ fn runs(tree: &Tree<'_>, classes: &Classes) -> Vec<Run> {
 }
 
 /// Returns the parts of `runs` between `start` and `end`.
-fn cut(runs: &[Run], start: usize, end: usize) -> impl Iterator<Item = Run> {
+pub(crate) fn cut(runs: &[Run], start: usize, end: usize) -> impl Iterator<Item = Run> {
     let first = runs.partition_point(|run| run.end <= start);
     let runs = runs.get(first..).unwrap_or_default().iter().copied();
     runs.take_while(move |run| run.start < end).map(move |run| Run {
@@ -82,7 +82,7 @@ fn cut(runs: &[Run], start: usize, end: usize) -> impl Iterator<Item = Run> {
     })
 }
 
-fn text(bytes: &[u8]) -> String {
+pub(crate) fn text(bytes: &[u8]) -> String {
     let pairs: Vec<String> = bytes.iter().map(|byte| format!("{byte:02x}")).collect();
     pairs.join(" ")
 }

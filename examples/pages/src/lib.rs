@@ -2,7 +2,8 @@
 //!
 //! [`bytes_and_tree`] renders a [`Tree`] as HTML: its bytes, sixteen a row, and its nodes. In a browser,
 //! hovering or focusing a node highlights its bytes, and the other way round. [`document`] wraps it in a
-//! self-contained page. [`Site`] writes a site for all messages of a crate.
+//! self-contained page. [`picture()`] draws both as an SVG. [`Site`]
+//! writes a site for all messages of a crate.
 //!
 //! ```
 //! use kafka_wire::inspect::{Tree, sample_frame};
@@ -25,6 +26,7 @@ mod explain;
 mod hex;
 mod nodes;
 mod parts;
+mod picture;
 mod prose;
 #[cfg(feature = "site")]
 mod site;
@@ -35,6 +37,7 @@ pub use document::{SCRIPT, STYLE, document};
 #[cfg(feature = "explainer")]
 pub use explain::{explain, explain_text};
 pub use maud::Markup;
+pub use picture::picture;
 #[cfg(feature = "site")]
 pub use site::{Progress, Site};
 

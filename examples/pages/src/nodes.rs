@@ -1,6 +1,8 @@
 //! Renders the nodes of a tree as nested lists, whose rows have five columns.
 
-use kafka_wire::inspect::{Node, Tree};
+use std::borrow::Cow;
+
+use kafka_wire::inspect::{Node, Role, Tree};
 use maud::{Markup, PreEscaped, html};
 
 use crate::parts::Classes;
@@ -9,8 +11,10 @@ use crate::prose::prose;
 /// Renders the nodes, and the error at the place where it occurred.
 pub(crate) fn tree(tree: &Tree<'_>, classes: &Classes) -> Markup {
     let error = tree.error().map(|error| html! { li.e { p { "error: " (error) } } });
+    let (names, types) = widths(tree);
+
     html! {
-        div.nodes {
+        div.nodes style={ "--names:" (names) ";--types:" (types) } {
             div.heads aria-hidden="true" {
                 b { "name" } i { "type" } samp { "value" } small { "offset, size" } span { "meaning" }
             }
@@ -19,6 +23,16 @@ pub(crate) fn tree(tree: &Tree<'_>, classes: &Classes) -> Markup {
             }
         }
     }
+}
+
+/// Returns how many characters the longest name and the longest type take. A name follows two
+/// characters for its triangle, and one and a half for each level.
+pub(crate) fn widths(tree: &Tree<'_>) -> (usize, usize) {
+    let name = |node: &Node<'_>| 2 + (3 * node.depth()).div_ceil(2) + node.name().chars().count();
+    let ty = |node: &Node<'_>| node.type_name().map_or(0, |ty| ty.chars().count());
+
+    let nodes = tree.nodes().iter();
+    (nodes.clone().map(name).max().unwrap_or(0), nodes.map(ty).max().unwrap_or(0))
 }
 
 /// Renders the nodes at `depth` with their children. The error becomes the last child of the last node
@@ -59,11 +73,23 @@ fn item(
                 @if let Some(value) = node.value() { " " samp { (value) } }
                 " "
                 small { (format!("0x{:02x}, {}B", node.offset(), node.size())) }
-                @if let Some(note) = node.note() { " " span { (prose(&note)) } }
+                @if let Some(note) = meaning(node) { " " span { (prose(&note)) } }
             }
             @if !children.is_empty() || error.is_some() {
                 ul style={ "--depth:" (depth + 1) } { (list(children, depth + 1, error, classes)) }
             }
         }
     }
+}
+
+/// Returns the node's note. The rows of the encoding itself have no doc comment to take one from.
+fn meaning(node: &Node<'_>) -> Option<Cow<'static, str>> {
+    Some(Cow::Borrowed(match node.role() {
+        Role::Length => "How many elements or bytes follow",
+        Role::Presence => "Whether the struct follows or is null",
+        Role::TaggedFields => "How many optional fields follow, each with its tag and size",
+        Role::Tag => "The number that identifies this field",
+        Role::TagSize => "Bytes of the value, so that a reader can skip an unknown tag",
+        _ => return node.note(),
+    }))
 }

@@ -2,6 +2,8 @@
 
 #![allow(clippy::indexing_slicing, reason = "a missing node fails the test")]
 
+use std::{env, fs};
+
 use kafka_wire::inspect::{Tree, sample_frame};
 use kafka_wire::messages::{EndQuorumEpochRequest, EndQuorumEpochResponse};
 use kafka_wire::records::{BatchOptions, RecordBatchBuilder};
@@ -120,4 +122,36 @@ fn texts_are_escaped() {
     let page = pages::document("<b>", &pages::bytes_and_tree(&tree)).into_string();
     assert!(page.contains("&lt;img src=x"), "{page}");
     assert!(!page.contains("<img") && !page.contains("<b></"), "{page}");
+}
+
+#[test]
+fn rows_of_the_encoding_have_a_meaning() {
+    let schema = EndQuorumEpochRequest::SCHEMA;
+    let frame = sample_frame(schema, 1).expect("it has version 1");
+    let tree = Tree::request_frame(schema, &frame, &DecodeOptions::default());
+
+    let nodes = nodes(&pages::bytes_and_tree(&tree).into_string());
+    assert!(nodes[8].starts_with("tagged_fields uvarint 0 0x0e, 1B How many optional fields"));
+    assert!(nodes[12].starts_with("length uvarint 2 (compact, n+1) 0x10, 1B How many elements"));
+}
+
+/// `BLESS=1 cargo test -p pages --test tree` draws the picture again.
+#[test]
+fn the_picture_in_the_manual_is_current() {
+    // What a resigning leader among Kafka's own controllers sent.
+    let frame = b"\0\0\0\x7f\0\x36\0\x01\0\0\0\x58\0\x0draft-client-1\0\
+        \x17abcdefghijklmnopqrstuv\x02\x13__cluster_metadata\x02\0\0\0\0\0\0\0\x01\0\0\0\x03\x03\
+        \0\0\0\x02\x43\x97\x17\x3c\x07\x72\x48\x91\xb3\x93\x21\x6f\x10\xfe\x12\xd1\0\
+        \0\0\0\x03\x43\x97\x17\x3c\x07\x72\x48\x91\xb3\x93\x21\x6f\x10\xfe\x12\xd2\0\
+        \0\0\x01\0";
+    let tree = Tree::request_frame(EndQuorumEpochRequest::SCHEMA, frame, &DecodeOptions::default());
+    assert_eq!(tree.error(), None);
+
+    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/end-quorum-epoch.svg");
+    let picture = pages::picture(&tree).into_string() + "\n";
+    if env::var_os("BLESS").is_some() {
+        fs::write(path, &picture).expect("docs/ is writable");
+    }
+    let stored = fs::read_to_string(path).expect("the picture");
+    assert!(stored == picture, "the picture is outdated; run this test with BLESS=1");
 }

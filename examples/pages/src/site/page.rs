@@ -11,6 +11,9 @@ use crate::bytes_and_tree;
 use crate::document::with_head;
 use crate::prose::{paragraphs, words};
 
+const SMALLEST: &str = "The fewest bytes that show each untagged field: numbers are zero, strings are \
+                        empty, and each array has one element.";
+
 /// Renders the page of `subject`.
 pub(super) fn page(subject: &Subject, shared: &Shared<'_>) -> Result<Markup, EncodeError> {
     let sections =
@@ -83,6 +86,7 @@ fn version(
             @for (index, ((tree, size), heading)) in trees.iter().zip(sizes).zip(headings).enumerate() {
                 div class={ "s s" (index) } {
                     h3 { (heading) " in version " (version) }
+                    @if index == 0 { p.quiet { (SMALLEST) } }
                     @if let Some((_, size)) = size { p.quiet { (size) } }
                     (bytes_and_tree(tree))
                 }

@@ -1,0 +1,116 @@
+//! Draws the bytes and nodes of a tree as an SVG.
+
+use kafka_wire::inspect::{Node, Tree};
+use maud::{Markup, PreEscaped, html};
+
+use crate::hex::{self, WIDTH};
+use crate::nodes::widths;
+use crate::parts::{Classes, NAMES};
+
+/// Pixels of a character and of a line. Everything is placed on this grid, whatever the reader's font is.
+const LETTER: usize = 8;
+const LINE: usize = 17;
+
+/// Columns of the grid: of the offsets, of the first byte, and of the facts.
+const LEFT: usize = 2;
+const BYTES: usize = LEFT + 6;
+const FACTS: usize = BYTES + 3 * WIDTH + 2;
+/// The line of the heads of the bytes, and of the first fact.
+const TOP: usize = 3;
+
+const STYLE: &str = concat!(
+    include_str!("assets/colors.css"),
+    "svg { font: 13px ui-monospace, Menlo, Consolas, 'DejaVu Sans Mono', monospace; }\n",
+    "rect { fill: var(--ground); stroke: var(--line); } path { stroke: var(--line); }\n",
+    "text, tspan { fill: var(--part, var(--text)); } .quiet { fill: var(--quiet); }\n",
+    ".name { font-weight: 600; } .title { font: 600 18px system-ui, sans-serif; }\n",
+);
+
+/// Draws a small message for a README or a slide: its bytes and facts, and its nodes below them.
+/// The picture has its own background, light or dark as the reader prefers, so it is legible on any page.
+#[must_use]
+pub fn picture(tree: &Tree<'_>) -> Markup {
+    let classes = Classes::new(tree);
+    let (names, types) = widths(tree);
+    let type_column = LEFT + names + 1;
+    let value_column = type_column + types + 2;
+
+    let facts: Vec<_> = tree.facts().iter().map(|(name, fact)| format!("{name}: {fact}")).collect();
+    let values: Vec<_> = tree.nodes().iter().filter_map(Node::value).collect();
+    let first_node = (legend_line(tree) + 2).max(TOP + facts.len() + 1);
+    let width = LETTER * (LEFT + (FACTS + longest(&facts)).max(value_column + longest(&values)));
+    let height = y(first_node + tree.nodes().len());
+
+    html! {
+        svg xmlns="http://www.w3.org/2000/svg" width=(width) height=(height)
+            viewBox={ "0 0 " (width) " " (height) } role="img" {
+            title { "The bytes and fields of " (tree.schema().name()) }
+            style { (PreEscaped(STYLE)) }
+            rect x="0.5" y="0.5" width=(width - 1) height=(height - 1) rx="8" {}
+            (text(LEFT, 1, "title", tree.schema().name()))
+            (grid(tree, &classes))
+
+            @for (line, fact) in (TOP..).zip(&facts) { (text(FACTS, line, "quiet", fact)) }
+
+            @for (line, node) in (first_node..).zip(tree.nodes()) {
+                (name(node, line, &classes))
+                @if let Some(ty) = node.type_name() { (text(type_column, line, "quiet", &ty)) }
+                @if let Some(value) = node.value() { (text(value_column, line, "value", &value)) }
+            }
+        }
+    }
+}
+
+/// Draws the bytes, sixteen a row, and the legend below them.
+fn grid(tree: &Tree<'_>, classes: &Classes) -> Markup {
+    let bytes = tree.bytes();
+    let runs = hex::runs(tree, classes);
+    let legend = NAMES.iter().filter(|(class, _)| runs.iter().any(|run| run.class == *class));
+
+    html! {
+        @for column in 0..WIDTH { (text(BYTES + 3 * column + 1, TOP, "quiet", &format!("{column:X}"))) }
+
+        @for (line, start) in (TOP + 1..).zip((0..bytes.len()).step_by(WIDTH)) {
+            (text(LEFT, line, "quiet", &format!("0x{start:02x}")))
+            @for run in hex::cut(&runs, start, start + WIDTH) {
+                @let digits = hex::text(bytes.get(run.start..run.end).unwrap_or_default());
+                text class=(run.class) x=(LETTER * (BYTES + 3 * (run.start - start))) y=(y(line))
+                    textLength=(LETTER * digits.len()) { (digits) }
+            }
+        }
+
+        text x=(LETTER * LEFT) y=(y(legend_line(tree))) {
+            @for (class, name) in legend { tspan class=(class) { "■ " (name) " " } }
+        }
+    }
+}
+
+/// Draws a node's name, after a guide line for each of its ancestors.
+fn name(node: &Node<'_>, line: usize, classes: &Classes) -> Markup {
+    let x = |depth: usize| LETTER * LEFT + 3 * LETTER * depth / 2;
+    let guides =
+        (0..node.depth()).map(|depth| format!("M{}.5 {}v-{LINE}", x(depth) + 3, y(line) + 5));
+
+    html! {
+        @if node.depth() > 0 { path d=(guides.collect::<String>()) {} }
+        text class={ "name " (classes.of(node)) } x=(x(node.depth())) y=(y(line)) { (node.name()) }
+        "\n"
+    }
+}
+
+fn text(column: usize, line: usize, class: &str, text: &str) -> Markup {
+    html! { text class=(class) x=(LETTER * column) y=(y(line)) { (text) } }
+}
+
+fn legend_line(tree: &Tree<'_>) -> usize {
+    TOP + tree.bytes().len().div_ceil(WIDTH) + 2
+}
+
+fn longest(texts: &[String]) -> usize {
+    texts.iter().map(|text| text.chars().count()).max().unwrap_or(0)
+}
+
+/// The baseline of a line.
+fn y(line: usize) -> usize {
+    LINE * line + 14
+}
