@@ -45,6 +45,7 @@ enum Command {
     /// Print the script that completes this command in a shell
     Completions {
         /// The shell that loads the script
+        #[arg(ignore_case = true)]
         shell: Shell,
     },
 }

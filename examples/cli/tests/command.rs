@@ -55,7 +55,7 @@ fn no_color_wins() {
 
 #[test]
 fn completions_know_subcommands_and_flags() {
-    for shell in ["bash", "zsh", "fish", "powershell", "elvish"] {
+    for shell in ["bash", "zsh", "fish", "powershell", "PowerShell", "elvish"] {
         let (status, script) = kafka_wire(&["completions", shell], &[]);
         assert_eq!(status, Some(0), "{shell}");
         assert!(script.contains("dump-log") && script.contains("show-secrets"), "{shell}");
