@@ -1,20 +1,17 @@
-"""Copies the topic `in` to `out` in transactions with librdkafka, for ../faults. Any error ends it."""
+"""Copies the topic `in` to `out` in transactions with librdkafka, for ../faults. Any error ends it, a passing one with
+GAVE_UP.
+"""
 
-import faulthandler
+import os
 import sys
+import threading
 
-from confluent_kafka import Consumer, Producer, TopicPartition
+from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
 
-# When a broker leaves the metadata, librdkafka 2.16 may lose the new leader of its partitions until the next refresh.
-common = {"bootstrap.servers": sys.argv[1], "log_level": 2, "topic.metadata.refresh.interval.ms": 1000}
-producer = Producer({**common, "transactional.id": "copy"})
-consumer = Consumer({**common, "group.id": "copy", "auto.offset.reset": "earliest", "enable.auto.commit": False})
-producer.init_transactions()
-consumer.subscribe(["in"])
-while True:
-    # When a coordinator leaves the metadata and returns, librdkafka 2.16 may wait for good on its closed handle of that
-    # broker. So a transaction that hangs ends the process too, and the next one goes on.
-    faulthandler.dump_traceback_later(10, exit=True)
+GAVE_UP = 75
+
+
+def copy(consumer: Consumer, producer: Producer) -> None:
     if records := [record for record in consumer.consume(100, 0.1) if not record.error()]:
         producer.begin_transaction()
         for record in records:
@@ -23,3 +20,30 @@ while True:
         offsets = [TopicPartition("in", partition, end) for partition, end in ends.items()]
         producer.send_offsets_to_transaction(offsets, consumer.consumer_group_metadata())
         producer.commit_transaction()
+
+
+def main() -> None:
+    # When a broker leaves the metadata, librdkafka 2.16 may lose the new leader of its partitions until the next refresh.
+    common = {"bootstrap.servers": sys.argv[1], "log_level": 2, "topic.metadata.refresh.interval.ms": 1000}
+    producer = Producer({**common, "transactional.id": "copy"})
+    consumer = Consumer({**common, "group.id": "copy", "auto.offset.reset": "earliest", "enable.auto.commit": False})
+    producer.init_transactions()
+    consumer.subscribe(["in"])
+
+    while True:
+        # When a coordinator leaves the metadata and returns, librdkafka 2.16 may wait for good on its closed handle of
+        # that broker. So a transaction that hangs ends the process too, and the next one goes on.
+        watchdog = threading.Timer(10, os._exit, [GAVE_UP])
+        watchdog.start()
+        try:
+            copy(consumer, producer)
+        finally:
+            watchdog.cancel()
+
+
+try:
+    main()
+except KafkaException as exception:
+    error = exception.args[0]
+    print(error, file=sys.stderr, flush=True)
+    os._exit(GAVE_UP if error.retriable() or error.txn_requires_abort() else 1)

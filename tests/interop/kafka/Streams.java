@@ -105,9 +105,12 @@ public class Streams {
                 for (var record : consumer.poll(Duration.ofMillis(200))) {
                     seen.put(record.key(), record.value());
                     records++;
+                    if (!counts.containsKey(record.key()) || once && record.value() > counts.get(record.key())) {
+                        Transactions.wrong("counted " + seen + ", wanted " + counts);
+                    }
                 }
             }
-            if (once && records != wanted) throw new IllegalStateException(records + " counts, wanted " + wanted);
+            if (once && records != wanted) Transactions.wrong(records + " counts, wanted " + wanted);
         }
     }
 }

@@ -40,10 +40,16 @@ public class Transactions {
         }
         int aborted = copy(bootstrap, name, input, output, count);
         List<String> wanted = numbers(count), found = committed(bootstrap, output, count);
-        if (!found.equals(wanted)) throw new IllegalStateException("copied " + found + ", wanted " + wanted);
+        if (!found.equals(wanted)) wrong("copied " + found + ", wanted " + wanted);
         System.out.println("{\"copied\":" + count + ",\"aborted\":" + aborted + "}");
         System.out.flush();
         hang(bootstrap, name, output);
+    }
+
+    /** Ends with exit code 3, which no check plays again. An exception gives 1, which means that the client gave up. */
+    static void wrong(String contents) {
+        System.err.println(contents);
+        Runtime.getRuntime().halt(3);
     }
 
     /** The numbers, by partition. */
@@ -111,7 +117,7 @@ public class Transactions {
             List<TopicPartition> partitions = IntStream.range(0, PARTITIONS).mapToObj(p -> new TopicPartition(topic, p)).toList();
             consumer.assign(partitions);
             consumer.seekToBeginning(partitions);
-            var ends = consumer.endOffsets(partitions);
+            var ends = ends(bootstrap, partitions);
             while (!partitions.stream().allMatch(p -> consumer.position(p) >= ends.get(p))) {
                 if (System.nanoTime() > end) throw new IllegalStateException("read " + seen + " of " + count + " in " + PATIENCE);
                 for (var record : consumer.poll(Duration.ofMillis(200))) {
@@ -121,6 +127,15 @@ public class Transactions {
             }
         }
         return values.keySet().stream().sorted().flatMap(p -> values.get(p).stream()).toList();
+    }
+
+    /** The ends of the logs. The last stable offsets would lack a transaction whose markers are on their way. */
+    static Map<TopicPartition, Long> ends(String bootstrap, List<TopicPartition> partitions) {
+        Map<String, Object> settings = consuming(bootstrap);
+        settings.put("isolation.level", "read_uncommitted");
+        try (var consumer = new KafkaConsumer<String, String>(settings)) {
+            return consumer.endOffsets(partitions);
+        }
     }
 
     static void hang(String bootstrap, String name, String topic) {

@@ -4,8 +4,9 @@
 //! usage: faults ROUNDS COMMAND...
 //!
 //! The command gets the bootstrap servers as its last argument. It copies the topic `in` to the same
-//! partitions of `out`, with `copy` as its group id and transactional id. It may exit after an error,
-//! and is then started again.
+//! partitions of `out`, with `copy` as its group id and transactional id. After a timeout or an
+//! aborted transaction it may exit with code 75, and is then started again, a few times in each round.
+//! Any other exit fails the check.
 
 use std::error::Error;
 use std::process::{Child, Command};
@@ -20,11 +21,26 @@ const NODES: i32 = 3;
 const PARTITIONS: [i32; 3] = [0, 1, 2];
 /// The records that each partition gets in each round.
 const RECORDS: i64 = 4;
+/// The exit code of a client that met a passing error: `EX_TEMPFAIL`.
+const GAVE_UP: i32 = 75;
+/// A round has one fault. A client that gives up more often is kept from working by the cluster.
+const RESTARTS_PER_ROUND: usize = 3;
 
 struct Client {
     command: Command,
     process: Child,
     restarts: usize,
+}
+
+impl Client {
+    /// Whether the process has given up. Any other exit is an error.
+    fn has_given_up(&mut self) -> Result<bool, Box<dyn Error>> {
+        match self.process.try_wait()? {
+            None => Ok(false),
+            Some(status) if status.code() == Some(GAVE_UP) => Ok(true),
+            Some(status) => Err(format!("the client met a fatal error ({status})").into()),
+        }
+    }
 }
 
 impl Drop for Client {
@@ -49,10 +65,15 @@ fn main() -> Result<(), Box<dyn Error>> {
         for partition in PARTITIONS {
             cluster.append("in", partition, (end - RECORDS..end).map(|number| number.to_string()));
         }
+
+        let most_restarts = client.restarts + RESTARTS_PER_ROUND;
         for partition in PARTITIONS {
-            wait(&cluster, &mut client, partition, end)?;
+            wait(&cluster, &mut client, partition, end, most_restarts)
+                .map_err(|error| format!("round {round}: {error}"))?;
         }
     }
+    client.has_given_up()?;
+
     let values = |topic, partition| {
         let records = cluster.committed_records(topic, partition);
         records.into_iter().map(|record| record.value).collect::<Vec<_>>()
@@ -99,6 +120,7 @@ fn wait(
     client: &mut Client,
     partition: i32,
     end: i64,
+    most_restarts: usize,
 ) -> Result<(), Box<dyn Error>> {
     let start = Instant::now();
     loop {
@@ -106,11 +128,17 @@ fn wait(
         match committed.timeout(Duration::from_millis(200)).blocking() {
             Ok(_) => return Ok(()),
             Err(late) if start.elapsed() > Duration::from_secs(180) => return Err(late.into()),
-            Err(_) if client.process.try_wait()?.is_none() => {}
+            Err(_) if !client.has_given_up()? => {}
+            Err(_) if client.restarts == most_restarts => {
+                return Err(
+                    format!("the client gave up after {RESTARTS_PER_ROUND} restarts").into()
+                );
+            }
             Err(_) => {
                 // Ends the session and the transaction of the process that has gone.
                 cluster.advance(Duration::from_secs(120));
-                (client.process, client.restarts) = (client.command.spawn()?, client.restarts + 1);
+                client.process = client.command.spawn()?;
+                client.restarts += 1;
             }
         }
     }
