@@ -1,4 +1,4 @@
-//! How the group coordinator's costs grow with the number of groups and the size of a group.
+//! How the coordinators' costs grow with the number of groups, members, topics and partitions.
 //!
 //! Each figure is the median CPU time of short samples, taken in turn on the small and the large case, so that
 //! other programs disturb the ratio little. The exit code is 1 if a ratio is past its bound.
@@ -7,11 +7,17 @@ use std::hint::black_box;
 use std::process::ExitCode;
 use std::time::Duration;
 
+use kafka_coordinator::Producer;
+use kafka_coordinator::groups::assignor::{Assignor, GroupSpec, Range, Subscriber, Uniform};
 use kafka_coordinator::groups::{
     Client, GroupConfig, GroupResponse, GroupState, Groups, Output, Topic,
 };
-use kafka_wire::messages::ConsumerGroupHeartbeatRequest as Heartbeat;
+use kafka_coordinator::transactions::{Protocol, TransactionConfig, Transactions, Write};
 use kafka_wire::messages::consumer_group_heartbeat::RequestTopicPartitions;
+use kafka_wire::messages::offset_commit::{OffsetCommitRequestPartition, OffsetCommitRequestTopic};
+use kafka_wire::messages::{
+    ConsumerGroupHeartbeatRequest as Heartbeat, InitProducerIdRequest, OffsetCommitRequest,
+};
 use uuid::Uuid;
 
 const SAMPLES: usize = 31;
@@ -132,6 +138,80 @@ impl Bench {
     }
 }
 
+fn topic(number: usize) -> Topic {
+    Topic {
+        name: format!("n{number:05}").into(),
+        id: Uuid::from_u128(number as u128 + 100),
+        partitions: 1,
+    }
+}
+
+/// Members join that each subscribe to 50 common topics and to one of their own.
+fn own_subscriptions(members: usize) -> Duration {
+    let mut bench =
+        Bench { groups: Groups::new(GroupConfig::default(), 0), now: 1, members: Vec::new() };
+    (0..50 + members).for_each(|number| bench.groups.put_topic(topic(number)));
+    time(|| {
+        for own in 50..50 + members {
+            bench.send(Heartbeat {
+                group_id: "g".into(),
+                member_id: topic(own).name,
+                rebalance_timeout_ms: 60_000,
+                subscribed_topic_names: Some((0..50).chain([own]).map(|n| topic(n).name).collect()),
+                topic_partitions: Some(Vec::new()),
+                ..Default::default()
+            });
+        }
+    })
+}
+
+/// Deletes a topic for every ten groups. Each group has an offset in another topic.
+fn deleted_topics(groups: usize) -> Duration {
+    let mut bench = Bench::new(0, 0, TOPICS);
+    (0..groups / 10).for_each(|number| bench.groups.put_topic(topic(number)));
+    for number in 0..groups {
+        let partitions = vec![OffsetCommitRequestPartition::default()];
+        let topics =
+            vec![OffsetCommitRequestTopic { name: "t1".into(), partitions, ..Default::default() }];
+        let request =
+            OffsetCommitRequest { group_id: topic(number).name, topics, ..Default::default() };
+        bench.groups.handle(1, (), &Client::new("c", ""), 9, request.into());
+    }
+    time(|| (0..groups / 10).for_each(|number| bench.groups.delete_topic(&topic(number).name)))
+}
+
+/// One member owns all topics, and ten others each get a share of them.
+fn many_topics(assignor: &dyn Assignor, count: usize) -> Duration {
+    let topics = Vec::from_iter((0..count).map(topic));
+    let mut group = GroupSpec {
+        topics: topics.iter().collect(),
+        subscriptions: vec![(0..count).collect()],
+        members: vec![Subscriber::default()],
+    };
+    let all = assignor.assign(&group).concat();
+    group.members = vec![Subscriber::default(); 10];
+    group.members.push(Subscriber { target: &all, ..Default::default() });
+    time(|| _ = black_box(assignor.assign(&group)))
+}
+
+/// Verifies the partitions of one Produce request.
+fn transactional_produce(partitions: i32) -> Duration {
+    let mut transactions = Transactions::new(TransactionConfig::default(), 0, 0..1);
+    let transactional_id = Some("x".into());
+    let init = InitProducerIdRequest {
+        transactional_id,
+        transaction_timeout_ms: 1000,
+        ..Default::default()
+    };
+    transactions.handle(1, (), 5, init.into(), |_, _| true);
+
+    let (producer, protocol) = (Producer { id: 0, epoch: 0 }, Protocol::V2);
+    let write = |partition| {
+        ((), Write { transactional_id: "x", producer, topic: "t", partition, protocol })
+    };
+    time(|| transactions.verify_all(1, (0..partitions).map(write)))
+}
+
 /// The CPU time of `work`.
 #[cfg(unix)]
 fn time(work: impl FnOnce()) -> Duration {
@@ -148,11 +228,11 @@ fn time(work: impl FnOnce()) -> Duration {
     start.elapsed()
 }
 
-fn compare(
+fn compare<C>(
     what: &str,
     bound: f64,
-    cases: &mut [Bench; 2],
-    mut sample: impl FnMut(&mut Bench) -> Duration,
+    cases: &mut [C; 2],
+    mut sample: impl FnMut(&mut C) -> Duration,
 ) -> bool {
     let (small, large): (Vec<_>, Vec<_>) =
         (0..SAMPLES).map(|_| cases.each_mut().map(&mut sample).into()).unzip();
@@ -174,5 +254,19 @@ fn main() -> ExitCode {
     holds &= compare("  the heartbeat that joins", 15.0, &mut cases, |bench| bench.one_join(false));
     holds &=
         compare("  all heartbeats until stable", 15.0, &mut cases, |bench| bench.one_join(true));
+
+    println!("100 and 1,000");
+    holds &= compare("  members with their own subscriptions", 25.0, &mut [100, 1000], |n| {
+        own_subscriptions(*n)
+    });
+
+    println!("1,000 and 10,000");
+    let mut sizes = [1000, 10_000];
+    holds &= compare("  groups beside deleted topics", 25.0, &mut sizes, |n| deleted_topics(*n));
+    holds &= compare("  topics for `uniform`", 25.0, &mut sizes, |n| many_topics(&Uniform, *n));
+    holds &= compare("  topics for `range`", 25.0, &mut sizes, |n| many_topics(&Range, *n));
+    holds &= compare("  partitions of a transaction", 25.0, &mut [1000, 10_000], |n| {
+        transactional_produce(*n)
+    });
     ExitCode::from(u8::from(!holds))
 }

@@ -44,7 +44,8 @@
 //! A regular expression has the syntax of RE2/J, as in Kafka. One that nests more than 50 deep,
 //! compiles to more than 2 MiB, or takes more than some million steps to prepare for today's topics
 //! gets `INVALID_REGULAR_EXPRESSION`. One that later topics make too costly keeps the topics that it
-//! has. A group with many patterns matches them over several heartbeats.
+//! has. A group with many patterns matches them over several heartbeats. Unlike in RE2/J, Unicode's
+//! tables are current, scripts also have their short names, and `(?i)\p{Ll}` matches all capitals.
 //!
 //! Left out: share groups, Streams groups, settings of single groups, and converting a group with
 //! members between the two protocols (as with `group.consumer.migration.policy=disabled`).
@@ -76,16 +77,17 @@ mod offsets;
 mod replay;
 #[cfg(feature = "server")]
 mod service;
+mod summary;
 mod topics;
 
 pub use api::{GroupRequest, GroupResponse};
 pub use choices::Choices;
 pub use client::{Client, Resource};
 pub use config::GroupConfig;
-pub use group::{GroupState, Summary};
 pub use guard::Guard;
 #[cfg(feature = "server")]
 pub use service::{GroupHost, GroupService, Waiter, Write};
+pub use summary::{GroupState, Summary};
 pub use topics::Topic;
 
 use choices::Seeded;

@@ -10,8 +10,8 @@ use kafka_wire::{DecodeOptions, KafkaBytes, KafkaMessage, KafkaString, Reader};
 use crate::Timestamp;
 
 use super::context::{Context, Wait, is_full};
-use super::group::{GroupState, Summary};
 use super::memory::Lease;
+use super::summary::{GroupState, Summary};
 
 mod errors;
 mod join;

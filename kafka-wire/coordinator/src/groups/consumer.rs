@@ -11,8 +11,8 @@ use crate::Timestamp;
 use super::assignor::Partition;
 use super::committer::Committer;
 use super::context::{Context, Wait};
-use super::group::{GroupState, Summary};
 use super::memory::Lease;
+use super::summary::{GroupState, Summary};
 
 mod heartbeat;
 mod member;

@@ -238,8 +238,10 @@ impl<'a> Parser<'a> {
     /// Adds the other cases of each character, if the flags say so.
     fn fold(&mut self, mut set: ClassUnicode) -> Option<ClassUnicode> {
         if self.flags.ignore_case {
-            // Folding visits each character, and none above these has a case.
-            let mut cased = range('\0', '\u{1ffff}');
+            // Folding visits each character, so skip those that cannot matter. Two others fold to
+            // ASCII: the long s and the Kelvin sign.
+            let mut cased = range('\0', if self.ascii { '\x7f' } else { '\u{1ffff}' });
+            ['\u{17f}', '\u{212a}'].into_iter().for_each(|c| cased.union(&range(c, c)));
             cased.intersect(&set);
             self.spend(cased.iter().map(|range| range.len()).sum())?;
             cased.try_case_fold_simple().ok()?;

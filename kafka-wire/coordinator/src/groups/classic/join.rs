@@ -8,8 +8,8 @@ use kafka_wire::{ApiVersion, ErrorCode, KafkaString};
 
 use crate::groups::client::Client;
 use crate::groups::context::{Context, Ticket, Wait, is_full};
-use crate::groups::group::GroupState;
 use crate::groups::memory::{ENTRY, Lease};
+use crate::groups::summary::GroupState;
 
 use super::members::{Member, Profile};
 use super::{Classic, join_error};

@@ -5,7 +5,7 @@ use std::collections::HashMap;
 use kafka_wire::{ErrorCode, KafkaString};
 
 use crate::groups::context::{Context, Wait};
-use crate::groups::group::GroupState;
+use crate::groups::summary::GroupState;
 
 use super::members::Member;
 use super::{Classic, sync_error};

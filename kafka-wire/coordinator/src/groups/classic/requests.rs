@@ -8,7 +8,7 @@ use kafka_wire::{ErrorCode, KafkaString};
 
 use crate::groups::committer::Committer;
 use crate::groups::context::{Context, Ticket, Wait};
-use crate::groups::group::GroupState;
+use crate::groups::summary::GroupState;
 
 use super::members::Member;
 use super::{Classic, sync_error};

@@ -135,8 +135,10 @@ impl Consumer {
         }
 
         self.admit_pattern(cx, &profile.subscription.pattern)?;
-        // Other topics may have more partitions to keep track of.
-        cx.memory.check(1, None)
+        // An assignor lists a pattern's topics for each distinct subscription. Even without one,
+        // other topics may have more partitions to keep track of.
+        let listed = size_of_val(self.patterns.matches(&profile.subscription.pattern));
+        cx.memory.check(self.subscriptions.len().saturating_mul(listed).max(1), None)
     }
 
     /// Returns the member id if the member exists and holds the instance id.

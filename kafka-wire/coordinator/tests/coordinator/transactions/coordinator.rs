@@ -380,6 +380,26 @@ fn the_partitions_of_one_request_are_added_with_one_record() {
 }
 
 #[test]
+fn a_request_that_repeats_a_transaction_stores_it_once() {
+    let (mut c, producer) = Coordinator::ongoing();
+    let records = c.log.len();
+    let transactions = [1, 2].map(|partition| AddPartitionsToTxnTransaction {
+        transactional_id: ID.into(),
+        producer_id: producer.id,
+        topics: topics(&[partition]),
+        ..Default::default()
+    });
+    let request =
+        AddPartitionsToTxnRequest { transactions: transactions.into(), ..Default::default() };
+
+    let results = c.ask::<AddPartitionsToTxnResponse>(4, request).results_by_transaction;
+    let codes =
+        results.iter().map(|one| one.topic_results[0].results_by_partition[0].partition_error_code);
+    assert_eq!(Vec::from_iter(codes), [E::NONE, E::CONCURRENT_TRANSACTIONS]);
+    assert_eq!(c.log.len(), records + 1);
+}
+
+#[test]
 fn settings_have_the_names_of_kafka() {
     let mut config = TransactionConfig::default();
     assert_eq!(config.set("transaction.max.timeout.ms", "5"), Ok(true));
