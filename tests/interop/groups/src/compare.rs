@@ -1,8 +1,9 @@
 //! Compares what both coordinators did in a step, and lists the differences that have a reason.
+//! Those that end a history are in `parting.rs`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use kafka_wire::{DecodeOptions, MessageKind, MessageSchema, json, messages};
+use kafka_wire::{DecodeOptions, ErrorCode, MessageKind, MessageSchema, json, messages};
 use serde_json::{Value, json};
 
 use crate::Counts;
@@ -14,20 +15,28 @@ const UNANSWERED: &str = "listed: we answer with an error where Kafka never answ
 const KAFKA_FAILS: &str = "listed: we name the error where Kafka answers with its own error -1";
 /// For example, it writes a tombstone for a committed offset, and again for each open transaction.
 const TWICE: &str = "listed: Kafka repeats a record";
-/// Kafka breaks the tie in two ways, so that it sees a new assignor at every heartbeat.
-const TIED: &str =
-    "listed: Kafka starts an epoch for a tied vote on the assignor (ends the history)";
-/// Kafka removes the group from its memory but not from its log. We keep it.
-const FORGOTTEN: &str =
-    "listed: Kafka lost an empty consumer group to a JoinGroup that it refused (ends the history)";
-/// Kafka adds the group to its memory but not to its log. We create it with its first offset.
-const CREATED: &str = "listed: Kafka made a group for a commit that it refused (ends the history)";
-const OFFSET_METADATA_TOO_LARGE: &str = r#""errorCode":12,"#;
-/// Kafka then looks for the member's target under the wrong id, and takes its partitions away.
-const RENAMED: &str =
-    "listed: a member of a consumer group changed its instance id (ends the history)";
 /// The order follows the hash of the member ids, and the records in between follow the order.
 const SAME_DEADLINE: &str = "listed: members with one deadline expire in another order";
+
+/// What differs in a step, after the listed differences that do not end a history.
+pub struct Difference {
+    /// Kafka's answers and ours, by the step of their request.
+    pub answers: [BTreeMap<usize, Value>; 2],
+    /// Kafka's values and ours, for each key where they differ.
+    pub records: BTreeMap<String, [Vec<Value>; 2]>,
+}
+
+impl Difference {
+    pub fn describe(&self, step: &Value) -> String {
+        let mut input = step.clone();
+        input.as_object_mut().unwrap().retain(|key, _| key != "answers" && key != "records");
+        let [theirs, ours] = self.answers.each_ref().map(|answers| json!(answers));
+        let records = json!(self.records);
+        format!(
+            "input: {input}\n  Kafka: {theirs}\n  ours:  {ours}\n  records of Kafka and ours: {records}"
+        )
+    }
+}
 
 /// `answered` has the steps whose requests Kafka ever answers.
 pub fn step(
@@ -37,7 +46,7 @@ pub fn step(
     theirs: &Outcome,
     ours: &Outcome,
     counts: &mut Counts,
-) -> Result<(), String> {
+) -> Result<(), Difference> {
     if theirs == ours {
         return Ok(());
     }
@@ -48,26 +57,25 @@ pub fn step(
     });
     if let (Some(theirs), Some(ours)) = (their_answers.get(&at), our_answers.get_mut(&at))
         && theirs["errorCode"] == -1
-        && ours["errorCode"] != 0
+        && steps[at]["request"] == "JoinGroupRequest"
+        && steps[at]["json"]["groupInstanceId"].is_string()
+        && has_code(ours, &[ErrorCode::UNKNOWN_MEMBER_ID, ErrorCode::FENCED_INSTANCE_ID])
     {
         count(KAFKA_FAILS);
         ours.clone_from(theirs);
     }
     our_answers.retain(|ticket, answer| {
-        let extra = !answered.contains(ticket) && *ticket != at && answer["errorCode"] != 0;
+        let codes = [
+            ErrorCode::REBALANCE_IN_PROGRESS,
+            ErrorCode::UNKNOWN_MEMBER_ID,
+            ErrorCode::GROUP_MAX_SIZE_REACHED,
+        ];
+        let extra = !answered.contains(ticket) && *ticket != at && has_code(answer, &codes);
         if extra {
             count(UNANSWERED);
         }
         !extra
     });
-    let differ = |what, theirs: Value, ours: Value| {
-        let mut input = steps[at].clone();
-        input.as_object_mut().unwrap().retain(|key, _| key != "answers" && key != "records");
-        Err(format!("{what}\n  input: {input}\n  Kafka: {theirs}\n  ours:  {ours}"))
-    };
-    if their_answers != our_answers {
-        return differ("answers", json!(their_answers), json!(our_answers));
-    }
 
     let [their_records, our_records] =
         [theirs, ours].map(|side| Vec::from_iter(side.entries.iter().map(record)));
@@ -78,69 +86,35 @@ pub fn step(
             count(TWICE);
         }
     }
-    if their_values == our_values {
-        return Ok(());
-    }
-    let last = |records| {
-        Vec::from_iter(by_key(records).into_iter().map(|(k, v)| (k, v.len(), v.last().copied())))
+
+    let values = |side: &BTreeMap<&str, Vec<&Value>>, key| {
+        Vec::from_iter(side.get(key).into_iter().flatten().copied().cloned())
     };
-    if steps[at].get("advance_ms").is_some() && last(&their_records) == last(&our_records) {
+    let keys = their_values.keys().chain(our_values.keys());
+    let both =
+        keys.map(|&key| (key.to_owned(), [values(&their_values, key), values(&our_values, key)]));
+    let mut records: BTreeMap<_, _> = both.filter(|(_, [theirs, ours])| theirs != ours).collect();
+
+    let ends_alike = |(key, [theirs, ours]): (&String, &[Vec<Value>; 2])| {
+        key.starts_with("ConsumerGroup")
+            && (theirs.len(), theirs.last()) == (ours.len(), ours.last())
+    };
+    if steps[at].get("advance_ms").is_some()
+        && !records.is_empty()
+        && records.iter().all(ends_alike)
+    {
         count(SAME_DEADLINE);
+        records.clear();
+    }
+
+    if their_answers == our_answers && records.is_empty() {
         return Ok(());
     }
-    differ("records", json!(their_records), json!(our_records))
+    Err(Difference { answers: [their_answers, our_answers], records })
 }
 
-/// Returns the reason why the two sides go different ways after a step, if it is listed.
-pub fn parting(step: &Value, theirs: &Outcome, kafka_log: &[Entry]) -> Option<&'static str> {
-    let group = json!({"groupId": step["json"]["groupId"]}).to_string();
-    let new_epoch = theirs
-        .entries
-        .iter()
-        .map(record)
-        .any(|(key, _)| key == format!("ConsumerGroupMetadataKey {group}"));
-    let profile = format!("ConsumerGroupMemberMetadataKey {}", group.trim_end_matches('}'));
-    let is_tied = |log: &[Entry]| {
-        let members: BTreeMap<_, _> =
-            log.iter().map(record).filter(|(key, _)| key.starts_with(&profile)).collect();
-        let votes =
-            |name| members.values().filter(|value| value[0][1]["serverAssignor"] == name).count();
-        votes("range") > 0 && votes("range") == votes("uniform")
-    };
-    let before = &kafka_log[..kafka_log.len() - theirs.entries.len()];
-    let mut instances = BTreeMap::new();
-    let mut profiles = kafka_log.iter().map(record).filter(|(key, _)| key.starts_with(&profile));
-    let renamed = profiles.any(|(key, value)| {
-        let new = value[0][1].get("instanceId").cloned();
-        instances.insert(key, new.clone()).flatten().zip(new).is_some_and(|(old, new)| old != new)
-    });
-    (new_epoch && (is_tied(before) || is_tied(kafka_log)))
-        .then_some(TIED)
-        .or(renamed.then_some(RENAMED))
-}
-
-/// Returns a reason for later differences, if Kafka changes the request's group without a record.
-/// `members` is `None` if the group does not exist.
-pub fn unlogged_change(
-    step: &Value,
-    members: Option<usize>,
-    log: &[Entry],
-) -> Option<&'static str> {
-    if members.is_none()
-        && text(&step["request"]).contains("Commit")
-        && step["records"] == json!([])
-    {
-        let answer = answer(step, &hex::decode(text(&step["answers"][0]["hex"])).unwrap());
-        return answer.to_string().contains(OFFSET_METADATA_TOO_LARGE).then_some(CREATED);
-    }
-    if members != Some(0) || step["request"] != "JoinGroupRequest" || step["json"]["memberId"] == ""
-    {
-        return None;
-    }
-    let wanted =
-        format!("ConsumerGroupMetadataKey {}", json!({"groupId": step["json"]["groupId"]}));
-    let (_, value) = log.iter().rev().map(record).find(|(key, _)| *key == wanted)?;
-    (!value[0].is_null()).then_some(FORGOTTEN)
+fn has_code(answer: &Value, codes: &[ErrorCode]) -> bool {
+    codes.iter().any(|code| answer["errorCode"] == code.0)
 }
 
 /// The values of each key, in their order.
@@ -150,12 +124,12 @@ fn by_key(records: &[(String, Value)]) -> BTreeMap<&str, Vec<&Value>> {
     values
 }
 
-fn answer(request: &Value, body: &[u8]) -> Value {
+pub fn answer(request: &Value, body: &[u8]) -> Value {
     let name = text(&request["request"]).replace("Request", "Response");
     decode(messages::schema(&name).unwrap(), body, version(request))
 }
 
-fn record(entry: &Entry) -> (String, Value) {
+pub fn record(entry: &Entry) -> (String, Value) {
     let Entry::Record(record, producer_id) = entry else {
         return (format!("{entry:?}"), Value::Null);
     };

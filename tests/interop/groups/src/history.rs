@@ -10,6 +10,7 @@ use kafka_wire::{ApiKey, Base64Uuid, StructSchema, json, messages};
 use serde_json::Value;
 
 use crate::follow::{Follower, Following};
+use crate::parting::{Unlogged, explain_heartbeat};
 use crate::{Counts, compare, restart};
 
 /// An entry of `__consumer_offsets`.
@@ -87,7 +88,7 @@ pub fn play(line: &str, restarts: bool, counts: &mut Counts) -> Result<(), Strin
     let mut broker = Broker::new(&steps[0]["reset"]);
     let mut groups = broker.load(&[]);
     let (mut log, mut kafka_log) = (Vec::new(), Vec::new());
-    let mut unlogged = None;
+    let mut unlogged = Unlogged::default();
     *counts.entry("histories").or_default() += 1;
     *counts.entry("steps").or_default() += steps.len() - 1;
 
@@ -99,12 +100,9 @@ pub fn play(line: &str, restarts: bool, counts: &mut Counts) -> Result<(), Strin
             Entry::Marker { .. } => None,
         });
         broker.follower.prepare(uuid, &Vec::from_iter(records));
+        unlogged.note(step, &groups, &log);
+
         if step.get("request").is_some() {
-            let members = step["json"]["groupId"]
-                .as_str()
-                .and_then(|id| groups.summary(id))
-                .map(|group| group.members);
-            unlogged = unlogged.or_else(|| compare::unlogged_change(step, members, &log));
             let client = Client::new(text(&step["client_id"]), text(&step["host"]));
             groups.handle(broker.now, at, &client, version(step), request(step));
         } else if let Some(ms) = step["advance_ms"].as_i64() {
@@ -127,9 +125,10 @@ pub fn play(line: &str, restarts: bool, counts: &mut Counts) -> Result<(), Strin
 
         let failed = |what| format!("history {}, step {at}: {what}", history["seed"]);
         if let Err(difference) = compare::step(steps, at, &answered, &theirs, &ours, counts) {
-            let reason = compare::parting(step, &theirs, &kafka_log)
-                .or(unlogged)
-                .ok_or_else(|| failed(difference))?;
+            let before = kafka_log.len() - theirs.entries.len();
+            let reason = explain_heartbeat(step, &difference, &kafka_log, before)
+                .or_else(|| unlogged.explain(steps, &difference))
+                .ok_or_else(|| failed(difference.describe(step)))?;
             *counts.entry(reason).or_default() += 1;
             return Ok(());
         }

@@ -1,15 +1,24 @@
 //! Replays histories that Kafka's group coordinator answered, and compares every answer and record.
 //!
 //! Reads one history a line, as `checks/group_histories.py` writes them. Prints each difference that
-//! is not listed in `compare.rs`, then the counts. The exit code is 1 if there was such a difference.
+//! is not listed in `compare.rs` or `parting.rs`, then the counts. The exit code is 1 if there was such a difference.
+//!
+//! With the argument `patterns`, it is our side of the check of that name instead.
 
 use std::collections::BTreeMap;
 use std::io::{BufRead, stdin};
 use std::process::ExitCode;
 
+#[cfg(test)]
+mod allocations;
 mod compare;
+#[cfg(test)]
+#[path = "../../../support/counting.rs"]
+mod counting;
 mod follow;
 mod history;
+mod parting;
+mod patterns;
 mod restart;
 
 /// How often each thing happened.
@@ -19,6 +28,11 @@ type Counts = BTreeMap<&'static str, usize>;
 const RESTART_EVERY: usize = 25;
 
 fn main() -> ExitCode {
+    if std::env::args().nth(1).is_some_and(|argument| argument == "patterns") {
+        patterns::serve();
+        return ExitCode::SUCCESS;
+    }
+
     let (mut counts, mut failed) = (Counts::new(), false);
     for (number, line) in stdin().lock().lines().enumerate() {
         let line = line.expect("reads standard input");
