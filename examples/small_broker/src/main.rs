@@ -63,7 +63,7 @@ impl Handle<MetadataRequest> for Broker {
 impl Handle<ProduceRequest> for Broker {
     async fn handle(&self, request: ProduceRequest, context: &Context) -> Reply<ProduceResponse> {
         let now = UNIX_EPOCH.elapsed().map_or(0, |time| time.as_millis().try_into().unwrap_or(0));
-        let (rules, mut codecs) = (ValidationOptions::new(), Decompressor::default());
+        let (rules, mut codecs) = (ValidationOptions::kafka_defaults(), Decompressor::default());
         let mut append = |name: &KafkaString, data: PartitionProduceData| {
             end(&self.0.borrow(), name, data.index)?;
             let records = data.records.unwrap_or_default();

@@ -189,6 +189,17 @@ fn rejects_a_batch_over_the_limit() {
 }
 
 #[test]
+fn kafkas_defaults_reject_large_batches_and_future_timestamps() {
+    let options = ValidationOptions::kafka_defaults();
+    // The last record of 3601 is exactly an hour ahead.
+    validate(&options, &produced(Compression::NONE, 3601)).expect("a good batch");
+
+    let code = |bytes: &[u8]| validate(&options, bytes).expect_err("refused").code();
+    assert_eq!(code(&produced(Compression::NONE, 3602)), ErrorCode::INVALID_TIMESTAMP);
+    assert_eq!(code(&produced(Compression::NONE, 10_000)), ErrorCode::MESSAGE_TOO_LARGE);
+}
+
+#[test]
 fn rejects_a_record_over_the_limit() {
     let bytes = produced(Compression::GZIP, 3);
     let options = ValidationOptions::new().with_max_record_size(109);

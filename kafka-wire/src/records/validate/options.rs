@@ -8,7 +8,7 @@ use crate::records::attributes::{Compression, TimestampType};
 /// ```
 /// use kafka_wire::records::{Compression, TimestampType, ValidationOptions};
 ///
-/// let options = ValidationOptions::new()
+/// let options = ValidationOptions::kafka_defaults()
 ///     .with_timestamp_type(TimestampType::LogAppendTime)
 ///     .with_compression(Compression::ZSTD)
 ///     .with_compacted(true)
@@ -36,6 +36,7 @@ impl Default for ValidationOptions {
 
 impl ValidationOptions {
     /// A topic that keeps the producer's timestamps and codec, is not compacted, and sets no limit.
+    /// [`kafka_defaults`](Self::kafka_defaults) has Kafka's limits.
     #[must_use]
     pub const fn new() -> Self {
         Self {
@@ -49,6 +50,17 @@ impl ValidationOptions {
             timestamp_before_max: i64::MAX,
             timestamp_after_max: i64::MAX,
         }
+    }
+
+    /// A topic with the default configuration of Kafka 4.4. A batch has at most 1,048,588 bytes and
+    /// the base offset 0, and no timestamp is more than an hour ahead of the broker's clock.
+    #[must_use]
+    pub const fn kafka_defaults() -> Self {
+        Self::new()
+            .with_zero_base_offset(true)
+            .with_max_batch_size(1_048_588)
+            .with_max_record_size(2_147_483_639)
+            .with_timestamp_after_max(60 * 60 * 1000)
     }
 
     /// Sets whose timestamps the topic keeps: `message.timestamp.type` (KIP-32).
