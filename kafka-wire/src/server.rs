@@ -57,28 +57,34 @@ use crate::sasl::Mechanisms;
 use crate::version::VersionRange;
 
 mod authentication;
+mod budget;
 mod built_in;
 mod config;
 mod connection;
 mod context;
 mod dispatch;
+mod drain;
 mod frames;
 mod gate;
 mod handle;
 mod hook;
 mod limits;
 mod outcome;
+mod output;
+mod peer;
 mod routes;
+mod sync;
 mod timer;
 
 use config::{Config, advertised};
 pub use context::Context;
 pub use frames::Frames;
-pub use gate::{Gate, Peer, network_of};
+pub use gate::Gate;
 pub use handle::{Answer, Handle, Include, Refused, Reply};
 pub use hook::{Call, Hook};
 pub use limits::{Limit, Limits};
 pub use outcome::Outcome;
+pub use peer::{Peer, network_of};
 pub use routes::ServedBy;
 
 /// Serves the requests of an enum with a value that [handles](Handle) them.
@@ -207,8 +213,8 @@ impl Server {
     /// Serves each connection of `listener` in a task, until `shutdown` resolves.
     ///
     /// It then stops accepting and starts no further request, waits at most
-    /// [`Limits::shutdown_grace`] for the requests in flight, and returns. Dropping the future ends
-    /// all its connections at once.
+    /// [`Limits::shutdown_grace`] for the requests in flight and for their answers to
+    /// [leave](Gate::drain), and returns. Dropping the future ends all its connections at once.
     pub async fn serve(&self, listener: TcpListener, shutdown: impl Future<Output = ()>) {
         let serve = |stream, peer| connection::serve(Arc::clone(&self.config), stream, peer);
         self.config.gate.accept(listener, shutdown, serve).await;

@@ -12,8 +12,11 @@ mod codec;
 mod connection;
 mod errors;
 mod halves;
+mod send;
 
 pub use client::Client;
 pub use codec::FrameCodec;
 pub use connection::Connection;
 pub use halves::{ReceiveHalf, SendHalf};
+#[cfg(feature = "server")]
+pub(crate) use send::poll_send;

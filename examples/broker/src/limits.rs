@@ -16,8 +16,8 @@ pub(crate) struct Limits {
     /// The size of a request. The broker closes a connection that announces more.
     #[arg(long, value_name = "BYTES", default_value_t = 16 << 20)]
     max_request_bytes: usize,
-    /// The memory for the unfinished requests of all connections; at least one request fits. The broker
-    /// closes a connection that needs more.
+    /// The memory for the unanswered requests of all connections; at least one request fits. A connection
+    /// that needs more waits for room.
     #[arg(long, value_name = "BYTES", default_value_t = 512 << 20)]
     max_queued_bytes: usize,
     /// The memory that a decoded request takes besides its records, and so the number of its elements.

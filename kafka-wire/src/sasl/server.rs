@@ -15,7 +15,10 @@ use crate::message::Request;
 use crate::messages::{
     SaslAuthenticateRequest, SaslAuthenticateResponse, SaslHandshakeRequest, SaslHandshakeResponse,
 };
+use crate::version::ApiVersion;
 
+/// After this version of SaslHandshake, tokens travel without a request around them.
+const RAW_TOKENS: ApiVersion = 0;
 /// The shortest time between two re-authentications, as in Kafka.
 const REAUTHENTICATION_INTERVAL_MS: u64 = 1000;
 
@@ -110,6 +113,7 @@ impl<M: Mechanisms> Server<M> {
             State::Authenticated => self.authenticated(frame, now_ms, out),
             State::Failed => Err(SaslError::Failed),
         };
+
         if result.is_err() {
             self.session = None;
         }
@@ -124,6 +128,7 @@ impl<M: Mechanisms> Server<M> {
         check_size(frame)?;
         let request = RequestFrame::from_bytes(frame)?;
         match request.header.request_api_key {
+            // A client may ask for versions first, to choose that of the handshake.
             ApiKey::API_VERSIONS => {
                 self.state = State::Unauthenticated;
                 Ok(ServerEvent::ApiVersions)
@@ -145,6 +150,7 @@ impl<M: Mechanisms> Server<M> {
         let expires_at_ms = self.session.as_ref().and_then(|session| session.expires_at_ms);
         let is_too_soon = (self.renewed_at_ms)
             .is_some_and(|last| now_ms.saturating_sub(last) < REAUTHENTICATION_INTERVAL_MS);
+
         match (api_key, expires_at_ms) {
             // A late re-authentication is accepted, as in Kafka.
             (Some(ApiKey::SASL_HANDSHAKE), Some(_)) if !is_too_soon => {
@@ -152,7 +158,9 @@ impl<M: Mechanisms> Server<M> {
                 check_size(frame)?;
                 self.handshake(&RequestFrame::from_bytes(frame)?, out)
             }
+            // Any other request after the end of the session closes the connection (KIP-368).
             (_, Some(end)) if now_ms >= end => Err(SaslError::SessionExpired),
+            // The session holds, and the caller answers.
             _ => {
                 self.state = State::Authenticated;
                 Ok(ServerEvent::Request)
@@ -173,7 +181,8 @@ impl<M: Mechanisms> Server<M> {
             let response = SaslHandshakeResponse { error_code, mechanisms };
             out.put_response(&header(frame), &response, version)
         };
-        if self.session.is_some() && version == 0 {
+
+        if self.session.is_some() && version == RAW_TOKENS {
             // Raw tokens could not be distinguished from requests.
             answer(ErrorCode::ILLEGAL_SASL_STATE, out)?;
             return Err(SaslError::UnsupportedVersion { api_key: ApiKey::SASL_HANDSHAKE, version });
@@ -182,8 +191,9 @@ impl<M: Mechanisms> Server<M> {
             answer(ErrorCode::UNSUPPORTED_SASL_MECHANISM, out)?;
             return Err(SaslError::UnsupportedMechanism(name));
         };
+
         answer(ErrorCode::NONE, out)?;
-        self.state = State::Exchange(Exchange { name, mechanism, raw: version == 0 });
+        self.state = State::Exchange(Exchange { name, mechanism, raw: version == RAW_TOKENS });
         Ok(ServerEvent::Continue)
     }
 
@@ -204,12 +214,14 @@ impl<M: Mechanisms> Server<M> {
                 })?)
             });
         }
+
         let frame = RequestFrame::from_bytes(frame)?;
         if frame.header.request_api_key != ApiKey::SASL_AUTHENTICATE {
             return Err(SaslError::UnexpectedRequest(frame.header.request_api_key));
         }
         let version = frame.header.request_api_version;
         let request: SaslAuthenticateRequest = message(&frame)?;
+
         let mut answer = |response: &SaslAuthenticateResponse| {
             Ok(out.put_response(&header(&frame), response, version)?)
         };
@@ -222,6 +234,8 @@ impl<M: Mechanisms> Server<M> {
                     ..SaslAuthenticateResponse::default()
                 })
             });
+
+        // The client learns why it is rejected. Other errors only close the connection.
         let text = match &result {
             Err(SaslError::Rejected(rejected)) => KafkaString::from(rejected.0.as_str()),
             Err(error @ (SaslError::MechanismChanged | SaslError::PrincipalChanged)) => {
@@ -249,15 +263,18 @@ impl<M: Mechanisms> Server<M> {
         if self.session.as_ref().is_some_and(|session| session.mechanism != exchange.name) {
             return Err(SaslError::MechanismChanged);
         }
+
         let ServerStep { token, done } = exchange.mechanism.step(token)?;
         let Some(Done { principal, lifetime_ms }) = done else {
             answer(token, 0)?;
             self.state = State::Exchange(exchange);
             return Ok(ServerEvent::Continue);
         };
+
         if self.session.as_ref().is_some_and(|session| session.principal != principal) {
             return Err(SaslError::PrincipalChanged);
         }
+
         answer(token, lifetime_ms.unwrap_or(0))?;
         let expires_at_ms = lifetime_ms.map(|lifetime| now_ms.saturating_add(lifetime));
         self.session = Some(Session { principal, mechanism: exchange.name, expires_at_ms });

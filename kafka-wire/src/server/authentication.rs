@@ -5,14 +5,18 @@ use std::sync::{Arc, Mutex};
 use ::tokio::time::Instant;
 use bytes::{Buf, Bytes};
 
-use super::gate::lock;
+use super::frames::api_key_of;
+use super::sync::lock;
 use crate::api_key::ApiKey;
 use crate::codec::{Codec, KafkaString};
-use crate::frame::{SIZE_LENGTH, SendBuffer, decode_response};
+use crate::frame::{SendBuffer, decode_response};
 use crate::message::Response;
 use crate::options::DecodeOptions;
 use crate::sasl::{self, Mechanisms, SaslError, ServerEvent, ServerMechanism};
 use crate::version::ApiVersion;
+
+/// After this version of SaslHandshake, tokens travel without a request around them.
+const RAW_TOKENS: ApiVersion = 0;
 
 type AnyMechanism = Box<dyn ServerMechanism + Send>;
 
@@ -74,8 +78,8 @@ struct State {
 pub(super) enum Admitted {
     /// A request for its handler, with the client's principal if it has one yet.
     Request(Option<KafkaString>),
-    /// A raw token, which has been answered.
-    Token,
+    /// A raw token, which has been answered, or a [failure](Authentication::take_failure).
+    No,
 }
 
 impl Authentication {
@@ -94,20 +98,12 @@ impl Authentication {
 
     /// Checks that the client may send this frame now. Only a raw token writes to `out`; no request
     /// is in flight then.
-    pub(super) fn admit(&self, frame: &Bytes, out: &mut SendBuffer) -> Result<Admitted, SaslError> {
+    pub(super) fn admit(&self, frame: &Bytes, out: &mut SendBuffer) -> Admitted {
         let mut state = lock(&self.state);
-        if state.is_raw {
-            let event = state.server.handle_frame(frame, self.now_ms(), out)?;
-            state.is_raw = event == ServerEvent::Continue;
-            return Ok(Admitted::Token);
-        }
-        let key = frame.get(SIZE_LENGTH..).and_then(|after_size| after_size.first_chunk());
-        let key = key.map(|key| ApiKey(i16::from_be_bytes(*key)));
-        // The handlers of these two advance the state, so that the hook comes first.
-        if !matches!(key, Some(ApiKey::SASL_HANDSHAKE | ApiKey::SASL_AUTHENTICATE)) {
-            state.server.handle_frame(frame, self.now_ms(), out)?;
-        }
-        Ok(Admitted::Request(state.server.session().map(|session| session.principal.clone())))
+        state.admit(frame, self.now_ms(), out).unwrap_or_else(|error| {
+            state.failure = Some(error);
+            Admitted::No
+        })
     }
 
     /// Advances the exchange by a SASL request, and returns its response; `None` if the request does
@@ -116,19 +112,42 @@ impl Authentication {
     where
         R: Response + for<'de> Codec<'de>,
     {
-        let (mut state, mut out) = (lock(&self.state), SendBuffer::new());
+        let mut state = lock(&self.state);
+        let mut out = SendBuffer::new();
         match state.server.handle_frame(frame, self.now_ms(), &mut out) {
             Ok(ServerEvent::Continue) if R::API_KEY == ApiKey::SASL_HANDSHAKE => {
-                state.is_raw = version == 0;
+                state.is_raw = version == RAW_TOKENS;
             }
             Ok(_) => {}
             Err(error) => state.failure = Some(error),
         }
+
         let response = out.copy_to_bytes(out.remaining());
         Some(decode_response(&response, version, &DecodeOptions::new()).ok()?.1)
     }
 
     fn now_ms(&self) -> u64 {
         self.start.elapsed().as_millis().try_into().unwrap_or(u64::MAX)
+    }
+}
+
+impl State {
+    fn admit(
+        &mut self,
+        frame: &Bytes,
+        now_ms: u64,
+        out: &mut SendBuffer,
+    ) -> Result<Admitted, SaslError> {
+        if self.is_raw {
+            let event = self.server.handle_frame(frame, now_ms, out)?;
+            self.is_raw = event == ServerEvent::Continue;
+            return Ok(Admitted::No);
+        }
+
+        // The handlers of these two advance the state, so that the hook comes first.
+        if !matches!(api_key_of(frame), Some(ApiKey::SASL_HANDSHAKE | ApiKey::SASL_AUTHENTICATE)) {
+            self.server.handle_frame(frame, now_ms, out)?;
+        }
+        Ok(Admitted::Request(self.server.session().map(|session| session.principal.clone())))
     }
 }

@@ -1,6 +1,7 @@
 //! The handlers that the library brings: ApiVersions, SaslHandshake and SaslAuthenticate.
 
-use super::{Answer, Context, Handle, Reply};
+use super::context::Context;
+use super::handle::{Answer, Handle, Reply};
 use crate::codec::Codec;
 use crate::error_code::ErrorCode;
 use crate::message::Response;
@@ -9,6 +10,10 @@ use crate::messages::{
     SaslHandshakeRequest, SaslHandshakeResponse,
 };
 use crate::requests::check_api_versions;
+use crate::version::ApiVersion;
+
+/// Clients that know only older versions of ApiVersions reject a feature whose lowest level is 0.
+const FEATURES_FROM_LEVEL_0: ApiVersion = 4;
 
 #[diagnostic::do_not_recommend]
 impl<H: Send + Sync + 'static> Handle<ApiVersionsRequest> for H {
@@ -17,11 +22,14 @@ impl<H: Send + Sync + 'static> Handle<ApiVersionsRequest> for H {
         request: ApiVersionsRequest,
         context: &Context,
     ) -> Reply<ApiVersionsResponse> {
-        let (node, version) = (&context.session.node, context.version());
+        let node = &context.session.node;
+        let version = context.version();
         check_api_versions(&request, version, node.identity.as_ref())?;
+
         let mut response = node.api_versions.clone();
-        // Clients that know only older versions reject a feature whose lowest level is 0.
-        response.supported_features.retain(|feature| version >= 4 || feature.min_version > 0);
+        response
+            .supported_features
+            .retain(|feature| version >= FEATURES_FROM_LEVEL_0 || feature.min_version > 0);
         Ok(Answer::now(response))
     }
 }

@@ -4,9 +4,10 @@ use std::sync::Arc;
 
 use super::authentication::AnyMechanisms;
 use super::context::Node;
+use super::gate::Gate;
+use super::handle::Handle;
 use super::hook::AnyHook;
 use super::routes::{OwnedRequest, Route};
-use super::{Gate, Handle};
 use crate::api_key::ApiKey;
 use crate::messages::api_versions::ApiVersion;
 use crate::supported_versions::SupportedVersions;

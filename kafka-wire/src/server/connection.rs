@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 use std::future::poll_fn;
 use std::io;
-use std::pin::{Pin, pin};
+use std::pin::pin;
 use std::sync::Arc;
 use std::task::{Context, Poll, Waker, ready};
 use std::time::Duration;
@@ -11,31 +11,38 @@ use std::time::Duration;
 use ::tokio::io::{AsyncRead, AsyncWrite};
 use ::tokio::time::Instant;
 use bytes::{Buf, Bytes};
-use tokio_util::io::poll_write_buf;
 
 use super::authentication::Admitted;
+use super::budget::{Charge, Share};
 use super::config::Config;
 use super::context::Session;
 use super::dispatch::{InFlight, Progress};
+use super::frames::{Frames, api_key_of};
+use super::limits::{Limit, Limits};
+use super::output::{Output, Writing};
+use super::peer::Peer;
+use super::sync::wake_after_others;
 use super::timer::{Timer, after};
-use super::{Frames, Limit, Limits, Peer};
-use crate::frame::SendBuffer;
+use crate::api_key::ApiKey;
+use crate::sasl::SaslError;
 
 /// The responses to requests that arrived together share a write, up to this many bytes.
 const BATCH: usize = 16 << 10;
-/// A send buffer that has held more than this is freed when it is empty.
-const KEPT: usize = 512;
-/// The requests that a connection starts before other tasks get a turn.
-const TURN: usize = 32;
+/// The bytes of requests that a connection starts before the others get a turn.
+const TURN: usize = 64 << 10;
+/// What a request counts in a turn besides its bytes.
+const REQUEST_COST: usize = TURN / 32;
 
 /// Serves a connection until it ends.
 pub(super) async fn serve<S>(config: Arc<Config>, mut stream: S, peer: Peer) -> io::Result<()>
 where
     S: AsyncRead + AsyncWrite + Unpin,
 {
-    let (node, mechanisms) = (Arc::clone(&config.node), config.mechanisms.clone());
-    let session = Arc::new(Session::new(node, mechanisms, peer));
+    let node = Arc::clone(&config.node);
+    let options = config.gate.limits().decode_options();
+    let session = Arc::new(Session::new(node, config.mechanisms.clone(), peer, options));
     let mut connection = Connection::new(&config, &session, &mut stream);
+
     let mut stopping = pin!(session.peer.stopping());
     let mut registered: Option<Waker> = None;
     poll_fn(|cx| {
@@ -48,7 +55,14 @@ where
         }
         connection.poll(cx)
     })
-    .await
+    .await;
+
+    if connection.output.state == Writing::Closed && connection.output.has_written {
+        connection.note_activity();
+        // Boxed, so that an open connection has no room for it.
+        Box::pin(config.gate.drain_since(connection.stream, connection.active_at)).await;
+    }
+    connection.error.take().map_or(Ok(()), Err)
 }
 
 struct Connection<'a, S> {
@@ -62,37 +76,41 @@ struct Connection<'a, S> {
     awaits_frame: bool,
     /// In the order of arrival. All but the last one are deferred or done.
     in_flight: VecDeque<InFlight<'a>>,
-    out: SendBuffer,
-    /// The most bytes that `out` has held since it was created.
-    out_peak: usize,
-    /// Whether the stream must be written to or flushed.
-    has_unsent: bool,
-    writing: Writing,
+    output: Output,
     /// The first error, which is the connection's result.
     error: Option<io::Error>,
-    /// Whether a request has started or bytes were written since `idle_deadline` was set.
+    /// Whether the peer's stream has ended or an error has occurred.
+    is_ending: bool,
+    /// Whether a request has started or ended, or bytes were written, since `active_at`.
     is_active: bool,
+    active_at: Instant,
     idle_deadline: Instant,
     authentication_deadline: Option<Instant>,
-    close_deadline: Option<Instant>,
-    throttled_until: Option<Instant>,
+    /// No request starts before this time.
+    paused_until: Option<Instant>,
+    /// Whether the pause also holds back responses, as after a failed login.
+    is_muted: bool,
     timer: Timer,
 }
 
-#[derive(Clone, Copy, PartialEq)]
-enum Writing {
-    Open,
-    /// What is in the buffer is sent, and later responses are discarded.
-    Closing,
-    Closed,
+/// A time that has passed.
+#[derive(Clone, Copy)]
+enum Due {
+    Idle,
+    Authentication,
+    HalfClose,
+    Pause,
 }
 
 impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
     fn new(config: &'a Config, session: &'a Arc<Session>, stream: &'a mut S) -> Self {
-        let (gate, now) = (&config.gate, Instant::now());
-        let (limits, needs_sasl) = (gate.limits(), session.authentication.is_some());
-        let mut frames = gate.frames();
+        let now = Instant::now();
+        let limits = config.gate.limits();
+        let needs_sasl = session.authentication.is_some();
+
+        let mut frames = config.gate.frames();
         frames.set_authenticated(!needs_sasl);
+
         Self {
             config,
             session,
@@ -101,21 +119,20 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
             frames: Some(frames),
             awaits_frame: false,
             in_flight: VecDeque::new(),
-            out: SendBuffer::new(),
-            out_peak: 0,
-            has_unsent: false,
-            writing: Writing::Open,
+            output: Output::default(),
             error: None,
+            is_ending: false,
             is_active: false,
+            active_at: now,
             idle_deadline: after(now, limits.connections_max_idle),
             authentication_deadline: needs_sasl.then(|| after(now, limits.authentication_timeout)),
-            close_deadline: None,
-            throttled_until: None,
+            paused_until: None,
+            is_muted: false,
             timer: Timer::default(),
         }
     }
 
-    fn poll(&mut self, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
+    fn poll(&mut self, cx: &mut Context<'_>) -> Poll<()> {
         if self.session.peer.stop.is_set() {
             self.frames = None;
             self.session.closed.set();
@@ -124,77 +141,94 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
             self.in_flight.iter_mut().for_each(|request| request.poll(cx));
             self.answer();
         }
+
         self.awaits_frame = false;
-        let mut started = 0;
+        let mut spent = 0;
         loop {
             // A peer that does not read is not read from.
             let is_blocked = self.poll_write(cx).is_pending();
-            let started_before = started;
-            while !is_blocked && started < TURN && self.out.remaining() < BATCH && self.start(cx) {
-                started += 1;
+            let spent_before = spent;
+            while !is_blocked
+                && spent < TURN
+                && self.output.buffer.remaining() < BATCH
+                && let Some(size) = self.start(cx)
+            {
+                spent += size + REQUEST_COST;
             }
-            if started == TURN && started == started_before {
-                cx.waker().wake_by_ref();
-            }
-            if started > started_before {
+            if spent > spent_before {
                 continue;
             }
+
             if is_blocked || !self.may_start() {
                 self.watch_for_the_end(cx);
+            } else if spent >= TURN {
+                wake_after_others(cx);
             }
+
             if self.frames.is_none() && self.in_flight.is_empty() {
-                match self.writing {
+                match self.output.state {
                     Writing::Open => {
-                        self.writing = Writing::Closing;
+                        self.output.state = Writing::Closing;
                         continue;
                     }
                     Writing::Closing => {}
-                    Writing::Closed => return Poll::Ready(self.error.take().map_or(Ok(()), Err)),
+                    Writing::Closed | Writing::Abandoned => return Poll::Ready(()),
                 }
             }
-            if let Some(limit) = ready!(self.poll_deadlines(cx)) {
-                return Poll::Ready(Err(self.error.take().unwrap_or_else(|| limit.into())));
+
+            let due = ready!(self.poll_deadlines(is_blocked, cx));
+            if self.expire(due).is_ready() {
+                return Poll::Ready(());
             }
         }
     }
 
     fn may_start(&self) -> bool {
-        self.throttled_until.is_none()
+        self.paused_until.is_none()
             && self.in_flight.back().is_none_or(|newest| {
                 self.in_flight.len() < self.limits.max_in_flight
                     && (newest.is_done() || self.session.is_deferred())
             })
     }
 
-    /// Starts the next request if it may start and has arrived. Returns whether a frame was taken.
-    fn start(&mut self, cx: &mut Context<'_>) -> bool {
+    /// Starts the next request if it may start and has arrived. Returns the size of its frame.
+    fn start(&mut self, cx: &mut Context<'_>) -> Option<usize> {
         let may_start = !self.awaits_frame && self.may_start();
-        let Some(frames) = self.frames.as_mut().filter(|_| may_start) else { return false };
-        match frames.poll_next(self.stream, cx) {
+        let frames = self.frames.as_mut().filter(|_| may_start)?;
+
+        match frames.poll_next(self.stream, cx, |start| share_of(start, &self.in_flight)) {
             Poll::Pending => self.awaits_frame = true,
             Poll::Ready(Ok(Some(frame))) => {
+                let size = frame.len();
+                let charge = frames.take_charge();
                 self.is_active = true;
-                if let Err(error) = self.dispatch(frame, cx) {
+                if let Err(error) = self.dispatch(frame, charge, cx) {
                     self.stop_reading(Some(error));
                 }
                 self.answer();
-                return true;
+                return Some(size);
             }
             Poll::Ready(end) => self.stop_reading(end.err()),
         }
-        false
+        None
     }
 
-    fn dispatch(&mut self, frame: Bytes, cx: &mut Context<'_>) -> io::Result<()> {
+    fn dispatch(
+        &mut self,
+        frame: Bytes,
+        charge: Option<Box<Charge>>,
+        cx: &mut Context<'_>,
+    ) -> io::Result<()> {
         let mut principal = None;
         if let Some(authentication) = &self.session.authentication {
-            match authentication.admit(&frame, &mut self.out)? {
+            match authentication.admit(&frame, &mut self.output.buffer) {
                 Admitted::Request(admitted) => principal = admitted,
-                Admitted::Token => return Ok(()),
+                Admitted::No => return Ok(()),
             }
         }
-        let options = self.limits.decode_options();
-        let mut request = InFlight::start(self.config, self.session, frame, principal, &options)?;
+
+        let mut request = InFlight::start(self.config, self.session, frame, principal)?;
+        request.charge = charge;
         request.poll(cx);
         self.in_flight.push_back(request);
         Ok(())
@@ -203,29 +237,41 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
     /// Puts the responses that are next in order into the buffer.
     fn answer(&mut self) {
         while self.in_flight.front().is_some_and(InFlight::is_done)
-            && let Some(InFlight { asked, progress: Progress::Done(outcome) }) =
+            && let Some(InFlight { asked, progress: Progress::Done(outcome), .. }) =
                 self.in_flight.pop_front()
         {
-            if self.writing != Writing::Open {
+            self.is_active = true;
+            if self.output.state != Writing::Open {
                 continue;
             }
+
             if let Ok(time @ 1..) = outcome.throttle_time_ms.try_into() {
-                let until = Instant::now() + Duration::from_millis(time);
-                self.throttled_until = self.throttled_until.max(Some(until));
+                self.pause(Duration::from_millis(time));
             }
-            if let Err(error) = outcome.write(&asked, &mut self.out) {
-                self.writing = Writing::Closing;
+            if let Err(error) = outcome.write(&asked, &mut self.output.buffer) {
+                self.output.state = Writing::Closing;
                 self.stop_reading(Some(error));
             }
         }
         self.follow_authentication();
     }
 
+    fn pause(&mut self, time: Duration) {
+        self.paused_until = self.paused_until.max(Some(after(Instant::now(), time)));
+    }
+
     fn follow_authentication(&mut self) {
         let Some(authentication) = &self.session.authentication else { return };
+
         if let Some(error) = authentication.take_failure() {
+            // The delay slows down a client that guesses passwords or retries a wrong one.
+            if !matches!(error, SaslError::SessionExpired) {
+                self.pause(self.limits.connection_failed_authentication_delay);
+                self.is_muted = true;
+            }
             self.stop_reading(Some(error.into()));
         }
+
         if self.authentication_deadline.is_some() && authentication.is_authenticated() {
             self.authentication_deadline = None;
             if let Some(frames) = &mut self.frames {
@@ -237,86 +283,112 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
     /// Reads ahead while no request can start, to tell the handlers when the peer has gone.
     fn watch_for_the_end(&mut self, cx: &mut Context<'_>) {
         if self.frames.as_mut().is_some_and(|it| it.poll_closed(self.stream, cx).is_ready()) {
-            self.begin_to_close();
+            self.begin_to_end();
         }
     }
 
     fn stop_reading(&mut self, error: Option<io::Error>) {
         self.error = self.error.take().or(error);
         self.frames = None;
-        self.begin_to_close();
+        self.begin_to_end();
     }
 
-    fn begin_to_close(&mut self) {
+    /// Discards all responses. The requests that have arrived still run: their client may have sent
+    /// them with `acks = 0` and left.
+    fn stop_writing(&mut self, error: io::Error) {
+        self.error.get_or_insert(error);
+        self.output.abandon();
+        self.begin_to_end();
+    }
+
+    fn begin_to_end(&mut self) {
         self.session.closed.set();
-        let time = self.limits.half_close_timeout;
-        self.close_deadline.get_or_insert_with(|| after(Instant::now(), time));
+        self.is_active |= !self.is_ending;
+        self.is_ending = true;
     }
 
-    /// Writes the buffer. After a failure, the requests that have arrived still run: their client may
-    /// have sent them with `acks = 0` and left.
     fn poll_write(&mut self, cx: &mut Context<'_>) -> Poll<()> {
-        if !self.out.has_remaining() && !self.has_unsent && self.writing != Writing::Closing {
+        if !self.output.has_work() {
             return Poll::Ready(());
         }
-        if let Err(error) = ready!(self.try_write(cx)) {
-            (self.writing, self.out, self.has_unsent) = (Writing::Closed, SendBuffer::new(), false);
-            self.error.get_or_insert(error);
-            self.begin_to_close();
+        if self.is_muted {
+            return Poll::Pending;
+        }
+
+        if let Err(error) = ready!(self.output.poll_write(self.stream, cx, &mut self.is_active)) {
+            self.stop_writing(error);
         }
         Poll::Ready(())
     }
 
-    fn try_write(&mut self, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
-        let mut stream = Pin::new(&mut *self.stream);
-        self.out_peak = self.out_peak.max(self.out.remaining());
-        while self.out.has_remaining() {
-            // A plain write costs the kernel less than a vectored one.
-            let written = match self.out.chunk() {
-                all if all.len() == self.out.remaining() => {
-                    ready!(stream.as_mut().poll_write(cx, all)).inspect(|n| self.out.advance(*n))
-                }
-                _ => ready!(poll_write_buf(stream.as_mut(), cx, &mut self.out)),
-            };
-            if written? == 0 {
-                return Poll::Ready(Err(io::ErrorKind::WriteZero.into()));
-            }
-            (self.is_active, self.has_unsent) = (true, true);
-        }
-        if self.out_peak > KEPT {
-            (self.out, self.out_peak) = (SendBuffer::new(), 0);
-        }
-        if self.has_unsent {
-            ready!(stream.as_mut().poll_flush(cx))?;
-            self.has_unsent = false;
-        }
-        if self.writing == Writing::Closing {
-            // This fails if the peer has gone, which has then missed nothing.
-            let _ = ready!(stream.poll_shutdown(cx));
-            self.writing = Writing::Closed;
-        }
-        Poll::Ready(Ok(()))
-    }
-
-    /// Waits for the nearest deadline. Returns its limit, or `None` for the end of a throttle time.
-    fn poll_deadlines(&mut self, cx: &mut Context<'_>) -> Poll<Option<Limit>> {
+    /// Reads the clock once for all that has happened in this poll.
+    #[inline]
+    fn note_activity(&mut self) {
         if self.is_active {
             self.is_active = false;
-            self.idle_deadline = after(Instant::now(), self.limits.connections_max_idle);
+            self.active_at = Instant::now();
+            self.idle_deadline = after(self.active_at, self.limits.connections_max_idle);
         }
-        let mut nearest = (self.idle_deadline, Some(Limit::ConnectionsMaxIdle));
-        for (deadline, limit) in [
-            (self.authentication_deadline, Some(Limit::AuthenticationTimeout)),
-            (self.close_deadline, Some(Limit::HalfCloseTimeout)),
-            (self.throttled_until, None),
-        ] {
-            if let Some(deadline) = deadline.filter(|deadline| *deadline < nearest.0) {
-                nearest = (deadline, limit);
+    }
+
+    /// Waits for the nearest deadline.
+    fn poll_deadlines(&mut self, is_blocked: bool, cx: &mut Context<'_>) -> Poll<Due> {
+        self.note_activity();
+
+        let mut nearest = (self.idle_deadline, Due::Idle);
+        let mut consider = |deadline, due| {
+            if deadline < nearest.0 {
+                nearest = (deadline, due);
             }
+        };
+        if let Some(deadline) = self.authentication_deadline {
+            consider(deadline, Due::Authentication);
         }
-        ready!(self.timer.poll(nearest.0, cx));
-        self.throttled_until = None;
-        Poll::Ready(nearest.1)
+        if let Some(deadline) = self.paused_until {
+            consider(deadline, Due::Pause);
+        }
+        if is_blocked && self.is_ending && !self.is_muted {
+            consider(after(self.active_at, self.limits.half_close_timeout), Due::HalfClose);
+        }
+
+        self.timer.poll(nearest.0, cx).map(|()| nearest.1)
+    }
+
+    /// Acts on a deadline. It is ready if the connection ends at once.
+    #[cold]
+    fn expire(&mut self, due: Due) -> Poll<()> {
+        match due {
+            // Handlers that have begun go on after these two.
+            Due::Authentication => {
+                self.authentication_deadline = None;
+                self.stop_reading(Some(Limit::AuthenticationTimeout.into()));
+            }
+            Due::HalfClose => self.stop_writing(Limit::HalfCloseTimeout.into()),
+            Due::Pause => {
+                self.paused_until = None;
+                self.is_muted = false;
+            }
+            Due::Idle => return self.expire_idle(),
+        }
+        Poll::Pending
+    }
+
+    /// Ends the connection and drops its handlers, unless a frame is still arriving.
+    fn expire_idle(&mut self) -> Poll<()> {
+        let frames = self.frames.as_ref();
+        if let Some(time) = frames.and_then(Frames::last_arrival).filter(|it| *it > self.active_at)
+        {
+            self.active_at = time;
+            self.idle_deadline = after(time, self.limits.connections_max_idle);
+            return Poll::Pending;
+        }
+
+        let limit = match frames.is_some_and(Frames::waits_for_room) {
+            true => Limit::QueuedMaxRequestBytes,
+            false => Limit::ConnectionsMaxIdle,
+        };
+        self.stop_writing(limit.into());
+        Poll::Ready(())
     }
 }
 
@@ -325,4 +397,12 @@ impl<S> Drop for Connection<'_, S> {
     fn drop(&mut self) {
         self.session.closed.set();
     }
+}
+
+/// The share of the memory for the frame that begins with `start`. Any request but Produce may be a
+/// long poll, and a frame is held until the requests before it are answered.
+fn share_of(start: &[u8], earlier: &VecDeque<InFlight<'_>>) -> Share {
+    let only_produces = api_key_of(start) == Some(ApiKey::PRODUCE)
+        && earlier.iter().all(|request| request.asked.api.api_key == ApiKey::PRODUCE);
+    if only_produces { Share::Whole } else { Share::Half }
 }

@@ -9,10 +9,12 @@ use std::sync::{Arc, Mutex};
 use bytes::Bytes;
 
 use super::authentication::{AnyMechanisms, Authentication};
-use super::gate::{Peer, Signal, lock};
+use super::peer::Peer;
+use super::sync::{Signal, lock};
 use crate::codec::KafkaString;
 use crate::header::RequestHeader;
 use crate::messages::ApiVersionsResponse;
+use crate::options::DecodeOptions;
 use crate::requests::NodeIdentity;
 use crate::version::ApiVersion;
 
@@ -41,6 +43,7 @@ pub(super) struct Session {
     pub(super) node: Arc<Node>,
     pub(super) peer: Peer,
     pub(super) authentication: Option<Box<Authentication>>,
+    pub(super) options: DecodeOptions,
     pub(super) closed: Signal,
     /// Whether the newest request lets the next one start. Only the connection's task uses it.
     is_deferred: AtomicBool,
@@ -48,11 +51,17 @@ pub(super) struct Session {
 }
 
 impl Session {
-    pub(super) fn new(node: Arc<Node>, mechanisms: Option<AnyMechanisms>, peer: Peer) -> Self {
+    pub(super) fn new(
+        node: Arc<Node>,
+        mechanisms: Option<AnyMechanisms>,
+        peer: Peer,
+        options: DecodeOptions,
+    ) -> Self {
         Self {
             authentication: mechanisms.map(|it| Box::new(Authentication::new(it))),
             node,
             peer,
+            options,
             closed: Signal::default(),
             is_deferred: AtomicBool::new(false),
             states: Mutex::default(),
@@ -97,7 +106,17 @@ impl Context {
         self.expects_response
     }
 
-    /// The client's address.
+    /// The memory in bytes that this request was allowed when it was decoded, by
+    /// [`Limits::request_memory`](super::Limits::request_memory).
+    ///
+    /// The server cannot see what a handler allocates. If repeated entries can multiply an answer,
+    /// count what they add, and refuse the request beyond this limit.
+    #[must_use]
+    pub fn memory_limit(&self) -> usize {
+        self.session.options.memory_limit(self.frame.len())
+    }
+
+    /// The client's address. An IPv4 client of an IPv6 listener has its IPv4 address.
     #[must_use]
     pub fn peer(&self) -> SocketAddr {
         self.session.peer.address()

@@ -4,6 +4,7 @@ use std::future::poll_fn;
 use std::mem::{self, MaybeUninit};
 use std::pin::Pin;
 use std::task::{Context, Poll, ready};
+use std::time::Duration;
 use std::{fmt, io};
 
 use ::tokio::io::{AsyncRead, ReadBuf};
@@ -11,25 +12,29 @@ use ::tokio::time::Instant;
 use bytes::{Bytes, BytesMut};
 use tokio_util::io::poll_read_buf;
 
+use super::budget::{Charge, Share};
+use super::gate::Gate;
+use super::limits::{Limit, Limits};
 use super::timer::{Timer, after};
-use super::{Gate, Limit};
+use crate::api_key::ApiKey;
 use crate::debug::Length;
 use crate::error::{DecodeError, DecodeErrorKind};
-use crate::frame::{Split, end_of_stream, split};
+use crate::frame::{SIZE_LENGTH, Split, end_of_stream, split};
 use crate::options::DecodeOptions;
 use crate::sasl::UNAUTHENTICATED_FRAME_LIMIT;
 
 /// The most bytes that are read before their frame's turn.
 const READ_AHEAD: usize = 64 << 10;
-/// A buffer up to this size does not count against the shared memory.
+/// A frame up to this size does not count against the shared memory.
 const UNCOUNTED: usize = 8 << 10;
-/// A buffer grows sixteenfold up to this size, which saves copies of a typical batch, and then doubles.
+/// While memory is plentiful, a buffer grows sixteenfold up to this size, which saves copies of a
+/// typical batch. Otherwise it doubles.
 const FAST_GROWTH: usize = 2 << 20;
 
 /// Reads the frames of one connection; [`Gate::frames`] creates it.
 ///
 /// It holds no buffer between frames. A frame's size reserves nothing: the buffer grows with the
-/// bytes that arrive, and counts against [`queued_max_request_bytes`].
+/// bytes that arrive, and counts against [`queued_max_request_bytes`] until the frame is returned.
 ///
 /// Its futures are cancel safe. Pass the same stream to every call.
 ///
@@ -38,13 +43,24 @@ pub struct Frames {
     gate: Gate,
     options: DecodeOptions,
     buffer: BytesMut,
-    /// This connection's share of the gate's memory.
-    charged: usize,
-    /// When the unfinished frame must be complete.
-    deadline: Option<Instant>,
+    is_authenticated: bool,
+    /// The first frame's part of the gate's memory. Boxed, because most frames have none.
+    charge: Option<Box<Charge>>,
+    /// Set while the reader waits for the rest of a frame.
+    pace: Option<Pace>,
+    /// When a part of an unfinished frame last arrived.
+    last_arrival: Option<Instant>,
     timer: Timer,
     /// How the stream ended. It is reported after the frames in the buffer.
     end: Option<io::Result<()>>,
+}
+
+/// How an unfinished frame keeps up with [`Limits::min_frame_rate`].
+#[derive(Clone, Copy)]
+struct Pace {
+    /// The bytes that have arrived.
+    bytes: usize,
+    deadline: Instant,
 }
 
 impl Gate {
@@ -55,8 +71,10 @@ impl Gate {
             gate: self.clone(),
             options: self.limits().decode_options(),
             buffer: BytesMut::new(),
-            charged: 0,
-            deadline: None,
+            is_authenticated: true,
+            charge: None,
+            pace: None,
+            last_arrival: None,
             timer: Timer::default(),
             end: None,
         }
@@ -64,7 +82,8 @@ impl Gate {
 }
 
 impl Frames {
-    /// With `false`, frames are limited to [`sasl_server_max_receive_size`]. The default is `true`.
+    /// With `false`, frames are limited to [`sasl_server_max_receive_size`], and to a small share of
+    /// the memory. The default is `true`.
     ///
     /// [`sasl_server_max_receive_size`]: super::Limits::sasl_server_max_receive_size
     pub fn set_authenticated(&mut self, is_authenticated: bool) {
@@ -74,20 +93,24 @@ impl Frames {
             false => limits.sasl_server_max_receive_size.min(UNAUTHENTICATED_FRAME_LIMIT),
         };
         self.options = self.options.with_frame_limit(limits.socket_request_max_bytes.min(most));
+        self.is_authenticated = is_authenticated;
     }
 
     /// Reads the next frame, including its size. Returns `None` if the stream ended after the last
-    /// frame. It waits for the start of a frame without a time limit.
+    /// frame. It waits for the start of a frame, and for room in the shared memory, without a time
+    /// limit.
     ///
     /// # Errors
-    /// With a [`Limit`] if the frame is too large or too slow, or if the shared memory is exhausted;
-    /// if a size is malformed, the stream ends inside a frame, or reading fails. Then close the
-    /// connection.
+    /// With a [`Limit`] if the frame is too large or too slow; if a size is malformed, the stream ends
+    /// inside a frame, or reading fails. Then close the connection.
     pub async fn next<S>(&mut self, stream: &mut S) -> io::Result<Option<Bytes>>
     where
         S: AsyncRead + Unpin,
     {
-        poll_fn(|cx| self.poll_next(stream, cx)).await
+        let asking = Asking(self);
+        let frame = poll_fn(|cx| asking.0.poll_next(stream, cx, |_| Share::Whole)).await;
+        asking.0.charge = None;
+        frame
     }
 
     /// Resolves when the stream has ended or failed; [`next`](Self::next) still returns the frames
@@ -96,43 +119,49 @@ impl Frames {
         poll_fn(|cx| self.poll_closed(stream, cx)).await;
     }
 
+    /// Polls for the next frame; [take its charge](Self::take_charge) before the next call. `share` gets
+    /// the start of a large frame.
     pub(super) fn poll_next<S: AsyncRead + Unpin>(
         &mut self,
         stream: &mut S,
         cx: &mut Context<'_>,
+        share: impl Fn(&[u8]) -> Share,
     ) -> Poll<io::Result<Option<Bytes>>> {
         loop {
             let size = match split(&self.buffer, &self.options) {
                 Ok(Split::Frame { frame, .. }) => {
-                    return Poll::Ready(Ok(Some(self.take(frame.len()))));
+                    let size = frame.len();
+                    if size > UNCOUNTED {
+                        ready!(self.poll_room(size, cx, &share))?;
+                    }
+                    return Poll::Ready(Ok(Some(self.take(size))));
                 }
                 Ok(Split::Incomplete { missing }) => self.buffer.len() + missing,
                 Err(error) => return Poll::Ready(Err(self.bad_size(error))),
             };
+
             if let Some(end) = &mut self.end {
                 mem::replace(end, Ok(()))?;
                 let ended = end_of_stream(&self.buffer, &self.options);
                 ended.map_err(|error| io::Error::new(io::ErrorKind::UnexpectedEof, error))?;
                 return Poll::Ready(Ok(None));
             }
-            if self.buffer.len() >= UNCOUNTED && self.buffer.len() == self.buffer.capacity() {
-                let have = self.buffer.len();
-                let capacity = size.min((2 * have).max(FAST_GROWTH.min(have.saturating_mul(16))));
-                self.charge(capacity)?;
-                self.reallocate(capacity);
-            } else if self.charged == 0 && self.buffer.capacity() > UNCOUNTED {
-                self.charge(self.buffer.capacity())?;
+
+            if self.buffer.len() >= UNCOUNTED {
+                ready!(self.poll_room(size, cx, &share))?;
             }
             if self.poll_read(stream, cx).is_pending() {
-                if !self.buffer.is_empty() {
-                    let time = self.gate.limits().frame_timeout;
-                    let deadline = self.deadline.get_or_insert_with(|| after(Instant::now(), time));
-                    ready!(self.timer.poll(*deadline, cx));
-                    return Poll::Ready(Err(Limit::FrameTimeout.into()));
+                if self.buffer.is_empty() {
+                    return Poll::Pending;
                 }
-                return Poll::Pending;
+                ready!(self.poll_too_slow(cx));
+                return Poll::Ready(Err(Limit::FrameTimeout.into()));
             }
         }
+    }
+
+    pub(super) fn take_charge(&mut self) -> Option<Box<Charge>> {
+        self.charge.take()
     }
 
     pub(super) fn poll_closed<S: AsyncRead + Unpin>(
@@ -141,14 +170,84 @@ impl Frames {
         cx: &mut Context<'_>,
     ) -> Poll<()> {
         // The peer cannot finish a frame while nobody asks for it.
-        self.deadline = None;
+        self.pace = None;
+        self.stop_waiting();
+
         while self.end.is_none() {
-            if self.buffer.len() >= READ_AHEAD {
+            if self.buffer.len() >= self.read_ahead() {
                 return Poll::Pending;
             }
             ready!(self.poll_read(stream, cx));
         }
         Poll::Ready(())
+    }
+
+    pub(super) fn last_arrival(&self) -> Option<Instant> {
+        self.last_arrival
+    }
+
+    pub(super) fn waits_for_room(&self) -> bool {
+        self.charge.as_ref().is_some_and(|charge| charge.is_waiting())
+    }
+
+    fn stop_waiting(&mut self) {
+        if let Some(charge) = &mut self.charge {
+            charge.stop_waiting();
+        }
+    }
+
+    /// Charges the buffer of a large frame of `size` bytes, and grows it if it is full.
+    fn poll_room(
+        &mut self,
+        size: usize,
+        cx: &Context<'_>,
+        share: &dyn Fn(&[u8]) -> Share,
+    ) -> Poll<Result<(), Limit>> {
+        if size > self.gate.limits().queued_max_request_bytes {
+            return Poll::Ready(Err(Limit::QueuedMaxRequestBytes));
+        }
+
+        let capacity = self.buffer.capacity();
+        let (needed, wanted) = match self.room() {
+            0 => (2 * capacity, (2 * capacity).max(FAST_GROWTH.min(capacity.saturating_mul(16)))),
+            _ => (capacity, capacity),
+        };
+        let charge = self.charge.get_or_insert_with(|| {
+            let share = if self.is_authenticated { share(&self.buffer) } else { Share::Login };
+            Box::new(self.gate.charge(share))
+        });
+        let Poll::Ready(granted) = charge.poll_raise(needed.min(size), wanted.min(size), cx) else {
+            // This wait is not the peer's fault.
+            self.pace = None;
+            return Poll::Pending;
+        };
+
+        if granted > capacity {
+            self.reallocate(granted);
+        }
+        Poll::Ready(Ok(()))
+    }
+
+    /// Is ready when the unfinished frame has fallen too far behind.
+    fn poll_too_slow(&mut self, cx: &mut Context<'_>) -> Poll<()> {
+        let limits = self.gate.limits();
+        let bytes = self.buffer.len();
+        let pace = match self.pace {
+            Some(pace) if pace.bytes == bytes => pace,
+            earlier => {
+                let now = Instant::now();
+                self.last_arrival = Some(now);
+                let latest = after(now, limits.frame_timeout);
+                let earned = earlier.map_or(latest, |pace| pace.deadline_with(bytes, limits));
+                *self.pace.insert(Pace { bytes, deadline: earned.min(latest) })
+            }
+        };
+        self.timer.poll(pace.deadline, cx)
+    }
+
+    /// Little before authentication, because these bytes count against no limit.
+    fn read_ahead(&self) -> usize {
+        if self.is_authenticated { READ_AHEAD } else { UNCOUNTED }
     }
 
     /// Reads once: into the buffer if it has been sized for a large frame, or else through the stack.
@@ -161,6 +260,7 @@ impl Frames {
             true => poll_read_buf(Pin::new(stream), cx, &mut self.buffer),
             false => self.poll_copy(stream, cx),
         };
+
         match ready!(read) {
             Ok(0) => self.end = Some(Ok(())),
             Ok(_) => {}
@@ -178,13 +278,15 @@ impl Frames {
         cx: &mut Context<'_>,
     ) -> Poll<io::Result<usize>> {
         let mut stack = [const { MaybeUninit::uninit() }; READ_AHEAD];
-        let (room, _) = stack.split_at_mut(READ_AHEAD - self.buffer.len().min(READ_AHEAD - 1));
+        let most = self.read_ahead();
+        let (room, _) = stack.split_at_mut(most - self.buffer.len().min(most - 1));
         let mut room = ReadBuf::uninit(room);
         ready!(Pin::new(stream).poll_read(cx, &mut room))?;
+
         let bytes = room.filled();
         if bytes.len() > self.room() {
             let have = self.buffer.len();
-            self.reallocate((have + bytes.len()).max(READ_AHEAD.min(2 * have)));
+            self.reallocate((have + bytes.len()).max(most.min(2 * have)));
         }
         self.buffer.extend_from_slice(bytes);
         Poll::Ready(Ok(bytes.len()))
@@ -201,24 +303,10 @@ impl Frames {
     }
 
     fn take(&mut self, length: usize) -> Bytes {
-        self.deadline = None;
-        self.release();
+        self.pace = None;
         match length == self.buffer.len() {
             true => mem::take(&mut self.buffer).freeze(),
             false => self.buffer.split_to(length).freeze(),
-        }
-    }
-
-    fn charge(&mut self, bytes: usize) -> Result<(), Limit> {
-        self.gate.charge(self.charged, bytes)?;
-        self.charged = bytes;
-        Ok(())
-    }
-
-    fn release(&mut self) {
-        if self.charged > 0 {
-            // Less memory never exceeds the limit.
-            let _ = self.charge(0);
         }
     }
 
@@ -236,10 +324,27 @@ impl Frames {
     }
 }
 
-impl Drop for Frames {
-    fn drop(&mut self) {
-        self.release();
+impl Pace {
+    /// The deadline, moved by the time that the new bytes take at the least rate.
+    fn deadline_with(self, bytes: usize, limits: &Limits) -> Instant {
+        let time_for = |bytes: usize| bytes as u64 * 1000 / limits.min_frame_rate.max(1) as u64;
+        after(self.deadline, Duration::from_millis(time_for(bytes) - time_for(self.bytes)))
     }
+}
+
+/// A call of [`Frames::next`]. If it is cancelled, its frame no longer waits for room.
+struct Asking<'a>(&'a mut Frames);
+
+impl Drop for Asking<'_> {
+    fn drop(&mut self) {
+        self.0.stop_waiting();
+    }
+}
+
+/// The API key of the request that begins with `start`.
+pub(super) fn api_key_of(start: &[u8]) -> Option<ApiKey> {
+    let key = start.get(SIZE_LENGTH..)?.first_chunk()?;
+    Some(ApiKey(i16::from_be_bytes(*key)))
 }
 
 /// Leaves out the bytes, which may contain a secret.

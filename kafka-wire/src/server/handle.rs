@@ -3,7 +3,7 @@
 use std::fmt;
 use std::pin::Pin;
 
-use super::Context;
+use super::context::Context;
 use crate::codec::KafkaString;
 use crate::error_code::ErrorCode;
 use crate::message::Request;
@@ -19,6 +19,18 @@ pub(super) type BoxFuture<'a, T> = Pin<Box<dyn Future<Output = T> + Send + 'a>>;
 /// for a partition, the server closes the connection.
 ///
 /// The library implements this trait for ApiVersions, SaslHandshake and SaslAuthenticate.
+///
+/// # Cancellation
+/// A handler that has begun runs to its end even if its client leaves, and so does the future of
+/// [`Answer::later`]. A long poll should therefore also wait for [`Context::closed`]. The server drops
+/// these futures in three cases:
+///
+/// - Their connection has made no progress for
+///   [`connections_max_idle`](super::Limits::connections_max_idle).
+/// - [`shutdown_grace`](super::Limits::shutdown_grace) has passed.
+/// - The future that serves the listener or the connection is dropped.
+///
+/// Spawn a task for work that must outlast these too.
 #[diagnostic::on_unimplemented(
     message = "`{Self}` does not answer `{M}`; write `impl Handle<{M}> for {Self}`, or remove the variant",
     label = "no handler for `{M}`"

@@ -4,9 +4,10 @@ use std::fmt;
 
 use bytes::Bytes;
 
+use super::context::Context;
 use super::handle::BoxFuture;
+use super::outcome::Outcome;
 use super::routes::Decoded;
-use super::{Context, Outcome};
 use crate::requests::RequestApi;
 
 /// Runs around every request: for authorization, metrics, quotas and injected faults. Write `around`

@@ -6,8 +6,9 @@ use std::{fmt, io};
 use crate::options::DecodeOptions;
 use crate::sasl::UNAUTHENTICATED_FRAME_LIMIT;
 
-/// What clients may take from a server. A connection that exceeds a limit is closed with a [`Limit`]
-/// as its error. Where Kafka has such a setting, the field has its name.
+/// What clients may take from a server. Unless a field says otherwise, a connection that exceeds a
+/// limit is closed with a [`Limit`] as its error. Where Kafka has such a setting, the field has its
+/// name.
 ///
 /// ```
 /// let mut limits = kafka_wire::server::Limits::default();
@@ -20,26 +21,40 @@ pub struct Limits {
     pub max_connections: usize,
     /// Connections at a time from one address; for IPv6, from one /64 network. Default: 1,000.
     pub max_connections_per_ip: usize,
-    /// How long a connection may go without a request or a written byte, also while a handler runs or
-    /// the peer does not read. Default: 10 minutes.
+    /// How long a connection may go without progress, also while a handler runs or the peer does not
+    /// read. Progress is a byte of a frame in either direction, or a request that starts or ends.
+    /// Default: 10 minutes.
     pub connections_max_idle: Duration,
     /// The size of a frame. Default: 100 MiB.
     pub socket_request_max_bytes: usize,
     /// The size of a frame before authentication. It can only be lowered. Default: 512 KiB.
     pub sasl_server_max_receive_size: usize,
-    /// The memory for unfinished frames of all connections together. Buffers up to 8 KiB do not count,
-    /// so that small requests pass while it is exhausted. Default: 512 MiB.
+    /// The memory for the frames of all connections, from their arrival until they are answered.
+    /// Frames up to 8 KiB do not count, so that small requests always pass. Default: 512 MiB.
+    ///
+    /// A connection that finds no room waits. It is closed only if its frame exceeds this limit alone,
+    /// or if it waits for `connections_max_idle`.
+    ///
+    /// Produce requests may fill all of this memory. Other requests may fill half, so that long polls
+    /// leave room for producers. Connections that have not authenticated may fill a 64th. One frame of
+    /// each of these three kinds may exceed the limit, so that unfinished frames cannot deadlock.
     pub queued_max_request_bytes: usize,
     /// The memory for one decoded request besides its frame. Default: `None`, which leaves it to
     /// [`DecodeOptions::memory_limit`].
     pub request_memory: Option<usize>,
-    /// The time to finish a frame that has begun. Default: 1 minute.
+    /// How far a frame that has begun may fall behind `min_frame_rate`. Arriving faster makes up for
+    /// lost time, and saves none for later. Default: 1 minute.
     pub frame_timeout: Duration,
+    /// The rate in bytes per second at which a frame may take any time. Default: 16 KiB.
+    pub min_frame_rate: usize,
     /// The time to authenticate with SASL, and the time for the handshake of a wrapper such as TLS.
     /// Default: 30 seconds.
     pub authentication_timeout: Duration,
-    /// The time for the remaining requests after the peer's stream has ended, or after an error.
-    /// Default: 30 seconds.
+    /// How long the answer to a failed authentication is held back. Default: 100 ms.
+    pub connection_failed_authentication_delay: Duration,
+    /// After the peer's stream has ended or after an error, how long the peer may read nothing of the
+    /// remaining responses. They are then discarded, and the handlers go on. It also bounds the time to
+    /// [drain](super::Gate::drain) a connection. Default: 30 seconds.
     pub half_close_timeout: Duration,
     /// Requests of one connection that have started and are not answered. At this number, the next
     /// one waits. Default: 16.
@@ -59,7 +74,9 @@ impl Default for Limits {
             queued_max_request_bytes: 512 << 20,
             request_memory: None,
             frame_timeout: Duration::from_secs(60),
+            min_frame_rate: 16 << 10,
             authentication_timeout: Duration::from_secs(30),
+            connection_failed_authentication_delay: Duration::from_millis(100),
             half_close_timeout: Duration::from_secs(30),
             max_in_flight: 16,
             shutdown_grace: Duration::from_secs(10),
@@ -130,12 +147,12 @@ impl fmt::Display for Limit {
                 );
             }
             Self::QueuedMaxRequestBytes => {
-                "unfinished frames take too much memory (queued_max_request_bytes)"
+                "no memory for a frame (queued_max_request_bytes)"
             }
             Self::FrameTimeout => "a frame was not finished in time (frame_timeout)",
             Self::AuthenticationTimeout => "not authenticated in time (authentication_timeout)",
             Self::HalfCloseTimeout => {
-                "requests did not finish in time after the stream ended (half_close_timeout)"
+                "responses were not delivered in time after the stream ended (half_close_timeout)"
             }
         })
     }

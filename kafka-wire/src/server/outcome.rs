@@ -5,8 +5,9 @@ use std::time::Duration;
 use std::{fmt, io};
 
 use bytes::Bytes;
+use tracing::error;
 
-use super::Refused;
+use super::handle::Refused;
 use crate::api_key::ApiKey;
 use crate::codec::{Codec, Reader};
 use crate::error::EncodeError;
@@ -113,20 +114,26 @@ impl Outcome {
         if !asked.expects_response && !matches!(self.kind, Kind::Close(_)) {
             return self.check_unanswered(version);
         }
+
         let frame = match self.kind {
             Kind::Close(error) => return Err(error),
+            // Only a hook can make this mistake.
             Kind::Response(keyed) if keyed.api_key != api.api_key => {
                 let text = format!("a response of {} to {}", keyed.api_key, api.api_key);
+                error!("a hook returned {text}");
                 return Err(io::Error::other(text));
             }
+            // The usual response is encoded in place.
             Kind::Response(keyed) if self.throttle_time_ms == 0 => {
-                return Ok(keyed.response.put(&header, version, out)?);
+                return keyed.response.put(&header, version, out).map_err(unencodable);
             }
+            // Only the schema knows where the throttle time goes.
             Kind::Response(keyed) => {
-                let body = keyed.response.body(version)?;
+                let body = keyed.response.body(version).map_err(unencodable)?;
                 let body = with_throttle_time(body, api.response, version, self.throttle_time_ms);
                 Some(ResponseFrame::new(api.response, version, header, body))
             }
+            // A refusal repeats the topics and partitions of its request.
             Kind::Refused(Refused { code, message }) => {
                 let options = DecodeOptions::new().with_frame_limit(usize::MAX);
                 let request = RequestFrame::from_bytes_with(&asked.frame, &options)?;
@@ -136,6 +143,7 @@ impl Outcome {
                     .map_err(io::Error::other)?
             }
         };
+
         Ok(frame.map_or(Ok(()), |frame| out.put_frame(|writer| frame.write(writer)))?)
     }
 
@@ -145,6 +153,7 @@ impl Outcome {
             let partitions = response.responses.iter().flat_map(|topic| &topic.partition_responses);
             partitions.map(|partition| partition.error_code).find(|code| code.is_error())
         };
+
         let error = match (self.refused(), self.response()) {
             (Some(refused), _) => Some(refused.code),
             (_, Some(response)) => first_error(response),
@@ -168,6 +177,13 @@ impl fmt::Debug for Outcome {
     }
 }
 
+/// Logs a response that does not fit its version. That is a bug in the handler, not in the client.
+#[cold]
+fn unencodable(error: EncodeError) -> io::Error {
+    error!(%error, "cannot encode a handler's response");
+    error.into()
+}
+
 /// Overwrites `ThrottleTimeMs` in an encoded response, if this version has it.
 fn with_throttle_time(
     body: Bytes,
@@ -182,6 +198,7 @@ fn with_throttle_time(
     let field =
         known.and_then(|it| Fields::read(&mut reader, &schema.root).ok()?.get(it.schema_name));
     let Some(offset) = field.map(|field| field.reader.offset()) else { return body };
+
     let mut body = Vec::from(body);
     if let Some(place) = body.get_mut(offset..).and_then(|rest| rest.first_chunk_mut()) {
         *place = time_ms.to_be_bytes();

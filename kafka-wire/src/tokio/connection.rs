@@ -1,16 +1,17 @@
 //! A stream of frames, in both directions.
 
 use std::future::{pending, poll_fn};
-use std::io::{self, ErrorKind};
+use std::io;
 use std::pin::Pin;
 use std::task::{Context, Poll};
 
 use ::tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
-use bytes::{Buf, Bytes};
-use tokio_util::io::{poll_read_buf, poll_write_buf};
+use bytes::Bytes;
+use tokio_util::io::poll_read_buf;
 
 use super::errors::{ended, invalid};
 use super::halves::{ReceiveHalf, SendHalf, halves};
+use super::send::poll_send;
 use crate::frame::{SendBuffer, Splitter};
 use crate::options::DecodeOptions;
 
@@ -119,9 +120,7 @@ impl<S: AsyncWrite + Unpin> Connection<S> {
     /// # Errors
     /// If writing fails.
     pub async fn flush(&mut self) -> io::Result<()> {
-        while self.out.has_remaining() {
-            self.stream.write_all_buf(&mut self.out).await?;
-        }
+        poll_fn(|context| poll_send(&mut self.stream, context, &mut self.out)).await?;
         self.stream.flush().await
     }
 }
@@ -147,16 +146,10 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Connection<S> {
 
     /// Writes as much as possible, and reads once.
     fn poll_both(&mut self, context: &mut Context<'_>) -> Poll<io::Result<usize>> {
-        let mut stream = Pin::new(&mut self.stream);
-        while self.out.has_remaining() {
-            match poll_write_buf(stream.as_mut(), context, &mut self.out)? {
-                Poll::Ready(0) => return Poll::Ready(Err(ErrorKind::WriteZero.into())),
-                Poll::Ready(_) => {}
-                Poll::Pending => return poll_read_buf(stream, context, self.splitter.room()),
-            }
+        if poll_send(&mut self.stream, context, &mut self.out)?.is_ready() {
+            // Polled again until it is flushed, whenever there is something to read or write.
+            let _ = Pin::new(&mut self.stream).poll_flush(context)?;
         }
-        // Polled again until it is flushed, whenever there is something to read or write.
-        let _ = stream.as_mut().poll_flush(context)?;
-        poll_read_buf(stream, context, self.splitter.room())
+        poll_read_buf(Pin::new(&mut self.stream), context, self.splitter.room())
     }
 }

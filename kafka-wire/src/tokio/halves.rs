@@ -6,13 +6,14 @@ use std::future::poll_fn;
 use std::io::{self, ErrorKind};
 use std::pin::Pin;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use std::task::{Context, Poll, Wake, Waker};
+use std::task::{Context, Poll, Wake, Waker, ready};
 
 use ::tokio::io::{AsyncRead, AsyncWrite};
 use bytes::{Buf, Bytes};
-use tokio_util::io::{poll_read_buf, poll_write_buf};
+use tokio_util::io::poll_read_buf;
 
 use super::errors::{ended, invalid};
+use super::send::poll_send;
 use crate::frame::{SendBuffer, Splitter};
 
 /// The half of a connection that receives.
@@ -118,6 +119,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin> ReceiveHalf<S> {
             let waker = self.shared.wakers.register(Half::Receive, context);
             let mut link = self.shared.lock();
             let context = &mut Context::from_waker(&waker);
+
             if link.has_unsent()
                 && let Poll::Ready(written) = link.poll_write(context)
             {
@@ -126,6 +128,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin> ReceiveHalf<S> {
                 }
                 self.shared.wakers.wake_half(Half::Send);
             }
+
             link.poll_next(context)
         })
         .await
@@ -183,6 +186,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin> SendHalf<S> {
             if let Poll::Ready(result) = poll(&mut link, context) {
                 return Poll::Ready(result);
             }
+
             let held = link.inbox.len();
             let result = link.read_ahead(context);
             if link.inbox.len() > held || !matches!(link.reading, Direction::Open) {
@@ -205,15 +209,11 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Link<S> {
         if !matches!(self.writing, Direction::Open) {
             return Poll::Ready(Err(self.writing.take_error()));
         }
-        let mut stream = Pin::new(&mut self.stream);
-        while self.out.has_remaining() {
-            match poll_write_buf(stream.as_mut(), context, &mut self.out)? {
-                Poll::Ready(0) => return Poll::Ready(Err(ErrorKind::WriteZero.into())),
-                Poll::Ready(_) => self.unflushed = true,
-                Poll::Pending => return Poll::Pending,
-            }
-        }
-        let flushed = stream.poll_flush(context);
+
+        self.unflushed |= self.out.has_remaining();
+        ready!(poll_send(&mut self.stream, context, &mut self.out))?;
+
+        let flushed = Pin::new(&mut self.stream).poll_flush(context);
         self.unflushed = flushed.is_pending();
         flushed
     }
@@ -229,6 +229,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Link<S> {
                 Direction::Ended => return Poll::Ready(Ok(None)),
                 _ => return Poll::Ready(Err(self.reading.take_error())),
             }
+
             if self.poll_read(context).is_pending() {
                 return Poll::Pending;
             }

@@ -4,11 +4,12 @@ use std::net::{IpAddr, SocketAddr};
 use std::time::Duration;
 
 use kafka_wire::server::{Server, network_of};
-use tokio::net::{TcpListener, TcpStream};
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::net::{TcpListener, TcpSocket, TcpStream};
 use tokio::sync::oneshot;
 use tokio::task::{JoinHandle, yield_now};
 
-use crate::support::{Raw, Worker, server, server_with, work};
+use crate::support::{Raw, WorkRequest, Worker, frame, padded, server, server_with, work};
 
 /// Serves until the sender is dropped.
 async fn listen(server: &Server) -> (SocketAddr, oneshot::Sender<()>, JoinHandle<()>) {
@@ -62,6 +63,7 @@ async fn shutdown_answers_requests_in_flight_and_starts_no_others() {
     drop(stop);
     assert_eq!(busy.ids().await, [0, 1]);
     assert!(idle.ids().await.is_empty());
+    drop(busy);
     task.await.unwrap();
     assert_eq!(worker.started(), 2);
 }
@@ -89,4 +91,27 @@ async fn a_listener_outlives_a_panic() {
     let (address, _stop, _) = listen(&server().0).await;
     assert!(connect(address).await.ask(work("panic", 0)).await.is_none());
     assert!(connect(address).await.ask(work("", 0)).await.is_some());
+}
+
+#[tokio::test]
+async fn an_answer_arrives_although_input_is_unread() {
+    for is_shutdown in [false, true] {
+        let (server, worker) = server_with(|it| it.shutdown_grace = Duration::MAX);
+        let (address, stop, _) = listen(&server).await;
+        // A small window keeps most of the answer in the server's socket.
+        let socket = TcpSocket::new_v4().unwrap();
+        socket.set_recv_buffer_size(4096).unwrap();
+        let mut client = socket.connect(address).await.unwrap();
+
+        let how = if is_shutdown { "poll" } else { "" };
+        let request = frame(0, &WorkRequest { how: how.into(), ..padded(100_000) }, 1);
+        // Malformed, and more than the server reads ahead.
+        client.write_all(&[request, vec![0; 80_000]].concat()).await.unwrap();
+        until_started(&worker, 1).await;
+        let _stop = (!is_shutdown).then_some(stop);
+
+        let mut answer = Vec::new();
+        client.read_to_end(&mut answer).await.unwrap();
+        assert!(answer.len() > 100_000);
+    }
 }

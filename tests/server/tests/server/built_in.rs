@@ -12,7 +12,7 @@ use kafka_wire::sasl::{Passwords, Users};
 use kafka_wire::server::{Limit, Server};
 use kafka_wire::{ApiKey, ErrorCode, VersionRange};
 use tokio::io::DuplexStream;
-use tokio::time::sleep;
+use tokio::time::{Instant, sleep};
 
 use crate::support::{Raw, connect, frame, padded, server, work};
 
@@ -159,4 +159,24 @@ async fn tokens_are_raw_after_handshake_version_0() {
     client.write(b"\0\0\0\x0d\0alice\0secret").await;
     assert_eq!(client.frame().await.unwrap(), &[0; 4][..]);
     assert!(client.ask(work("", 0)).await.unwrap().context.ends_with("Some(\"alice\")"));
+}
+
+#[tokio::test(start_paused = true)]
+async fn only_a_failed_login_is_answered_after_a_delay() {
+    for (token, delay_ms) in [("\0alice\0secret", 0), ("\0alice\0wrong", 100)] {
+        let (mut client, _) = connect(&secured());
+        let start = Instant::now();
+        client.write(&login(token)).await;
+        verdict(&mut client).await;
+        assert_eq!(start.elapsed(), Duration::from_millis(delay_ms));
+    }
+
+    // With raw tokens, the end of the connection is the answer.
+    let (mut client, _) = connect(&secured());
+    let start = Instant::now();
+    client.write(&frame(0, &SaslHandshakeRequest { mechanism: "PLAIN".into() }, 0)).await;
+    client.frame().await.unwrap();
+    client.write(b"\0\0\0\x0c\0alice\0wrong").await;
+    assert_eq!(client.frame().await, None);
+    assert_eq!(start.elapsed(), Duration::from_millis(100));
 }

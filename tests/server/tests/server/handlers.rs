@@ -1,12 +1,19 @@
 //! Tests what handlers get, and what becomes of their replies.
 
+use std::fmt;
+use std::sync::Mutex;
 use std::time::Duration;
 
 use kafka_wire::ErrorCode;
 use kafka_wire::messages::produce::{PartitionProduceData, TopicProduceData};
 use kafka_wire::messages::{MetadataRequest, ProduceRequest, ProduceResponse};
-use tokio::io::duplex;
+use kafka_wire::server::Peer;
+use tokio::io::{AsyncWriteExt, duplex};
+use tokio::task::yield_now;
 use tokio::time::{Instant, sleep};
+use tracing::field::Field;
+use tracing::span::{Attributes, Id, Record};
+use tracing::{Event, Level, Metadata, Subscriber};
 
 use crate::support::{Raw, connect, frame, padded, peer, server, server_with, work};
 
@@ -134,4 +141,88 @@ async fn frames_of_any_size_arrive_whole() {
     for length in [0, 8100, 8200, 65_500, 65_600, 1 << 20, 5 << 20] {
         assert!(client.ask(padded(length)).await.unwrap().padding == padded(length).padding);
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn handlers_that_have_begun_end_although_their_client_left() {
+    for (how, count, time_ms) in [("", 1000, 70), ("", 1, 31_000), ("later", 20, 31_000)] {
+        let (server, worker) = server();
+        let (mut client, served) = connect(&server);
+        client.send(&vec![work(how, time_ms); count]).await;
+        drop(client);
+
+        assert_eq!(served.result().await, Err("broken pipe".to_owned()));
+        assert_eq!(worker.waited(), count);
+    }
+}
+
+#[tokio::test]
+async fn a_connection_with_large_requests_lets_other_tasks_run() {
+    let (server, worker) = server();
+    let produce =
+        ProduceRequest { transactional_id: Some("x".repeat(32_000).into()), ..Default::default() };
+    let requests = frame(0, &produce, 9).repeat(40);
+    let (mut ours, theirs) = duplex(requests.len());
+    ours.write_all(&requests).await.unwrap();
+    tokio::spawn(async move { server.serve_connection(theirs, peer()).await });
+
+    // A task that yields runs again when the runtime has looked at its sockets.
+    while worker.started() < 40 {
+        let before = worker.started();
+        yield_now().await;
+        assert!(worker.started() - before <= 4, "{before} to {}", worker.started());
+    }
+}
+
+#[tokio::test]
+async fn a_handler_learns_the_memory_of_its_request() {
+    for (limit, expected) in [(None, "1048576"), (Some(5000), "5000")] {
+        let (mut client, _) = connect(&server_with(|it| it.request_memory = limit).0);
+        assert_eq!(client.ask(work("memory", 0)).await.unwrap().context, expected);
+    }
+}
+
+#[test]
+fn an_ipv4_client_of_an_ipv6_listener_has_its_ipv4_address() {
+    let address = |text: &str| Peer::new(text.parse().unwrap()).address().to_string();
+    assert_eq!(address("[::ffff:192.0.2.1]:7"), "192.0.2.1:7");
+    assert_eq!(address("[fe80::1%3]:7"), "[fe80::1%3]:7");
+}
+
+/// The fields of all events at the level `ERROR`.
+static ERRORS: Mutex<Vec<String>> = Mutex::new(Vec::new());
+
+struct KeepErrors;
+
+impl Subscriber for KeepErrors {
+    fn enabled(&self, metadata: &Metadata<'_>) -> bool {
+        *metadata.level() == Level::ERROR
+    }
+
+    fn event(&self, event: &Event<'_>) {
+        event.record(&mut |_: &Field, value: &dyn fmt::Debug| {
+            ERRORS.lock().unwrap().push(format!("{value:?}"));
+        });
+    }
+
+    fn new_span(&self, _: &Attributes<'_>) -> Id {
+        Id::from_u64(1)
+    }
+
+    fn record(&self, _: &Id, _: &Record<'_>) {}
+    fn record_follows_from(&self, _: &Id, _: &Id) {}
+    fn enter(&self, _: &Id) {}
+    fn exit(&self, _: &Id) {}
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_response_that_cannot_be_encoded_is_logged_with_its_field() {
+    tracing::subscriber::set_global_default(KeepErrors).unwrap();
+    let (mut client, served) = connect(&server().0);
+    client.write(&[frame(0, &work("", 0), 0), frame(1, &work("long", 0), 0)].concat()).await;
+    assert_eq!(client.ids().await, [0]);
+
+    let error = served.result().await.unwrap_err();
+    assert!(error.contains("WorkResponse.context"), "{error}");
+    assert!(ERRORS.lock().unwrap().contains(&error));
 }

@@ -7,7 +7,7 @@ use kafka_wire::server::Limit;
 use tokio::io::AsyncWriteExt;
 use tokio::time::{Instant, sleep, timeout};
 
-use crate::support::{connect, frame, padded, server, server_with, stream, work};
+use crate::support::{WorkRequest, connect, frame, padded, server, server_with, stream, work};
 
 const SECOND: Duration = Duration::from_secs(1);
 
@@ -60,24 +60,31 @@ async fn sizes_are_checked_at_the_prefix() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn unfinished_frames_share_their_memory() {
-    let (server, _) = server_with(|it| it.queued_max_request_bytes = 250_000);
-    let large = frame(0, &padded(100_000), 1);
-    let (begin, end) = large.split_at(90_000);
-    let [(mut first, _), (mut second, ended), (mut third, refused)] =
-        [(); 3].map(|()| connect(&server));
-    for client in [&mut first, &mut second, &mut third] {
-        client.write(begin).await;
-    }
-    assert_eq!(refused.limit().await, Some(Limit::QueuedMaxRequestBytes));
-    assert!(connect(&server).0.ask(padded(1000)).await.is_some());
+async fn a_frame_is_cut_only_below_the_least_rate() {
+    let request = frame(0, &padded(1 << 20), 1);
+    for (per_second, is_answered) in [(16 << 10, true), (8 << 10, false)] {
+        let (server, _) = server_with(|it| {
+            it.frame_timeout = 5 * SECOND;
+            it.connections_max_idle = 20 * SECOND;
+        });
+        let (mut client, served) = connect(&server);
+        for part in request.chunks(per_second) {
+            client.write(part).await;
+            sleep(SECOND).await;
+        }
 
-    // Both a finished frame and a closed connection return their share.
-    first.write(end).await;
-    assert!(first.frame().await.is_some());
-    drop(second);
-    ended.result().await.unwrap_err();
-    assert!(first.ask(padded(240_000)).await.is_some());
+        assert_eq!(client.frame().await.is_some(), is_answered);
+        assert_eq!(served.limit().await == Some(Limit::FrameTimeout), !is_answered);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_fast_start_saves_no_time_for_later() {
+    let (mut client, served) = connect(&server().0);
+    let start = Instant::now();
+    client.write(&frame(0, &padded(1 << 20), 1)[..1 << 20]).await;
+    assert_eq!(served.limit().await, Some(Limit::FrameTimeout));
+    assert_eq!(start.elapsed(), 60 * SECOND);
 }
 
 #[tokio::test(start_paused = true)]
@@ -94,11 +101,37 @@ async fn a_peer_that_does_not_read_is_not_read_from() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn handlers_have_a_limited_time_after_the_end_of_the_stream() {
+async fn slow_handlers_are_answered_after_the_end_of_the_stream() {
     let (mut client, served) = connect(&server().0);
-    client.send(&[work("", 29_000), work("", 2000)]).await;
-    assert_eq!(client.finish().await.ids().await, [0]);
+    // Together they take longer than `connections_max_idle`.
+    client.send(&vec![work("", 60_000); 11]).await;
+    assert_eq!(client.finish().await.ids().await.len(), 11);
+    assert_eq!(served.result().await, Ok(()));
+}
+
+#[tokio::test(start_paused = true)]
+async fn unread_responses_are_given_up_and_their_handlers_go_on() {
+    let (server, worker) = server();
+    let (mut client, served) = connect(&server);
+    let large = WorkRequest { how: "later".into(), time_ms: 1, ..padded(20_000) };
+    client.send(&[large, work("later", 50_000), work("", 60_000), work("", 1)]).await;
+    let _deaf = client.finish().await;
+
     assert_eq!(served.limit().await, Some(Limit::HalfCloseTimeout));
+    assert_eq!(worker.waited(), 4);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_peer_that_never_stops_sending_is_drained_for_a_limited_time() {
+    let (mut client, served) = stream(&server().0);
+    let start = Instant::now();
+    client.write_all(&[frame(0, &work("", 0), 1), vec![0; 4]].concat()).await.unwrap();
+    while client.write_all(&[0; 100]).await.is_ok() {
+        sleep(SECOND / 2).await;
+    }
+
+    assert_eq!(start.elapsed().as_secs(), 30);
+    served.result().await.unwrap_err();
 }
 
 #[tokio::test(start_paused = true)]

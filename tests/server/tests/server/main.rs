@@ -8,6 +8,7 @@ mod handlers;
 mod hook;
 mod included;
 mod limits;
+mod memory;
 mod schedules;
 mod support;
 #[cfg(feature = "tls")]

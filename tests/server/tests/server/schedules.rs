@@ -13,6 +13,7 @@ use kafka_wire::messages::{ProduceRequest, ProduceResponse};
 use kafka_wire::server::{Answer, Context, Handle, Limits, Refused, Reply, Server};
 use kafka_wire::{ErrorCode, KafkaMessage};
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
+use tokio::runtime::Builder;
 use tokio::task::coop::unconstrained;
 
 use crate::support::{frame, peer};
@@ -248,8 +249,12 @@ fn play(seed: u64) -> usize {
     ids.len()
 }
 
-#[tokio::test(start_paused = true)]
-async fn no_response_is_out_of_order_lost_or_repeated() {
+#[test]
+fn no_response_is_out_of_order_lost_or_repeated() {
+    // Only for its timers. The schedule stands in for the scheduler.
+    let runtime = Builder::new_current_thread().enable_time().start_paused(true).build().unwrap();
+    let _entered = runtime.enter();
+
     let setting = |name, default| env::var(name).map_or(default, |text| text.parse().unwrap());
     let (first, count) = (setting("SEED", 0), setting("SCHEDULES", 2000));
     let responses: usize = (first..first + count).map(play).sum();

@@ -21,7 +21,7 @@ use tokio::time::sleep;
 #[derive(Debug, Clone, KafkaMessage)]
 #[kafka(request, api_key = 1000, versions = "0-2", flexible = "1+", response = WorkResponse)]
 pub(crate) struct WorkRequest {
-    /// `later`, `poll`, `refuse`, `panic`, or anything else for a plain answer.
+    /// `later`, `poll`, `refuse`, `panic`, `long`, `memory`, or anything else for a plain answer.
     pub(crate) how: KafkaString,
     pub(crate) time_ms: u16,
     pub(crate) padding: Bytes,
@@ -46,13 +46,17 @@ pub(crate) enum Api {
     Produce(Box<ProduceRequest>),
 }
 
-/// Counts the requests that have started.
+/// Counts the requests that have started, and the waits that have ended.
 #[derive(Default)]
-pub(crate) struct Worker(AtomicUsize);
+pub(crate) struct Worker(AtomicUsize, Arc<AtomicUsize>);
 
 impl Worker {
     pub(crate) fn started(&self) -> usize {
         self.0.load(Ordering::Relaxed)
+    }
+
+    pub(crate) fn waited(&self) -> usize {
+        self.1.load(Ordering::Relaxed)
     }
 }
 
@@ -63,23 +67,31 @@ impl Handle<WorkRequest> for Worker {
         let (version, peer, listener) = (context.version(), context.peer(), context.listener());
         let (client, principal) = (context.client_id(), context.principal());
         let told = format!("{nth} v{version} {client:?} {peer} {listener} {principal:?}");
-        let response =
+        let mut response =
             WorkResponse { context: told.into(), padding: request.padding, ..Default::default() };
         let time = Duration::from_millis(request.time_ms.into());
+        let waited = Arc::clone(&self.1);
+        let wait = async move {
+            sleep(time).await;
+            waited.fetch_add(1, Ordering::Relaxed);
+        };
+
         match request.how.as_str() {
             "later" => {
                 return Ok(Answer::later(async move {
-                    sleep(time).await;
+                    wait.await;
                     Ok(response)
                 }));
             }
             "poll" => context.closed().await,
             "refuse" => return Err(Refused::new(ErrorCode::POLICY_VIOLATION, "no")),
+            "long" => response.context = "x".repeat(40_000).into(),
+            "memory" => response.context = context.memory_limit().to_string().into(),
             "panic" => panic!("a mistake"),
             _ => {}
         }
         if !time.is_zero() {
-            sleep(time).await;
+            wait.await;
         }
         Ok(response.into())
     }

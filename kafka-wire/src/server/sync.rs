@@ -1,0 +1,50 @@
+//! What tasks of the server coordinate with: a signal, a lock, and the end of a turn.
+
+use std::pin::pin;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::task::Context;
+
+use ::tokio::sync::Notify;
+use ::tokio::task::yield_now;
+
+/// A flag that is set once, and that tasks can wait for or read without a lock.
+#[derive(Debug, Default)]
+pub(super) struct Signal {
+    is_set: AtomicBool,
+    notify: Notify,
+}
+
+impl Signal {
+    pub(super) fn set(&self) {
+        if !self.is_set.swap(true, Ordering::SeqCst) {
+            self.notify.notify_waiters();
+        }
+    }
+
+    pub(super) fn is_set(&self) -> bool {
+        self.is_set.load(Ordering::SeqCst)
+    }
+
+    pub(super) async fn wait(&self) {
+        // Created first, so that it hears a `set` that follows the check.
+        let notified = self.notify.notified();
+        if !self.is_set() {
+            notified.await;
+        }
+    }
+}
+
+/// Locks `mutex` even if a holder panicked: the server's own state stays consistent.
+pub(super) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+/// Wakes the task after the runtime has looked for other ready sockets. A task that wakes itself
+/// runs dozens of times before the runtime looks.
+#[cold]
+pub(super) fn wake_after_others(cx: &mut Context<'_>) {
+    if pin!(yield_now()).poll(cx).is_ready() {
+        cx.waker().wake_by_ref();
+    }
+}

@@ -1,0 +1,154 @@
+//! Tests the memory for frames, which all connections share.
+
+use std::time::Duration;
+
+use kafka_wire::messages::ProduceRequest;
+use kafka_wire::sasl::{Passwords, Users};
+use kafka_wire::server::{Gate, Limit, Limits, Server};
+use tokio::io::{AsyncWriteExt, duplex};
+use tokio::task::JoinSet;
+use tokio::time::{Instant, sleep, timeout};
+
+use crate::support::{WorkRequest, connect, frame, padded, server_with, stream, work};
+
+const SECOND: Duration = Duration::from_secs(1);
+const BUDGET: usize = 1_000_000;
+
+/// A Produce request with trailing bytes, which the server ignores.
+fn produce(size: usize) -> Vec<u8> {
+    let mut frame = frame(0, &ProduceRequest { acks: 1, ..Default::default() }, 9);
+    frame.resize(size, 0);
+    frame[..4].copy_from_slice(&u32::try_from(size - 4).unwrap().to_be_bytes());
+    frame
+}
+
+fn large(how: &str, time_ms: u16) -> Vec<u8> {
+    frame(0, &WorkRequest { how: how.into(), time_ms, ..padded(200_000) }, 1)
+}
+
+/// Sends `bytes` on each of `count` connections, which stay open until the result is dropped.
+async fn crowd(server: &Server, count: usize, bytes: &[u8]) -> JoinSet<()> {
+    let mut clients = JoinSet::new();
+    for _ in 0..count {
+        let (mut client, bytes) = (connect(server).0, bytes.to_vec());
+        clients.spawn(async move {
+            client.write(&bytes).await;
+            client.ids().await;
+        });
+    }
+    sleep(SECOND).await;
+    clients
+}
+
+async fn assert_producers_pass(server: &Server) {
+    let start = Instant::now();
+    // The first one may overdraw the budget, so the second one shows whether there is room.
+    let _stalled = crowd(server, 1, &produce(100_000)[..90_000]).await;
+    let (mut client, _) = connect(server);
+    client.write(&produce(300_000)).await;
+    assert!(client.frame().await.is_some());
+    assert_eq!(start.elapsed(), SECOND);
+}
+
+#[tokio::test(start_paused = true)]
+async fn frames_that_exceed_the_budget_together_are_all_answered() {
+    let (server, _) = server_with(|it| it.queued_max_request_bytes = BUDGET);
+    let mut clients = JoinSet::new();
+    for number in 0..12 {
+        let (mut client, _) = connect(&server);
+        clients.spawn(async move {
+            // In step, so that each frame holds a part before any is finished.
+            for part in produce(BUDGET - number * 50_000).chunks(100_000) {
+                client.write(part).await;
+                sleep(SECOND).await;
+            }
+            client.frame().await.is_some()
+        });
+    }
+    assert_eq!(clients.join_all().await, [true; 12]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_frame_counts_until_it_is_answered() {
+    for how in ["", "later"] {
+        let (server, worker) = server_with(|it| it.queued_max_request_bytes = BUDGET);
+        let _clients = crowd(&server, 8, &large(how, 50_000)).await;
+        // At most two in half of the budget, and one beyond it.
+        assert!((1..=3).contains(&worker.started()), "{}", worker.started());
+        assert!(connect(&server).0.ask(padded(1000)).await.is_some());
+
+        // They wait for longer than `frame_timeout`.
+        sleep(400 * SECOND).await;
+        assert_eq!(worker.started(), 9);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn long_polls_leave_room_for_producers() {
+    let behind_a_poll =
+        [frame(0, &work("later", u16::MAX), 1), produce(200_000).repeat(9)].concat();
+    for bytes in [large("poll", 0), behind_a_poll] {
+        let (server, _) = server_with(|it| it.queued_max_request_bytes = BUDGET);
+        let _clients = crowd(&server, 8, &bytes).await;
+        assert_producers_pass(&server).await;
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn clients_without_a_login_leave_room_for_producers() {
+    let (open, _) = server_with(|it| it.queued_max_request_bytes = BUDGET);
+    let secured = open.clone().with_sasl(Passwords::new(Users::new()));
+    let _clients = crowd(&secured, 30, &produce(500_000)[..140_000]).await;
+    assert_producers_pass(&open).await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn slow_uploads_take_little_more_than_they_have_sent() {
+    let (server, _) = server_with(|it| it.queued_max_request_bytes = 4 * BUDGET);
+    let _clients = crowd(&server, 10, &produce(900_000)[..140_000]).await;
+    assert_producers_pass(&server).await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn closed_connections_return_their_memory() {
+    let (server, worker) = server_with(|it| it.queued_max_request_bytes = BUDGET);
+    drop(crowd(&server, 8, &large("", 0)[..190_000]).await);
+    sleep(SECOND).await;
+
+    let mut clients = Vec::new();
+    for _ in 0..3 {
+        clients.push(crowd(&server, 1, &large("poll", 0)).await);
+    }
+    assert_eq!(worker.started(), 3);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_frame_beyond_the_whole_budget_closes_its_connection() {
+    let (server, _) = server_with(|it| it.queued_max_request_bytes = BUDGET);
+    let (mut client, served) = stream(&server);
+    client.write_all(&produce(BUDGET + 1)[..10_000]).await.unwrap();
+    assert_eq!(served.limit().await, Some(Limit::QueuedMaxRequestBytes));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_cancelled_read_keeps_nobody_waiting() {
+    let mut limits = Limits::default();
+    limits.queued_max_request_bytes = 100_000;
+    let (gate, bytes) = (Gate::new(limits), produce(100_000));
+
+    // The first fills the budget, the second overdraws it, and the others wait.
+    let mut readers = Vec::new();
+    for _ in 0..4 {
+        let (mut ours, mut theirs) = duplex(bytes.len());
+        let mut frames = gate.frames();
+        ours.write_all(&bytes[..90_000]).await.unwrap();
+        timeout(SECOND, frames.next(&mut theirs)).await.unwrap_err();
+        readers.push((ours, theirs, frames));
+    }
+
+    drop(readers.remove(1));
+    let (ours, theirs, frames) = readers.last_mut().unwrap();
+    ours.write_all(&bytes[90_000..]).await.unwrap();
+    let frame = timeout(SECOND, frames.next(theirs)).await.unwrap();
+    assert!(frame.unwrap().unwrap() == bytes);
+}
