@@ -6,6 +6,7 @@ use std::net::SocketAddr;
 use std::sync::{Arc, Mutex};
 
 use kafka_wire::server::{Gate, Limits, Peer};
+use tokio::io::AsyncWriteExt;
 use tokio::net::{TcpListener, TcpStream};
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
@@ -86,6 +87,7 @@ impl Cluster {
             *lock(&broker.upstream.address) = address;
             return Ok(broker.port);
         }
+
         let listener = self.bind(&name, &address).map_err(|error| {
             io::Error::new(error.kind(), format!("no listener for the broker {address}: {error}"))
         })?;
@@ -108,6 +110,7 @@ impl Cluster {
             }
             Name::Address(_) => None,
         };
+
         let bound = own.map(|port| std::net::TcpListener::bind((ip, port)));
         let listener = match bound {
             Some(Ok(listener)) => listener,
@@ -122,6 +125,7 @@ impl Cluster {
                 listener
             }
         };
+
         listener.set_nonblocking(true)?;
         TcpListener::from_std(listener)
     }
@@ -130,13 +134,18 @@ impl Cluster {
     pub(crate) fn serve(self: &Arc<Self>, listener: TcpListener, upstream: Upstream) {
         let cluster = Arc::clone(self);
         self.tasks.spawn(async move {
-            let serve = |client, peer: Peer| {
+            let serve = |mut client: TcpStream, peer: Peer| {
                 let (cluster, is_controller) = (Arc::clone(&cluster), upstream.is_controller);
                 let (address, peer) = (upstream.address(), peer.address());
                 async move {
                     let rewriter = Rewriter { cluster, is_controller };
-                    if let Err(error) = serve_client(&rewriter, client, peer, &address).await {
+                    if let Err(error) = serve_client(&rewriter, &mut client, peer, &address).await {
                         say(format_args!("{peer}: {error}"));
+                    }
+
+                    // This fails if the client has gone, which then misses nothing.
+                    if client.shutdown().await.is_ok() {
+                        rewriter.cluster.clients.drain(&mut client).await;
                     }
                     Ok(())
                 }
@@ -148,7 +157,7 @@ impl Cluster {
 
 async fn serve_client(
     rewriter: &Rewriter,
-    client: TcpStream,
+    client: &mut TcpStream,
     peer: SocketAddr,
     address: &str,
 ) -> Result<()> {

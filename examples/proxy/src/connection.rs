@@ -7,14 +7,15 @@ use std::sync::{Mutex, MutexGuard};
 use std::time::Duration;
 
 use bytes::Bytes;
+use kafka_wire::DecodeOptions;
 use kafka_wire::frame::{RequestFrame, SendBuffer};
 use kafka_wire::pairing::Pairing;
 use kafka_wire::server::{Limit, Limits};
-use tokio::io::AsyncWriteExt;
+use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::TcpStream;
-use tokio::net::tcp::{OwnedReadHalf, OwnedWriteHalf};
 use tokio::sync::Notify;
-use tokio::time::{Instant, sleep, timeout};
+use tokio::time::{Instant, sleep};
+use tokio_util::io::{InspectReader, InspectWriter};
 
 use crate::raw_tokens::RawTokens;
 use crate::request_log::Logged;
@@ -27,6 +28,8 @@ struct Connection<'a> {
     rewriter: &'a Rewriter,
     peer: SocketAddr,
     state: Mutex<State>,
+    /// When a byte last moved, on either side.
+    active: Mutex<Instant>,
     /// Notified when the proxy has an answer of its own, or when the client has sent its last
     /// request.
     news: Notify,
@@ -42,8 +45,6 @@ struct State {
     raw_tokens: RawTokens,
     /// Whether the client has sent its last request.
     finished: bool,
-    /// When the last frame arrived from either side.
-    active: Instant,
 }
 
 #[derive(Debug)]
@@ -61,36 +62,56 @@ enum Awaited {
 /// one, and the proxy holds at most one frame per direction.
 pub(crate) async fn pass(
     rewriter: &Rewriter,
-    client: TcpStream,
+    client: &mut TcpStream,
     peer: SocketAddr,
     broker: TcpStream,
 ) -> Result<()> {
     // Each write is a complete frame, so waiting for more bytes only delays it.
     broker.set_nodelay(true)?;
-    let ((from_client, to_client), (from_broker, to_broker)) =
-        (client.into_split(), broker.into_split());
+
     let state = Mutex::new(State {
         awaited: VecDeque::new(),
         pairing: Pairing::new(),
         raw_tokens: RawTokens::default(),
         finished: false,
-        active: Instant::now(),
     });
-    let connection = Connection { rewriter, peer, state, news: Notify::new(), sent: Notify::new() };
-    let responses = connection.responses(from_broker, to_client);
+    let active = Mutex::new(Instant::now());
+    let connection =
+        Connection { rewriter, peer, state, active, news: Notify::new(), sent: Notify::new() };
+    let limits = connection.limits();
+
+    let moved = |_: &[u8]| *lock(&connection.active) = Instant::now();
+    let (from_client, to_client) = client.split();
+    let (from_broker, to_broker) = broker.into_split();
+    let requests = connection
+        .requests(InspectReader::new(from_client, moved), InspectWriter::new(to_broker, moved));
+    let responses = connection
+        .responses(InspectReader::new(from_broker, moved), InspectWriter::new(to_client, moved));
     tokio::pin!(responses);
-    tokio::select! {
-        // The client has sent its last request; the broker still owes answers.
-        sent = connection.requests(from_client, to_broker) => {
-            sent?;
-            connection.lock().finished = true;
-            connection.news.notify_one();
-            let rest = timeout(connection.limits().half_close_timeout, responses).await;
-            rest.map_err(|_| Limit::HalfCloseTimeout)?
+
+    let sent = tokio::select! {
+        sent = requests => sent,
+        received = &mut responses => return received,
+        () = connection.idle(limits.connections_max_idle) => {
+            return Err(Limit::ConnectionsMaxIdle.into());
         }
-        received = &mut responses => received,
-        () = connection.idle() => Err(Limit::ConnectionsMaxIdle.into()),
-    }
+    };
+
+    // No further request passes, also after a bad one. The broker still owes answers.
+    connection.lock().finished = true;
+    connection.news.notify_one();
+    let received = tokio::select! {
+        received = responses => received,
+        () = connection.idle(limits.half_close_timeout) => Err(Limit::HalfCloseTimeout.into()),
+    };
+    sent.and(received)
+}
+
+/// Writes all of `out`.
+async fn send(stream: impl AsyncWrite + Unpin, out: SendBuffer) -> io::Result<()> {
+    let mut connection = kafka_wire::tokio::Connection::new(stream, DecodeOptions::new());
+    connection.out = out;
+    connection.flush().await
 }
 
 impl Connection<'_> {
@@ -102,11 +123,11 @@ impl Connection<'_> {
         self.rewriter.cluster.clients.limits()
     }
 
-    /// Resolves when no frame has arrived for too long.
-    async fn idle(&self) {
+    /// Resolves when no byte has moved for `time`.
+    async fn idle(&self, time: Duration) {
         loop {
-            let idle = self.lock().active.elapsed();
-            match self.limits().connections_max_idle.saturating_sub(idle) {
+            let idle = lock(&self.active).elapsed();
+            match time.saturating_sub(idle) {
                 Duration::ZERO => return,
                 left => sleep(left).await,
             }
@@ -127,7 +148,11 @@ impl Connection<'_> {
     }
 
     /// Passes frames from the client to the broker.
-    async fn requests(&self, mut client: OwnedReadHalf, mut broker: OwnedWriteHalf) -> Result<()> {
+    async fn requests(
+        &self,
+        mut client: impl AsyncRead + Unpin,
+        mut broker: impl AsyncWrite + Unpin,
+    ) -> Result<()> {
         let cluster = &self.rewriter.cluster;
         let mut frames = cluster.clients.frames();
         let stopped = cluster.stop.cancelled();
@@ -135,29 +160,35 @@ impl Connection<'_> {
         loop {
             let frame = tokio::select! {
                 biased;
-                () = &mut stopped => return Ok(()),
+                () = &mut stopped => {
+                    // A long poll has the whole time for its answer from here.
+                    *lock(&self.active) = Instant::now();
+                    return Ok(());
+                }
                 frame = frames.next(&mut client) => match frame? {
                     Some(frame) => frame,
                     None => return Ok(()),
                 },
             };
+
             let mut out = SendBuffer::new();
             self.request(&frame, &mut out)?;
             // `out` has its own copy, and the wait can be long.
             drop(frame);
+
             let passed = async {
-                broker.write_all_buf(&mut out).await?;
+                send(&mut broker, out).await?;
                 self.ready().await;
                 io::Result::Ok(())
             };
             let left = async {
                 frames.closed(&mut client).await;
-                sleep(self.limits().half_close_timeout).await;
+                self.idle(self.limits().half_close_timeout).await;
             };
             tokio::select! {
-                biased;
-                passed = passed => passed?,
-                () = left => return Err(Limit::HalfCloseTimeout.into()),
+                           biased;
+                           passed = passed => passed?,
+                           () = left => return Err(Limit::HalfCloseTimeout.into()),
             }
         }
     }
@@ -165,11 +196,11 @@ impl Connection<'_> {
     fn request(&self, bytes: &Bytes, out: &mut SendBuffer) -> Result<()> {
         let rules = &self.rewriter.cluster.rules;
         let mut state = self.lock();
-        state.active = Instant::now();
         if state.raw_tokens.takes_token(bytes, rules) {
             out.put_bytes(bytes);
             return Ok(());
         }
+
         let mut frame = RequestFrame::from_bytes(bytes)?;
         let logged = Logged::begin(rules.log.as_ref(), self.peer, &frame, bytes.len());
         match self.rewriter.request(&mut frame)? {
@@ -197,40 +228,48 @@ impl Connection<'_> {
     }
 
     /// Passes frames from the broker to the client.
-    async fn responses(&self, mut broker: OwnedReadHalf, mut client: OwnedWriteHalf) -> Result<()> {
+    async fn responses(
+        &self,
+        mut broker: impl AsyncRead + Unpin,
+        mut client: impl AsyncWrite + Unpin,
+    ) -> Result<()> {
         let mut frames = self.rewriter.cluster.brokers.frames();
         loop {
             let mut out = SendBuffer::new();
             self.lock().local_answers(&mut out);
-            client.write_all_buf(&mut out).await?;
+            send(&mut client, out).await?;
             self.sent.notify_one();
             if self.lock().is_done() {
-                return Ok(client.shutdown().await?);
+                return Ok(());
             }
+
             let frame = tokio::select! {
                 () = self.news.notified() => continue,
                 frame = frames.next(&mut broker) => frame?,
             };
             let Some(frame) = frame else { return self.lock().closed_by_broker() };
+
+            let mut out = SendBuffer::new();
             self.response(&frame, &mut out)?;
             drop(frame);
-            client.write_all_buf(&mut out).await?;
+            send(&mut client, out).await?;
         }
     }
 
     fn response(&self, bytes: &Bytes, out: &mut SendBuffer) -> Result<()> {
         let state = &mut *self.lock();
-        state.active = Instant::now();
         if state.raw_tokens.takes_answer(bytes, state.pairing.oldest().map(|(request, _)| request))
         {
             out.put_bytes(bytes);
             return Ok(());
         }
+
         state.local_answers(out);
         // If no request is in flight, the pairing returns the error.
         let mut paired = state.pairing.response(bytes)?;
         state.awaited.pop_front();
         state.raw_tokens.response(&paired.response);
+
         self.rewriter.response(&mut paired)?;
         out.put_bytes(&paired.response.to_bytes()?);
         if let Some(log) = &self.rewriter.cluster.rules.log {

@@ -61,9 +61,10 @@ Renaming:
   values or error texts, and a client that knows the id of a hidden topic can still use it.
 
 Limits:
-  No TLS; SASL passes through. A frame has at most 100 MiB and a minute to arrive, and a connection at
-  most 16 requests in flight. A client that has left is dropped after 30 seconds. While 1 MiB of the
-  log is unread, further lines are dropped and counted. Addresses in config values are not rewritten.
+  No TLS; SASL passes through. A frame has at most 100 MiB, and may fall a minute behind 16 KiB/s. A
+  connection has at most 16 requests in flight. A client that has left is dropped after 30 seconds
+  without an answer. While 1 MiB of the log is unread, further lines are dropped and counted.
+  Addresses in config values are not rewritten.
 
 Exit status: 0 after a signal; 1 if --verify found a difference; 2 wrong usage, the proxy cannot
 listen, or its output cannot be written.";
@@ -119,10 +120,11 @@ pub struct Args {
     /// The most clients at a time from one address.
     #[arg(long, value_name = "NUMBER", default_value = "1000")]
     max_connections_per_ip: NonZeroUsize,
-    /// The memory for the unfinished frames of all clients. Frames from brokers get as much again.
+    /// The memory for the unfinished frames of all clients; beyond it, they wait for room. Frames from
+    /// brokers get as much again.
     #[arg(long, value_name = "BYTES", default_value_t = 256 << 20)]
     queued_max_request_bytes: usize,
-    /// Close a connection after this long without a frame in either direction.
+    /// Close a connection after this long without a byte in either direction.
     #[arg(long, value_name = "SECONDS", default_value = "600")]
     idle_timeout: NonZeroU32,
 }
@@ -193,6 +195,7 @@ async fn serve(args: Args) -> Result<bool> {
     let topics = Topics::new(args.rename_topic)?;
     let mut signals =
         Signals::new().map_err(|error| format!("cannot wait for signals: {error}"))?;
+
     let HostPort { host, port } = &args.listen;
     let cannot_listen = |error| format!("cannot listen on {}: {error}", args.listen);
     let listener = TcpListener::bind((host.as_str(), *port)).await.map_err(cannot_listen)?;
@@ -229,6 +232,7 @@ async fn serve(args: Args) -> Result<bool> {
         () = cluster.tasks.wait() => {}
         () = signals.next() => say("requests are still in flight"),
     }
+
     let verified = cluster.rules.verified.as_ref();
     if let Some(verified) = verified {
         out.line(verified.report());

@@ -60,3 +60,23 @@ async fn a_log_that_nobody_reads_stops_no_request() -> io::Result<()> {
     assert!(proxy.stop().2.contains("log lines dropped"));
     Ok(())
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_answer_before_a_bad_request_arrives() -> io::Result<()> {
+    let (proxy, mut client, mut broker) = connect(&[]).await?;
+    // A negative size, and more than the proxy reads at once.
+    client.send(&[request(&HeartbeatRequest::default(), 0), vec![0xff; 80_000]].concat()).await;
+    broker.next().await.expect("a request");
+    assert_eq!(broker.next().await, None);
+
+    let mut answer = response(&HeartbeatResponse::default(), 0);
+    answer.resize(4 + (1 << 20), 0);
+    answer.splice(..4, i32::to_be_bytes(1 << 20));
+    broker.send(&answer).await;
+    assert!(client.next().await.is_some_and(|frame| frame == answer));
+    assert_eq!(client.next().await, None);
+
+    drop(client);
+    assert!(!proxy.stop().2.is_empty());
+    Ok(())
+}
