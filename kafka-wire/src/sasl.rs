@@ -120,3 +120,6 @@ pub use server::{Server, ServerEvent, Session};
 /// The largest frame that a [`Server`] accepts before authentication, without its size prefix: 512
 /// KiB, like Kafka's `sasl.server.max.receive.size`.
 pub const UNAUTHENTICATED_FRAME_LIMIT: usize = 512 << 10;
+
+/// After this version of SaslHandshake, tokens travel without a request around them.
+pub(crate) const RAW_TOKENS: crate::version::ApiVersion = 0;

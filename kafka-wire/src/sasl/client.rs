@@ -5,8 +5,8 @@ use core::mem;
 
 use bytes::Bytes;
 
-use super::SaslError;
 use super::mechanism::ClientMechanism;
+use super::{RAW_TOKENS, SaslError};
 use crate::api_key::ApiKey;
 use crate::client::{Call, Client as Requests};
 use crate::codec::KafkaString;
@@ -126,7 +126,7 @@ impl<M: ClientMechanism> Client<M> {
                 "requests are in flight; read their responses first",
             ));
         }
-        if self.authenticated && version == 0 {
+        if self.authenticated && version == RAW_TOKENS {
             let text = "re-authentication needs version 1 of SaslHandshake";
             return Err(SaslError::WrongState(text));
         }

@@ -5,7 +5,7 @@ use core::mem;
 use bytes::Bytes;
 
 use super::mechanism::{Done, Mechanisms, ServerMechanism, ServerStep};
-use super::{SaslError, UNAUTHENTICATED_FRAME_LIMIT};
+use super::{RAW_TOKENS, SaslError, UNAUTHENTICATED_FRAME_LIMIT};
 use crate::api_key::ApiKey;
 use crate::codec::{Codec, KafkaString};
 use crate::error_code::ErrorCode;
@@ -15,10 +15,7 @@ use crate::message::Request;
 use crate::messages::{
     SaslAuthenticateRequest, SaslAuthenticateResponse, SaslHandshakeRequest, SaslHandshakeResponse,
 };
-use crate::version::ApiVersion;
 
-/// After this version of SaslHandshake, tokens travel without a request around them.
-const RAW_TOKENS: ApiVersion = 0;
 /// The shortest time between two re-authentications, as in Kafka.
 const REAUTHENTICATION_INTERVAL_MS: u64 = 1000;
 

@@ -12,11 +12,8 @@ use crate::codec::{Codec, KafkaString};
 use crate::frame::{SendBuffer, decode_response};
 use crate::message::Response;
 use crate::options::DecodeOptions;
-use crate::sasl::{self, Mechanisms, SaslError, ServerEvent, ServerMechanism};
+use crate::sasl::{self, Mechanisms, RAW_TOKENS, SaslError, ServerEvent, ServerMechanism};
 use crate::version::ApiVersion;
-
-/// After this version of SaslHandshake, tokens travel without a request around them.
-const RAW_TOKENS: ApiVersion = 0;
 
 type AnyMechanism = Box<dyn ServerMechanism + Send>;
 

@@ -15,7 +15,7 @@ pub struct Peer {
 }
 
 impl Peer {
-    /// Creates the peer for a stream that does not come from [`Gate::accept`].
+    /// Creates the peer for a stream that does not come from [`Gate::accept`](super::Gate::accept).
     #[must_use]
     pub fn new(address: SocketAddr) -> Self {
         Self::accepted(address, Arc::default())

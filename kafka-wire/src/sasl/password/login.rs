@@ -61,6 +61,7 @@ impl ClientMechanism for Login {
 
     fn step(&mut self, token: Option<&[u8]>) -> Result<Option<Bytes>, Rejected> {
         let (message, state) = match (mem::replace(&mut self.state, State::Idle), token) {
+            // Without a token from the server, a new exchange starts.
             (_, None) => match self.mechanism {
                 PasswordMechanism::Plain => {
                     (plain::token(&self.user, &self.password)?, State::PlainSent)
@@ -70,14 +71,18 @@ impl ClientMechanism for Login {
                     (message, State::Started(started))
                 }
             },
+            // The client answers the challenge with its proof.
             (State::Started(started), Some(token)) => {
                 let (message, proved) = started.prove(token, &self.password)?;
                 (message, State::Proved(proved))
             }
+            // The server must prove that it knows the password too.
             (State::Proved(proved), Some(token)) => return proved.verify(token).map(|()| None),
+            // With PLAIN, any answer admits the client.
             (State::PlainSent, Some(_)) => return Ok(None),
             (State::Idle, Some(_)) => return Err(Rejected::new("no exchange is under way")),
         };
+
         self.state = state;
         Ok(Some(message.into()))
     }

@@ -132,18 +132,22 @@ impl ServerMechanism for Exchange {
     fn step(&mut self, token: &[u8]) -> Result<ServerStep, Rejected> {
         let passwords = &self.passwords;
         match mem::replace(&mut self.state, State::Ended) {
+            // PLAIN has only this token.
             State::First(PasswordMechanism::Plain) => {
                 Ok(passwords.admit(plain::verify(token, &*passwords.credentials)?))
             }
+            // SCRAM names the user first, and gets a challenge whether or not the user exists.
             State::First(PasswordMechanism::Scram(hash)) => {
                 let first = ClientFirst::parse(token)?;
                 // Computed for known users too, so that both take equally long.
                 let decoy = passwords.decoy(&first.user, hash);
                 let credential = passwords.credentials.scram(&first.user, hash);
+
                 let (message, challenged) = first.challenge(hash, credential, decoy);
                 self.state = State::Proof(Box::new(challenged));
                 Ok(ServerStep::next(message))
             }
+            // The client proves that it knows the password, and the server does the same.
             State::Proof(challenged) => {
                 let (user, message) = challenged.verify(token)?;
                 Ok(passwords.admit(&user).with_token(message))

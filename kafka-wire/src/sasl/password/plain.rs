@@ -29,6 +29,7 @@ pub(super) fn verify<'t>(
         return Err(malformed());
     }
     check_identity(identity, user)?;
+
     // An unknown user has the empty password, which no token has. Comparing digests hides the
     // password's length.
     let stored = credentials.password(user).unwrap_or_default();

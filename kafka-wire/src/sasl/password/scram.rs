@@ -46,6 +46,7 @@ impl<'t> ClientFirst<'t> {
         else {
             return Err(malformed("a header without channel binding"));
         };
+
         let header = message.strip_suffix(bare).unwrap_or_default();
         let mut attributes = bare.split(',');
         let user = unescape(value(attributes.next(), "n=")?)?;
@@ -53,6 +54,7 @@ impl<'t> ClientFirst<'t> {
         if !nonce.bytes().all(|byte| byte.is_ascii_graphic()) {
             return Err(malformed("a printable nonce"));
         }
+
         if !identity.is_empty() {
             check_identity(&unescape(value(Some(identity), "a=")?)?, &user)?;
         }
@@ -60,6 +62,7 @@ impl<'t> ClientFirst<'t> {
         if attributes.any(|extension| extension.eq_ignore_ascii_case("tokenauth=true")) {
             return Err(Rejected::new("delegation tokens are not supported"));
         }
+
         Ok(Self { user, header, bare, nonce })
     }
 
@@ -73,9 +76,11 @@ impl<'t> ClientFirst<'t> {
     ) -> (String, Challenged) {
         let is_known = Choice::from(u8::from(credential.is_some()));
         let credential = credential.unwrap_or(decoy);
+
         let nonce = format!("{}{}", self.nonce, random_text());
         let salt = BASE64.encode(credential.salt.expose());
         let message = format!("r={nonce},s={salt},i={}", credential.iterations);
+
         let state = Challenged {
             hash,
             user: self.user,
@@ -117,14 +122,17 @@ impl Challenged {
         if nonce != self.nonce && nonce != self.repeated_nonce {
             return Err(malformed("the server's nonce in `r=`"));
         }
+
         let transcript = format!("{},{signed}", self.transcript);
-        let (hash, stored_key) = (self.hash, self.credential.stored_key.expose());
+        let hash = self.hash;
+        let stored_key = self.credential.stored_key.expose();
         let signature = hash.hmac(stored_key, transcript.as_bytes());
         let client_key = xor(&proof, &signature);
         let is_right = hash.digest(&client_key).ct_eq(stored_key) & self.is_known;
         if proof.len() != signature.len() || !bool::from(is_right) {
             return Err(wrong_credentials());
         }
+
         let signature = hash.hmac(self.credential.server_key.expose(), transcript.as_bytes());
         Ok((self.user, format!("v={}", BASE64.encode(signature))))
     }
@@ -160,9 +168,11 @@ impl Started {
             let (least, most) = ITERATIONS.into_inner();
             return Err(malformed(&format!("{least} to {most} iterations")));
         };
+
         let hash = self.hash;
         let salted = hash.salted_password(password, &salt, iterations);
         let keys = ScramCredential::from_salted_password(hash, &salted, &salt, iterations);
+
         let signed = format!("c={},r={nonce}", BASE64.encode(HEADER));
         let transcript = format!("{},{message},{signed}", self.bare);
         let sign = |key| hash.hmac(key, transcript.as_bytes());
@@ -185,6 +195,7 @@ impl Proved {
         if let Some(error) = message.strip_prefix("e=") {
             return Err(Rejected::new(format!("the server reports {error}")));
         }
+
         let signature = decode(value(message.split(',').next(), "v=")?)?;
         match signature.ct_eq(&self.signature).into() {
             true => Ok(()),
