@@ -86,9 +86,12 @@ pub use client::{Client, Resource};
 pub use config::GroupConfig;
 pub use guard::Guard;
 #[cfg(feature = "server")]
-pub use service::{GroupHost, GroupService, Waiter, Write};
+pub use service::{GroupHost, GroupService, Waiter};
 pub use summary::{GroupState, Summary};
 pub use topics::Topic;
+
+#[cfg(feature = "server")]
+pub use crate::driver::Write;
 
 use choices::Seeded;
 use context::{Context, Ticket};

@@ -2,6 +2,8 @@
 #![cfg_attr(docsrs, feature(doc_cfg))]
 
 mod config;
+#[cfg(feature = "server")]
+mod driver;
 pub mod groups;
 mod outbox;
 mod pattern;
@@ -11,6 +13,8 @@ pub mod transactions;
 mod usage;
 
 pub use config::ConfigError;
+#[cfg(feature = "server")]
+pub use driver::Write;
 pub use outbox::Mark;
 pub use record::{Producer, Record};
 pub use timers::Timestamp;

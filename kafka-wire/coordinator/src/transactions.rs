@@ -48,6 +48,8 @@ mod marker;
 mod partition;
 mod producer;
 mod requests;
+#[cfg(feature = "server")]
+mod service;
 mod state;
 mod verification;
 
@@ -55,8 +57,10 @@ pub use add::Write;
 pub use config::TransactionConfig;
 pub use coordinator::{Markers, Output, ReplayError, Transactions};
 pub use marker::{Marker, Protocol};
-pub use partition::PartitionProducers;
+pub use partition::{Aborted, Checked, PartitionProducers};
 pub use requests::{TransactionRequest, TransactionResponse};
+#[cfg(feature = "server")]
+pub use service::{TransactionHost, TransactionService, Waiter};
 pub use verification::Verification;
 
 /// The topic of the group coordinator. A marker for it ends the offsets of a transaction.

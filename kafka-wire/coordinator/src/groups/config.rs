@@ -93,6 +93,8 @@ settings! {
     group_consumer_regex_refresh_interval_ms: "group.consumer.regex.refresh.interval.ms" = 600_000, from 10_000;
     /// the size of the metadata of a committed offset.
     offset_metadata_max_bytes: "offset.metadata.max.bytes" = 4096, from 0;
+    /// how long `GroupService` waits for a write.
+    offsets_commit_timeout_ms: "offsets.commit.timeout.ms" = 5000, from 1;
     /// how long offsets stay after their group became empty or stopped reading the topic.
     offsets_retention_minutes: "offsets.retention.minutes" = 10_080, from 1;
     /// how often expired offsets and groups are deleted.

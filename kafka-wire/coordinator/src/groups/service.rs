@@ -1,30 +1,26 @@
 //! Serves a group coordinator through `kafka_wire::server`.
 
-use std::collections::VecDeque;
-use std::future::{pending, poll_fn};
-use std::pin::Pin;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use std::task::Poll;
-use std::time::{Duration, SystemTime};
+use std::sync::Arc;
+use std::time::Duration;
 use std::{fmt, io};
 
+use kafka_wire::messages::{TxnOffsetCommitRequest, TxnOffsetCommitResponse};
 use kafka_wire::server::{Answer, Context, Handle, Reply};
 use kafka_wire::{ErrorCode, Request};
-use tokio::sync::{Notify, oneshot};
-use tokio::time::{Instant, sleep_until};
+use tokio::sync::oneshot;
 
+use crate::driver::{Driver, Job, Machine, Write, size, steady_now};
 use crate::{Mark, Producer, Record, Timestamp};
 
-use super::{Client, GroupRequest, GroupResponse, Groups, Output, Resource};
-
-/// The host's clock has whole milliseconds, so one deadline gives slightly different instants.
-const CLOCK_ROUNDING: Duration = Duration::from_millis(2);
+use super::{Client, GroupRequest, GroupResponse, Groups, Guard, Output, Resource};
 
 /// What a [`GroupService`] needs from your broker.
 ///
 /// The service holds its lock while it calls these functions. They must not block or call it back.
 pub trait GroupHost: Send + Sync + 'static {
     /// Starts to append records to `__consumer_offsets`, all or none, after all earlier ones.
+    ///
+    /// The write fails if this panics, or if it is not durable within `offsets.commit.timeout.ms`.
     fn store(&self, records: Vec<Record>, producer: Option<Producer>) -> Write;
 
     /// Decides whether a request may reach a resource on this node. By default, all may.
@@ -36,34 +32,10 @@ pub trait GroupHost: Send + Sync + 'static {
         Ok(())
     }
 
-    /// The time; by default, the system's. After your clock jumps, call [`GroupService::with`].
+    /// The time. By default, it starts at the system's time, and then ignores steps of that clock.
+    /// After your clock jumps, call [`GroupService::with`].
     fn now(&self) -> Timestamp {
-        let since = SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default();
-        since.as_millis().try_into().unwrap_or(Timestamp::MAX)
-    }
-}
-
-type Pending = Pin<Box<dyn Future<Output = io::Result<()>> + Send>>;
-
-/// The result of [`GroupHost::store`].
-pub struct Write(Option<Pending>);
-
-impl Write {
-    /// The records are stored already.
-    #[must_use]
-    pub fn done() -> Self {
-        Self(None)
-    }
-
-    /// The records are stored when `stored` succeeds. The service awaits writes one after another.
-    pub fn later(stored: impl Future<Output = io::Result<()>> + Send + 'static) -> Self {
-        Self(Some(Box::pin(stored)))
-    }
-}
-
-impl fmt::Debug for Write {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(if self.0.is_some() { "Write::later(..)" } else { "Write::done()" })
+        steady_now()
     }
 }
 
@@ -73,172 +45,93 @@ pub struct Waiter(oneshot::Sender<GroupResponse>);
 
 /// A group coordinator that handles every [`GroupRequest`] for a server. Clones share it.
 ///
-/// Spawn [`run`](Self::run), which fires the timers and completes the writes.
+/// Spawn [`run`](Self::run), which fires the timers and completes the writes. A broker with
+/// transactions sends TxnOffsetCommit through [`commit_offsets`](Self::commit_offsets).
 #[derive(Clone)]
-pub struct GroupService(Arc<Shared>);
+pub struct GroupService(Arc<Driver<Hosted>>);
 
-struct Shared {
-    state: Mutex<State>,
-    host: Box<dyn GroupHost>,
-    /// Wakes `run`.
-    work: Notify,
-    /// Wakes `wait_until`.
-    changed: Notify,
-}
-
-struct State {
+struct Hosted {
     groups: Groups<Waiter>,
-    writes: VecDeque<(Mark, Write)>,
-    /// When `run` wakes by itself, on tokio's clock, because the host's may jump.
-    alarm: Option<Instant>,
+    host: Box<dyn GroupHost>,
 }
+
+/// What the transaction coordinator has said about offsets, and the guard from before it was asked.
+type Verified = (Guard, Result<(), ErrorCode>);
 
 impl GroupService {
     /// Serves a coordinator, into which you have put the topics and replayed the stored records.
     pub fn new(groups: Groups<Waiter>, host: impl GroupHost) -> Self {
-        let state = Mutex::new(State { groups, writes: VecDeque::new(), alarm: None });
-        let (work, changed) = (Notify::new(), Notify::new());
-        Self(Arc::new(Shared { state, host: Box::new(host), work, changed }))
-    }
-
-    fn lock(&self) -> MutexGuard<'_, State> {
-        self.0.state.lock().unwrap_or_else(PoisonError::into_inner)
+        Self(Arc::new(Driver::new(Hosted { groups, host: Box::new(host) })))
     }
 
     /// Advances the coordinator to the host's time, calls `change` with both, and carries out the
     /// outputs. Use it to report topics and transaction markers.
+    ///
+    /// Start a marker's write inside `change`. It then has the same place among the coordinator's
+    /// records in the log as in memory.
     pub fn with<R>(&self, change: impl FnOnce(&mut Groups<Waiter>, Timestamp) -> R) -> R {
-        let mut state = self.lock();
-        let now = self.0.host.now();
-        state.groups.advance(now);
-        let result = change(&mut state.groups, now);
-        self.carry_out(&mut state);
-        result
+        self.0.with(|hosted, now| change(&mut hosted.groups, now))
     }
 
-    /// Makes the coordinator resign, and serves one that you have loaded instead.
+    /// Completes the writes that are ready, on this thread, without waiting for [`run`](Self::run).
+    pub fn flush(&self) {
+        self.0.flush();
+    }
+
+    /// Makes the coordinator resign, and serves one that you have loaded instead. Do not call this
+    /// from the future of a write.
     pub fn replace(&self, groups: Groups<Waiter>) {
-        let mut state = self.lock();
-        state.groups.resign();
-        self.carry_out(&mut state);
-        state.groups = groups;
-        self.0.work.notify_one();
-        self.0.changed.notify_waiters();
+        self.0.replace(|hosted| hosted.groups = groups);
     }
 
     /// Waits until `check` returns a value. It runs now and after every change.
     pub async fn wait_until<R>(&self, mut check: impl FnMut(&Groups<Waiter>) -> Option<R>) -> R {
-        loop {
-            let changed = self.0.changed.notified();
-            let found = check(&self.lock().groups);
-            match found {
-                Some(found) => return found,
-                None => changed.await,
-            }
-        }
+        self.0.wait_until(|hosted| check(&hosted.groups)).await
     }
 
     /// Fires timers and completes writes until a write fails, and returns its error. The coordinator
     /// has then resigned: load a new one, [`replace`](Self::replace) it, and call this again.
+    ///
+    /// A write that has timed out may still land. Make sure that it cannot before you load. It is a
+    /// failure too if more than 256 MiB of records wait.
     pub async fn run(&self) -> io::Error {
-        loop {
-            let alarm = {
-                let mut state = self.lock();
-                state.groups.advance(self.0.host.now());
-                state.alarm = self.next_alarm(&state);
-                self.carry_out(&mut state);
-                state.alarm
-            };
-            let alarm = async {
-                match alarm {
-                    Some(alarm) => sleep_until(alarm).await,
-                    None => pending().await,
-                }
-            };
-            tokio::select! {
-                () = alarm => {}
-                () = self.0.work.notified() => {}
-                error = poll_fn(|task| self.poll_writes(task)) => return error,
-            }
-        }
+        self.0.run().await
     }
 
-    /// Completes the writes that are ready, in order. Resolves only if one fails.
-    fn poll_writes(&self, task: &mut std::task::Context<'_>) -> Poll<io::Error> {
-        let mut state = self.lock();
-        while let Some((mark, Write(write))) = state.writes.front_mut() {
-            let (mark, polled) = (*mark, write.as_mut().map(|write| write.as_mut().poll(task)));
-            let result = std::task::ready!(polled.unwrap_or(Poll::Ready(Ok(()))));
-            state.writes.pop_front();
-            match result {
-                Ok(()) => state.groups.stored(mark),
-                Err(_) => state.groups.resign(),
-            }
-            self.carry_out(&mut state);
-            if let Err(error) = result {
-                return Poll::Ready(error);
-            }
-        }
-        Poll::Pending
+    /// Handles a TxnOffsetCommit if `verify` succeeds, which asks the transaction coordinator.
+    ///
+    /// If the transaction's marker arrives in between, the offsets are refused. Otherwise they would
+    /// stay pending, and the producer's next transaction would commit them (KIP-890).
+    ///
+    /// # Errors
+    /// Same as the handler. The error of `verify` is in the response.
+    pub async fn commit_offsets(
+        &self,
+        request: TxnOffsetCommitRequest,
+        context: &Context,
+        verify: impl Future<Output = Result<(), ErrorCode>>,
+    ) -> Reply<TxnOffsetCommitResponse> {
+        let guard = self.with(|groups, _| groups.guard());
+        let verified = (guard, verify.await);
+        self.ask(request.into(), context, Some(verified))
     }
 
-    fn next_alarm(&self, state: &State) -> Option<Instant> {
-        let ms = state.groups.deadline()?.saturating_sub(self.0.host.now());
-        Instant::now().checked_add(Duration::from_millis(ms.try_into().unwrap_or(0)))
-    }
-
-    fn carry_out(&self, state: &mut State) {
-        while let Some(output) = state.groups.poll() {
-            match output {
-                Output::Store { records, producer, mark } => {
-                    match self.0.host.store(records, producer) {
-                        Write(None) if state.writes.is_empty() => state.groups.stored(mark),
-                        write => {
-                            state.writes.push_back((mark, write));
-                            self.0.work.notify_one();
-                        }
-                    }
-                }
-                // The connection may be gone.
-                Output::Answer { ticket, response } => _ = ticket.0.send(response),
-            }
-        }
-        if state.groups.has_resigned() {
-            state.writes.clear();
-        }
-        let is_late = |next| state.alarm.is_none_or(|alarm| next + CLOCK_ROUNDING < alarm);
-        if self.next_alarm(state).is_some_and(is_late) {
-            self.0.work.notify_one();
-        }
-        self.0.changed.notify_waiters();
-    }
-}
-
-impl<M> Handle<M> for GroupService
-where
-    M: Request + Into<GroupRequest> + Send + 'static,
-    M::Response: TryFrom<GroupResponse, Error = ErrorCode> + Send + 'static,
-{
-    async fn handle(&self, request: M, context: &Context) -> Reply<M::Response> {
-        let request = request.into();
+    fn ask<R>(
+        &self,
+        request: GroupRequest,
+        context: &Context,
+        verified: Option<Verified>,
+    ) -> Reply<R>
+    where
+        R: TryFrom<GroupResponse, Error = ErrorCode> + Send + 'static,
+    {
         let awaits_members =
             matches!(request, GroupRequest::JoinGroup(_) | GroupRequest::SyncGroup(_));
-        let (sender, mut receiver) = oneshot::channel();
-        self.with(|groups, now| {
-            let host = format!("/{}", context.peer().ip().to_canonical());
-            let admit = |resource: Resource<'_>| self.0.host.admit(resource, context);
-            let client = Client::new(context.client_id().unwrap_or_default(), &host);
-            groups.handle(
-                now,
-                Waiter(sender),
-                &client.with_admit(&admit),
-                context.version(),
-                request,
-            );
-        });
+        let mut receiver = self.submit(request, context, verified);
         if let Ok(response) = receiver.try_recv() {
             return Ok(Answer::now(response.try_into()?));
         }
+
         let context = context.clone();
         Ok(Answer::later(async move {
             // A rebalance can take minutes, which must not hold up a shutdown.
@@ -250,10 +143,102 @@ where
             Ok(response.ok_or(ErrorCode::NOT_COORDINATOR)?.try_into()?)
         }))
     }
+
+    /// Hands a request to the coordinator. Unlike the handler, this lets you change the response.
+    pub fn call(
+        &self,
+        request: GroupRequest,
+        context: &Context,
+    ) -> impl Future<Output = Result<GroupResponse, ErrorCode>> + Send + use<> {
+        let receiver = self.submit(request, context, None);
+        async { receiver.await.map_err(|_| ErrorCode::NOT_COORDINATOR) }
+    }
+
+    fn submit(
+        &self,
+        request: GroupRequest,
+        context: &Context,
+        verified: Option<Verified>,
+    ) -> oneshot::Receiver<GroupResponse> {
+        let (sender, receiver) = oneshot::channel();
+        let address = format!("/{}", context.peer().ip().to_canonical());
+        self.0.with(|Hosted { groups, host }, now| {
+            let admit = |resource: Resource<'_>| match (resource, verified) {
+                (Resource::Transaction { .. }, Some((_, Err(code)))) => Err(code),
+                _ => host.admit(resource, context),
+            };
+            let client = Client::new(context.client_id().unwrap_or_default(), &address);
+            let client = verified.map_or(client, |(guard, _)| client.with_guard(guard));
+            groups.handle(
+                now,
+                Waiter(sender),
+                &client.with_admit(&admit),
+                context.version(),
+                request,
+            );
+        });
+        self.flush();
+        receiver
+    }
+}
+
+impl<M> Handle<M> for GroupService
+where
+    M: Request + Into<GroupRequest> + Send + 'static,
+    M::Response: TryFrom<GroupResponse, Error = ErrorCode> + Send + 'static,
+{
+    async fn handle(&self, request: M, context: &Context) -> Reply<M::Response> {
+        self.ask(request.into(), context, None)
+    }
 }
 
 impl fmt::Debug for GroupService {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("GroupService").finish_non_exhaustive()
+    }
+}
+
+impl Machine for Hosted {
+    fn now(&self) -> Timestamp {
+        self.host.now()
+    }
+
+    fn advance(&mut self, now: Timestamp) {
+        self.groups.advance(now);
+    }
+
+    fn deadline(&self) -> Option<Timestamp> {
+        self.groups.deadline()
+    }
+
+    fn write_timeout(&self) -> Duration {
+        let ms = self.groups.coordinator.cx.config.offsets_commit_timeout_ms;
+        Duration::from_millis(ms.unsigned_abs().into())
+    }
+
+    fn next_job(&mut self) -> Option<Job<Self>> {
+        loop {
+            match self.groups.poll()? {
+                Output::Store { records, producer, mark } => {
+                    let size = records.iter().map(size).sum();
+                    let write = Write::start(|| self.host.store(records, producer));
+                    return Some(Job::Store(mark, size, write));
+                }
+                // The connection may be gone.
+                Output::Answer { ticket, response } => _ = ticket.0.send(response),
+            }
+        }
+    }
+
+    fn stored(&mut self, mark: Mark) {
+        self.groups.stored(mark);
+    }
+
+    fn resign(&mut self) {
+        self.groups.resign();
+    }
+
+    fn has_resigned(&self) -> bool {
+        self.groups.has_resigned()
     }
 }

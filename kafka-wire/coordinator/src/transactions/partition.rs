@@ -12,10 +12,19 @@ use super::marker::{Marker, Protocol};
 use super::producer::{Batch, Producer};
 use super::verification::{Openings, Verification};
 
+mod snapshot;
+mod staged;
+
+pub use snapshot::Aborted;
+pub use staged::Checked;
+use staged::Staged;
+
 /// What the leader of a partition knows of its idempotent and transactional producers.
 ///
-/// Tell it of each batch and marker before you append it to the log. It refuses those that Kafka
-/// refuses, recognizes a batch that is sent again, and tells what a `read_committed` fetch may see.
+/// It refuses the batches and markers that Kafka refuses, recognizes a batch that is sent again, and
+/// tells what a `read_committed` fetch may see. [`check`](Self::check) each batch, write it, and then
+/// [`commit`](Self::commit), or [`roll_back`](Self::roll_back) if the write has failed. Several
+/// writes can be in flight.
 ///
 /// ```
 /// use kafka_coordinator::transactions::{Marker, PartitionProducers, Protocol};
@@ -30,12 +39,14 @@ use super::verification::{Openings, Verification};
 /// let mut producers = PartitionProducers::new(1000);
 /// let verification = producers.verification(&batch, Protocol::V2, 0)?;
 /// assert!(verification.is_some()); // so ask the coordinator, with `Transactions::verify`
-/// producers.append(&batch, 40, verification)?;
+/// producers.check(&batch, 40, verification)?;
+/// producers.commit(41); // when the batch is durable
 /// assert_eq!(producers.last_stable_offset(41), 40);
 ///
 /// let (committed, protocol) = (false, Protocol::V2);
 /// let abort = Marker { producer_id: 7, producer_epoch: 1, committed, coordinator_epoch: 0, protocol };
-/// producers.append_marker(&abort, 41, 0)?;
+/// producers.check_marker(&abort, 41, 0)?;
+/// producers.commit(42);
 /// assert_eq!(producers.last_stable_offset(42), 42);
 /// assert_eq!(producers.aborted(0..42)[0].first_offset, 40);
 /// # Ok::<(), Box<dyn std::error::Error>>(())
@@ -44,7 +55,8 @@ use super::verification::{Openings, Verification};
 /// # Memory
 /// Beyond the limit given to [`new`](Self::new), it forgets the producer that has been silent for
 /// longest, but never one with an open transaction; the coordinator limits those. It keeps 32 bytes
-/// for each ended transaction until the log [starts after it](Self::set_log_start).
+/// for each ended transaction until the log [starts after it](Self::set_log_start), or until you
+/// [take it](Self::take_aborted).
 ///
 /// The same limit applies to the producers that have asked for a [`Verification`] and have not
 /// opened their transaction. Beyond it, the oldest verification lapses.
@@ -56,6 +68,9 @@ pub struct PartitionProducers {
     /// The producers with an open transaction, by its first offset.
     open: BTreeMap<i64, i64>,
     openings: Openings,
+    /// The unknown producers that must send a batch again.
+    postponed: Openings,
+    staged: Staged,
     /// In the order of their markers.
     ended: VecDeque<Ended>,
     log_start: i64,
@@ -81,15 +96,23 @@ impl PartitionProducers {
     /// Remembers at most `limit` producers without an open transaction.
     #[must_use]
     pub fn new(limit: usize) -> Self {
-        let (by_id, idle, open) = (BTreeMap::new(), BTreeMap::new(), BTreeMap::new());
-        let openings = Openings::new(limit);
-        Self { by_id, idle, open, openings, ended: VecDeque::new(), log_start: 0, limit }
+        Self {
+            by_id: BTreeMap::new(),
+            idle: BTreeMap::new(),
+            open: BTreeMap::new(),
+            openings: Openings::new(limit),
+            postponed: Openings::new(limit),
+            staged: Staged::default(),
+            ended: VecDeque::new(),
+            log_start: 0,
+            limit,
+        }
     }
 
     /// The number of remembered producers and pending verifications, as a measure of memory.
     #[must_use]
     pub fn len(&self) -> usize {
-        self.by_id.len() + self.openings.len()
+        self.by_id.len() + self.openings.len() + self.postponed.len()
     }
 
     /// Whether it has neither a producer nor a pending verification.
@@ -100,7 +123,7 @@ impl PartitionProducers {
 
     /// Returns `Some` if `batch` would open a transaction here. In that case, ask the coordinator
     /// with [`Transactions::verify`](super::Transactions::verify), and pass the value to
-    /// [`append`](Self::append) if it agrees.
+    /// [`check`](Self::check) if it agrees.
     ///
     /// The partition remembers the batch's sequence number even if the coordinator refuses, so that
     /// no later batch overtakes the one that the producer sends again.
@@ -117,67 +140,54 @@ impl PartitionProducers {
             return Ok(None);
         }
         let (id, epoch) = (batch.producer_id(), batch.producer_epoch());
-        match self.by_id.get(&id) {
-            Some(known) if epoch < known.epoch => Err(ErrorCode::INVALID_PRODUCER_EPOCH),
-            Some(known) if known.is_in_transaction(epoch) => Ok(None),
-            _ => {
-                let producer = crate::Producer { id, epoch };
-                Ok(Some(self.openings.attempt(producer, batch.base_sequence(), protocol, now)))
-            }
+        let ahead = self.ahead(id);
+        if ahead.is_some_and(|known| epoch < known.epoch) {
+            return Err(ErrorCode::INVALID_PRODUCER_EPOCH);
         }
+
+        // A write in flight may fail, so the transaction must be open with it and without it.
+        let is_open =
+            |known: Option<&Producer>| known.is_some_and(|it| it.is_in_transaction(epoch));
+        if is_open(ahead) && is_open(self.by_id.get(&id)) {
+            return Ok(None);
+        }
+        let producer = crate::Producer { id, epoch };
+        Ok(Some(self.openings.attempt(producer, batch.base_sequence(), protocol, now)))
     }
 
-    /// Checks a batch. Unless it is a repeated one, remembers it as appended at `base_offset`.
+    /// [`check`](Self::check) and [`commit`](Self::commit) in one call, for a log whose writes cannot
+    /// fail. On any other log, the retry of a batch whose write has failed would count as a repeat,
+    /// and its records would be lost.
     ///
     /// # Errors
-    /// - `INVALID_TXN_STATE` if it opens a transaction without a valid [`Verification`], or is not
-    ///   transactional although its producer's transaction is open.
-    /// - `INVALID_PRODUCER_EPOCH` if its producer is fenced.
-    /// - `OUT_OF_ORDER_SEQUENCE_NUMBER` for a gap, for a new epoch that does not start with 0, and
-    ///   for a batch that overtakes one that asked for a [`verification`](Self::verification).
+    /// Same as `check`.
     pub fn append(
         &mut self,
         batch: &ValidatedBatch,
         base_offset: i64,
         verification: Option<Verification>,
     ) -> Result<Sequence, ErrorCode> {
-        let producer_id = batch.producer_id();
-        if producer_id < 0 {
-            return Ok(Sequence::Next);
-        }
-        let batch = Batch {
-            epoch: batch.producer_epoch(),
-            is_transactional: batch.is_transactional(),
-            sequences: (batch.base_sequence(), batch.last_sequence()),
-            base_offset,
-            timestamp: batch.max_timestamp(),
-        };
-        let unknown = Producer::default();
-        let producer = self.by_id.get(&producer_id).unwrap_or(&unknown);
-        if let Some(base_offset) = producer.repeated(&batch) {
-            return Ok(Sequence::Repeated { base_offset });
-        }
-        producer.check(&batch, self.openings.get(producer_id), verification)?;
-        self.remember(producer_id, batch);
-        Ok(Sequence::Next)
+        let checked = self.check(batch, base_offset, verification)?;
+        self.commit(i64::MAX);
+        Ok(match checked {
+            Checked::Next => Sequence::Next,
+            Checked::Repeated { base_offset, .. } => Sequence::Repeated { base_offset },
+        })
     }
 
-    /// Checks a marker, and remembers it as appended at `offset`. [`Marker::to_batch`] encodes it.
+    /// [`check_marker`](Self::check_marker) and [`commit`](Self::commit) in one call, for a log whose
+    /// writes cannot fail.
     ///
     /// # Errors
-    /// `INVALID_PRODUCER_EPOCH` for a marker of an earlier transaction, and
-    /// `TRANSACTION_COORDINATOR_FENCED` for one from a coordinator that has been replaced. Do not
-    /// append it then.
+    /// Same as `check_marker`.
     pub fn append_marker(
         &mut self,
         marker: &Marker,
         offset: i64,
         now: i64,
     ) -> Result<(), ErrorCode> {
-        if let Some(producer) = self.by_id.get(&marker.producer_id) {
-            producer.check_marker(marker)?;
-        }
-        self.end(marker, offset, now);
+        self.check_marker(marker, offset, now)?;
+        self.commit(i64::MAX);
         Ok(())
     }
 
@@ -200,9 +210,13 @@ impl PartitionProducers {
                 base_offset,
                 timestamp,
             };
-            self.remember(producer_id, batch);
+            if batch.is_transactional {
+                self.openings.remove(producer_id);
+            }
+            self.change(producer_id, |producer| producer.append(batch));
             return Ok(());
         }
+
         let mut decompressor = Decompressor::default();
         let records = batch.records(&mut decompressor)?;
         // Compaction leaves control batches without a record.
@@ -214,6 +228,7 @@ impl PartitionProducers {
         };
         let protocol = Protocol::V1;
         let marker = Marker { producer_id, producer_epoch, committed, coordinator_epoch, protocol };
+        self.openings.end(&marker);
         self.end(&marker, base_offset, timestamp);
         Ok(())
     }
@@ -261,6 +276,8 @@ impl PartitionProducers {
     /// `producer.id.expiration.ms` ago.
     pub fn expire(&mut self, timestamp: i64) {
         self.openings.expire(timestamp);
+        self.postponed.expire(timestamp);
+
         let by_id = &mut self.by_id;
         self.idle.retain(|_, id| {
             let stays = by_id.get(id).is_some_and(|known| known.last_timestamp > timestamp);
@@ -275,15 +292,7 @@ impl PartitionProducers {
         self.ended.range(self.ended.partition_point(|ended| ended.marker_offset < offset)..)
     }
 
-    fn remember(&mut self, producer_id: i64, batch: Batch) {
-        if batch.is_transactional {
-            self.openings.remove(producer_id);
-        }
-        self.change(producer_id, |producer| producer.append(batch));
-    }
-
     fn end(&mut self, marker: &Marker, marker_offset: i64, timestamp: i64) {
-        self.openings.end(marker);
         let open = self.by_id.get(&marker.producer_id).and_then(|known| known.open_since);
         if let Some(first_offset) = open {
             self.ended.push_back(Ended {
@@ -298,6 +307,8 @@ impl PartitionProducers {
 
     /// Changes a producer, and keeps `idle` and `open` in step.
     fn change(&mut self, id: i64, change: impl FnOnce(&mut Producer)) {
+        self.postponed.remove(id);
+
         let producer = self.by_id.entry(id).or_default();
         match producer.open_since {
             Some(first_offset) => self.open.remove(&first_offset),
@@ -308,6 +319,7 @@ impl PartitionProducers {
             Some(first_offset) => self.open.insert(first_offset, id),
             None => self.idle.insert(producer.last_offset, id),
         };
+
         if self.idle.len() > self.limit
             && let Some((_, silent)) = self.idle.pop_first()
         {

@@ -4,6 +4,8 @@ use std::collections::VecDeque;
 
 use kafka_wire::ErrorCode;
 use kafka_wire::messages::describe_producers::ProducerState;
+use kafka_wire::messages::producer_snapshot::ProducerEntry;
+use kafka_wire::records::ValidatedBatch;
 
 use super::marker::{Marker, Protocol};
 use super::verification::{Opening, Verification};
@@ -22,7 +24,19 @@ pub(super) struct Batch {
     pub(super) timestamp: i64,
 }
 
-#[derive(Debug)]
+impl Batch {
+    pub(super) fn of(batch: &ValidatedBatch, base_offset: i64) -> Self {
+        Self {
+            epoch: batch.producer_epoch(),
+            is_transactional: batch.is_transactional(),
+            sequences: (batch.base_sequence(), batch.last_sequence()),
+            base_offset,
+            timestamp: batch.max_timestamp(),
+        }
+    }
+}
+
+#[derive(Debug, Clone)]
 pub(super) struct Producer {
     /// -1 for a producer that the partition does not know.
     pub(super) epoch: i16,
@@ -54,10 +68,10 @@ impl Producer {
         self.open_since.is_some() && self.epoch == epoch
     }
 
-    /// The offset of `batch`, if it is in the log already.
-    pub(super) fn repeated(&self, batch: &Batch) -> Option<i64> {
+    /// The original of `batch`, if it is in the log already.
+    pub(super) fn repeated(&self, batch: &Batch) -> Option<&Batch> {
         let is_same = |old: &&Batch| (old.epoch, old.sequences) == (batch.epoch, batch.sequences);
-        self.recent.iter().find(is_same).map(|old| old.base_offset)
+        self.recent.iter().find(is_same)
     }
 
     /// Checks a new batch. It opens a transaction only with the verification of `opening`.
@@ -74,6 +88,7 @@ impl Producer {
         if batch.is_transactional && !self.is_in_transaction(batch.epoch) && !is_verified {
             return Err(ErrorCode::INVALID_TXN_STATE);
         }
+
         // An unknown producer may be one that the partition has forgotten, with any sequence
         // number. In the second protocol, each transaction starts with 0.
         let is_free = self.epoch < 0 && opening.is_none_or(|it| it.protocol == Protocol::V1);
@@ -84,6 +99,7 @@ impl Producer {
         if overtakes || (!is_free && batch.sequences.0 != next) {
             return Err(ErrorCode::OUT_OF_ORDER_SEQUENCE_NUMBER);
         }
+
         if !batch.is_transactional && self.open_since.is_some() {
             return Err(ErrorCode::INVALID_TXN_STATE);
         }
@@ -134,6 +150,51 @@ impl Producer {
         }
     }
 
+    /// The entries of a snapshot: one for each recent batch, and one without a sequence number if a
+    /// marker came last.
+    pub(super) fn entries(&self, producer_id: i64) -> impl Iterator<Item = ProducerEntry> {
+        let marker = ProducerEntry {
+            producer_id,
+            epoch: self.epoch,
+            last_sequence: -1,
+            last_offset: self.last_offset,
+            offset_delta: 0,
+            timestamp: self.last_timestamp,
+            coordinator_epoch: self.coordinator_epoch,
+            current_txn_first_offset: self.open_since.unwrap_or(-1),
+        };
+        let ends_with_batch =
+            self.recent.back().is_some_and(|it| it.base_offset == self.last_offset);
+        let last = (!ends_with_batch).then(|| marker.clone());
+
+        let batches = self.recent.iter().map(move |batch| {
+            let (first, last_sequence) = batch.sequences;
+            let offset_delta = last_sequence.wrapping_sub(first) & i32::MAX;
+            let last_offset = batch.base_offset + i64::from(offset_delta);
+            let timestamp = batch.timestamp;
+            ProducerEntry { last_sequence, last_offset, offset_delta, timestamp, ..marker.clone() }
+        });
+        batches.chain(last)
+    }
+
+    pub(super) fn restore(&mut self, entry: &ProducerEntry) {
+        let base_offset = entry.last_offset - i64::from(entry.offset_delta);
+        if entry.last_sequence < 0 {
+            self.wrote(entry.epoch, base_offset, entry.timestamp);
+        } else {
+            let first = entry.last_sequence.wrapping_sub(entry.offset_delta) & i32::MAX;
+            self.append(Batch {
+                epoch: entry.epoch,
+                is_transactional: false,
+                sequences: (first, entry.last_sequence),
+                base_offset,
+                timestamp: entry.timestamp,
+            });
+        }
+        self.coordinator_epoch = entry.coordinator_epoch;
+        self.open_since = Some(entry.current_txn_first_offset).filter(|offset| *offset >= 0);
+    }
+
     fn last_sequence(&self) -> Option<i32> {
         self.recent.back().map(|batch| batch.sequences.1)
     }
@@ -142,6 +203,8 @@ impl Producer {
         if epoch != self.epoch {
             self.recent.clear();
         }
-        (self.epoch, self.last_offset, self.last_timestamp) = (epoch, offset, timestamp);
+        self.epoch = epoch;
+        self.last_offset = offset;
+        self.last_timestamp = timestamp;
     }
 }

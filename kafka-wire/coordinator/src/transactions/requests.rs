@@ -2,12 +2,14 @@
 
 use kafka_wire::messages::describe_transactions::TransactionState;
 use kafka_wire::messages::*;
-use kafka_wire::{ApiVersion, ErrorCode, KafkaString};
+use kafka_wire::{ApiVersion, ErrorCode, KafkaMessage, KafkaString};
 
 macro_rules! apis {
     ($($api:ident($request:ident, $response:ident),)*) => {
         /// A request for [`Transactions::handle`](super::Transactions::handle). Make it with `into`.
-        #[derive(Debug, Clone, PartialEq)]
+        /// One variant that holds this enum brings all of them into your own `#[kafka(requests)]` enum.
+        #[derive(Debug, Clone, PartialEq, KafkaMessage)]
+        #[kafka(requests)]
         #[non_exhaustive]
         pub enum TransactionRequest {
             $(#[doc = concat!(stringify!($api), ".")] $api($request),)*

@@ -1,14 +1,14 @@
 //! The coordinator in a server, reached by clients over streams in memory.
 
 use std::io;
-use std::sync::Arc;
 use std::sync::atomic::AtomicI64;
 use std::sync::atomic::Ordering::Relaxed;
+use std::sync::{Arc, OnceLock};
 
 use kafka_coordinator::groups::{GroupHost, GroupService, GroupState, Groups, Resource, Write};
 use kafka_coordinator::{Producer, Record};
 use kafka_wire::ErrorCode;
-use kafka_wire::messages::ApiVersionsRequest;
+use kafka_wire::messages::{ApiVersionsRequest, OffsetFetchRequest};
 use kafka_wire::server::{Context, Peer, Server};
 use kafka_wire::tokio::Client;
 use tokio::io::DuplexStream;
@@ -144,4 +144,50 @@ async fn a_failed_write_is_refused_and_a_reloaded_coordinator_goes_on() {
     log.iter().for_each(|record| loaded.replay(record, None).unwrap());
     service.replace(loaded);
     assert_eq!(service.wait_until(|groups| groups.committed("g", "t0", 0)).await, 5);
+}
+
+/// A host whose writes are what the function returns.
+struct Writes<F>(F);
+
+impl<F: Fn() -> Write + Send + Sync + 'static> GroupHost for Writes<F> {
+    fn store(&self, _: Vec<Record>, _: Option<Producer>) -> Write {
+        self.0()
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_write_that_panics_or_hangs_has_failed() {
+    let writes: [(fn() -> Write, &str); 3] = [
+        (|| panic!("disk error"), "the host panicked in a write"),
+        (|| Write::later(async { panic!("disk error") }), "the host panicked in a write"),
+        (|| Write::later(std::future::pending()), "a write took more than 5s"),
+    ];
+    for (write, cause) in writes {
+        let service = GroupService::new(groups(0), Writes(write));
+        let (mut client, request) = (connect(&service).await, commit("g", 0, 5, ""));
+        let (answer, error) = tokio::join!(client.send_at(&request, 9), service.run());
+        assert_eq!(answer.unwrap().topics[0].partitions[0].error_code, ErrorCode::NOT_COORDINATOR);
+        assert_eq!(error.to_string(), cause);
+
+        // Nobody reads the offset that the log lacks.
+        let fetch = OffsetFetchRequest { group_id: "g".into(), topics: None, ..Default::default() };
+        assert_eq!(client.send_at(&fetch, 7).await.unwrap().error_code, ErrorCode::NOT_COORDINATOR);
+    }
+}
+
+#[tokio::test]
+async fn the_future_of_a_write_may_use_the_service() {
+    let slot = Arc::new(OnceLock::<GroupService>::new());
+    let inner = slot.clone();
+    let host = Writes(move || {
+        let slot = inner.clone();
+        Write::later(async move {
+            slot.get().unwrap().with(|_, _| ());
+            slot.get().unwrap().flush();
+            Ok(())
+        })
+    });
+    let service = slot.get_or_init(|| GroupService::new(groups(0), host));
+    let answer = connect(service).await.send_at(&commit("g", 0, 5, ""), 9).await.unwrap();
+    assert_eq!(answer.topics[0].partitions[0].error_code, ErrorCode::NONE);
 }

@@ -2,7 +2,9 @@
 
 use kafka_coordinator::Producer;
 use kafka_coordinator::transactions::Protocol::{V1, V2};
-use kafka_coordinator::transactions::{Marker, PartitionProducers, Protocol, Verification};
+use kafka_coordinator::transactions::{
+    Aborted, Checked, Marker, PartitionProducers, Protocol, Verification,
+};
 use kafka_wire::ErrorCode as E;
 use kafka_wire::records::Sequence::{self, Next, Repeated};
 
@@ -205,4 +207,70 @@ fn only_producers_without_a_transaction_are_forgotten() {
     assert_eq!(ids(&p), [A.id, 13, 14]);
     p.producers.expire(START);
     assert_eq!(ids(&p), [A.id]);
+}
+
+#[test]
+fn a_batch_whose_write_failed_is_written_again() {
+    let mut producers = PartitionProducers::new(10);
+    let [first, second] = [0, 1].map(|sequence| batch(A, sequence, false));
+    assert_eq!(producers.check(&first, 0, None), Ok(Checked::Next));
+    assert_eq!(producers.check(&second, 1, None), Ok(Checked::Next));
+    producers.roll_back(START);
+
+    // The partition does not know the producer, and yet the second batch cannot overtake the first.
+    assert_eq!(producers.check(&second, 0, None), Err(E::OUT_OF_ORDER_SEQUENCE_NUMBER));
+    assert_eq!(producers.check(&first, 0, None), Ok(Checked::Next));
+    assert_eq!(producers.check(&second, 1, None), Ok(Checked::Next));
+}
+
+#[test]
+fn a_repeat_says_whether_its_original_is_durable() {
+    let mut producers = PartitionProducers::new(10);
+    let batches = [0, 1].map(|sequence| batch(A, sequence, false));
+    for (offset, batch) in (40..).zip(&batches) {
+        producers.check(batch, offset, None).unwrap();
+    }
+    producers.commit(41);
+
+    for (batch, base_offset, is_durable) in [(&batches[0], 40, true), (&batches[1], 41, false)] {
+        let max_timestamp = batch.max_timestamp();
+        let repeated = Checked::Repeated { base_offset, max_timestamp, is_durable };
+        assert_eq!(producers.check(batch, 42, None), Ok(repeated));
+    }
+}
+
+#[test]
+fn a_marker_ends_its_transaction_only_when_it_is_durable() {
+    let mut p = Partition::new(10);
+    p.send(A, 0, Some(V1)).unwrap();
+    p.producers.check_marker(&marker(A, false), 1, START).unwrap();
+    assert_eq!(p.producers.last_stable_offset(1), 0);
+
+    // A batch after the marker in flight would open the next transaction.
+    assert_eq!(p.producers.check(&batch(A, 1, true), 2, None), Err(E::INVALID_TXN_STATE));
+    p.producers.roll_back(START);
+    assert_eq!((p.producers.last_stable_offset(1), p.aborted(0, 1)), (0, vec![]));
+
+    p.mark(marker(A, false)).unwrap();
+    assert_eq!((p.producers.last_stable_offset(2), p.aborted(0, 2)), (2, vec![(A.id, 0)]));
+}
+
+#[test]
+fn a_snapshot_keeps_open_transactions_and_all_recent_batches() {
+    let mut p = Partition::new(10);
+    for sequence in [i32::MAX, 0, 1] {
+        p.send(A, sequence, Some(V1)).unwrap();
+    }
+    p.send(B, 0, Some(V1)).unwrap();
+    p.mark(marker(B, false)).unwrap();
+    let aborted = Aborted { producer_id: B.id, first_offset: 3, marker_offset: 4 };
+    assert_eq!(p.producers.take_aborted(5), [aborted]);
+
+    let mut loaded = Partition { end: p.end, ..Partition::new(10) };
+    loaded.producers.restore(&p.producers.snapshot());
+    assert_eq!(loaded.producers.describe(), p.producers.describe());
+    assert_eq!(loaded.producers.last_stable_offset(5), 0);
+    assert_eq!(loaded.send(A, i32::MAX, Some(V1)), Ok(Repeated { base_offset: 0 }));
+    assert_eq!(loaded.send(B, 0, Some(V1)), Ok(Repeated { base_offset: 3 }));
+    assert_eq!(loaded.send(A, 2, Some(V1)), Ok(Next));
 }

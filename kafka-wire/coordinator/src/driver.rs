@@ -1,0 +1,366 @@
+//! Drives a sans-I/O coordinator on tokio: its timers, its writes, and what it does when one fails.
+
+use std::collections::VecDeque;
+use std::future::{pending, poll_fn};
+use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::pin::Pin;
+use std::sync::{LazyLock, Mutex, MutexGuard, PoisonError, TryLockError};
+use std::task::{Context, Poll, Waker};
+use std::time::{Duration, SystemTime};
+use std::{fmt, io};
+
+use tokio::sync::Notify;
+use tokio::time::{Instant, sleep_until};
+
+use crate::outbox::Mark;
+use crate::record::Record;
+use crate::timers::Timestamp;
+
+/// The host's clock has whole milliseconds, so one deadline gives slightly different instants.
+const CLOCK_ROUNDING: Duration = Duration::from_millis(2);
+
+/// The most memory of the writes that wait, and what each takes besides its records.
+const MAX_WAITING_BYTES: usize = 256 << 20;
+const WRITE_OVERHEAD: usize = 512;
+
+pub(crate) type Boxed<T> = Pin<Box<dyn Future<Output = T> + Send>>;
+
+/// A write that a host has started.
+pub struct Write(Option<Boxed<io::Result<()>>>);
+
+impl Write {
+    /// The write is durable already.
+    #[must_use]
+    pub fn done() -> Self {
+        Self(None)
+    }
+
+    /// The write is durable when `stored` succeeds. A service awaits writes one after another, without
+    /// holding its lock. It drops the future if an earlier write fails, or if this one takes too long.
+    pub fn later(stored: impl Future<Output = io::Result<()>> + Send + 'static) -> Self {
+        Self(Some(Box::pin(stored)))
+    }
+
+    /// Calls the host. A panic is a write that fails.
+    pub(crate) fn start(start: impl FnOnce() -> Self) -> Self {
+        let started = catch_unwind(AssertUnwindSafe(start));
+        started.unwrap_or_else(|_| Self::later(async { Err(panicked()) }))
+    }
+
+    pub(crate) fn poll(&mut self, task: &mut Context<'_>) -> Poll<io::Result<()>> {
+        let Some(stored) = &mut self.0 else { return Poll::Ready(Ok(())) };
+        let polled = catch_unwind(AssertUnwindSafe(|| stored.as_mut().poll(task)));
+        polled.unwrap_or_else(|_| Poll::Ready(Err(panicked())))
+    }
+}
+
+impl fmt::Debug for Write {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(if self.0.is_some() { "Write::later(..)" } else { "Write::done()" })
+    }
+}
+
+fn panicked() -> io::Error {
+    io::Error::other("the host panicked in a write")
+}
+
+/// The system's time at the first call, plus the monotonic time since then. So a step of the
+/// system's clock neither ends sessions nor freezes them.
+pub(crate) fn steady_now() -> Timestamp {
+    static START: LazyLock<(Duration, std::time::Instant)> = LazyLock::new(|| {
+        (SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default(), std::time::Instant::now())
+    });
+    (START.0 + START.1.elapsed()).as_millis().try_into().unwrap_or(Timestamp::MAX)
+}
+
+/// A coordinator together with its host.
+pub(crate) trait Machine: Sized + Send + 'static {
+    fn now(&self) -> Timestamp;
+    fn advance(&mut self, now: Timestamp);
+    fn deadline(&self) -> Option<Timestamp>;
+    fn write_timeout(&self) -> Duration;
+    /// Carries out outputs until one is a job.
+    fn next_job(&mut self) -> Option<Job<Self>>;
+    fn stored(&mut self, mark: Mark);
+    fn resign(&mut self);
+    fn has_resigned(&self) -> bool;
+}
+
+/// Something that a coordinator waits for.
+pub(crate) enum Job<M> {
+    /// A write to its own log, with the size of the records.
+    Store(Mark, usize, Write),
+    /// Other work. Its result reports it to the coordinator.
+    Task(Boxed<Report<M>>),
+}
+
+pub(crate) type Report<M> = Box<dyn FnOnce(&mut M) + Send>;
+
+pub(crate) fn size(record: &Record) -> usize {
+    record.key.len() + record.value.as_ref().map_or(0, bytes::Bytes::len)
+}
+
+pub(crate) struct Driver<M> {
+    state: Mutex<State<M>>,
+    /// Whoever holds this polls the jobs. It is locked before `state`, so that jobs may use that.
+    running: Mutex<Running<M>>,
+    /// Wakes `run`.
+    work: Notify,
+    /// Wakes `wait_until`.
+    changed: Notify,
+}
+
+struct State<M> {
+    machine: M,
+    /// The jobs that nobody has polled yet.
+    started: Vec<Job<M>>,
+    /// The deadline and the size of each write that is not stored, and the sum of the sizes.
+    waiting: VecDeque<(Instant, usize)>,
+    waiting_bytes: usize,
+    /// When `run` wakes by itself, on tokio's clock, because the host's may jump.
+    alarm: Option<Instant>,
+    /// Why the coordinator has resigned, until `run` returns it.
+    failure: Option<io::Error>,
+}
+
+struct Running<M> {
+    writes: VecDeque<(Mark, Write)>,
+    tasks: Vec<Boxed<Report<M>>>,
+}
+
+impl<M> Default for Running<M> {
+    fn default() -> Self {
+        Self { writes: VecDeque::new(), tasks: Vec::new() }
+    }
+}
+
+impl<M: Machine> Driver<M> {
+    pub(crate) fn new(machine: M) -> Self {
+        let state = State {
+            machine,
+            started: Vec::new(),
+            waiting: VecDeque::new(),
+            waiting_bytes: 0,
+            alarm: None,
+            failure: None,
+        };
+        Self {
+            state: Mutex::new(state),
+            running: Mutex::default(),
+            work: Notify::new(),
+            changed: Notify::new(),
+        }
+    }
+
+    /// Fires the timers, calls `change`, and carries out the outputs.
+    pub(crate) fn with<R>(&self, change: impl FnOnce(&mut M, Timestamp) -> R) -> R {
+        self.change(|state| {
+            let now = state.machine.now();
+            state.machine.advance(now);
+            // If `change` writes to the log itself, the timers' records must come first.
+            state.start_jobs();
+            change(&mut state.machine, now)
+        })
+    }
+
+    /// Makes the coordinator resign, drops its jobs, and lets `install` put another in its place.
+    pub(crate) fn replace(&self, install: impl FnOnce(&mut M)) {
+        let mut running = lock(&self.running);
+        let _never_polled = self.change(|state| {
+            state.machine.resign();
+            state.start_jobs();
+            install(&mut state.machine);
+
+            state.waiting.clear();
+            state.waiting_bytes = 0;
+            state.failure = None;
+            std::mem::take(&mut state.started)
+        });
+        *running = Running::default();
+        drop(running);
+        self.work.notify_one();
+    }
+
+    pub(crate) async fn wait_until<R>(&self, mut check: impl FnMut(&M) -> Option<R>) -> R {
+        loop {
+            let changed = self.changed.notified();
+            let found = check(&lock(&self.state).machine);
+            match found {
+                Some(found) => return found,
+                None => changed.await,
+            }
+        }
+    }
+
+    /// Completes the jobs that are ready, on this thread.
+    pub(crate) fn flush(&self) {
+        if self.poll_jobs(&mut Context::from_waker(Waker::noop())) {
+            // The jobs have lost the waker of `run`.
+            self.work.notify_one();
+        }
+    }
+
+    pub(crate) async fn run(&self) -> io::Error {
+        loop {
+            self.with(|_, _| ());
+            let alarm = {
+                let mut state = lock(&self.state);
+                state.alarm = state.next_alarm();
+                state.alarm
+            };
+            let alarm = async {
+                match alarm {
+                    Some(alarm) => sleep_until(alarm).await,
+                    None => pending().await,
+                }
+            };
+            let failure = poll_fn(|task| {
+                self.poll_jobs(task);
+                lock(&self.state).failure.take().map_or(Poll::Pending, Poll::Ready)
+            });
+
+            // The jobs come first, so that a write that is ready does not time out.
+            tokio::select! {
+                biased;
+                error = failure => return error,
+                () = alarm => self.change(State::check_timeout),
+                () = self.work.notified() => {}
+            }
+        }
+    }
+
+    /// Changes the state, starts the jobs that follow, and wakes whoever must know.
+    fn change<R>(&self, change: impl FnOnce(&mut State<M>) -> R) -> R {
+        let mut state = lock(&self.state);
+        let result = change(&mut state);
+        state.start_jobs();
+
+        let is_late = |next| state.alarm.is_none_or(|alarm| next + CLOCK_ROUNDING < alarm);
+        let has_news = !state.started.is_empty() || state.failure.is_some();
+        if has_news || state.next_alarm().is_some_and(is_late) {
+            self.work.notify_one();
+        }
+        self.changed.notify_waiters();
+        result
+    }
+
+    /// Polls the jobs, unless somebody else does. Returns whether some are left.
+    fn poll_jobs(&self, task: &mut Context<'_>) -> bool {
+        loop {
+            let mut running = match self.running.try_lock() {
+                Ok(running) => running,
+                Err(TryLockError::Poisoned(running)) => running.into_inner(),
+                Err(TryLockError::WouldBlock) => return false,
+            };
+            self.take_jobs(&mut running);
+            self.poll_writes(&mut running.writes, task);
+            running.tasks.retain_mut(|job| match job.as_mut().poll(task) {
+                Poll::Ready(report) => {
+                    self.change(|state| report(&mut state.machine));
+                    false
+                }
+                Poll::Pending => true,
+            });
+
+            let are_left = !running.writes.is_empty() || !running.tasks.is_empty();
+            // Unlocked first, so that a job that starts now is polled by its own thread or by this one.
+            drop(running);
+            if lock(&self.state).started.is_empty() {
+                return are_left;
+            }
+        }
+    }
+
+    fn take_jobs(&self, running: &mut Running<M>) {
+        let (started, has_resigned) = {
+            let mut state = lock(&self.state);
+            (std::mem::take(&mut state.started), state.machine.has_resigned())
+        };
+        for job in started {
+            match job {
+                Job::Store(mark, _, write) => running.writes.push_back((mark, write)),
+                Job::Task(task) => running.tasks.push(task),
+            }
+        }
+        if has_resigned {
+            *running = Running::default();
+        }
+    }
+
+    /// Completes the writes that are ready, in order.
+    fn poll_writes(&self, writes: &mut VecDeque<(Mark, Write)>, task: &mut Context<'_>) {
+        while let Some((mark, write)) = writes.front_mut()
+            && let Poll::Ready(result) = write.poll(task)
+        {
+            let mark = *mark;
+            writes.pop_front();
+            match result {
+                Ok(()) => self.change(|state| state.stored(mark)),
+                Err(error) => {
+                    self.change(|state| state.fail(error));
+                    writes.clear();
+                }
+            }
+        }
+    }
+}
+
+impl<M: Machine> State<M> {
+    fn start_jobs(&mut self) {
+        while let Some(job) = self.machine.next_job() {
+            match job {
+                // Nothing is in front of it, so it needs no polling.
+                Job::Store(mark, _, Write(None)) if self.waiting.is_empty() => {
+                    self.machine.stored(mark);
+                }
+                Job::Store(_, size, _) => {
+                    self.started.push(job);
+                    self.wait_for(size + WRITE_OVERHEAD);
+                }
+                Job::Task(_) => self.started.push(job),
+            }
+        }
+        if self.machine.has_resigned() {
+            self.waiting.clear();
+            self.waiting_bytes = 0;
+        }
+    }
+
+    fn wait_for(&mut self, size: usize) {
+        self.waiting.push_back((Instant::now() + self.machine.write_timeout(), size));
+        self.waiting_bytes += size;
+        if self.waiting_bytes > MAX_WAITING_BYTES && self.waiting.len() > 1 {
+            self.fail(io::Error::other("more than 256 MiB of records wait to be stored"));
+        }
+    }
+
+    fn stored(&mut self, mark: Mark) {
+        self.waiting_bytes -= self.waiting.pop_front().map_or(0, |(_, size)| size);
+        self.machine.stored(mark);
+    }
+
+    fn check_timeout(&mut self) {
+        if self.waiting.front().is_some_and(|(deadline, _)| *deadline <= Instant::now()) {
+            let text = format!("a write took more than {:?}", self.machine.write_timeout());
+            self.fail(io::Error::new(io::ErrorKind::TimedOut, text));
+        }
+    }
+
+    /// The state may be ahead of the log, so nobody may see it anymore.
+    fn fail(&mut self, error: io::Error) {
+        self.machine.resign();
+        self.failure.get_or_insert(error);
+    }
+
+    fn next_alarm(&self) -> Option<Instant> {
+        let timer = self.machine.deadline().and_then(|deadline| {
+            let ms = deadline.saturating_sub(self.machine.now());
+            Instant::now().checked_add(Duration::from_millis(ms.try_into().unwrap_or(0)))
+        });
+        timer.into_iter().chain(self.waiting.front().map(|(deadline, _)| *deadline)).min()
+    }
+}
+
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}

@@ -1,0 +1,183 @@
+//! Batches and markers that are checked, but not durable yet.
+
+use std::collections::{BTreeMap, VecDeque};
+
+use kafka_wire::ErrorCode;
+use kafka_wire::records::ValidatedBatch;
+
+use super::PartitionProducers;
+use crate::Timestamp;
+use crate::transactions::marker::{Marker, Protocol};
+use crate::transactions::producer::{Batch, Producer};
+use crate::transactions::verification::Verification;
+
+/// What to do with a batch that has passed [`PartitionProducers::check`].
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Checked {
+    /// Write it.
+    Next,
+    /// Its producer has sent it before. Do not write it, and answer with the values of the original.
+    Repeated {
+        /// The offset of the original's first record.
+        base_offset: i64,
+        /// The original's highest timestamp. With `LogAppendTime`, that is its append time.
+        max_timestamp: i64,
+        /// If `false`, the original is still in flight: answer only when its write has succeeded.
+        is_durable: bool,
+    },
+}
+
+/// The writes in flight.
+#[derive(Debug, Default)]
+pub(super) struct Staged {
+    writes: VecDeque<Write>,
+    /// Their producers, as they will be when all these writes are durable.
+    ahead: BTreeMap<i64, Ahead>,
+}
+
+#[derive(Debug)]
+struct Ahead {
+    producer: Producer,
+    /// The opening that a batch in flight has used. It stays until that batch is durable.
+    used: Option<Verification>,
+}
+
+#[derive(Debug)]
+enum Write {
+    Batch { producer_id: i64, batch: Batch, opening: Option<Verification> },
+    Marker { marker: Marker, offset: i64, timestamp: Timestamp },
+}
+
+impl PartitionProducers {
+    /// Checks a batch that you are about to write at `base_offset`, after the writes in flight.
+    /// Unless it is a repeated one, it is in flight from now on, until you [`commit`](Self::commit)
+    /// or [`roll_back`](Self::roll_back).
+    ///
+    /// # Errors
+    /// - `INVALID_TXN_STATE` if it opens a transaction without a valid [`Verification`], or is not
+    ///   transactional although its producer's transaction is open.
+    /// - `INVALID_PRODUCER_EPOCH` if its producer is fenced.
+    /// - `OUT_OF_ORDER_SEQUENCE_NUMBER` for a gap, for a new epoch that does not start with 0, and
+    ///   for a batch that overtakes one that its producer must send again.
+    pub fn check(
+        &mut self,
+        batch: &ValidatedBatch,
+        base_offset: i64,
+        verification: Option<Verification>,
+    ) -> Result<Checked, ErrorCode> {
+        let producer_id = batch.producer_id();
+        if producer_id < 0 {
+            return Ok(Checked::Next);
+        }
+        let batch = Batch::of(batch, base_offset);
+        let mut producer = self.ahead(producer_id).cloned().unwrap_or_default();
+        if let Some(original) = producer.repeated(&batch) {
+            let first_in_flight = self.staged.writes.front().map_or(i64::MAX, Write::offset);
+            return Ok(Checked::Repeated {
+                base_offset: original.base_offset,
+                max_timestamp: original.timestamp,
+                is_durable: original.base_offset < first_in_flight,
+            });
+        }
+
+        let used = self.staged.ahead.get(&producer_id).and_then(|ahead| ahead.used);
+        let opening = self.openings.get(producer_id).filter(|it| Some(it.verification) != used);
+        producer.check(&batch, opening, verification)?;
+
+        let turn = self.postponed.get(producer_id).filter(|_| producer.epoch < 0);
+        if turn.is_some_and(|turn| batch.sequences.0 > turn.lowest_sequence) {
+            return Err(ErrorCode::OUT_OF_ORDER_SEQUENCE_NUMBER);
+        }
+
+        let opening = opening.filter(|_| batch.is_transactional).map(|it| it.verification);
+        producer.append(batch);
+        self.staged.ahead.insert(producer_id, Ahead { producer, used: opening.or(used) });
+        self.staged.writes.push_back(Write::Batch { producer_id, batch, opening });
+        Ok(Checked::Next)
+    }
+
+    /// Same as [`check`](Self::check), for a marker. [`Marker::to_batch`] encodes it.
+    ///
+    /// # Errors
+    /// `INVALID_PRODUCER_EPOCH` for a marker of an earlier transaction, and
+    /// `TRANSACTION_COORDINATOR_FENCED` for one from a coordinator that has been replaced. Do not
+    /// write it then.
+    pub fn check_marker(
+        &mut self,
+        marker: &Marker,
+        offset: i64,
+        now: Timestamp,
+    ) -> Result<(), ErrorCode> {
+        let known = self.ahead(marker.producer_id);
+        known.map_or(Ok(()), |producer| producer.check_marker(marker))?;
+
+        let mut producer = known.cloned().unwrap_or_default();
+        producer.end(marker, offset, now);
+        self.staged.ahead.insert(marker.producer_id, Ahead { producer, used: None });
+        self.staged.writes.push_back(Write::Marker { marker: *marker, offset, timestamp: now });
+        // At once, so that no batch of this transaction follows the marker.
+        self.openings.end(marker);
+        Ok(())
+    }
+
+    /// Reports that the writes in flight that start before `end_offset` are durable.
+    pub fn commit(&mut self, end_offset: i64) {
+        while self.staged.writes.front().is_some_and(|write| write.offset() < end_offset) {
+            match self.staged.writes.pop_front() {
+                Some(Write::Batch { producer_id, batch, opening }) => {
+                    if self.openings.get(producer_id).map(|it| it.verification) == opening {
+                        self.openings.remove(producer_id);
+                    }
+                    self.change(producer_id, |producer| producer.append(batch));
+                }
+                Some(Write::Marker { marker, offset, timestamp }) => {
+                    self.end(&marker, offset, timestamp);
+                }
+                None => {}
+            }
+        }
+        self.staged.ahead.retain(|_, ahead| ahead.producer.last_offset >= end_offset);
+    }
+
+    /// Forgets all writes in flight, because one has failed. Their producers can send them again,
+    /// and no later batch overtakes them.
+    ///
+    /// If you do not know whether the write has landed, look into the log, and
+    /// [`replay`](Self::replay) what you find there.
+    pub fn roll_back(&mut self, now: Timestamp) {
+        self.staged.ahead.clear();
+        for write in std::mem::take(&mut self.staged.writes) {
+            if let Write::Batch { producer_id, batch, .. } = write {
+                self.keep_turn(producer_id, &batch, now);
+            }
+        }
+    }
+
+    /// Reports a batch that you refuse with a retriable error before its [`check`](Self::check), so
+    /// that no later batch overtakes it.
+    pub fn postpone(&mut self, batch: &ValidatedBatch, now: Timestamp) {
+        self.keep_turn(batch.producer_id(), &Batch::of(batch, -1), now);
+    }
+
+    /// An unknown producer may start with any sequence number, so only its order needs this.
+    fn keep_turn(&mut self, id: i64, batch: &Batch, now: Timestamp) {
+        if id >= 0 && !self.by_id.contains_key(&id) {
+            let producer = crate::Producer { id, epoch: batch.epoch };
+            self.postponed.attempt(producer, batch.sequences.0, Protocol::V1, now);
+        }
+    }
+
+    /// A producer as it will be when the writes in flight are durable.
+    pub(super) fn ahead(&self, id: i64) -> Option<&Producer> {
+        self.staged.ahead.get(&id).map(|ahead| &ahead.producer).or_else(|| self.by_id.get(&id))
+    }
+}
+
+impl Write {
+    fn offset(&self) -> i64 {
+        match self {
+            Self::Batch { batch, .. } => batch.base_offset,
+            Self::Marker { offset, .. } => *offset,
+        }
+    }
+}
