@@ -58,8 +58,8 @@ pub struct Args {
     /// Do not create a topic when a client requests its metadata.
     #[arg(long)]
     no_auto_create: bool,
-    /// The bytes that a partition keeps if its topic has no retention.bytes. Beyond that, the
-    /// oldest records are dropped [default: 268435456].
+    /// The bytes that a partition keeps, whatever its topic's retention is. Beyond that, the oldest
+    /// records are dropped [default: no limit].
     #[arg(long, value_name = "BYTES")]
     retention_bytes: Option<usize>,
     #[command(flatten)]
@@ -99,16 +99,13 @@ async fn serve(args: Args) -> Result<(), String> {
 
 fn builder(args: &Args) -> Result<Builder, String> {
     let mut builder = Cluster::builder().listen(&args.listen).nodes(args.nodes);
-    builder = args.limits.apply(args.sasl.apply(builder));
+    builder = args.limits.apply(args.sasl.apply(builder), args.retention_bytes);
     if let Some(given) = &args.advertise {
         let (host, port) = advertised(given)?;
         builder = builder.advertise(&host, port);
     }
     if let Some(partitions) = args.partitions {
         builder = builder.config("num.partitions", partitions);
-    }
-    if let Some(bytes) = args.retention_bytes {
-        builder = builder.config("log.retention.bytes", i64::try_from(bytes).unwrap_or(i64::MAX));
     }
     if args.no_auto_create {
         builder = builder.config("auto.create.topics.enable", false);

@@ -50,7 +50,7 @@ pub(crate) struct Limits {
 }
 
 impl Limits {
-    pub(crate) fn apply(&self, builder: Builder) -> Builder {
+    pub(crate) fn apply(&self, builder: Builder, partition_bytes: Option<usize>) -> Builder {
         let mut limits = kafka_test_cluster::Limits::default();
         limits.server.max_connections = self.max_connections;
         limits.server.max_connections_per_ip = self.max_connections_per_address;
@@ -61,6 +61,7 @@ impl Limits {
         limits.max_batch_bytes = self.max_batch_bytes;
         limits.max_partitions = self.max_partitions;
         limits.max_log_bytes = self.max_log_bytes;
+        limits.max_partition_bytes = partition_bytes.unwrap_or(usize::MAX);
         limits.max_producers = self.max_producers;
         limits.max_groups = self.max_groups;
         limits.max_group_bytes = self.max_group_bytes;

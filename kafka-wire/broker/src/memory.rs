@@ -5,6 +5,8 @@ use std::ops::Range;
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 use std::sync::{Arc, Mutex, MutexGuard};
 
+use kafka_wire::records::Batches;
+
 use crate::store::{Block, Log, LogName, Store, StoreError};
 use crate::sync::lock;
 
@@ -49,18 +51,30 @@ impl MemoryStore {
         self.used.load(Relaxed)
     }
 
-    /// Removes the blocks that end after `offset`, as a replica that lags lacks them.
-    #[expect(dead_code)]
-    pub(crate) fn truncate(&self, name: &LogName, offset: i64) {
-        let Some(stored) = lock(&self.logs).get(name).cloned() else { return };
+    /// Removes the batches from the one with `offset` on, as a replica that lags lacks them. Returns
+    /// the log's new end.
+    pub(crate) fn truncate(&self, name: &LogName, offset: i64) -> i64 {
+        let Some(stored) = lock(&self.logs).get(name).cloned() else { return 0 };
         let mut stored = lock(&stored);
-
         let start = stored.offsets().start;
         let kept = stored.position(offset);
-        self.used.fetch_sub(size(stored.blocks.range(kept..)), Relaxed);
-        stored.blocks.truncate(kept);
+        let cut = stored.blocks.split_off(kept);
+        self.used.fetch_sub(size(&cut), Relaxed);
+
+        // The first block that goes may start with batches that stay.
+        if let Some(Block { offsets, bytes }) = cut.front() {
+            let batches = Batches::new(bytes).flatten().take_while(|it| it.last_offset() < offset);
+            let (length, end) =
+                batches.fold((0, 0), |(length, _), it| (length + it.size(), it.last_offset() + 1));
+            if length > 0 {
+                let rest = Block { offsets: offsets.start..end, bytes: bytes.slice(..length) };
+                self.used.fetch_add(size([&rest]), Relaxed);
+                stored.blocks.push_back(rest);
+            }
+        }
         stored.end =
             stored.blocks.back().map_or_else(|| start.min(offset), |last| last.offsets.end);
+        stored.end
     }
 }
 

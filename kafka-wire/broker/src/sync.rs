@@ -1,8 +1,105 @@
-//! Locks.
+//! Locks, and ways to run futures that cost nothing if the store answers at once.
 
+use std::future::poll_fn;
+use std::pin::{Pin, pin};
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::task::{Context, Poll, Waker};
+use std::time::Duration;
+
+use tokio::sync::Notify;
+use tokio::task::{JoinHandle, unconstrained};
+use tokio::time::timeout;
+
+pub(crate) type Boxed<'a, T> = Pin<Box<dyn Future<Output = T> + Send + 'a>>;
 
 /// Ignores poisoning: a panic in one request must not end all others.
 pub(crate) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+/// A future that has been started. Dropping this does not stop it.
+pub(crate) enum Started<T> {
+    Done(T),
+    Running(JoinHandle<T>),
+}
+
+/// Runs a future on this thread until it first waits, and the rest in a task.
+pub(crate) fn start<T: Send + 'static>(
+    future: impl Future<Output = T> + Send + 'static,
+) -> Started<T> {
+    let mut future = Box::pin(future);
+    // Without tokio's budget, which would make it wait although everything is ready.
+    let polled = pin!(unconstrained(&mut future)).poll(&mut Context::from_waker(Waker::noop()));
+    match polled {
+        Poll::Ready(output) => Started::Done(output),
+        Poll::Pending => Started::Running(tokio::spawn(future)),
+    }
+}
+
+impl<T> Started<T> {
+    /// The output; `None` if the task has panicked.
+    pub(crate) async fn finish(self) -> Option<T> {
+        match self {
+            Self::Done(output) => Some(output),
+            Self::Running(task) => task.await.ok(),
+        }
+    }
+}
+
+/// Gives up on a future after `limit`. One that is ready needs no timer.
+pub(crate) async fn within<T>(limit: Duration, future: impl Future<Output = T>) -> Option<T> {
+    let mut future = pin!(future);
+    match poll_fn(|task| Poll::Ready(future.as_mut().poll(task))).await {
+        Poll::Ready(output) => Some(output),
+        Poll::Pending => Box::pin(timeout(limit, future)).await.ok(),
+    }
+}
+
+/// The pause after this many failures in a row: none after the first, and at most two seconds.
+pub(crate) fn back_off(failures: u32) -> Duration {
+    match failures {
+        0 | 1 => Duration::ZERO,
+        _ => Duration::from_millis(2000.min(5 << failures.min(10))),
+    }
+}
+
+/// Lets one future run at a time.
+///
+/// Unlike tokio's mutex, it never reserves the turn for a future that waits. So a thread that blocks
+/// for its turn, as the test cluster's may, cannot wait for a task of its own.
+#[derive(Debug, Default)]
+pub(crate) struct Turn {
+    is_taken: AtomicBool,
+    freed: Notify,
+}
+
+impl Turn {
+    pub(crate) async fn run<T>(&self, future: impl Future<Output = T>) -> T {
+        struct Taken<'a>(&'a Turn);
+
+        impl Drop for Taken<'_> {
+            fn drop(&mut self) {
+                self.0.is_taken.store(false, Ordering::SeqCst);
+                self.0.freed.notify_waiters();
+            }
+        }
+
+        while self.is_taken.swap(true, Ordering::SeqCst) {
+            self.until_free().await;
+        }
+        let _taken = Taken(self);
+        unconstrained(future).await
+    }
+
+    pub(crate) fn is_taken(&self) -> bool {
+        self.is_taken.load(Ordering::SeqCst)
+    }
+
+    pub(crate) async fn until_free(&self) {
+        let freed = self.freed.notified();
+        if self.is_taken() {
+            freed.await;
+        }
+    }
 }

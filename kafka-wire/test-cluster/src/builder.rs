@@ -1,30 +1,26 @@
 //! Configures and starts a cluster.
 
-use std::hash::{BuildHasher, RandomState};
 use std::net::{SocketAddr, ToSocketAddrs};
 use std::sync::Arc;
 use std::time::Duration;
 use std::{fmt, io};
 
-use kafka_coordinator::groups::{GroupConfig, Groups};
-use kafka_coordinator::transactions::{TransactionConfig, Transactions};
-use kafka_wire::messages::api_versions::{FinalizedFeatureKey, SupportedFeatureKey};
-use kafka_wire::sasl::{PasswordMechanism, Passwords, ScramCredential};
-use kafka_wire::server::{Refused, ServedBy, Server};
+use kafka_broker::__testing::{Controls, add_node, add_user};
+use kafka_broker::{Broker, Config};
+use kafka_wire::sasl::{PasswordMechanism, Passwords};
+use kafka_wire::server::{ServedBy, Server};
 use kafka_wire::{ApiKey, ApiVersion, VersionRange};
 use tokio::net::TcpSocket;
 
-use crate::acls::Acls;
-use crate::api::Api;
-use crate::broker::{Broker, CLUSTER_ID, State};
 use crate::cluster::Cluster;
-use crate::configs::Configs;
 use crate::hook::Interceptor;
 use crate::limits::Limits;
-use crate::nodes::{Node, Nodes};
 use crate::sockets::{Port, Runtime, bind};
+use crate::sync::call;
 use crate::tls::Tls;
-use crate::users::Users;
+
+/// 16 bytes in base64, as in Kafka.
+const CLUSTER_ID: &str = "a2Fma2Etd2lyZS1icm9rZQ";
 
 const MOST_NODES: usize = 100;
 
@@ -38,24 +34,39 @@ pub struct Builder {
     advertise: Option<(String, u16)>,
     configs: Pairs,
     topics: Vec<(String, usize, Pairs)>,
-    users: Users,
+    users: Vec<(String, String, PasswordMechanism)>,
     mechanisms: Vec<PasswordMechanism>,
     session: Option<Duration>,
     max_versions: Vec<(ApiKey, ApiVersion)>,
     apis: Vec<Box<dyn FnOnce(Server) -> Server + Send>>,
     limits: Limits,
-    pub(crate) tls: Option<fn(&str) -> io::Result<Tls>>,
+    tls: Option<fn(&str) -> io::Result<Tls>>,
+}
+
+impl Cluster {
+    /// Starts one node without topics. A topic is created when a client first asks for it.
+    ///
+    /// # Errors
+    /// If it cannot listen on loopback.
+    pub fn start() -> io::Result<Self> {
+        Self::builder().start()
+    }
+
+    /// Begins the settings of a cluster.
+    pub fn builder() -> Builder {
+        Builder::new()
+    }
 }
 
 impl Builder {
-    pub(crate) fn new() -> Self {
+    fn new() -> Self {
         Self {
             nodes: 1,
             listen: "127.0.0.1:0".into(),
             advertise: None,
             configs: Vec::new(),
             topics: Vec::new(),
-            users: Users::default(),
+            users: Vec::new(),
             mechanisms: Vec::new(),
             session: None,
             max_versions: Vec::new(),
@@ -104,17 +115,19 @@ impl Builder {
         mechanisms: &[PasswordMechanism],
     ) -> Self {
         for mechanism in mechanisms {
-            if let PasswordMechanism::Scram(hash) = *mechanism {
-                let credentials = self.users.scram.entry(name.into()).or_default();
-                credentials.insert(hash.number(), ScramCredential::new(hash, password));
-            } else {
-                self.users.passwords.insert(name.into(), password.as_bytes().to_vec().into());
-            }
+            self.users.push((name.into(), password.into(), *mechanism));
             if !self.mechanisms.contains(mechanism) {
                 self.mechanisms.push(*mechanism);
             }
         }
         self
+    }
+
+    /// Serves only TLS, with a new self-signed [certificate](Cluster::certificate) for `localhost` and
+    /// the advertised host.
+    #[cfg(feature = "tls")]
+    pub fn tls(self) -> Self {
+        Self { tls: Some(Tls::new), ..self }
     }
 
     /// Ends each login after this much real time, unless its client logs in again (KIP-368).
@@ -167,13 +180,15 @@ impl Builder {
             io::Error::new(error.kind(), format!("cannot listen on {listen}: {error}"))
         };
         let sockets = self.sockets().map_err(cannot_listen)?;
-        let broker = self.broker(&sockets)?;
-        let server = Server::new::<Api, _>(broker.clone());
-        let interceptor = Interceptor::new(broker.clone());
-        let server = self.server(server, &broker).with_hook(interceptor.clone());
-        let host = broker.state().nodes.get(1).map(|node| node.host.clone()).unwrap_or_default();
-        let tls = self.tls.map(|make| make(&host)).transpose()?;
-        let (runtime, mut ports) = (Runtime::start()?, Vec::new());
+        let runtime = Runtime::start()?;
+        let addresses = self.advertised(&sockets)?;
+        let controls = call(&runtime.handle, self.open(self.broker_config(&sockets, &addresses)?))?;
+
+        let interceptor = Interceptor::new(controls.clone(), &self.limits);
+        let server = self.server(&controls.broker).with_hook(interceptor.clone());
+        let host = addresses.first().map_or("", |(host, _)| host);
+        let tls = self.tls.map(|make| make(host)).transpose()?;
+        let mut ports = Vec::new();
         for (id, socket) in (1..).zip(sockets) {
             let server =
                 server.clone().with_listener_name(id.to_string()).with_identity(CLUSTER_ID, id);
@@ -181,8 +196,9 @@ impl Builder {
             port.open(&runtime.handle).map_err(cannot_listen)?;
             ports.push(port);
         }
-        runtime.handle.spawn(broker.clone().keep_time());
-        Ok(Cluster::new(broker, interceptor, ports, runtime))
+
+        let servers: Vec<_> = addresses.iter().map(|(host, port)| address(host, *port)).collect();
+        Ok(Cluster::new(controls, servers.join(","), interceptor, ports, runtime))
     }
 
     fn sockets(&self) -> io::Result<Vec<TcpSocket>> {
@@ -201,76 +217,58 @@ impl Builder {
         [Ok(socket)].into_iter().chain(others).collect()
     }
 
-    fn broker(&mut self, sockets: &[TcpSocket]) -> io::Result<Broker> {
-        let mut configs = Configs::default();
-        let mut nodes = Vec::new();
-        for (number, socket) in (0..).zip(sockets) {
-            let (id, address) = (i32::from(number) + 1, socket.local_addr()?);
-            let (host, port) = match &self.advertise {
+    /// The host and port at which clients reach each node.
+    fn advertised(&self, sockets: &[TcpSocket]) -> io::Result<Vec<(String, u16)>> {
+        let of_node = |(number, socket): (u16, &TcpSocket)| {
+            let address = socket.local_addr()?;
+            Ok(match &self.advertise {
                 Some((host, port)) => (host.clone(), after(*port, number)?),
                 None if address.ip().is_unspecified() => ("localhost".into(), address.port()),
                 None => (address.ip().to_string(), address.port()),
-            };
-            let node = Node { id, host: host.into(), port, is_running: true };
-            let protocol = match (self.mechanisms.is_empty(), self.tls.is_none()) {
-                (true, true) => "PLAINTEXT",
-                (true, false) => "SSL",
-                (false, true) => "SASL_PLAINTEXT",
-                (false, false) => "SASL_SSL",
-            };
-            let (name, advertised) = (id.to_string(), format!("{protocol}://{}", node.address()));
-            let listener = format!("{protocol}://{address}");
-            let own = [
-                ("node.id", &name),
-                ("broker.id", &name),
-                ("listeners", &listener),
-                ("advertised.listeners", &advertised),
-            ];
-            own.iter()
-                .try_for_each(|(key, value)| configs.fix(&name, key, value))
-                .map_err(refused)?;
-            nodes.push(node);
-        }
-        let (mut groups, mut transactions) = (GroupConfig::default(), TransactionConfig::default());
-        (groups.max_groups, groups.max_bytes) =
-            (self.limits.max_groups, self.limits.max_group_bytes);
-        for (key, value) in self.defaults().iter().chain(&self.configs) {
-            groups.set(key, value).and_then(|_| transactions.set(key, value)).map_err(invalid)?;
-            configs.fix("", key, value).map_err(refused)?;
-        }
-        let acls = Acls {
-            is_enforced: !configs.text("authorizer.class.name").is_empty(),
-            super_users: configs
-                .text("super.users")
-                .split(';')
-                .map(|user| user.trim().into())
-                .collect(),
-            is_open: configs.is_on("allow.everyone.if.no.acl.found"),
-            ..Acls::default()
+            })
         };
-        let broker = Broker::new(State {
-            nodes: Nodes::new(nodes),
-            topics: Default::default(),
-            configs,
-            groups: Groups::new(groups, RandomState::new().hash_one(0)),
-            transactions: Transactions::new(transactions, 0, 1000..i64::MAX),
-            acls,
-            users: std::mem::take(&mut self.users),
-            quotas: Default::default(),
-            limits: self.limits.clone(),
-            ahead: 0,
-            next_expiry: 0,
-        });
-        // Starts the timers from the present.
-        broker.change(State::advance);
-        for (name, partitions, configs) in &self.topics {
-            let configs = configs.iter().map(|(key, value)| (&**key, &**value));
-            let created = broker.change(|state| state.create_for_test(name, *partitions, configs));
-            created.map_err(|error| {
-                invalid(format!("cannot create the topic {name}: {}", refused(error)))
-            })?;
+        (0..).zip(sockets).map(of_node).collect()
+    }
+
+    fn broker_config(
+        &self,
+        sockets: &[TcpSocket],
+        addresses: &[(String, u16)],
+    ) -> io::Result<Config> {
+        let mut config = Config::new("").with_limits(self.limits.of_broker());
+        for (key, value) in self.defaults().iter().chain(&self.configs) {
+            config = config.set(key, value);
         }
-        Ok(broker)
+        for (name, password, mechanism) in &self.users {
+            add_user(&mut config, name, password, *mechanism);
+        }
+
+        let protocol = match (self.mechanisms.is_empty(), self.tls.is_none()) {
+            (true, true) => "PLAINTEXT",
+            (true, false) => "SSL",
+            (false, true) => "SASL_PLAINTEXT",
+            (false, false) => "SASL_SSL",
+        };
+        for (socket, (host, port)) in sockets.iter().zip(addresses) {
+            let listeners = vec![
+                ("listeners".into(), format!("{protocol}://{}", socket.local_addr()?)),
+                ("advertised.listeners".into(), format!("{protocol}://{}", address(host, *port))),
+            ];
+            add_node(&mut config, host, *port, listeners);
+        }
+        Ok(config)
+    }
+
+    /// Opens the broker, and creates the topics.
+    async fn open(&self, config: Config) -> io::Result<Controls> {
+        let controls =
+            Controls::open(config, CLUSTER_ID, self.limits.max_log_bytes).await.map_err(invalid)?;
+        for (name, partitions, configs) in &self.topics {
+            let configs: Vec<_> = configs.iter().map(|(key, value)| (&**key, &**value)).collect();
+            let created = controls.broker.create_topic(name, *partitions, &configs).await;
+            created.map_err(|error| invalid(format!("cannot create the topic {name}: {error}")))?;
+        }
+        Ok(controls)
     }
 
     /// The configs in which the cluster differs from Kafka's defaults.
@@ -293,8 +291,8 @@ impl Builder {
         }
     }
 
-    fn server(&mut self, mut server: Server, broker: &Broker) -> Server {
-        server = self.apis.drain(..).fold(server, |server, add| add(server));
+    fn server(&mut self, broker: &Broker) -> Server {
+        let mut server = self.apis.drain(..).fold(broker.server(), |server, add| add(server));
         if !self.mechanisms.is_empty() {
             let passwords = Passwords::new(broker.clone()).with_mechanisms(self.mechanisms.clone());
             server = server.with_sasl(match self.session {
@@ -302,31 +300,7 @@ impl Builder {
                 None => passwords,
             });
         }
-        // Each feature's name, its lowest and highest level, and the cluster's level.
-        let features = [
-            ("group.version", 0, 1, 1),
-            ("metadata.version", 7, 33, 33),
-            ("transaction.version", 0, 2, broker.state().configs.number("transaction.version")),
-        ];
-        let supported = features.map(|(name, min_version, max_version, _)| SupportedFeatureKey {
-            name: name.into(),
-            min_version,
-            max_version,
-            ..Default::default()
-        });
-        let finalized =
-            features.iter().filter(|(.., level)| *level > 0).map(|&(name, .., level)| {
-                FinalizedFeatureKey {
-                    name: name.into(),
-                    min_version_level: level,
-                    max_version_level: level,
-                    ..Default::default()
-                }
-            });
-        server
-            .with_features(supported.into(), finalized.collect(), 1)
-            .with_limits(self.limits.server.clone())
-            .with_versions(|api| self.versions(api.api_key))
+        server.with_versions(|api| self.versions(api.api_key))
     }
 }
 
@@ -350,6 +324,7 @@ fn invalid(error: impl Into<Box<dyn std::error::Error + Send + Sync>>) -> io::Er
     io::Error::new(io::ErrorKind::InvalidInput, error)
 }
 
-fn refused(refused: Refused) -> io::Error {
-    invalid(refused.message.map_or_else(|| refused.code.to_string(), String::from))
+/// `host:port`, with brackets around an IPv6 address.
+fn address(host: &str, port: u16) -> String {
+    if host.contains(':') { format!("[{host}]:{port}") } else { format!("{host}:{port}") }
 }

@@ -4,17 +4,14 @@ use std::fmt::{self, Display};
 use std::net::SocketAddr;
 use std::sync::Mutex;
 
+use kafka_broker::__testing::{Controls, TRANSACTIONS_TOPIC};
 use kafka_coordinator::transactions::OFFSETS_TOPIC;
-use kafka_wire::{Codec, ErrorCode, Request};
+use kafka_wire::{Codec, Request};
 
-use crate::broker::{Broker, State, lock};
-use crate::builder::Builder;
 use crate::faults::{AnyRequest, FaultBuilder};
 use crate::hook::{Interceptor, Received};
-use crate::nodes::Node;
-use crate::partition::NO_LEADER;
 use crate::sockets::{Port, Runtime};
-use crate::topics::TRANSACTIONS_TOPIC;
+use crate::sync::{call, lock};
 
 mod groups;
 mod records;
@@ -29,39 +26,28 @@ pub use records::Record;
 /// # Panics
 /// A method panics if it is given a node, topic or partition that does not exist.
 pub struct Cluster {
-    broker: Broker,
+    controls: Controls,
+    bootstrap_servers: String,
     interceptor: Interceptor,
     ports: Mutex<Vec<Port>>,
     runtime: Runtime,
 }
 
 impl Cluster {
-    /// Starts one node without topics. A topic is created when a client first asks for it.
-    ///
-    /// # Errors
-    /// If it cannot listen on loopback.
-    pub fn start() -> std::io::Result<Self> {
-        Self::builder().start()
-    }
-
-    /// Begins the settings of a cluster.
-    pub fn builder() -> Builder {
-        Builder::new()
-    }
-
     pub(crate) fn new(
-        broker: Broker,
+        controls: Controls,
+        bootstrap_servers: String,
         interceptor: Interceptor,
         ports: Vec<Port>,
         runtime: Runtime,
     ) -> Self {
-        Self { broker, interceptor, ports: Mutex::new(ports), runtime }
+        Self { controls, bootstrap_servers, interceptor, ports: Mutex::new(ports), runtime }
     }
 
     /// The addresses of all nodes with commas between them, for a client's `bootstrap.servers`.
     #[must_use]
     pub fn bootstrap_servers(&self) -> String {
-        self.broker.state().nodes.all.iter().map(Node::address).collect::<Vec<_>>().join(",")
+        self.bootstrap_servers.clone()
     }
 
     /// The address on which a node listens.
@@ -83,13 +69,14 @@ impl Cluster {
     #[track_caller]
     pub fn stop_node(&self, node: i32) {
         self.with_port(node, Port::close);
-        self.broker.change(|state| state.set_running(node, false));
+        expect(self.call(self.controls.set_running(node, false)), format_args!("stop node {node}"));
     }
 
     /// Starts a stopped node on its old port. It leads the partitions that had no leader.
     #[track_caller]
     pub fn start_node(&self, node: i32) {
-        self.broker.change(|state| state.set_running(node, true));
+        self.with_port(node, |_| ());
+        expect(self.call(self.controls.set_running(node, true)), format_args!("start node {node}"));
         let opened = self.with_port(node, |port| port.open(&self.runtime.handle));
         expect(opened, format_args!("start node {node}"));
     }
@@ -98,15 +85,14 @@ impl Cluster {
     #[must_use]
     #[track_caller]
     pub fn leader(&self, topic: &str, partition: i32) -> Option<i32> {
-        let leader = self.broker.state().topics.partition(topic, partition).map(|of| of.leader);
-        Some(expect(leader, format_args!("find {topic}-{partition}"))).filter(|id| *id != NO_LEADER)
+        expect(self.controls.leader(topic, partition), format_args!("find {topic}-{partition}"))
     }
 
     /// Makes a running node the leader of a partition, in a new leader epoch. If it is not a replica,
     /// it replaces the last one.
     #[track_caller]
     pub fn move_leader(&self, topic: &str, partition: i32, node: i32) {
-        let moved = self.broker.change(|state| elect(state, topic, partition, node, None));
+        let moved = self.call(self.controls.elect(topic, partition, node, None));
         expect(moved, format_args!("move {topic}-{partition} to node {node}"));
     }
 
@@ -114,8 +100,7 @@ impl Cluster {
     /// with `end_offset` on. They are lost, so a client that has read them meets a diverging epoch.
     #[track_caller]
     pub fn elect_unclean(&self, topic: &str, partition: i32, node: i32, end_offset: i64) {
-        let moved =
-            self.broker.change(|state| elect(state, topic, partition, node, Some(end_offset)));
+        let moved = self.call(self.controls.elect(topic, partition, node, Some(end_offset)));
         expect(moved, format_args!("move {topic}-{partition} to node {node}"));
     }
 
@@ -147,12 +132,12 @@ impl Cluster {
 
     /// Begins a fault for requests of the type `M`.
     pub fn fault<M: Request + 'static>(&self) -> FaultBuilder<M> {
-        FaultBuilder::new(&self.interceptor, &self.runtime.handle, Some(M::API_KEY))
+        FaultBuilder::new(self.interceptor.rules(), &self.runtime.handle, Some(M::API_KEY))
     }
 
     /// Begins a fault for requests of all types.
     pub fn fault_any(&self) -> FaultBuilder<AnyRequest> {
-        FaultBuilder::new(&self.interceptor, &self.runtime.handle, None)
+        FaultBuilder::new(self.interceptor.rules(), &self.runtime.handle, None)
     }
 
     /// The requests of the type `M` that have arrived, oldest first, including those that met a fault.
@@ -162,11 +147,13 @@ impl Cluster {
         self.interceptor.requests()
     }
 
+    #[track_caller]
     fn home(&self, topic: &str, id: &str) -> i32 {
-        self.broker.change(|state| {
-            state.need_topic(topic);
-            state.topics.home_of(topic, id)
-        })
+        expect(self.call(self.controls.home(topic, id)), format_args!("create {topic}"))
+    }
+
+    fn call<T>(&self, future: impl Future<Output = T>) -> T {
+        call(&self.runtime.handle, future)
     }
 
     #[track_caller]
@@ -181,28 +168,6 @@ impl fmt::Debug for Cluster {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_tuple("Cluster").field(&self.bootstrap_servers()).finish()
     }
-}
-
-fn elect(
-    state: &mut State,
-    topic: &str,
-    index: i32,
-    node: i32,
-    end: Option<i64>,
-) -> Result<(), ErrorCode> {
-    let partition = state.topics.partition_mut(topic, index)?;
-    if !state.nodes.is_running(node) {
-        return Err(ErrorCode::BROKER_NOT_AVAILABLE);
-    }
-    if !partition.replicas.contains(&node) {
-        partition.replicas.pop();
-        partition.replicas.push(node);
-    }
-    if let Some(end) = end {
-        partition.log.truncate(end.max(0));
-    }
-    partition.elect(node);
-    Ok(())
 }
 
 /// A mistake in a test fails it, at the line of the test.

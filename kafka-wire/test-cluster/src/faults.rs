@@ -2,8 +2,8 @@
 
 use std::fmt;
 use std::marker::PhantomData;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use kafka_wire::server::{Call, Context, Outcome};
@@ -12,8 +12,7 @@ use tokio::runtime::Handle;
 use tokio::sync::watch;
 use tokio::time::sleep;
 
-use crate::api::node;
-use crate::hook::Interceptor;
+use crate::sync::lock;
 use crate::wait::Wait;
 
 mod names;
@@ -21,6 +20,9 @@ mod names;
 pub(crate) use names::Names;
 
 type OfCall<T> = Box<dyn Fn(&Call<'_>) -> T + Send>;
+
+/// The faults that may still fire, oldest first.
+pub(crate) type Rules = Arc<Mutex<Vec<Rule>>>;
 
 /// Stands for all types of requests in [`Cluster::fault_any`](crate::Cluster::fault_any).
 #[derive(Debug)]
@@ -33,7 +35,7 @@ pub enum AnyRequest {}
 /// partitions in it. If several faults choose a request, only the oldest fires.
 #[must_use = "end with what happens, such as `.error(code)`"]
 pub struct FaultBuilder<M> {
-    interceptor: Interceptor,
+    rules: Rules,
     runtime: Handle,
     choice: Choice,
     times: usize,
@@ -87,10 +89,10 @@ pub(crate) struct Firing {
 }
 
 impl<M> FaultBuilder<M> {
-    pub(crate) fn new(interceptor: &Interceptor, runtime: &Handle, api: Option<ApiKey>) -> Self {
-        let (interceptor, runtime) = (interceptor.clone(), runtime.clone());
+    pub(crate) fn new(rules: &Rules, runtime: &Handle, api: Option<ApiKey>) -> Self {
+        let (rules, runtime) = (Arc::clone(rules), runtime.clone());
         let choice = Choice { api, ..Choice::default() };
-        Self { interceptor, runtime, choice, times: 1, is_after: false, request: PhantomData }
+        Self { rules, runtime, choice, times: 1, is_after: false, request: PhantomData }
     }
 
     /// Chooses only requests to this node.
@@ -167,7 +169,7 @@ impl<M> FaultBuilder<M> {
     fn set(self, action: impl Fn(&Call<'_>) -> Action + Send + 'static) -> Fault {
         let counts = Arc::new(Counts { left: self.times.into(), fired: watch::Sender::new(0) });
         let (choice, is_after, action) = (self.choice, self.is_after, Box::new(action));
-        self.interceptor.add(Rule { choice, is_after, action, counts: Arc::clone(&counts) });
+        lock(&self.rules).push(Rule { choice, is_after, action, counts: Arc::clone(&counts) });
         Fault { runtime: self.runtime, counts }
     }
 }
@@ -291,4 +293,9 @@ impl Firing {
             Err(call) => call.run().await,
         })
     }
+}
+
+/// The node that got a request. Each node's listener has its id as its name.
+pub(crate) fn node(context: &Context) -> i32 {
+    context.listener().parse().unwrap_or(-1)
 }

@@ -5,12 +5,14 @@ use std::collections::VecDeque;
 use std::sync::{Arc, Mutex};
 
 use bytes::Bytes;
+use kafka_broker::__testing::Controls;
 use kafka_wire::server::{Call, Context, Hook, Outcome};
 use kafka_wire::{ApiKey, ApiVersion, Codec, Request};
 
-use crate::api::node;
-use crate::broker::{Broker, lock};
-use crate::faults::{Names, Rule};
+use crate::faults::{Names, Rule, Rules, node};
+use crate::limits::Limits;
+use crate::memory::Bounds;
+use crate::sync::lock;
 
 /// A request that has arrived at the cluster.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -30,9 +32,9 @@ pub struct Received<M> {
 pub(crate) struct Interceptor(Arc<Shared>);
 
 struct Shared {
-    broker: Broker,
-    /// The faults that may still fire, oldest first.
-    rules: Mutex<Vec<Rule>>,
+    controls: Controls,
+    bounds: Bounds,
+    rules: Rules,
     recorded: Mutex<Recorded>,
     max_recorded_bytes: usize,
 }
@@ -44,18 +46,22 @@ struct Recorded {
 }
 
 impl Interceptor {
-    pub(crate) fn new(broker: Broker) -> Self {
-        let max_recorded_bytes = broker.state().limits.max_recorded_bytes;
+    pub(crate) fn new(controls: Controls, limits: &Limits) -> Self {
         Self(Arc::new(Shared {
-            broker,
-            rules: Mutex::default(),
+            controls,
+            bounds: Bounds::new(limits),
+            rules: Rules::default(),
             recorded: Mutex::default(),
-            max_recorded_bytes,
+            max_recorded_bytes: limits.max_recorded_bytes,
         }))
     }
 
-    pub(crate) fn add(&self, rule: Rule) {
-        lock(&self.0.rules).push(rule);
+    pub(crate) async fn make_room(&self) {
+        self.0.bounds.enforce(&self.0.controls).await;
+    }
+
+    pub(crate) fn rules(&self) -> &Rules {
+        &self.0.rules
     }
 
     pub(crate) fn requests<M: Request + for<'de> Codec<'de>>(&self) -> Vec<Received<M>> {
@@ -97,15 +103,17 @@ impl Hook for Interceptor {
     async fn around(&self, call: Call<'_>, context: &Context) -> Outcome {
         self.record(&call, context);
         let firing = {
-            let names = LazyCell::new(|| Names::of(&call, context.version(), &self.0.broker));
+            let names = LazyCell::new(|| Names::of(&call, context.version(), &self.0.controls));
             let mut rules = lock(&self.0.rules);
             rules.retain(Rule::may_fire);
             rules.iter().find_map(|rule| rule.fire(&call, context, || &names))
         };
-        match firing {
+        let outcome = match firing {
             // Boxed, so that a request without a fault has a small future.
             Some(firing) => Box::pin(firing.run(call, context)).await,
             None => call.run().await,
-        }
+        };
+        self.make_room().await;
+        outcome
     }
 }

@@ -15,6 +15,9 @@ pub struct Limits {
     /// The memory for the records of all partitions: 1 GiB. Beyond it, the largest partition drops
     /// its oldest records.
     pub max_log_bytes: usize,
+    /// The bytes that one partition keeps: no limit. Beyond it, the partition drops its oldest
+    /// records, whatever its topic's retention is.
+    pub max_partition_bytes: usize,
     /// The idempotent producers that a partition remembers: 1,000. Beyond it, the partition forgets
     /// the one that has been silent for longest.
     pub max_producers: usize,
@@ -34,6 +37,7 @@ impl Default for Limits {
             max_batch_bytes: 64 << 20,
             max_partitions: 100_000,
             max_log_bytes: 1 << 30,
+            max_partition_bytes: usize::MAX,
             max_producers: 1000,
             max_groups: 10_000,
             max_group_bytes: 64 << 20,
@@ -42,19 +46,16 @@ impl Default for Limits {
     }
 }
 
-/// The most entries in each of the tables of ACLs, users, quotas and configs, and the most bytes of
-/// a name in them.
-const ENTRIES: usize = 10_000;
-const NAME: usize = 1000;
-
-/// Checks that a table with `entries` may take one more with these names.
-pub(crate) fn check_room<'a>(
-    entries: usize,
-    names: impl IntoIterator<Item = &'a str>,
-) -> Result<(), server::Refused> {
-    if entries < ENTRIES && names.into_iter().all(|name| name.len() <= NAME) {
-        return Ok(());
+impl Limits {
+    /// The limits that the broker enforces itself.
+    pub(crate) fn of_broker(&self) -> kafka_broker::Limits {
+        let mut limits = kafka_broker::Limits::default();
+        limits.server = self.server.clone();
+        limits.max_batch_bytes = self.max_batch_bytes;
+        limits.max_partitions = self.max_partitions;
+        limits.max_producers = self.max_producers;
+        limits.max_groups = self.max_groups;
+        limits.max_group_bytes = self.max_group_bytes;
+        limits
     }
-    let text = format!("the limits are {ENTRIES} entries, and {NAME} bytes for a name");
-    Err(server::Refused::new(kafka_wire::ErrorCode::POLICY_VIOLATION, text))
 }

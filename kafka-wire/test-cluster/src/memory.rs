@@ -1,39 +1,47 @@
-//! Counts the memory of all logs.
+//! Keeps the records within the cluster's bounds on memory.
 
-use std::sync::Arc;
-use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 
-/// The memory of all logs.
-#[derive(Debug, Clone, Default)]
-pub(crate) struct Memory(Arc<AtomicUsize>);
+use kafka_broker::__testing::{Controls, Dropped};
+use tracing::warn;
 
-/// One log's part of the memory, which is returned when it is dropped.
+use crate::limits::Limits;
+
 #[derive(Debug)]
-pub(crate) struct Share {
-    pub(crate) memory: Memory,
-    pub(crate) size: usize,
+pub(crate) struct Bounds {
+    total: usize,
+    per_partition: usize,
+    /// The least memory since the last look at all partitions.
+    at_last_look: AtomicUsize,
 }
 
-impl Memory {
-    pub(crate) fn used(&self) -> usize {
-        self.0.load(Ordering::Relaxed)
+impl Bounds {
+    pub(crate) fn new(limits: &Limits) -> Self {
+        Self {
+            total: limits.max_log_bytes,
+            per_partition: limits.max_partition_bytes,
+            at_last_look: AtomicUsize::new(0),
+        }
     }
 
-    pub(crate) fn share(&self) -> Share {
-        Share { memory: self.clone(), size: 0 }
-    }
-}
+    /// Drops the oldest records, if something has been appended beyond a bound.
+    pub(crate) async fn enforce(&self, controls: &Controls) {
+        let used = controls.memory();
+        let grown = used.saturating_sub(self.at_last_look.fetch_min(used, Relaxed));
+        // A partition may pass its bound by this much, so that not each request looks at all of them.
+        let slack = (self.per_partition / 8).min(1 << 20);
+        if used <= self.total && (used <= self.per_partition || grown < slack) {
+            return;
+        }
 
-impl Share {
-    pub(crate) fn set(&mut self, size: usize) {
-        // For less memory, this wraps around and so subtracts.
-        self.memory.0.fetch_add(size.wrapping_sub(self.size), Ordering::Relaxed);
-        self.size = size;
-    }
-}
-
-impl Drop for Share {
-    fn drop(&mut self) {
-        self.set(0);
+        // Boxed, so that a request has a small future.
+        for Dropped { topic, partition, start } in
+            Box::pin(controls.make_room(self.per_partition)).await
+        {
+            warn!(
+                "{topic}-{partition} has dropped its records before offset {start}, to stay within the bounds on memory"
+            );
+        }
+        self.at_last_look.store(controls.memory(), Relaxed);
     }
 }

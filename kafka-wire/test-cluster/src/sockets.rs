@@ -11,8 +11,8 @@ use tokio::runtime::{self, Handle};
 use tokio::sync::oneshot;
 use tokio::task;
 
+use crate::sync::block_on;
 use crate::tls::Tls;
-use crate::wait::block_on;
 
 /// A runtime on a thread of its own. Dropping it ends all its tasks and closes their sockets.
 #[derive(Debug)]

@@ -14,26 +14,15 @@ mod imp {
     use tokio_rustls::rustls::pki_types::PrivateKeyDer;
     use tokio_rustls::rustls::{ServerConfig, crypto};
 
-    use crate::Builder;
-
     #[derive(Clone)]
     pub(crate) struct Tls {
         acceptor: TlsAcceptor,
         pub(crate) certificate: String,
     }
 
-    impl Builder {
-        /// Serves only TLS, with a new self-signed [certificate](crate::Cluster::certificate) for
-        /// `localhost` and the advertised host.
-        pub fn tls(mut self) -> Self {
-            self.tls = Some(Tls::new);
-            self
-        }
-    }
-
     impl Tls {
         #[allow(deprecated, reason = "ring lacks post-quantum algorithms, but builds quickly")]
-        fn new(host: &str) -> io::Result<Self> {
+        pub(crate) fn new(host: &str) -> io::Result<Self> {
             let names = ["localhost".to_owned(), host.to_owned()];
             let made = rcgen::generate_simple_self_signed(names).map_err(io::Error::other)?;
             let key = PrivateKeyDer::Pkcs8(made.signing_key.serialize_der().into());

@@ -1,14 +1,12 @@
 //! Waits for something in the cluster, from async code or from a thread that blocks.
 
 use std::fmt;
-use std::pin::{Pin, pin};
-use std::sync::Arc;
-use std::task::{Context, Poll, Wake, Waker};
-use std::thread::{self, Thread};
+use std::pin::Pin;
 use std::time::Duration;
 
 use tokio::runtime::Handle;
-use tokio::task::unconstrained;
+
+use crate::sync::block_on;
 
 type Boxed<T> = Pin<Box<dyn Future<Output = T> + Send>>;
 
@@ -91,24 +89,3 @@ impl fmt::Debug for TimedOut {
 }
 
 impl std::error::Error for TimedOut {}
-
-/// Blocks until another thread completes `future`. Unlike tokio's, it may be called inside a runtime.
-pub(crate) fn block_on<F: Future>(future: F) -> F::Output {
-    struct Unpark(Thread);
-
-    impl Wake for Unpark {
-        fn wake(self: Arc<Self>) {
-            self.0.unpark();
-        }
-    }
-
-    let waker = Waker::from(Arc::new(Unpark(thread::current())));
-    // Inside a runtime, tokio's budget would make the future wait for a yield that never comes.
-    let mut future = pin!(unconstrained(future));
-    loop {
-        match future.as_mut().poll(&mut Context::from_waker(&waker)) {
-            Poll::Ready(output) => return output,
-            Poll::Pending => thread::park(),
-        }
-    }
-}

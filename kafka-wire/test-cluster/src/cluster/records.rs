@@ -1,13 +1,10 @@
 //! Creates topics, and appends and reads records without a client.
 
-use std::error::Error;
-
 use bytes::Bytes;
-use kafka_wire::records::{BatchOptions, Batches, ReadCommitted};
+use kafka_broker::{Broker, Error, ErrorKind};
+use kafka_wire::ErrorCode;
 
 use super::{Cluster, expect};
-use crate::broker::State;
-use crate::coordinators::batch;
 
 /// A record in a partition's log.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -32,7 +29,7 @@ impl Cluster {
     /// If it exists, or its name or size is invalid.
     #[track_caller]
     pub fn create_topic(&self, name: &str, partitions: usize) {
-        let created = self.broker.change(|state| state.create_for_test(name, partitions, []));
+        let created = self.call(self.controls.broker.create_topic(name, partitions, &[]));
         expect(created, format_args!("create the topic {name}"));
     }
 
@@ -70,7 +67,7 @@ impl Cluster {
     #[must_use]
     #[track_caller]
     pub fn records(&self, topic: &str, partition: i32) -> Vec<Record> {
-        let records = read(&mut self.broker.state(), topic, partition, false);
+        let records = self.call(read(&self.controls.broker, topic, partition, false));
         expect(records, format_args!("read {topic}-{partition}"))
     }
 
@@ -78,7 +75,7 @@ impl Cluster {
     #[must_use]
     #[track_caller]
     pub fn committed_records(&self, topic: &str, partition: i32) -> Vec<Record> {
-        let records = read(&mut self.broker.state(), topic, partition, true);
+        let records = self.call(read(&self.controls.broker, topic, partition, true));
         expect(records, format_args!("read {topic}-{partition}"))
     }
 
@@ -89,56 +86,37 @@ impl Cluster {
         index: i32,
         records: impl Iterator<Item = (Option<&'a [u8]>, Option<&'a [u8]>)>,
     ) -> i64 {
-        let appended = self.broker.change(|state| -> Result<i64, Box<dyn Error>> {
-            let now = state.now();
-            let partition = state.topics.partition_mut(topic, index)?;
-            let offset = partition.log.end;
-            let options = BatchOptions::new().with_base_offset(offset);
-            let batch = batch(options.with_partition_leader_epoch(partition.epoch), now, records)?;
-            partition.log.append_trusted(&batch, i64::MAX);
-            partition.appended(batch.len());
-            Ok(offset)
-        });
+        let copy = |bytes: Option<&[u8]>| bytes.map(Bytes::copy_from_slice);
+        let records: Vec<_> =
+            records.map(|(key, value)| kafka_broker::Record::new(copy(key), copy(value))).collect();
+        let appended = self.call(self.controls.broker.append(topic, index, &records));
+        self.call(self.interceptor.make_room());
         expect(appended, format_args!("append to {topic}-{index}"))
     }
 }
 
-fn read(
-    state: &mut State,
+async fn read(
+    broker: &Broker,
     topic: &str,
     index: i32,
     only_committed: bool,
-) -> Result<Vec<Record>, Box<dyn Error>> {
-    let mut decompressor = state.decompressor();
-    let log = &mut state.topics.partition_mut(topic, index)?.log;
-    let (start, end) = (log.start, log.visible_end(only_committed.into()));
-    let aborted = log.producers.aborted(start..end).into_iter().filter(|_| only_committed);
-    let mut filter =
-        ReadCommitted::new(aborted.map(|aborted| (aborted.producer_id, aborted.first_offset)));
-    let (mut next, mut records) = (start, Vec::new());
-    loop {
-        let (bytes, has_more) = log.read(next..end, usize::MAX, true);
-        for batch in Batches::new(&bytes) {
-            let batch = batch?;
-            next = batch.last_offset() + 1;
-            if !filter.reads(&batch, &mut decompressor)? {
-                continue;
-            }
-            for record in &batch.records(&mut decompressor)? {
-                let (record, copy) = (record?, Bytes::copy_from_slice);
-                let headers =
-                    record.headers.iter().map(|header| (copy(header.key), header.value.map(copy)));
-                records.extend((record.offset >= start).then(|| Record {
-                    offset: record.offset,
-                    timestamp: record.timestamp,
-                    key: record.key.map(copy),
-                    value: record.value.map(copy),
-                    headers: headers.collect(),
-                }));
-            }
+) -> Result<Vec<Record>, Error> {
+    let records = loop {
+        let start = broker.offsets(topic, index).await?.start;
+        let read = match only_committed {
+            true => broker.read_committed(topic, index, start, usize::MAX).await,
+            false => broker.read(topic, index, start, usize::MAX).await,
+        };
+        match read {
+            // A client has deleted records meanwhile.
+            Err(error) if error.kind() == ErrorKind::Refused(ErrorCode::OFFSET_OUT_OF_RANGE) => {}
+            read => break read?,
         }
-        if !has_more {
-            return Ok(records);
-        }
-    }
+    };
+
+    let records = records.into_iter().map(|record| {
+        let kafka_broker::Record { offset, timestamp, key, value, headers, .. } = record;
+        Record { offset, timestamp, key, value, headers }
+    });
+    Ok(records.collect())
 }

@@ -1,10 +1,9 @@
 //! The topics, partitions, groups and transactional ids that a request names, found by its schema.
 
+use kafka_broker::__testing::Controls;
 use kafka_wire::inspect::{Content, Role, Tree};
 use kafka_wire::server::Call;
 use kafka_wire::{ApiVersion, DecodeOptions, EntityType, FieldSchema, KafkaString};
-
-use crate::broker::Broker;
 
 /// What Kafka's schemas call the fields with partition indexes.
 const PARTITION_FIELDS: [&str; 5] =
@@ -20,7 +19,7 @@ pub(crate) struct Names {
 }
 
 impl Names {
-    pub(crate) fn of(call: &Call<'_>, version: ApiVersion, broker: &Broker) -> Self {
+    pub(crate) fn of(call: &Call<'_>, version: ApiVersion, broker: &Controls) -> Self {
         let (body, mut names, mut last_field) = (call.body(), Self::default(), None);
         let tree = Tree::body(call.api().schema, &body, version, &DecodeOptions::new());
         for node in tree.nodes() {
@@ -37,7 +36,7 @@ impl Names {
         names
     }
 
-    fn add(&mut self, field: &FieldSchema, content: Content<'_>, broker: &Broker) {
+    fn add(&mut self, field: &FieldSchema, content: Content<'_>, broker: &Controls) {
         match (content, field.entity_type, field.schema_name) {
             (Content::Text(name), Some(EntityType::TopicName), _)
             | (Content::Text(name), _, "ResourceName") => {
@@ -47,9 +46,7 @@ impl Names {
             | (Content::Uuid(id), _, "TopicId")
                 if !id.is_nil() =>
             {
-                let none = KafkaString::default();
-                self.topics
-                    .push(broker.state().topics.name(&none, id).cloned().unwrap_or_default());
+                self.topics.push(broker.topic_name(id).unwrap_or_default());
             }
             (Content::Text(id), Some(EntityType::GroupId), _) => self.groups.push(id.into()),
             (Content::Text(id), Some(EntityType::TransactionalId), _) => {

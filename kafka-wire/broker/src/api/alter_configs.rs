@@ -1,0 +1,81 @@
+//! AlterConfigs, which replaces all configs of a resource, and IncrementalAlterConfigs.
+
+use kafka_wire::KafkaString;
+use kafka_wire::messages::{alter_configs as whole, incremental_alter_configs as incremental};
+use kafka_wire::server::{Context, Refused};
+
+use super::describe_configs::find;
+use super::{error_of, invalid_request, twice};
+use crate::authorizer::Operation;
+use crate::configs::{Given, Resource, SET};
+use crate::distinct::{distinct, repeated};
+use crate::draft::Draft;
+use crate::limits::check_room;
+
+/// A config's name, what to do to it, and the value.
+type Change<'a> = (&'a KafkaString, i8, Option<&'a str>);
+
+/// The two APIs have types of the same names and fields.
+macro_rules! alters {
+    ($api:ident, $request:ident, $response:ident, replaces: $replaces:literal, $operation:expr) => {
+        changes!($api::$request => |state: &mut Draft<'_>, request: $api::$request, context| {
+            let repeated = repeated(request.resources.iter().map(|r| (r.resource_type, &r.resource_name)));
+            let resources = distinct(&request.resources, |r| (r.resource_type, &r.resource_name));
+            let responses = resources.map(|resource| {
+                let key = (resource.resource_type, &resource.resource_name);
+                let changes = resource.configs.iter().map(|c| (&c.name, $operation(c), c.value.as_deref()));
+                let refused = match repeated.contains(&key) {
+                    true => twice(),
+                    false => error_of(alter(state, context, key, changes.collect(), $replaces, request.validate_only)),
+                };
+                $api::AlterConfigsResourceResponse {
+                    error_code: refused.code,
+                    error_message: refused.message,
+                    resource_type: resource.resource_type,
+                    resource_name: resource.resource_name.clone(),
+                    ..Default::default()
+                }
+            });
+            Ok::<_, Refused>($api::$response { responses: responses.collect(), ..Default::default() })
+        });
+    };
+}
+
+alters!(whole, AlterConfigsRequest, AlterConfigsResponse, replaces: true, set);
+alters!(incremental, IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse, replaces: false, operation);
+
+fn set(_: &whole::AlterableConfig) -> i8 {
+    SET
+}
+
+fn operation(config: &incremental::AlterableConfig) -> i8 {
+    config.config_operation
+}
+
+/// Makes all changes or none.
+fn alter(
+    state: &mut Draft<'_>,
+    context: &Context,
+    (resource_type, name): (i8, &KafkaString),
+    changes: Vec<Change<'_>>,
+    replaces: bool,
+    validate_only: bool,
+) -> Result<(), Refused> {
+    let resource = find(state, context, Operation::AlterConfigs, resource_type, name)?;
+    if !repeated(changes.iter().map(|(name, ..)| *name)).is_empty() {
+        return Err(invalid_request("the request names a config more than once"));
+    }
+    let mut given =
+        if replaces { Given::default() } else { state.configs.given(resource, name).clone() };
+    for (name, operation, value) in changes {
+        given.change(resource, name, operation, value)?;
+    }
+    if resource != Resource::Topic {
+        let others = state.configs.names(resource).into_iter().filter(|other| *other != name);
+        check_room(others.count(), [name.as_str()])?;
+    }
+    if !validate_only {
+        state.set_configs(resource, name, &given);
+    }
+    Ok(())
+}

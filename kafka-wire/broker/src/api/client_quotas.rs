@@ -1,0 +1,156 @@
+//! DescribeClientQuotas and AlterClientQuotas. Quotas are stored, and throttle nobody.
+
+use kafka_wire::messages::client_quota_record::{self, ClientQuotaRecord};
+use kafka_wire::messages::{alter_client_quotas::*, describe_client_quotas::*};
+use kafka_wire::server::{Context, Refused};
+use kafka_wire::{ErrorCode, KafkaString};
+
+use super::{error_of, invalid_request};
+use crate::authorizer::{Operation, Target};
+use crate::distinct::repeated;
+use crate::draft::Draft;
+use crate::limits::check_room;
+use crate::records::Change;
+use crate::state::{Entity, State};
+
+const TYPES: [&str; 3] = ["user", "client-id", "ip"];
+const OF_CLIENTS: &[&str] =
+    &["producer_byte_rate", "consumer_byte_rate", "request_percentage", "controller_mutation_rate"];
+const OF_ADDRESSES: &[&str] = &["connection_creation_rate"];
+
+/// How a component of a filter matches.
+const EXACT: i8 = 0;
+const DEFAULT: i8 = 1;
+const SPECIFIED: i8 = 2;
+
+reads!(DescribeClientQuotasRequest => describe);
+changes!(AlterClientQuotasRequest => alter);
+
+fn describe(
+    state: &State,
+    request: DescribeClientQuotasRequest,
+    context: &Context,
+) -> Result<DescribeClientQuotasResponse, Refused> {
+    state.rights.check(context, Operation::DescribeConfigs, Target::Cluster)?;
+    let components = &request.components;
+    if components.iter().any(|component| !TYPES.contains(&&*component.entity_type)) {
+        return Err(Refused::new(
+            ErrorCode::UNSUPPORTED_VERSION,
+            "the types of entities are user, client-id and ip",
+        ));
+    }
+    entity(components.iter().map(|component| (&component.entity_type, &None)))?;
+    if components.iter().any(|c| {
+        !(EXACT..=SPECIFIED).contains(&c.match_type)
+            || (c.match_type == EXACT) != c.r#match.is_some()
+    }) {
+        return Err(invalid_request(
+            "a match is exact and has a name, or is of another known type and has none",
+        ));
+    }
+    let is_found = |entity: &Entity| {
+        let matches = |c: &ComponentData| {
+            entity.get(&*c.entity_type).is_some_and(|name| match c.match_type {
+                EXACT | DEFAULT => *name == c.r#match,
+                _ => true,
+            })
+        };
+        components.iter().all(matches) && (!request.strict || entity.len() == components.len())
+    };
+    let entries =
+        state.quotas.iter().filter(|(entity, _)| is_found(entity)).map(|(entity, values)| {
+            let entity = entity.iter().map(|(kind, name)| EntityData {
+                entity_type: kind.clone(),
+                entity_name: name.clone(),
+                ..Default::default()
+            });
+            let values = values.iter().map(|(key, value)| ValueData {
+                key: key.clone(),
+                value: *value,
+                ..Default::default()
+            });
+            EntryData { entity: entity.collect(), values: values.collect(), ..Default::default() }
+        });
+    Ok(DescribeClientQuotasResponse {
+        error_message: None,
+        entries: Some(entries.collect()),
+        ..Default::default()
+    })
+}
+
+fn alter(
+    state: &mut Draft<'_>,
+    request: AlterClientQuotasRequest,
+    context: &Context,
+) -> Result<AlterClientQuotasResponse, Refused> {
+    state.rights.check(context, Operation::AlterConfigs, Target::Cluster)?;
+    let entries = request.entries.iter().map(|entry| {
+        let Refused { code: error_code, message: error_message } =
+            error_of(change(state, entry, request.validate_only));
+        let entity = entry.entity.iter().map(|part| ResponseEntityData {
+            entity_type: part.entity_type.clone(),
+            entity_name: part.entity_name.clone(),
+            ..Default::default()
+        });
+        ResponseEntryData {
+            error_code,
+            error_message,
+            entity: entity.collect(),
+            ..Default::default()
+        }
+    });
+    Ok(AlterClientQuotasResponse { entries: entries.collect(), ..Default::default() })
+}
+
+fn change(
+    state: &mut Draft<'_>,
+    entry: &RequestEntryData,
+    validate_only: bool,
+) -> Result<(), Refused> {
+    let entity = entity(entry.entity.iter().map(|part| (&part.entity_type, &part.entity_name)))?;
+    if entity.is_empty() || !repeated(entry.ops.iter().map(|op| &op.key)).is_empty() {
+        return Err(invalid_request("expected an entity, and each key at most once"));
+    }
+    let keys = if entity.contains_key("ip") { OF_ADDRESSES } else { OF_CLIENTS };
+    let others = state.quotas.len() - usize::from(state.quotas.contains_key(&entity));
+    check_room(others, entity.values().flatten().map(KafkaString::as_str))?;
+    for op in &entry.ops {
+        if !keys.contains(&op.key.as_str()) {
+            return Err(invalid_request(&format!("the keys are {}", keys.join(", "))));
+        }
+        let is_positive = op.value > 0.0;
+        if !op.remove && !is_positive {
+            return Err(invalid_request("a quota must be greater than 0"));
+        }
+    }
+
+    for op in entry.ops.iter().filter(|_| !validate_only) {
+        let parts = entity.iter().map(|(kind, name)| client_quota_record::EntityData {
+            entity_type: kind.clone(),
+            entity_name: name.clone(),
+            ..Default::default()
+        });
+        state.write(Change::Quota(ClientQuotaRecord {
+            entity: parts.collect(),
+            key: op.key.as_str().into(),
+            value: op.value,
+            remove: op.remove,
+            ..Default::default()
+        }));
+    }
+    Ok(())
+}
+
+fn entity<'a>(
+    parts: impl Iterator<Item = (&'a KafkaString, &'a Option<KafkaString>)>,
+) -> Result<Entity, Refused> {
+    let invalid = || invalid_request("an entity is an ip, or a user, a client-id or both");
+    let mut entity = Entity::new();
+    for (kind, name) in parts {
+        let kind = TYPES.into_iter().find(|known| kind == known).ok_or_else(invalid)?;
+        if entity.insert(kind.into(), name.as_deref().map(Into::into)).is_some() {
+            return Err(invalid());
+        }
+    }
+    if entity.contains_key("ip") && entity.len() > 1 { Err(invalid()) } else { Ok(entity) }
+}

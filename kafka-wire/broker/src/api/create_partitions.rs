@@ -1,0 +1,71 @@
+//! CreatePartitions.
+
+use kafka_wire::ErrorCode;
+use kafka_wire::messages::create_partitions::*;
+use kafka_wire::server::{Context, Refused};
+
+use super::{error_of, twice};
+use crate::authorizer::{Operation, Target};
+use crate::distinct::{distinct, repeated};
+use crate::draft::Draft;
+use crate::draft::Layout;
+use crate::topics::is_internal;
+
+changes!(CreatePartitionsRequest => answer);
+
+fn answer(
+    state: &mut Draft<'_>,
+    request: CreatePartitionsRequest,
+    context: &Context,
+) -> Result<CreatePartitionsResponse, Refused> {
+    let repeated = repeated(request.topics.iter().map(|topic| &topic.name));
+    let results = distinct(&request.topics, |topic| &topic.name).map(|topic| {
+        let Refused { code: error_code, message: error_message } =
+            match repeated.contains(&topic.name) {
+                true => twice(),
+                false => error_of(grow(state, context, topic, request.validate_only)),
+            };
+        CreatePartitionsTopicResult {
+            name: topic.name.clone(),
+            error_code,
+            error_message,
+            ..Default::default()
+        }
+    });
+    Ok(CreatePartitionsResponse { results: results.collect(), ..Default::default() })
+}
+
+fn grow(
+    state: &mut Draft<'_>,
+    context: &Context,
+    asked: &CreatePartitionsTopic,
+    validate_only: bool,
+) -> Result<(), Refused> {
+    state.rights.check(context, Operation::Alter, Target::Topic(&asked.name))?;
+    let has = state.topics.get(&asked.name)?.partitions.len();
+    let replicas = state.topics.partition(&asked.name, 0)?.replicas.len();
+    let partitions = usize::try_from(asked.count).unwrap_or(0).saturating_sub(has);
+    if is_internal(&asked.name) {
+        return Err(Refused::new(
+            ErrorCode::INVALID_TOPIC_EXCEPTION,
+            "an internal topic cannot grow",
+        ));
+    } else if partitions == 0 {
+        let text = format!("the topic has {has} partitions, and can only get more");
+        return Err(Refused::new(ErrorCode::INVALID_PARTITIONS, text));
+    }
+    let layout = match &asked.assignments {
+        None => Layout::Count { partitions, replicas },
+        Some(all) => Layout::Assigned(all.iter().map(|one| one.broker_ids.clone()).collect()),
+    };
+    if layout.size() != (partitions, replicas) {
+        let text =
+            format!("expected an assignment of {partitions} partitions with {replicas} replicas");
+        return Err(Refused::new(ErrorCode::INVALID_REPLICA_ASSIGNMENT, text));
+    }
+    state.check_layout(&asked.name, &layout)?;
+    if !validate_only {
+        state.grow_topic(&asked.name, layout);
+    }
+    Ok(())
+}

@@ -1,0 +1,104 @@
+//! CreateTopics.
+
+use kafka_wire::ErrorCode;
+use kafka_wire::messages::create_topics::*;
+use kafka_wire::server::{Context, Refused};
+
+use super::{explained, invalid_request, twice};
+use crate::authorizer::{Operation, Target};
+use crate::configs::{Given, Resource, SET};
+use crate::distinct::{distinct, repeated};
+use crate::draft::Draft;
+use crate::draft::Layout;
+use crate::state::State;
+
+changes!(CreateTopicsRequest => answer);
+
+fn answer(
+    state: &mut Draft<'_>,
+    request: CreateTopicsRequest,
+    context: &Context,
+) -> Result<CreateTopicsResponse, Refused> {
+    let repeated = repeated(request.topics.iter().map(|topic| &topic.name));
+    let topics = distinct(&request.topics, |topic| &topic.name).map(|topic| {
+        let created = match repeated.contains(&topic.name) {
+            true => Err(twice()),
+            false => create(state, context, topic, request.validate_only),
+        };
+        let result = created.unwrap_or_else(|refused| {
+            let Refused { code: error_code, message: error_message } = explained(refused);
+            CreatableTopicResult { error_code, error_message, ..Default::default() }
+        });
+        CreatableTopicResult { name: topic.name.clone(), ..result }
+    });
+    Ok(CreateTopicsResponse { topics: topics.collect(), ..Default::default() })
+}
+
+pub(super) fn authorize(state: &State, context: &Context, name: &str) -> Result<(), ErrorCode> {
+    let may_create = |target| state.rights.check(context, Operation::Create, target);
+    may_create(Target::Cluster).or_else(|_| may_create(Target::Topic(name)))
+}
+
+fn create(
+    state: &mut Draft<'_>,
+    context: &Context,
+    topic: &CreatableTopic,
+    validate_only: bool,
+) -> Result<CreatableTopicResult, Refused> {
+    authorize(state, context, &topic.name)?;
+    let mut given = Given::default();
+    for config in &topic.configs {
+        given.change(Resource::Topic, &config.name, SET, config.value.as_deref())?;
+    }
+    let layout = layout(state, topic)?;
+    let (partitions, replicas) = layout.size();
+    let topic_id = state.create_topic(&topic.name, layout, &given, validate_only)?;
+    let result = CreatableTopicResult { topic_id, error_message: None, ..Default::default() };
+    if let Err(code) =
+        state.rights.check(context, Operation::DescribeConfigs, Target::Topic(&topic.name))
+    {
+        return Ok(CreatableTopicResult { topic_config_error_code: code, ..result });
+    }
+    let configs = Resource::Topic.definitions().iter().filter_map(|config| {
+        let value = *state.configs.values(Resource::Topic, "", &given, config).first()?;
+        Some(CreatableTopicConfigs {
+            name: config.name.into(),
+            value: Some(value.text.into()),
+            config_source: value.source,
+            ..Default::default()
+        })
+    });
+    Ok(CreatableTopicResult {
+        num_partitions: partitions.try_into().unwrap_or(i32::MAX),
+        replication_factor: replicas.try_into().unwrap_or(i16::MAX),
+        configs: Some(configs.collect()),
+        ..result
+    })
+}
+
+fn layout(state: &Draft<'_>, topic: &CreatableTopic) -> Result<Layout, Refused> {
+    if topic.assignments.is_empty() {
+        // -1 asks for the default. Other negative numbers are as invalid as 0.
+        let or = |number: i32, default| {
+            if number == -1 { default } else { number.try_into().unwrap_or(0) }
+        };
+        let (partitions, replicas) = state.default_layout().size();
+        let (partitions, replicas) =
+            (or(topic.num_partitions, partitions), or(topic.replication_factor.into(), replicas));
+        return Ok(Layout::Count { partitions, replicas });
+    }
+    if (topic.num_partitions, topic.replication_factor) != (-1, -1) {
+        return Err(invalid_request(
+            "with an assignment, the numbers of partitions and replicas must be -1",
+        ));
+    }
+    let mut assignments: Vec<_> = topic.assignments.iter().collect();
+    assignments.sort_by_key(|assignment| assignment.partition_index);
+    if !(0..).zip(&assignments).all(|(index, assignment)| assignment.partition_index == index) {
+        let text = "the partitions must count up from 0, without gaps or repeats";
+        return Err(Refused::new(ErrorCode::INVALID_REPLICA_ASSIGNMENT, text));
+    }
+    Ok(Layout::Assigned(
+        assignments.iter().map(|assignment| assignment.broker_ids.clone()).collect(),
+    ))
+}

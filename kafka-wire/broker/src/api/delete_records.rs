@@ -1,0 +1,106 @@
+//! DeleteRecords. The new start is recorded in the metadata first; the store frees the space afterwards.
+
+use std::sync::Arc;
+
+use kafka_wire::ErrorCode;
+use kafka_wire::messages::delete_records::*;
+use kafka_wire::server::{Context, Refused};
+use uuid::Uuid;
+
+use crate::authorizer::{Operation, Target};
+use crate::broker::Broker;
+use crate::log::{Log, Place};
+use crate::sync::start;
+use crate::topics::is_internal;
+
+/// The offset that stands for all records.
+const END: i64 = -1;
+
+answers!(DeleteRecordsRequest => answer);
+
+/// A partition, and where it shall start.
+struct Deletion {
+    topic_id: Uuid,
+    index: i32,
+    log: Arc<Log>,
+    start: Place,
+}
+
+async fn answer(
+    broker: &Broker,
+    request: DeleteRecordsRequest,
+    context: &Context,
+) -> Result<DeleteRecordsResponse, Refused> {
+    let named = request
+        .topics
+        .iter()
+        .flat_map(|of| of.partitions.iter().map(|it| (&*of.name, it.partition_index)));
+    broker.load_logs(context, Operation::Delete, named.collect()).await;
+
+    let mut deletions = Vec::new();
+    for topic in &request.topics {
+        for asked in &topic.partitions {
+            deletions.push(check(broker, context, &topic.name, asked).await);
+        }
+    }
+    let stored = broker.0.metadata.change(|draft| {
+        for deletion in deletions.iter().flatten() {
+            draft.set_log_start(deletion.topic_id, deletion.index, deletion.start);
+        }
+    });
+    let stored = stored.await.map_err(|error| error.code());
+
+    let mut starts = deletions.into_iter().map(|deletion| {
+        let log = deletion.and_then(|deletion| stored.map(|()| deletion.log))?;
+        let offset = log.state().start.offset;
+        start(async move { log.trim().await });
+        Ok(offset)
+    });
+    let topics = request.topics.iter().map(|topic| {
+        let partitions = topic.partitions.iter().zip(&mut starts).map(|(asked, start)| {
+            DeleteRecordsPartitionResult {
+                partition_index: asked.partition_index,
+                low_watermark: start.unwrap_or(-1),
+                error_code: ErrorCode::of(&start),
+                ..Default::default()
+            }
+        });
+        DeleteRecordsTopicResult {
+            name: topic.name.clone(),
+            partitions: partitions.collect(),
+            ..Default::default()
+        }
+    });
+    Ok(DeleteRecordsResponse { topics: topics.collect(), ..Default::default() })
+}
+
+async fn check(
+    broker: &Broker,
+    context: &Context,
+    name: &str,
+    asked: &DeleteRecordsPartition,
+) -> Result<Deletion, ErrorCode> {
+    let index = asked.partition_index;
+    let (topic_id, log) = {
+        let state = broker.state();
+        state.rights.check(context, Operation::Delete, Target::Topic(name))?;
+        let (topic, log) = (state.topics.get(name)?, state.led_log(context, name, index, -1)?);
+        if is_internal(name) {
+            return Err(ErrorCode::INVALID_TOPIC_EXCEPTION);
+        } else if !topic.rules.allows_deletion {
+            return Err(ErrorCode::POLICY_VIOLATION);
+        }
+        (topic.id, Arc::clone(log))
+    };
+
+    let (old, end) = log.loaded().map(|log| (log.start, log.end))?;
+    let start = match asked.offset {
+        END => end,
+        offset if !(0..=end.offset).contains(&offset) => {
+            return Err(ErrorCode::OFFSET_OUT_OF_RANGE);
+        }
+        offset if offset <= old.offset => old,
+        offset => log.place_of(offset).await.map_err(|error| error.code())?,
+    };
+    Ok(Deletion { topic_id, index, log, start })
+}

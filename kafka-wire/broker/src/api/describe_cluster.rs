@@ -1,0 +1,44 @@
+//! DescribeCluster.
+
+use kafka_wire::ErrorCode;
+use kafka_wire::messages::describe_cluster::*;
+use kafka_wire::server::{Context, Refused};
+
+use super::explained;
+use crate::authorizer::Target;
+use crate::state::State;
+
+/// The types of endpoints.
+const BROKERS: i8 = 1;
+const CONTROLLERS: i8 = 2;
+
+reads!(DescribeClusterRequest => answer);
+
+fn answer(
+    state: &State,
+    request: DescribeClusterRequest,
+    context: &Context,
+) -> Result<DescribeClusterResponse, Refused> {
+    match request.endpoint_type {
+        BROKERS => {}
+        CONTROLLERS => return Err(explained(ErrorCode::MISMATCHED_ENDPOINT_TYPE)),
+        _ => return Err(explained(ErrorCode::UNSUPPORTED_ENDPOINT_TYPE)),
+    }
+    let nodes =
+        state.nodes.all.iter().filter(|node| node.is_running || request.include_fenced_brokers);
+    let brokers = nodes.map(|node| DescribeClusterBroker {
+        broker_id: node.id,
+        host: node.host.clone(),
+        port: node.port.into(),
+        is_fenced: !node.is_running,
+        ..Default::default()
+    });
+    let is_asked = request.include_cluster_authorized_operations;
+    Ok(DescribeClusterResponse {
+        cluster_id: state.start.cluster_id.clone(),
+        controller_id: state.nodes.controller(),
+        brokers: brokers.collect(),
+        cluster_authorized_operations: state.rights.operations(context, Target::Cluster, is_asked),
+        ..Default::default()
+    })
+}

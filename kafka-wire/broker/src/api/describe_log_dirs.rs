@@ -1,0 +1,71 @@
+//! DescribeLogDirs. Each node shows one folder, with the partitions of which it is a replica.
+
+use std::collections::HashSet;
+use std::sync::Arc;
+
+use kafka_wire::messages::describe_log_dirs::*;
+use kafka_wire::server::{Context, Refused};
+
+use crate::authorizer::{Operation, Target};
+use crate::broker::Broker;
+use crate::log::load_all;
+use crate::partition::Partition;
+use crate::topics::Topic;
+
+answers!(DescribeLogDirsRequest => answer);
+
+async fn answer(
+    broker: &Broker,
+    request: DescribeLogDirsRequest,
+    context: &Context,
+) -> Result<DescribeLogDirsResponse, Refused> {
+    let asked = request.topics.iter().flatten();
+    let asked: HashSet<_> =
+        asked.flat_map(|of| of.partitions.iter().map(move |index| (&of.topic, *index))).collect();
+    let node = broker.state().nodes.of(context);
+    let is_shown = |topic: &Topic, partition: &Partition| {
+        partition.replicas.contains(&node)
+            && (request.topics.is_none() || asked.contains(&(&topic.name, partition.index)))
+    };
+
+    let logs: Vec<_> = {
+        let state = broker.state();
+        state.rights.check(context, Operation::Describe, Target::Cluster)?;
+        let topics = state.topics.by_name.values();
+        let shown =
+            topics.flat_map(|topic| topic.partitions.iter().filter(move |it| is_shown(topic, it)));
+        shown.map(|partition| Arc::clone(partition.log(&state.storage))).collect()
+    };
+    // A log that does not open shows no bytes.
+    load_all(logs).await;
+
+    let state = broker.state();
+    let number = |bytes: usize| i64::try_from(bytes).unwrap_or(i64::MAX);
+    let topics = state.topics.by_name.values().map(|topic| {
+        let partitions = topic.partitions.iter().filter(|partition| is_shown(topic, partition));
+        let partitions = partitions.map(|partition| DescribeLogDirsPartition {
+            partition_index: partition.index,
+            partition_size: number(partition.log(&state.storage).state().size()),
+            ..Default::default()
+        });
+        DescribeLogDirsTopic {
+            name: topic.name.clone(),
+            partitions: partitions.collect(),
+            ..Default::default()
+        }
+    });
+
+    // A store does not tell how much room it has.
+    let room = |(store, total): &(crate::memory::MemoryStore, usize)| {
+        (number(*total), number(total.saturating_sub(store.size())))
+    };
+    let (total_bytes, usable_bytes) = broker.0.memory.as_ref().map_or((-1, -1), room);
+    let folder = DescribeLogDirsResult {
+        log_dir: state.configs.text("log.dirs").into(),
+        topics: topics.filter(|topic| !topic.partitions.is_empty()).collect(),
+        total_bytes,
+        usable_bytes,
+        ..Default::default()
+    };
+    Ok(DescribeLogDirsResponse { results: vec![folder], ..Default::default() })
+}

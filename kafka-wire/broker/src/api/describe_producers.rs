@@ -1,0 +1,58 @@
+//! DescribeProducers.
+
+use kafka_wire::messages::describe_producers::*;
+use kafka_wire::server::{Context, Refused};
+
+use super::error_of;
+use crate::authorizer::{Operation, Target};
+use crate::broker::Broker;
+use crate::distinct::distinct;
+use crate::state::State;
+use crate::topics::check_name;
+
+answers!(DescribeProducersRequest => answer);
+
+async fn answer(
+    broker: &Broker,
+    request: DescribeProducersRequest,
+    context: &Context,
+) -> Result<DescribeProducersResponse, Refused> {
+    let named = request
+        .topics
+        .iter()
+        .flat_map(|of| of.partition_indexes.iter().map(|index| (&*of.name, *index)));
+    broker.load_logs(context, Operation::Read, named.collect()).await;
+
+    let state = &broker.state();
+    let topics = distinct(&request.topics, |topic| &topic.name).map(|topic| {
+        let partitions = distinct(&topic.partition_indexes, |index| index).map(|index| {
+            let mut found = producers(state, context, &topic.name, *index);
+            let active_producers = found.as_mut().map(std::mem::take).unwrap_or_default();
+            let Refused { code: error_code, message: error_message } = error_of(found);
+            PartitionResponse {
+                partition_index: *index,
+                error_code,
+                error_message,
+                active_producers,
+                ..Default::default()
+            }
+        });
+        TopicResponse {
+            name: topic.name.clone(),
+            partitions: partitions.collect(),
+            ..Default::default()
+        }
+    });
+    Ok(DescribeProducersResponse { topics: topics.collect(), ..Default::default() })
+}
+
+fn producers(
+    state: &State,
+    context: &Context,
+    topic: &str,
+    index: i32,
+) -> Result<Vec<ProducerState>, Refused> {
+    check_name(topic)?;
+    state.rights.check(context, Operation::Read, Target::Topic(topic))?;
+    Ok(state.led_log(context, topic, index, -1)?.loaded()?.producers.describe())
+}

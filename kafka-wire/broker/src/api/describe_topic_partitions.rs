@@ -1,0 +1,100 @@
+//! DescribeTopicPartitions: metadata in pages (KIP-966).
+
+use std::collections::BTreeSet;
+
+use kafka_wire::messages::describe_topic_partitions::*;
+use kafka_wire::server::{Context, Refused};
+use kafka_wire::{ErrorCode, KafkaString};
+
+use super::invalid_request;
+use crate::authorizer::{Operation, Target};
+use crate::state::State;
+use crate::topics::{Topic, check_name, is_internal};
+
+/// Kafka's `max.request.partition.size.limit`.
+const PAGE: usize = 2000;
+
+reads!(DescribeTopicPartitionsRequest => answer);
+
+fn answer(
+    state: &State,
+    request: DescribeTopicPartitionsRequest,
+    context: &Context,
+) -> Result<DescribeTopicPartitionsResponse, Refused> {
+    let may_see =
+        |name: &str| state.rights.check(context, Operation::Describe, Target::Topic(name));
+    let mut names: BTreeSet<&KafkaString> =
+        request.topics.iter().map(|topic| &topic.name).collect();
+    let cursor = request.cursor.clone().unwrap_or_default();
+    let is_elsewhere =
+        request.cursor.is_some() && !names.is_empty() && !names.contains(&cursor.topic_name);
+    if is_elsewhere || cursor.partition_index < 0 {
+        return Err(invalid_request("the cursor is not at a partition of the requested topics"));
+    }
+    if names.is_empty() {
+        names.extend(state.topics.by_name.keys().filter(|name| may_see(name).is_ok()));
+    }
+    let mut room = usize::try_from(request.response_partition_limit).unwrap_or(0).clamp(1, PAGE);
+    let mut response = DescribeTopicPartitionsResponse::default();
+    for name in names.into_iter().filter(|name| **name >= cursor.topic_name) {
+        let mut first = if *name == cursor.topic_name { cursor.partition_index } else { 0 };
+        if room > 0 {
+            let topic = may_see(name).and_then(|()| {
+                check_name(name).map_err(|refused| refused.code)?;
+                state.topics.get(name)
+            });
+            let partitions = topic.map(|topic| page(state, topic, first, room)).unwrap_or_default();
+            room -= partitions.len();
+            first = partitions.last().map_or(first, |last| last.partition_index + 1);
+            response.topics.push(DescribeTopicPartitionsResponseTopic {
+                error_code: ErrorCode::of(&topic),
+                name: Some(name.clone()),
+                topic_id: topic.map(|topic| topic.id).unwrap_or_default(),
+                is_internal: is_internal(name),
+                partitions,
+                topic_authorized_operations: state.rights.operations(
+                    context,
+                    Target::Topic(name),
+                    true,
+                ),
+                ..Default::default()
+            });
+            if room > 0 || state.topics.partition(name, first).is_err() {
+                continue;
+            }
+        }
+        let next = ResponseCursor {
+            topic_name: name.clone(),
+            partition_index: first,
+            ..Default::default()
+        };
+        response.next_cursor = Some(next);
+        break;
+    }
+    Ok(response)
+}
+
+fn page(
+    state: &State,
+    topic: &Topic,
+    first: i32,
+    room: usize,
+) -> Vec<DescribeTopicPartitionsResponsePartition> {
+    let partitions =
+        (0..).zip(&topic.partitions).skip_while(|(index, _)| *index < first).take(room);
+    let partitions = partitions.map(|(partition_index, partition)| {
+        let (isr_nodes, offline_replicas) = state.nodes.in_sync(&partition.replicas);
+        DescribeTopicPartitionsResponsePartition {
+            partition_index,
+            leader_id: partition.leader,
+            leader_epoch: partition.epoch,
+            replica_nodes: partition.replicas.clone(),
+            isr_nodes,
+            eligible_leader_replicas: Some(Vec::new()),
+            last_known_elr: Some(Vec::new()),
+            offline_replicas,
+            ..Default::default()
+        }
+    });
+    partitions.collect()
+}

@@ -1,0 +1,80 @@
+//! ElectLeaders.
+
+use kafka_wire::ErrorCode;
+use kafka_wire::messages::elect_leaders::*;
+use kafka_wire::server::{Context, Refused};
+
+use super::{error_of, invalid_request};
+use crate::authorizer::{Operation, Target};
+use crate::draft::Draft;
+use crate::partition::NO_LEADER;
+use crate::records::Change;
+
+/// The types of elections.
+const PREFERRED: i8 = 0;
+const UNCLEAN: i8 = 1;
+
+changes!(ElectLeadersRequest => answer);
+
+fn answer(
+    state: &mut Draft<'_>,
+    request: ElectLeadersRequest,
+    context: &Context,
+) -> Result<ElectLeadersResponse, Refused> {
+    state.rights.check(context, Operation::Alter, Target::Cluster)?;
+    if !matches!(request.election_type, PREFERRED | UNCLEAN) {
+        return Err(invalid_request("unknown type of election"));
+    }
+    let is_for_all = request.topic_partitions.is_none();
+    let asked = request.topic_partitions.unwrap_or_else(|| {
+        let all = state.topics.by_name.values().map(|topic| TopicPartitions {
+            topic: topic.name.clone(),
+            partitions: (0..).take(topic.partitions.len()).collect(),
+            ..Default::default()
+        });
+        all.collect()
+    });
+    let results = asked.into_iter().map(|asked| {
+        let results = asked.partitions.iter().map(|index| {
+            let refused = error_of(
+                elect(state, &asked.topic, *index, request.election_type).map_err(Refused::from),
+            );
+            PartitionResult {
+                partition_id: *index,
+                error_code: refused.code,
+                error_message: refused.message,
+                ..Default::default()
+            }
+        });
+        let results = results
+            .filter(|result| !is_for_all || result.error_code != ErrorCode::ELECTION_NOT_NEEDED);
+        ReplicaElectionResult {
+            partition_result: results.collect(),
+            topic: asked.topic,
+            ..Default::default()
+        }
+    });
+    Ok(ElectLeadersResponse { replica_election_results: results.collect(), ..Default::default() })
+}
+
+fn elect(
+    state: &mut Draft<'_>,
+    topic: &str,
+    index: i32,
+    election_type: i8,
+) -> Result<(), ErrorCode> {
+    let partition = state.topics.partition(topic, index)?;
+    let preferred = partition.replicas.first().copied().unwrap_or(NO_LEADER);
+    match election_type {
+        // Any replica that runs is in sync, and has been elected already.
+        UNCLEAN if partition.leader == NO_LEADER => Err(ErrorCode::ELIGIBLE_LEADERS_NOT_AVAILABLE),
+        PREFERRED if partition.leader != preferred && state.nodes.is_running(preferred) => {
+            state.write(Change::Partition(partition.led_by(preferred)));
+            Ok(())
+        }
+        PREFERRED if partition.leader != preferred => {
+            Err(ErrorCode::PREFERRED_LEADER_NOT_AVAILABLE)
+        }
+        _ => Err(ErrorCode::ELECTION_NOT_NEEDED),
+    }
+}

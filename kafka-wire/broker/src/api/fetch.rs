@@ -1,0 +1,253 @@
+//! Fetch.
+
+use std::collections::HashSet;
+use std::sync::Arc;
+use std::time::Duration;
+
+use kafka_wire::messages::fetch::*;
+use kafka_wire::server::{Context, Handle, Reply};
+use kafka_wire::{ApiVersion, ErrorCode, Records};
+use tokio::select;
+use tokio::task::{JoinHandle, consume_budget};
+use tokio::time::{Instant, sleep_until, timeout_at};
+
+use super::{READ_COMMITTED, for_version};
+use crate::authorizer::{Operation, Target};
+use crate::broker::Broker;
+use crate::clock::duration;
+use crate::log::{Fetch, Log};
+use crate::state::State;
+use crate::sync::{Started, start};
+
+mod partition;
+
+use partition::{Found, Wanted};
+
+/// The first versions that know `KAFKA_STORAGE_ERROR`, Zstandard, and the new leader (KIP-951).
+const STORAGE_ERROR: ApiVersion = 6;
+const ZSTD: ApiVersion = 10;
+const NEW_LEADER: ApiVersion = 16;
+
+/// The longest wait and the largest answer, whatever a client requests.
+const LONGEST: Duration = Duration::from_secs(60);
+const LARGEST: usize = 64 << 20;
+/// How long the records of some partitions wait for a store that is slow with others.
+const PATIENCE: Duration = Duration::from_secs(2);
+
+impl Handle<FetchRequest> for Broker {
+    /// Waits until there are as many bytes as the client wants, or until its time is up.
+    async fn handle(&self, request: FetchRequest, context: &Context) -> Reply<FetchResponse> {
+        if let Err(error_code) = check_session(&request) {
+            return Ok(FetchResponse { error_code, ..Default::default() }.into());
+        }
+        let end = Instant::now() + duration(request.max_wait_ms).min(LONGEST);
+        let min_bytes = usize::try_from(request.min_bytes).unwrap_or_default();
+        loop {
+            // Counts appended bytes from now on, so that nothing is missed between reading and waiting.
+            let fetch = Arc::new(Fetch::new(0));
+            let mut read = Read::start(self, &request, context, &fetch);
+            read.finish().await;
+
+            let missing = u32::try_from(min_bytes.saturating_sub(read.bytes)).unwrap_or(u32::MAX);
+            if missing == 0 || read.is_final || context.is_closed() || Instant::now() >= end {
+                return Ok(read.response.into());
+            }
+            drop(read);
+            select! {
+                biased;
+                _ = fetch.acquire_many(missing) => {}
+                () = sleep_until(end) => {}
+                () = context.closed() => {}
+            }
+            consume_budget().await;
+        }
+    }
+}
+
+/// Fetch sessions (KIP-227) are not supported. A client that requests a session gets all partitions
+/// without a session, and requests all of them the next time. A client that names a session gets an
+/// error.
+fn check_session(request: &FetchRequest) -> Result<(), ErrorCode> {
+    match (request.session_id, request.session_epoch) {
+        // -1 also ends a session; nothing to do.
+        (0, 0) | (_, -1) => Ok(()),
+        (0, _) => Err(ErrorCode::INVALID_FETCH_SESSION_EPOCH),
+        _ => Err(ErrorCode::FETCH_SESSION_ID_NOT_FOUND),
+    }
+}
+
+/// The numbers of a topic and of a partition in the response.
+type Place = (usize, usize);
+
+/// What the partitions have now.
+struct Read<'a> {
+    broker: &'a Broker,
+    request: &'a FetchRequest,
+    context: &'a Context,
+    response: FetchResponse,
+    /// The partitions that wait for the store, and the most bytes that they may bring.
+    running: Vec<(Place, JoinHandle<Result<Found, ErrorCode>>)>,
+    reserved: usize,
+    /// The number of record bytes.
+    bytes: usize,
+    /// Whether waiting adds nothing: the request names no partition, a partition has an error or
+    /// diverges, or there is more than the request's limits allow.
+    is_final: bool,
+}
+
+impl<'a> Read<'a> {
+    fn start(
+        broker: &'a Broker,
+        request: &'a FetchRequest,
+        context: &'a Context,
+        fetch: &Arc<Fetch>,
+    ) -> Self {
+        let mut read = Self {
+            broker,
+            request,
+            context,
+            response: FetchResponse::default(),
+            running: Vec::new(),
+            reserved: 0,
+            bytes: 0,
+            is_final: request.topics.iter().all(|topic| topic.partitions.is_empty()),
+        };
+
+        // A client may name a topic several times with different partitions.
+        let mut seen = HashSet::new();
+        for (number, topic) in request.topics.iter().enumerate() {
+            let is_new = |asked: &&FetchPartition| {
+                seen.insert((&topic.topic, topic.topic_id, asked.partition))
+            };
+            let new: Vec<_> = topic.partitions.iter().filter(is_new).collect();
+            let places = new.iter().map(|asked| PartitionData {
+                partition_index: asked.partition,
+                ..Default::default()
+            });
+            read.response.responses.push(FetchableTopicResponse {
+                topic: topic.topic.clone(),
+                topic_id: topic.topic_id,
+                partitions: places.collect(),
+                ..Default::default()
+            });
+            for (position, asked) in new.into_iter().enumerate() {
+                read.start_partition((number, position), topic, asked, fetch);
+            }
+        }
+        read
+    }
+
+    fn start_partition(
+        &mut self,
+        place: Place,
+        topic: &FetchTopic,
+        asked: &FetchPartition,
+        fetch: &Arc<Fetch>,
+    ) {
+        let log = admit(&self.broker.state(), self.context, topic, asked);
+        let log = match log {
+            Ok(log) => log,
+            Err(code) => return self.put(place, Err(code)),
+        };
+
+        let size = |bytes| usize::try_from(bytes).unwrap_or_default().min(LARGEST);
+        let taken = self.bytes + self.reserved;
+        let wanted = Wanted {
+            offset: asked.fetch_offset,
+            last_fetched_epoch: asked.last_fetched_epoch,
+            only_committed: self.request.isolation_level == READ_COMMITTED,
+            max_bytes: size(asked.partition_max_bytes)
+                .min(size(self.request.max_bytes).saturating_sub(taken)),
+            // The first batch is returned whole, whatever the limits (KIP-74).
+            at_least_one: taken == 0,
+            knows_zstd: self.context.version() >= ZSTD,
+        };
+        match start(partition::read(log, wanted, Arc::clone(fetch))) {
+            Started::Done(found) => self.put(place, found),
+            Started::Running(task) => {
+                self.reserved += wanted.max_bytes.max(1);
+                self.running.push((place, task));
+            }
+        }
+    }
+
+    /// Waits for the store. Once there are records, a partition that takes too long gets an error.
+    async fn finish(&mut self) {
+        while !self.running.is_empty() {
+            let deadline = Instant::now() + PATIENCE;
+            for (place, mut task) in std::mem::take(&mut self.running) {
+                match Box::pin(timeout_at(deadline, &mut task)).await {
+                    Ok(found) => {
+                        self.put(place, found.unwrap_or(Err(ErrorCode::UNKNOWN_SERVER_ERROR)))
+                    }
+                    Err(_) => self.running.push((place, task)),
+                }
+            }
+
+            if self.bytes > 0 || self.context.is_closed() {
+                for (place, task) in std::mem::take(&mut self.running) {
+                    task.abort();
+                    self.put(place, Err(ErrorCode::KAFKA_STORAGE_ERROR));
+                }
+            }
+        }
+    }
+
+    fn put(&mut self, (topic, position): Place, found: Result<Found, ErrorCode>) {
+        let FetchResponse { responses, node_endpoints, .. } = &mut self.response;
+        let Some(topic) = responses.get_mut(topic) else { return };
+        let Some(data) = topic.partitions.get_mut(position) else { return };
+        let partition_index = data.partition_index;
+
+        let code = match found {
+            Ok(found) => {
+                self.bytes += found.data.records.as_ref().map_or(0, Records::len);
+                self.is_final |= found.is_final;
+                *data = PartitionData { partition_index, ..found.data };
+                return;
+            }
+            Err(code) => code,
+        };
+        self.is_final = true;
+        data.error_code = for_version(code, self.context.version() >= STORAGE_ERROR);
+        data.high_watermark = -1;
+        data.records = Some(Records::default());
+        data.aborted_transactions = None;
+
+        // If the leader has changed, the answer says to which node.
+        let state = self.broker.state();
+        let name = state.topics.name(&topic.topic, topic.topic_id);
+        if matches!(code, ErrorCode::NOT_LEADER_OR_FOLLOWER | ErrorCode::FENCED_LEADER_EPOCH)
+            && self.context.version() >= NEW_LEADER
+            && let Ok(partition) =
+                name.and_then(|name| state.topics.partition(name, partition_index))
+            && let Some(leader) = state.nodes.get(partition.leader)
+        {
+            data.current_leader.leader_id = leader.id;
+            data.current_leader.leader_epoch = partition.epoch;
+            if node_endpoints.iter().all(|known| known.node_id != leader.id) {
+                let (host, port) = (leader.host.clone(), leader.port.into());
+                node_endpoints.push(NodeEndpoint {
+                    node_id: leader.id,
+                    host,
+                    port,
+                    ..Default::default()
+                });
+            }
+        }
+    }
+}
+
+/// Returns the partition's log, with the leader epoch in which this node was found to lead it.
+fn admit(
+    state: &State,
+    context: &Context,
+    topic: &FetchTopic,
+    asked: &FetchPartition,
+) -> Result<(Arc<Log>, i32), ErrorCode> {
+    let name = state.topics.name(&topic.topic, topic.topic_id)?;
+    state.rights.check(context, Operation::Read, Target::Topic(name))?;
+    let partition = state.topics.partition(name, asked.partition)?;
+    partition.check_leader(state.nodes.of(context), asked.current_leader_epoch)?;
+    Ok((Arc::clone(partition.log(&state.storage)), partition.epoch))
+}

@@ -1,0 +1,102 @@
+//! One partition of a fetch.
+
+use std::sync::Arc;
+
+use kafka_wire::ErrorCode;
+use kafka_wire::messages::fetch::{AbortedTransaction, EpochEndOffset, PartitionData};
+use kafka_wire::records::{Batches, Compression};
+
+use crate::error::Error;
+use crate::log::{Fetch, Log, Read, State};
+
+/// How many offsets after its records a fetch lists aborted transactions for. Kafka lists them up to
+/// the next entry of its index, which has one for every 4 KiB: that is 60 of the smallest batches.
+const ABORTED_BEYOND: i64 = 60;
+
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Wanted {
+    pub(super) offset: i64,
+    pub(super) last_fetched_epoch: i32,
+    pub(super) only_committed: bool,
+    pub(super) max_bytes: usize,
+    pub(super) at_least_one: bool,
+    pub(super) knows_zstd: bool,
+}
+
+pub(super) struct Found {
+    pub(super) data: PartitionData,
+    /// Whether waiting adds nothing: the client diverges, or there is more than it takes.
+    pub(super) is_final: bool,
+}
+
+/// Reads a log that this node has led in `epoch`, and lets `fetch` count what is appended afterwards.
+pub(super) async fn read(
+    (log, epoch): (Arc<Log>, i32),
+    wanted: Wanted,
+    fetch: Arc<Fetch>,
+) -> Result<Found, ErrorCode> {
+    let code = |error: Error| error.code();
+    log.load().await.map_err(code)?;
+
+    let (mut data, end) = {
+        let mut state = log.state();
+        let data = PartitionData {
+            high_watermark: state.end.offset,
+            last_stable_offset: state.last_stable_offset(),
+            log_start_offset: state.start.offset,
+            aborted_transactions: wanted.only_committed.then(Vec::new),
+            records: Some(Default::default()),
+            ..Default::default()
+        };
+        if let Some(diverging_epoch) = divergence(&state, &wanted)? {
+            return Ok(Found { data: PartitionData { diverging_epoch, ..data }, is_final: true });
+        }
+
+        // If the leader has moved or the topic has gone since the check, the fetch must not sleep.
+        match state.epochs.present() == epoch && !state.is_closed() {
+            true => state.fetches.push(&fetch),
+            false => fetch.close(),
+        }
+        (data, state.visible_end(wanted.only_committed))
+    };
+
+    let read =
+        log.read(wanted.offset..end, wanted.max_bytes, wanted.at_least_one).await.map_err(code)?;
+    if !wanted.knows_zstd
+        && Batches::new(&read.bytes).flatten().any(|it| it.compression() == Compression::ZSTD)
+    {
+        return Err(ErrorCode::UNSUPPORTED_COMPRESSION_TYPE);
+    }
+    if wanted.only_committed && !read.bytes.is_empty() {
+        // Boxed, so that other fetches have a small future.
+        data.aborted_transactions =
+            Some(Box::pin(aborted(&log, wanted.offset, &read)).await.map_err(code)?);
+    }
+    data.records = Some(read.bytes.into());
+    Ok(Found { data, is_final: read.next < end })
+}
+
+async fn aborted(log: &Log, offset: i64, read: &Read) -> Result<Vec<AbortedTransaction>, Error> {
+    // Records outside transactions need no list, which saves a read of the index.
+    let is_indexed = log.state().is_indexed(offset);
+    if is_indexed && !Batches::new(&read.bytes).flatten().any(|batch| batch.is_transactional()) {
+        return Ok(Vec::new());
+    }
+    log.aborted(offset..read.next + ABORTED_BEYOND).await
+}
+
+/// Checks the client's position. If the log has lost records that the client has read, returns where
+/// the two part (KIP-595).
+fn divergence(log: &State, wanted: &Wanted) -> Result<Option<EpochEndOffset>, ErrorCode> {
+    if wanted.last_fetched_epoch >= 0 && wanted.offset >= log.start.offset {
+        let end = log.epochs.end_of(wanted.last_fetched_epoch, log.end.offset);
+        let (epoch, end_offset) = end.ok_or(ErrorCode::OFFSET_OUT_OF_RANGE)?;
+        if epoch < wanted.last_fetched_epoch || end_offset < wanted.offset {
+            return Ok(Some(EpochEndOffset { epoch, end_offset, ..Default::default() }));
+        }
+    }
+    match (log.start.offset..=log.end.offset).contains(&wanted.offset) {
+        true => Ok(None),
+        false => Err(ErrorCode::OFFSET_OUT_OF_RANGE),
+    }
+}

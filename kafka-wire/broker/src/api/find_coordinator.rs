@@ -1,0 +1,81 @@
+//! FindCoordinator.
+
+use kafka_coordinator::transactions::OFFSETS_TOPIC;
+use kafka_wire::messages::find_coordinator::*;
+use kafka_wire::server::{Context, Refused};
+use kafka_wire::{ErrorCode, KafkaString};
+
+use super::{explained, invalid_request};
+use crate::authorizer::{Operation, Target};
+use crate::broker::Broker;
+use crate::distinct::distinct;
+use crate::state::State;
+use crate::topics::TRANSACTIONS_TOPIC;
+
+/// The types of keys.
+const GROUP: i8 = 0;
+const TRANSACTION: i8 = 1;
+
+answers!(FindCoordinatorRequest => answer);
+
+async fn answer(
+    broker: &Broker,
+    request: FindCoordinatorRequest,
+    context: &Context,
+) -> Result<FindCoordinatorResponse, Refused> {
+    let request = request.batched(context.version());
+    let is_allowed =
+        |key: &KafkaString| admit(&broker.state(), context, key, request.key_type).is_ok();
+    if request.coordinator_keys.iter().any(is_allowed) {
+        // Without the topic, each key gets its own error.
+        let _ = match request.key_type {
+            GROUP => broker.0.groups.need_topic().await,
+            _ => broker.0.transactions.need_topic().await,
+        };
+    }
+
+    let state = &broker.state();
+    let coordinators = distinct(&request.coordinator_keys, |key| key).map(|key| {
+        let found = find(state, context, key, request.key_type).unwrap_or_else(|refused| {
+            let Refused { code: error_code, message: error_message } = explained(refused);
+            Coordinator { node_id: -1, port: -1, error_code, error_message, ..Default::default() }
+        });
+        Coordinator { key: key.clone(), ..found }
+    });
+    let response =
+        FindCoordinatorResponse { coordinators: coordinators.collect(), ..Default::default() };
+    Ok(response.for_version(context.version()))
+}
+
+/// Checks that the client may ask for a key, and returns the internal topic that has it.
+fn admit(
+    state: &State,
+    context: &Context,
+    key: &str,
+    key_type: i8,
+) -> Result<&'static str, Refused> {
+    let (topic, target) = match key_type {
+        GROUP => (OFFSETS_TOPIC, Target::Group(key)),
+        TRANSACTION => (TRANSACTIONS_TOPIC, Target::Transaction(key)),
+        _ => return Err(invalid_request("this cluster coordinates only groups and transactions")),
+    };
+    state.rights.check(context, Operation::Describe, target)?;
+    Ok(topic)
+}
+
+fn find(
+    state: &State,
+    context: &Context,
+    key: &KafkaString,
+    key_type: i8,
+) -> Result<Coordinator, Refused> {
+    let topic = admit(state, context, key, key_type)?;
+    let node = state.nodes.get(state.topics.coordinator(topic, key)?);
+    let node = node.ok_or(ErrorCode::COORDINATOR_NOT_AVAILABLE)?;
+    Ok(Coordinator {
+        node_id: node.id,
+        host: node.host.clone(),
+        port: node.port.into(),
+        ..Default::default()
+    })
+}

@@ -1,0 +1,154 @@
+//! The requests of the group coordinators: each goes to the one that has its group.
+
+use std::mem::take;
+
+use kafka_coordinator::Producer;
+use kafka_coordinator::groups::{GroupRequest, GroupResponse};
+use kafka_coordinator::transactions::{OFFSETS_TOPIC, Protocol, Write};
+use kafka_wire::messages::*;
+use kafka_wire::server::{Context, Handle, Refused, Reply};
+use kafka_wire::{ApiVersion, ErrorCode, Request};
+
+use super::spread::by_home;
+use super::transactions::verify;
+use crate::authorizer::{Operation, Target};
+use crate::broker::Broker;
+
+/// The first version of OffsetFetch with several groups, and that of TxnOffsetCommit that knows
+/// `TRANSACTION_ABORTABLE`.
+const SEVERAL_GROUPS: ApiVersion = 8;
+const ABORTABLE: ApiVersion = 4;
+
+/// Requests about one group.
+macro_rules! for_one {
+    ($($request:ty),*) => {$(
+        impl Handle<$request> for Broker {
+            async fn handle(&self, request: $request, context: &Context) -> Reply<<$request as Request>::Response> {
+                self.0.groups.of(&request.group_id).await?.handle(request, context).await
+            }
+        }
+    )*};
+}
+
+for_one!(
+    JoinGroupRequest,
+    SyncGroupRequest,
+    HeartbeatRequest,
+    LeaveGroupRequest,
+    ConsumerGroupHeartbeatRequest,
+    OffsetCommitRequest,
+    OffsetDeleteRequest
+);
+
+/// Defines the function that answers a request about several groups. Each coordinator gets its part of
+/// the list `$asked`, and the answers join in the list `$answered`.
+macro_rules! for_several {
+    ($name:ident: $request:ty, $asked:ident => $answered:ident, $id:expr) => {
+        async fn $name(
+            broker: &Broker,
+            mut request: $request,
+            context: &Context,
+        ) -> Result<<$request as Request>::Response, Refused> {
+            broker.0.groups.need_topic().await?;
+            let parts = by_home(&broker.state(), OFFSETS_TOPIC, take(&mut request.$asked), $id);
+
+            let mut response = <$request as Request>::Response::default();
+            for (index, part) in parts {
+                let mut request = request.clone();
+                request.$asked = part;
+                let mut answer: <$request as Request>::Response =
+                    ask(broker, index, request.into(), context).await?;
+                response.$answered.append(&mut answer.$answered);
+            }
+            Ok(response)
+        }
+    };
+}
+
+for_several!(describe: DescribeGroupsRequest, groups => groups, |id| id);
+for_several!(describe_consumers: ConsumerGroupDescribeRequest, group_ids => groups, |id| id);
+for_several!(delete: DeleteGroupsRequest, groups_names => results, |id| id);
+for_several!(fetch_offsets: OffsetFetchRequest, groups => groups, |group| &group.group_id);
+
+answers!(DescribeGroupsRequest => describe);
+answers!(ConsumerGroupDescribeRequest => describe_consumers);
+answers!(DeleteGroupsRequest => delete);
+answers!(ListGroupsRequest => list);
+
+impl Handle<OffsetFetchRequest> for Broker {
+    async fn handle(
+        &self,
+        request: OffsetFetchRequest,
+        context: &Context,
+    ) -> Reply<OffsetFetchResponse> {
+        if context.version() >= SEVERAL_GROUPS {
+            return fetch_offsets(self, request, context).await.map(Into::into);
+        }
+        self.0.groups.of(&request.group_id).await?.handle(request, context).await
+    }
+}
+
+impl Handle<TxnOffsetCommitRequest> for Broker {
+    async fn handle(
+        &self,
+        request: TxnOffsetCommitRequest,
+        context: &Context,
+    ) -> Reply<TxnOffsetCommitResponse> {
+        let groups = self.0.groups.of(&request.group_id).await?;
+        let (id, group) = (request.transactional_id.clone(), request.group_id.clone());
+        let producer = Producer { id: request.producer_id, epoch: request.producer_epoch };
+        groups
+            .commit_offsets(request, context, verify_offsets(self, context, &id, &group, producer))
+            .await
+    }
+}
+
+async fn ask<R: TryFrom<GroupResponse, Error = ErrorCode>>(
+    broker: &Broker,
+    index: i32,
+    request: GroupRequest,
+    context: &Context,
+) -> Result<R, ErrorCode> {
+    broker.0.groups.get(index).await?.call(request, context).await?.try_into()
+}
+
+/// Each coordinator lists the groups that the request's node has.
+async fn list(
+    broker: &Broker,
+    request: ListGroupsRequest,
+    context: &Context,
+) -> Result<ListGroupsResponse, Refused> {
+    let mut response = ListGroupsResponse::default();
+    for index in broker.0.groups.indexes() {
+        let mut part: ListGroupsResponse =
+            ask(broker, index, request.clone().into(), context).await?;
+        if part.error_code.is_error() {
+            return Err(ErrorCode::COORDINATOR_LOAD_IN_PROGRESS.into());
+        }
+        response.groups.append(&mut part.groups);
+    }
+    response.groups.sort_unstable_by(|a, b| a.group_id.cmp(&b.group_id));
+    Ok(response)
+}
+
+/// Checks that the offsets belong to an open transaction, or adds them to it.
+async fn verify_offsets(
+    broker: &Broker,
+    context: &Context,
+    transactional_id: &str,
+    group: &str,
+    producer: Producer,
+) -> Result<(), ErrorCode> {
+    let partition = {
+        let state = broker.state();
+        state.rights.check(context, Operation::Write, Target::Transaction(transactional_id))?;
+        state.rights.check(context, Operation::Read, Target::Group(group))?;
+        state.check_coordinator(context, OFFSETS_TOPIC, group)?;
+        state.topics.home_of(OFFSETS_TOPIC, group)
+    };
+
+    let protocol = Protocol::of_txn_offset_commit(context.version());
+    let write = Write { transactional_id, producer, topic: OFFSETS_TOPIC, partition, protocol };
+    let verdicts = verify(broker, &[write], context.version() >= ABORTABLE).await;
+    verdicts.into_iter().try_for_each(|verdict| verdict)
+}

@@ -1,0 +1,146 @@
+//! ListOffsets.
+
+use std::collections::HashSet;
+use std::sync::Arc;
+
+use kafka_wire::ErrorCode;
+use kafka_wire::messages::list_offsets::*;
+use kafka_wire::records::RecordBatch;
+use kafka_wire::server::{Context, Handle, Reply};
+
+use super::READ_COMMITTED;
+use crate::authorizer::{Operation, Target};
+use crate::broker::Broker;
+use crate::distinct::repeated;
+use crate::error::Error;
+use crate::work::is_light;
+
+/// The meanings of negative timestamps.
+const LATEST: i64 = -1;
+const EARLIEST: i64 = -2;
+const MAX_TIMESTAMP: i64 = -3;
+const EARLIEST_LOCAL: i64 = -4;
+/// These two ask about tiered storage, which the cluster does not have.
+const LATEST_TIERED: i64 = -5;
+const EARLIEST_PENDING_UPLOAD: i64 = -6;
+
+/// The offset and timestamp; -1 for none.
+type Found = (i64, i64);
+const NOTHING: Found = (-1, -1);
+
+impl Handle<ListOffsetsRequest> for Broker {
+    async fn handle(
+        &self,
+        request: ListOffsetsRequest,
+        context: &Context,
+    ) -> Reply<ListOffsetsResponse> {
+        let named = request.topics.iter();
+        let named =
+            named.flat_map(|of| of.partitions.iter().map(|it| (&*of.name, it.partition_index)));
+        let named: Vec<_> = named.collect();
+        let (repeated, mut seen) = (repeated(named.iter().copied()), HashSet::new());
+        self.load_logs(context, Operation::Describe, named).await;
+
+        let mut topics = Vec::new();
+        for topic in &request.topics {
+            let mut partitions = Vec::new();
+            for asked in &topic.partitions {
+                let key = (&*topic.name, asked.partition_index);
+                let found = match (seen.insert(key), repeated.contains(&key)) {
+                    (false, _) => continue,
+                    (true, true) => Err(ErrorCode::INVALID_REQUEST),
+                    (true, false) => {
+                        self.offset(context, &topic.name, asked, request.isolation_level).await
+                    }
+                };
+                let (offset, timestamp) = found.unwrap_or(NOTHING);
+                let epoch = self.state().log(key.0, key.1).map(|log| log.state().epochs.at(offset));
+                partitions.push(ListOffsetsPartitionResponse {
+                    partition_index: asked.partition_index,
+                    error_code: ErrorCode::of(&found),
+                    timestamp,
+                    offset,
+                    leader_epoch: epoch.ok().filter(|_| context.version() >= 4).unwrap_or(-1),
+                    ..Default::default()
+                });
+            }
+            topics.push(ListOffsetsTopicResponse {
+                name: topic.name.clone(),
+                partitions,
+                ..Default::default()
+            });
+        }
+        Ok(ListOffsetsResponse { topics, ..Default::default() }.into())
+    }
+}
+
+impl Broker {
+    /// Finds an offset of the partition, or the first record that is as new as the timestamp. The log
+    /// knows which batch has it.
+    async fn offset(
+        &self,
+        context: &Context,
+        topic: &str,
+        asked: &ListOffsetsPartition,
+        isolation_level: i8,
+    ) -> Result<Found, ErrorCode> {
+        let (index, epoch) = (asked.partition_index, asked.current_leader_epoch);
+        let log = {
+            let state = self.state();
+            state.rights.check(context, Operation::Describe, Target::Topic(topic))?;
+            if first_version(asked.timestamp).is_none_or(|first| context.version() < first) {
+                return Err(ErrorCode::UNSUPPORTED_VERSION);
+            }
+            Arc::clone(state.led_log(context, topic, index, epoch)?)
+        };
+        let (start, end) = {
+            let log = log.loaded()?;
+            (log.start.offset, log.visible_end(isolation_level == READ_COMMITTED))
+        };
+
+        // If records are deleted during the search, the client asks again.
+        let code = |error: Error| match error.code() {
+            ErrorCode::OFFSET_OUT_OF_RANGE => ErrorCode::OFFSET_NOT_AVAILABLE,
+            code => code,
+        };
+        let timestamp = match asked.timestamp {
+            LATEST => return Ok((end, -1)),
+            EARLIEST | EARLIEST_LOCAL => return Ok((start, -1)),
+            MAX_TIMESTAMP => log.max_timestamp().await.map_err(code)?,
+            timestamp => timestamp,
+        };
+        if timestamp < 0 {
+            return Ok(NOTHING);
+        }
+
+        let mut from = start;
+        loop {
+            let found = log.batch_since(timestamp, from..end).await.map_err(code)?;
+            let Some((batch, next)) = found else { return Ok(NOTHING) };
+            let (light, mut decompressor) =
+                (is_light(&batch), self.storage().limits.decompressor());
+            let search = move || {
+                let batch = RecordBatch::from_bytes(&batch)?.without_crc_check();
+                batch.offset_since(timestamp, start, &mut decompressor)
+            };
+            let found = self.0.work.run(context.peer().ip(), light, search).await?;
+            match found.map_err(|_| ErrorCode::CORRUPT_MESSAGE)? {
+                Some(found) => return Ok(if found.0 < end { found } else { NOTHING }),
+                // Only the first batch can lack such a record: DeleteRecords may have removed it.
+                None => from = next,
+            }
+        }
+    }
+}
+
+/// The first version of the API that has this timestamp.
+fn first_version(timestamp: i64) -> Option<i16> {
+    match timestamp {
+        EARLIEST.. => Some(1),
+        MAX_TIMESTAMP => Some(7),
+        EARLIEST_LOCAL => Some(8),
+        LATEST_TIERED => Some(9),
+        EARLIEST_PENDING_UPLOAD => Some(11),
+        _ => None,
+    }
+}

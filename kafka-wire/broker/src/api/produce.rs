@@ -1,0 +1,335 @@
+//! Produce. The handler returns when each batch has its place in its log's queue, and answers when all are
+//! durable. So a connection's requests keep their order, and yet share a write.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use kafka_coordinator::Producer;
+use kafka_coordinator::transactions::{Protocol, Verification, Write};
+use kafka_wire::messages::produce::*;
+use kafka_wire::records::{TimestampType, ValidatedBatch};
+use kafka_wire::server::{Answer, Context, Handle, Reply};
+use kafka_wire::{ApiVersion, ErrorCode, KafkaString};
+use tokio::time::{Instant, timeout_at};
+
+use super::transactions::verify;
+use super::{explained, for_version};
+use crate::authorizer::{Operation, Target};
+use crate::broker::Broker;
+use crate::clock::duration;
+use crate::error::Error;
+use crate::log::{Appended, Job, Log, Receipt, load_all};
+use crate::state::State;
+use crate::sync::within;
+use crate::topics::is_internal;
+use crate::work::is_light;
+
+/// The first versions that know `KAFKA_STORAGE_ERROR`, the new leader (KIP-951), and
+/// `TRANSACTION_ABORTABLE`.
+const STORAGE_ERROR: ApiVersion = 4;
+const NEW_LEADER: ApiVersion = 10;
+const ABORTABLE: ApiVersion = 11;
+
+/// The shortest and the longest wait for a write, whatever a client requests.
+const PATIENCE: (Duration, Duration) = (Duration::from_secs(1), Duration::from_secs(120));
+
+/// A valid batch on its way to its log.
+struct Valid {
+    /// The numbers of its topic and its partition in the request, and so in the response.
+    place: (usize, usize),
+    topic: KafkaString,
+    index: i32,
+    log: Arc<Log>,
+    batch: ValidatedBatch,
+    /// What the transaction's coordinator has allowed.
+    verified: Result<Option<Verification>, ErrorCode>,
+}
+
+/// A batch in its log's queue.
+struct Queued {
+    place: (usize, usize),
+    receipt: Receipt,
+    has_append_time: bool,
+}
+
+impl Handle<ProduceRequest> for Broker {
+    async fn handle(&self, request: ProduceRequest, context: &Context) -> Reply<ProduceResponse> {
+        let is_transactional = authorize_transaction(self, &request, context)?;
+        let (mut response, mut valid) = self.validate_all(&request, context).await;
+        if is_transactional {
+            let id = request.transactional_id.as_deref().unwrap_or_default();
+            // Boxed, so that other requests have a small future.
+            Box::pin(self.verify_all(id, &mut valid, context)).await;
+        }
+
+        let patience = duration(request.timeout_ms).clamp(PATIENCE.0, PATIENCE.1);
+        let version = context.version();
+        let (mut waiting, mut deadline) = (Vec::new(), None);
+        for valid in valid {
+            let place = valid.place;
+            match enqueue(valid, patience, &mut deadline).await {
+                Ok(mut queued) => match queued.receipt.take() {
+                    Some(result) => {
+                        report(&mut response, place, result, queued.has_append_time, version)
+                    }
+                    None => waiting.push(queued),
+                },
+                Err(code) => report(&mut response, place, Err(code.into()), false, version),
+            }
+        }
+        if waiting.is_empty() {
+            return Ok(response.into());
+        }
+
+        let deadline = deadline.unwrap_or_else(|| Instant::now() + patience);
+        Ok(Answer::later(async move {
+            for Queued { place, receipt, has_append_time } in waiting {
+                // The batch stays in the queue, and may still be written, as in Kafka.
+                let late = |_| Err(ErrorCode::REQUEST_TIMED_OUT.into());
+                let result = timeout_at(deadline, receipt.wait()).await.unwrap_or_else(late);
+                report(&mut response, place, result, has_append_time, version);
+            }
+            Ok(response)
+        }))
+    }
+}
+
+/// Returns whether the request has a transactional batch.
+fn authorize_transaction(
+    broker: &Broker,
+    request: &ProduceRequest,
+    context: &Context,
+) -> Result<bool, ErrorCode> {
+    let partitions = request.topic_data.iter().flat_map(|topic| &topic.partition_data);
+    let mut first_batches =
+        partitions.filter_map(|data| data.records.as_ref()?.batches().next()?.ok());
+    if !first_batches.any(|batch| batch.is_transactional()) {
+        return Ok(false);
+    }
+    let id = request
+        .transactional_id
+        .as_ref()
+        .ok_or(ErrorCode::TRANSACTIONAL_ID_AUTHORIZATION_FAILED)?;
+    broker.state().rights.check(context, Operation::Write, Target::Transaction(id))?;
+    Ok(true)
+}
+
+impl Broker {
+    /// Returns a response with the errors so far, and the batches that are valid.
+    async fn validate_all(
+        &self,
+        request: &ProduceRequest,
+        context: &Context,
+    ) -> (ProduceResponse, Vec<Valid>) {
+        let mut response = ProduceResponse::default();
+        let mut all = Vec::with_capacity(1);
+        response.responses.reserve_exact(request.topic_data.len());
+        for (topic_number, topic) in request.topic_data.iter().enumerate() {
+            let mut partition_responses = Vec::with_capacity(topic.partition_data.len());
+            for (number, data) in topic.partition_data.iter().enumerate() {
+                let index = data.index;
+                partition_responses.push(
+                    match self.validate(request, context, topic, data).await {
+                        Ok((topic, log, Ok(batch))) => {
+                            let place = (topic_number, number);
+                            all.push(Valid { place, topic, index, log, batch, verified: Ok(None) });
+                            PartitionProduceResponse { index, ..Default::default() }
+                        }
+                        Ok((.., Err(invalid))) => invalid.to_response(index),
+                        Err(code) => {
+                            failed(&self.state(), context, code, topic, index, &mut response)
+                        }
+                    },
+                );
+            }
+            let (name, topic_id) = (topic.name.clone(), topic.topic_id);
+            response.responses.push(TopicProduceResponse {
+                name,
+                topic_id,
+                partition_responses,
+                ..Default::default()
+            });
+        }
+        (response, all)
+    }
+
+    async fn validate(
+        &self,
+        request: &ProduceRequest,
+        context: &Context,
+        topic: &TopicProduceData,
+        data: &PartitionProduceData,
+    ) -> Result<
+        (KafkaString, Arc<Log>, Result<ValidatedBatch, kafka_wire::records::ValidationError>),
+        ErrorCode,
+    > {
+        let (name, log, rules) = {
+            let state = self.state();
+            let (name, log) = admit(&state, request, context, topic, data.index)?;
+            (name.clone(), Arc::clone(log), state.topics.get(name)?.rules)
+        };
+
+        let (records, version) = (data.records.clone().unwrap_or_default(), context.version());
+        let (now, mut decompressor) =
+            (self.storage().clock.wall(), self.storage().limits.decompressor());
+        // The topic's own codec is expensive even for uncompressed records.
+        let light = !rules.has_codec && is_light(records.as_bytes());
+        let validate = move || rules.validation.validate(&records, version, now, &mut decompressor);
+        Ok((name, log, self.0.work.run(context.peer().ip(), light, validate).await?))
+    }
+
+    /// Asks the coordinator about the batches that would open a transaction in their partitions.
+    async fn verify_all(&self, transactional_id: &str, all: &mut [Valid], context: &Context) {
+        let mut all: Vec<_> =
+            all.iter_mut().filter(|valid| valid.batch.is_transactional()).collect();
+        load_all(all.iter().map(|valid| Arc::clone(&valid.log)).collect::<Vec<_>>()).await;
+
+        let (protocol, now) =
+            (Protocol::of_produce(context.version()), self.storage().clock.wall());
+        for valid in &mut all {
+            let is_loaded = valid.log.loaded().map(drop);
+            valid.verified = valid.log.with_producers(|producers| {
+                is_loaded.inspect_err(|_| producers.postpone(&valid.batch, now))?;
+                producers.verification(&valid.batch, protocol, now)
+            });
+        }
+
+        all.retain(|valid| matches!(valid.verified, Ok(Some(_))));
+        let writes = all.iter().map(|Valid { topic, index, batch, .. }| {
+            let producer = Producer { id: batch.producer_id(), epoch: batch.producer_epoch() };
+            Write { transactional_id, producer, topic, partition: *index, protocol }
+        });
+        let writes: Vec<_> = writes.collect();
+        let verdicts = verify(self, &writes, context.version() >= ABORTABLE).await;
+
+        for (valid, verdict) in all.into_iter().zip(verdicts) {
+            valid.verified = match verdict {
+                Ok(()) => valid.verified,
+                // A producer repeats a batch only after an error that a partition can have.
+                Err(ErrorCode::COORDINATOR_LOAD_IN_PROGRESS) => Err(ErrorCode::NOT_ENOUGH_REPLICAS),
+                Err(ErrorCode::CONCURRENT_TRANSACTIONS) if protocol == Protocol::V1 => {
+                    Err(ErrorCode::NOT_ENOUGH_REPLICAS)
+                }
+                Err(code) => Err(code),
+            };
+        }
+    }
+}
+
+/// Makes the checks that do not need the records, and returns the topic's name and the log.
+fn admit<'a>(
+    state: &'a State,
+    request: &ProduceRequest,
+    context: &Context,
+    topic: &'a TopicProduceData,
+    index: i32,
+) -> Result<(&'a KafkaString, &'a Arc<Log>), ErrorCode> {
+    let name = state.topics.name(&topic.name, topic.topic_id)?;
+    state.rights.check(context, Operation::Write, Target::Topic(name))?;
+    let partition = state.topics.partition(name, index)?;
+    if !(-1..=1).contains(&request.acks) {
+        return Err(ErrorCode::INVALID_REQUIRED_ACKS);
+    } else if is_internal(name) {
+        return Err(ErrorCode::INVALID_TOPIC_EXCEPTION);
+    }
+    partition.check_leader(state.nodes.of(context), -1)?;
+
+    let in_sync = partition.replicas.iter().filter(|id| state.nodes.is_running(**id)).count();
+    let is_short =
+        in_sync < partition.replicas.len() && in_sync < state.topics.get(name)?.rules.min_in_sync;
+    if request.acks == -1 && is_short {
+        return Err(ErrorCode::NOT_ENOUGH_REPLICAS);
+    }
+    Ok((name, partition.log(&state.storage)))
+}
+
+/// Waits for room in the log's queue, and starts the write. The request's `deadline` is set when it
+/// first waits.
+async fn enqueue(
+    valid: Valid,
+    patience: Duration,
+    deadline: &mut Option<Instant>,
+) -> Result<Queued, ErrorCode> {
+    let Valid { place, log, batch, verified, .. } = valid;
+    let verification = verified?;
+
+    let mut room = log.try_room(batch.size());
+    if room.is_none() {
+        let left = *deadline.get_or_insert_with(|| Instant::now() + patience) - Instant::now();
+        room = within(left, Box::pin(log.room(batch.size()))).await.flatten();
+    }
+    let Some(room) = room else {
+        log.with_producers(|producers| producers.postpone(&batch, log.storage.clock.wall()));
+        return Err(ErrorCode::REQUEST_TIMED_OUT);
+    };
+
+    let has_append_time = batch.timestamp_type() == TimestampType::LogAppendTime;
+    let receipt = log.push(Job::Produce(batch, verification, room));
+    log.drive();
+    Ok(Queued { place, receipt, has_append_time })
+}
+
+fn report(
+    response: &mut ProduceResponse,
+    (topic, partition): (usize, usize),
+    result: Result<Appended, Error>,
+    has_append_time: bool,
+    version: ApiVersion,
+) {
+    let topic = response.responses.get_mut(topic);
+    let Some(answer) = topic.and_then(|topic| topic.partition_responses.get_mut(partition)) else {
+        return;
+    };
+    match result {
+        Ok(appended) => {
+            answer.base_offset = appended.offset;
+            answer.log_start_offset = appended.log_start;
+            answer.log_append_time_ms = if has_append_time { appended.max_timestamp } else { -1 };
+        }
+        Err(error) => {
+            *answer = refusal(answer.index, for_version(error.code(), version >= STORAGE_ERROR))
+        }
+    }
+}
+
+fn refusal(index: i32, error_code: ErrorCode) -> PartitionProduceResponse {
+    let error_message = explained(error_code).message;
+    PartitionProduceResponse {
+        index,
+        error_code,
+        error_message,
+        base_offset: -1,
+        ..Default::default()
+    }
+}
+
+/// The answer for a partition that is refused at once. If another node leads it, it says which.
+fn failed(
+    state: &State,
+    context: &Context,
+    error_code: ErrorCode,
+    topic: &TopicProduceData,
+    index: i32,
+    response: &mut ProduceResponse,
+) -> PartitionProduceResponse {
+    let mut answer = refusal(index, error_code);
+    let name = state.topics.name(&topic.name, topic.topic_id);
+    if error_code == ErrorCode::NOT_LEADER_OR_FOLLOWER
+        && context.version() >= NEW_LEADER
+        && let Ok(partition) = name.and_then(|name| state.topics.partition(name, index))
+        && let Some(leader) = state.nodes.get(partition.leader)
+    {
+        answer.current_leader.leader_id = leader.id;
+        answer.current_leader.leader_epoch = partition.epoch;
+        if response.node_endpoints.iter().all(|known| known.node_id != leader.id) {
+            let (host, port) = (leader.host.clone(), leader.port.into());
+            response.node_endpoints.push(NodeEndpoint {
+                node_id: leader.id,
+                host,
+                port,
+                ..Default::default()
+            });
+        }
+    }
+    answer
+}

@@ -1,0 +1,128 @@
+//! DescribeUserScramCredentials and AlterUserScramCredentials.
+
+use kafka_wire::messages::RemoveUserScramCredentialRecord;
+use kafka_wire::messages::{alter_user_scram_credentials::*, describe_user_scram_credentials::*};
+use kafka_wire::sasl::{ScramCredential, ScramHash};
+use kafka_wire::server::{Context, Refused};
+use kafka_wire::{ErrorCode, KafkaString};
+
+use super::error_of;
+use crate::authorizer::{Operation, Target};
+use crate::distinct::{distinct, repeated};
+use crate::draft::Draft;
+use crate::limits::check_room;
+use crate::records::Change;
+use crate::state::State;
+
+reads!(DescribeUserScramCredentialsRequest => describe);
+changes!(AlterUserScramCredentialsRequest => alter);
+
+fn describe(
+    state: &State,
+    request: DescribeUserScramCredentialsRequest,
+    context: &Context,
+) -> Result<DescribeUserScramCredentialsResponse, Refused> {
+    state.rights.check(context, Operation::Describe, Target::Cluster)?;
+    let mut names: Vec<&KafkaString> =
+        request.users.iter().flatten().map(|user| &user.name).collect();
+    if names.is_empty() {
+        names.extend(state.users.scram.keys());
+    }
+    let repeated = repeated(names.iter().copied());
+    let results = distinct(&names, |name| name).map(|name| {
+        let found = match repeated.contains(name) {
+            true => Err(twice()),
+            false => state.users.scram.get(*name).ok_or_else(not_found),
+        };
+        let infos = found.iter().copied().flatten().map(|(mechanism, credential)| CredentialInfo {
+            mechanism: *mechanism,
+            iterations: credential.iterations.cast_signed(),
+            ..Default::default()
+        });
+        let credential_infos = infos.collect();
+        let Refused { code: error_code, message: error_message } = error_of(found);
+        DescribeUserScramCredentialsResult {
+            user: (*name).clone(),
+            error_code,
+            error_message,
+            credential_infos,
+            ..Default::default()
+        }
+    });
+    Ok(DescribeUserScramCredentialsResponse {
+        error_message: None,
+        results: results.collect(),
+        ..Default::default()
+    })
+}
+
+fn alter(
+    state: &mut Draft<'_>,
+    request: AlterUserScramCredentialsRequest,
+    context: &Context,
+) -> Result<AlterUserScramCredentialsResponse, Refused> {
+    state.rights.check(context, Operation::Alter, Target::Cluster)?;
+    let deletions = request.deletions.iter().map(|asked| (&asked.name, asked.mechanism, None));
+    let upsertions =
+        request.upsertions.iter().map(|asked| (&asked.name, asked.mechanism, Some(asked)));
+    let changes: Vec<_> = deletions.chain(upsertions).collect();
+    let repeated = repeated(changes.iter().map(|(name, ..)| *name));
+    let results = distinct(&changes, |(name, ..)| name).map(|&(name, mechanism, upsertion)| {
+        let Refused { code: error_code, message: error_message } = match repeated.contains(name) {
+            true => twice(),
+            false => error_of(change(state, name, mechanism, upsertion)),
+        };
+        AlterUserScramCredentialsResult {
+            user: name.clone(),
+            error_code,
+            error_message,
+            ..Default::default()
+        }
+    });
+    Ok(AlterUserScramCredentialsResponse { results: results.collect(), ..Default::default() })
+}
+
+/// Stores a credential, or deletes it if there is no `upsertion`.
+fn change(
+    state: &mut Draft<'_>,
+    name: &str,
+    mechanism: i8,
+    upsertion: Option<&ScramCredentialUpsertion>,
+) -> Result<(), Refused> {
+    let unacceptable = |text| Refused::new(ErrorCode::UNACCEPTABLE_CREDENTIAL, text);
+    if name.is_empty() {
+        return Err(unacceptable("the user needs a name"));
+    }
+    let hash = ScramHash::from_number(mechanism).ok_or(ErrorCode::UNSUPPORTED_SASL_MECHANISM)?;
+    let users = &state.users.scram;
+    let Some(new) = upsertion else {
+        users.get(name).and_then(|of| of.get(&mechanism)).ok_or_else(not_found)?;
+        let removed =
+            RemoveUserScramCredentialRecord { name: name.into(), mechanism, ..Default::default() };
+        state.write(Change::RemoveScram(removed));
+        return Ok(());
+    };
+
+    if !(4096..=16_384).contains(&new.iterations) || new.salt.len() > 1000 {
+        return Err(unacceptable(
+            "expected 4096 to 16384 iterations, and a salt of at most 1000 bytes",
+        ));
+    }
+    check_room(users.len() - usize::from(users.contains_key(name)), [name])?;
+    let credential = ScramCredential::from_salted_password(
+        hash,
+        new.salted_password.expose(),
+        new.salt.expose(),
+        new.iterations.cast_unsigned(),
+    );
+    state.set_scram(name, hash, credential);
+    Ok(())
+}
+
+fn twice() -> Refused {
+    Refused::new(ErrorCode::DUPLICATE_RESOURCE, "the request names the user more than once")
+}
+
+fn not_found() -> Refused {
+    Refused::new(ErrorCode::RESOURCE_NOT_FOUND, "the user has no such credential")
+}

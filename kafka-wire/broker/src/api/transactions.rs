@@ -1,0 +1,230 @@
+//! The requests of the transaction coordinators: who may send them, and to which node.
+
+use std::mem::take;
+use std::ops::Range;
+
+use kafka_coordinator::transactions::{
+    Output, TransactionRequest, TransactionResponse, Transactions, Write,
+};
+use kafka_wire::messages::describe_transactions::TransactionState;
+use kafka_wire::messages::*;
+use kafka_wire::server::{Context, Refused};
+use kafka_wire::{ApiVersion, ErrorCode};
+
+use super::spread::by_home;
+use crate::authorizer::{Operation, Target};
+use crate::broker::Broker;
+use crate::state::State;
+use crate::topics::TRANSACTIONS_TOPIC;
+
+/// The first version of AddPartitionsToTxn that brokers send, for several transactions.
+const FROM_BROKERS: ApiVersion = 4;
+
+answers!(InitProducerIdRequest => init);
+answers!(AddPartitionsToTxnRequest => add_partitions);
+answers!(AddOffsetsToTxnRequest => add_offsets);
+answers!(EndTxnRequest => end);
+answers!(DescribeTransactionsRequest => describe);
+answers!(ListTransactionsRequest => list);
+
+/// Asks the coordinator whether each write may open a transaction in its partition. All have one
+/// transactional id. Old clients do not know that an error may be `abortable`.
+///
+/// While the coordinator cannot answer, the error is `COORDINATOR_LOAD_IN_PROGRESS`.
+pub(super) async fn verify(
+    broker: &Broker,
+    writes: &[Write<'_>],
+    abortable: bool,
+) -> Vec<Result<(), ErrorCode>> {
+    let Some(first) = writes.first() else { return Vec::new() };
+    let verdicts = match broker.0.transactions.of(first.transactional_id).await {
+        Ok(coordinator) => coordinator.verify(writes).await,
+        Err(code) => vec![Err(code); writes.len()],
+    };
+
+    let for_client = |code| match code {
+        ErrorCode::TRANSACTION_ABORTABLE if !abortable => ErrorCode::INVALID_TXN_STATE,
+        ErrorCode::NOT_COORDINATOR | ErrorCode::COORDINATOR_NOT_AVAILABLE => {
+            ErrorCode::COORDINATOR_LOAD_IN_PROGRESS
+        }
+        code => code,
+    };
+    verdicts.into_iter().map(|verdict| verdict.map_err(for_client)).collect()
+}
+
+/// Checks that the client may use an id on this node, and returns the id's partition.
+async fn admit(broker: &Broker, context: &Context, id: &str) -> Result<i32, ErrorCode> {
+    broker.state().rights.check(context, Operation::Write, Target::Transaction(id))?;
+    broker.0.transactions.need_topic().await?;
+
+    let state = broker.state();
+    check_node(&state, context, id)?;
+    Ok(state.topics.home_of(TRANSACTIONS_TOPIC, id))
+}
+
+/// Any node tells a client that the empty id is invalid.
+fn check_node(state: &State, context: &Context, id: &str) -> Result<(), ErrorCode> {
+    if id.is_empty() { Ok(()) } else { state.check_coordinator(context, TRANSACTIONS_TOPIC, id) }
+}
+
+fn may_see(state: &State, context: &Context, id: &str) -> Result<(), ErrorCode> {
+    state.rights.check(context, Operation::Describe, Target::Transaction(id))?;
+    check_node(state, context, id)
+}
+
+async fn ask<R: TryFrom<TransactionResponse>>(
+    broker: &Broker,
+    index: i32,
+    request: impl Into<TransactionRequest>,
+    context: &Context,
+) -> Result<R, Refused> {
+    let response =
+        broker.0.transactions.get(index).await?.call(request.into(), context.version()).await?;
+    response.try_into().map_err(|_| ErrorCode::UNKNOWN_SERVER_ERROR.into())
+}
+
+/// Asks a coordinator that has no state, for a request that needs none and so need not wait for a log.
+fn ask_nobody<R: TryFrom<TransactionResponse>>(
+    broker: &Broker,
+    request: impl Into<TransactionRequest>,
+    context: &Context,
+    producer_ids: Range<i64>,
+) -> Result<R, Refused> {
+    let mut empty = Transactions::new(broker.0.transactions.kind.config.clone(), 0, producer_ids);
+    empty.handle(0, (), context.version(), request.into(), |_, _| false);
+    let response = match empty.poll() {
+        Some(Output::Answer { response, .. }) => response.try_into().ok(),
+        _ => None,
+    };
+    response.ok_or_else(|| ErrorCode::UNKNOWN_SERVER_ERROR.into())
+}
+
+async fn init(
+    broker: &Broker,
+    request: InitProducerIdRequest,
+    context: &Context,
+) -> Result<InitProducerIdResponse, Refused> {
+    let Some(id) = &request.transactional_id else {
+        broker.state().rights.check_idempotent(context)?;
+        return ask_nobody(
+            broker,
+            request,
+            context,
+            broker.0.transactions.kind.producer_ids.take(1),
+        );
+    };
+    let index = admit(broker, context, id).await?;
+    ask(broker, index, request, context).await
+}
+
+async fn add_partitions(
+    broker: &Broker,
+    mut request: AddPartitionsToTxnRequest,
+    context: &Context,
+) -> Result<AddPartitionsToTxnResponse, Refused> {
+    if context.version() < FROM_BROKERS {
+        let index = admit(broker, context, &request.v3_and_below_transactional_id).await?;
+        for topic in &request.v3_and_below_topics {
+            broker.state().rights.check(context, Operation::Write, Target::Topic(&topic.name))?;
+        }
+        return ask(broker, index, request, context).await;
+    }
+
+    let parts = {
+        let state = broker.state();
+        state.rights.check(context, Operation::ClusterAction, Target::Cluster)?;
+        for transaction in &request.transactions {
+            state.check_coordinator(context, TRANSACTIONS_TOPIC, &transaction.transactional_id)?;
+        }
+        by_home(&state, TRANSACTIONS_TOPIC, take(&mut request.transactions), |it| {
+            &it.transactional_id
+        })
+    };
+    let mut response = AddPartitionsToTxnResponse::default();
+    for (index, transactions) in parts.into_iter().filter(|(_, part)| !part.is_empty()) {
+        let part = AddPartitionsToTxnRequest { transactions, ..Default::default() };
+        let mut answer: AddPartitionsToTxnResponse = ask(broker, index, part, context).await?;
+        response.results_by_transaction.append(&mut answer.results_by_transaction);
+    }
+    Ok(response)
+}
+
+async fn add_offsets(
+    broker: &Broker,
+    request: AddOffsetsToTxnRequest,
+    context: &Context,
+) -> Result<AddOffsetsToTxnResponse, Refused> {
+    let index = admit(broker, context, &request.transactional_id).await?;
+    broker.state().rights.check(context, Operation::Read, Target::Group(&request.group_id))?;
+    ask(broker, index, request, context).await
+}
+
+async fn end(
+    broker: &Broker,
+    request: EndTxnRequest,
+    context: &Context,
+) -> Result<EndTxnResponse, Refused> {
+    let index = admit(broker, context, &request.transactional_id).await?;
+    ask(broker, index, request, context).await
+}
+
+async fn describe(
+    broker: &Broker,
+    request: DescribeTransactionsRequest,
+    context: &Context,
+) -> Result<DescribeTransactionsResponse, Refused> {
+    broker.0.transactions.need_topic().await?;
+    let parts = by_home(&broker.state(), TRANSACTIONS_TOPIC, request.transactional_ids, |id| id);
+    let mut response = DescribeTransactionsResponse::default();
+    for (index, transactional_ids) in parts {
+        let part = DescribeTransactionsRequest { transactional_ids, ..Default::default() };
+        let mut answer: DescribeTransactionsResponse = ask(broker, index, part, context).await?;
+        response.transaction_states.append(&mut answer.transaction_states);
+    }
+
+    let state = broker.state();
+    for described in &mut response.transaction_states {
+        let transactional_id = described.transactional_id.clone();
+        if let Err(error_code) = may_see(&state, context, &transactional_id) {
+            *described = TransactionState { error_code, transactional_id, ..Default::default() };
+        }
+        let is_visible = |topic: &str| {
+            state.rights.check(context, Operation::Describe, Target::Topic(topic)).is_ok()
+        };
+        described.topics.retain(|of| is_visible(&of.topic));
+    }
+    Ok(response)
+}
+
+async fn list(
+    broker: &Broker,
+    request: ListTransactionsRequest,
+    context: &Context,
+) -> Result<ListTransactionsResponse, Refused> {
+    // This answer has all that is to say about the filters.
+    let mut response: ListTransactionsResponse =
+        ask_nobody(broker, request.clone(), context, 0..0)?;
+    if response.error_code.is_error() {
+        return Ok(response);
+    }
+    for index in broker.0.transactions.indexes() {
+        let mut part: ListTransactionsResponse =
+            ask(broker, index, request.clone(), context).await?;
+        match part.error_code {
+            ErrorCode::NONE => response.transaction_states.append(&mut part.transaction_states),
+            ErrorCode::NOT_COORDINATOR => {
+                return Err(ErrorCode::COORDINATOR_LOAD_IN_PROGRESS.into());
+            }
+            _ => return Ok(part),
+        }
+    }
+
+    let state = broker.state();
+    response
+        .transaction_states
+        .retain(|listed| may_see(&state, context, &listed.transactional_id).is_ok());
+    response
+        .transaction_states
+        .sort_unstable_by(|a, b| a.transactional_id.cmp(&b.transactional_id));
+    Ok(response)
+}

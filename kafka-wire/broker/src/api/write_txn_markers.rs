@@ -1,0 +1,69 @@
+//! WriteTxnMarkers, by which an operator aborts a transaction that hangs (KIP-664).
+
+use kafka_coordinator::transactions::{Marker, OFFSETS_TOPIC};
+use kafka_wire::ErrorCode;
+use kafka_wire::messages::write_txn_markers::*;
+use kafka_wire::server::{Context, Refused};
+
+use crate::authorizer::{Operation, Target};
+use crate::broker::Broker;
+use crate::log::Job;
+
+answers!(WriteTxnMarkersRequest => answer);
+
+async fn answer(
+    broker: &Broker,
+    request: WriteTxnMarkersRequest,
+    context: &Context,
+) -> Result<WriteTxnMarkersResponse, Refused> {
+    let may = |operation| broker.state().rights.check(context, operation, Target::Cluster);
+    may(Operation::Alter).or_else(|_| may(Operation::ClusterAction))?;
+
+    let mut markers = Vec::new();
+    for asked in &request.markers {
+        let marker = Marker::from(asked);
+        let mut topics = Vec::new();
+        for topic in &asked.topics {
+            let mut partitions = Vec::new();
+            for &partition_index in &topic.partition_indexes {
+                let written = write(broker, context, &topic.name, partition_index, marker).await;
+                let error_code = ErrorCode::of(&written);
+                partitions.push(WritableTxnMarkerPartitionResult {
+                    partition_index,
+                    error_code,
+                    ..Default::default()
+                });
+            }
+            topics.push(WritableTxnMarkerTopicResult {
+                name: topic.name.clone(),
+                partitions,
+                ..Default::default()
+            });
+        }
+        markers.push(WritableTxnMarkerResult {
+            producer_id: marker.producer_id,
+            topics,
+            ..Default::default()
+        });
+    }
+    Ok(WriteTxnMarkersResponse { markers, ..Default::default() })
+}
+
+async fn write(
+    broker: &Broker,
+    context: &Context,
+    topic: &str,
+    index: i32,
+    marker: Marker,
+) -> Result<(), ErrorCode> {
+    let log = broker.state().led_log(context, topic, index, -1)?.clone();
+    let written = match topic {
+        OFFSETS_TOPIC => broker.0.groups.write_marker(&log, index, marker).await,
+        _ => log.push(Job::Marker(marker)).wait().await.map(drop),
+    };
+    written.map_err(|error| match error.code() {
+        // The marker has a negative id or epoch.
+        ErrorCode::INVALID_RECORD => ErrorCode::INVALID_REQUEST,
+        code => code,
+    })
+}

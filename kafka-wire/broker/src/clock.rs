@@ -1,0 +1,66 @@
+//! The broker's sources of time and of ids. A simulation replaces both, so that its history repeats.
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicI64, AtomicU64, Ordering::Relaxed};
+use std::time::{Duration, Instant, SystemTime};
+
+use kafka_coordinator::Timestamp;
+use uuid::Uuid;
+
+/// The time of a simulation, and the seed of its ids.
+pub(crate) type Simulated = (Arc<dyn Fn() -> Timestamp + Send + Sync>, u64);
+
+pub(crate) struct Clock {
+    started: (Timestamp, Instant),
+    simulated: Option<Simulated>,
+    /// How far a test has advanced the clock, in milliseconds.
+    ahead: AtomicI64,
+    ids: AtomicU64,
+}
+
+impl Clock {
+    pub(crate) fn new(simulated: Option<Simulated>) -> Self {
+        let started = (system_time(), Instant::now());
+        Self { started, simulated, ahead: AtomicI64::new(0), ids: AtomicU64::new(0) }
+    }
+
+    /// The time for timers, which ignores steps of the system's clock.
+    pub(crate) fn steady(&self) -> Timestamp {
+        self.read(|| self.started.0 + milliseconds(self.started.1.elapsed()))
+    }
+
+    /// The time for records, whose timestamps clients take from their own clocks.
+    pub(crate) fn wall(&self) -> Timestamp {
+        self.read(system_time)
+    }
+
+    pub(crate) fn advance(&self, time: Duration) {
+        let later = |ahead: i64| Some(ahead.saturating_add(milliseconds(time)));
+        let _ = self.ahead.fetch_update(Relaxed, Relaxed, later);
+    }
+
+    pub(crate) fn new_id(&self) -> Uuid {
+        match &self.simulated {
+            Some((_, seed)) => Uuid::from_u64_pair(*seed | 1 << 63, self.ids.fetch_add(1, Relaxed)),
+            None => Uuid::new_v4(),
+        }
+    }
+
+    fn read(&self, real: impl FnOnce() -> Timestamp) -> Timestamp {
+        let now = self.simulated.as_ref().map_or_else(real, |(time, _)| time());
+        now.saturating_add(self.ahead.load(Relaxed))
+    }
+}
+
+fn system_time() -> Timestamp {
+    milliseconds(SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default())
+}
+
+/// Converts milliseconds; negative means none.
+pub(crate) fn duration(milliseconds: impl Into<i64>) -> Duration {
+    Duration::from_millis(milliseconds.into().try_into().unwrap_or_default())
+}
+
+fn milliseconds(time: Duration) -> i64 {
+    time.as_millis().try_into().unwrap_or(i64::MAX)
+}

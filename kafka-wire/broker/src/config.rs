@@ -1,0 +1,176 @@
+//! The settings with which a broker starts.
+
+use std::fmt;
+use std::net::SocketAddr;
+use std::sync::Arc;
+
+use kafka_coordinator::groups::GroupConfig;
+use kafka_coordinator::transactions::TransactionConfig;
+use kafka_wire::server::Refused;
+
+use crate::acls::Acls;
+use crate::authorizer::Authorizer;
+use crate::clock::Simulated;
+use crate::configs::Configs;
+use crate::error::{Error, ErrorKind};
+use crate::limits::Limits;
+use crate::memory::MemoryStore;
+use crate::nodes::{Node, Nodes};
+use crate::rights::Rights;
+use crate::users::Users;
+
+/// Where a broker differs from Kafka's defaults. One process gathers the writes of all groups into one
+/// append, so more partitions would only mean more logs to open at each start.
+const DEFAULTS: [(&str, &str); 3] = [
+    ("node.id", "1"),
+    ("offsets.topic.num.partitions", "1"),
+    ("transaction.state.log.num.partitions", "1"),
+];
+
+pub(crate) type Pairs = Vec<(String, String)>;
+
+/// The settings of a [`Broker`](crate::Broker). Mistakes in them are reported when it opens.
+#[derive(Clone)]
+#[must_use]
+pub struct Config {
+    address: String,
+    settings: Pairs,
+    pub(crate) limits: Limits,
+    authorizer: Option<Arc<dyn Authorizer>>,
+    pub(crate) rig: Rig,
+}
+
+/// What only the test cluster and the simulation set.
+#[derive(Clone, Default)]
+pub(crate) struct Rig {
+    /// Each node with its own settings, in place of the one that the address gives.
+    pub(crate) nodes: Vec<(Node, Pairs)>,
+    pub(crate) cluster_id: Option<String>,
+    pub(crate) users: Users,
+    /// The store, if it is the test cluster's memory, and how much of it there is.
+    pub(crate) memory: Option<(MemoryStore, usize)>,
+    pub(crate) span_bytes: Option<usize>,
+    pub(crate) simulated: Option<Simulated>,
+}
+
+/// What follows from the settings.
+#[derive(Clone)]
+pub(crate) struct Checked {
+    pub(crate) nodes: Nodes,
+    pub(crate) configs: Configs,
+    pub(crate) rights: Rights,
+    pub(crate) groups: GroupConfig,
+    pub(crate) transactions: TransactionConfig,
+}
+
+impl Config {
+    /// Starts from Kafka's defaults. `address` is the `HOST:PORT` at which clients reach the broker.
+    ///
+    /// Only `offsets.topic.num.partitions` and `transaction.state.log.num.partitions` differ from
+    /// Kafka's: each is 1. They count when the internal topics are created.
+    pub fn new(address: impl Into<String>) -> Self {
+        Self {
+            address: address.into(),
+            settings: Vec::new(),
+            limits: Limits::default(),
+            authorizer: None,
+            rig: Rig::default(),
+        }
+    }
+
+    /// Sets a config by its name in Kafka's `server.properties`. Any value for
+    /// `authorizer.class.name` makes the broker enforce its ACLs.
+    pub fn set(mut self, name: &str, value: impl fmt::Display) -> Self {
+        self.settings.push((name.into(), value.to_string()));
+        self
+    }
+
+    /// Sets the limits.
+    pub fn with_limits(self, limits: Limits) -> Self {
+        Self { limits, ..self }
+    }
+
+    /// Lets `authorizer` decide who may do what, in place of Kafka's ACLs.
+    pub fn with_authorizer(self, authorizer: impl Authorizer) -> Self {
+        Self { authorizer: Some(Arc::new(authorizer)), ..self }
+    }
+
+    pub(crate) fn check(&self) -> Result<Checked, Error> {
+        let mut configs = Configs::default();
+        let mut groups = GroupConfig::default();
+        let mut transactions = TransactionConfig::default();
+        groups.max_groups = self.limits.max_groups;
+        groups.max_bytes = self.limits.max_group_bytes;
+
+        // The test cluster has Kafka's defaults.
+        let defaults = DEFAULTS.into_iter().filter(|_| self.rig.nodes.is_empty());
+        let settings = self.settings.iter().map(|(name, value)| (name.as_str(), value.as_str()));
+        for (name, value) in defaults.chain(settings) {
+            groups.set(name, value).and_then(|_| transactions.set(name, value)).map_err(invalid)?;
+            configs.fix("", name, value).map_err(refused)?;
+        }
+
+        let nodes = match self.rig.nodes.is_empty() {
+            true => vec![self.only_node(configs.number("node.id"))?],
+            false => self.rig.nodes.clone(),
+        };
+        for (node, settings) in &nodes {
+            let id = node.id.to_string();
+            let ids = [("node.id", id.as_str()), ("broker.id", id.as_str())];
+            let own = settings.iter().map(|(name, value)| (name.as_str(), value.as_str()));
+            for (name, value) in ids.into_iter().chain(own) {
+                configs.fix(&id, name, value).map_err(refused)?;
+            }
+        }
+
+        let acls = Acls {
+            is_enforced: !configs.text("authorizer.class.name").is_empty(),
+            super_users: configs
+                .text("super.users")
+                .split(';')
+                .map(|user| user.trim().into())
+                .collect(),
+            is_open: configs.is_on("allow.everyone.if.no.acl.found"),
+            ..Acls::default()
+        };
+        let rights = Rights { acls, custom: self.authorizer.clone() };
+        let nodes = Nodes::new(nodes.into_iter().map(|(node, _)| node).collect());
+        Ok(Checked { nodes, configs, rights, groups, transactions })
+    }
+
+    fn only_node(&self, id: i32) -> Result<(Node, Pairs), Error> {
+        let address = &self.address;
+        // An IPv6 address has brackets here, but not in the protocol.
+        let parts = match address.parse::<SocketAddr>() {
+            Ok(address) => Some((address.ip().to_string(), address.port())),
+            Err(_) => address
+                .split_once(':')
+                .and_then(|(host, port)| Some((host.into(), port.parse().ok()?))),
+        };
+        let Some((host, port)) = parts.filter(|(host, _)| !host.is_empty()) else {
+            return Err(invalid(format!("expected an address as HOST:PORT, found {address:?}")));
+        };
+        if id < 0 {
+            return Err(invalid(format!("node.id: expected a number from 0 on, found {id}")));
+        }
+
+        let node = Node { id, host: host.into(), port, is_running: true };
+        let listener = format!("PLAINTEXT://{}", node.address());
+        Ok((node, vec![("advertised.listeners".into(), listener)]))
+    }
+}
+
+/// Leaves out the values, which may be secret.
+impl fmt::Debug for Config {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Config").field("address", &self.address).finish_non_exhaustive()
+    }
+}
+
+fn invalid(text: impl fmt::Display) -> Error {
+    Error::new(ErrorKind::Config, text)
+}
+
+fn refused(refused: Refused) -> Error {
+    invalid(refused.message.map_or_else(|| refused.code.to_string(), String::from))
+}

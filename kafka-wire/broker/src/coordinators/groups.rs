@@ -1,0 +1,154 @@
+//! The group coordinators' host: their log, their topics, and who may reach them.
+
+use std::io;
+use std::sync::Arc;
+
+use kafka_coordinator::groups::{GroupConfig, GroupHost, GroupService, Groups, Resource};
+use kafka_coordinator::transactions::{Marker, OFFSETS_TOPIC};
+use kafka_coordinator::{Producer, Record, Timestamp, Usage, Write};
+use kafka_wire::server::Context;
+use kafka_wire::{ApiKey, ErrorCode};
+
+use super::home::{Coordinators, Home, Kind};
+use crate::authorizer::Operation::{self, Delete, Describe, Read};
+use crate::authorizer::Target;
+use crate::error::Error;
+use crate::log::{Job, Log};
+use crate::metadata::{Metadata, TopicEvent};
+use crate::topics::Topic;
+
+pub(crate) type GroupCoordinators = Coordinators<GroupKind>;
+
+pub(crate) struct GroupKind {
+    config: GroupConfig,
+    usage: Usage,
+}
+
+struct Host(Arc<Home>);
+
+pub(crate) fn groups_of(metadata: &Arc<Metadata>, config: GroupConfig) -> GroupCoordinators {
+    Coordinators::new(metadata, GroupKind { config, usage: Usage::default() })
+}
+
+impl GroupCoordinators {
+    /// Tells all coordinators of changed topics.
+    pub(crate) fn hear(&self, events: &[TopicEvent]) {
+        for service in self.services() {
+            service.with(|groups, _| {
+                for event in events {
+                    match event {
+                        TopicEvent::Put(topic) => groups.put_topic(topic.clone()),
+                        TopicEvent::Removed(name) => groups.delete_topic(name),
+                    }
+                }
+            });
+        }
+    }
+
+    /// Ends a transaction's offsets in `log`, the partition `index`.
+    pub(crate) async fn write_marker(
+        &self,
+        log: &Arc<Log>,
+        index: i32,
+        marker: Marker,
+    ) -> Result<(), Error> {
+        let service = self.get(index).await?;
+        // Under the service's lock, so that the marker has the same place in memory as in the log.
+        let receipt = service.with(|groups, _| {
+            (!groups.has_resigned()).then(|| {
+                groups.apply_marker(&marker);
+                log.push(Job::Marker(marker))
+            })
+        });
+
+        let written = receipt.ok_or(ErrorCode::NOT_COORDINATOR)?.wait().await;
+        if written.is_err() {
+            // Memory has a marker that the log lacks.
+            self.unload(index);
+        }
+        written.map(drop)
+    }
+}
+
+impl Kind for GroupKind {
+    const TOPIC: &'static str = OFFSETS_TOPIC;
+    type Service = GroupService;
+
+    fn service(&self, home: &Arc<Home>) -> GroupService {
+        let mut groups = Groups::new(self.config.clone(), 0);
+        groups.resign();
+        GroupService::new(groups, Host(Arc::clone(home)))
+    }
+
+    async fn load(&self, home: &Home, service: &GroupService) -> Result<(), Error> {
+        // Dropped first, so that the old groups do not count against the limits beside the new ones.
+        let mut none = Groups::new(self.config.clone(), 0);
+        none.resign();
+        service.replace(none);
+
+        let (high, low) = home.metadata.storage.clock.new_id().as_u64_pair();
+        let mut groups = Groups::with_usage(self.config.clone(), high ^ low, &self.usage);
+        home.replay(|batch| Ok(groups.replay_batch(batch)?)).await?;
+
+        home.metadata.paused(|| {
+            let topics: Vec<_> =
+                home.metadata.state().topics.by_name.values().map(Topic::for_groups).collect();
+            topics.into_iter().for_each(|topic| groups.put_topic(topic));
+            // A crash can fall between the deletion of a topic and that of its offsets.
+            groups.delete_stale_offsets();
+            service.replace(groups);
+        });
+        Ok(())
+    }
+
+    async fn run(service: &GroupService) -> io::Error {
+        service.run().await
+    }
+
+    fn resign(service: &GroupService) {
+        service.with(|groups, _| groups.resign());
+    }
+}
+
+impl GroupHost for Host {
+    fn store(&self, records: Vec<Record>, producer: Option<Producer>) -> Write {
+        self.0.store(&records, producer)
+    }
+
+    fn admit(&self, resource: Resource<'_>, context: &Context) -> Result<(), ErrorCode> {
+        let state = self.0.metadata.state();
+        let api = context.header().request_api_key;
+        let (on_group, on_topic) = operations(api);
+        match resource {
+            Resource::Group(id) => {
+                // Whoever may describe the cluster sees all groups in the list.
+                let may = |operation, target| state.rights.check(context, operation, target);
+                if api != ApiKey::LIST_GROUPS || may(Describe, Target::Cluster).is_err() {
+                    may(on_group, Target::Group(id))?;
+                }
+                state.check_coordinator(context, OFFSETS_TOPIC, id)
+            }
+            Resource::Topic(name) => state.rights.check(context, on_topic, Target::Topic(name)),
+            _ => Ok(()),
+        }
+    }
+
+    fn now(&self) -> Timestamp {
+        self.0.metadata.storage.clock.steady()
+    }
+}
+
+/// The operations that a request needs on its groups and on its topics.
+fn operations(api: ApiKey) -> (Operation, Operation) {
+    match api {
+        ApiKey::OFFSET_COMMIT | ApiKey::TXN_OFFSET_COMMIT => (Read, Read),
+        ApiKey::OFFSET_DELETE => (Delete, Read),
+        ApiKey::DELETE_GROUPS => (Delete, Describe),
+        ApiKey::OFFSET_FETCH
+        | ApiKey::LIST_GROUPS
+        | ApiKey::DESCRIBE_GROUPS
+        | ApiKey::CONSUMER_GROUP_DESCRIBE => (Describe, Describe),
+        // The requests of members.
+        _ => (Read, Describe),
+    }
+}

@@ -1,0 +1,234 @@
+//! Keeps a coordinator loaded from its log: at first, after a failure, and after it has moved.
+
+use std::collections::BTreeMap;
+use std::io;
+use std::sync::atomic::{AtomicU64, Ordering::SeqCst};
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use kafka_coordinator::{Producer, Record, Write};
+use kafka_wire::ErrorCode;
+use kafka_wire::records::RecordBatch;
+use tokio::time::sleep;
+use tracing::warn;
+
+use crate::error::Error;
+use crate::journal::{Journal, Unreadable};
+use crate::metadata::Metadata;
+use crate::sync::{Turn, back_off, lock, start, within};
+
+/// How long a request waits for its coordinator. Then its client is told to try again.
+const PATIENCE: Duration = Duration::from_secs(5);
+
+/// A kind of coordinator, with its settings.
+pub(crate) trait Kind: Send + Sync + Sized + 'static {
+    const TOPIC: &'static str;
+    type Service: Clone + Send + Sync + 'static;
+
+    /// A service whose coordinator has resigned.
+    fn service(&self, home: &Arc<Home>) -> Self::Service;
+
+    /// Loads a coordinator through [`Home::replay`], and puts it into the service.
+    fn load(
+        &self,
+        home: &Home,
+        service: &Self::Service,
+    ) -> impl Future<Output = Result<(), Error>> + Send;
+
+    fn run(service: &Self::Service) -> impl Future<Output = io::Error> + Send;
+    fn resign(service: &Self::Service);
+}
+
+/// The partition in which a coordinator keeps its state.
+pub(crate) struct Home {
+    pub(crate) metadata: Arc<Metadata>,
+    pub(crate) journal: Arc<Journal>,
+    /// The generation of the log from which the coordinator was loaded.
+    generation: AtomicU64,
+}
+
+/// The coordinators of one kind.
+pub(crate) struct Coordinators<K: Kind> {
+    pub(crate) kind: Arc<K>,
+    metadata: Arc<Metadata>,
+    slots: Mutex<BTreeMap<i32, Arc<Slot<K>>>>,
+}
+
+struct Slot<K: Kind> {
+    kind: Arc<K>,
+    home: Arc<Home>,
+    service: K::Service,
+    /// The leader epoch in which the coordinator was loaded; `None` if it has resigned.
+    epoch: Mutex<Option<i32>>,
+    loading: Turn,
+}
+
+impl Home {
+    /// Applies all that is stored. Writes are accepted from then on, until one fails.
+    pub(crate) async fn replay(
+        &self,
+        apply: impl FnMut(&RecordBatch<'_>) -> Result<(), Unreadable>,
+    ) -> Result<(), Error> {
+        let end = self.journal.load(apply).await?;
+        self.generation.store(end.generation, SeqCst);
+        Ok(())
+    }
+
+    /// Queues a coordinator's records. The store is called by the future, outside the service's lock.
+    pub(crate) fn store(&self, records: &[Record], producer: Option<Producer>) -> Write {
+        let receipt = self.journal.push(records, producer, self.generation.load(SeqCst));
+        let journal = Arc::clone(&self.journal);
+        Write::later(async move {
+            receipt.map_err(io::Error::other)?.wait().await.map_err(io::Error::other)?;
+            let end = journal.log.state().end.offset;
+            journal.compact_if_due(end);
+            Ok(())
+        })
+    }
+}
+
+impl<K: Kind> Coordinators<K> {
+    pub(crate) fn new(metadata: &Arc<Metadata>, kind: K) -> Self {
+        Self { kind: Arc::new(kind), metadata: Arc::clone(metadata), slots: Mutex::default() }
+    }
+
+    /// Loads the coordinators of all partitions, which fences their logs.
+    pub(crate) async fn load_all(&self) -> Result<(), Error> {
+        let count = self.metadata.state().topics.get(K::TOPIC).map_or(0, |topic| topic.count());
+        let slots = (0..count).map(|index| self.slot(index)).collect::<Result<Vec<_>, _>>()?;
+        let loads: Vec<_> = slots.into_iter().map(|slot| start(slot.load())).collect();
+        for load in loads {
+            load.finish().await.ok_or(ErrorCode::UNKNOWN_SERVER_ERROR)??;
+        }
+        Ok(())
+    }
+
+    /// Creates the internal topic when it is first needed, as Kafka does.
+    pub(crate) async fn need_topic(&self) -> Result<(), ErrorCode> {
+        if self.metadata.state().topics.get(K::TOPIC).is_ok() {
+            return Ok(());
+        }
+        let create = self.metadata.change(|draft| draft.create_by_default(K::TOPIC));
+        match within(PATIENCE, Box::pin(create)).await {
+            Some(Ok(Ok(()))) => Ok(()),
+            // The write has failed, or a client has taken a colliding name.
+            _ => Err(ErrorCode::COORDINATOR_NOT_AVAILABLE),
+        }
+    }
+
+    /// The coordinator of a group id or a transactional id.
+    pub(crate) async fn of(&self, id: &str) -> Result<K::Service, ErrorCode> {
+        self.need_topic().await?;
+        let index = self.metadata.state().topics.home_of(K::TOPIC, id);
+        self.get(index).await
+    }
+
+    /// The coordinator of a partition.
+    pub(crate) async fn get(&self, index: i32) -> Result<K::Service, ErrorCode> {
+        let slot = self.slot(index)?;
+        if !slot.is_loaded() {
+            // A load goes on even if this request gives up.
+            if !slot.loading.is_taken() {
+                start(Arc::clone(&slot).load());
+            }
+            within(PATIENCE, slot.loading.until_free()).await;
+        }
+        if slot.is_loaded() {
+            Ok(slot.service.clone())
+        } else {
+            Err(ErrorCode::COORDINATOR_LOAD_IN_PROGRESS)
+        }
+    }
+
+    /// The partitions that have a coordinator. The others have no state.
+    pub(crate) fn indexes(&self) -> Vec<i32> {
+        lock(&self.slots).keys().copied().collect()
+    }
+
+    /// Their services, whether they are loaded or not.
+    pub(crate) fn services(&self) -> Vec<K::Service> {
+        lock(&self.slots).values().map(|slot| slot.service.clone()).collect()
+    }
+
+    /// Makes the next request load a partition's coordinator again.
+    pub(crate) fn unload(&self, index: i32) {
+        if let Some(slot) = lock(&self.slots).get(&index) {
+            *lock(&slot.epoch) = None;
+        }
+    }
+
+    /// Ends all coordinators, because their topic is deleted.
+    pub(crate) fn clear(&self) {
+        let slots = std::mem::take(&mut *lock(&self.slots));
+        slots.values().for_each(|slot| K::resign(&slot.service));
+    }
+
+    fn slot(&self, index: i32) -> Result<Arc<Slot<K>>, ErrorCode> {
+        let mut slots = lock(&self.slots);
+        if let Some(slot) = slots.get(&index) {
+            return Ok(Arc::clone(slot));
+        }
+
+        let log = self.metadata.state().log(K::TOPIC, index).cloned();
+        let home = Arc::new(Home {
+            metadata: Arc::clone(&self.metadata),
+            journal: Arc::new(Journal::new(log.map_err(|_| ErrorCode::COORDINATOR_NOT_AVAILABLE)?)),
+            generation: AtomicU64::new(0),
+        });
+        let slot = Arc::new(Slot {
+            kind: Arc::clone(&self.kind),
+            service: self.kind.service(&home),
+            home,
+            epoch: Mutex::new(None),
+            loading: Turn::default(),
+        });
+        self.metadata.storage.spawn(Arc::clone(&slot).supervise());
+        slots.insert(index, Arc::clone(&slot));
+        Ok(slot)
+    }
+}
+
+impl<K: Kind> Slot<K> {
+    /// Whether the coordinator's state is that of its log, under the present leader.
+    fn is_loaded(&self) -> bool {
+        let epoch = *lock(&self.epoch);
+        let log = self.home.journal.log.state();
+        epoch == Some(log.epochs.present()) && log.generation == self.home.generation.load(SeqCst)
+    }
+
+    async fn load(self: Arc<Self>) -> Result<(), Error> {
+        let load = async {
+            if self.is_loaded() {
+                return Ok(());
+            }
+            // First, so that the old coordinator writes nothing after what the new one reads.
+            *lock(&self.epoch) = None;
+            K::resign(&self.service);
+
+            let epoch = self.home.journal.log.state().epochs.present();
+            self.kind.load(&self.home, &self.service).await?;
+            *lock(&self.epoch) = Some(epoch);
+            Ok(())
+        };
+        self.loading.run(load).await
+    }
+
+    /// Runs the timers and writes, and loads the coordinator again after each failure. Nobody may ask
+    /// for it, and yet it must complete its transactions.
+    async fn supervise(self: Arc<Self>) {
+        let mut failures = 0;
+        while !self.home.journal.log.is_closed() {
+            match Arc::clone(&self).load().await {
+                Ok(()) => {
+                    failures = 0;
+                    let error = K::run(&self.service).await;
+                    warn!("a coordinator of {} has resigned: {error}", K::TOPIC);
+                    self.loading.run(async { *lock(&self.epoch) = None }).await;
+                }
+                Err(error) => warn!("cannot load a coordinator of {}: {error}", K::TOPIC),
+            }
+            failures += 1;
+            sleep(back_off(failures)).await;
+        }
+    }
+}

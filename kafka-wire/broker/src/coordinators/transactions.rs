@@ -1,0 +1,165 @@
+//! The transaction coordinators' host: their log, their producer ids, and the way of their markers.
+
+use std::io;
+use std::ops::Range;
+use std::sync::{Arc, Mutex};
+
+use bytes::Bytes;
+use kafka_coordinator::transactions::{
+    Marker, OFFSETS_TOPIC, TransactionConfig, TransactionHost, TransactionService, Transactions,
+};
+use kafka_coordinator::{Record, Timestamp, Usage, Write};
+use kafka_wire::ErrorCode;
+use kafka_wire::records::Decompressor;
+
+use super::groups::GroupCoordinators;
+use super::home::{Coordinators, Home, Kind};
+use crate::error::{Error, ErrorKind};
+use crate::log::Job;
+use crate::metadata::Metadata;
+use crate::topics::TRANSACTIONS_TOPIC;
+
+/// How many ids a coordinator takes at a time.
+const BLOCK: i64 = 1000;
+
+pub(crate) type TransactionCoordinators = Coordinators<TransactionKind>;
+
+pub(crate) struct TransactionKind {
+    pub(crate) config: TransactionConfig,
+    pub(crate) producer_ids: Arc<ProducerIds>,
+    usage: Usage,
+    groups: Arc<GroupCoordinators>,
+}
+
+/// The producer ids that this start has reserved, and has not given out yet.
+pub(crate) struct ProducerIds(pub(crate) Mutex<Range<i64>>);
+
+struct Host {
+    home: Arc<Home>,
+    groups: Arc<GroupCoordinators>,
+    producer_ids: Arc<ProducerIds>,
+}
+
+pub(crate) fn transactions_of(
+    metadata: &Arc<Metadata>,
+    config: TransactionConfig,
+    producer_ids: ProducerIds,
+    groups: &Arc<GroupCoordinators>,
+) -> TransactionCoordinators {
+    let (producer_ids, groups) = (Arc::new(producer_ids), Arc::clone(groups));
+    Coordinators::new(
+        metadata,
+        TransactionKind { config, producer_ids, usage: Usage::default(), groups },
+    )
+}
+
+impl ProducerIds {
+    pub(crate) fn take(&self, count: i64) -> Range<i64> {
+        let mut left = crate::sync::lock(&self.0);
+        let taken = left.start..left.end.min(left.start + count);
+        left.start = taken.end;
+        taken
+    }
+}
+
+impl Kind for TransactionKind {
+    const TOPIC: &'static str = TRANSACTIONS_TOPIC;
+    type Service = TransactionService;
+
+    fn service(&self, home: &Arc<Home>) -> TransactionService {
+        let mut transactions = Transactions::new(self.config.clone(), 0, 0..0);
+        transactions.resign();
+        let host = Host {
+            home: Arc::clone(home),
+            groups: Arc::clone(&self.groups),
+            producer_ids: Arc::clone(&self.producer_ids),
+        };
+        TransactionService::new(transactions, host)
+    }
+
+    async fn load(&self, home: &Home, service: &TransactionService) -> Result<(), Error> {
+        let mut config = self.config.clone();
+        let starts = {
+            let state = home.metadata.state();
+            // The topic may be older than the setting.
+            let offsets = state.topics.get(OFFSETS_TOPIC);
+            config.offsets_partitions =
+                offsets.map_or(config.offsets_partitions, |topic| topic.count());
+            state.start.starts
+        };
+
+        // Partitions refuse the markers of a coordinator from before a restart or a move.
+        let epoch = home.journal.log.state().epochs.present().saturating_add(starts - 1);
+        let mut transactions = Transactions::with_usage(config, epoch, 0..0, &self.usage);
+        let replay = home.replay(|batch| {
+            for record in batch.records(&mut Decompressor::default())? {
+                let record = record?;
+                let key = Bytes::copy_from_slice(record.key.unwrap_or_default());
+                transactions
+                    .replay(&Record { key, value: record.value.map(Bytes::copy_from_slice) })?;
+            }
+            Ok(())
+        });
+        replay.await?;
+
+        service.replace(transactions);
+        Ok(())
+    }
+
+    async fn run(service: &TransactionService) -> io::Error {
+        service.run().await
+    }
+
+    fn resign(service: &TransactionService) {
+        service.with(|transactions, _| transactions.resign());
+    }
+}
+
+impl TransactionHost for Host {
+    fn store(&self, _: &str, record: Record) -> Write {
+        self.home.store(&[record], None)
+    }
+
+    fn write_marker(&self, topic: &str, partition: i32, marker: &Marker) -> Write {
+        let Ok(log) = self.home.metadata.state().log(topic, partition).cloned() else {
+            return Write::done();
+        };
+        let marker = *marker;
+        if topic == OFFSETS_TOPIC {
+            let groups = Arc::clone(&self.groups);
+            return Write::later(async move {
+                settled(groups.write_marker(&log, partition, marker).await)
+            });
+        }
+
+        // Started now, so that all partitions of the transaction write at the same time.
+        let receipt = log.push(Job::Marker(marker));
+        log.drive();
+        Write::later(async { settled(receipt.wait().await.map(drop)) })
+    }
+
+    fn has_partition(&self, topic: &str, partition: i32) -> bool {
+        self.home.metadata.state().topics.partition(topic, partition).is_ok()
+    }
+
+    fn producer_ids(&self) -> Range<i64> {
+        self.producer_ids.take(BLOCK)
+    }
+
+    fn now(&self) -> Timestamp {
+        self.home.metadata.storage.clock.steady()
+    }
+}
+
+/// A partition that is deleted, or that has a newer marker, needs this one no longer.
+fn settled(written: Result<(), Error>) -> io::Result<()> {
+    const NEEDLESS: [ErrorCode; 3] = [
+        ErrorCode::UNKNOWN_TOPIC_OR_PARTITION,
+        ErrorCode::INVALID_PRODUCER_EPOCH,
+        ErrorCode::TRANSACTION_COORDINATOR_FENCED,
+    ];
+    written.or_else(|error| match error.kind() {
+        ErrorKind::Refused(code) if NEEDLESS.contains(&code) => Ok(()),
+        _ => Err(io::Error::other(error)),
+    })
+}

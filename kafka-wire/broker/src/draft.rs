@@ -1,0 +1,252 @@
+//! Changes of the metadata while they are decided: checks, and the records that follow from them.
+
+use std::ops::Deref;
+
+use kafka_coordinator::Record;
+use kafka_coordinator::transactions::OFFSETS_TOPIC;
+use kafka_wire::messages::{
+    ConfigRecord, PartitionRecord, RemoveTopicRecord, TopicRecord, UserScramCredentialRecord,
+};
+use kafka_wire::sasl::{ScramCredential, ScramHash};
+use kafka_wire::server::Refused;
+use kafka_wire::{ErrorCode, KafkaString};
+use uuid::Uuid;
+
+use crate::configs::{Given, Resource};
+use crate::error::Error;
+use crate::log::Place;
+use crate::partition::Partition;
+use crate::records::{Change, Key, LogStartRecord};
+use crate::state::State;
+use crate::topics::{TRANSACTIONS_TOPIC, check_name, is_internal};
+
+/// The most partitions of an internal topic. They do not count against the limit of all others.
+const MAX_INTERNAL_PARTITIONS: usize = 10_000;
+
+/// The metadata with all changes that are on their way to the log. Clients do not see it.
+pub(crate) struct Draft<'a> {
+    state: &'a mut State,
+    records: Result<Vec<Record>, Error>,
+}
+
+/// Where new partitions go.
+#[derive(Debug)]
+pub(crate) enum Layout {
+    /// The cluster places `partitions` partitions with `replicas` replicas each.
+    Count { partitions: usize, replicas: usize },
+    /// The replicas of each partition.
+    Assigned(Vec<Vec<i32>>),
+}
+
+impl Layout {
+    /// The numbers of partitions and of replicas.
+    pub(crate) fn size(&self) -> (usize, usize) {
+        match self {
+            Self::Count { partitions, replicas } => (*partitions, *replicas),
+            Self::Assigned(all) => (all.len(), all.first().map_or(0, Vec::len)),
+        }
+    }
+}
+
+impl Deref for Draft<'_> {
+    type Target = State;
+
+    fn deref(&self) -> &State {
+        self.state
+    }
+}
+
+impl<'a> Draft<'a> {
+    pub(crate) fn new(state: &'a mut State) -> Self {
+        Self { state, records: Ok(Vec::new()) }
+    }
+
+    /// The records to store, all or none.
+    pub(crate) fn finish(self) -> Result<Vec<Record>, Error> {
+        self.records
+    }
+
+    /// Makes a change that has been checked.
+    pub(crate) fn write(&mut self, change: Change) {
+        let Ok(records) = &mut self.records else { return };
+        if let Err(error) = change.encode(records).and_then(|()| Ok(self.state.apply(&change)?)) {
+            self.records = Err(error);
+        }
+    }
+
+    /// The layout of a topic whose client leaves it to the cluster.
+    pub(crate) fn default_layout(&self) -> Layout {
+        let partitions = self.configs.number("num.partitions");
+        Layout::Count { partitions, replicas: self.configs.number("default.replication.factor") }
+    }
+
+    /// Creates a topic and returns its id. With `validate_only`, only checks that it can.
+    pub(crate) fn create_topic(
+        &mut self,
+        name: &str,
+        layout: Layout,
+        configs: &Given,
+        validate_only: bool,
+    ) -> Result<Uuid, Refused> {
+        check_name(name)?;
+        match self.topics.colliding(name) {
+            Some(known) if known == name => {
+                let text = format!("topic {name} already exists");
+                return Err(Refused::new(ErrorCode::TOPIC_ALREADY_EXISTS, text));
+            }
+            Some(known) => {
+                let text =
+                    format!("topic {name} collides with {known}: `.` and `_` count as the same");
+                return Err(Refused::new(ErrorCode::INVALID_TOPIC_EXCEPTION, text));
+            }
+            None => self.check_layout(name, &layout)?,
+        }
+        if validate_only {
+            return Ok(Uuid::nil());
+        }
+
+        let topic_id = self.storage.clock.new_id();
+        self.write(Change::Topic(TopicRecord {
+            name: name.into(),
+            topic_id,
+            ..Default::default()
+        }));
+        self.set_configs(Resource::Topic, name, configs);
+        self.grow_topic(name, layout);
+        Ok(topic_id)
+    }
+
+    /// Creates a topic that the broker or a client's Metadata request needs, unless it exists.
+    pub(crate) fn create_by_default(&mut self, name: &str) -> Result<(), Refused> {
+        if self.topics.get(name).is_ok() {
+            return Ok(());
+        }
+        let count = match name {
+            OFFSETS_TOPIC => "offsets.topic.num.partitions",
+            TRANSACTIONS_TOPIC => "transaction.state.log.num.partitions",
+            _ => {
+                return self
+                    .create_topic(name, self.default_layout(), &Given::default(), false)
+                    .map(drop);
+            }
+        };
+
+        // Any node can coordinate.
+        let layout = Layout::Count {
+            partitions: self.configs.number(count),
+            replicas: self.nodes.all.len(),
+        };
+        self.create_topic(name, layout, &Given::of_topic([("cleanup.policy", "compact")])?, false)
+            .map(drop)
+    }
+
+    pub(crate) fn check_layout(&self, name: &str, layout: &Layout) -> Result<(), Refused> {
+        let ((partitions, replicas), nodes) = (layout.size(), self.nodes.all.len());
+        if let Layout::Assigned(all) = layout {
+            all.iter().try_for_each(|replicas| self.nodes.check_replicas(replicas))?;
+            if all.iter().any(|other| other.len() != replicas) {
+                let text = "all partitions need the same number of replicas";
+                return Err(Refused::new(ErrorCode::INVALID_REPLICA_ASSIGNMENT, text));
+            }
+        }
+
+        let room = self.storage.limits.max_partitions.saturating_sub(self.topics.partitions);
+        if !(1..=nodes).contains(&replicas) {
+            let text =
+                format!("the replication factor must be from 1 to {nodes}, the number of nodes");
+            Err(Refused::new(ErrorCode::INVALID_REPLICATION_FACTOR, text))
+        } else if partitions == 0 {
+            Err(Refused::new(ErrorCode::INVALID_PARTITIONS, "a topic needs at least one partition"))
+        } else if partitions > if is_internal(name) { MAX_INTERNAL_PARTITIONS } else { room } {
+            let text = format!("the cluster has room for {room} more partitions");
+            Err(Refused::new(ErrorCode::POLICY_VIOLATION, text))
+        } else {
+            Ok(())
+        }
+    }
+
+    /// Adds partitions in a layout that has been checked.
+    pub(crate) fn grow_topic(&mut self, name: &str, layout: Layout) {
+        let Ok((id, first)) = self.topics.get(name).map(|topic| (topic.id, topic.count())) else {
+            return;
+        };
+        let all = match layout {
+            Layout::Assigned(all) => all,
+            Layout::Count { partitions, replicas } => {
+                (0..partitions).map(|_| self.state.nodes.place(replicas)).collect()
+            }
+        };
+        for (index, replicas) in (first..).zip(all) {
+            let mut partition = Partition::new(id, index);
+            partition.leader = self.nodes.leader_among(&replicas);
+            partition.replicas = replicas;
+            self.write(Change::Partition(partition.record()));
+        }
+    }
+
+    /// Writes the record of a partition with these replicas.
+    pub(crate) fn reassign(&mut self, mut record: PartitionRecord, replicas: Vec<i32>) {
+        record.isr.clone_from(&replicas);
+        record.replicas = replicas;
+        self.write(Change::Partition(record));
+    }
+
+    /// Deletes a topic with its configs, and returns its id. Its logs and offsets go afterwards.
+    pub(crate) fn delete_topic(&mut self, name: &str) -> Result<Uuid, ErrorCode> {
+        let topic_id = self.topics.get(name)?.id;
+        self.write(Change::RemoveTopic(RemoveTopicRecord { topic_id, ..Default::default() }));
+        self.set_configs(Resource::Topic, name, &Given::default());
+        Ok(topic_id)
+    }
+
+    /// Forgets a deleted topic, because its logs are gone.
+    pub(crate) fn forget_topic(&mut self, id: Uuid) {
+        let (Some(topic), Ok(records)) = (self.state.topics.removed.remove(&id), &mut self.records)
+        else {
+            return;
+        };
+        let of_partitions =
+            (0..topic.count()).flat_map(|it| [Key::Partition(id, it), Key::LogStart(id, it)]);
+        records.extend(of_partitions.chain([Key::Topic(id), Key::Removed(id)]).map(Key::tombstone));
+    }
+
+    /// Deletes the records of a partition before `start`, unless it starts later or is deleted.
+    pub(crate) fn set_log_start(&mut self, topic_id: Uuid, partition_id: i32, start: Place) {
+        let partition = self.topics.partition_by_id(topic_id, partition_id);
+        if partition.is_ok_and(|partition| partition.start.offset < start.offset) {
+            self.move_log_start(topic_id, partition_id, start);
+        }
+    }
+
+    /// Records where a partition starts. Only an unclean election moves that back.
+    pub(crate) fn move_log_start(&mut self, topic_id: Uuid, partition_id: i32, start: Place) {
+        let Place { offset, position } = start;
+        self.write(Change::LogStart(LogStartRecord { topic_id, partition_id, offset, position }));
+    }
+
+    /// Replaces all configs of a resource.
+    pub(crate) fn set_configs(&mut self, resource: Resource, name: &str, new: &Given) {
+        let old = self.configs.given(resource, name).clone();
+        for (config, value) in old.changes_to(new) {
+            self.write(Change::Config(ConfigRecord {
+                resource_type: resource as i8,
+                resource_name: name.into(),
+                name: config.into(),
+                value: value.cloned(),
+                ..Default::default()
+            }));
+        }
+    }
+
+    pub(crate) fn set_scram(&mut self, name: &str, hash: ScramHash, credential: ScramCredential) {
+        self.write(Change::Scram(UserScramCredentialRecord {
+            name: KafkaString::from(name),
+            mechanism: hash.number(),
+            salt: credential.salt,
+            stored_key: credential.stored_key,
+            server_key: credential.server_key,
+            iterations: credential.iterations.cast_signed(),
+            ..Default::default()
+        }));
+    }
+}

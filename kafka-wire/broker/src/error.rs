@@ -1,0 +1,116 @@
+//! Why the broker cannot do something.
+
+use std::fmt::{self, Display};
+use std::sync::Arc;
+
+use kafka_wire::ErrorCode;
+use kafka_wire::server::Refused;
+
+use crate::store::{LogName, StoreError};
+
+/// Why a broker cannot start, has stopped, or cannot do what its host asks.
+#[derive(Clone)]
+pub struct Error {
+    kind: ErrorKind,
+    text: Option<Arc<str>>,
+}
+
+/// The kinds of [`Error`].
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum ErrorKind {
+    /// A setting is invalid.
+    Config,
+    /// Kafka would refuse this too, with this code.
+    Refused(ErrorCode),
+    /// A call of the store has failed or timed out. A write may have taken effect all the same.
+    Store,
+    /// The store has returned other bytes than it was given. The text names the log and the offset.
+    Damaged,
+    /// A newer version of this crate has written to the store.
+    NewerFormat,
+    /// Another broker has taken the store over.
+    Fenced,
+    /// The broker has been shut down.
+    Closed,
+}
+
+impl Error {
+    /// The kind of the error.
+    #[must_use]
+    pub fn kind(&self) -> ErrorKind {
+        self.kind
+    }
+
+    pub(crate) fn new(kind: ErrorKind, text: impl Display) -> Self {
+        Self { kind, text: Some(text.to_string().into()) }
+    }
+
+    pub(crate) fn of_store(log: &LogName, error: &StoreError) -> Self {
+        match error {
+            StoreError::Fenced => {
+                let text =
+                    format!("another broker has taken over: the log {log} has a newer owner");
+                Self::new(ErrorKind::Fenced, text)
+            }
+            _ => Self::new(ErrorKind::Store, format!("the store fails on the log {log}: {error}")),
+        }
+    }
+
+    pub(crate) fn damaged(log: &LogName, offset: i64, cause: impl Display) -> Self {
+        Self::new(
+            ErrorKind::Damaged,
+            format!("the log {log} is damaged at offset {offset}: {cause}"),
+        )
+    }
+
+    /// For a record that has the right checksum, and yet cannot be decoded.
+    pub(crate) fn newer(log: &LogName, offset: i64, cause: impl Display) -> Self {
+        let text = format!(
+            "a newer version of kafka-broker has written offset {offset} of the log {log}; run \
+             that version ({cause})"
+        );
+        Self::new(ErrorKind::NewerFormat, text)
+    }
+
+    /// The code for a client that has asked about a partition.
+    pub(crate) fn code(&self) -> ErrorCode {
+        match self.kind {
+            ErrorKind::Refused(code) => code,
+            ErrorKind::Fenced | ErrorKind::Closed => ErrorCode::NOT_LEADER_OR_FOLLOWER,
+            _ => ErrorCode::KAFKA_STORAGE_ERROR,
+        }
+    }
+}
+
+impl From<ErrorCode> for Error {
+    fn from(code: ErrorCode) -> Self {
+        Self { kind: ErrorKind::Refused(code), text: None }
+    }
+}
+
+impl From<Refused> for Error {
+    fn from(refused: Refused) -> Self {
+        let text = refused.message.map(|text| text.as_str().into());
+        Self { kind: ErrorKind::Refused(refused.code), text }
+    }
+}
+
+impl Display for Error {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match (self.kind, &self.text) {
+            (ErrorKind::Refused(code), Some(text)) => write!(f, "{code}: {text}"),
+            (_, Some(text)) => f.write_str(text),
+            (_, None) => write!(f, "{}", self.code()),
+        }
+    }
+}
+
+/// The text alone, because that is what `main` prints.
+impl fmt::Debug for Error {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        Display::fmt(self, f)
+    }
+}
+
+impl std::error::Error for Error {}

@@ -1,0 +1,229 @@
+//! What the program around the broker can do without a socket. Nothing here is authorized.
+
+use std::ops::Range;
+use std::sync::Arc;
+
+use bytes::Bytes;
+use kafka_wire::ErrorCode;
+use kafka_wire::records::{Batches, ReadCommitted, RecordBatchBuilder, RecordHeader};
+use kafka_wire::sasl::{ScramCredential, ScramHash};
+use kafka_wire::server::Refused;
+
+use crate::batches::unwritable;
+use crate::broker::Broker;
+use crate::configs::Given;
+use crate::draft::Layout;
+use crate::error::Error;
+use crate::limits::check_room;
+use crate::log::{Job, Log};
+use crate::topics::is_internal;
+
+/// The bytes of one read of a log.
+const READ: usize = 1 << 20;
+
+/// A record in a partition's log.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Record {
+    /// The offset. An append ignores it.
+    pub offset: i64,
+    /// Milliseconds since 1970. In an append, -1 stands for the present.
+    pub timestamp: i64,
+    /// The key, unless it is null.
+    pub key: Option<Bytes>,
+    /// The value, unless it is null.
+    pub value: Option<Bytes>,
+    /// The key and value of each header.
+    pub headers: Vec<(Bytes, Option<Bytes>)>,
+}
+
+impl Record {
+    /// A record to append, without headers and with the present time.
+    #[must_use]
+    pub fn new(key: Option<Bytes>, value: Option<Bytes>) -> Self {
+        Self { offset: -1, timestamp: -1, key, value, headers: Vec::new() }
+    }
+}
+
+impl Broker {
+    /// Creates a topic with configs, such as `("cleanup.policy", "compact")`.
+    ///
+    /// # Errors
+    /// `Refused(TOPIC_ALREADY_EXISTS)`, Kafka's other refusals, or a failure of the store.
+    pub async fn create_topic(
+        &self,
+        name: &str,
+        partitions: usize,
+        configs: &[(&str, &str)],
+    ) -> Result<(), Error> {
+        let configs = Given::of_topic(configs.iter().copied())?;
+        let created = self.0.metadata.change(|draft| {
+            let layout = Layout::Count { partitions, replicas: draft.default_layout().size().1 };
+            draft.create_topic(name, layout, &configs, false)
+        });
+        created.await??;
+        Ok(())
+    }
+
+    /// Stores a user for SCRAM-SHA-256 and SCRAM-SHA-512, or changes the password. The store gets only
+    /// salted hashes. Deriving them takes this thread some milliseconds.
+    ///
+    /// # Errors
+    /// If the name is empty or has more than 1,000 bytes, if there are 10,000 users, or if the store fails.
+    pub async fn set_user(&self, name: &str, password: &str) -> Result<(), Error> {
+        if name.is_empty() {
+            return Err(
+                Refused::new(ErrorCode::UNACCEPTABLE_CREDENTIAL, "the user needs a name").into()
+            );
+        }
+        let credentials = [ScramHash::Sha256, ScramHash::Sha512]
+            .map(|hash| (hash, ScramCredential::new(hash, password)));
+        let stored = self.0.metadata.change(|draft| {
+            let users = &draft.users.scram;
+            check_room(users.len() - usize::from(users.contains_key(name)), [name])?;
+            credentials
+                .into_iter()
+                .for_each(|(hash, credential)| draft.set_scram(name, hash, credential));
+            Ok(())
+        });
+        stored.await?
+    }
+
+    /// Appends records as one batch, and returns the offset of the first when they are durable. The
+    /// topic's limits on sizes, keys and timestamps do not apply.
+    ///
+    /// # Errors
+    /// If the partition does not exist or is internal, or if the store fails. After a failure of the
+    /// store, the records may have been appended all the same.
+    pub async fn append(
+        &self,
+        topic: &str,
+        partition: i32,
+        records: &[Record],
+    ) -> Result<i64, Error> {
+        let log = self.log(topic, partition)?;
+        if is_internal(topic) {
+            return Err(ErrorCode::INVALID_TOPIC_EXCEPTION.into());
+        }
+
+        let now = self.storage().clock.wall();
+        let mut builder = RecordBatchBuilder::default();
+        for record in records {
+            let timestamp = if record.timestamp == -1 { now } else { record.timestamp };
+            let headers = record
+                .headers
+                .iter()
+                .map(|(key, value)| RecordHeader { key, value: value.as_deref() });
+            let headers: Vec<_> = headers.collect();
+            builder
+                .append(timestamp, record.key.as_deref(), record.value.as_deref(), &headers[..])
+                .map_err(unwritable)?;
+        }
+        let batch = builder.build().map_err(unwritable)?;
+        Ok(log.push(Job::Own(batch, None)).wait().await?.offset)
+    }
+
+    /// The offset of a partition's oldest record, and the one after its newest.
+    ///
+    /// # Errors
+    /// If the partition does not exist, or if the store fails.
+    pub async fn offsets(&self, topic: &str, partition: i32) -> Result<Range<i64>, Error> {
+        let log = self.log(topic, partition)?;
+        log.load().await?;
+        let state = log.state();
+        Ok(state.start.offset..state.end.offset)
+    }
+
+    /// The records from `offset` on, as `read_uncommitted` sees them: also those of aborted and open
+    /// transactions. It stops after about `max_bytes`, and returns no record only at the log's end.
+    ///
+    /// # Errors
+    /// `Refused(OFFSET_OUT_OF_RANGE)`; or if the partition does not exist, or the store fails.
+    pub async fn read(
+        &self,
+        topic: &str,
+        partition: i32,
+        offset: i64,
+        max_bytes: usize,
+    ) -> Result<Vec<Record>, Error> {
+        read(&self.log(topic, partition)?, offset, max_bytes, false).await
+    }
+
+    /// Same as [`read`](Self::read), as `read_committed` sees the records.
+    ///
+    /// # Errors
+    /// Same as `read`.
+    pub async fn read_committed(
+        &self,
+        topic: &str,
+        partition: i32,
+        offset: i64,
+        max_bytes: usize,
+    ) -> Result<Vec<Record>, Error> {
+        read(&self.log(topic, partition)?, offset, max_bytes, true).await
+    }
+
+    fn log(&self, topic: &str, partition: i32) -> Result<Arc<Log>, ErrorCode> {
+        self.state().log(topic, partition).cloned()
+    }
+}
+
+async fn read(
+    log: &Arc<Log>,
+    offset: i64,
+    max_bytes: usize,
+    only_committed: bool,
+) -> Result<Vec<Record>, Error> {
+    log.load().await?;
+    let end = {
+        let state = log.state();
+        if !(state.start.offset..=state.end.offset).contains(&offset) {
+            return Err(ErrorCode::OFFSET_OUT_OF_RANGE.into());
+        }
+        state.visible_end(only_committed)
+    };
+
+    let mut records = Vec::new();
+    let (mut next, mut size) = (offset, 0);
+    while next < end && (size < max_bytes || records.is_empty()) {
+        let read = log.read(next..end, max_bytes.saturating_sub(size).min(READ), true).await?;
+        let aborted = if only_committed { log.aborted(next..read.next).await? } else { Vec::new() };
+        let filter = ReadCommitted::new(aborted.iter().map(|it| (it.producer_id, it.first_offset)));
+
+        let decoded = decode(log, &read.bytes, filter, &mut records, next);
+        decoded.map_err(|error| Error::damaged(&log.name, next, error))?;
+        size += read.bytes.len();
+        next = read.next.max(next + 1);
+    }
+    Ok(records)
+}
+
+/// Adds the records from `offset` on that `filter` lets through.
+fn decode(
+    log: &Log,
+    batches: &Bytes,
+    mut filter: ReadCommitted,
+    records: &mut Vec<Record>,
+    offset: i64,
+) -> Result<(), kafka_wire::DecodeError> {
+    let mut decompressor = log.storage.limits.decompressor();
+    for batch in Batches::new(batches) {
+        let batch = batch?.without_crc_check();
+        if !filter.reads(&batch, &mut decompressor)? {
+            continue;
+        }
+        for record in &batch.records(&mut decompressor)? {
+            let (record, copy) = (record?, Bytes::copy_from_slice);
+            let headers =
+                record.headers.iter().map(|header| (copy(header.key), header.value.map(copy)));
+            records.extend((record.offset >= offset).then(|| Record {
+                offset: record.offset,
+                timestamp: record.timestamp,
+                key: record.key.map(copy),
+                value: record.value.map(copy),
+                headers: headers.collect(),
+            }));
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,80 @@
+//! What the broker does from time to time, without a request.
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicI64, Ordering::Relaxed};
+use std::time::Duration;
+
+use tokio::time::sleep;
+use tracing::warn;
+
+use crate::clock::duration;
+use crate::log::Log;
+use crate::metadata::Metadata;
+use crate::partition::Partition;
+use crate::sync::start;
+
+/// How soon an idle broker learns that another one has taken over.
+const ROUND: Duration = Duration::from_secs(5);
+
+pub(crate) struct Housekeeping {
+    metadata: Arc<Metadata>,
+    /// When the partitions next look for producers that have expired.
+    next_expiry: AtomicI64,
+}
+
+impl Housekeeping {
+    pub(crate) fn new(metadata: &Arc<Metadata>) -> Self {
+        Self { metadata: Arc::clone(metadata), next_expiry: AtomicI64::new(0) }
+    }
+
+    pub(crate) async fn run(self: Arc<Self>) {
+        let storage = &self.metadata.storage;
+        loop {
+            self.delete_logs();
+            self.fire_timers();
+            if storage.cached.load(Relaxed) > storage.limits.max_cached_bytes / 2 {
+                self.logs().iter().for_each(|log| log.release_idle_tail());
+            }
+
+            let until_expiry = duration(self.next_expiry.load(Relaxed) - storage.clock.steady());
+            sleep(ROUND.min(until_expiry)).await;
+
+            // The log reports its own failures. If it is fenced, the broker stops.
+            if self.metadata.journal.log.check_epoch().await.is_ok() {
+                let _ = self.metadata.catch_up().await;
+            }
+        }
+    }
+
+    /// Does what is due by the broker's clock.
+    pub(crate) fn fire_timers(&self) {
+        let clock = &self.metadata.storage.clock;
+        if clock.steady() < self.next_expiry.load(Relaxed) {
+            return;
+        }
+        let [interval, age]: [i64; 2] =
+            ["producer.id.expiration.check.interval.ms", "producer.id.expiration.ms"]
+                .map(|name| self.metadata.state().configs.number(name));
+        self.next_expiry.store(clock.steady().saturating_add(interval), Relaxed);
+        self.logs().iter().for_each(|log| log.expire_producers(clock.wall() - age));
+    }
+
+    /// Starts to remove the logs of deleted topics. After a failure, the next round goes on.
+    pub(crate) fn delete_logs(&self) {
+        let deleted = Arc::clone(&self.metadata).delete_logs();
+        start(async {
+            deleted.await.inspect_err(|error| warn!("cannot delete a topic's logs: {error}"))
+        });
+    }
+
+    /// The logs of all partitions that are in use.
+    pub(crate) fn logs(&self) -> Vec<Arc<Log>> {
+        self.metadata
+            .state()
+            .topics
+            .all_partitions()
+            .filter_map(Partition::log_in_use)
+            .cloned()
+            .collect()
+    }
+}

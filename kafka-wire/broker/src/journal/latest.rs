@@ -1,0 +1,102 @@
+//! The records of a journal that still count.
+
+use std::collections::{BTreeMap, HashMap};
+
+use bytes::Bytes;
+use kafka_coordinator::{Producer, Record};
+use kafka_wire::records::{ControlRecordType, Decompressor, RecordBatch};
+
+/// The last record of each key, and the records of open transactions, in the order of the log. That
+/// order matters: a commit does not replace a record that was written after the transaction's.
+#[derive(Debug, Default)]
+pub(super) struct Latest {
+    /// Each record by its number in the log, with its producer while its transaction is open.
+    records: BTreeMap<u64, (Option<Producer>, Record)>,
+    count: u64,
+    by_key: HashMap<Bytes, Numbers>,
+    /// The numbers of each producer's records in its open transaction.
+    open: HashMap<i64, Vec<u64>>,
+}
+
+#[derive(Debug, Default)]
+struct Numbers {
+    settled: Option<u64>,
+    in_transactions: Vec<u64>,
+}
+
+impl Latest {
+    pub(super) fn add(
+        &mut self,
+        batch: &RecordBatch<'_>,
+    ) -> Result<(), Box<dyn std::error::Error + Send + Sync>> {
+        let producer = Producer { id: batch.producer_id(), epoch: batch.producer_epoch() };
+        for record in batch.records(&mut Decompressor::default())? {
+            let record = record?;
+            if batch.is_control() {
+                self.end(producer.id, ControlRecordType::of(&record)? == ControlRecordType::COMMIT);
+                continue;
+            }
+
+            // Copies, so that a record does not keep its whole block.
+            let key = Bytes::copy_from_slice(record.key.unwrap_or_default());
+            let record = Record { key, value: record.value.map(Bytes::copy_from_slice) };
+            self.put(record, batch.is_transactional().then_some(producer));
+        }
+        Ok(())
+    }
+
+    /// The records in order, as runs of one producer and of about `max_bytes`.
+    pub(super) fn runs(&self, max_bytes: usize) -> Vec<(Option<Producer>, Vec<&Record>)> {
+        let mut runs: Vec<(Option<Producer>, Vec<&Record>)> = Vec::new();
+        let mut size = 0;
+        for (producer, record) in self.records.values() {
+            let more = record.key.len() + record.value.as_ref().map_or(0, Bytes::len);
+            size += more;
+            match runs.last_mut() {
+                Some((same, run)) if same == producer && size <= max_bytes => run.push(record),
+                _ => {
+                    runs.push((*producer, vec![record]));
+                    size = more;
+                }
+            }
+        }
+        runs
+    }
+
+    fn put(&mut self, record: Record, producer: Option<Producer>) {
+        // A tombstone also deletes what open transactions have written to its key.
+        if record.value.is_none() {
+            let Numbers { settled, in_transactions } =
+                self.by_key.remove(&record.key).unwrap_or_default();
+            for number in in_transactions.into_iter().chain(settled) {
+                self.records.remove(&number);
+            }
+            return;
+        }
+
+        self.count += 1;
+        let numbers = self.by_key.entry(record.key.clone()).or_default();
+        if let Some(producer) = producer {
+            numbers.in_transactions.push(self.count);
+            self.open.entry(producer.id).or_default().push(self.count);
+        } else if let Some(older) = numbers.settled.replace(self.count) {
+            self.records.remove(&older);
+        }
+        self.records.insert(self.count, (producer, record));
+    }
+
+    fn end(&mut self, producer_id: i64, is_commit: bool) {
+        for number in self.open.remove(&producer_id).unwrap_or_default() {
+            let Some((_, record)) = self.records.remove(&number) else { continue };
+            let numbers = self.by_key.entry(record.key.clone()).or_default();
+            numbers.in_transactions.retain(|other| *other != number);
+
+            if is_commit && numbers.settled < Some(number) {
+                if let Some(older) = numbers.settled.replace(number) {
+                    self.records.remove(&older);
+                }
+                self.records.insert(number, (None, record));
+            }
+        }
+    }
+}

@@ -1,0 +1,270 @@
+//! A partition's log: the one owner of its records and of its index in the store.
+//!
+//! Writes wait in a queue. Whoever finds the log idle drives it, and gathers all that has arrived
+//! into the next append (`write`). Readers see only what is durable (`read`). After about each MiB,
+//! the index gets an entry with all that a restart or a search needs (`span`). After any failure, the
+//! log opens both again and looks at what has landed (`recover`).
+
+use std::collections::VecDeque;
+use std::sync::atomic::Ordering::Relaxed;
+use std::sync::{Arc, Mutex, MutexGuard};
+
+use kafka_coordinator::Timestamp;
+use kafka_coordinator::transactions::PartitionProducers;
+use kafka_wire::ErrorCode;
+use kafka_wire::records::Batches;
+use tokio::sync::Semaphore;
+
+use crate::error::Error;
+use crate::storage::{Handle, Storage};
+use crate::store::{Block, LogName};
+use crate::sync::{lock, start};
+
+mod epochs;
+mod read;
+mod recover;
+mod search;
+mod span;
+mod tail;
+mod trim;
+mod unclean;
+mod waiting;
+mod write;
+
+use epochs::Epochs;
+pub(crate) use read::Read;
+use span::Spans;
+use tail::Tail;
+pub(crate) use waiting::Fetch;
+use waiting::Fetches;
+pub(crate) use write::{Appended, Job, Receipt};
+
+/// A place in a log.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) struct Place {
+    pub(crate) offset: i64,
+    /// The bytes that were ever appended before the batch that has the offset.
+    pub(crate) position: i64,
+}
+
+pub(crate) struct Log {
+    pub(crate) storage: Arc<Storage>,
+    pub(crate) name: LogName,
+    /// A permit for each byte that may wait in the queue.
+    room: Arc<Semaphore>,
+    state: Mutex<State>,
+}
+
+/// What a log knows. Its offsets and producers are those of durable records.
+pub(crate) struct State {
+    /// The oldest record that clients may read.
+    pub(crate) start: Place,
+    /// The next record. It is the high watermark too.
+    pub(crate) end: Place,
+    pub(crate) producers: PartitionProducers,
+    pub(crate) epochs: Epochs,
+    pub(crate) fetches: Fetches,
+    /// Counts failures. Whoever keeps state that follows from the log loads it again when this changes.
+    pub(crate) generation: u64,
+    /// `None` until the log has been loaded. After a failure, these still serve readers.
+    handles: Option<Handles>,
+    health: Health,
+    /// Failures in a row.
+    failures: u32,
+    queue: VecDeque<write::Entry>,
+    is_driven: bool,
+    spans: Spans,
+    tail: Tail,
+    /// This log's part of [`Storage::producers`].
+    counted_producers: usize,
+}
+
+#[derive(Clone)]
+struct Handles {
+    records: Handle,
+    index: Handle,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Health {
+    /// It must be opened before the next write.
+    Unopened,
+    Writable,
+    /// Its topic is deleted.
+    Closed,
+}
+
+impl Log {
+    /// A log that opens when it is first needed.
+    pub(crate) fn new(storage: &Arc<Storage>, name: LogName, start: Place, epoch: i32) -> Self {
+        let room = storage.limits.max_waiting_bytes_per_log.min(Semaphore::MAX_PERMITS);
+        let state = State {
+            start,
+            end: Place::default(),
+            producers: PartitionProducers::new(storage.limits.max_producers),
+            epochs: Epochs::new(epoch),
+            fetches: Fetches::default(),
+            generation: 0,
+            handles: None,
+            health: Health::Unopened,
+            failures: 0,
+            queue: VecDeque::new(),
+            is_driven: false,
+            spans: Spans::default(),
+            tail: Tail::default(),
+            counted_producers: 0,
+        };
+        Self {
+            storage: Arc::clone(storage),
+            name,
+            room: Arc::new(Semaphore::new(room)),
+            state: Mutex::new(state),
+        }
+    }
+
+    /// The names of the store's logs for the log `name`.
+    pub(crate) fn parts(name: &LogName) -> [LogName; 2] {
+        [name.clone(), LogName::own(&format!("{name}-index"))]
+    }
+
+    /// The state, whose offsets and producers are right only after [`load`](Self::load).
+    pub(crate) fn state(&self) -> MutexGuard<'_, State> {
+        lock(&self.state)
+    }
+
+    /// Waits until the log has been read from the store once.
+    pub(crate) async fn load(self: &Arc<Self>) -> Result<(), Error> {
+        if self.state().handles.is_none() {
+            self.settle().await?;
+        }
+        Ok(())
+    }
+
+    /// The state, if the log has been read from the store.
+    pub(crate) fn loaded(&self) -> Result<MutexGuard<'_, State>, ErrorCode> {
+        let state = self.state();
+        if state.handles.is_some() { Ok(state) } else { Err(ErrorCode::KAFKA_STORAGE_ERROR) }
+    }
+
+    /// Starts a leader epoch at the end of the log.
+    pub(crate) fn begin_epoch(&self, epoch: i32) {
+        let state = &mut *self.state();
+        if state.epochs.begin(epoch, state.end.offset) {
+            state.fetches.end();
+        }
+    }
+
+    /// Refuses all writes from now on, because the topic is deleted.
+    pub(crate) fn close(&self) {
+        let mut state = self.state();
+        state.health = Health::Closed;
+        state.fetches.end();
+    }
+
+    pub(crate) fn is_closed(&self) -> bool {
+        self.state().is_closed()
+    }
+
+    /// Changes the producers, and counts them again.
+    pub(crate) fn with_producers<R>(&self, change: impl FnOnce(&mut PartitionProducers) -> R) -> R {
+        let mut state = self.state();
+        let result = change(&mut state.producers);
+        state.count_producers(&self.storage);
+        result
+    }
+
+    /// Forgets the producers that have been silent since `timestamp`.
+    pub(crate) fn expire_producers(&self, timestamp: Timestamp) {
+        self.with_producers(|producers| producers.expire(timestamp));
+    }
+
+    /// Gives up the tail if nothing was appended since the last call, to make room for other logs.
+    pub(crate) fn release_idle_tail(&self) {
+        self.state().tail.release_if_idle(&self.storage);
+    }
+}
+
+/// Opens logs at the same time, so that a request with many of them waits about as long as for one.
+/// [`Log::loaded`] then tells which have opened.
+pub(crate) async fn load_all(logs: impl IntoIterator<Item = Arc<Log>>) {
+    let unloaded = logs.into_iter().filter(|log| log.loaded().is_err());
+    let loads: Vec<_> = unloaded.map(|log| start(async move { log.load().await })).collect();
+    for load in loads {
+        load.finish().await;
+    }
+}
+
+impl State {
+    pub(crate) fn last_stable_offset(&self) -> i64 {
+        self.producers.last_stable_offset(self.end.offset)
+    }
+
+    /// Where a consumer stops: at the last stable offset for `read_committed`, else at the end.
+    pub(crate) fn visible_end(&self, only_committed: bool) -> i64 {
+        if only_committed { self.last_stable_offset() } else { self.end.offset }
+    }
+
+    pub(crate) fn is_closed(&self) -> bool {
+        self.health == Health::Closed
+    }
+
+    /// Whether `offset` is in a span that has ended.
+    pub(crate) fn is_indexed(&self, offset: i64) -> bool {
+        offset < self.spans.open.start_offset
+    }
+
+    /// The bytes from the start to the end.
+    pub(crate) fn size(&self) -> usize {
+        (self.end.position - self.start.position).try_into().unwrap_or(0)
+    }
+
+    /// Makes durable blocks visible, whose producers are known already.
+    fn extend(&mut self, storage: &Storage, blocks: Vec<Block>) -> Result<(), Error> {
+        let mut has_marker = false;
+        let mut size = 0;
+        for block in &blocks {
+            for batch in Batches::new(&block.bytes).flatten() {
+                self.spans.note(&batch);
+                has_marker |= batch.is_control();
+            }
+            size += block.bytes.len();
+            self.end.offset = block.offsets.end;
+        }
+        self.end.position += bytes(size);
+        self.tail.push(storage, blocks);
+        self.count_producers(storage);
+
+        // A marker can release records of any size to `read_committed`.
+        if has_marker {
+            self.fetches.end()
+        } else {
+            self.fetches.add(size)
+        }
+
+        if self.spans.is_due(self.end, storage.span_bytes, self.producers.len()) {
+            self.close_span()?;
+        }
+        Ok(())
+    }
+
+    fn count_producers(&mut self, storage: &Storage) {
+        let counted = std::mem::replace(&mut self.counted_producers, self.producers.len());
+        if counted != self.counted_producers {
+            // For fewer producers, this wraps around and so subtracts.
+            storage.producers.fetch_add(self.counted_producers.wrapping_sub(counted), Relaxed);
+        }
+    }
+}
+
+impl Drop for Log {
+    fn drop(&mut self) {
+        let mut state = self.state();
+        state.tail.drop_before(&self.storage, i64::MAX);
+        self.storage.producers.fetch_sub(state.counted_producers, Relaxed);
+    }
+}
+
+/// A size as a difference of positions.
+fn bytes(size: usize) -> i64 {
+    size.try_into().unwrap_or(i64::MAX)
+}

@@ -1,0 +1,151 @@
+//! Reads the batches of a log, from its tail or from the store.
+
+use std::ops::{ControlFlow, Range};
+
+use bytes::Bytes;
+use kafka_wire::ErrorCode;
+use kafka_wire::messages::fetch::AbortedTransaction;
+use kafka_wire::records::{Batches, RecordBatch};
+use tracing::error;
+
+use super::recover::READ;
+use super::{Handles, Log};
+use crate::error::Error;
+use crate::store::Block;
+
+/// Whole batches.
+#[derive(Debug, Default)]
+pub(crate) struct Read {
+    pub(crate) bytes: Bytes,
+    /// The offset after them.
+    pub(crate) next: i64,
+}
+
+impl Log {
+    /// Returns whole batches of `offsets`, up to `max_bytes`, with at most one call of the store. With
+    /// `at_least_one`, the first batch is returned whatever its size (KIP-74).
+    ///
+    /// Batches of a single block are not copied.
+    pub(crate) async fn read(
+        &self,
+        offsets: Range<i64>,
+        max_bytes: usize,
+        at_least_one: bool,
+    ) -> Result<Read, Error> {
+        let mut next = offsets.start;
+        if offsets.is_empty() || (max_bytes == 0 && !at_least_one) {
+            return Ok(Read { bytes: Bytes::new(), next });
+        }
+
+        let blocks = self.blocks(offsets.start, max_bytes).await?;
+        let (mut parts, mut size) = (Vec::with_capacity(blocks.len()), 0);
+        for block in blocks {
+            let (mut from, mut to) = (0, 0);
+            for batch in Batches::new(&block.bytes).flatten() {
+                let fits = size + batch.size() <= max_bytes || (size == 0 && at_least_one);
+                if batch.last_offset() < offsets.start {
+                    from += batch.size();
+                } else if fits && batch.base_offset() < offsets.end {
+                    size += batch.size();
+                    next = batch.last_offset() + 1;
+                } else {
+                    break;
+                }
+                to += batch.size();
+            }
+
+            parts.extend((from < to).then(|| block.bytes.slice(from..to)));
+            if to < block.bytes.len() {
+                break;
+            }
+        }
+        let bytes = if parts.len() == 1 { parts.swap_remove(0) } else { parts.concat().into() };
+        Ok(Read { bytes, next })
+    }
+
+    /// Shows `visit` each batch that has some of `offsets`, until it breaks with a value.
+    pub(crate) async fn scan<T>(
+        &self,
+        offsets: Range<i64>,
+        mut visit: impl FnMut(&RecordBatch<'_>) -> ControlFlow<T>,
+    ) -> Result<Option<T>, Error> {
+        let mut next = offsets.start;
+        while next < offsets.end {
+            for block in self.blocks(next, READ).await? {
+                let batches = Batches::shared(&block.bytes).flatten();
+                let batches = batches.skip_while(|batch| batch.last_offset() < next);
+                for batch in batches.take_while(|batch| batch.base_offset() < offsets.end) {
+                    if let ControlFlow::Break(found) = visit(&batch.without_crc_check()) {
+                        return Ok(Some(found));
+                    }
+                }
+                next = block.offsets.end;
+            }
+        }
+        Ok(None)
+    }
+
+    /// The aborted transactions that reach into `offsets`, in the order of their markers.
+    pub(crate) async fn aborted(
+        &self,
+        offsets: Range<i64>,
+    ) -> Result<Vec<AbortedTransaction>, Error> {
+        let mut aborted = Vec::new();
+        let mut next = offsets.start;
+        loop {
+            {
+                // The producers know the transactions that have ended in the open span.
+                let state = self.state();
+                if next >= state.spans.open.start_offset {
+                    // They forget those before the start.
+                    if offsets.start < state.start.offset {
+                        return Err(ErrorCode::OFFSET_OUT_OF_RANGE.into());
+                    }
+                    aborted.extend(state.producers.aborted(offsets));
+                    return Ok(aborted);
+                }
+            }
+
+            let span = self.span_at(next).await?;
+            let ended = span.aborted.iter().filter(|it| it.marker_offset >= offsets.start);
+            aborted.extend(ended.filter(|it| it.first_offset < offsets.end).map(|it| {
+                let (producer_id, first_offset) = (it.producer_id, it.first_offset);
+                AbortedTransaction { producer_id, first_offset, ..Default::default() }
+            }));
+            if span.stable_offset >= offsets.end {
+                return Ok(aborted);
+            }
+            next = span.end_offset;
+        }
+    }
+
+    /// Durable blocks from the one that has `offset`, which must be before the log's end.
+    async fn blocks(&self, offset: i64, max_bytes: usize) -> Result<Vec<Block>, Error> {
+        let end = {
+            let state = self.state();
+            match state.tail.read(offset, max_bytes) {
+                Some(blocks) if !blocks.is_empty() => return Ok(blocks),
+                _ => state.end.offset,
+            }
+        };
+        let blocks = self.handles()?.records.read(offset..end, max_bytes).await;
+        blocks.map_err(|error| self.failed_read(offset, error))
+    }
+
+    pub(super) fn handles(&self) -> Result<Handles, Error> {
+        self.state().handles.clone().ok_or_else(|| ErrorCode::NOT_LEADER_OR_FOLLOWER.into())
+    }
+
+    /// A read is no failure of the store if its records were deleted meanwhile.
+    pub(super) fn failed_read(&self, offset: i64, error: Error) -> Error {
+        if self.is_closed() {
+            return ErrorCode::UNKNOWN_TOPIC_OR_PARTITION.into();
+        }
+        let state = self.state();
+        if !(state.start.offset..state.end.offset).contains(&offset) {
+            return ErrorCode::OFFSET_OUT_OF_RANGE.into();
+        }
+        error!("{error}");
+        error
+    }
+}

@@ -1,0 +1,91 @@
+//! Opens a log, at first and after each failure, and reads what memory lacks.
+
+use std::ops::Range;
+
+use kafka_wire::producer_snapshot;
+use kafka_wire::records::Batches;
+
+use super::span::Span;
+use super::{Handles, Health, Log, Place};
+use crate::error::Error;
+use crate::storage::Handle;
+
+/// The bytes of one read.
+pub(super) const READ: usize = 1 << 20;
+
+impl Log {
+    pub(super) async fn recover(&self) -> Result<(), Error> {
+        let [records, index] = Self::parts(&self.name);
+        let (records, index) = tokio::join!(self.storage.open(records), self.storage.open(index));
+        let ((records, stored), (index, indexed)) = (records?, index?);
+
+        // Only a log that knows nothing needs its last entry. After a failure, it has newer state.
+        let known = self.state().end.offset;
+        if known < indexed.end {
+            self.restore(&index, indexed.clone()).await?;
+        }
+        self.state().spans.stored(indexed.end);
+        self.replay(&records, stored).await?;
+
+        let state = &mut *self.state();
+        state.producers.set_log_start(state.start.offset);
+        state.handles = Some(Handles { records, index });
+        if state.health == Health::Unopened {
+            state.health = Health::Writable;
+        }
+        Ok(())
+    }
+
+    /// Takes the state at the end of the index from its last entry.
+    async fn restore(&self, index: &Handle, indexed: Range<i64>) -> Result<(), Error> {
+        let last = indexed.end - 1;
+        if self.storage.is_trusted && indexed.is_empty() {
+            // An unclean election has cut all entries off.
+            let mut state = self.state();
+            state.end.offset = indexed.end;
+            state.spans.open.start_offset = indexed.end;
+            return Ok(());
+        }
+        let span = Span::decode(&index.name, &index.read(last..indexed.end, 1).await?)?;
+        let producers = producer_snapshot::decode(&span.producers);
+        let producers = producers.map_err(|error| Error::newer(&index.name, last, error))?;
+
+        let mut state = self.state();
+        state.producers.restore(&producers);
+        state.end = span.end();
+        state.spans.open = span.successor();
+        Ok(())
+    }
+
+    /// Reads the records that memory does not know: those after the last entry, or a write that has
+    /// landed although it failed.
+    async fn replay(&self, records: &Handle, stored: Range<i64>) -> Result<(), Error> {
+        if self.storage.is_trusted {
+            // An unclean election can lead back into a span whose first records are trimmed.
+            let mut state = self.state();
+            if state.end.offset < stored.start {
+                state.end = Place { offset: stored.start, position: state.start.position };
+            }
+        }
+        let mut next = self.state().end.offset;
+        if stored.end < next.max(self.state().start.offset) {
+            return Err(Error::damaged(
+                &self.name,
+                stored.end,
+                "the store has lost its last records",
+            ));
+        }
+
+        while next < stored.end {
+            let blocks = records.read(next..stored.end, READ).await?;
+            let mut state = self.state();
+            for batch in blocks.iter().flat_map(|block| Batches::new(&block.bytes)).flatten() {
+                let replayed = state.producers.replay(&batch);
+                replayed.map_err(|error| Error::newer(&self.name, batch.base_offset(), error))?;
+            }
+            state.extend(&self.storage, blocks)?;
+            next = state.end.offset;
+        }
+        Ok(())
+    }
+}

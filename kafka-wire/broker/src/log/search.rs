@@ -1,0 +1,117 @@
+//! Finds batches by time and by position, through the index.
+
+use std::ops::ControlFlow::{Break, Continue};
+use std::ops::Range;
+
+use bytes::Bytes;
+use kafka_coordinator::Timestamp;
+
+use super::{Log, Place, bytes};
+use crate::error::Error;
+
+impl Log {
+    /// The first batch of `offsets` that has a record as new as `timestamp`, and the offset after it.
+    /// Nothing is decompressed.
+    pub(crate) async fn batch_since(
+        &self,
+        timestamp: Timestamp,
+        offsets: Range<i64>,
+    ) -> Result<Option<(Bytes, i64)>, Error> {
+        if self.state().spans.open.newest_timestamp < timestamp {
+            return Ok(None);
+        }
+
+        // No record before `low` is new enough.
+        let Range { start: mut low, end: mut high } = offsets;
+        while low < high {
+            let span = self.span_at(low.midpoint(high)).await?;
+            match span.newest_timestamp >= timestamp {
+                true => high = span.start_offset,
+                false => low = span.end_offset,
+            }
+        }
+
+        // The first span has it, unless the newest record so far is a deleted one.
+        while low < offsets.end {
+            let span = self.span_at(low).await?;
+            if span.max_timestamp >= timestamp {
+                let found = self.scan(low..span.end_offset.min(offsets.end), |batch| {
+                    match batch.max_timestamp() >= timestamp {
+                        true => Break((batch.to_bytes(), batch.last_offset() + 1)),
+                        false => Continue(()),
+                    }
+                });
+                if let Some(found) = found.await? {
+                    return Ok(Some(found));
+                }
+            }
+            low = span.end_offset.max(low + 1);
+        }
+        Ok(None)
+    }
+
+    /// The highest timestamp of the batches from the log's start on; -1 if there is none.
+    pub(crate) async fn max_timestamp(&self) -> Result<Timestamp, Error> {
+        let (start, end) = {
+            let state = self.state();
+            if state.spans.open.newest_offset >= state.start.offset {
+                return Ok(state.spans.open.newest_timestamp);
+            }
+            (state.start.offset, state.end.offset)
+        };
+
+        // The newest record is deleted. So are some of the first span, whose entry counts them.
+        let mut newest = -1;
+        let mut next = if start < end { self.span_at(start).await?.end_offset } else { end };
+        let first_span = self.scan::<()>(start..next, |batch| {
+            newest = newest.max(batch.max_timestamp());
+            Continue(())
+        });
+        first_span.await?;
+        while next < end {
+            let span = self.span_at(next).await?;
+            newest = newest.max(span.max_timestamp);
+            next = span.end_offset.max(next + 1);
+        }
+        Ok(newest)
+    }
+
+    /// The place of an offset from the log's start to its end.
+    pub(crate) async fn place_of(&self, offset: i64) -> Result<Place, Error> {
+        let (start, end) = {
+            let state = self.state();
+            (state.start, state.end)
+        };
+        if offset >= end.offset {
+            return Ok(end);
+        }
+
+        let span = self.span_at(offset).await?.start();
+        let Place { offset: from, mut position } =
+            if span.offset > start.offset { span } else { start };
+        let before = self.scan::<()>(from..offset, |batch| {
+            position += if batch.last_offset() < offset { bytes(batch.size()) } else { 0 };
+            Continue(())
+        });
+        before.await?;
+        Ok(Place { offset, position })
+    }
+
+    /// The first place between two batches that lies `size` bytes or more after the log's start; or
+    /// else its end.
+    pub(crate) async fn place_after(&self, size: usize) -> Result<Place, Error> {
+        let (start, end) = {
+            let state = self.state();
+            (state.start, state.end)
+        };
+        let mut position = start.position;
+        let found = self.scan(start.offset..end.offset, |batch| {
+            position += bytes(batch.size());
+            match position - start.position >= bytes(size) {
+                true => Break(Place { offset: batch.last_offset() + 1, position }),
+                false => Continue(()),
+            }
+        });
+        Ok(found.await?.unwrap_or(end))
+    }
+}

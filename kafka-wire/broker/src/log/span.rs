@@ -1,0 +1,177 @@
+//! The index of a log: one entry for each span of about a MiB.
+//!
+//! The index is a log of the store whose blocks have the offsets of their spans. So the store finds the
+//! entry for an offset, both logs are trimmed at the same offset, and memory holds only the last entries.
+
+use std::collections::VecDeque;
+
+use bytes::Bytes;
+use kafka_wire::records::RecordBatch;
+use kafka_wire::{KafkaMessage, producer_snapshot};
+
+use super::{Log, Place, State, bytes};
+use crate::batches::{block_of, message_of, unwritable};
+use crate::error::Error;
+use crate::store::{Block, LogName};
+
+/// A span has at least this many bytes for each producer, so that the index stays below a tenth of
+/// the records: a producer takes up to 276 bytes in an entry.
+const BYTES_PER_PRODUCER: usize = 3 << 10;
+
+/// Whole appends of a log, and what was true at their end. This is a stored format.
+#[derive(Debug, Clone, KafkaMessage)]
+#[kafka(data, versions = "0", flexible = "0+")]
+pub(crate) struct Span {
+    pub(crate) start_offset: i64,
+    pub(crate) start_position: i64,
+    pub(crate) end_offset: i64,
+    pub(crate) end_position: i64,
+    /// The highest timestamp in the span.
+    #[kafka(default = -1)]
+    pub(crate) max_timestamp: i64,
+    /// The highest timestamp from the log's first record on, which never decreases, and the first
+    /// offset of the first batch that has it.
+    #[kafka(default = -1)]
+    pub(crate) newest_timestamp: i64,
+    pub(crate) newest_offset: i64,
+    /// Every transaction that starts before this offset has ended.
+    pub(crate) stable_offset: i64,
+    /// The transactions whose abort markers are in the span.
+    pub(crate) aborted: Vec<AbortedTransaction>,
+    /// Kafka's snapshot of the producers. An entry in memory lacks it.
+    pub(crate) producers: Bytes,
+}
+
+#[derive(Debug, Clone, KafkaMessage)]
+pub(crate) struct AbortedTransaction {
+    pub(crate) producer_id: i64,
+    pub(crate) first_offset: i64,
+    pub(crate) marker_offset: i64,
+}
+
+#[derive(Debug, Default)]
+pub(super) struct Spans {
+    /// The span that grows. Only its start and its timestamps are set.
+    pub(super) open: Span,
+    /// The spans before it that are not stored yet, or that reach into the tail.
+    recent: VecDeque<Span>,
+    /// The entries that are not stored yet.
+    pub(super) unwritten: Vec<Block>,
+}
+
+impl Span {
+    pub(crate) fn start(&self) -> Place {
+        Place { offset: self.start_offset, position: self.start_position }
+    }
+
+    pub(crate) fn end(&self) -> Place {
+        Place { offset: self.end_offset, position: self.end_position }
+    }
+
+    pub(super) fn decode(index: &LogName, blocks: &[Block]) -> Result<Self, Error> {
+        let offset = blocks.first().map_or(0, |block| block.offsets.start);
+        match blocks.first().map(message_of) {
+            Some(Ok(Some(span))) => Ok(span),
+            Some(Err(error)) => Err(Error::newer(index, offset, error)),
+            _ => Err(Error::damaged(index, offset, "it is not an entry of an index")),
+        }
+    }
+
+    /// The span that follows this one, while it is empty.
+    pub(super) fn successor(&self) -> Self {
+        Self {
+            start_offset: self.end_offset,
+            start_position: self.end_position,
+            newest_timestamp: self.newest_timestamp,
+            newest_offset: self.newest_offset,
+            ..Self::default()
+        }
+    }
+}
+
+impl Spans {
+    pub(super) fn note(&mut self, batch: &RecordBatch<'_>) {
+        let (open, timestamp) = (&mut self.open, batch.max_timestamp());
+        open.max_timestamp = open.max_timestamp.max(timestamp);
+        if timestamp > open.newest_timestamp {
+            open.newest_timestamp = timestamp;
+            open.newest_offset = batch.base_offset();
+        }
+    }
+
+    pub(super) fn is_due(&self, end: Place, span_bytes: usize, producers: usize) -> bool {
+        // A simulation's small spans scale the other bound too.
+        let per_producer = BYTES_PER_PRODUCER.min(span_bytes / 256);
+        end.position - self.open.start_position >= bytes(span_bytes.max(producers * per_producer))
+    }
+
+    /// Where the stored entries end.
+    pub(super) fn stored_end(&self) -> i64 {
+        self.unwritten.first().map_or(self.open.start_offset, |first| first.offsets.start)
+    }
+
+    /// Notes that the store has the entries up to `offset`.
+    pub(super) fn stored(&mut self, offset: i64) {
+        self.unwritten.retain(|entry| entry.offsets.end > offset);
+    }
+}
+
+impl State {
+    /// Ends the open span at the log's end. The next write stores its entry.
+    pub(super) fn close_span(&mut self) -> Result<(), Error> {
+        if self.spans.open.start_offset == self.end.offset {
+            return Ok(());
+        }
+        let mut producers = Vec::new();
+        producer_snapshot::encode(&self.producers.snapshot(), &mut producers)
+            .map_err(unwritable)?;
+        let mut span = Span { producers: producers.into(), ..self.open_span() };
+        for aborted in self.producers.take_aborted(self.end.offset) {
+            span.aborted.push(AbortedTransaction {
+                producer_id: aborted.producer_id,
+                first_offset: aborted.first_offset,
+                marker_offset: aborted.marker_offset,
+            });
+        }
+
+        let spans = &mut self.spans;
+        spans.unwritten.push(block_of(span.start_offset..span.end_offset, &span)?);
+        spans.open = span.successor();
+        spans.recent.push_back(Span { producers: Bytes::new(), ..span });
+
+        let needed = spans.stored_end().min(self.tail.start().unwrap_or(i64::MAX));
+        spans.recent.retain(|span| span.end_offset > needed);
+        Ok(())
+    }
+
+    /// The open span up to the log's end. Its aborted transactions are still with the producers.
+    fn open_span(&self) -> Span {
+        Span {
+            end_offset: self.end.offset,
+            end_position: self.end.position,
+            stable_offset: self.last_stable_offset(),
+            ..self.spans.open.clone()
+        }
+    }
+
+    fn span_in_memory(&self, offset: i64) -> Option<Span> {
+        if offset >= self.spans.open.start_offset {
+            return Some(self.open_span());
+        }
+        let has = |span: &&Span| (span.start_offset..span.end_offset).contains(&offset);
+        self.spans.recent.iter().find(has).cloned()
+    }
+}
+
+impl Log {
+    /// The span that has `offset`.
+    pub(crate) async fn span_at(&self, offset: i64) -> Result<Span, Error> {
+        let in_memory = self.state().span_in_memory(offset);
+        if let Some(span) = in_memory {
+            return Ok(span);
+        }
+        let index = self.handles()?.index;
+        let blocks = index.read(offset..offset + 1, 1).await;
+        Span::decode(&index.name, &blocks.map_err(|error| self.failed_read(offset, error))?)
+    }
+}

@@ -1,0 +1,40 @@
+//! Cuts records off a log's end, for the test cluster's unclean elections. No store is asked to do that.
+
+use std::sync::Arc;
+
+use kafka_coordinator::transactions::PartitionProducers;
+
+use super::span::Spans;
+use super::{Log, Place};
+use crate::error::Error;
+use crate::memory::MemoryStore;
+
+impl Log {
+    /// Drops the batches from the one with `offset` on, and loads the log again from the rest.
+    pub(crate) async fn truncate(
+        self: &Arc<Self>,
+        store: MemoryStore,
+        offset: i64,
+    ) -> Result<(), Error> {
+        let cut = move |log: Arc<Self>| async move {
+            let [records, index] = Self::parts(&log.name);
+            let end = store.truncate(&records, offset);
+            store.truncate(&index, end);
+
+            {
+                let mut state = log.state();
+                state.start.offset = state.start.offset.min(end);
+                state.end = Place::default();
+                state.producers = PartitionProducers::new(log.storage.limits.max_producers);
+                state.spans = Spans::default();
+                state.tail.drop_before(&log.storage, i64::MAX);
+            }
+            log.recover().await?;
+
+            let mut state = log.state();
+            state.start.position = state.start.position.min(state.end.position);
+            Ok(())
+        };
+        self.work(Box::new(move |log, _| Box::pin(cut(log)))).await.map(drop)
+    }
+}

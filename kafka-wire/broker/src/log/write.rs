@@ -1,0 +1,414 @@
+//! The queue of a log, and its driver, which has one write in flight at a time.
+
+use std::sync::Arc;
+
+use kafka_coordinator::Timestamp;
+use kafka_coordinator::transactions::{Checked, Marker, Verification};
+use kafka_wire::ErrorCode;
+use kafka_wire::records::{RecordBatch, RecordBatchMut, ValidatedBatch};
+use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot};
+use tokio::time::sleep;
+use tracing::error;
+
+use super::{Handles, Health, Log, State};
+use crate::batches::unwritable;
+use crate::error::{Error, ErrorKind};
+use crate::store::Block;
+use crate::sync::{Boxed, back_off, start};
+
+/// The most bytes of an append and of a block, unless a single batch is larger.
+const MAX_APPEND: usize = 8 << 20;
+const MAX_BLOCK: usize = 256 << 10;
+/// The size of a marker's batch.
+const MARKER: usize = 78;
+
+/// Something to append.
+pub(crate) enum Job {
+    /// A client's batch. It keeps its room in the queue until it is durable.
+    Produce(ValidatedBatch, Option<Verification>, Room),
+    Marker(Marker),
+    /// A batch that the broker has built, at any offset; without bytes, only a place in the order.
+    /// With a generation, it is refused if the log has failed since then.
+    Own(Vec<u8>, Option<u64>),
+}
+
+/// Room for waiting bytes, in one log and in all.
+pub(crate) type Room = [OwnedSemaphorePermit; 2];
+
+/// Other work on the store's logs, which runs in the place of a write.
+pub(super) type Work =
+    Box<dyn FnOnce(Arc<Log>, Handles) -> Boxed<'static, Result<(), Error>> + Send>;
+
+pub(super) enum Entry {
+    Append(Job, Sender),
+    Work(Work, Sender),
+}
+
+type Sender = oneshot::Sender<Result<Appended, Error>>;
+
+/// Where a batch is. For one that its producer has repeated, this is the original.
+#[derive(Debug, Clone, Copy, Default)]
+pub(crate) struct Appended {
+    pub(crate) offset: i64,
+    pub(crate) max_timestamp: Timestamp,
+    pub(crate) log_start: i64,
+    pub(crate) generation: u64,
+}
+
+/// The result of something in a log's queue.
+pub(crate) struct Receipt {
+    pub(crate) log: Arc<Log>,
+    result: oneshot::Receiver<Result<Appended, Error>>,
+}
+
+enum Step {
+    Recover,
+    Write(Handles, Gathered),
+    Work(Handles, Work, Sender),
+}
+
+/// One append.
+#[derive(Default)]
+struct Gathered {
+    blocks: Vec<Block>,
+    /// Entries of the index, for earlier appends.
+    entries: Vec<Block>,
+    /// The offsets of transactions that the broker has written, which no check has shown the producers.
+    unchecked: Vec<Vec<u8>>,
+    answers: Vec<(Sender, Result<Appended, Error>, Option<Room>)>,
+}
+
+impl Log {
+    /// Room in the queue for a batch of this size, if there is some.
+    pub(crate) fn try_room(&self, size: usize) -> Option<Room> {
+        let [(here, some), (all, more)] = self.permits(size);
+        Some([here.try_acquire_many_owned(some).ok()?, all.try_acquire_many_owned(more).ok()?])
+    }
+
+    /// Waits until there is such room.
+    pub(crate) async fn room(&self, size: usize) -> Option<Room> {
+        let [(here, some), (all, more)] = self.permits(size);
+        Some([here.acquire_many_owned(some).await.ok()?, all.acquire_many_owned(more).await.ok()?])
+    }
+
+    fn permits(&self, size: usize) -> [(Arc<Semaphore>, u32); 2] {
+        let limits = &self.storage.limits;
+        let bounds = [
+            (&self.room, limits.max_waiting_bytes_per_log),
+            (&self.storage.room, limits.max_waiting_bytes),
+        ];
+        // A batch above a limit waits until it is alone.
+        bounds
+            .map(|(room, limit)| (Arc::clone(room), size.min(limit).try_into().unwrap_or(u32::MAX)))
+    }
+
+    /// Gives a job its place in the order of the log. This does not call the store, so the caller may
+    /// hold a lock: the write starts with [`drive`](Self::drive) or [`Receipt::wait`].
+    pub(crate) fn push(self: &Arc<Self>, job: Job) -> Receipt {
+        self.enqueue(|sender| Entry::Append(job, sender))
+    }
+
+    /// Waits until the log is open and all earlier writes have ended. Returns its end and generation.
+    pub(crate) async fn settle(self: &Arc<Self>) -> Result<Appended, Error> {
+        self.work(Box::new(|_, _| Box::pin(async { Ok(()) }))).await
+    }
+
+    /// Learns whether another broker has taken over.
+    pub(crate) async fn check_epoch(self: &Arc<Self>) -> Result<(), Error> {
+        let check = |_, handles: Handles| -> Boxed<'static, _> {
+            Box::pin(async move { handles.records.offsets().await.map(drop) })
+        };
+        self.work(Box::new(check)).await.map(drop)
+    }
+
+    pub(super) async fn work(self: &Arc<Self>, work: Work) -> Result<Appended, Error> {
+        self.enqueue(|sender| Entry::Work(work, sender)).wait().await
+    }
+
+    fn enqueue(self: &Arc<Self>, entry: impl FnOnce(Sender) -> Entry) -> Receipt {
+        let (sender, result) = oneshot::channel();
+        self.state().queue.push_back(entry(sender));
+        Receipt { log: Arc::clone(self), result }
+    }
+
+    /// Works through the queue, unless somebody does. It uses this thread until the store waits.
+    pub(crate) fn drive(self: &Arc<Self>) {
+        let mut state = self.state();
+        if !state.is_driven && !state.queue.is_empty() {
+            state.is_driven = true;
+            drop(state);
+            start(Arc::clone(self).run());
+        }
+    }
+
+    async fn run(self: Arc<Self>) {
+        while let Some(step) = self.next_step() {
+            let result = match step {
+                // Boxed, so that an append has a small future.
+                Step::Recover => Box::pin(self.recover()).await,
+                Step::Write(handles, gathered) => self.write(&handles, gathered).await,
+                Step::Work(handles, work, sender) => {
+                    let result = work(Arc::clone(&self), handles).await;
+                    let mut state = self.state();
+                    if result.is_ok() {
+                        state.failures = 0;
+                    }
+                    let _ =
+                        sender.send(result.clone().map(|()| state.appended(state.end.offset, -1)));
+                    result
+                }
+            };
+            if let Err(error) = result {
+                let pause = self.fail(&error);
+                if !pause.is_zero() {
+                    Box::pin(sleep(pause)).await;
+                }
+            }
+        }
+    }
+
+    fn next_step(&self) -> Option<Step> {
+        let mut state = self.state();
+        let ended = match state.health {
+            Health::Closed => Err(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION.into()),
+            _ => self.storage.check_running(),
+        };
+        let has_work = !state.queue.is_empty() || !state.spans.unwritten.is_empty();
+
+        let step = match (ended, state.health, &state.handles) {
+            (Err(why), ..) => {
+                state.refuse_all(&why, 0);
+                None
+            }
+            (_, Health::Writable, Some(handles)) if has_work => {
+                let handles = handles.clone();
+                Some(match state.queue.pop_front() {
+                    Some(Entry::Work(work, sender)) => Step::Work(handles, work, sender),
+                    first => Step::Write(handles, self.gather(&mut state, first)),
+                })
+            }
+            // A log that has failed opens at once, to learn what has landed and whether it is fenced.
+            (_, Health::Unopened, handles) if has_work || handles.is_some() => Some(Step::Recover),
+            _ => None,
+        };
+        state.is_driven = step.is_some();
+        step
+    }
+
+    /// Checks the jobs from `first` on, and gives them their offsets.
+    fn gather(&self, state: &mut State, mut first: Option<Entry>) -> Gathered {
+        let mut gathered =
+            Gathered { entries: state.spans.unwritten.clone(), ..Gathered::default() };
+        let mut block = Draft { offsets: state.end.offset..state.end.offset, bytes: Vec::new() };
+        let mut total = 0;
+
+        while let Some(entry) = first.take().or_else(|| state.queue.pop_front()) {
+            let (job, sender) = match entry {
+                Entry::Append(job, sender) if total == 0 || total + job.size() <= MAX_APPEND => {
+                    (job, sender)
+                }
+                for_later => {
+                    state.queue.push_front(for_later);
+                    break;
+                }
+            };
+            total += job.size();
+
+            if block.bytes.len() + job.size() > MAX_BLOCK {
+                gathered.blocks.extend(block.finish());
+            }
+            if block.bytes.capacity() == 0 {
+                block.bytes.reserve_exact(state.next_block_size(job.size()));
+            }
+            let (result, room) = self.stage(state, job, &mut block, &mut gathered.unchecked);
+            gathered.answers.push((sender, result, room));
+        }
+        gathered.blocks.extend(block.finish());
+        gathered
+    }
+
+    /// Adds a job's batch to `block`, unless it is refused or repeated.
+    fn stage(
+        &self,
+        state: &mut State,
+        job: Job,
+        block: &mut Draft,
+        unchecked: &mut Vec<Vec<u8>>,
+    ) -> (Result<Appended, Error>, Option<Room>) {
+        let (offset, epoch) = (block.offsets.end, state.epochs.present());
+        match job {
+            Job::Produce(mut batch, verification, room) => {
+                let checked = state.producers.check(&batch, offset, verification);
+                let result = checked.map_err(Error::from).map(|checked| match checked {
+                    Checked::Next => {
+                        block.offsets.end = batch.set_base_offset(offset);
+                        batch.set_partition_leader_epoch(epoch);
+                        batch.put(&mut block.bytes);
+                        state.appended(offset, batch.max_timestamp())
+                    }
+                    // The answer waits for this append, which may have the original.
+                    Checked::Repeated { base_offset, max_timestamp, .. } => {
+                        state.appended(base_offset, max_timestamp)
+                    }
+                });
+                (result, Some(room))
+            }
+            Job::Marker(marker) => {
+                let now = self.storage.clock.wall();
+                let result =
+                    marker.to_batch(offset, epoch, now).map_err(unwritable).and_then(|batch| {
+                        state.producers.check_marker(&marker, offset, now)?;
+                        block.offsets.end += 1;
+                        block.bytes.extend_from_slice(&batch);
+                        Ok(state.appended(offset, now))
+                    });
+                (result, None)
+            }
+            Job::Own(_, Some(generation)) if generation != state.generation => {
+                (Err(Error::new(ErrorKind::Store, "an earlier write has failed")), None)
+            }
+            Job::Own(mut bytes, _) => {
+                if let Ok(mut batch) = RecordBatchMut::from_slice(&mut bytes) {
+                    batch.set_base_offset(offset);
+                    batch.set_partition_leader_epoch(epoch);
+                    let batch = batch.as_batch();
+                    block.offsets.end = batch.last_offset() + 1;
+                    block.bytes.extend_from_slice(batch.as_bytes());
+                    if batch.is_transactional() {
+                        unchecked.push(bytes);
+                    }
+                }
+                (Ok(state.appended(offset, -1)), None)
+            }
+        }
+    }
+
+    /// Appends, and only then changes what clients can see.
+    async fn write(&self, handles: &Handles, gathered: Gathered) -> Result<(), Error> {
+        let Gathered { blocks, entries, unchecked, answers } = gathered;
+        let (stored, indexed) = match entries.is_empty() {
+            true => (handles.records.append(&blocks).await, Ok(())),
+            false => {
+                Box::pin(both(handles.records.append(&blocks), handles.index.append(&entries)))
+                    .await
+            }
+        };
+
+        let mut state = self.state();
+        let stored = stored.and_then(|()| {
+            for batch in unchecked.iter().flat_map(|bytes| RecordBatch::from_slice(bytes)) {
+                state.producers.commit(batch.base_offset());
+                // This fails only for a marker.
+                let _ = state.producers.replay(&batch);
+            }
+            state.producers.commit(i64::MAX);
+            state.extend(&self.storage, blocks)
+        });
+        if let (Ok(()), Some(last)) = (&indexed, entries.last()) {
+            state.spans.stored(last.offsets.end);
+        }
+        if stored.is_ok() && indexed.is_ok() {
+            state.failures = 0;
+        }
+        drop(state);
+
+        for (sender, result, _room) in answers {
+            // Whoever waited may have gone.
+            let _ = sender.send(stored.clone().and(result));
+        }
+        stored.and(indexed)
+    }
+
+    /// Gives up the handles and all that waits. Returns the pause before the next try.
+    fn fail(&self, error: &Error) -> std::time::Duration {
+        if error.kind() != ErrorKind::Closed {
+            error!("{error}");
+        }
+        let now = self.storage.clock.wall();
+        let mut state = self.state();
+        state.producers.roll_back(now);
+        state.refuse_all(error, now);
+
+        if state.health == Health::Writable {
+            state.health = Health::Unopened;
+        }
+        state.generation += 1;
+        state.failures += 1;
+        back_off(state.failures)
+    }
+}
+
+async fn both<A, B>(first: impl Future<Output = A>, second: impl Future<Output = B>) -> (A, B) {
+    tokio::join!(first, second)
+}
+
+/// A block that grows.
+struct Draft {
+    offsets: std::ops::Range<i64>,
+    bytes: Vec<u8>,
+}
+
+impl Draft {
+    /// Takes the block, unless it is empty, and starts the next.
+    fn finish(&mut self) -> Option<Block> {
+        let bytes = std::mem::take(&mut self.bytes);
+        let offsets = self.offsets.clone();
+        self.offsets.start = offsets.end;
+        (!bytes.is_empty()).then(|| Block { offsets, bytes: bytes.into() })
+    }
+}
+
+impl State {
+    fn appended(&self, offset: i64, max_timestamp: Timestamp) -> Appended {
+        Appended {
+            offset,
+            max_timestamp,
+            log_start: self.start.offset,
+            generation: self.generation,
+        }
+    }
+
+    /// The size of a block that starts with `size` bytes and takes what fits from the queue.
+    fn next_block_size(&self, mut size: usize) -> usize {
+        for entry in &self.queue {
+            match entry {
+                Entry::Append(job, _) if size + job.size() <= MAX_BLOCK => size += job.size(),
+                _ => break,
+            }
+        }
+        size
+    }
+
+    fn refuse_all(&mut self, why: &Error, now: Timestamp) {
+        for entry in std::mem::take(&mut self.queue) {
+            if let Entry::Append(Job::Produce(batch, ..), _) = &entry {
+                self.producers.postpone(batch, now);
+            }
+            let (Entry::Append(_, sender) | Entry::Work(_, sender)) = entry;
+            let _ = sender.send(Err(why.clone()));
+        }
+    }
+}
+
+impl Job {
+    fn size(&self) -> usize {
+        match self {
+            Self::Produce(batch, ..) => batch.size(),
+            Self::Marker(_) => MARKER,
+            Self::Own(bytes, _) => bytes.len(),
+        }
+    }
+}
+
+impl Receipt {
+    /// The result, if it is there.
+    pub(crate) fn take(&mut self) -> Option<Result<Appended, Error>> {
+        self.result.try_recv().ok()
+    }
+
+    pub(crate) async fn wait(self) -> Result<Appended, Error> {
+        self.log.drive();
+        let closed = || Err(Error::new(ErrorKind::Closed, "the broker's runtime has ended"));
+        self.result.await.unwrap_or_else(|_| closed())
+    }
+}

@@ -1,0 +1,240 @@
+//! The metadata log, and the two states that follow from it.
+//!
+//! A change is decided on the state that is *ahead*, which has all changes on their way to the log.
+//! Clients see the *visible* state, which only the log changes. After a failed write, the log wins.
+
+use std::sync::{Arc, Mutex, OnceLock, PoisonError, RwLock, RwLockReadGuard};
+
+use bytes::Bytes;
+use kafka_wire::logs::LogRecords;
+use kafka_wire::records::{Decompressor, RecordBatch};
+use tokio::sync::Notify;
+use uuid::Uuid;
+
+use crate::draft::Draft;
+use crate::error::{Error, ErrorKind};
+use crate::journal::{Journal, Unreadable};
+use crate::log::{Log, Place};
+use crate::records::{Change, Key};
+use crate::state::State;
+use crate::storage::Storage;
+use crate::store::LogName;
+use crate::sync::{Turn, lock};
+use crate::topics::{Topic, is_internal};
+
+/// Hears of the topics that were created, grown or deleted, in the order of the log.
+type Listener = Box<dyn Fn(&[TopicEvent]) + Send + Sync>;
+
+pub(crate) enum TopicEvent {
+    Put(kafka_coordinator::groups::Topic),
+    Removed(kafka_wire::KafkaString),
+}
+
+pub(crate) struct Metadata {
+    pub(crate) storage: Arc<Storage>,
+    pub(crate) journal: Arc<Journal>,
+    visible: RwLock<State>,
+    /// The offset up to which `visible` has the log. Whoever holds this makes changes visible.
+    published: Mutex<i64>,
+    /// With the generation of the log from which it was copied; `None` if it must be copied again.
+    ahead: Mutex<Option<(State, u64)>>,
+    copying: Turn,
+    deleting: Turn,
+    pub(crate) listener: OnceLock<Listener>,
+    /// Wakes whoever waits for a change.
+    pub(crate) changed: Notify,
+}
+
+impl Metadata {
+    /// Opens the log, which fences the broker before this one, and applies it to `state`.
+    pub(crate) async fn load(state: State) -> Result<Arc<Self>, Error> {
+        let storage = Arc::clone(&state.storage);
+        let log = Log::new(&storage, LogName::own("metadata"), Place::default(), 0);
+        let metadata = Arc::new(Self {
+            storage,
+            journal: Arc::new(Journal::new(Arc::new(log))),
+            visible: RwLock::new(state),
+            published: Mutex::new(0),
+            ahead: Mutex::new(None),
+            copying: Turn::default(),
+            deleting: Turn::default(),
+            listener: OnceLock::new(),
+            changed: Notify::new(),
+        });
+
+        let end = metadata.journal.load(|batch| metadata.publish(batch)).await?;
+        *lock(&metadata.published) = end.offset;
+        Ok(metadata)
+    }
+
+    /// What clients see.
+    pub(crate) fn state(&self) -> RwLockReadGuard<'_, State> {
+        self.visible.read().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Runs `work` while no change becomes visible.
+    pub(crate) fn paused<R>(&self, work: impl FnOnce() -> R) -> R {
+        let _published = lock(&self.published);
+        work()
+    }
+
+    /// Stores what `decide` writes, all or none, and returns its result when clients can see that.
+    /// A result without a write waits too, because it may rest on changes that are not durable yet.
+    pub(crate) async fn change<R>(
+        &self,
+        decide: impl FnOnce(&mut Draft<'_>) -> R,
+    ) -> Result<R, Error> {
+        self.refresh().await?;
+        let (result, receipt) = {
+            let mut ahead = lock(&self.ahead);
+            // Taken, so that an error or a panic leaves no half of a change behind.
+            let lost = || Error::new(ErrorKind::Store, "an earlier change has failed");
+            let (mut state, generation) = ahead.take().ok_or_else(lost)?;
+
+            let mut draft = Draft::new(&mut state);
+            let result = decide(&mut draft);
+            let receipt = self.journal.push(&draft.finish()?, None, generation)?;
+            *ahead = Some((state, generation));
+            (result, receipt)
+        };
+
+        receipt.wait().await?;
+        self.catch_up().await?;
+        Ok(result)
+    }
+
+    /// Makes all that the log has visible. After a failed write, that may be more than was answered.
+    pub(crate) async fn catch_up(&self) -> Result<(), Error> {
+        let offsets = *lock(&self.published)..self.journal.log.state().end.offset;
+        let end = offsets.end;
+        let read = self.journal.read(offsets, |batch| {
+            // Others catch up at the same time.
+            let mut published = lock(&self.published);
+            if batch.base_offset() >= *published {
+                self.publish(batch)?;
+                *published = batch.last_offset() + 1;
+            }
+            Ok(())
+        });
+        let read = read.await;
+
+        // Another caller may have been faster, and have trimmed the log since.
+        let published = *lock(&self.published);
+        self.journal.compact_if_due(published);
+        if published >= end { Ok(()) } else { read }
+    }
+
+    /// Removes the logs of deleted topics from the store. After a failure or a crash, the next call
+    /// goes on.
+    pub(crate) async fn delete_logs(self: Arc<Self>) -> Result<(), Error> {
+        if self.deleting.is_taken() {
+            return Ok(());
+        }
+        let delete = async {
+            let next = || self.state().topics.removed.values().next().cloned();
+            while let Some(topic) = next() {
+                self.delete_logs_of(&topic).await?;
+                self.change(|draft| draft.forget_topic(topic.id)).await?;
+            }
+            Ok(())
+        };
+        self.deleting.run(delete).await
+    }
+
+    async fn delete_logs_of(&self, topic: &Topic) -> Result<(), Error> {
+        for partition in &topic.partitions {
+            if let Some(log) = partition.log_in_use() {
+                // A closed log refuses this when its last write has ended.
+                let _ = log.settle().await;
+            }
+            let name = partition.log_name();
+            let snapshots = is_internal(&topic.name).then(|| Journal::snapshots(&name));
+            for name in Log::parts(&name).into_iter().chain(snapshots) {
+                self.storage.delete(&name).await?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Copies the visible state to the one that is ahead, if a write has failed since the last copy.
+    async fn refresh(&self) -> Result<(), Error> {
+        let is_fresh = || {
+            let generation = self.journal.log.state().generation;
+            lock(&self.ahead).as_ref().is_some_and(|(_, copied)| *copied == generation)
+        };
+        if is_fresh() {
+            return Ok(());
+        }
+
+        let copy = async {
+            if !is_fresh() {
+                let generation = self.journal.log.settle().await?.generation;
+                self.catch_up().await?;
+                let state = self.state().clone();
+                *lock(&self.ahead) = Some((state, generation));
+            }
+            Ok(())
+        };
+        // Boxed, because every change has this future in its own.
+        Box::pin(self.copying.run(copy)).await
+    }
+
+    /// Applies a durable batch to the visible state, and tells the logs and the listener.
+    fn publish(&self, batch: &RecordBatch<'_>) -> Result<(), Unreadable> {
+        let mut events = Vec::new();
+        let mut state = self.visible.write().unwrap_or_else(PoisonError::into_inner);
+        for record in batch.records(&mut Decompressor::default())? {
+            let record = record?;
+            // A copy, so that what the state keeps of a record does not keep its block.
+            let Some(value) = record.value.map(Bytes::copy_from_slice) else {
+                Key::removed_topic(record.key.unwrap_or_default())
+                    .map(|id| state.topics.removed.remove(&id));
+                continue;
+            };
+            let change = Change::from_bytes(None, Some(&value))?.record;
+            state.apply(&change)?;
+            take_effect(&state, &change, &mut events);
+        }
+        drop(state);
+
+        if let Some(listener) = self.listener.get().filter(|_| !events.is_empty()) {
+            listener(&events);
+        }
+        self.changed.notify_waiters();
+        Ok(())
+    }
+}
+
+/// Tells the logs of a change that `state` has, and notes what the coordinators must hear.
+fn take_effect(state: &State, change: &Change, events: &mut Vec<TopicEvent>) {
+    let log = |id: Uuid, index: i32| state.topics.partition_by_id(id, index).ok()?.log_in_use();
+    match change {
+        Change::Partition(record) => {
+            log(record.topic_id, record.partition_id)
+                .inspect(|log| log.begin_epoch(record.leader_epoch));
+
+            let none = Default::default();
+            let topic =
+                state.topics.name(&none, record.topic_id).and_then(|name| state.topics.get(name));
+            // One event stands for all partitions of a topic.
+            events
+                .pop_if(|last| matches!(last, TopicEvent::Put(last) if last.id == record.topic_id));
+            events.extend(topic.map(|topic| TopicEvent::Put(topic.for_groups())));
+        }
+        Change::LogStart(record) => {
+            let start = Place { offset: record.offset, position: record.position };
+            log(record.topic_id, record.partition_id).inspect(|log| log.set_start(start));
+        }
+        Change::RemoveTopic(record) => {
+            if let Some(topic) = state.topics.removed.get(&record.topic_id) {
+                topic
+                    .partitions
+                    .iter()
+                    .filter_map(|it| it.log_in_use())
+                    .for_each(|log| log.close());
+                events.push(TopicEvent::Removed(topic.name.clone()));
+            }
+        }
+        _ => {}
+    }
+}

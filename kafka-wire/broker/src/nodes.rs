@@ -1,0 +1,91 @@
+//! The nodes, and where new partitions go.
+
+use kafka_wire::server::{Context, Refused};
+use kafka_wire::{ErrorCode, KafkaString};
+
+use crate::distinct::repeated;
+use crate::partition::NO_LEADER;
+
+#[derive(Debug, Clone)]
+pub(crate) struct Node {
+    pub(crate) id: i32,
+    /// The host and port that clients connect to.
+    pub(crate) host: KafkaString,
+    pub(crate) port: u16,
+    pub(crate) is_running: bool,
+}
+
+/// The nodes that this process serves. Only the test cluster has more than one.
+#[derive(Debug, Clone)]
+pub(crate) struct Nodes {
+    pub(crate) all: Vec<Node>,
+    /// The number of placed partitions, which take turns on the nodes.
+    placed: usize,
+}
+
+impl Node {
+    /// `host:port`, with brackets around an IPv6 address.
+    pub(crate) fn address(&self) -> String {
+        let Self { host, port, .. } = self;
+        if host.contains(':') { format!("[{host}]:{port}") } else { format!("{host}:{port}") }
+    }
+}
+
+impl Nodes {
+    pub(crate) fn new(all: Vec<Node>) -> Self {
+        Self { all, placed: 0 }
+    }
+
+    pub(crate) fn get(&self, id: i32) -> Option<&Node> {
+        self.all.iter().find(|node| node.id == id)
+    }
+
+    /// The node that got a request. With several nodes, each listener has its node's id as its name.
+    pub(crate) fn of(&self, context: &Context) -> i32 {
+        match &self.all[..] {
+            [only] => only.id,
+            _ => context.listener().parse().unwrap_or(-1),
+        }
+    }
+
+    pub(crate) fn running(&self) -> impl Iterator<Item = &Node> {
+        self.all.iter().filter(|node| node.is_running)
+    }
+
+    pub(crate) fn is_running(&self, id: i32) -> bool {
+        self.running().any(|node| node.id == id)
+    }
+
+    /// Every node serves the controller's requests. Clients are told of this one.
+    pub(crate) fn controller(&self) -> i32 {
+        self.running().next().map_or(-1, |node| node.id)
+    }
+
+    /// The first of `replicas` that runs.
+    pub(crate) fn leader_among(&self, replicas: &[i32]) -> i32 {
+        replicas.iter().copied().find(|id| self.is_running(*id)).unwrap_or(NO_LEADER)
+    }
+
+    /// Splits replicas into those that run, and so are in sync, and the others.
+    pub(crate) fn in_sync(&self, replicas: &[i32]) -> (Vec<i32>, Vec<i32>) {
+        replicas.iter().partition(|id| self.is_running(**id))
+    }
+
+    /// The replicas of the next partition.
+    pub(crate) fn place(&mut self, replicas: usize) -> Vec<i32> {
+        let first = self.placed % self.all.len();
+        self.placed += 1;
+        self.all.iter().cycle().skip(first).take(replicas).map(|node| node.id).collect()
+    }
+
+    /// Checks the replicas that a client has chosen for a partition.
+    pub(crate) fn check_replicas(&self, replicas: &[i32]) -> Result<(), Refused> {
+        let text = match replicas.iter().find(|id| self.get(**id).is_none()) {
+            Some(id) => format!("there is no node {id}"),
+            None if replicas.is_empty() => "a partition needs a replica".to_owned(),
+            None if !repeated(replicas).is_empty() => "a node is named twice".to_owned(),
+            None => return Ok(()),
+        };
+        Err(Refused::new(ErrorCode::INVALID_REPLICA_ASSIGNMENT, text))
+    }
+}

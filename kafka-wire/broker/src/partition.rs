@@ -1,0 +1,87 @@
+//! A partition: its leader, its replicas and its log.
+
+use std::cmp::Ordering;
+use std::sync::{Arc, OnceLock};
+
+use kafka_wire::ErrorCode;
+use kafka_wire::messages::PartitionRecord;
+use uuid::Uuid;
+
+use crate::log::{Log, Place};
+use crate::storage::Storage;
+use crate::store::LogName;
+
+/// The leader of a partition whose replicas are all stopped.
+pub(crate) const NO_LEADER: i32 = -1;
+
+#[derive(Clone)]
+pub(crate) struct Partition {
+    pub(crate) topic_id: Uuid,
+    pub(crate) index: i32,
+    /// The nodes that can lead it; the first one is preferred.
+    pub(crate) replicas: Vec<i32>,
+    pub(crate) leader: i32,
+    pub(crate) epoch: i32,
+    /// Where its records start, as the metadata has it.
+    pub(crate) start: Place,
+    log: OnceLock<Arc<Log>>,
+}
+
+impl Partition {
+    pub(crate) fn new(topic_id: Uuid, index: i32) -> Self {
+        Self {
+            topic_id,
+            index,
+            replicas: Vec::new(),
+            leader: NO_LEADER,
+            epoch: 0,
+            start: Place::default(),
+            log: OnceLock::new(),
+        }
+    }
+
+    /// Checks that `node` leads the partition, in the epoch that the client knows; -1 is any epoch.
+    pub(crate) fn check_leader(&self, node: i32, epoch: i32) -> Result<(), ErrorCode> {
+        let is_checked = epoch != -1 && self.replicas.contains(&node);
+        match epoch.cmp(&self.epoch) {
+            Ordering::Less if is_checked => Err(ErrorCode::FENCED_LEADER_EPOCH),
+            Ordering::Greater if is_checked => Err(ErrorCode::UNKNOWN_LEADER_EPOCH),
+            _ if node == self.leader => Ok(()),
+            _ => Err(ErrorCode::NOT_LEADER_OR_FOLLOWER),
+        }
+    }
+
+    pub(crate) fn log_name(&self) -> LogName {
+        LogName::own(&format!("{}-{}", self.topic_id.simple(), self.index))
+    }
+
+    /// The log. Ask only the visible metadata for it, never a draft.
+    pub(crate) fn log(&self, storage: &Arc<Storage>) -> &Arc<Log> {
+        self.log
+            .get_or_init(|| Arc::new(Log::new(storage, self.log_name(), self.start, self.epoch)))
+    }
+
+    /// The log, if anybody has asked for it.
+    pub(crate) fn log_in_use(&self) -> Option<&Arc<Log>> {
+        self.log.get()
+    }
+
+    /// The record of this partition as it is.
+    pub(crate) fn record(&self) -> PartitionRecord {
+        PartitionRecord {
+            partition_id: self.index,
+            topic_id: self.topic_id,
+            replicas: self.replicas.clone(),
+            isr: self.replicas.clone(),
+            leader: self.leader,
+            leader_epoch: self.epoch,
+            partition_epoch: self.epoch,
+            ..Default::default()
+        }
+    }
+
+    /// The record of this partition under `leader`, in a new epoch.
+    pub(crate) fn led_by(&self, leader: i32) -> PartitionRecord {
+        PartitionRecord { leader, leader_epoch: self.epoch + 1, ..self.record() }
+    }
+}

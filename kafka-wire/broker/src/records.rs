@@ -1,0 +1,147 @@
+//! The records of the metadata log: Kafka's where it has one, and two of our own.
+//!
+//! Kafka's metadata records have no key. Here each has one, so that the metadata is compacted like a
+//! coordinator's log. A record that removes something is followed by a tombstone for its key.
+
+use bytes::{BufMut, Bytes};
+use kafka_coordinator::Record;
+use kafka_wire::logs::LogRecords;
+use kafka_wire::messages::*;
+use kafka_wire::{KafkaMessage, KafkaString};
+use uuid::Uuid;
+
+use crate::batches::unwritable;
+use crate::error::Error;
+
+/// A change of the metadata. Any other type or version is from a newer broker, and stops the start.
+#[derive(Debug, Clone, KafkaMessage)]
+#[kafka(records)]
+pub(crate) enum Change {
+    Start(StartRecord),
+    ProducerIds(ProducerIdsRecord),
+    Node(BrokerRegistrationChangeRecord),
+    Topic(TopicRecord),
+    Partition(PartitionRecord),
+    LogStart(LogStartRecord),
+    RemoveTopic(RemoveTopicRecord),
+    Config(ConfigRecord),
+    Acl(AccessControlEntryRecord),
+    RemoveAcl(RemoveAccessControlEntryRecord),
+    Scram(UserScramCredentialRecord),
+    RemoveScram(RemoveUserScramCredentialRecord),
+    Quota(ClientQuotaRecord),
+}
+
+/// A broker has won the store. This record's version marks the format of the whole store.
+#[derive(Debug, Clone, KafkaMessage)]
+#[kafka(metadata, api_key = 10_000, versions = "0", flexible = "0+", log = "__cluster_metadata")]
+pub(crate) struct StartRecord {
+    /// The epoch in which the broker opens its logs.
+    pub(crate) epoch: i64,
+    /// The number of starts, with this one.
+    pub(crate) starts: i32,
+    pub(crate) cluster_id: KafkaString,
+}
+
+/// The records of a partition before an offset are deleted.
+#[derive(Debug, Clone, KafkaMessage)]
+#[kafka(metadata, api_key = 10_001, versions = "0", flexible = "0+", log = "__cluster_metadata")]
+pub(crate) struct LogStartRecord {
+    pub(crate) topic_id: Uuid,
+    pub(crate) partition_id: i32,
+    pub(crate) offset: i64,
+    /// The bytes that were ever appended before the batch that has the offset.
+    pub(crate) position: i64,
+}
+
+/// What a record is about. The first byte of a key tells the kind, and is a stored format.
+#[derive(Debug, Clone, Copy)]
+pub(crate) enum Key<'a> {
+    Start,
+    ProducerIds,
+    Node(i32),
+    Topic(Uuid),
+    Partition(Uuid, i32),
+    LogStart(Uuid, i32),
+    /// A deleted topic whose logs are still in the store.
+    Removed(Uuid),
+    Config(&'a ConfigRecord),
+    Acl(Uuid),
+    Scram(&'a str, i8),
+    Quota(&'a ClientQuotaRecord),
+}
+
+const REMOVED: u8 = 6;
+
+impl Change {
+    /// The record, and a tombstone if it removes something for good.
+    pub(crate) fn encode(&self, records: &mut Vec<Record>) -> Result<(), Error> {
+        let (key, is_removal) = match self {
+            Self::Start(_) => (Key::Start, false),
+            Self::ProducerIds(_) => (Key::ProducerIds, false),
+            Self::Node(node) => (Key::Node(node.broker_id), false),
+            Self::Topic(topic) => (Key::Topic(topic.topic_id), false),
+            Self::Partition(it) => (Key::Partition(it.topic_id, it.partition_id), false),
+            Self::LogStart(it) => (Key::LogStart(it.topic_id, it.partition_id), false),
+            // Its tombstones follow when its logs are deleted.
+            Self::RemoveTopic(topic) => (Key::Removed(topic.topic_id), false),
+            Self::Config(config) => (Key::Config(config), config.value.is_none()),
+            Self::Acl(acl) => (Key::Acl(acl.id), false),
+            Self::RemoveAcl(acl) => (Key::Acl(acl.id), true),
+            Self::Scram(user) => (Key::Scram(&user.name, user.mechanism), false),
+            Self::RemoveScram(user) => (Key::Scram(&user.name, user.mechanism), true),
+            Self::Quota(quota) => (Key::Quota(quota), quota.remove),
+        };
+
+        let value = self.to_bytes(0).map_err(unwritable)?.value;
+        records.push(Record { key: key.to_bytes(), value });
+        records.extend(is_removal.then(|| key.tombstone()));
+        Ok(())
+    }
+}
+
+impl Key<'_> {
+    pub(crate) fn tombstone(self) -> Record {
+        Record { key: self.to_bytes(), value: None }
+    }
+
+    /// The topic whose logs are deleted, if `key` is that of such a tombstone.
+    pub(crate) fn removed_topic(key: &[u8]) -> Option<Uuid> {
+        Uuid::from_slice(key.strip_prefix(&[REMOVED])?).ok()
+    }
+
+    fn to_bytes(self) -> Bytes {
+        let key = |kind: u8, parts: &[&[u8]]| [&[kind][..], &parts.concat()].concat();
+        let bytes = match self {
+            Self::Start => key(0, &[]),
+            Self::ProducerIds => key(1, &[]),
+            Self::Node(id) => key(2, &[&id.to_be_bytes()]),
+            Self::Topic(id) => key(3, &[id.as_bytes()]),
+            Self::Partition(id, index) => key(4, &[id.as_bytes(), &index.to_be_bytes()]),
+            Self::LogStart(id, index) => key(5, &[id.as_bytes(), &index.to_be_bytes()]),
+            Self::Removed(id) => key(REMOVED, &[id.as_bytes()]),
+            Self::Config(config) => {
+                let names = texts([Some(&config.resource_name), Some(&config.name)]);
+                key(7, &[&config.resource_type.to_be_bytes(), &names])
+            }
+            Self::Acl(id) => key(8, &[id.as_bytes()]),
+            Self::Scram(name, mechanism) => key(9, &[&mechanism.to_be_bytes(), name.as_bytes()]),
+            Self::Quota(quota) => {
+                let parts = quota.entity.iter();
+                let entity = parts.flat_map(|it| [Some(&it.entity_type), it.entity_name.as_ref()]);
+                key(10, &[&texts(entity.chain([Some(&quota.key)]))])
+            }
+        };
+        bytes.into()
+    }
+}
+
+/// Each text with an end that UTF-8 never has, and that tells null from empty.
+fn texts<'a>(texts: impl IntoIterator<Item = Option<&'a KafkaString>>) -> Vec<u8> {
+    let mut bytes = Vec::new();
+    for text in texts {
+        bytes.put_slice(text.map_or(&[], |text| text.as_bytes()));
+        bytes.put_u8(if text.is_some() { 0xff } else { 0xfe });
+    }
+    bytes
+}

@@ -1,0 +1,184 @@
+//! The metadata in memory, and how each record changes it.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use kafka_wire::messages::{ClientQuotaRecord, ConfigRecord, PartitionRecord};
+use kafka_wire::server::{Context, Refused};
+use kafka_wire::{ErrorCode, KafkaString};
+
+use crate::configs::{Configs, Resource};
+use crate::log::{Log, Place};
+use crate::nodes::Nodes;
+use crate::partition::NO_LEADER;
+use crate::records::{Change, StartRecord};
+use crate::rights::Rights;
+use crate::storage::Storage;
+use crate::topics::{Topic, Topics};
+use crate::users::Users;
+
+/// The name of a quota's owner for each type; `None` is the default for all names.
+pub(crate) type Entity = BTreeMap<KafkaString, Option<KafkaString>>;
+
+/// The first producer id of a new cluster.
+const FIRST_PRODUCER_ID: i64 = 1000;
+
+#[derive(Clone)]
+pub(crate) struct State {
+    pub(crate) storage: Arc<Storage>,
+    /// The last start of a broker.
+    pub(crate) start: StartRecord,
+    /// No broker has given out a producer id from this one on.
+    pub(crate) next_producer_id: i64,
+    pub(crate) nodes: Nodes,
+    pub(crate) topics: Topics,
+    pub(crate) configs: Configs,
+    pub(crate) rights: Rights,
+    pub(crate) users: Users,
+    pub(crate) quotas: BTreeMap<Entity, BTreeMap<KafkaString, f64>>,
+}
+
+impl State {
+    pub(crate) fn new(
+        storage: Arc<Storage>,
+        nodes: Nodes,
+        configs: Configs,
+        rights: Rights,
+        users: Users,
+    ) -> Self {
+        Self {
+            storage,
+            start: StartRecord::default(),
+            next_producer_id: FIRST_PRODUCER_ID,
+            nodes,
+            topics: Topics::default(),
+            configs,
+            rights,
+            users,
+            quotas: BTreeMap::new(),
+        }
+    }
+
+    /// The log of a partition, whoever leads it.
+    pub(crate) fn log(&self, topic: &str, index: i32) -> Result<&Arc<Log>, ErrorCode> {
+        Ok(self.topics.partition(topic, index)?.log(&self.storage))
+    }
+
+    /// The log of a partition that the request's node leads, in the `epoch` that the client knows.
+    pub(crate) fn led_log(
+        &self,
+        context: &Context,
+        topic: &str,
+        index: i32,
+        epoch: i32,
+    ) -> Result<&Arc<Log>, ErrorCode> {
+        let partition = self.topics.partition(topic, index)?;
+        partition.check_leader(self.nodes.of(context), epoch)?;
+        Ok(partition.log(&self.storage))
+    }
+
+    /// Checks that the request's node coordinates an id of this internal topic.
+    pub(crate) fn check_coordinator(
+        &self,
+        context: &Context,
+        topic: &str,
+        id: &str,
+    ) -> Result<(), ErrorCode> {
+        match self.topics.coordinator(topic, id) {
+            Ok(node) if node == self.nodes.of(context) => Ok(()),
+            _ => Err(ErrorCode::NOT_COORDINATOR),
+        }
+    }
+
+    /// Changes this state, and nothing else: logs and coordinators hear only of what is durable.
+    ///
+    /// It fails only for a config that this version does not know.
+    pub(crate) fn apply(&mut self, change: &Change) -> Result<(), Refused> {
+        match change {
+            Change::Start(start) => self.start = start.clone(),
+            Change::ProducerIds(ids) => self.next_producer_id = ids.next_producer_id,
+            Change::Node(changed) => {
+                let nodes = self.nodes.all.iter_mut();
+                for node in nodes.filter(|node| node.id == changed.broker_id) {
+                    node.is_running = changed.fenced != 1;
+                }
+            }
+
+            Change::Topic(topic) => {
+                let rules = self.configs.rules(self.configs.given(Resource::Topic, &topic.name));
+                let name = topic.name.as_str().into();
+                self.topics.insert(Topic {
+                    name,
+                    id: topic.topic_id,
+                    partitions: Vec::new(),
+                    rules,
+                });
+            }
+            Change::Partition(partition) => self.apply_partition(partition),
+            Change::LogStart(start) => {
+                if let Some(partition) = self.topics.grown_to(start.topic_id, start.partition_id) {
+                    partition.start = Place { offset: start.offset, position: start.position };
+                }
+            }
+            Change::RemoveTopic(topic) => self.topics.remove(topic.topic_id),
+            Change::Config(config) => self.apply_config(config)?,
+
+            Change::Acl(acl) => self.rights.acls.insert(acl),
+            Change::RemoveAcl(acl) => self.rights.acls.remove(acl.id),
+            Change::Scram(user) => {
+                let credentials = self.users.scram.entry(user.name.as_str().into()).or_default();
+                credentials.insert(user.mechanism, user.into());
+            }
+            Change::RemoveScram(user) => self.users.remove_scram(&user.name, user.mechanism),
+            Change::Quota(quota) => self.apply_quota(quota),
+        }
+        Ok(())
+    }
+
+    fn apply_partition(&mut self, record: &PartitionRecord) {
+        let Some(partition) = self.topics.grown_to(record.topic_id, record.partition_id) else {
+            return;
+        };
+        partition.replicas.clone_from(&record.replicas);
+        partition.leader = record.leader;
+        partition.epoch = record.leader_epoch;
+
+        // A broker that is alone leads all that the store has, even if `node.id` has changed.
+        if let [only] = &self.nodes.all[..]
+            && record.leader != NO_LEADER
+        {
+            partition.replicas = vec![only.id];
+            partition.leader = only.id;
+        }
+    }
+
+    fn apply_config(&mut self, record: &ConfigRecord) -> Result<(), Refused> {
+        self.configs.apply(record)?;
+
+        let update = |topic: &mut Topic| {
+            topic.rules = self.configs.rules(self.configs.given(Resource::Topic, &topic.name));
+        };
+        match Resource::of(record.resource_type)? {
+            Resource::Topic => {
+                self.topics.by_name.get_mut(&record.resource_name).into_iter().for_each(update)
+            }
+            Resource::Broker => self.topics.by_name.values_mut().for_each(update),
+            _ => {}
+        }
+        Ok(())
+    }
+
+    fn apply_quota(&mut self, record: &ClientQuotaRecord) {
+        let parts = record.entity.iter();
+        let entity: Entity =
+            parts.map(|it| (it.entity_type.clone(), it.entity_name.clone())).collect();
+        let values = self.quotas.entry(entity.clone()).or_default();
+        match record.remove {
+            true => values.remove(&record.key),
+            false => values.insert(record.key.clone(), record.value),
+        };
+        if values.is_empty() {
+            self.quotas.remove(&entity);
+        }
+    }
+}

@@ -1,0 +1,299 @@
+//! What only `kafka-test-cluster` and this crate's simulation need: several nodes in one process, the
+//! clock, unclean elections, and bounds on memory.
+//!
+//! This module is outside the promise of compatibility. It may change in any commit.
+
+use std::sync::Arc;
+use std::sync::atomic::Ordering::Relaxed;
+use std::time::Duration;
+
+use kafka_coordinator::groups::GroupService;
+use kafka_coordinator::transactions::OFFSETS_TOPIC;
+use kafka_wire::messages::BrokerRegistrationChangeRecord;
+use kafka_wire::sasl::{PasswordMechanism, ScramCredential};
+use kafka_wire::{ErrorCode, KafkaString};
+use uuid::Uuid;
+
+use crate::broker::Broker;
+use crate::config::Config;
+use crate::error::Error;
+use crate::log::Log;
+use crate::memory::MemoryStore;
+use crate::nodes::Node;
+use crate::partition::NO_LEADER;
+use crate::records::Change;
+use crate::topics::is_internal;
+
+pub use crate::work::Work;
+
+/// The internal topic of the transaction coordinators.
+pub const TRANSACTIONS_TOPIC: &str = crate::topics::TRANSACTIONS_TOPIC;
+
+/// The memory of a producer that a partition remembers.
+const PRODUCER: usize = 512;
+
+/// Adds a node with the next id, from 1 on, and with settings of its own. Its listener must have its id
+/// as its name.
+pub fn add_node(config: &mut Config, host: &str, port: u16, settings: Vec<(String, String)>) {
+    let id = config.rig.nodes.last().map_or(1, |(node, _)| node.id + 1);
+    config.rig.nodes.push((Node { id, host: host.into(), port, is_running: true }, settings));
+}
+
+/// Adds a user who is not in the store.
+pub fn add_user(config: &mut Config, name: &str, password: &str, mechanism: PasswordMechanism) {
+    let users = &mut config.rig.users;
+    if let PasswordMechanism::Scram(hash) = mechanism {
+        users
+            .scram
+            .entry(name.into())
+            .or_default()
+            .insert(hash.number(), ScramCredential::new(hash, password));
+    } else {
+        users.passwords.insert(name.into(), password.as_bytes().to_vec().into());
+    }
+}
+
+/// Takes the time from `now`, and makes ids from `seed`, which must differ at each start. Logs get
+/// their index entries and snapshots after `span_bytes`.
+pub fn simulate(
+    config: &mut Config,
+    now: impl Fn() -> i64 + Send + Sync + 'static,
+    seed: u64,
+    span_bytes: usize,
+) {
+    config.rig.simulated = Some((Arc::new(now), seed));
+    config.rig.span_bytes = Some(span_bytes);
+}
+
+/// A broker in memory, with the controls of a test. No call waits, unless another thread is in the
+/// middle of a write.
+#[derive(Debug, Clone)]
+pub struct Controls {
+    /// The broker.
+    pub broker: Broker,
+    store: MemoryStore,
+    max_bytes: usize,
+}
+
+/// Records that a bound on memory has dropped.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Dropped {
+    /// The topic.
+    pub topic: KafkaString,
+    /// The partition.
+    pub partition: i32,
+    /// Where the partition starts now.
+    pub start: i64,
+}
+
+impl Controls {
+    /// Opens a broker on a new store in memory, whose records may take `max_bytes`.
+    ///
+    /// # Errors
+    /// If a setting is invalid.
+    pub async fn open(
+        mut config: Config,
+        cluster_id: &str,
+        max_bytes: usize,
+    ) -> Result<Self, Error> {
+        let store = MemoryStore::new();
+        config.rig.cluster_id = Some(cluster_id.into());
+        config.rig.memory = Some((store.clone(), max_bytes));
+        Ok(Self { broker: Broker::open(store.clone(), config).await?, store, max_bytes })
+    }
+
+    /// The name of the topic with this id.
+    #[must_use]
+    pub fn topic_name(&self, id: Uuid) -> Option<KafkaString> {
+        self.broker.state().topics.name(&KafkaString::new(), id).ok().cloned()
+    }
+
+    /// The leader of a partition.
+    ///
+    /// # Errors
+    /// If there is no such partition.
+    pub fn leader(&self, topic: &str, index: i32) -> Result<Option<i32>, ErrorCode> {
+        let leader = self.broker.state().topics.partition(topic, index)?.leader;
+        Ok(Some(leader).filter(|id| *id != NO_LEADER))
+    }
+
+    /// The partition of an internal topic that has an id. The topic is created if it is missing.
+    ///
+    /// # Errors
+    /// If it cannot be created.
+    pub async fn home(&self, topic: &str, id: &str) -> Result<i32, Error> {
+        self.broker.0.metadata.change(|draft| draft.create_by_default(topic)).await??;
+        Ok(self.broker.state().topics.home_of(topic, id))
+    }
+
+    /// Starts or stops a node, and elects a leader for each partition that needs one.
+    ///
+    /// # Errors
+    /// If the broker has stopped.
+    pub async fn set_running(&self, broker_id: i32, is_running: bool) -> Result<(), Error> {
+        let changed = self.broker.0.metadata.change(|draft| {
+            let fenced = if is_running { -1 } else { 1 };
+            draft.write(Change::Node(BrokerRegistrationChangeRecord {
+                broker_id,
+                fenced,
+                ..Default::default()
+            }));
+
+            let orphans =
+                draft.topics.all_partitions().filter(|it| !draft.nodes.is_running(it.leader));
+            let elections = orphans.filter_map(|partition| {
+                let leader = draft.nodes.leader_among(&partition.replicas);
+                (leader != partition.leader).then(|| Change::Partition(partition.led_by(leader)))
+            });
+            elections.collect::<Vec<_>>().into_iter().for_each(|election| draft.write(election));
+        });
+        changed.await?;
+        self.load_coordinators().await;
+        Ok(())
+    }
+
+    /// Makes a running node the leader of a partition. With `end`, it lacks the batches from the one
+    /// with that offset on.
+    ///
+    /// # Errors
+    /// If there is no such partition, or the node does not run.
+    pub async fn elect(
+        &self,
+        topic: &str,
+        index: i32,
+        node: i32,
+        end: Option<i64>,
+    ) -> Result<(), Error> {
+        let (log, is_running) = {
+            let state = self.broker.state();
+            (Arc::clone(state.log(topic, index)?), state.nodes.is_running(node))
+        };
+        if !is_running {
+            return Err(ErrorCode::BROKER_NOT_AVAILABLE.into());
+        }
+        // A coordinator's state is never lost.
+        if let Some(end) = end.filter(|_| !is_internal(topic)) {
+            log.truncate(self.store.clone(), end.max(0)).await?;
+        }
+
+        let start = log.state().start;
+        let elected = self.broker.0.metadata.change(|draft| {
+            let partition = draft.topics.partition(topic, index)?.clone();
+            let mut replicas = partition.replicas.clone();
+            if !replicas.contains(&node) {
+                replicas.pop();
+                replicas.push(node);
+            }
+            draft.reassign(partition.led_by(node), replicas);
+            if start.offset < partition.start.offset {
+                draft.move_log_start(partition.topic_id, index, start);
+            }
+            Ok::<_, ErrorCode>(())
+        });
+        elected.await??;
+        self.load_coordinators().await;
+        Ok(())
+    }
+
+    /// Moves the clock forward, and fires the timers that are due by then.
+    pub async fn advance(&self, time: Duration) {
+        let parts = &self.broker.0;
+        self.load_coordinators().await;
+        self.broker.storage().clock.advance(time);
+
+        for groups in parts.groups.services() {
+            groups.with(|_, _| ());
+            groups.flush();
+        }
+        for transactions in parts.transactions.services() {
+            transactions.with(|_, _| ());
+            transactions.flush();
+        }
+        parts.housekeeping.fire_timers();
+    }
+
+    /// The coordinator of a group; `None` as long as nobody has needed `__consumer_offsets`.
+    pub async fn groups_of(&self, group: &str) -> Option<GroupService> {
+        self.broker.state().topics.get(OFFSETS_TOPIC).ok()?;
+        self.broker.0.groups.of(group).await.ok()
+    }
+
+    /// Same as [`groups_of`](Self::groups_of), as soon as there is a coordinator.
+    pub async fn until_groups_of(&self, group: &str) -> GroupService {
+        loop {
+            let changed = self.broker.0.metadata.changed.notified();
+            match self.groups_of(group).await {
+                Some(groups) => return groups,
+                None => changed.await,
+            }
+        }
+    }
+
+    /// The memory of all records, and of what the partitions know of their producers.
+    #[must_use]
+    pub fn memory(&self) -> usize {
+        self.store.size() + self.broker.storage().producers.load(Relaxed) * PRODUCER
+    }
+
+    /// Drops the oldest records of each partition that has more than `per_partition` bytes, and then
+    /// those of the largest partitions as long as all have too much memory. The metadata and the
+    /// coordinators lose nothing.
+    pub async fn make_room(&self, per_partition: usize) -> Vec<Dropped> {
+        let mut logs = Vec::new();
+        for topic in self.broker.state().topics.by_name.values().filter(|it| !is_internal(&it.name))
+        {
+            let partitions = topic.partitions.iter();
+            let in_use = partitions.filter_map(|it| Some((it.index, Arc::clone(it.log_in_use()?))));
+            logs.extend(in_use.map(|(index, log)| (topic.name.clone(), topic.id, index, log)));
+        }
+
+        // Each drop takes some more than it must, so that the next request does not come here again.
+        let spare = |limit: usize| (limit / 4).min(1 << 20);
+        let mut dropped = Vec::new();
+        for place in &logs {
+            let excess = place.3.state().size().saturating_sub(per_partition);
+            if excess > 0 {
+                dropped.extend(self.drop_oldest(place, excess + spare(per_partition)).await);
+            }
+        }
+        while self.memory() > self.max_bytes {
+            let largest = logs.iter().max_by_key(|(.., log)| log.state().size());
+            let Some(largest) = largest else { break };
+            let Some(more) = self.drop_oldest(largest, spare(self.max_bytes)).await else {
+                // No record is left.
+                logs.iter().for_each(|(.., log)| log.expire_producers(i64::MAX));
+                break;
+            };
+            dropped.push(more);
+        }
+        dropped
+    }
+
+    async fn drop_oldest(
+        &self,
+        (topic, id, partition, log): &(KafkaString, Uuid, i32, Arc<Log>),
+        size: usize,
+    ) -> Option<Dropped> {
+        let old = log.state().start;
+        let start = log.place_after(size).await.ok().filter(|start| start.offset > old.offset)?;
+        self.broker
+            .0
+            .metadata
+            .change(|draft| draft.set_log_start(*id, *partition, start))
+            .await
+            .ok()?;
+        log.trim().await.ok()?;
+        Some(Dropped { topic: topic.clone(), partition: *partition, start: start.offset })
+    }
+
+    /// Loads the coordinators that have moved.
+    async fn load_coordinators(&self) {
+        let parts = &self.broker.0;
+        for index in parts.groups.indexes() {
+            let _ = parts.groups.get(index).await;
+        }
+        for index in parts.transactions.indexes() {
+            let _ = parts.transactions.get(index).await;
+        }
+    }
+}

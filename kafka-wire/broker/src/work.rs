@@ -1,0 +1,82 @@
+//! Work that may take long, such as decompression. It runs off the runtime's threads, a few pieces
+//! at a time.
+
+use std::collections::HashMap;
+use std::net::IpAddr;
+use std::sync::{Arc, Mutex, Weak};
+use std::thread::available_parallelism;
+
+use bytes::Bytes;
+use kafka_wire::ErrorCode;
+use kafka_wire::records::{Batches, Compression};
+use tokio::sync::Semaphore;
+use tokio::task::spawn_blocking;
+
+use crate::sync::lock;
+
+/// The most bytes to read on a thread of the runtime.
+const LIGHT: usize = 1 << 20;
+
+/// The threads for such work. The clients of one address get half of them, so that other clients do
+/// not wait for everything that one address requests.
+#[derive(Debug)]
+pub struct Work {
+    threads: Arc<Semaphore>,
+    turns: Mutex<HashMap<IpAddr, Weak<Semaphore>>>,
+    for_one: usize,
+}
+
+impl Work {
+    pub(crate) fn new() -> Self {
+        Self::with_threads(available_parallelism().map_or(2, usize::from).max(2))
+    }
+
+    /// Shares this many threads.
+    #[must_use]
+    pub fn with_threads(count: usize) -> Self {
+        Self {
+            threads: Arc::new(Semaphore::new(count)),
+            turns: Mutex::default(),
+            for_one: count / 2,
+        }
+    }
+
+    /// Runs `work` in the turn of `address`, or at once if it is `light`. Work that has started keeps
+    /// its thread, even if nobody waits for it anymore.
+    ///
+    /// # Errors
+    /// If `work` panics.
+    pub async fn run<T: Send + 'static>(
+        &self,
+        address: IpAddr,
+        light: bool,
+        work: impl FnOnce() -> T + Send + 'static,
+    ) -> Result<T, ErrorCode> {
+        if light {
+            return Ok(work());
+        }
+        let turn = self.turns_of(address).acquire_owned().await;
+        let thread = Arc::clone(&self.threads).acquire_owned().await;
+        let work = move || {
+            let _held = (turn, thread);
+            work()
+        };
+        spawn_blocking(work).await.map_err(|_| ErrorCode::UNKNOWN_SERVER_ERROR)
+    }
+
+    fn turns_of(&self, address: IpAddr) -> Arc<Semaphore> {
+        let mut all = lock(&self.turns);
+        all.retain(|_, turns| turns.strong_count() > 0);
+        let known = all.entry(address).or_default();
+        let turns = known.upgrade().unwrap_or_else(|| Arc::new(Semaphore::new(self.for_one)));
+        *known = Arc::downgrade(&turns);
+        turns
+    }
+}
+
+/// Whether records are few and uncompressed, so that reading them takes hardly any time.
+pub(crate) fn is_light(records: &Bytes) -> bool {
+    records.len() <= LIGHT
+        && Batches::new(records)
+            .all(|batch| batch.is_ok_and(|b| b.compression() == Compression::NONE))
+}

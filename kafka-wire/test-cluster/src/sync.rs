@@ -1,0 +1,42 @@
+//! Locks, and blocking on the cluster from any thread.
+
+use std::pin::pin;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::task::{Context, Poll, Wake, Waker};
+use std::thread::{self, Thread};
+
+use tokio::runtime::Handle;
+use tokio::task::unconstrained;
+
+/// Ignores poisoning: a test that panics must not take the cluster's thread with it.
+pub(crate) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+/// Calls the broker from any thread, the cluster's own too. Its store is ready at once, so the call
+/// runs on this thread, and needs the cluster's runtime only for the tasks that it leaves behind.
+pub(crate) fn call<F: Future>(runtime: &Handle, future: F) -> F::Output {
+    let _inside = runtime.enter();
+    block_on(future)
+}
+
+/// Blocks until another thread completes `future`. Unlike tokio's, it may be called inside a runtime.
+pub(crate) fn block_on<F: Future>(future: F) -> F::Output {
+    struct Unpark(Thread);
+
+    impl Wake for Unpark {
+        fn wake(self: Arc<Self>) {
+            self.0.unpark();
+        }
+    }
+
+    let waker = Waker::from(Arc::new(Unpark(thread::current())));
+    // Inside a runtime, tokio's budget would make the future wait for a yield that never comes.
+    let mut future = pin!(unconstrained(future));
+    loop {
+        match future.as_mut().poll(&mut Context::from_waker(&waker)) {
+            Poll::Ready(output) => return output,
+            Poll::Pending => thread::park(),
+        }
+    }
+}
