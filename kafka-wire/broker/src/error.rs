@@ -98,10 +98,9 @@ impl From<Refused> for Error {
 
 impl Display for Error {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match (self.kind, &self.text) {
-            (ErrorKind::Refused(code), Some(text)) => write!(f, "{code}: {text}"),
-            (_, Some(text)) => f.write_str(text),
-            (_, None) => write!(f, "{}", self.code()),
+        match &self.text {
+            Some(text) => f.write_str(text),
+            None => write!(f, "{}", self.code()),
         }
     }
 }
