@@ -53,8 +53,9 @@ def run(command, input=None, seconds=300, folder=None):
 
 def cargo(program):
     """Builds all programs of this workspace and returns the path of one. Separate builds would rebuild crates for each
-    set of features. With `--examples`, the features are those of `cargo test`."""
-    run(["cargo", "build", "--locked", "--quiet", "--workspace", "--bins", "--examples"], seconds=1200, folder=ROOT)
+    set of features. With `--examples`, the features are those of `cargo test`. With INTEROP_BUILT set, it builds nothing."""
+    if "INTEROP_BUILT" not in os.environ:
+        run(["cargo", "build", "--locked", "--quiet", "--workspace", "--bins", "--examples"], seconds=1200, folder=ROOT)
     return built("debug", program)
 
 

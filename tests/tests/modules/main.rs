@@ -19,22 +19,6 @@ const WITH_A_REASON: &[(&str, &str)] = &[
     ("kafka-rules", "defaults field tags"),
 ];
 
-/// Cycles that may shrink, and must not grow.
-const TO_UNTIE: &[(&str, &str)] = &[
-    (
-        "kafka-coordinator",
-        "groups::classic groups::consumer groups::coordinator groups::group groups::offsets groups::offsets::commit",
-    ),
-    ("kafka-coordinator", "groups::consumer::stored groups::replay"),
-    (
-        "kafka-coordinator",
-        "transactions::coordinator transactions::describe transactions::requests",
-    ),
-    ("kafka-test-cluster", "api api::client_quotas broker topics users"),
-    ("kafka-test-cluster", "builder cluster sockets tls"),
-    ("kafka-test-cluster", "faults hook"),
-];
-
 #[test]
 fn libraries_have_only_the_listed_cycles() {
     let mut unlisted = Vec::new();
@@ -61,7 +45,7 @@ fn cycles_with_a_reason_exist() {
 }
 
 fn is_listed(library: &str, cycle: &[String]) -> bool {
-    WITH_A_REASON.iter().chain(TO_UNTIE).any(|(name, modules)| {
+    WITH_A_REASON.iter().any(|(name, modules)| {
         let has = |module: &String| modules.split_whitespace().any(|listed| listed == module);
         *name == library && cycle.iter().all(has)
     })
