@@ -114,6 +114,7 @@ impl Broker {
         // that this one has not opened yet, and this one finds them there.
         broker.0.groups.load_all().await?;
         broker.0.transactions.load_all().await?;
+        broker.0.housekeeping.fire_timers();
         storage.spawn(Arc::clone(&broker.0.housekeeping).run());
         Ok(broker)
     }

@@ -1,4 +1,12 @@
 //! Tests the broker through its public API and through clients, as one binary.
 #![allow(clippy::indexing_slicing, clippy::unwrap_used, reason = "tests fail by panicking")]
 
+mod contract;
+mod costs;
+mod embedding;
+mod failures;
+mod format;
+mod probe;
+mod simulation;
+mod support;
 mod threads;

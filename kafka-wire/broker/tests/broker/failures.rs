@@ -1,0 +1,175 @@
+//! What clients see while the store fails, hangs, or returns other bytes than it was given.
+
+use std::time::Duration;
+
+use kafka_broker::{Block, Broker, ErrorKind, Limits};
+use kafka_wire::ErrorCode as E;
+use kafka_wire::messages::*;
+use tokio::time::{Instant, sleep};
+
+use crate::probe::{Broken, Probe};
+use crate::support::*;
+
+const FIRST: (&str, i32) = ("orders", 0);
+const SECOND: (&str, i32) = ("orders", 1);
+
+#[tokio::test(start_paused = true)]
+async fn a_failed_write_is_refused_and_its_retry_is_stored_once() {
+    for (broken, code) in [
+        (Broken::Fails, E::KAFKA_STORAGE_ERROR),
+        (Broken::Panics, E::KAFKA_STORAGE_ERROR),
+        (Broken::Hangs, E::REQUEST_TIMED_OUT),
+    ] {
+        let probe = Probe::default();
+        let broker = with_orders(probe.clone(), config()).await;
+        let mut client = Client::of(&broker.server());
+        let request = produce(FIRST, Writer { id: 7, epoch: 0, sequence: 0 }, None, 1, &["a"]);
+
+        probe.dials().broken = Some(("-0", broken));
+        assert_eq!(client.produce(&request).await.error_code, code);
+        assert_eq!(client.fetch(&fetch(FIRST, 0, false)).await.high_watermark, 0);
+
+        // No other log waits for this one.
+        let began = Instant::now();
+        assert_eq!(
+            client.produce(&produce(SECOND, ANYBODY, None, 1, &["b"])).await.error_code,
+            E::NONE
+        );
+        assert_eq!(began.elapsed(), Duration::ZERO);
+
+        probe.dials().broken = None;
+        sleep(Duration::from_secs(60)).await;
+        for _ in 0..2 {
+            let answer = client.produce(&request).await;
+            assert_eq!((answer.error_code, answer.base_offset), (E::NONE, 0));
+        }
+        assert_eq!(texts(&broker.read("orders", 0, 0, 1000).await.unwrap()), ["a"]);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_old_producer_gets_the_error_that_it_knows() {
+    let probe = Probe::default();
+    let broker = with_orders(probe.clone(), config()).await;
+    probe.dials().broken = Some(("-0", Broken::Fails));
+    let response =
+        Client::of(&broker.server()).send(&produce(FIRST, ANYBODY, None, 1, &["a"]), 3).await;
+    assert_eq!(produced(response).error_code, E::NOT_LEADER_OR_FOLLOWER);
+}
+
+#[tokio::test(start_paused = true)]
+async fn waiting_writes_are_bounded_and_time_out() {
+    let (probe, mut limits) = (Probe::default(), Limits::default());
+    limits.max_waiting_bytes_per_log = 2500;
+    let broker = with_orders(probe.clone(), config().with_limits(limits)).await;
+    probe.dials().delay = Duration::from_secs(12);
+
+    let mut all = tokio::task::JoinSet::new();
+    for _ in 0..10 {
+        let mut client = Client::of(&broker.server());
+        all.spawn(async move {
+            client.produce(&produce(FIRST, ANYBODY, None, 1, &[[0; 1000]])).await.error_code
+        });
+    }
+    assert_eq!(all.join_all().await, [E::REQUEST_TIMED_OUT; 10]);
+
+    // Only two had room, and they land as in Kafka.
+    sleep(Duration::from_secs(60)).await;
+    assert_eq!(broker.offsets("orders", 0).await.unwrap(), 0..2);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_change_that_is_not_stored_is_not_seen() {
+    let probe = Probe::default();
+    let broker = with_orders(probe.clone(), config()).await;
+    probe.dials().broken = Some(("metadata", Broken::Fails));
+    assert_eq!(broker.create_topic("new", 1, &[]).await.unwrap_err().kind(), ErrorKind::Store);
+    let unknown = ErrorKind::Refused(E::UNKNOWN_TOPIC_OR_PARTITION);
+    assert_eq!(broker.offsets("new", 0).await.unwrap_err().kind(), unknown);
+
+    probe.dials().broken = None;
+    broker.create_topic("new", 1, &[]).await.unwrap();
+}
+
+#[tokio::test(start_paused = true)]
+async fn damage_is_an_error_that_names_the_log_and_the_offset() {
+    fn flip(block: &mut Block, at: usize) {
+        let mut bytes = block.bytes.to_vec();
+        bytes[at] ^= 1;
+        block.bytes = bytes.into();
+    }
+    let damages: [fn(&mut Vec<Block>); 4] = [
+        |blocks| flip(&mut blocks[1], 66),
+        // The checksum does not cover a batch's offset.
+        |blocks| flip(&mut blocks[1], 7),
+        |blocks| blocks[1].bytes.truncate(30),
+        |blocks| drop(blocks.remove(1)),
+    ];
+    for damage in damages {
+        let probe = Probe::default();
+        let broker = with_orders(probe.clone(), config()).await;
+        for text in ["a", "b", "c"] {
+            broker.append("orders", 0, &[value(text)]).await.unwrap();
+        }
+
+        probe.dials().damage = Some(Box::new(move |name, blocks| {
+            name.ends_with("-0").then(|| damage(blocks)).unwrap_or(())
+        }));
+        let broker = Broker::open(probe.clone(), config()).await.unwrap();
+        let error = broker.read("orders", 0, 0, 1000).await.unwrap_err();
+        assert_eq!(error.kind(), ErrorKind::Damaged);
+        assert!(error.to_string().contains("-0 is damaged at offset 1: "), "{error}");
+        let data = Client::of(&broker.server()).fetch(&fetch(FIRST, 0, false)).await;
+        assert_eq!((data.error_code, data.records.unwrap().len()), (E::KAFKA_STORAGE_ERROR, 0));
+
+        // In the metadata, it stops the start.
+        probe.dials().damage = Some(Box::new(|_, blocks| flip(&mut blocks[0], 66)));
+        let error = Broker::open(probe, config()).await.unwrap_err();
+        assert!(
+            error.to_string().starts_with("the log metadata is damaged at offset 0: "),
+            "{error}"
+        );
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_second_broker_takes_over_what_the_first_has_acknowledged() {
+    let probe = Probe::default();
+    let first = with_orders(probe.clone(), config()).await;
+    first.append("orders", 0, &[value("a")]).await.unwrap();
+    let second = Broker::open(probe.clone(), config()).await.unwrap();
+
+    // The second has not opened this log yet.
+    first.append("orders", 0, &[value("b")]).await.unwrap();
+    assert_eq!(texts(&second.read("orders", 0, 0, 1000).await.unwrap()), ["a", "b"]);
+    assert_eq!(
+        first.append("orders", 0, &[value("c")]).await.unwrap_err().kind(),
+        ErrorKind::Fenced
+    );
+    let error = first.run(std::future::pending::<()>()).await.unwrap_err();
+    assert!(error.to_string().starts_with("another broker has taken over: the log "), "{error}");
+
+    // A broker that writes nothing learns it too.
+    let (_third, began) = (Broker::open(probe, config()).await.unwrap(), Instant::now());
+    assert_eq!(
+        second.run(std::future::pending::<()>()).await.unwrap_err().kind(),
+        ErrorKind::Fenced
+    );
+    assert!(began.elapsed() <= Duration::from_secs(5));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_deleted_topic_leaves_no_log() {
+    let probe = Probe::default();
+    let broker = with_orders(probe.clone(), config()).await;
+    let before = probe.dials().names.clone();
+    broker.append("orders", 1, &[value("a")]).await.unwrap();
+    assert_eq!(probe.dials().names.len(), before.len() + 2);
+
+    let request = DeleteTopicsRequest { topic_names: vec!["orders".into()], ..Default::default() };
+    assert_eq!(
+        Client::of(&broker.server()).send(&request, 5).await.responses[0].error_code,
+        E::NONE
+    );
+    assert_eq!(probe.dials().names, before);
+}

@@ -1,0 +1,190 @@
+//! The stored format: a store from the first version opens whole, and one from a newer version is refused.
+
+use bytes::Bytes;
+use kafka_broker::__testing::simulate;
+use kafka_broker::{Block, Broker, Config, ErrorKind, Log, LogName, MemoryStore, Store};
+use kafka_wire::messages::alter_client_quotas::{OpData, RequestEntityData, RequestEntryData};
+use kafka_wire::messages::create_acls::AclCreation;
+use kafka_wire::messages::delete_records::{DeleteRecordsPartition, DeleteRecordsTopic};
+use kafka_wire::messages::*;
+use kafka_wire::records::{BatchOptions, RecordBatchBuilder};
+use kafka_wire::sasl::{Credentials, ScramHash};
+use kafka_wire::{ErrorCode as E, KafkaMessage, KafkaString};
+
+use crate::probe::Probe;
+use crate::support::*;
+
+const FIXTURE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/broker/store-1.bin");
+const FIRST: (&str, i32) = ("orders", 0);
+const IDEMPOTENT: Writer = Writer { id: 5, epoch: 0, sequence: 0 };
+
+/// The file of the fixture.
+#[derive(KafkaMessage)]
+#[kafka(data, versions = "0", flexible = "0+")]
+struct Dump {
+    blocks: Vec<Dumped>,
+}
+
+/// A block; or without bytes, the offsets before the first block of its log.
+#[derive(KafkaMessage)]
+struct Dumped {
+    log: KafkaString,
+    start: i64,
+    end: i64,
+    bytes: Bytes,
+}
+
+/// Spans are small, so that the fixture has entries of the index and snapshots.
+fn fixed_config(seed: u64) -> Config {
+    let mut config = config();
+    simulate(&mut config, || 1_700_000_000_000, seed, 400);
+    config
+}
+
+#[tokio::test]
+#[ignore = "writes the fixture, which must stay as it is once it is released"]
+async fn write_the_fixture() {
+    let probe = Probe::default();
+    let broker = with_orders(probe.clone(), fixed_config(1)).await;
+    broker.create_topic("compacted", 1, &[("cleanup.policy", "compact")]).await.unwrap();
+    broker.set_user("alice", "secret").await.unwrap();
+    let mut client = Client::of(&broker.server());
+
+    // Offsets 0 to 2, and then a committed, an aborted and an open transaction at 3, 5 and 7.
+    client.produce(&produce(FIRST, IDEMPOTENT, None, 10, &["deleted", "a", "b"])).await;
+    let ids = client.send(&init(Some("copy")), 5).await;
+    let mut writer = Writer { id: ids.producer_id, epoch: ids.producer_epoch, sequence: 0 };
+    for (offset, text) in [(1, "committed"), (2, "aborted"), (3, "open")] {
+        client.produce(&produce(FIRST, writer, Some("copy"), 10 + offset, &[text])).await;
+        client.send(&commit_in("copy", writer, "group", FIRST, offset), 5).await;
+        if text != "open" {
+            writer.epoch =
+                client.send(&end("copy", writer, text == "committed"), 5).await.producer_epoch;
+        }
+    }
+
+    let partitions = vec![DeleteRecordsPartition { offset: 1, ..Default::default() }];
+    let topics =
+        vec![DeleteRecordsTopic { name: "orders".into(), partitions, ..Default::default() }];
+    client.send(&DeleteRecordsRequest { topics, ..Default::default() }, 2).await;
+    let acl = AclCreation {
+        resource_type: 2,
+        resource_name: "orders".into(),
+        principal: "User:alice".into(),
+        host: "*".into(),
+        operation: 3,
+        permission_type: 3,
+        ..Default::default()
+    };
+    client.send(&CreateAclsRequest { creations: vec![acl], ..Default::default() }, 3).await;
+    let entity = vec![RequestEntityData {
+        entity_type: "user".into(),
+        entity_name: None,
+        ..Default::default()
+    }];
+    let ops = vec![OpData { key: "producer_byte_rate".into(), value: 9.0, ..Default::default() }];
+    let entries = vec![RequestEntryData { entity, ops, ..Default::default() }];
+    client.send(&AlterClientQuotasRequest { entries, ..Default::default() }, 1).await;
+
+    let (mut blocks, names) = (Vec::new(), probe.dials().names.clone());
+    for name in names {
+        let log = probe.store.open(&name, 1 << 62).await.unwrap();
+        let start = log.offsets().await.unwrap().start;
+        let trimmed = (start > 0).then(|| Block { offsets: 0..start, bytes: Bytes::new() });
+        for Block { offsets, bytes } in
+            trimmed.into_iter().chain(log.read(start, usize::MAX).await.unwrap())
+        {
+            blocks.push(Dumped {
+                log: name.as_str().into(),
+                start: offsets.start,
+                end: offsets.end,
+                bytes,
+            });
+        }
+    }
+    std::fs::write(FIXTURE, Dump { blocks }.to_bytes(0).unwrap()).unwrap();
+}
+
+async fn fixture() -> MemoryStore {
+    let store = MemoryStore::new();
+    for Dumped { log, start, end, bytes } in
+        Dump::from_slice(&std::fs::read(FIXTURE).unwrap(), 0).unwrap().blocks
+    {
+        let (log, is_trimmed) =
+            (store.open(&LogName::new(&log).unwrap(), 1).await.unwrap(), bytes.is_empty());
+        log.append(&[Block { offsets: start..end, bytes }]).await.unwrap();
+        log.trim(if is_trimmed { end } else { 0 }).await.unwrap();
+    }
+    store
+}
+
+#[tokio::test]
+async fn a_store_of_the_first_format_opens_whole() {
+    let broker = Broker::open(fixture().await, fixed_config(2)).await.unwrap();
+    let mut client = Client::of(&broker.server());
+    assert_eq!(broker.offsets("orders", 0).await.unwrap(), 1..8);
+    assert_eq!(
+        texts(&broker.read_committed("orders", 0, 1, 1000).await.unwrap()),
+        ["a", "b", "committed"]
+    );
+    assert_eq!(client.send(&list_offsets(FIRST, 12), 7).await.topics[0].partitions[0].offset, 4);
+    assert_eq!(
+        client
+            .produce(&produce(FIRST, IDEMPOTENT, None, 10, &["deleted", "a", "b"]))
+            .await
+            .base_offset,
+        0
+    );
+
+    // The open transaction goes on, with its offset.
+    let offset = async |client: &mut Client| {
+        fetched_offset(&client.send(&offset_fetch("group", FIRST), 7).await)
+    };
+    assert_eq!(offset(&mut client).await, Err(E::UNSTABLE_OFFSET_COMMIT));
+    let writer = Writer { id: 1000, epoch: 2, sequence: 0 };
+    assert_eq!(client.send(&end("copy", writer, true), 5).await.error_code, E::NONE);
+    assert_eq!(offset(&mut client).await, Ok(3));
+    assert_eq!(texts(&broker.read_committed("orders", 0, 4, 1000).await.unwrap()), ["open"]);
+    assert!(client.send(&init(None), 5).await.producer_id >= 1 << 40);
+
+    let keyless = client.produce(&produce(("compacted", 0), ANYBODY, None, 1, &["a"])).await;
+    assert_eq!(keyless.error_code, E::INVALID_RECORD);
+    assert_eq!(broker.scram("alice", ScramHash::Sha512).unwrap().iterations, 4096);
+    let any = DescribeAclsRequest {
+        resource_type_filter: 1,
+        resource_name_filter: None,
+        pattern_type_filter: 1,
+        principal_filter: None,
+        host_filter: None,
+        operation: 1,
+        permission_type: 1,
+        ..Default::default()
+    };
+    assert_eq!(client.send(&any, 3).await.resources[0].acls[0].principal, "User:alice");
+    assert_eq!(
+        client.send(&DescribeClientQuotasRequest::default(), 1).await.entries.unwrap()[0].values[0]
+            .value,
+        9.0
+    );
+}
+
+#[tokio::test]
+async fn a_newer_format_is_refused() {
+    let store = fixture().await;
+    let log = store.open(&LogName::new("metadata").unwrap(), 1).await.unwrap();
+    let end = log.offsets().await.unwrap().end;
+
+    // The record of a start, in version 1.
+    let mut builder = RecordBatchBuilder::new(BatchOptions::new().with_base_offset(end)).unwrap();
+    builder.append(0, Some(&[0]), Some(&[1, 0x90, 0x4e, 1, 0]), &[]).unwrap();
+    log.append(&[Block { offsets: end..end + 1, bytes: builder.build().unwrap().into() }])
+        .await
+        .unwrap();
+
+    let error = Broker::open(store, config()).await.unwrap_err();
+    assert_eq!(error.kind(), ErrorKind::NewerFormat);
+    assert!(
+        error.to_string().starts_with("a newer version of kafka-broker has written offset "),
+        "{error}"
+    );
+}

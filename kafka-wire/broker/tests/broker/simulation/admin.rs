@@ -1,0 +1,130 @@
+//! Operators, who create and delete topics and delete records.
+
+use std::sync::Arc;
+
+use kafka_wire::ErrorCode;
+use kafka_wire::messages::create_topics::{CreatableTopic, CreatableTopicConfig};
+use kafka_wire::messages::delete_records::{DeleteRecordsPartition, DeleteRecordsTopic};
+use kafka_wire::messages::delete_topics::DeleteTopicState;
+use kafka_wire::messages::metadata::MetadataRequestTopic;
+use kafka_wire::messages::{
+    CreateTopicsRequest, DeleteRecordsRequest, DeleteTopicsRequest, MetadataRequest,
+};
+use uuid::Uuid;
+
+use super::history::TRIMMED;
+use super::link::Link;
+use super::world::World;
+use crate::support::{
+    ANYBODY, commit, fetched_offset, list_offsets, offset_fetch, produce, produced, result,
+};
+
+const TEMPORARY: (&str, i32) = ("temporary", 0);
+
+/// Creates topics that stay, and one that it fills, deletes and creates again.
+pub(super) async fn topics(world: Arc<World>) {
+    let (mut link, mut reader) = (Link::new(&world), Link::to_newest(&world));
+    let (mut count, mut calm_steps) = (0, 0);
+    let mut deleted = Vec::new();
+    while world.goes_on(&mut calm_steps) {
+        count += 1;
+        let name = format!("kept-{count}");
+        create(&mut link, &name, count).await;
+        world.history().topics.insert(name, count.to_string());
+
+        create(&mut link, TEMPORARY.0, 1).await;
+        let id = id_of(&mut reader).await;
+        assert!(!deleted.contains(&id), "a deleted topic is back");
+        let end = reader
+            .insist(&list_offsets(TEMPORARY, -1), 7, |it| {
+                result(it.topics[0].partitions[0].error_code, it.topics[0].partitions[0].offset)
+            })
+            .await;
+        let offset =
+            reader.insist(&offset_fetch("temporary", TEMPORARY), 7, |it| fetched_offset(&it)).await;
+        assert_eq!(
+            (end, offset),
+            (Ok(0), Ok(-1)),
+            "a topic that is created again inherits something"
+        );
+
+        // By its id, so that a late request does not reach the next topic of this name.
+        let mut request = produce(TEMPORARY, ANYBODY, None, world.now(), &["old"]);
+        (request.topic_data[0].name, request.topic_data[0].topic_id) = (Default::default(), id);
+        let _ = link.ask(&request, 13, |it| result(produced(it).error_code, ())).await;
+        let mut request = commit("temporary", TEMPORARY, 5);
+        (request.topics[0].name, request.topics[0].topic_id) = (Default::default(), id);
+        let _ = link.ask(&request, 10, |_| Ok(())).await;
+
+        let topics = vec![DeleteTopicState { name: None, topic_id: id, ..Default::default() }];
+        let request = DeleteTopicsRequest { topics, ..Default::default() };
+        let gone = link.insist(&request, 6, |it| result(it.responses[0].error_code, ())).await;
+        assert!(matches!(gone, Ok(()) | Err(ErrorCode::UNKNOWN_TOPIC_ID)), "{gone:?}");
+        deleted.push(id);
+        world.pause(0..1000).await;
+    }
+}
+
+async fn create(link: &mut Link, name: &str, segment_ms: u32) {
+    let config = CreatableTopicConfig {
+        name: "segment.ms".into(),
+        value: Some(segment_ms.to_string().into()),
+        ..Default::default()
+    };
+    let topic = CreatableTopic {
+        name: name.into(),
+        num_partitions: 1,
+        replication_factor: 1,
+        configs: vec![config],
+        ..Default::default()
+    };
+    let request = CreateTopicsRequest { topics: vec![topic], ..Default::default() };
+    let created = link.insist(&request, 7, |it| result(it.topics[0].error_code, ())).await;
+    assert!(matches!(created, Ok(()) | Err(ErrorCode::TOPIC_ALREADY_EXISTS)), "{created:?}");
+}
+
+async fn id_of(reader: &mut Link) -> Uuid {
+    let topic = MetadataRequestTopic { name: Some(TEMPORARY.0.into()), ..Default::default() };
+    let request = MetadataRequest { topics: Some(vec![topic]), ..Default::default() };
+    let id =
+        reader.insist(&request, 12, |it| result(it.topics[0].error_code, it.topics[0].topic_id));
+    id.await.expect("an acknowledged topic is missing")
+}
+
+/// Moves the start of a partition to acknowledged records, also into their batches.
+pub(super) async fn records(world: Arc<World>) {
+    let mut link = Link::new(&world);
+    let mut calm_steps = 0;
+    while world.goes_on(&mut calm_steps) {
+        world.pause(500..3000).await;
+        let newest = world
+            .history()
+            .acknowledged
+            .iter()
+            .rfind(|(place, ..)| *place == TRIMMED)
+            .map_or(0, |it| it.1);
+        let offset = (newest + 1 - world.pick(0..8).cast_signed()).max(0);
+        let asked = world.history().trimmed.1.max(offset);
+        world.history().trimmed.1 = asked;
+
+        let partitions = vec![DeleteRecordsPartition {
+            partition_index: TRIMMED.1,
+            offset,
+            ..Default::default()
+        }];
+        let topics =
+            vec![DeleteRecordsTopic { name: TRIMMED.0.into(), partitions, ..Default::default() }];
+        let request = DeleteRecordsRequest { topics, ..Default::default() };
+        let start = link.ask(&request, 2, |it| {
+            result(it.topics[0].partitions[0].error_code, it.topics[0].partitions[0].low_watermark)
+        });
+        if let Ok(start) = start.await {
+            let mut history = world.history();
+            assert!(
+                (offset.max(history.trimmed.0)..=asked).contains(&start),
+                "the log starts at {start}"
+            );
+            history.trimmed.0 = start;
+        }
+    }
+}

@@ -1,0 +1,175 @@
+//! Holds the history against what a broker serves after a last crash.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use kafka_wire::messages::DescribeConfigsRequest;
+use kafka_wire::messages::describe_configs::DescribeConfigsResource;
+
+use super::consumers::records_of;
+use super::history::{Fate, History, ORDERS, Place, TRIMMED};
+use super::world::World;
+use crate::support::{Client, fetch, fetched_offset, list_offsets, offset_fetch};
+
+/// A partition's records by offset, and the timestamp of each batch, markers included.
+#[derive(Default)]
+struct Partition {
+    start: i64,
+    all: BTreeMap<i64, String>,
+    committed: BTreeMap<i64, String>,
+    timestamps: Vec<(i64, i64)>,
+}
+
+/// No request is repeated here: without faults, the broker must answer each one.
+pub(super) async fn check(world: &Arc<World>) {
+    let mut client = world.connect(true).unwrap();
+    let mut logs = BTreeMap::new();
+    for place in [ORDERS[0], ORDERS[1], TRIMMED] {
+        logs.insert(place, read(&mut client, place).await);
+    }
+
+    let history = std::mem::take(&mut *world.history());
+    check_records(&history, &logs);
+    check_reads(&history, &logs);
+    check_transactions(&history, &logs, &mut client).await;
+    for ((group, place), possible) in &history.offsets {
+        let offset = fetched_offset(&client.send(&offset_fetch(group, *place), 7).await).unwrap();
+        assert!(possible.has(offset), "{group} has the offset {offset}, not one of {possible:?}");
+    }
+    check_topics(&history, &mut client).await;
+    *world.history() = history;
+}
+
+async fn read(client: &mut Client, place: Place) -> Partition {
+    let start = client.send(&list_offsets(place, -2), 7).await.topics[0].partitions[0].offset;
+    let mut partition = Partition { start, ..Partition::default() };
+    for only_committed in [false, true] {
+        let mut offset = start;
+        loop {
+            let data = client.fetch(&fetch(place, offset, only_committed)).await;
+            assert!(!data.error_code.is_error(), "{place:?} at {offset}: {}", data.error_code);
+            assert_eq!(
+                data.last_stable_offset, data.high_watermark,
+                "a transaction hangs in {place:?}"
+            );
+            if offset == data.high_watermark {
+                break;
+            }
+
+            let (records, next) = records_of(&data, offset, only_committed);
+            if only_committed {
+                partition.committed.extend(records);
+            } else {
+                partition.all.extend(records);
+                for batch in data.records.as_ref().unwrap().batches().flatten() {
+                    assert!(
+                        batch.base_offset() == offset || offset == start,
+                        "{place:?} has a gap at {offset}"
+                    );
+                    partition.timestamps.push((batch.base_offset(), batch.max_timestamp()));
+                    offset = batch.last_offset() + 1;
+                }
+            }
+            offset = next;
+        }
+    }
+    partition
+}
+
+fn check_records(history: &History, logs: &BTreeMap<Place, Partition>) {
+    let (least, most) = history.trimmed;
+    assert!(
+        (least..=most).contains(&logs[&TRIMMED].start),
+        "the log starts at {}",
+        logs[&TRIMMED].start
+    );
+
+    let mut given = BTreeSet::new();
+    for (place, offset, value) in &history.acknowledged {
+        assert!(given.insert((place, offset)), "the offset {offset} of {place:?} is given twice");
+        if *offset >= logs[place].start {
+            assert_eq!(
+                logs[place].all.get(offset),
+                Some(value),
+                "an acknowledged record of {place:?} is lost"
+            );
+        }
+    }
+
+    for log in logs.values() {
+        let mut seen = BTreeSet::new();
+        log.all.values().for_each(|value| assert!(seen.insert(value), "{value} is there twice"));
+
+        // One idempotent producer writes to each partition, and numbers its records.
+        let numbers = log
+            .all
+            .values()
+            .filter_map(|value| value.strip_prefix('p')?.split_once('-')?.1.parse::<u64>().ok());
+        let numbers: Vec<_> = numbers.collect();
+        assert!(numbers.windows(2).all(|pair| pair[0] + 1 == pair[1]), "out of order: {numbers:?}");
+    }
+}
+
+/// What anybody has seen is there for good, and nobody has missed a record.
+fn check_reads(history: &History, logs: &BTreeMap<Place, Partition>) {
+    for read in &history.reads {
+        let log = &logs[&read.place];
+        let records = if read.only_committed { &log.committed } else { &log.all };
+        let expected: Vec<_> = records
+            .range(read.offsets.clone())
+            .map(|(offset, value)| (*offset, value.clone()))
+            .collect();
+        assert_eq!(read.records, expected, "{:?} at {:?}", read.place, read.offsets);
+    }
+    for (place, timestamp, found) in &history.lookups {
+        let first = logs[place].timestamps.iter().find(|(_, newest)| newest >= timestamp);
+        assert_eq!(
+            first.map(|(offset, _)| offset),
+            Some(found),
+            "the time {timestamp} in {place:?}"
+        );
+    }
+}
+
+/// Each transaction counts whole, with its offset, or not at all.
+async fn check_transactions(
+    history: &History,
+    logs: &BTreeMap<Place, Partition>,
+    client: &mut Client,
+) {
+    let committed: BTreeSet<_> = logs.values().flat_map(|log| log.committed.values()).collect();
+    for (name, transaction) in &history.transactions {
+        let mut parts: Vec<_> =
+            transaction.values.iter().map(|value| committed.contains(value)).collect();
+        if transaction.has_offset {
+            let offset = fetched_offset(&client.send(&offset_fetch(name, ORDERS[0]), 7).await);
+            parts.push(offset.unwrap_or_else(|code| panic!("the offset of {name}: {code}")) == 1);
+        }
+
+        let counts = match transaction.fate {
+            Fate::NotCommitted => false,
+            Fate::Unknown => parts[0],
+            Fate::Committed => true,
+        };
+        assert!(
+            parts.iter().all(|part| *part == counts),
+            "{name} is {:?}, and its parts count: {parts:?}",
+            transaction.fate
+        );
+    }
+}
+
+async fn check_topics(history: &History, client: &mut Client) {
+    for (name, segment_ms) in &history.topics {
+        let resource = DescribeConfigsResource {
+            resource_type: 2,
+            resource_name: name.as_str().into(),
+            configuration_keys: Some(vec!["segment.ms".into()]),
+            ..Default::default()
+        };
+        let request = DescribeConfigsRequest { resources: vec![resource], ..Default::default() };
+        let configs = client.send(&request, 4).await.results.remove(0).configs;
+        let found = configs.first().and_then(|config| config.value.as_deref());
+        assert_eq!(found, Some(segment_ms.as_str()), "the acknowledged topic {name}");
+    }
+}

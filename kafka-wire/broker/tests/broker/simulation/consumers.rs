@@ -1,0 +1,82 @@
+//! Consumers that read at the end of a log or anywhere in it, and look offsets up by time.
+
+use std::sync::Arc;
+
+use kafka_wire::ErrorCode;
+use kafka_wire::messages::FetchRequest;
+use kafka_wire::messages::fetch::PartitionData;
+use kafka_wire::records::{Decompressor, ReadCommitted};
+
+use super::history::{Fate, ORDERS, Read};
+use super::link::Link;
+use super::world::World;
+use crate::support::{fetch, fetched, list_offsets, result};
+
+pub(super) async fn run(world: Arc<World>, only_committed: bool) {
+    let mut link = Link::new(&world);
+    let (mut ends, mut calm_steps) = ([0; 2], 0);
+    while world.goes_on(&mut calm_steps) {
+        let number = world.one_of(&[0, 1]);
+        let (place, end) = (ORDERS[number], ends[number]);
+        let offset = if world.once_in(3) { world.pick(0..end + 1) } else { end }.cast_signed();
+        let mut request =
+            FetchRequest { max_wait_ms: 300, min_bytes: 1, ..fetch(place, offset, only_committed) };
+        request.topics[0].partitions[0].partition_max_bytes = world.one_of(&[1, 500, 5000]);
+
+        match link
+            .insist(&request, 12, |it| {
+                Some(fetched(it)).map(|it| result(it.error_code, it)).unwrap()
+            })
+            .await
+        {
+            Ok(data) => {
+                let (records, next) = records_of(&data, offset, only_committed);
+                let mut history = world.history();
+                for (_, value) in records.iter().filter(|_| only_committed) {
+                    let fate = history.transaction_of(value).map(|it| it.fate);
+                    assert_ne!(fate, Some(Fate::NotCommitted), "read_committed sees {value}");
+                }
+                ends[number] = end.max(next.cast_unsigned());
+                history.reads.push(Read { place, offsets: offset..next, only_committed, records });
+            }
+            // A process that has been replaced lacks the newest records. The checker finds a real loss.
+            Err(code) => assert_eq!(code, ErrorCode::OFFSET_OUT_OF_RANGE),
+        }
+
+        if world.once_in(4) {
+            let timestamp = world.now() - world.pick(0..15_000).cast_signed();
+            let request = list_offsets(place, timestamp);
+            let found = link.insist(&request, 7, |it| {
+                result(it.topics[0].partitions[0].error_code, it.topics[0].partitions[0].offset)
+            });
+            let found = found.await.unwrap();
+            world.history().lookups.extend((found >= 0).then_some((place, timestamp, found)));
+        }
+        world.pause(0..400).await;
+    }
+}
+
+/// The records from `offset` on that a consumer hands to its application, and its next offset.
+pub(super) fn records_of(
+    data: &PartitionData,
+    offset: i64,
+    only_committed: bool,
+) -> (Vec<(i64, String)>, i64) {
+    let aborted = data.aborted_transactions.iter().flatten().filter(|_| only_committed);
+    let mut filter = ReadCommitted::new(aborted.map(|it| (it.producer_id, it.first_offset)));
+    let mut decompressor = Decompressor::default();
+
+    let (mut records, mut next) = (Vec::new(), offset);
+    for batch in data.records.as_ref().unwrap().batches().whole() {
+        let batch = batch.unwrap();
+        next = batch.last_offset() + 1;
+        if filter.reads(&batch, &mut decompressor).unwrap() {
+            for record in batch.records(&mut decompressor).unwrap() {
+                let record = record.unwrap();
+                let value = String::from_utf8(record.value.unwrap().into()).unwrap();
+                records.extend((record.offset >= offset).then_some((record.offset, value)));
+            }
+        }
+    }
+    (records, next)
+}

@@ -1,0 +1,103 @@
+//! A client's connection, which it gives up now and then.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use kafka_wire::{ApiVersion, ErrorCode};
+use tokio::time::{Instant, timeout_at};
+
+use super::world::World;
+use crate::support::{Client, Sendable};
+
+/// The code for a request without an answer. It may still take effect, even after later ones.
+pub(super) const UNANSWERED: ErrorCode = ErrorCode::NETWORK_EXCEPTION;
+
+pub(super) struct Link {
+    pub(super) world: Arc<World>,
+    client: Option<Client>,
+    /// Whether each request goes to the process that is the newest when it is sent.
+    to_newest: bool,
+    /// Whether a request has been left without an answer.
+    pub(super) has_given_up: bool,
+}
+
+impl Link {
+    pub(super) fn new(world: &Arc<World>) -> Self {
+        Self { world: Arc::clone(world), client: None, to_newest: false, has_given_up: false }
+    }
+
+    /// For reads that must be current. A process that has been replaced answers from what it knows.
+    pub(super) fn to_newest(world: &Arc<World>) -> Self {
+        Self { to_newest: true, ..Self::new(world) }
+    }
+
+    /// Sends requests without waiting in between, and returns the responses that arrive.
+    pub(super) async fn send_all<M: Sendable>(
+        &mut self,
+        requests: &[M],
+        version: ApiVersion,
+    ) -> Vec<M::Response> {
+        let world = &self.world;
+        let patience = if world.has_trouble() && world.once_in(10) {
+            world.pick(0..world.latency * 3)
+        } else {
+            15_000
+        };
+        let deadline = Instant::now() + Duration::from_millis(patience);
+
+        let mut responses = Vec::new();
+        let kept = self.client.take().filter(|_| !self.to_newest);
+        if let Some(mut client) = kept.or_else(|| world.connect(self.to_newest)) {
+            requests.iter().for_each(|request| client.queue(request, version));
+            while responses.len() < requests.len()
+                && let Ok(Some(response)) = timeout_at(deadline, client.receive::<M>(version)).await
+            {
+                responses.push(response);
+            }
+            self.client = Some(client).filter(|_| responses.len() == requests.len());
+        }
+        self.has_given_up |= self.client.is_none();
+        responses
+    }
+
+    /// Sends a request once. `read` finds the result in its response.
+    pub(super) async fn ask<M: Sendable, T>(
+        &mut self,
+        request: &M,
+        version: ApiVersion,
+        read: impl Fn(M::Response) -> Result<T, ErrorCode>,
+    ) -> Result<T, ErrorCode> {
+        let response = self.send_all(std::slice::from_ref(request), version).await.pop();
+        response.map_or(Err(UNANSWERED), read)
+    }
+
+    /// Sends a request until its result is not one that clients retry.
+    pub(super) async fn insist<M: Sendable, T>(
+        &mut self,
+        request: &M,
+        version: ApiVersion,
+        read: impl Fn(M::Response) -> Result<T, ErrorCode>,
+    ) -> Result<T, ErrorCode> {
+        loop {
+            match self.ask(request, version, &read).await {
+                Err(code) if is_retried(code) => self.back_off().await,
+                result => return result,
+            }
+        }
+    }
+
+    pub(super) async fn back_off(&mut self) {
+        // A client looks for its leader or coordinator again.
+        if self.world.once_in(2) {
+            self.client = None;
+        }
+        self.world.pause(1..200).await;
+    }
+}
+
+/// Kafka's retriable errors, except those that say that something does not exist.
+pub(super) fn is_retried(code: ErrorCode) -> bool {
+    let is_missing =
+        matches!(code, ErrorCode::UNKNOWN_TOPIC_OR_PARTITION | ErrorCode::UNKNOWN_TOPIC_ID);
+    code.is_retriable() && !is_missing || code == ErrorCode::CONCURRENT_TRANSACTIONS
+}

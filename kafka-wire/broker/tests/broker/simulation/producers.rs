@@ -1,0 +1,71 @@
+//! Idempotent producers, with several batches in flight.
+
+use std::sync::Arc;
+
+use kafka_wire::ErrorCode;
+
+use super::history::{ORDERS, TRIMMED};
+use super::link::{Link, is_retried};
+use super::world::World;
+use crate::support::{Writer, init, produce, produced, result};
+
+pub(super) async fn run(world: Arc<World>, number: usize) {
+    let place = [ORDERS[0], ORDERS[1], TRIMMED][number];
+    let mut link = Link::new(&world);
+    let (mut writer, mut count, mut calm_steps) = (new_writer(&mut link).await, 0, 0);
+    while world.goes_on(&mut calm_steps) {
+        // A partition accepts any first sequence number from a new producer, so those are the hard case.
+        if world.once_in(4) {
+            writer = new_writer(&mut link).await;
+        }
+
+        let mut batches = Vec::new();
+        for _ in 0..world.pick(1..4) {
+            let values: Vec<_> =
+                (count..count + world.pick(1..4)).map(|n| format!("p{number}-{n}")).collect();
+            // Timestamps are not in order.
+            let timestamp = world.now() - world.pick(0..3000).cast_signed();
+            count += values.len() as u64;
+            batches.push((produce(place, writer, None, timestamp, &values), values));
+            writer.sequence += i32::try_from(batches.last().unwrap().1.len()).unwrap();
+        }
+
+        while !batches.is_empty() {
+            let requests: Vec<_> = batches.iter().map(|(request, _)| request.clone()).collect();
+            let mut answers = link.send_all(&requests, 12).await.into_iter().map(produced);
+            let mut has_failed = false;
+            batches.retain(|(_, values)| {
+                match answers.next().map(|it| result(it.error_code, it.base_offset)) {
+                    Some(Ok(offset)) => {
+                        let records = (offset..)
+                            .zip(values)
+                            .map(|(offset, value)| (place, offset, value.clone()));
+                        world.history().acknowledged.extend(records);
+                        false
+                    }
+                    Some(Err(code)) => {
+                        // A producer goes on after a gap only if an earlier batch explains it.
+                        let follows = has_failed && code == ErrorCode::OUT_OF_ORDER_SEQUENCE_NUMBER;
+                        assert!(is_retried(code) || follows, "{values:?} got {code}");
+                        has_failed = true;
+                        true
+                    }
+                    None => true,
+                }
+            });
+            if !batches.is_empty() {
+                link.back_off().await;
+            }
+        }
+        world.pause(0..600).await;
+    }
+}
+
+async fn new_writer(link: &mut Link) -> Writer {
+    let id = link.insist(&init(None), 5, |it| result(it.error_code, it.producer_id)).await.unwrap();
+    assert!(
+        link.world.history().producer_ids.insert(id),
+        "the producer id {id} is given out twice"
+    );
+    Writer { id, epoch: 0, sequence: 0 }
+}

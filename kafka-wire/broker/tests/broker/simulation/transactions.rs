@@ -1,0 +1,175 @@
+//! Transactional producers in both protocols. They give up, and abort, while their requests are under way.
+
+use std::sync::Arc;
+
+use kafka_wire::ErrorCode;
+use kafka_wire::messages::add_partitions_to_txn::AddPartitionsToTxnTopic;
+use kafka_wire::messages::{AddOffsetsToTxnRequest, AddPartitionsToTxnRequest};
+
+use super::history::{Fate, ORDERS, Transaction};
+use super::link::{Link, UNANSWERED, is_retried};
+use super::world::World;
+use crate::support::{Sendable, Writer, commit_in, end, init, produce, produced, result};
+
+struct Producer {
+    link: Link,
+    id: String,
+    /// Whether it speaks the second protocol (KIP-890).
+    is_new: bool,
+    writer: Writer,
+    /// The next sequence number in each partition.
+    sequences: [i32; 2],
+}
+
+pub(super) async fn run(world: Arc<World>, number: usize) {
+    let writer = Writer { id: -1, epoch: -1, sequence: 0 };
+    let mut producer = Producer {
+        link: Link::new(&world),
+        id: format!("t{number}"),
+        is_new: number > 0,
+        writer,
+        sequences: [0; 2],
+    };
+    producer.init().await;
+
+    let (mut count, mut calm_commits) = (0, 0);
+    while calm_commits < 2 {
+        count += 1;
+        let name = format!("{}-{count}", producer.id);
+        world.history().transactions.insert(name.clone(), Transaction::default());
+
+        let written = producer.write(&name).await;
+        let commits = written.is_ok() && !world.once_in(4);
+        let ended = producer.end(&name, commits).await;
+        calm_commits += u32::from(commits && ended.is_ok() && !world.has_trouble());
+
+        // In the first protocol, a late request would join the next transaction, as in Kafka. And
+        // after a failure, the producer does not know its sequence numbers.
+        let is_unsure = !producer.is_new && (producer.link.has_given_up || written.is_err());
+        if ended.is_err() || is_unsure {
+            producer.init().await;
+        }
+        world.pause(0..400).await;
+    }
+}
+
+impl Producer {
+    async fn init(&mut self) {
+        let request = init(Some(&self.id));
+        let ids = self
+            .link
+            .insist(&request, 5, |it| result(it.error_code, (it.producer_id, it.producer_epoch)));
+        (self.writer.id, self.writer.epoch) = ids.await.unwrap();
+        self.sequences = [0; 2];
+        self.link.has_given_up = false;
+    }
+
+    /// Writes a record to each partition, and an offset to the group `name`.
+    async fn write(&mut self, name: &str) -> Result<(), ErrorCode> {
+        let world = Arc::clone(&self.link.world);
+        if !self.is_new {
+            self.add_all(name).await?;
+        }
+
+        for (number, place) in ORDERS.into_iter().enumerate() {
+            let value = format!("{name}/{number}");
+            world.history().transactions.get_mut(name).unwrap().values.push(value.clone());
+            let writer = Writer { sequence: self.sequences[number], ..self.writer };
+            let request = produce(place, writer, Some(&self.id), world.now(), &[&value]);
+            let read = |response| {
+                Some(produced(response)).map(|it| result(it.error_code, it.base_offset)).unwrap()
+            };
+            let offset = self.step(&request, if self.is_new { 12 } else { 11 }, read).await?;
+            self.sequences[number] += 1;
+            world.history().acknowledged.push((place, offset, value));
+        }
+
+        world.history().transactions.get_mut(name).unwrap().has_offset = true;
+        let request = commit_in(&self.id, self.writer, name, ORDERS[0], 1);
+        let version = if self.is_new { 5 } else { 4 };
+        self.step(&request, version, |it| result(it.topics[0].partitions[0].error_code, ())).await
+    }
+
+    async fn add_all(&mut self, group: &str) -> Result<(), ErrorCode> {
+        let topic = AddPartitionsToTxnTopic {
+            name: "orders".into(),
+            partitions: vec![0, 1],
+            ..Default::default()
+        };
+        let partitions = AddPartitionsToTxnRequest {
+            v3_and_below_transactional_id: self.id.as_str().into(),
+            v3_and_below_producer_id: self.writer.id,
+            v3_and_below_producer_epoch: self.writer.epoch,
+            v3_and_below_topics: vec![topic],
+            ..Default::default()
+        };
+        let code = |it: <AddPartitionsToTxnRequest as kafka_wire::Request>::Response| {
+            result(
+                it.results_by_topic_v3_and_below[0].results_by_partition[0].partition_error_code,
+                (),
+            )
+        };
+        self.step(&partitions, 3, code).await?;
+
+        let offsets = AddOffsetsToTxnRequest {
+            transactional_id: self.id.as_str().into(),
+            producer_id: self.writer.id,
+            producer_epoch: self.writer.epoch,
+            group_id: group.into(),
+            ..Default::default()
+        };
+        self.step(&offsets, 3, |it| result(it.error_code, ())).await
+    }
+
+    /// Repeats a request of the transaction, or gives the transaction up.
+    async fn step<M: Sendable, T>(
+        &mut self,
+        request: &M,
+        version: i16,
+        read: impl Fn(M::Response) -> Result<T, ErrorCode>,
+    ) -> Result<T, ErrorCode> {
+        loop {
+            match self.link.ask(request, version, &read).await {
+                Err(UNANSWERED) if self.link.world.once_in(2) => return Err(UNANSWERED),
+                Err(code) if is_retried(code) => self.link.back_off().await,
+                Err(code) => return Err(expected(code)),
+                Ok(value) => return Ok(value),
+            }
+        }
+    }
+
+    async fn end(&mut self, name: &str, commits: bool) -> Result<(), ErrorCode> {
+        let world = Arc::clone(&self.link.world);
+        let set = |fate| {
+            if commits {
+                world.history().transactions.get_mut(name).unwrap().fate = fate;
+            }
+        };
+
+        set(Fate::Unknown);
+        let (request, version) =
+            (end(&self.id, self.writer, commits), if self.is_new { 5 } else { 4 });
+        let ended = self.link.insist(&request, version, |it| {
+            result(it.error_code, (it.producer_id, it.producer_epoch))
+        });
+        let next = ended.await.map_err(expected)?;
+        set(Fate::Committed);
+
+        if self.is_new {
+            (self.writer.id, self.writer.epoch) = next;
+            self.sequences = [0; 2];
+        }
+        Ok(())
+    }
+}
+
+/// A transaction fails only because it has timed out, or a late InitProducerId has fenced it.
+fn expected(code: ErrorCode) -> ErrorCode {
+    let known = [
+        ErrorCode::PRODUCER_FENCED,
+        ErrorCode::INVALID_PRODUCER_EPOCH,
+        ErrorCode::INVALID_TXN_STATE,
+    ];
+    assert!(known.contains(&code), "a transaction got {code}");
+    code
+}

@@ -1,0 +1,275 @@
+//! Clients without sockets, and the requests that the tests share.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use bytes::Bytes;
+use kafka_broker::{Broker, Config, Record, Store};
+use kafka_wire::frame::decode_response;
+use kafka_wire::messages::fetch::{FetchPartition, FetchTopic, PartitionData};
+use kafka_wire::messages::list_offsets::{ListOffsetsPartition, ListOffsetsTopic};
+use kafka_wire::messages::offset_commit::{OffsetCommitRequestPartition, OffsetCommitRequestTopic};
+use kafka_wire::messages::offset_fetch::OffsetFetchRequestTopic;
+use kafka_wire::messages::produce::{
+    PartitionProduceData, PartitionProduceResponse, TopicProduceData,
+};
+use kafka_wire::messages::txn_offset_commit::{
+    TxnOffsetCommitRequestPartition, TxnOffsetCommitRequestTopic,
+};
+use kafka_wire::messages::*;
+use kafka_wire::records::{BatchOptions, RecordBatchBuilder};
+use kafka_wire::server::{Peer, Server};
+use kafka_wire::tokio::Connection;
+use kafka_wire::{ApiVersion, Codec, DecodeOptions, ErrorCode, Request, RequestHeader};
+use tokio::io::DuplexStream;
+
+pub(crate) const HOUR: Duration = Duration::from_secs(3600);
+
+/// A request that a [`Client`] can send.
+pub(crate) trait Sendable:
+    Request<Response: for<'de> Codec<'de>> + for<'de> Codec<'de>
+{
+}
+
+impl<M: Request<Response: for<'de> Codec<'de>> + for<'de> Codec<'de>> Sendable for M {}
+
+pub(crate) struct Client(Connection<DuplexStream>);
+
+pub(crate) fn config() -> Config {
+    Config::new("localhost:9092").set("group.initial.rebalance.delay.ms", 0)
+}
+
+/// A broker with the topic `orders`, of two partitions.
+pub(crate) async fn with_orders(store: impl Store, config: Config) -> Broker {
+    let broker = Broker::open(store, config).await.unwrap();
+    broker.create_topic("orders", 2, &[]).await.unwrap();
+    broker
+}
+
+pub(crate) fn value(text: &str) -> Record {
+    Record::new(None, Some(Bytes::copy_from_slice(text.as_bytes())))
+}
+
+pub(crate) fn texts(records: &[Record]) -> Vec<String> {
+    records.iter().map(|it| String::from_utf8(it.value.clone().unwrap().into()).unwrap()).collect()
+}
+
+pub(crate) fn peer() -> Peer {
+    Peer::new(([127, 0, 0, 1], 1).into())
+}
+
+impl Client {
+    /// A client, and the server's end of its stream.
+    pub(crate) fn pair() -> (Self, DuplexStream) {
+        let (near, far) = tokio::io::duplex(1 << 20);
+        (Self(Connection::new(near, DecodeOptions::new())), far)
+    }
+
+    pub(crate) fn of(server: &Server) -> Self {
+        let ((client, far), server) = (Self::pair(), Arc::new(server.clone()));
+        tokio::spawn(async move { server.serve_connection(far, peer()).await });
+        client
+    }
+
+    pub(crate) fn queue<M: Sendable>(&mut self, request: &M, version: ApiVersion) {
+        let header = RequestHeader {
+            request_api_key: M::API_KEY,
+            request_api_version: version,
+            ..Default::default()
+        };
+        self.0.out.put_request(&header, request).unwrap();
+    }
+
+    /// Sends what is queued, and returns the next response; `None` if the connection has ended.
+    pub(crate) async fn receive<M: Sendable>(
+        &mut self,
+        version: ApiVersion,
+    ) -> Option<M::Response> {
+        let frame = self.0.exchange().await.ok()??;
+        Some(decode_response(&frame, version, &DecodeOptions::new()).unwrap().1)
+    }
+
+    pub(crate) async fn send<M: Sendable>(
+        &mut self,
+        request: &M,
+        version: ApiVersion,
+    ) -> M::Response {
+        self.queue(request, version);
+        self.receive::<M>(version).await.unwrap()
+    }
+
+    pub(crate) async fn produce(&mut self, request: &ProduceRequest) -> PartitionProduceResponse {
+        produced(self.send(request, 12).await)
+    }
+
+    pub(crate) async fn fetch(&mut self, request: &FetchRequest) -> PartitionData {
+        fetched(self.send(request, 12).await)
+    }
+}
+
+/// A producer and the sequence number of its next record.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Writer {
+    pub(crate) id: i64,
+    pub(crate) epoch: i16,
+    pub(crate) sequence: i32,
+}
+
+pub(crate) const ANYBODY: Writer = Writer { id: -1, epoch: -1, sequence: -1 };
+
+/// A Produce request for versions up to 12, with one batch.
+pub(crate) fn produce(
+    (topic, index): (&str, i32),
+    writer: Writer,
+    transactional_id: Option<&str>,
+    timestamp: i64,
+    values: &[impl AsRef<[u8]>],
+) -> ProduceRequest {
+    let options = BatchOptions::new().with_producer(writer.id, writer.epoch, writer.sequence);
+    let mut builder =
+        RecordBatchBuilder::new(options.with_transactional(transactional_id.is_some())).unwrap();
+    for value in values {
+        builder.append(timestamp, None, Some(value.as_ref()), &[]).unwrap();
+    }
+    let data = PartitionProduceData {
+        index,
+        records: Some(builder.build().unwrap().into()),
+        ..Default::default()
+    };
+    ProduceRequest {
+        transactional_id: transactional_id.map(Into::into),
+        acks: -1,
+        timeout_ms: 10_000,
+        topic_data: vec![TopicProduceData {
+            name: topic.into(),
+            partition_data: vec![data],
+            ..Default::default()
+        }],
+        ..Default::default()
+    }
+}
+
+pub(crate) fn produced(mut response: ProduceResponse) -> PartitionProduceResponse {
+    response.responses.remove(0).partition_responses.remove(0)
+}
+
+/// A Fetch request for versions up to 12.
+pub(crate) fn fetch(
+    (topic, partition): (&str, i32),
+    fetch_offset: i64,
+    only_committed: bool,
+) -> FetchRequest {
+    let partition = FetchPartition {
+        partition,
+        fetch_offset,
+        partition_max_bytes: 1 << 20,
+        ..Default::default()
+    };
+    let topic =
+        FetchTopic { topic: topic.into(), partitions: vec![partition], ..Default::default() };
+    FetchRequest {
+        isolation_level: only_committed.into(),
+        session_epoch: -1,
+        topics: vec![topic],
+        ..Default::default()
+    }
+}
+
+pub(crate) fn fetched(mut response: FetchResponse) -> PartitionData {
+    response.responses.remove(0).partitions.remove(0)
+}
+
+pub(crate) fn list_offsets(
+    (topic, partition_index): (&str, i32),
+    timestamp: i64,
+) -> ListOffsetsRequest {
+    let partitions =
+        vec![ListOffsetsPartition { partition_index, timestamp, ..Default::default() }];
+    let topics = vec![ListOffsetsTopic { name: topic.into(), partitions, ..Default::default() }];
+    ListOffsetsRequest { replica_id: -1, topics, ..Default::default() }
+}
+
+pub(crate) fn init(transactional_id: Option<&str>) -> InitProducerIdRequest {
+    InitProducerIdRequest {
+        transactional_id: transactional_id.map(Into::into),
+        transaction_timeout_ms: 60_000,
+        ..Default::default()
+    }
+}
+
+pub(crate) fn end(transactional_id: &str, writer: Writer, committed: bool) -> EndTxnRequest {
+    EndTxnRequest {
+        transactional_id: transactional_id.into(),
+        producer_id: writer.id,
+        producer_epoch: writer.epoch,
+        committed,
+        ..Default::default()
+    }
+}
+
+/// An OffsetCommit request from outside the group.
+pub(crate) fn commit(
+    group: &str,
+    (topic, partition_index): (&str, i32),
+    committed_offset: i64,
+) -> OffsetCommitRequest {
+    let partitions = vec![OffsetCommitRequestPartition {
+        partition_index,
+        committed_offset,
+        ..Default::default()
+    }];
+    let topics =
+        vec![OffsetCommitRequestTopic { name: topic.into(), partitions, ..Default::default() }];
+    OffsetCommitRequest { group_id: group.into(), topics, ..Default::default() }
+}
+
+pub(crate) fn commit_in(
+    transactional_id: &str,
+    writer: Writer,
+    group: &str,
+    (topic, partition_index): (&str, i32),
+    committed_offset: i64,
+) -> TxnOffsetCommitRequest {
+    let partitions = vec![TxnOffsetCommitRequestPartition {
+        partition_index,
+        committed_offset,
+        ..Default::default()
+    }];
+    TxnOffsetCommitRequest {
+        transactional_id: transactional_id.into(),
+        group_id: group.into(),
+        producer_id: writer.id,
+        producer_epoch: writer.epoch,
+        topics: vec![TxnOffsetCommitRequestTopic {
+            name: topic.into(),
+            partitions,
+            ..Default::default()
+        }],
+        ..Default::default()
+    }
+}
+
+/// An OffsetFetch request for version 7, which waits for open transactions.
+pub(crate) fn offset_fetch(group: &str, (topic, index): (&str, i32)) -> OffsetFetchRequest {
+    let topic = OffsetFetchRequestTopic {
+        name: topic.into(),
+        partition_indexes: vec![index],
+        ..Default::default()
+    };
+    OffsetFetchRequest {
+        group_id: group.into(),
+        topics: Some(vec![topic]),
+        require_stable: true,
+        ..Default::default()
+    }
+}
+
+pub(crate) fn fetched_offset(response: &OffsetFetchResponse) -> Result<i64, ErrorCode> {
+    result(response.error_code, ())?;
+    let partition = &response.topics[0].partitions[0];
+    result(partition.error_code, partition.committed_offset)
+}
+
+pub(crate) fn result<T>(code: ErrorCode, value: T) -> Result<T, ErrorCode> {
+    if code.is_error() { Err(code) } else { Ok(value) }
+}
