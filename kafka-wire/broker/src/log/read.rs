@@ -8,7 +8,6 @@ use kafka_wire::messages::fetch::AbortedTransaction;
 use kafka_wire::records::{Batches, RecordBatch};
 use tracing::error;
 
-use super::recover::READ;
 use super::{Handles, Log};
 use crate::error::Error;
 use crate::store::Block;
@@ -71,7 +70,7 @@ impl Log {
     ) -> Result<Option<T>, Error> {
         let mut next = offsets.start;
         while next < offsets.end {
-            for block in self.blocks(next, READ).await? {
+            for block in self.blocks(next, self.storage.span_bytes).await? {
                 let batches = Batches::shared(&block.bytes).flatten();
                 let batches = batches.skip_while(|batch| batch.last_offset() < next);
                 for batch in batches.take_while(|batch| batch.base_offset() < offsets.end) {

@@ -10,9 +10,6 @@ use super::{Handles, Health, Log, Place};
 use crate::error::Error;
 use crate::storage::Handle;
 
-/// The bytes of one read.
-pub(super) const READ: usize = 1 << 20;
-
 impl Log {
     pub(super) async fn recover(&self) -> Result<(), Error> {
         let [records, index] = Self::parts(&self.name);
@@ -77,7 +74,7 @@ impl Log {
         }
 
         while next < stored.end {
-            let blocks = records.read(next..stored.end, READ).await?;
+            let blocks = records.read(next..stored.end, self.storage.span_bytes).await?;
             let mut state = self.state();
             for batch in blocks.iter().flat_map(|block| Batches::new(&block.bytes)).flatten() {
                 let replayed = state.producers.replay(&batch);

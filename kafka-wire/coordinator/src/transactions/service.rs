@@ -202,9 +202,8 @@ impl Machine for Hosted {
     }
 
     fn advance(&mut self, now: Timestamp) {
-        let producer_ids = self.transactions.producer_ids();
-        if producer_ids.is_empty() {
-            *producer_ids = self.host.producer_ids();
+        if !self.has_resigned() && self.transactions.producer_ids().is_empty() {
+            *self.transactions.producer_ids() = self.host.producer_ids();
         }
         self.transactions.advance(now);
     }
