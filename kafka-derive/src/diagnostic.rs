@@ -111,6 +111,9 @@ impl fmt::Display for Diagnostic {
     }
 }
 
+/// Proof that the item has an error, and so does not compile. Only [`Diagnostics`] creates it.
+pub(crate) struct Reported(());
+
 /// The mistakes in one item. Nothing removes or changes an earlier one.
 #[derive(Default)]
 pub(crate) struct Diagnostics(Vec<Diagnostic>);
@@ -126,9 +129,14 @@ impl Diagnostics {
     }
 
     /// Reports the verdict of the rule with this name.
-    pub(crate) fn report_rule(&mut self, at: impl ToTokens, rule: &'static str, verdict: &Text) {
+    pub(crate) fn report_rule(
+        &mut self,
+        at: impl ToTokens,
+        rule: &'static str,
+        verdict: &Text,
+    ) -> &mut Diagnostic {
         self.push(at.into_token_stream(), verdict.problem().to_owned(), Origin::Rule(rule))
-            .fixes(verdict.fixes().into_iter().map(Fix::from_rule));
+            .fixes(verdict.fixes().into_iter().map(Fix::from_rule))
     }
 
     fn push(&mut self, at: TokenStream, problem: String, origin: Origin) -> &mut Diagnostic {
@@ -139,6 +147,15 @@ impl Diagnostics {
 
     pub(crate) fn all(&self) -> &[Diagnostic] {
         &self.0
+    }
+
+    /// Proof of an error in the item named `at`. If no check has said why the item has no model, that is
+    /// the error.
+    pub(crate) fn reported(&mut self, at: impl ToTokens) -> Reported {
+        if self.0.is_empty() {
+            self.report(at, "the derive cannot read this type, which is a bug in kafka-derive");
+        }
+        Reported(())
     }
 
     /// Runs `check`. Returns its result if it reported nothing.

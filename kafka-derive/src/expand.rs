@@ -46,8 +46,8 @@ mod wrapper;
 pub(crate) fn item(input: &DeriveInput, analysis: &Analysis) -> TokenStream {
     let impls = match &analysis.output {
         Output::Impls(model) => impls(model),
-        Output::Stubs(what) => stubs(input, what),
-        Output::Nothing => TokenStream::new(),
+        Output::Stubs(what, _) => stubs(input, what),
+        Output::Nothing(_) => TokenStream::new(),
     };
     let assertions = assertions(&analysis.assertions);
     imported(quote!(#impls #assertions), analysis.re_export.as_ref())

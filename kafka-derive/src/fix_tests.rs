@@ -178,14 +178,61 @@ fn hints_name_the_likely_fix() {
         (r#"#[kafka(default = "-1")] a: i32"#, vec![set(Key::Default, "-1")]),
         ("#[kafka(tagged = 0)] a: i32, #[kafka(tagged)] b: i32", vec![set(Key::Tagged, "1")]),
         ("#[kafka(tagged = 10000)] a: i32", vec![set(Key::Tagged, "0"), set(Key::PrivateTags, "")]),
+        (
+            "#[kafka(tagged)] a: i32, #[kafka(tagged = -1)] b: i32",
+            vec![set(Key::Tagged, "0"), set(Key::Tagged, "1")],
+        ),
+        (
+            "#[kafka(tagged = 0)] a: i32, #[kafka(tagged = 0)] b: i32, #[kafka(tagged)] c: i32",
+            vec![set(Key::Tagged, "1"), set(Key::Tagged, "2")],
+        ),
+        ("#[kafka(tagged(3))] a: i32", vec![set(Key::Tagged, "3")]),
+        ("#[kafka(versions(0..=3))] a: i32", vec![set(Key::Versions, "\"0-3\"")]),
+        ("#[kafka(default)] a: String", vec![Fix::Remove(Key::Default)]),
+        ("#[kafka(nullable)] a: Option<String>", vec![Fix::Remove(Key::Nullable)]),
+        ("#[kafka(nullable = true)] a: Option<String>", vec![Fix::Remove(Key::Nullable)]),
+        (r#"#[kafka(default = "010")] a: i32"#, vec![set(Key::Default, "8")]),
+        (r#"#[kafka(default = "-010")] a: i32"#, vec![set(Key::Default, "-8")]),
+        (r#"#[kafka(default = "0x7f")] a: i8"#, vec![set(Key::Default, "0x7f")]),
+        (r#"#[kafka(default = "NaN")] a: f64"#, vec![set(Key::Default, "NaN")]),
+        ("#[kafka(default = 010)] a: i32", vec![set(Key::Default, "8"), set(Key::Default, "10")]),
+        ("a: [u8; 16]", vec![change("kafka_wire::uuid::Uuid"), change("kafka_wire::bytes::Bytes")]),
         ("a: Vec<u64>", vec![change("i64")]),
         ("a: Option<i32>", vec![change("i32")]),
         ("a: HashSet<Topic>", vec![change("Vec<Topic>")]),
     ] {
         assert_eq!(edits(&format!("struct A {{ {field} }}")), expected, "{field}");
     }
+    for (value, range) in [("false", "\"none\""), ("true", "\"0+\"")] {
+        let message = format!(r#"#[kafka(data, versions = "0-1", flexible = {value})] struct A;"#);
+        assert_eq!(edits(&message), [set(Key::Flexible, range)]);
+    }
     let without_kind = r#"#[kafka(api_key = 1, response = B)] struct A;"#;
     assert_eq!(edits(without_kind), [set(Key::Kind(Kind::Request), "")]);
+}
+
+#[test]
+fn advice_in_words_keeps_the_meaning() {
+    let advice = |source: &str| {
+        let errors = diagnose(&syn::parse_str(source).expect("a type"));
+        let [error] = errors.all() else { panic!("not one error in {source}") };
+        error.fixes.first().expect("a fix").to_string()
+    };
+    for (keys, expected) in [
+        ("since = 1, until = 2", r#"write `versions = "1-2"` instead of both"#),
+        (r#"versions: "1+", "tag": 0, "mapKey": false"#, r#"write `versions = "1+", tagged = 0`"#),
+        (r#"ignorable, "nullableVersions" = "2+""#, r#"write `nullable = "2+"`"#),
+        ("tagged = TAG", "write a number"),
+    ] {
+        assert_eq!(advice(&format!("struct A {{ #[kafka({keys})] a: Option<String> }}")), expected);
+    }
+
+    for key in ["api_key = ApiKey::HEARTBEAT", "api_key = -1", "api_key", ""] {
+        let advice = advice(&format!(
+            r#"#[kafka(response, versions = "0", flexible = "none", {key})] struct A;"#
+        ));
+        assert!(!advice.contains(|c: char| c.is_ascii_digit()), "{advice}");
+    }
 }
 
 #[test]

@@ -2,9 +2,7 @@
 
 use std::fmt;
 
-use kafka_rules::Syntax;
-
-use crate::model::Kind;
+use kafka_rules::{MessageKind as Kind, Syntax};
 
 /// What an attribute is attached to.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -171,7 +169,7 @@ keys! {
         [Field, TagSection], "", "field", "keeps unknown tagged fields; implied by the type `TaggedFields`";
     }
     OptimizeFor "optimize_for" {
-        [Struct], "code_size", "struct", "smaller but slower code; `speed` is the default";
+        [Struct], "code_size", "struct", "`code_size` or `speed`; the default is `speed` in release builds";
     }
     Inline "inline" {
         [Struct], "", "struct", "the crates that use it compile its codec, not the crate that defines it";
@@ -184,6 +182,10 @@ keys! {
     }
     Records "records" {
         [Enum], "", "enum", "it lists the records of one log";
+    }
+    Replaces "replaces" {
+        [RequestVariant], "", "variant that holds a request",
+            "it takes the place of the same API in an included enum";
     }
     Fallback "fallback" {
         [NumberVariant, RequestVariant, RecordVariant], "", "variant",
@@ -226,12 +228,6 @@ impl Key {
 
     pub(crate) fn is_for_requests(self) -> bool {
         matches!(self, Self::Response | Self::Listeners | Self::LatestVersionUnstable)
-    }
-
-    /// A plausible value at `place`, or elsewhere if the key does not belong there.
-    pub(crate) fn example(self, place: Place) -> &'static str {
-        let here = self.uses().iter().find(|one| one.places.contains(&place));
-        here.or_else(|| self.uses().first()).map_or("", |one| one.example)
     }
 
     /// The key with a value, as an attribute contains it.

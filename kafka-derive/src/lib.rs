@@ -18,13 +18,41 @@ mod hints;
 mod keys;
 mod model;
 mod parse;
+#[cfg(test)]
+mod stub_tests;
 mod types;
 mod validate;
 
+/// Generates a Kafka codec for a struct or enum, and checks the type against Kafka's rules.
+///
+/// ```
+/// use kafka_wire::{KafkaMessage, KafkaString};
+///
+/// #[derive(KafkaMessage)]
+/// #[kafka(data, versions = "0-2", flexible = "2+")]
+/// struct Node {
+///     #[kafka(default = -1)]
+///     id: i32,
+///     #[kafka(versions = "1+")]
+///     rack: Option<KafkaString>,
+///     #[kafka(versions = "2+", tagged = 0)]
+///     is_fenced: bool,
+/// }
+/// ```
+///
+/// The common keys in `#[kafka(…)]`:
+///
+/// - On a message: its kind (`request`, `response` or `data`), `versions` and `flexible`. A request and a
+///   response also need `api_key`, and a request needs `response`. A nested struct needs no key.
+/// - On a field: `versions`, `default`, `tagged`, `nullable` and `ignorable`.
+/// - On an enum: `requests` or `records`. An enum of numbers has a `repr`, and a variant with `fallback`.
+///
+// An editor's hover shows only the lines above, because it does not read included files.
 #[doc = include_str!("../ATTRIBUTES.md")]
 #[proc_macro_derive(KafkaMessage, attributes(kafka, default))]
 pub fn kafka_message(input: proc_macro::TokenStream) -> proc_macro::TokenStream {
-    derive(&parse_macro_input!(input as DeriveInput), Goal::Speed).into()
+    let goal = if cfg!(feature = "speed-in-debug") { Goal::Speed } else { Goal::SpeedInRelease };
+    derive(&parse_macro_input!(input as DeriveInput), goal).into()
 }
 
 /// Same as [`KafkaMessage`](macro@KafkaMessage) with `optimize_for = code_size`.

@@ -7,6 +7,7 @@ pub(crate) use kafka_rules::{
 use proc_macro2::{Span, TokenStream};
 use syn::{Generics, Ident, Path, Type};
 
+use crate::diagnostic::Reported;
 use crate::types::Int;
 
 /// What to expand.
@@ -20,9 +21,10 @@ pub(crate) struct Analysis {
 #[expect(clippy::large_enum_variant, reason = "there is one of it")]
 pub(crate) enum Output {
     Impls(Model),
-    Stubs(Stubs),
+    /// Only an item with an error gets stubs: they would lose every value.
+    Stubs(Stubs, Reported),
     /// The type is unsized, so it can have no impl at all.
-    Nothing,
+    Nothing(Reported),
 }
 
 /// The impls of a type with mistakes. They do nothing, and keep its uses from failing too.
@@ -81,6 +83,8 @@ pub(crate) enum Goal {
     Speed,
     /// Only the walk.
     CodeSize,
+    /// `CodeSize` in a crate with debug assertions, and `Speed` in any other.
+    SpeedInRelease,
 }
 
 #[expect(clippy::large_enum_variant, reason = "there is one of it")]
@@ -186,6 +190,10 @@ pub(crate) struct RequestVariant {
     pub(crate) request: Type,
     /// The supported versions, with the span of their literal; `None` for all.
     pub(crate) versions: Option<(Versions, Span)>,
+    /// Whether it takes the place of the same API in an included enum.
+    pub(crate) replaces: bool,
+    /// Whether the user expects rustc to find that nothing reads the request.
+    pub(crate) expects_dead_code: bool,
 }
 
 /// `#[kafka(records)] enum Record { Topic(TopicRecord), #[kafka(fallback)] Other(MetadataRecord) }`,

@@ -271,41 +271,6 @@ fn collect_lifetimes(tokens: TokenStream, names: &mut Vec<Ident>) -> bool {
     })
 }
 
-/// Whether the type omits a lifetime that a field has to name. rustc reports it there, and would again
-/// in each impl that names the type.
-pub(crate) fn omits_lifetime(ty: &Type) -> bool {
-    fn any(tokens: TokenStream) -> bool {
-        let mut tokens = tokens.into_iter().peekable();
-        while let Some(token) = tokens.next() {
-            let is_next = |tokens: &mut std::iter::Peekable<_>, sign| {
-                tokens.peek().is_some_and(|next| is_punct(next, sign))
-            };
-            let omits = match &token {
-                TokenTree::Punct(punct) if punct.as_char() == '&' => !is_next(&mut tokens, '\''),
-                TokenTree::Ident(name)
-                    if ["RecordsRef", "Cow", "LazyArray", "IntArray"]
-                        .iter()
-                        .any(|it| name == it) =>
-                {
-                    tokens.next_if(|next| is_punct(next, '<')).is_none()
-                        || !is_next(&mut tokens, '\'')
-                }
-                TokenTree::Group(group) => any(group.stream()),
-                _ => false,
-            };
-            if omits {
-                return true;
-            }
-        }
-        false
-    }
-    any(ty.to_token_stream())
-}
-
-fn is_punct(token: &TokenTree, sign: char) -> bool {
-    matches!(token, TokenTree::Punct(punct) if punct.as_char() == sign)
-}
-
 /// Whether the type is sized, as far as its spelling tells.
 pub(crate) fn is_sized(ty: &Type) -> bool {
     !is_named(ty, "str") && !matches!(bare(ty), Type::Slice(_) | Type::TraitObject(_))

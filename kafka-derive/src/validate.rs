@@ -3,13 +3,11 @@
 //! Every check reports and continues. Checks skip what is unknown, and the model leaves out what is
 //! wrong, so that neither the derive nor rustc reports a mistake twice.
 
-use std::collections::HashSet;
-
-use syn::{Data, Fields, Ident};
+use syn::{Data, Fields};
 
 use crate::diagnostic::{Diagnostics, Fix};
 use crate::keys::{Key, Place};
-use crate::model::{Analysis, Assertion, Goal, Model, Output, Role, Shape, Stubs};
+use crate::model::{Analysis, Assertion, Goal, Kind, Model, Output, Role, Shape, Stubs};
 use crate::parse::Item;
 use crate::types;
 
@@ -24,6 +22,7 @@ mod numbers;
 mod places;
 mod records;
 mod requests;
+mod rust;
 mod structs;
 mod tuple;
 
@@ -40,7 +39,9 @@ pub(crate) fn item(item: &Item<'_>, default_goal: Goal, errors: &mut Diagnostics
             .report(packed, "the bytes on the wire do not depend on how Rust lays out the struct")
             .fix(Fix::manual("remove `packed`"));
     }
-    let model = shape.filter(|_| is_valid_rust(item)).map(|shape| Model {
+
+    let is_valid_rust = errors.if_none(|errors| rust::check(item, errors)).is_some();
+    let model = shape.filter(|_| is_valid_rust).map(|shape| Model {
         ident: syntax.ident.clone(),
         generics: syntax.generics.clone(),
         docs: attrs.docs.clone(),
@@ -49,22 +50,31 @@ pub(crate) fn item(item: &Item<'_>, default_goal: Goal, errors: &mut Diagnostics
         std_traits: attrs.has(Key::StdTraits),
         shape,
     });
+
     let is_list = matches!(role, Role::Requests | Role::Records);
+    let is_unsized = item.fields.last().is_some_and(|last| !types::is_sized(last.ty));
     let output = match model {
         // A list without its wrong variants is still a list.
         Some(model) if errors.all().is_empty() || is_list => Output::Impls(model),
-        _ if item.fields.last().is_some_and(|last| !types::is_sized(last.ty)) => Output::Nothing,
+        _ if is_unsized => Output::Nothing(errors.reported(&syntax.ident)),
         known => {
-            let response = match known.as_ref().map(|model| &model.shape) {
-                Some(Shape::Struct(shape)) => {
-                    shape.message.as_ref().and_then(|it| it.response.clone())
-                }
-                _ => attrs.response.clone(),
-            };
-            Output::Stubs(Stubs { role, known, response, std_traits: attrs.has(Key::StdTraits) })
+            let response = response_of_stub(item, known.as_ref());
+            let stubs = Stubs { role, known, response, std_traits: attrs.has(Key::StdTraits) };
+            Output::Stubs(stubs, errors.reported(&syntax.ident))
         }
     };
     Analysis { re_export: attrs.re_export.clone(), output, assertions }
+}
+
+/// The type in `response = …`, unless it or its key is the mistake.
+fn response_of_stub(item: &Item<'_>, known: Option<&Model>) -> Option<syn::Type> {
+    if let Some(Shape::Struct(shape)) = known.map(|model| &model.shape) {
+        return shape.message.as_ref()?.response.clone();
+    }
+
+    let mut kinds = item.attrs.kinds().peekable();
+    let may_be_request = kinds.peek().is_none() || kinds.any(|(kind, _)| kind == Kind::Request);
+    item.attrs.response.clone().filter(|_| may_be_request)
 }
 
 fn check_body(item: &Item<'_>, assertions: &mut Vec<Assertion>, errors: &mut Diagnostics) -> Body {
@@ -108,24 +118,6 @@ fn check_enum(item: &Item<'_>, errors: &mut Diagnostics) -> Body {
         }
         (false, None) => numbers::check(item, errors),
     }
-}
-
-/// Whether names are distinct, and lifetimes are written and declared. If not, rustc reports the
-/// mistake, and would repeat it for each impl.
-fn is_valid_rust(item: &Item<'_>) -> bool {
-    let fields = item.fields.iter().filter_map(|field| field.ident);
-    let mut names = fields.chain(item.variants.iter().map(|variant| &variant.syntax.ident));
-    let mut seen = HashSet::new();
-    let generics = &item.syntax.generics;
-    let is_declared = |name: &Ident| {
-        name == "static" || name == "_" || generics.lifetimes().any(|it| it.lifetime.ident == *name)
-    };
-    let in_variants = item.variants.iter().flat_map(|variant| &variant.fields);
-    names.all(|name| seen.insert(name))
-        && item.fields.iter().chain(in_variants).all(|field| {
-            types::lifetimes(field.ty).is_none_or(|names| names.iter().all(is_declared))
-                && !types::omits_lifetime(field.ty)
-        })
 }
 
 /// The model of a type without mistakes.

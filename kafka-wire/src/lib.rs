@@ -86,6 +86,7 @@ pub mod guide;
 mod header;
 #[cfg(feature = "inspect")]
 pub mod inspect;
+pub mod int_enum;
 #[cfg(feature = "std")]
 mod io_error;
 #[cfg(feature = "json")]

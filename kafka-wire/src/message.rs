@@ -190,8 +190,10 @@ pub(crate) fn whole<'de, M: KafkaMessage + Codec<'de>>(
 
 /// A request, with the type of its response.
 #[diagnostic::on_unimplemented(
-    message = "`{Self}` is not a request; if it is a `Box` of one, pass `&*request`; otherwise derive `KafkaMessage` (in place of `Default`) with `#[kafka(request, …)]`",
-    label = "not a request"
+    message = "`{Self}` is not a request; use the request's own struct, which derives `KafkaMessage` (in place of `Default`) with `#[kafka(request, …)]`",
+    label = "not a request",
+    note = "for a `Box<R>`, write `impl Handle<R>`, or pass `&*request`",
+    note = "for an enum of requests, implement `Handle` for each request in it"
 )]
 pub trait Request: KafkaMessage {
     /// The request's API key.

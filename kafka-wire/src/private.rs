@@ -22,6 +22,7 @@ pub use core::result::{Result, Result::Ok};
 
 pub use crate::coordinator_record::CoordinatorRecord;
 pub use crate::frame::RequestFrame;
+pub use crate::int_enum::IntEnum;
 pub use crate::logs::{LogRecords, RecordBytes, RecordType};
 pub use crate::metadata_record::MetadataRecord;
 pub use crate::requests::{
@@ -115,7 +116,7 @@ pub trait Through<'a> {}
 impl<T: DoesNotContainItself> Through<'_> for T {}
 
 /// Placeholder response of a request without `response`, which the derive has already reported.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub struct NoResponse;
 
 impl KafkaMessage for NoResponse {
@@ -128,4 +129,22 @@ impl KafkaMessage for NoResponse {
 
 impl Response for NoResponse {
     const API_KEY: ApiKey = ApiKey(0);
+}
+
+/// Lets a server take the request without a second error.
+#[diagnostic::do_not_recommend]
+impl<'de> Codec<'de> for NoResponse {
+    const TYPE: FieldType = FieldType::Struct(&StructSchema::EMPTY);
+
+    fn decode(_: &mut Reader<'de>) -> Result<Self, DecodeError> {
+        Ok(Self)
+    }
+
+    fn encode(&self, _: &mut Writer) -> Result<(), EncodeError> {
+        Ok(())
+    }
+
+    fn is_default(&self, _: DefaultValue) -> bool {
+        true
+    }
 }

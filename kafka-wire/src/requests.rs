@@ -82,7 +82,8 @@ pub use variant::{FallbackVisitor, Variant, VisitVariants, Visitor};
 /// `#[kafka(fallback)]` holds a [`RequestFrame`], and receives every other request undecoded.
 ///
 /// A variant can also hold another enum of requests, and then includes all its APIs but not its
-/// fallback. The type in such a variant cannot depend on a type or const parameter.
+/// fallback. The type in such a variant cannot depend on a type or const parameter. A variant with
+/// `#[kafka(replaces)]` takes the place of the same API in an included enum.
 #[diagnostic::on_unimplemented(
     message = "`{Self}` is not an enum of requests; derive `KafkaMessage` with `#[kafka(requests)]`",
     label = "not an enum of requests"
@@ -92,6 +93,11 @@ pub trait Requests<'de>: Sized {
     /// else those that the request and its response have in common, without one that may still
     /// change.
     const APIS: &'static [RequestApi];
+
+    /// `Self`. rustc checks a bound on this type only if the trait holds, so a type without the derive
+    /// gets one error.
+    #[doc(hidden)]
+    type Enum;
 
     /// The position of this key in [`APIS`](Self::APIS).
     #[doc(hidden)]

@@ -90,12 +90,19 @@ impl<'m> Context<'m> {
             types::is_known(&field.inner)
                 && (!field.optional || field.nullable_versions.contains_range(field.versions))
         };
-        self.model.optimize_for == Goal::Speed
+        self.model.optimize_for != Goal::CodeSize
             && self
                 .shape
                 .fields
                 .iter()
                 .all(|field| field.flexible_versions.is_none() || is_simple(field))
+    }
+
+    /// The attribute of each item of straight-line code. That code gains nothing without the optimizer. A
+    /// macro cannot see the optimization level, so debug assertions stand for it.
+    pub(super) fn straight_cfg(&self) -> Option<TokenStream> {
+        (self.model.optimize_for == Goal::SpeedInRelease)
+            .then(|| quote!(#[cfg(not(debug_assertions))]))
     }
 
     /// Declares the locals that the statements of a function may use.

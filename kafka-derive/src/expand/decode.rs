@@ -38,8 +38,9 @@ pub(super) fn straight(context: &Context<'_>) -> TokenStream {
     // A call returns the message in memory, in pieces, and whoever moves it waits for them. LLVM counts
     // only instructions, and would rather call.
     let inline = context.inline_straight(quote!(#[inline(always)]));
+    let cfg = context.straight_cfg();
     quote! {
-        #inline
+        #cfg #inline
         fn decode(__cursor: &mut __kafka::Reader<#de>) -> __kafka::Result<Self, __kafka::DecodeError> {
             #locals
             let (#(#fields,)*);

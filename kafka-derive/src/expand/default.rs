@@ -1,9 +1,9 @@
 //! `Default`, with the schema's defaults, and the tests for default values.
 
 use proc_macro2::TokenStream;
-use quote::quote;
-use syn::Type;
+use quote::{quote, quote_spanned};
 use syn::spanned::Spanned;
+use syn::{Path, Type};
 
 use super::codec;
 use super::context::{Context, FieldPlan};
@@ -137,10 +137,24 @@ pub(super) fn in_schema(field: &Field) -> TokenStream {
         }
         Some(DefaultLiteral::Text(text)) => quote!(Text(#text)),
         Some(DefaultLiteral::Named(path)) => {
-            let number_of = at(quote!(__number_of_named_default), path.span());
-            let ty = &field.inner;
-            quote!(Int(const { <#ty>::#number_of(&#path) }))
+            let number = number_of_named(&field.inner, path);
+            quote!(Int(#number))
         }
     };
     quote!(__kafka::DefaultValue::#value)
+}
+
+/// The number of a variant or constant, which must have the type `ty`.
+fn number_of_named(ty: &Type, path: &Path) -> TokenStream {
+    let number = match classify(ty) {
+        Kind::Int(_) => quote!(*__value as ::core::primitive::i64),
+        _ => {
+            let number_of = at(quote!(__number_of_named_default), path.span());
+            quote!(<#ty>::#number_of(__value))
+        }
+    };
+
+    // With these spans, rustc reports a constant of another type at the constant.
+    let (ty, value) = (quote_spanned!(ty.span()=> &#ty), quote_spanned!(path.span()=> &#path));
+    quote!(const { let __value: #ty = #value; #number })
 }

@@ -21,8 +21,9 @@ pub(super) fn walk(context: &Context<'_>) -> TokenStream {
 pub(super) fn straight(context: &Context<'_>) -> TokenStream {
     let inline = context.inline_straight(quote!(#[inline]));
     let body = body(context, Form::Straight, "encode");
+    let cfg = context.straight_cfg();
     quote! {
-        #inline
+        #cfg #inline
         fn encode(&self, __cursor: &mut __kafka::Writer) -> __kafka::Result<(), __kafka::EncodeError> {
             #body
         }

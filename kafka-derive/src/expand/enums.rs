@@ -2,7 +2,7 @@
 
 use proc_macro2::{Literal, TokenStream};
 use quote::quote;
-use syn::parse_quote;
+use syn::{Ident, parse_quote};
 
 use super::generics::Impl;
 use super::{codec, wrapper};
@@ -14,6 +14,8 @@ pub(super) fn expand(model: &Model, shape: &Enum) -> TokenStream {
     let impls = Impl::new(ident, &model.generics, []);
     let never_null = codec::never_null(&impls, ident.span());
     let named_defaults = codec::named_defaults(&impls, &quote!(number_of(self)));
+    let conversions =
+        conversions(&impls, repr, &quote!(from_number(__number)), &quote!(number_of(self)));
     let repr = parse_quote!(::core::primitive::#repr);
     let unwrap = |value| quote!(&number_of(#value));
     let codec = wrapper::expand(&impls, &repr, &quote!(from_number), unwrap, |_| quote!());
@@ -41,6 +43,23 @@ pub(super) fn expand(model: &Model, shape: &Enum) -> TokenStream {
             }
         }
 
-        #codec #never_null #named_defaults
+        #codec #never_null #named_defaults #conversions
     }
+}
+
+/// The impl of `IntEnum`. The body `from` can use `__number`.
+pub(super) fn conversions(
+    impls: &Impl,
+    repr: &Ident,
+    from: &TokenStream,
+    to: &TokenStream,
+) -> TokenStream {
+    let items = quote! {
+        type Number = ::core::primitive::#repr;
+        #[inline]
+        fn from_number(__number: ::core::primitive::#repr) -> Self { #from }
+        #[inline]
+        fn to_number(&self) -> ::core::primitive::#repr { #to }
+    };
+    impls.plain(quote!(__kafka::IntEnum), &[], items)
 }

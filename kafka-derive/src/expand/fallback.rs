@@ -2,14 +2,14 @@
 
 use proc_macro2::TokenStream;
 use quote::{ToTokens, format_ident, quote};
-use syn::DeriveInput;
+use syn::{Data, DeriveInput};
 
 use super::codec::{self, Codec};
 use super::const_checks::{checks, default_checks};
 use super::context::Context;
 use super::generics::Impl;
 use super::message::Traits;
-use super::{acyclic, schema, std_traits};
+use super::{acyclic, enums, schema, std_traits};
 use crate::model::{Kind, Role, Shape, Stubs};
 use crate::types;
 
@@ -42,6 +42,12 @@ pub(super) fn expand(input: &DeriveInput, stubs: &Stubs) -> TokenStream {
     let never = quote!(::core::unimplemented!());
     let (default, decode) = (codec::default(impls, &[], &never), quote!(#asserted #never));
     let named_defaults = codec::named_defaults(impls, &quote!(0));
+    let conversions = match (stubs.role, &input.data) {
+        (Role::Integer(int), Data::Enum(_)) => {
+            Some(enums::conversions(impls, &format_ident!("{}", int.rust()), &never, &never))
+        }
+        _ => None,
+    };
     let std_traits = stubs.std_traits.then(|| std_traits::impls(impls, &[], &never, &never));
     let codec = Codec {
         ty,
@@ -53,7 +59,7 @@ pub(super) fn expand(input: &DeriveInput, stubs: &Stubs) -> TokenStream {
     let codec = codec.expand(impls, &[], quote!());
     let message = message(stubs, known, &root).map(|traits| traits.expand(impls, &[]));
     let (schema, checks) = (known.and_then(schema::item), known.map(between_types));
-    quote!(#schema #default #codec #nullable #message #std_traits #named_defaults #checks)
+    quote!(#schema #default #codec #nullable #message #std_traits #named_defaults #conversions #checks)
 }
 
 /// What is known of a message whose struct has the schema `root`.

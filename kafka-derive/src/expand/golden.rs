@@ -3,6 +3,7 @@
 
 use std::path::Path;
 
+use crate::model::Goal;
 use crate::validate::model_of;
 
 fn expansion(goal: &str) -> String {
@@ -40,4 +41,18 @@ fn expands_for_speed() {
 #[test]
 fn expands_for_code_size() {
     is_as_committed("code_size");
+}
+
+/// A release build keeps the items with the attribute, and a debug build drops them.
+#[test]
+fn the_default_is_speed_with_a_condition_on_each_straight_line_item() {
+    let condition = quote::quote!(#[cfg(not(debug_assertions))]).to_string();
+    let mut model = model_of("struct Position { partition: i32, offset: i64 }");
+    let speed = super::impls(&model).to_string();
+    model.optimize_for = Goal::SpeedInRelease;
+    let default = super::impls(&model).to_string();
+
+    assert_eq!(default.replace(&format!("{condition} "), ""), speed);
+    // `LAYOUT`, `from_block`, `to_block`, `decode` and `encode`
+    assert_eq!(default.matches(&condition).count(), 5);
 }

@@ -11,8 +11,9 @@ use crate::types::{self, Kind, classify};
 /// The constant by which the runtime chooses the code for a struct with straight-line code. If each field
 /// may have a fixed width, also the functions that read and write the whole struct as one block.
 pub(super) fn expand(context: &Context<'_>) -> TokenStream {
-    let nested = nested(context);
-    let layout = quote!(const LAYOUT: __kafka::WireLayout = __kafka::WireLayout::straight(#nested));
+    let (cfg, nested) = (context.straight_cfg(), nested(context));
+    let layout =
+        quote!(#cfg const LAYOUT: __kafka::WireLayout = __kafka::WireLayout::straight(#nested));
     if !context.may_be_fixed() {
         return quote!(#layout;);
     }
@@ -27,9 +28,9 @@ pub(super) fn expand(context: &Context<'_>) -> TokenStream {
     let built = context.construct(value, None);
     quote! {
         #layout.block(&[#(#widths),*], #from);
-        #[inline(always)]
+        #cfg #[inline(always)]
         fn from_block(__block: &mut __kafka::Block<'_>) -> Self { #built }
-        #[inline(always)]
+        #cfg #[inline(always)]
         fn to_block(&self, __block: &mut __kafka::BlockMut<'_>) { #(#puts)* }
     }
 }

@@ -46,10 +46,10 @@ impl Traits<'_> {
         let (Self { kinds, schema, api_key, response }, de) = (self, &impls.de);
         let schema = quote!(const SCHEMA: &'static __kafka::MessageSchema = &#schema;);
         let api_key = quote!(const API_KEY: __kafka::ApiKey = __kafka::ApiKey(#api_key););
-        let in_variants = |codec, message| {
+        let in_variants = |codec, message, items| {
             let bound =
                 (!impls.is_one_type()).then(|| quote!(Self: #message + __kafka::Codec<#de>));
-            impls.with_de(codec, bound.as_slice(), quote!())
+            impls.with_de(codec, bound.as_slice(), items)
         };
         let mut all = impls.plain(quote!(__kafka::KafkaMessage), bounds, schema);
         for kind in kinds {
@@ -65,9 +65,11 @@ impl Traits<'_> {
                         bounds,
                         quote!(#api_key #response),
                     ));
+                    let frame = if impls.has_lifetimes() { quote!(&#de ()) } else { quote!(()) };
                     all.extend(in_variants(
                         quote!(__kafka::RequestCodec),
                         quote!(__kafka::Request),
+                        quote!(type Frame = #frame;),
                     ));
                 }
                 Kind::Response => {
@@ -77,6 +79,7 @@ impl Traits<'_> {
                     all.extend(in_variants(
                         quote!(__kafka::RecordCodec),
                         quote!(__kafka::KafkaMessage),
+                        quote!(),
                     ));
                 }
                 _ => {}

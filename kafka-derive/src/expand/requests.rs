@@ -1,13 +1,13 @@
 //! Enums of requests.
 
-use proc_macro2::TokenStream;
-use quote::quote;
+use proc_macro2::{TokenStream, TokenTree};
+use quote::{quote, quote_spanned};
 use syn::spanned::Spanned;
 use syn::{Generics, Ident, Lifetime, Type};
 
 use super::generics::Impl;
 use super::schema;
-use super::spans::at;
+use super::spans::{as_written, at};
 use super::variants::Variants;
 use crate::model::{RequestVariant, Requests};
 
@@ -20,24 +20,19 @@ pub(super) fn expand(ident: &Ident, generics: &Generics, shape: &Requests) -> To
         |path| table(shape, path),
         |apis| checks(apis, shape),
     );
-    let (de, count) = (&impls.de, types.len());
-    let held: Vec<_> = types.iter().map(|ty| variants.message(ty)).collect();
-    let idents = shape.variants.iter().map(|variant| &variant.ident);
+    let de = &impls.de;
+    let lookup = lookup(&variants, shape, &own);
+
+    // An included enum still decodes the APIs that are replaced, so their replacements come first.
+    let mut by_precedence: Vec<_> = shape.variants.iter().collect();
+    by_precedence.sort_by_key(|variant| !variant.replaces);
+    let held: Vec<_> =
+        by_precedence.iter().map(|variant| variants.message(&variant.request)).collect();
+    let idents = by_precedence.iter().map(|variant| &variant.ident);
     let fallback = shape.fallback.iter();
     let items = quote! {
-        const APIS: &'static [__kafka::RequestApi] =
-            &__INCLUDED.flatten::<{ __INCLUDED.count(#count) }>(#own);
-        #[inline]
-        fn position(__value: __kafka::ApiKey) -> __kafka::Option<::core::primitive::usize> {
-            let __first = 0;
-            #(
-                if let __kafka::Some(__position) = #held::position(__value) {
-                    return __kafka::Some(__first + __position);
-                }
-                let __first = __first + ::core::cmp::max(#held::INCLUDED.len(), 1);
-            )*
-            __kafka::None
-        }
+        type Enum = Self;
+        #lookup
         #[inline]
         fn read_variant(
             __header: __kafka::RequestHeader,
@@ -56,8 +51,39 @@ pub(super) fn expand(ident: &Ident, generics: &Generics, shape: &Requests) -> To
     };
     let requests = impls.with_de(quote!(__kafka::Requests), bounds, items);
     let variant = impls.with_de(quote!(__kafka::Variant), bounds, as_variant(de));
-    let (included, visit) = (included(impls, &types), visit(impls, shape));
+    let (included, visit) = (included(impls, shape), visit(ident, impls, shape));
     quote!(#included #requests #variant #visit #checks)
+}
+
+/// `APIS`, and the function that finds an API in it. `own` has the API of each variant's request.
+fn lookup(variants: &Variants, shape: &Requests, own: &TokenStream) -> TokenStream {
+    let (de, count) = (&variants.impls.de, shape.variants.len());
+    let mut apis = quote!(&__INCLUDED.flatten::<{ __INCLUDED.count(#count) }>(#own));
+
+    let position = if shape.variants.iter().any(|variant| variant.replaces) {
+        // The replaced APIs are missing from the table, so the variants do not tell the position.
+        apis = quote!(__kafka::Included::trim(#apis));
+        quote!(__kafka::Included::position(<Self as __kafka::Requests<#de>>::APIS, __value))
+    } else {
+        let held = shape.variants.iter().map(|variant| variants.message(&variant.request));
+        quote! {
+            let __first = 0;
+            #(
+                if let __kafka::Some(__position) = #held::position(__value) {
+                    return __kafka::Some(__first + __position);
+                }
+                let __first = __first + ::core::cmp::max(#held::INCLUDED.len(), 1);
+            )*
+            __kafka::None
+        }
+    };
+    quote! {
+        const APIS: &'static [__kafka::RequestApi] = #apis;
+        #[inline]
+        fn position(__value: __kafka::ApiKey) -> __kafka::Option<::core::primitive::usize> {
+            #position
+        }
+    }
 }
 
 /// The items with which another enum includes this one.
@@ -83,31 +109,51 @@ fn as_variant(de: &Lifetime) -> TokenStream {
 
 /// The APIs of the enums in the variants. Their number is the length of an array, which cannot depend
 /// on a parameter, so a type with parameters counts as one request.
-fn included(impls: &Impl, types: &[&Type]) -> TokenStream {
-    let apis = types.iter().map(|ty| match impls.has_params(ty) {
+fn included(impls: &Impl, shape: &Requests) -> TokenStream {
+    let types = shape.variants.iter().map(|variant| &variant.request);
+    let apis = types.map(|ty| match impls.has_params(ty) {
         true => quote!(&[]),
         false => impls.statically(quote!(__kafka::Known::<#ty>::INCLUDED)),
     });
-    quote!(const __INCLUDED: __kafka::Included = __kafka::Included(&[#(#apis),*]);)
+    let replaces = shape.variants.iter().map(|variant| variant.replaces);
+    quote! {
+        const __INCLUDED: __kafka::Included =
+            __kafka::Included { apis: &[#(#apis),*], replaces: &[#(#replaces),*] };
+    }
 }
 
 /// The impl through which a server finds a handler for each variant.
-fn visit(impls: &Impl, shape: &Requests) -> TokenStream {
+///
+/// Its trait, type and bounds have the spans of the user's code. In generated code, rustc would advise the
+/// user to write the impl by hand.
+fn visit(ident: &Ident, impls: &Impl, shape: &Requests) -> TokenStream {
     let Impl { ty, de, params, predicates, .. } = impls;
     let de = impls.has_lifetimes().then_some(de).into_iter();
-    let types = shape.variants.iter().map(|variant| impls.ty(&variant.request));
-    let fallback = shape.fallback.iter().map(|_| quote!(__kafka::FallbackVisitor));
-    let traits: Vec<_> = types.map(|ty| quote!(__kafka::Visitor<#ty>)).chain(fallback).collect();
-    let idents = shape.variants.iter().map(|variant| &variant.ident);
+    let of = quote_spanned!(ident.span()=> __kafka::VisitVariants<__Visitor>);
+    let ty = ty.clone().into_iter().map(|token| match token {
+        TokenTree::Punct(_) => as_written(token.into(), ident.span()),
+        token => token.into(),
+    });
+
+    let requests = shape.variants.iter().map(|variant| {
+        let (ty, span) = (impls.ty(&variant.request), variant.ident.span());
+        let method = if variant.replaces { quote!(visit_replacing) } else { quote!(visit) };
+        (quote_spanned!(span=> __kafka::Visitor<#ty>), method)
+    });
+    let fallback = shape.fallback.iter();
+    let fallback =
+        fallback.map(|it| (quote_spanned!(it.span()=> __kafka::FallbackVisitor), quote!(visit)));
+    let (traits, methods): (Vec<_>, Vec<_>) = requests.chain(fallback).unzip();
+
+    // A server never matches on the enum, and rustc would warn that no field is read.
+    let read = shape.variants.iter().filter(|variant| !variant.expects_dead_code);
+    let read = read.map(|variant| &variant.ident);
     quote! {
         #[automatically_derived]
-        impl<#(#de,)* #params __Visitor> __kafka::VisitVariants<__Visitor> for #ty
-        where #predicates #(__Visitor: #traits),*
-        {
+        impl<#(#de,)* #params __Visitor> #of for #(#ty)* where #predicates #(__Visitor: #traits),* {
             fn visit_variants(__visitor: &mut __Visitor) {
-                // A server never matches on the enum, and rustc would warn that no field is read.
-                let _ = |__value: &Self| match __value { #(Self::#idents(__field) => {})* _ => {} };
-                #(<__Visitor as #traits>::visit(__visitor);)*
+                let _ = |__value: &Self| match __value { #(Self::#read(__field) => {})* _ => {} };
+                #(<__Visitor as #traits>::#methods(__visitor);)*
             }
         }
     }

@@ -3,6 +3,7 @@
 use std::ops::RangeInclusive;
 
 use kafka_rules::{Primitive, Syntax};
+use quote::ToTokens;
 use syn::{Path, PathSegment, Type};
 
 use crate::diagnostic::Fix;
@@ -22,7 +23,8 @@ use Instead::{Advice, Types};
 const NOT_ON_THE_WIRE: &str = "is not a type of Kafka's protocol";
 const IS_AN_ARRAY: &str = "is an array in Kafka's protocol";
 const STRING: &str = "kafka_wire::KafkaString";
-const BYTES: &str = "bytes::Bytes";
+const BYTES: &str = "kafka_wire::bytes::Bytes";
+const UUID: &str = "kafka_wire::uuid::Uuid";
 
 #[rustfmt::skip]
 const TYPES: &[Row] = &[
@@ -41,7 +43,8 @@ const TYPES: &[Row] = &[
     (&["Arc", "Rc", "Cow", "Cell", "RefCell", "Mutex", "RwLock", "OnceCell", "OnceLock"], 1..=1, NOT_ON_THE_WIRE,
         Types(&["T"])),
     (&["NonZero", "Wrapping", "Saturating", "Reverse"], 1..=1, NOT_ON_THE_WIRE, Types(&["T"])),
-    (&["PhantomData"], 1..=1, NOT_ON_THE_WIRE, Advice("remove the field")),
+    (&["PhantomData"], 1..=1, NOT_ON_THE_WIRE,
+        Advice("remove the field, and each parameter that no other field uses")),
     (&["Result"], 1..=2, NOT_ON_THE_WIRE, Advice("write a field for each of its two cases")),
 ];
 
@@ -67,7 +70,15 @@ pub(crate) fn unsupported_type(ty: &Type) -> Option<(&'static str, Vec<Fix>)> {
         Type::Path(path) if path.qself.is_none() => return by_name(library_type(&path.path)?),
         Type::Path(_) | Type::Macro(_) | Type::Verbatim(_) => return None,
         Type::Slice(slice) => Fix::ChangeType(vec_or_bytes(&slice.elem)),
-        Type::Array(array) => Fix::ChangeType(vec_or_bytes(&array.elem)),
+        Type::Array(array) => {
+            let is_uuid =
+                is_named(&array.elem, "u8") && array.len.to_token_stream().to_string() == "16";
+            let uuid = is_uuid.then(|| Fix::ChangeType(UUID.to_owned()));
+            let prefixed = vec_or_bytes(&array.elem);
+            let advice = format!("write `{prefixed}`, which has a length prefix on the wire");
+            let prefixed = Fix::Sentence(advice, vec![Fix::ChangeType(prefixed)]);
+            return Some((NOT_ON_THE_WIRE, uuid.into_iter().chain([prefixed]).collect()));
+        }
         Type::Reference(_) => Fix::manual(
             "write an owned type, or borrow with `&'a str`, `&'a [u8]` or `LazyArray<'a, T>`",
         ),

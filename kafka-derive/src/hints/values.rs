@@ -7,19 +7,47 @@ use crate::diagnostic::Fix;
 use crate::keys::{Key, Place};
 use crate::model::{Entity, Listener, Versions};
 
-/// The fix that shows a plausible value, if nothing suggests the intended one.
-pub(crate) fn example(key: Key, place: Place) -> Fix {
-    let value = key.example(place);
-    let sentence = format!("write it like `{}`", key.entry(value));
-    Fix::Sentence(sentence, vec![Fix::Set(key, value.to_owned())])
+/// The form of a key's value, if nothing tells the intended one. An example would look like the answer.
+pub(crate) fn form(key: Key) -> Fix {
+    let form = match key {
+        Key::ApiKey => "the number of the API or record type",
+        Key::Tagged => "a number",
+        Key::Versions | Key::Nullable => "a range in quotes, as \"N\", \"N-M\" or \"N+\"",
+        Key::Flexible => "a range in quotes, as \"N+\" or \"none\"",
+        Key::TaggedVersions => "a range in quotes, as \"N+\"",
+        Key::HeaderVersions => "ascending pairs in quotes, as \"RANGE: HEADER, RANGE: HEADER\"",
+        Key::Response => "the name of the response struct",
+        Key::Listeners => "`broker`, `controller` or both in parentheses",
+        Key::Log => "the topic's name in quotes",
+        Key::Name => "the schema's name in quotes",
+        Key::Crate => "the path of the runtime",
+        Key::Entity => "an entity type in quotes",
+        Key::OptimizeFor => "`speed` or `code_size`",
+        _ => "a value of the field's type",
+    };
+    Fix::manual(format!("write {form}"))
 }
 
 pub(crate) fn missing_value(key: Key, place: Place) -> Vec<Fix> {
     match key {
-        // As flags, they would say what holds without them.
-        Key::Nullable | Key::Default => vec![Fix::Remove(key), example(key, place)],
-        _ => vec![example(key, place)],
+        // As a flag, it would say what holds without it.
+        Key::Default => vec![Fix::Remove(key), form(key)],
+        _ => vec![switched(key, place, "true").unwrap_or_else(|| form(key))],
     }
+}
+
+/// The fix for a range that is written as `true` or `false`.
+pub(crate) fn switched(key: Key, place: Place, value: &str) -> Option<Fix> {
+    let remove = |advice: &str| Fix::Sentence(advice.to_owned(), vec![Fix::Remove(key)]);
+    Some(match (key, value) {
+        (Key::Flexible, "false") => Fix::set_quoted(key, Versions::NONE),
+        // A field follows its message.
+        (Key::Flexible, "true") if place == Place::Field => Fix::Remove(key),
+        (Key::Flexible, "true") => Fix::set_quoted(key, Versions::ALL),
+        (Key::Nullable, "true") => remove("remove `nullable`: the type `Option` alone allows null"),
+        (Key::Nullable, "false") => remove("remove `nullable`, and use a type without `Option`"),
+        _ => return None,
+    })
 }
 
 pub(crate) fn flag_with_value(key: Key, value: &str) -> Fix {
@@ -86,12 +114,13 @@ pub(crate) fn entity(word: &str) -> Vec<Fix> {
 }
 
 /// The list of the listeners that are nearest to `words`.
-pub(crate) fn listeners<'w>(words: impl Iterator<Item = &'w str>) -> Fix {
+pub(crate) fn listeners(words: &str) -> Fix {
+    let words = words.split(|c: char| !c.is_alphanumeric() && c != '_');
     let all = || Listener::ALL.iter().copied();
     let near: Vec<_> = words.filter_map(|word| nearest(word, all(), Listener::as_str)).collect();
     let names: Vec<_> = all().filter(|it| near.contains(it)).map(Listener::as_str).collect();
     match names.is_empty() {
-        true => example(Key::Listeners, Place::Struct),
+        true => form(Key::Listeners),
         false => Fix::Set(Key::Listeners, names.join(", ")),
     }
 }
@@ -111,15 +140,27 @@ pub(crate) fn default_word(word: &str) -> Option<&'static str> {
     DEFAULTS.iter().find(|(_, others)| others.contains(&word)).map(|(default, _)| *default)
 }
 
-/// The default for a number or bool that is in quotes, as in Kafka's JSON.
+/// The default for a number or bool that is in quotes, with the value that it has in Kafka's JSON.
 pub(crate) fn unquoted_default(text: &str, ty: Primitive) -> Option<Fix> {
-    let value = match ty.json() {
-        Json::Bool => text.parse::<bool>().ok()?.to_string(),
-        Json::Integer => text.parse::<i64>().ok()?.to_string(),
-        Json::Float => format!("{:?}", text.parse::<f64>().ok().filter(|it| it.is_finite())?),
+    let value = match (ty.json(), text) {
+        (Json::Bool | Json::Integer | Json::Float, "") => return Some(Fix::Remove(Key::Default)),
+        (Json::Bool, _) => text.to_lowercase().parse::<bool>().ok()?.to_string(),
+        (Json::Integer, _) => match text.strip_prefix("0x") {
+            Some(digits) => format!("{:#x}", u64::from_str_radix(digits, 16).ok()?),
+            None => octal(text).or_else(|| text.parse().ok())?.to_string(),
+        },
+        (Json::Float, "NaN" | "Infinity" | "-Infinity") => text.to_owned(),
+        (Json::Float, _) => format!("{:?}", text.parse::<f64>().ok().filter(|it| it.is_finite())?),
         _ => return None,
     };
     Some(Fix::Set(Key::Default, value))
+}
+
+/// The value of a number with a leading 0. Kafka's generator copies it into Java, which reads it as octal.
+pub(crate) fn octal(text: &str) -> Option<i128> {
+    i128::from_str_radix(text, 8)
+        .ok()
+        .filter(|_| text.trim_start_matches(['-', '+']).starts_with('0'))
 }
 
 #[cfg(test)]

@@ -2,11 +2,11 @@
 
 use kafka_rules::facts::Fact;
 use kafka_rules::{At, HeaderVersion};
-use proc_macro2::TokenStream;
+use proc_macro2::{TokenStream, TokenTree};
 use quote::ToTokens;
 use syn::{Attribute, Lit, Meta, Path, Type};
 
-use super::entries::{self, Entry, Form};
+use super::entries::{self, Entries, Entry, Form};
 use super::values::Value;
 use super::{default, literal};
 use crate::diagnostic::{Diagnostics, Fix};
@@ -25,6 +25,8 @@ pub(crate) struct Attrs {
     pub(crate) is_well_formed: bool,
     /// The doc comment, if schemas keep it.
     pub(crate) docs: String,
+    /// Whether there is an `#[expect(dead_code)]`.
+    pub(crate) expects_dead_code: bool,
     pub(crate) api_key: Option<i64>,
     pub(crate) versions: Option<Versions>,
     pub(crate) flexible: Option<Versions>,
@@ -43,23 +45,28 @@ pub(crate) struct Attrs {
 }
 
 pub(super) fn parse(attributes: &[Attribute], place: Place, errors: &mut Diagnostics) -> Attrs {
-    let mut attrs = Attrs { docs: docs(attributes), ..Attrs::default() };
-    let mut entries = Vec::new();
+    let mut attrs = Attrs {
+        docs: docs(attributes),
+        expects_dead_code: attributes.iter().any(expects_dead_code),
+        ..Attrs::default()
+    };
+    let mut entries = Entries::default();
     let is_split = errors.if_none(|errors| {
-        attributes.iter().for_each(|attribute| split(attribute, place, &mut entries, errors));
+        attributes.iter().for_each(|attribute| split(attribute, &mut entries, errors));
+        entries.report_unknown(place, errors);
     });
     attrs.is_complete = is_split.is_some();
     let has_values = errors.if_none(|errors| {
-        entries.into_iter().for_each(|entry| attrs.add(entry, place, errors));
+        entries.known.into_iter().for_each(|entry| attrs.add(entry, place, errors));
     });
     attrs.is_well_formed = attrs.is_complete && has_values.is_some();
     attrs
 }
 
-fn split(attribute: &Attribute, place: Place, entries: &mut Vec<Entry>, errors: &mut Diagnostics) {
+fn split(attribute: &Attribute, entries: &mut Entries, errors: &mut Diagnostics) {
     match &attribute.meta {
         Meta::List(list) if list.path.is_ident("kafka") => {
-            entries::split(list.tokens.clone(), place, entries, errors);
+            entries::split(list.tokens.clone(), entries, errors);
         }
         meta if meta.path().is_ident("kafka") => {
             errors.report(meta, "expected keys in parentheses: `#[kafka(…)]`");
@@ -73,6 +80,13 @@ fn split(attribute: &Attribute, place: Place, entries: &mut Vec<Entry>, errors: 
         }
         _ => {}
     }
+}
+
+fn expects_dead_code(attribute: &Attribute) -> bool {
+    let Meta::List(list) = &attribute.meta else { return false };
+    let is_lint =
+        |token| matches!(token, TokenTree::Ident(lint) if lint == "dead_code" || lint == "unused");
+    list.path.is_ident("expect") && list.tokens.clone().into_iter().any(is_lint)
 }
 
 fn docs(attributes: &[Attribute]) -> String {
@@ -114,11 +128,21 @@ impl Attrs {
             }
             _ if *form != expected => {
                 let problem = format!("expected `{}`", key.entry("…"));
-                errors.report(value, problem).fix(hints::example(*key, place));
+                errors.report(value, problem).fixes(Self::in_its_form(&entry, place));
             }
             _ => self.parse_value(Value { key: *key, tokens: value, place, errors }),
         }
         self.entries.push(entry);
+    }
+
+    /// The fixes for a value in parentheses that belongs after `=`, or the reverse. They keep the value.
+    fn in_its_form(Entry { key, value, .. }: &Entry, place: Place) -> Vec<Fix> {
+        let mut errors = Diagnostics::default();
+        Self::default().parse_value(Value { key: *key, tokens: value, place, errors: &mut errors });
+        match errors.all().first() {
+            Some(error) => error.fixes.clone(),
+            None => vec![Fix::Set(*key, literal::written(value))],
+        }
     }
 
     fn parse_value(&mut self, value: Value<'_>) {

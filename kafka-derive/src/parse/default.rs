@@ -11,7 +11,7 @@ use crate::keys::Key;
 use crate::model::DefaultLiteral;
 
 /// What is wrong with a value, and how else to write it.
-type Mistake = (&'static str, Option<String>);
+type Mistake = (&'static str, Vec<String>);
 
 const NOT_A_DEFAULT: &str =
     "a default is a literal, `null`, `empty`, or a path such as `ErrorCode::NONE`";
@@ -25,14 +25,11 @@ pub(super) fn parse(tokens: &TokenStream, errors: &mut Diagnostics) -> Option<De
         Some((negative, Lit::Float(digits))) => float(negative, &digits),
         _ => word(tokens),
     };
-    let report = |(problem, value): Mistake| {
+    let report = |(problem, values): Mistake| {
         let error = errors.report(tokens, problem);
-        match value {
-            Some(value) => error.fix(Fix::Set(Key::Default, value)),
-            None => error.fixes([
-                Fix::manual("write a value of the field's type"),
-                Fix::Remove(Key::Default),
-            ]),
+        match values.is_empty() {
+            true => error.fixes([hints::form(Key::Default), Fix::Remove(Key::Default)]),
+            false => error.fixes(values.into_iter().map(|value| Fix::Set(Key::Default, value))),
         };
     };
     parsed.map_err(report).ok()
@@ -40,7 +37,7 @@ pub(super) fn parse(tokens: &TokenStream, errors: &mut Diagnostics) -> Option<De
 
 fn integer(negative: bool, literal: &LitInt) -> Result<DefaultLiteral, Mistake> {
     let number =
-        literal::integer(negative, literal).ok_or(("this number is beyond int64", None))?;
+        literal::integer(negative, literal).ok_or(("this number is beyond int64", Vec::new()))?;
     let text = literal.to_string();
     let digits = text.trim_start_matches('-');
     let is_decimal = digits.chars().all(|c| matches!(c, '0'..='9' | '_'));
@@ -49,23 +46,26 @@ fn integer(negative: bool, literal: &LitInt) -> Result<DefaultLiteral, Mistake> 
     } else if negative && text.starts_with("0x") {
         "Kafka's schemas have no sign before `0x`"
     } else if is_decimal && digits.len() > 1 && digits.starts_with('0') {
-        "Kafka's schemas read a leading 0 as octal, and Rust does not"
+        let octal = hints::octal(&format!("{}{digits}", if negative { "-" } else { "" }));
+        let values = octal.filter(|octal| *octal != number).into_iter().chain([number]);
+        let problem = "Kafka's schemas read a leading 0 as octal, and Rust does not";
+        return Err((problem, values.map(|value| value.to_string()).collect()));
     } else {
         return Ok(DefaultLiteral::Int(number));
     };
     // In `0X10` and `0x1p3`, what Rust reads as a suffix is part of the number.
     let is_value_clear =
         literal.suffix().is_empty() || literal.suffix().starts_with(['i', 'u', 'f']);
-    Err((problem, is_value_clear.then(|| number.to_string())))
+    Err((problem, is_value_clear.then(|| number.to_string()).into_iter().collect()))
 }
 
 fn float(negative: bool, literal: &LitFloat) -> Result<DefaultLiteral, Mistake> {
     let number = literal.base10_parse::<f64>().ok().filter(|number| number.is_finite());
-    let number = number.ok_or(("this number is beyond float64", None))?;
+    let number = number.ok_or(("this number is beyond float64", Vec::new()))?;
     let number = if negative { -number } else { number };
     match literal.suffix() {
         "" => Ok(DefaultLiteral::Float(number)),
-        _ => Err((SUFFIX, Some(format!("{number:?}")))),
+        _ => Err((SUFFIX, vec![format!("{number:?}")])),
     }
 }
 
@@ -79,9 +79,9 @@ fn word(tokens: &TokenStream) -> Result<DefaultLiteral, Mistake> {
         "-Infinity" => DefaultLiteral::Float(f64::NEG_INFINITY),
         _ => match hints::default_word(&word) {
             Some(value) => {
-                return Err(("a schema spells this default differently", Some(value.to_owned())));
+                return Err(("a schema spells this default differently", vec![value.to_owned()]));
             }
-            None => DefaultLiteral::Named(path(tokens).ok_or((NOT_A_DEFAULT, None))?),
+            None => DefaultLiteral::Named(path(tokens).ok_or((NOT_A_DEFAULT, Vec::new()))?),
         },
     })
 }

@@ -41,25 +41,57 @@ impl Entry {
     }
 }
 
-/// Appends the entries with a known key to `entries`, and reports everything else.
-pub(super) fn split(
-    list: TokenStream,
-    place: Place,
-    entries: &mut Vec<Entry>,
-    errors: &mut Diagnostics,
-) {
-    let parser = |input: ParseStream<'_>| {
-        if input.peek(token::Brace) || input.peek(LitStr) && input.peek2(Token![:]) {
-            errors
-                .report(input.parse::<TokenStream>()?, "these are the keys of Kafka's JSON schemas")
-                .fix(Fix::manual("convert the schema file with `import_schema`"));
+/// The entries in the attributes of one item, field or variant.
+#[derive(Default)]
+pub(super) struct Entries {
+    pub(super) known: Vec<Entry>,
+    /// Each unknown key, and its value without quotes.
+    unknown: Vec<(Ident, Option<String>)>,
+}
+
+impl Entries {
+    pub(super) fn report_unknown(&self, place: Place, errors: &mut Diagnostics) {
+        let value_of = |name: &str| {
+            self.unknown
+                .iter()
+                .find(|(ident, _)| ident == name)
+                .and_then(|(_, value)| value.as_deref())
+        };
+        let range = value_of("since").zip(value_of("until"));
+
+        for (ident, value) in &self.unknown {
+            match range {
+                Some((since, until)) if ident == "since" => {
+                    let fix = hints::since_and_until(since, until);
+                    errors.report(ident, "unknown keys `since` and `until`").fix(fix);
+                }
+                Some(_) if ident == "until" => {}
+                _ => {
+                    let (problem, fixes) =
+                        hints::unknown_key(&ident.to_string(), value.as_deref(), place);
+                    errors.report(ident, problem).fixes(fixes);
+                }
+            }
         }
+    }
+}
+
+/// Appends the entries to `entries`, and reports everything else.
+pub(super) fn split(list: TokenStream, entries: &mut Entries, errors: &mut Diagnostics) {
+    let parser = |input: ParseStream<'_>| {
         while !input.is_empty() {
+            if is_at_json(input) {
+                let rest: TokenStream = input.parse()?;
+                let fixes = hints::pasted_json(&json_entries(rest.clone()));
+                errors.report(rest, "this is the syntax of Kafka's JSON schemas").fixes(fixes);
+                break;
+            }
+
             match input.parse()? {
-                TokenTree::Ident(ident) => entries.extend(entry(ident, input, place, errors)?),
+                TokenTree::Ident(ident) => entry(ident, input, entries, errors)?,
                 // A fragment from a macro, such as `$m:meta`.
                 TokenTree::Group(group) if group.delimiter() == Delimiter::None => {
-                    split(group.stream(), place, entries, errors);
+                    split(group.stream(), entries, errors);
                 }
                 TokenTree::Punct(comma) if comma.as_char() == ',' => {
                     errors.report(comma, "unexpected comma").fix(Fix::manual("remove it"));
@@ -83,9 +115,9 @@ pub(super) fn split(
 fn entry(
     ident: Ident,
     input: ParseStream<'_>,
-    place: Place,
+    entries: &mut Entries,
     errors: &mut Diagnostics,
-) -> syn::Result<Option<Entry>> {
+) -> syn::Result<()> {
     let (form, value) = if input.peek(Token![=]) && !input.peek(Token![=>]) {
         input.parse::<Token![=]>()?;
         (Form::Assignment, value(input, ident == "response")?)
@@ -97,17 +129,38 @@ fn entry(
     if !is_at_comma(input) {
         let expected = if form == Form::Flag { "expected `=` or `,`" } else { "expected `,`" };
         errors.report(input.parse::<TokenTree>()?, expected);
-        skip_to_comma(input)?;
-        return Ok(None);
+        return skip_to_comma(input);
     }
-    let name = ident.to_string();
-    let Some(key) = Key::named(&name, form != Form::Flag) else {
-        let text = (form != Form::Flag).then(|| literal::unquoted(&value));
-        let (problem, fixes) = hints::unknown_key(&name, text.as_deref(), place);
-        errors.report(ident, problem).fixes(fixes);
-        return Ok(None);
-    };
-    Ok(Some(Entry { key, ident, form, value }))
+
+    match Key::named(&ident.to_string(), form != Form::Flag) {
+        Some(key) => entries.known.push(Entry { key, ident, form, value }),
+        None => {
+            entries.unknown.push((ident, (form != Form::Flag).then(|| literal::unquoted(&value))))
+        }
+    }
+    Ok(())
+}
+
+/// Whether the next entry is in braces, has a colon after its key, or has its key in quotes.
+fn is_at_json(input: ParseStream<'_>) -> bool {
+    let has_colon = input.peek2(Token![:]) && !input.peek2(Token![::]);
+    input.peek(token::Brace) || has_colon || input.peek(LitStr) && input.peek2(Token![=])
+}
+
+/// The name without quotes, and the value, of each pasted entry.
+fn json_entries(tokens: TokenStream) -> Vec<(String, String)> {
+    let tokens: Vec<_> = tokens.into_iter().collect();
+    let entries =
+        tokens.split(|token| matches!(token, TokenTree::Punct(sign) if sign.as_char() == ','));
+    let unquoted = |name: &TokenTree| literal::unquoted(&name.clone().into());
+    let parsed = entries.flat_map(|entry| match entry {
+        [] => Vec::new(),
+        [TokenTree::Group(braces), ..] => json_entries(braces.stream()),
+        [name, TokenTree::Punct(_), value @ ..] | [name, value @ ..] => {
+            vec![(unquoted(name), literal::written(&value.iter().cloned().collect()))]
+        }
+    });
+    parsed.collect()
 }
 
 /// Takes the tokens of a value. It ends at a comma, a semicolon, or a word that cannot continue it.

@@ -41,3 +41,8 @@ pub(super) fn integer(negative: bool, literal: &LitInt) -> Option<i128> {
 pub(super) fn unquoted(tokens: &TokenStream) -> String {
     string(tokens).unwrap_or_else(|| tokens.to_string().split_whitespace().collect())
 }
+
+/// A string literal with its quotes, or else the tokens without spaces.
+pub(super) fn written(tokens: &TokenStream) -> String {
+    string(tokens).map_or_else(|| unquoted(tokens), |text| format!("{text:?}"))
+}

@@ -21,12 +21,12 @@ pub(super) struct Value<'a> {
 }
 
 impl Value<'_> {
-    /// Reports the value. Without hints, the error shows an example.
+    /// Reports the value. Without hints, the error names the form.
     #[track_caller]
     fn reject<T>(self, problem: &str, hints: impl IntoIterator<Item = Fix>) -> Option<T> {
         let error = self.errors.report(self.tokens, problem).fixes(hints);
         if error.fixes.is_empty() {
-            error.fix(hints::example(self.key, self.place));
+            error.fix(hints::form(self.key));
         }
         None
     }
@@ -54,7 +54,11 @@ impl Value<'_> {
             Some((Err(_), text)) => format!("{text:?} is not a range of versions from 0 to 32767"),
             None => "a version range is text in quotes".to_owned(),
         };
-        let fixes = hints::version_range(self.key, &literal::unquoted(self.tokens));
+        let text = literal::unquoted(self.tokens);
+        let fixes = match hints::switched(self.key, self.place, &text) {
+            Some(fix) => vec![fix],
+            None => hints::version_range(self.key, &text),
+        };
         self.reject(&problem, fixes)
     }
 
@@ -62,6 +66,8 @@ impl Value<'_> {
     pub(super) fn text(self) -> Option<String> {
         literal::string(self.tokens).or_else(|| {
             let (key, word) = (self.key, syn::parse2::<Ident>(self.tokens.clone()).ok());
+            // The name of a constant is not its text.
+            let word = word.filter(|word| word.to_string().contains(char::is_lowercase));
             let problem =
                 format!("`{key}` takes text in quotes, because a macro cannot read a constant");
             self.reject(&problem, word.map(|word| Fix::set_quoted(key, word)))
@@ -110,12 +116,13 @@ impl Value<'_> {
     }
 
     pub(super) fn listeners(self) -> Option<Vec<Listener>> {
+        let fix = || hints::listeners(&self.tokens.to_string());
         let words = Punctuated::<Ident, Token![,]>::parse_terminated.parse2(self.tokens.clone());
         let Ok(words) = words else {
-            return self.reject("listeners are words, without quotes", None);
+            let fix = fix();
+            return self.reject("listeners are words, without quotes", [fix]);
         };
         let words: Vec<_> = words.into_iter().map(|word| (word.to_string(), word)).collect();
-        let fix = || hints::listeners(words.iter().map(|(name, _)| name.as_str()));
         self.errors.if_none(|errors| {
             let mut listeners = Vec::new();
             for (name, word) in &words {

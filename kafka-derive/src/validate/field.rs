@@ -2,7 +2,7 @@
 
 use kafka_rules::facts::{self, Fact, Parent, Value};
 use kafka_rules::field::OF_FIELD;
-use kafka_rules::{Key as Property, Subject, Syntax};
+use kafka_rules::{Key as Property, Subject};
 use quote::ToTokens;
 use syn::spanned::Spanned;
 use syn::{Ident, Type};
@@ -128,11 +128,10 @@ fn check_default_spelling(attrs: &Attrs, facts: &mut facts::Field<'_>, errors: &
             .report(at, format!("the default of {}{} has no quotes", ty.article(), ty.name()))
             .fix(fix);
         facts.default = Fact::Unknown;
-    } else if let DefaultLiteral::Named(_) = default {
-        let example = kafka_rules::defaults::example(ty, Syntax::Attribute);
+    } else if matches!(default, DefaultLiteral::Named(_)) && ty.range().is_none() {
         errors
-            .report(at, "only an enum, or a tuple struct of an integer such as `ErrorCode`, has named defaults")
-            .fix(Fix::manual(format!("write {example}")));
+            .report(at, "only an integer, a tuple struct of one, or an enum has named defaults")
+            .fix(Fix::manual("write the constant's value as a literal"));
     }
 }
 

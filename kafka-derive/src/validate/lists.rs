@@ -78,6 +78,14 @@ impl List {
                 .report(&versions.ident, "the fallback takes all other versions")
                 .fix(Fix::Remove(Key::Versions));
         }
+        if let Some(replaces) =
+            variant.attrs.entry(Key::Replaces).filter(|it| it.key.belongs_on(*place))
+        {
+            errors
+                .report(&replaces.ident, "the fallback takes only what no other variant has")
+                .fix(Fix::Remove(Key::Replaces));
+        }
+
         let problem = format!("the fallback keeps each other {what} undecoded");
         match variant.tuple().as_slice() {
             [ty] if ends_in(ty, frame) => {}

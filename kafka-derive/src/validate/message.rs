@@ -100,7 +100,16 @@ fn check_message(
             At::Key(Property::Kind) => kind_entry.ident.to_token_stream(),
             at => attrs.tokens_at(at).unwrap_or_else(|| item.syntax.ident.to_token_stream()),
         };
-        errors.report_rule(at, rule, &verdict.text);
+        let error = errors.report_rule(at, rule, &verdict.text);
+        // These rules show an example, which is the key of another API.
+        match rule {
+            "an_api_key_is_an_int16" => error.fixes = vec![hints::form(Key::ApiKey)],
+            "the_kind_needs_an_api_key" => {
+                error.fixes =
+                    vec![Fix::manual("add it, with the number of the API or record type")];
+            }
+            _ => {}
+        }
         wrong.push(verdict.at);
     }
     let is_right = |property| wrong.iter().all(|at| at.key() != property);

@@ -14,11 +14,16 @@ const REQUESTS: List =
     List { what: "request", place: Place::RequestVariant, frame: "RequestFrame" };
 
 pub(super) fn check(item: &Item<'_>, errors: &mut Diagnostics) -> Body {
-    let (variants, fallback) = REQUESTS.check(item, errors, check_variant);
+    let (variants, fallback) =
+        REQUESTS.check(item, errors, |variant, errors| check_variant(item, variant, errors));
     Body { role: Role::Requests, shape: Some(Shape::Requests(Requests { variants, fallback })) }
 }
 
-fn check_variant(variant: &Variant<'_>, errors: &mut Diagnostics) -> Option<RequestVariant> {
+fn check_variant(
+    item: &Item<'_>,
+    variant: &Variant<'_>,
+    errors: &mut Diagnostics,
+) -> Option<RequestVariant> {
     let (ident, attrs) = (&variant.syntax.ident, &variant.attrs);
     let written = attrs.entry(Key::Versions).map(|entry| &entry.value);
     if attrs.versions == Some(Versions::NONE) {
@@ -42,5 +47,12 @@ fn check_variant(variant: &Variant<'_>, errors: &mut Diagnostics) -> Option<Requ
         Some(tokens) => Some((attrs.versions?, tokens.span())),
         None => None,
     };
-    Some(RequestVariant { ident: ident.clone(), request: request.clone(), versions })
+    let of_fields = variant.fields.iter().map(|field| &field.attrs);
+    Some(RequestVariant {
+        ident: ident.clone(),
+        request: request.clone(),
+        versions,
+        replaces: attrs.has(Key::Replaces),
+        expects_dead_code: of_fields.chain([attrs, &item.attrs]).any(|it| it.expects_dead_code),
+    })
 }

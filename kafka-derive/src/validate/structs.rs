@@ -11,7 +11,7 @@ use super::{field, names};
 use crate::diagnostic::{Diagnostics, Fix};
 use crate::keys::{Key, Place};
 use crate::model::{Assertion, Kind, Role, Shape, Struct, Versions};
-use crate::parse::{Entry, Field, Item};
+use crate::parse::{Attrs, Entry, Field, Item};
 use crate::types::{
     self, classify, holds_tagged_fields, is_plain_path, is_tagged_fields, is_value, spelled,
 };
@@ -38,16 +38,23 @@ pub(super) fn check(
         flexible: head.flexible,
         is_never_flexible: item.attrs.has(Key::Kind(Kind::CoordinatorKey)),
         first_tagged: first_tagged_version(item),
-        next_tag: free_tags(&fields).next().unwrap_or_default(),
+        next_tag: 0,
         place: None,
     };
     let attrs: Vec<_> = fields.iter().map(|(ident, field)| (*ident, &field.attrs)).collect();
     let names = names::check_field_names(&attrs, errors);
+
+    // Each field with a wrong tag is offered another free one.
+    let mut free = free_tags(&fields);
     let check_field = |((ident, field), name): (&Named<'_>, Option<String>)| {
+        let needs_tag = is_tagged(&field.attrs) && valid_tag(&field.attrs).is_none();
+        let next_tag = needs_tag.then(|| free.next()).flatten().unwrap_or_default();
+        let parent = facts::Parent { next_tag, ..parent };
         field::check(item, ident, field, name, &parent, assertions, errors)
     };
     let valid_fields = fields.iter().zip(names).filter_map(check_field).collect();
-    check_tag_numbers(&fields, item, errors);
+    check_tag_numbers(&fields, item, free, errors);
+
     let shape = Struct {
         name: name.unwrap_or_else(|| item.syntax.ident.to_string()),
         versions: head.versions.unwrap_or(Versions::ALL),
@@ -95,19 +102,28 @@ fn free_tags(fields: &[Named<'_>]) -> impl Iterator<Item = u32> {
     (0..).filter(|tag| fields.iter().all(|(_, field)| field.attrs.tag != Some(i64::from(*tag))))
 }
 
+fn is_tagged(attrs: &Attrs) -> bool {
+    attrs.has(Key::Tagged) || attrs.has(Key::TaggedVersions)
+}
+
+fn valid_tag(attrs: &Attrs) -> Option<i64> {
+    attrs.tag.filter(|tag| tags::not_a_tag((*tag).into(), 0, Syntax::Attribute).is_none())
+}
+
 /// Reports duplicate tags and, without `private_tags`, gaps in the sequence 0, 1, 2, …
-fn check_tag_numbers(fields: &[Named<'_>], item: &Item<'_>, errors: &mut Diagnostics) {
+fn check_tag_numbers(
+    fields: &[Named<'_>],
+    item: &Item<'_>,
+    mut free: impl Iterator<Item = u32>,
+    errors: &mut Diagnostics,
+) {
     let tag = |(index, (_, Field { attrs, .. })): (usize, &Named<'_>)| {
-        let may_be_tagged =
-            attrs.has(Key::Tagged) || attrs.has(Key::TaggedVersions) || !attrs.is_complete;
-        let is_tag = |tag: &i64| tags::not_a_tag((*tag).into(), 0, Syntax::Attribute).is_none();
-        may_be_tagged.then(|| (index, attrs.tag.filter(is_tag)))
+        (is_tagged(attrs) || !attrs.is_complete).then(|| (index, valid_tag(attrs)))
     };
     let given: Vec<_> = fields.iter().enumerate().filter_map(tag).collect();
     let name = |index: usize| fields.get(index).map(|(ident, _)| ident.to_string());
     let names: Vec<_> = (0..fields.len()).filter(|_| !given.is_empty()).filter_map(name).collect();
     let name = |index: usize| names.get(index).map_or("", String::as_str);
-    let mut free = free_tags(fields);
     let free_tag = |_| free.next().unwrap_or_default();
     let report = |index: usize, verdict: kafka_rules::Verdict| {
         let entry = fields.get(index).and_then(|(_, field)| field.attrs.entry(Key::Tagged));

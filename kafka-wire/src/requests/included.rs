@@ -4,6 +4,7 @@
 use kafka_rules::Text;
 
 use super::RequestApi;
+use crate::api_key::ApiKey;
 use crate::schema::{MessageKind, MessageSchema, StructSchema};
 use crate::version::VersionRange;
 
@@ -11,89 +12,188 @@ use crate::version::VersionRange;
 pub(super) const NAMELESS: &MessageSchema =
     &MessageSchema::new(MessageKind::Data, VersionRange::NONE, StructSchema::EMPTY);
 
-/// For each variant of an enum, the APIs of the enum that it holds; none if it holds a request.
+/// What the variants of an enum include and replace.
 ///
 /// In the methods, `own` has the API of each variant's request.
 #[doc(hidden)]
 #[derive(Debug, Clone, Copy)]
-pub struct Included(pub &'static [&'static [RequestApi]]);
+pub struct Included {
+    /// For each variant, the APIs of the enum that it holds; none if it holds a request.
+    pub apis: &'static [&'static [RequestApi]],
+    /// For each variant, whether it has the key `replaces`.
+    pub replaces: &'static [bool],
+}
 
 impl Included {
-    /// The number of APIs in the variants before `end`.
+    /// The number of APIs in the variants before `end`, including those that are replaced.
     #[inline]
     pub const fn count(self, end: usize) -> usize {
         let (mut count, mut index) = (0, 0);
         while index < end {
-            count += if self.0[index].is_empty() { 1 } else { self.0[index].len() };
+            count += if self.is_enum(index) { self.apis[index].len() } else { 1 };
             index += 1;
         }
         count
     }
 
-    /// The APIs of all variants, in order.
+    /// The APIs of all variants, in order. Each replaced API leaves a placeholder at the end.
     #[inline]
     pub const fn flatten<const COUNT: usize>(self, own: &[RequestApi]) -> [RequestApi; COUNT] {
         let mut all = [RequestApi::new((NAMELESS, NAMELESS), None); COUNT];
         let (mut filled, mut index) = (0, 0);
         while index < own.len() {
-            let mut apis = self.apis(own, index);
             assert!(
-                !self.0[index].is_empty() || !own[index].schema.versions.is_empty(),
+                self.is_enum(index) || !own[index].schema.versions.is_empty(),
                 "a variant whose type has a parameter cannot include an enum; name the enum instead"
             );
+
+            let mut apis = self.of_variant(own, index);
             while let [api, rest @ ..] = apis {
-                all[filled] = *api;
-                (filled, apis) = (filled + 1, rest);
+                if !self.is_replaced(own, index, api.api_key) {
+                    all[filled] = *api;
+                    filled += 1;
+                }
+                apis = rest;
             }
             index += 1;
         }
         all
     }
 
-    /// Checks that variant `index`, if it holds an enum, has no `versions` and shares no api key
-    /// with another variant.
+    /// Removes the placeholders that `flatten` left.
+    #[inline]
+    pub const fn trim(mut apis: &[RequestApi]) -> &[RequestApi] {
+        while let [rest @ .., last] = apis
+            && last.schema.versions.is_empty()
+        {
+            apis = rest;
+        }
+        apis
+    }
+
+    /// The position of a key in `apis`.
+    #[inline]
+    pub const fn position(apis: &[RequestApi], key: ApiKey) -> Option<usize> {
+        let mut index = 0;
+        while index < apis.len() {
+            if apis[index].api_key.0 == key.0 {
+                return Some(index);
+            }
+            index += 1;
+        }
+        None
+    }
+
+    /// Checks variant `index`: with `replaces`, it replaces something. If it holds an enum, it has no
+    /// `versions`, and shares no api key with another variant unless one of them is replaced.
     #[track_caller]
     #[inline]
     pub const fn check(self, own: &[RequestApi], names: &[&str], index: usize, has_versions: bool) {
-        if self.0[index].is_empty() {
+        if self.replaces[index] && !self.overlaps_an_enum(own, index) {
+            let text = Text::new("`").push(names[index]).push("` replaces nothing");
+            let text = text.push(": no included enum has its api key; remove `replaces`");
+            panic!("{}", text.as_str());
+        }
+        if !self.is_enum(index) {
             return;
         }
+
         let variant = Text::new("`").push(names[index]);
         if has_versions {
             let text = variant.push("` includes an enum, whose variants have their own versions");
             panic!("{}", text.push("; remove `versions`").as_str());
         }
+
         let mut other = 0;
         while other < own.len() {
             // The later of two enums reports what they share.
-            if (other < index || self.0[other].is_empty())
-                && let Some(key) = shared_key(self.0[index], self.apis(own, other))
+            if (other < index || !self.is_enum(other))
+                && let Some(key) = self.conflict(own, index, other)
             {
-                let text = variant.push("` includes api key ").number(key as i128);
-                let text = text.push(", which `").push(names[other]).push("` has too");
-                panic!("{}", text.push("; remove one of the variants").as_str());
+                let text = variant.push("` includes api key ").number(key.0 as i128);
+                let text = text.push(", which `").push(names[other]).push("` has too; ");
+                panic!("{}", self.advice(text, names, index, other).as_str());
             }
             other += 1;
         }
     }
 
+    /// Appends the fix for a key that the enum in variant `index` shares with variant `other`.
     #[inline]
-    const fn apis(self, own: &[RequestApi], index: usize) -> &[RequestApi] {
-        if self.0[index].is_empty() { core::slice::from_ref(&own[index]) } else { self.0[index] }
-    }
-}
-
-#[inline]
-const fn shared_key(mut apis: &[RequestApi], others: &[RequestApi]) -> Option<i16> {
-    while let [api, rest @ ..] = apis {
-        let mut index = 0;
-        while index < others.len() {
-            if others[index].api_key.0 == api.api_key.0 {
-                return Some(api.api_key.0);
+    const fn advice(self, text: Text, names: &[&str], index: usize, other: usize) -> Text {
+        let text = match (self.replaces[index], self.is_enum(other)) {
+            (true, true) => text.push("keep `replaces` only on the variant that serves it"),
+            (true, false) => text.push("write `replaces` on `").push(names[other]).push("` alone"),
+            (false, true) => text.push("add `#[kafka(replaces)]` to the variant that serves it"),
+            (false, false) => {
+                text.push("add `#[kafka(replaces)]` to `").push(names[other]).push("`")
             }
-            index += 1;
-        }
-        apis = rest;
+        };
+        text.push(", or remove one of the variants")
     }
-    None
+
+    /// A key that both variants would serve.
+    #[inline]
+    const fn conflict(self, own: &[RequestApi], index: usize, other: usize) -> Option<ApiKey> {
+        let mut apis = self.apis[index];
+        while let [RequestApi { api_key, .. }, rest @ ..] = apis {
+            if self.has(own, other, *api_key)
+                && !self.is_replaced(own, index, *api_key)
+                && !self.is_replaced(own, other, *api_key)
+            {
+                return Some(*api_key);
+            }
+            apis = rest;
+        }
+        None
+    }
+
+    /// Whether another variant takes the place of `key` in variant `index`.
+    #[inline]
+    const fn is_replaced(self, own: &[RequestApi], index: usize, key: ApiKey) -> bool {
+        if !self.is_enum(index) || self.replaces[index] {
+            return false;
+        }
+
+        let mut other = 0;
+        while other < own.len() {
+            if self.replaces[other] && self.has(own, other, key) {
+                return true;
+            }
+            other += 1;
+        }
+        false
+    }
+
+    /// Whether the enum in another variant has a key of variant `index`.
+    #[inline]
+    const fn overlaps_an_enum(self, own: &[RequestApi], index: usize) -> bool {
+        let mut other = 0;
+        while other < own.len() {
+            let mut apis = self.apis[other];
+            while let [api, rest @ ..] = apis {
+                if other != index && self.has(own, index, api.api_key) {
+                    return true;
+                }
+                apis = rest;
+            }
+            other += 1;
+        }
+        false
+    }
+
+    #[inline]
+    const fn has(self, own: &[RequestApi], index: usize, key: ApiKey) -> bool {
+        Self::position(self.of_variant(own, index), key).is_some()
+    }
+
+    #[inline]
+    const fn is_enum(self, index: usize) -> bool {
+        !self.apis[index].is_empty()
+    }
+
+    #[inline]
+    const fn of_variant(self, own: &[RequestApi], index: usize) -> &[RequestApi] {
+        if self.is_enum(index) { self.apis[index] } else { core::slice::from_ref(&own[index]) }
+    }
 }

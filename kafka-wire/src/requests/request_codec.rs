@@ -6,4 +6,8 @@ use crate::message::Request;
 // cargo-semver-checks knows a derived trait by its module, so this one stays here.
 /// A request that can be decoded, implemented by the derive.
 #[doc(hidden)]
-pub trait RequestCodec<'de>: Request + Codec<'de> {}
+pub trait RequestCodec<'de>: Request + Codec<'de> {
+    /// A reference if the request has a lifetime, and otherwise `()`. rustc can word an error about this
+    /// type, which it cannot for a lifetime.
+    type Frame;
+}

@@ -87,6 +87,12 @@ pub trait VisitVariants<V> {
 pub trait Visitor<T> {
     /// Called for the variant that holds a `T`.
     fn visit(&mut self);
+
+    /// Called instead of [`visit`](Self::visit) for a variant with `#[kafka(replaces)]`. The included
+    /// enum still lists the request that is replaced.
+    fn visit_replacing(&mut self) {
+        self.visit();
+    }
 }
 
 /// A [`Visitor`] that also accepts an enum with a fallback.

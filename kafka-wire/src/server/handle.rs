@@ -32,8 +32,9 @@ pub(super) type BoxFuture<'a, T> = Pin<Box<dyn Future<Output = T> + Send + 'a>>;
 ///
 /// Spawn a task for work that must outlast these too.
 #[diagnostic::on_unimplemented(
-    message = "`{Self}` does not answer `{M}`; write `impl Handle<{M}> for {Self}`, or remove the variant",
-    label = "no handler for `{M}`"
+    message = "`{Self}` does not answer `{M}`; implement `Handle<{M}>` for your handler, or remove the variant",
+    label = "no handler for `{M}`",
+    note = "if your handler is in an `Arc`, call `Server::from_arc` instead of `Server::new`"
 )]
 pub trait Handle<M: Request>: Send + Sync + 'static {
     /// Handles one request.
@@ -84,8 +85,9 @@ pub trait Handle<M: Request>: Send + Sync + 'static {
 /// assert!(server.apis().any(|api| api.api_key == kafka_wire::ApiKey::LIST_GROUPS));
 /// ```
 #[diagnostic::on_unimplemented(
-    message = "`{Self}` does not say what serves `{E}`; write `impl Include<{E}> for {Self}`, or remove the variant",
-    label = "no handler for `{E}`"
+    message = "`{Self}` does not say what serves `{E}`; implement `Include<{E}>` for your handler, or remove the variant",
+    label = "no handler for `{E}`",
+    note = "if your handler is in an `Arc`, call `Server::from_arc` instead of `Server::new`"
 )]
 pub trait Include<E>: Send + Sync + 'static {
     /// The type that handles the requests of `E`. It may be `Self`.

@@ -10,11 +10,17 @@ use crate::codec::{Codec, Reader};
 use crate::error::DecodeError;
 use crate::message::{KafkaMessage, Request};
 use crate::requests::variant::Single;
-use crate::requests::{Included, RequestApi, Requests, Variant, VisitVariants, Visitor};
+use crate::requests::{
+    FallbackVisitor, Included, RequestApi, RequestCodec, Requests, Variant, VisitVariants, Visitor,
+};
 use crate::version::ApiVersion;
 
 /// An enum of requests that `H` serves: `H` implements [`Handle`] for each request in it, and
 /// [`Include`] for each enum in it. This trait is implemented automatically.
+#[diagnostic::on_unimplemented(
+    message = "`{Self}` is not an enum of requests; list the requests in an enum that derives `KafkaMessage` with `#[kafka(requests)]`",
+    label = "not an enum of requests"
+)]
 pub trait ServedBy<H> {
     #[doc(hidden)]
     fn routes(handler: Arc<H>) -> Vec<Route>;
@@ -22,22 +28,41 @@ pub trait ServedBy<H> {
 
 impl<A, H> ServedBy<H> for A
 where
-    A: Requests<'static> + VisitVariants<Routes<H>>,
+    A: Requests<'static, Enum: VisitVariants<Routes<H, Outermost>>>,
     H: Send + Sync + 'static,
 {
     fn routes(handler: Arc<H>) -> Vec<Route> {
-        let mut routes = Routes::collect::<A>(Arc::new(handler));
-        // The enum's table has the same order, and the versions that its variants declare.
-        for (route, api) in routes.iter_mut().zip(A::APIS) {
-            route.api = *api;
+        let mut routes = Routes::collect::<A::Enum>(Arc::new(handler));
+        // The enum's table has the versions that its variants declare.
+        for route in &mut routes {
+            let declared = A::APIS.iter().find(|api| api.api_key == route.api.api_key);
+            route.api = declared.copied().unwrap_or(route.api);
         }
         routes
     }
 }
 
+/// Names the `Frame` of a request. A bound `M: RequestCodec<'static>` would compete with `OwnedRequest`.
+pub trait FrameOf<M> {
+    type Frame;
+}
+
+impl<M: RequestCodec<'static>> FrameOf<M> for Single {
+    type Frame = M::Frame;
+}
+
+/// Holds for the `Frame` of a request `M` without a lifetime.
+#[diagnostic::on_unimplemented(
+    message = "a server needs requests that own their data, and `{M}` borrows; use `KafkaString`, `Bytes` and `Records` for its fields, and remove its lifetime",
+    label = "has a request with a lifetime"
+)]
+pub trait NotBorrowed<M> {}
+
+impl<M> NotBorrowed<M> for () {}
+
 /// A request that borrows nothing from its frame, with a response that can cross threads.
 #[diagnostic::on_unimplemented(
-    message = "a server needs requests that own their data, and `{Self}` does not; use `KafkaString`, `Bytes` and `Records` for its fields"
+    message = "a server needs requests and responses that own their data and are `Send`; change the fields of `{Self}` or of its response"
 )]
 pub trait OwnedRequest:
     Request<Response: Codec<'static> + Send + 'static> + for<'de> Codec<'de> + Send + 'static
@@ -68,46 +93,73 @@ impl Route {
 /// The server's handler, or a value inside it.
 type Shared<H> = Arc<dyn AsRef<H> + Send + Sync>;
 
-/// The visitor that collects a route for each request.
+/// The visitor that collects a route for each request of an enum at the `Level` of inclusion.
 #[allow(missing_debug_implementations, reason = "other crates cannot name it")]
-pub struct Routes<H> {
+pub struct Routes<H, Level> {
     handler: Shared<H>,
     routes: Vec<Route>,
+    /// The routes of variants with the key `replaces`.
+    replacing: Vec<Route>,
+    level: PhantomData<Level>,
 }
 
-impl<H> Routes<H> {
+/// The level of the server's own enum, which cannot have a fallback.
+#[derive(Debug)]
+pub enum Outermost {}
+
+impl<H, Level> Routes<H, Level> {
     fn collect<A: VisitVariants<Self>>(handler: Shared<H>) -> Vec<Route> {
-        let mut visitor = Self { handler, routes: Vec::new() };
+        let mut visitor =
+            Self { handler, routes: Vec::new(), replacing: Vec::new(), level: PhantomData };
         A::visit_variants(&mut visitor);
-        visitor.routes
+
+        let Self { mut routes, replacing, .. } = visitor;
+        routes.retain(|route| replacing.iter().all(|other| other.api.api_key != route.api.api_key));
+        routes.extend(replacing);
+        routes
     }
 }
 
-impl<H, T: Variant<'static, Kind: AddRoutes<T, H>>> Visitor<T> for Routes<H> {
+impl<H, Level, T: Variant<'static, Kind: RoutesOf<T, H>>> Visitor<T> for Routes<H, Level> {
     fn visit(&mut self) {
-        T::Kind::add(self);
+        self.routes.extend(T::Kind::routes(Arc::clone(&self.handler)));
+    }
+
+    fn visit_replacing(&mut self) {
+        self.replacing.extend(T::Kind::routes(Arc::clone(&self.handler)));
     }
 }
 
-/// Adds the routes for a `T`; implemented by the kinds of variants.
-pub trait AddRoutes<T, H> {
-    fn add(routes: &mut Routes<H>);
+/// Inclusion leaves the fallback out.
+#[diagnostic::do_not_recommend]
+impl<H> FallbackVisitor for Routes<H, Included> {
+    fn visit(&mut self) {}
 }
 
-impl<M: OwnedRequest, H: Handle<M>> AddRoutes<M, H> for Single {
-    fn add(routes: &mut Routes<H>) {
-        routes.routes.push(Route::new::<M, H>(Arc::clone(&routes.handler)));
+/// Makes the routes for a `T`; implemented by the kinds of variants.
+pub trait RoutesOf<T, H> {
+    fn routes(handler: Shared<H>) -> Vec<Route>;
+}
+
+impl<M, H> RoutesOf<M, H> for Single
+where
+    M: OwnedRequest,
+    Self: FrameOf<M, Frame: NotBorrowed<M>>,
+    H: Handle<M>,
+{
+    fn routes(handler: Shared<H>) -> Vec<Route> {
+        vec![Route::new::<M, H>(handler)]
     }
 }
 
-impl<E, H> AddRoutes<E, H> for Included
+impl<E, H> RoutesOf<E, H> for Included
 where
     H: Include<E>,
-    E: VisitVariants<Routes<H::Handler>> + 'static,
+    E: VisitVariants<Routes<H::Handler, Self>> + 'static,
 {
-    fn add(routes: &mut Routes<H>) {
-        let inner = Inner::<E, H> { outer: Arc::clone(&routes.handler), included: PhantomData };
-        routes.routes.extend(Routes::<H::Handler>::collect::<E>(Arc::new(inner)));
+    fn routes(outer: Shared<H>) -> Vec<Route> {
+        let inner = Inner::<E, H> { outer, included: PhantomData };
+        Routes::<H::Handler, Self>::collect::<E>(Arc::new(inner))
     }
 }
 

@@ -361,4 +361,16 @@ mod of_records {
     }
 }
 
+mod constant_for_a_string {
+    use kafka_wire::{KafkaMessage, KafkaString};
+
+    pub const NO_RACK: &str = "none";
+
+    #[derive(KafkaMessage)]
+    pub struct Node {
+        #[kafka(default = self::NO_RACK)]
+        pub rack: KafkaString,
+    }
+}
+
 fn main() {}

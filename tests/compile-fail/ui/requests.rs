@@ -610,4 +610,15 @@ mod without_the_key_beside_a_number {
     }
 }
 
+mod fallback_that_replaces {
+    use kafka_wire::KafkaMessage;
+
+    #[derive(KafkaMessage)]
+    #[kafka(requests)]
+    pub enum Request {
+        #[kafka(fallback, replaces)]
+        Other(kafka_wire::frame::RequestFrame),
+    }
+}
+
 fn main() {}

@@ -151,4 +151,16 @@ mod response_without_a_type {
     }
 }
 
+mod response_of_data {
+    use kafka_wire::KafkaMessage;
+
+    #[derive(KafkaMessage)]
+    #[kafka(data, versions = "0", flexible = "none", response = Receipt)]
+    pub struct Order;
+
+    #[derive(KafkaMessage)]
+    #[kafka(data, versions = "0", flexible = "none")]
+    pub struct Receipt;
+}
+
 fn main() {}

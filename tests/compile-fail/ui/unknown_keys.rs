@@ -276,4 +276,16 @@ mod versions_by_another_name {
     }
 }
 
+mod keys_that_change_the_bytes {
+    use kafka_wire::KafkaMessage;
+
+    #[derive(KafkaMessage)]
+    pub struct Delta {
+        #[kafka(varint)]
+        pub offset: i32,
+        #[kafka(with = "millis")]
+        pub timeout: i64,
+    }
+}
+
 fn main() {}

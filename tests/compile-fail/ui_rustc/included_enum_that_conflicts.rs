@@ -21,4 +21,21 @@ enum Narrowed {
     Groups(Groups),
 }
 
+#[derive(KafkaMessage)]
+#[kafka(requests)]
+enum NothingToReplace {
+    Groups(Groups),
+    #[kafka(replaces)]
+    Fetch(FetchRequest),
+}
+
+#[derive(KafkaMessage)]
+#[kafka(requests)]
+enum BothReplace {
+    #[kafka(replaces)]
+    Groups(Groups),
+    #[kafka(replaces)]
+    Heartbeat(HeartbeatRequest),
+}
+
 fn main() {}

@@ -23,6 +23,8 @@ pub struct Group {
     pub next: State,
     #[kafka(default = self::NOBODY)]
     pub leader: Leader,
+    #[kafka(default = i64::MAX)]
+    pub epoch: i32,
 }
 
 fn main() {}

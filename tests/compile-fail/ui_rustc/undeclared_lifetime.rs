@@ -29,13 +29,15 @@ pub enum Request {
 
 pub struct Query<'a>(&'a str);
 
-/// A lifetime that is left out is rustc's alone too.
+/// A lifetime that is left out is rustc's alone.
 #[derive(KafkaMessage)]
 #[kafka(data, versions = "0", flexible = "none")]
 pub struct Page {
     pub first: Partition,
     pub others: Vec<Partition>,
     pub text: &str,
+    pub rack: Option<Cow<str>>,
+    pub replicas: LazyArray<i32>,
 }
 
 #[derive(KafkaMessage)]

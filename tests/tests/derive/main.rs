@@ -6,9 +6,11 @@
 mod both_ways;
 mod hygiene;
 pub mod hygiene_pedantic;
+mod int_enums;
 #[path = "../../support/message.rs"]
 mod message;
 mod named_defaults;
+mod names_of_borrowing_types;
 mod private_tags;
 mod small;
 mod std_traits;

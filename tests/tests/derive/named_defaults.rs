@@ -44,3 +44,22 @@ fn they_are_defaults_like_any_other() {
     assert_eq!(status.to_bytes(1).expect("bytes"), &b"\0\0\xee\x6b\x28\0\x01\0\0"[..]); // no tag
     assert!(Status { state: State::Empty, ..status }.to_bytes(0).is_err());
 }
+
+const NO_EPOCH: i32 = -1;
+
+#[test]
+fn an_integer_takes_a_constant() {
+    #[derive(Debug, PartialEq, KafkaMessage)]
+    #[kafka(data, versions = "0-1", flexible = "1+")]
+    struct Position {
+        #[kafka(versions = "1+", tagged = 0, default = self::NO_EPOCH)]
+        epoch: i32,
+        #[kafka(versions = "1+", default = u32::MAX)]
+        limit: u32,
+    }
+
+    let position = Position { epoch: -1, limit: u32::MAX };
+    assert_eq!(Position::from_slice(b"", 0).as_ref().ok(), Some(&position));
+    assert_eq!(position.to_bytes(1).expect("bytes"), &b"\xff\xff\xff\xff\0"[..]); // no tag
+    assert_eq!(Position::SCHEMA.root.fields[0].default, DefaultValue::Int(-1));
+}

@@ -34,7 +34,8 @@ use crate::KafkaString;
 #[diagnostic::on_unimplemented(
     message = "`{T}` is not on the wire; write `{I}` in its place",
     label = "not on the wire",
-    note = "Kafka's numbers are i8, i16, i32, i64, u16, u32 and f64, and its times are milliseconds"
+    note = "Kafka's numbers are i8, i16, i32, i64, u16, u32 and f64, and its times are milliseconds",
+    note = "bytes with a length prefix are `kafka_wire::bytes::Bytes`, and 16 bytes without one are `kafka_wire::uuid::Uuid`"
 )]
 pub trait OnTheWire<T, I> {}
 

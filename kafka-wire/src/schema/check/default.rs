@@ -1,5 +1,7 @@
 //! Checks that a default is a value of its field's type.
 
+use core::num::ParseIntError;
+
 use kafka_rules::facts::Value;
 use kafka_rules::{Syntax, defaults};
 
@@ -27,7 +29,7 @@ pub const fn check_default(schema: &StructSchema, index: usize, also: &str) {
             let Some(ty) = kafka_type(field.ty).outer() else { return };
             // The advice keeps a number that is only wrong because of its quotes.
             if let Value::Text(quoted) = value
-                && let Ok(number) = i128::from_str_radix(quoted, 10)
+                && let Ok(number) = in_kafkas_json(quoted)
                 && defaults::misfit(ty, &Value::Int(number), Syntax::Attribute).is_none()
             {
                 let text = defaults::mismatch(ty, &value, Syntax::Attribute);
@@ -40,5 +42,15 @@ pub const fn check_default(schema: &StructSchema, index: usize, also: &str) {
         }
         skip -= 1;
         fields = rest;
+    }
+}
+
+/// The number that a default stands for in Kafka's JSON, where a leading 0 makes it octal.
+#[inline]
+const fn in_kafkas_json(text: &str) -> Result<i128, ParseIntError> {
+    match text.as_bytes() {
+        [b'0', b'x', ..] => i128::from_str_radix(text.split_at(2).1, 16),
+        [b'0', ..] | [b'-' | b'+', b'0', ..] => i128::from_str_radix(text, 8),
+        _ => i128::from_str_radix(text, 10),
     }
 }

@@ -9,6 +9,7 @@ mod hook;
 mod included;
 mod limits;
 mod memory;
+mod replaced;
 mod schedules;
 mod support;
 #[cfg(feature = "tls")]

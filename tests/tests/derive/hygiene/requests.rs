@@ -196,3 +196,19 @@ fn derives_inside_a_function_and_a_macro() {
     assert_eq!(request::<Written>(&frame(&FourRequest, 0)), Written::Boxed(Box::new(FourRequest)));
     assert!(Written::from_frame(&frame(&OneRequest { count: 1 }, 0)).is_err());
 }
+
+/// The derive reads each variant's request, unless the user expects that nothing does.
+#[test]
+#[deny(dead_code, unfulfilled_lint_expectations)]
+fn dead_code_is_reported_where_it_is_expected() {
+    #[derive(kafka_wire::KafkaMessage)]
+    #[kafka(requests)]
+    enum Api {
+        #[expect(dead_code)]
+        Heartbeat(kafka_wire::messages::HeartbeatRequest),
+        ListGroups(#[expect(dead_code)] kafka_wire::messages::ListGroupsRequest),
+        LeaveGroup(kafka_wire::messages::LeaveGroupRequest),
+    }
+
+    assert_eq!(<Api as kafka_wire::requests::Requests<'_>>::APIS.len(), 3);
+}

@@ -1,0 +1,40 @@
+//! Converts enums over an integer to and from their numbers.
+
+// This trait is not at the crate's root, so that `use kafka_wire::*` adds no methods to a user's enum.
+/// An enum over an integer. `#[derive(KafkaMessage)]` implements this trait.
+///
+/// Kafka's own messages hold plain integers, which you can convert to an enum of yours:
+///
+/// ```
+/// use kafka_wire::KafkaMessage;
+/// use kafka_wire::int_enum::IntEnum;
+///
+/// #[derive(Debug, PartialEq, KafkaMessage)]
+/// #[repr(i8)]
+/// enum IsolationLevel {
+///     ReadUncommitted = 0,
+///     ReadCommitted = 1,
+///     #[kafka(fallback)]
+///     Other(i8),
+/// }
+///
+/// assert_eq!(IsolationLevel::from_number(1), IsolationLevel::ReadCommitted);
+/// assert_eq!(IsolationLevel::from_number(7), IsolationLevel::Other(7));
+/// assert_eq!(IsolationLevel::ReadCommitted.to_number(), 1);
+/// ```
+#[diagnostic::on_unimplemented(
+    message = "`{Self}` is not an enum over an integer; derive `KafkaMessage` on an enum with a `repr`",
+    label = "not an enum over an integer"
+)]
+pub trait IntEnum: Sized {
+    /// The integer in the enum's `repr`.
+    type Number: Copy;
+
+    /// Returns the variant with this number, or else the fallback.
+    #[must_use]
+    fn from_number(number: Self::Number) -> Self;
+
+    /// Returns the number on the wire.
+    #[must_use]
+    fn to_number(&self) -> Self::Number;
+}

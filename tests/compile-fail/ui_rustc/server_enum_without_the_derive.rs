@@ -1,0 +1,18 @@
+use kafka_wire::messages::*;
+use kafka_wire::server::*;
+
+enum Api {
+    Heartbeat(HeartbeatRequest),
+}
+
+struct Store;
+
+impl Handle<HeartbeatRequest> for Store {
+    async fn handle(&self, _: HeartbeatRequest, _: &Context) -> Reply<HeartbeatResponse> {
+        Ok(Answer::now(HeartbeatResponse::default()))
+    }
+}
+
+fn main() {
+    let _ = Server::new::<Api, _>(Store);
+}

@@ -1,0 +1,21 @@
+use kafka_wire::KafkaMessage;
+use kafka_wire::messages::*;
+use kafka_wire::server::*;
+
+#[derive(KafkaMessage)]
+#[kafka(requests)]
+enum Api {
+    Heartbeat(HeartbeatRequest),
+}
+
+struct Store;
+
+impl Handle<HeartbeatRequest> for Store {
+    async fn handle(&self, _: HeartbeatRequest, _: &Context) -> Reply<HeartbeatResponse> {
+        Ok(Answer::now(HeartbeatResponse::default()))
+    }
+}
+
+fn main() {
+    let _ = Server::new::<Api, _>(std::sync::Arc::new(Store));
+}

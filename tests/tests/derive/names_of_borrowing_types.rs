@@ -1,0 +1,40 @@
+//! Tests types of the user's that have no lifetime, and the name of a type that has one.
+
+use kafka_wire::KafkaMessage;
+use kafka_wire::requests::Requests;
+
+use crate::both_ways::both_ways;
+
+#[derive(Debug, PartialEq, KafkaMessage)]
+struct IntArray {
+    values: Vec<i32>,
+}
+
+#[derive(Debug, PartialEq, KafkaMessage)]
+struct Cow(i8);
+
+#[derive(Debug, PartialEq, KafkaMessage)]
+#[kafka(data, versions = "0", flexible = "none")]
+struct Matrix {
+    id: Cow,
+    rows: Vec<self::IntArray>,
+}
+
+#[test]
+fn a_struct_encodes_them() {
+    let matrix = Matrix { id: Cow(7), rows: vec![IntArray { values: vec![9] }] };
+    both_ways(&matrix, 0, "07 00000001 00000001 00000009");
+}
+
+#[test]
+fn an_enum_of_requests_lists_them() {
+    type LazyArray = kafka_wire::messages::HeartbeatRequest;
+
+    #[derive(KafkaMessage)]
+    #[kafka(requests)]
+    enum Api {
+        Heartbeat(LazyArray),
+    }
+
+    assert_eq!(Api::APIS.len(), 1);
+}
