@@ -6,6 +6,8 @@
 //! schema. You can get values as bytes, as a [`StructValue`], as the message's own type, and with the
 //! feature `json` as Kafka's JSON.
 //!
+//! [`assert_round_trip`] tests a struct of yours in one line.
+//!
 //! [`Versioned`] is a message and a version that can carry it. With the feature `arbitrary`, a fuzz target
 //! can take it as its input. With the feature `proptest`, it has a strategy, and the module `strategy` has
 //! strategies for a given version. Both work for your own messages too.
@@ -31,6 +33,7 @@
 mod arbitrary;
 mod example;
 mod random;
+mod round_trip;
 mod smallest;
 #[cfg(feature = "proptest")]
 pub mod strategy;
@@ -51,6 +54,7 @@ use crate::version::ApiVersion;
 
 pub use example::example;
 use random::Random;
+pub use round_trip::{assert_round_trip, assert_round_trip_of};
 #[cfg(feature = "json")]
 pub use smallest::smallest_json;
 pub use smallest::{smallest, smallest_bytes, smallest_message};
@@ -70,6 +74,8 @@ pub struct Values {
     /// What is left of these limits for the current value.
     elements: usize,
     bytes: usize,
+    /// Whether structs get unknown tagged fields.
+    has_unknown_tags: bool,
 }
 
 /// The place that a value is generated for.
@@ -83,7 +89,7 @@ impl Values {
     /// Creates the stream of values for a seed.
     #[must_use]
     pub fn new(seed: u64) -> Self {
-        Self { random: Random::Seed(seed), elements: 0, bytes: 0 }
+        Self { random: Random::Seed(seed), elements: 0, bytes: 0, has_unknown_tags: true }
     }
 
     /// Generates values from `data`, such as the input of a fuzzer. Shorter data and smaller bytes lead
@@ -101,7 +107,7 @@ impl Values {
     /// ```
     #[must_use]
     pub fn from_data(data: &[u8]) -> Self {
-        Self { random: Random::from_data(data), elements: 0, bytes: 0 }
+        Self { random: Random::from_data(data), elements: 0, bytes: 0, has_unknown_tags: true }
     }
 
     /// Returns the next value of a message that `version` can carry. A field that the version lacks
@@ -161,7 +167,7 @@ impl Values {
                 *place = self.field(field, at);
             }
         }
-        if at.flexible && self.random.below(4) == 3 {
+        if self.has_unknown_tags && at.flexible && self.random.below(4) == 3 {
             value.unknown_tagged_fields = self.unknown_tagged_fields(schema);
         }
         value

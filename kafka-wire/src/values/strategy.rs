@@ -18,7 +18,8 @@
 //!     // As a test, with #[test].
 //!     fn comes_back(Versioned { version, message } in any::<Versioned<Greeting>>()) {
 //!         let bytes = message.to_bytes(version)?;
-//!         prop_assert_eq!(Greeting::from_slice(&bytes, version)?, message);
+//!         // Compares bytes, because an `f64` can be NaN, which does not equal itself.
+//!         prop_assert_eq!(Greeting::from_slice(&bytes, version)?.to_bytes(version)?, bytes);
 //!     }
 //!
 //!     fn is_short(greeting in strategy::message::<Greeting>(3)) {
@@ -95,7 +96,7 @@ fn data() -> impl Strategy<Value = Vec<u8>> + Clone {
 fn made<M: KafkaMessage + for<'de> Codec<'de>>(data: &[u8], version: ApiVersion) -> M {
     match Values::from_data(data).message(version) {
         Ok(message) => message,
-        Err(error) => panic!("the derived codec refuses what its schema allows: {error}"),
+        Err(error) => panic!("a `Codec` refuses a value that its `TYPE` allows: {error}"),
     }
 }
 

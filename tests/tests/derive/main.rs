@@ -12,5 +12,6 @@ mod message;
 mod named_defaults;
 mod names_of_borrowing_types;
 mod private_tags;
+mod round_trip;
 mod small;
 mod std_traits;

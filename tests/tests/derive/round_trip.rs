@@ -1,0 +1,83 @@
+//! Tests the functions that test a struct in one line.
+
+use kafka_wire::values::{assert_round_trip, assert_round_trip_of};
+use kafka_wire::{
+    Codec, DecodeError, DecodeErrorKind, DefaultValue, EncodeError, FieldType, KafkaMessage,
+    Reader, Writer,
+};
+
+/// A codec that refuses negative numbers if it is `STRICT`, and otherwise reads them as 0.
+#[derive(Default, PartialEq)]
+struct Count<const STRICT: bool>(i8);
+
+impl<'de, const STRICT: bool> Codec<'de> for Count<STRICT> {
+    const TYPE: FieldType = FieldType::Int8;
+
+    fn decode(reader: &mut Reader<'de>) -> Result<Self, DecodeError> {
+        match i8::decode(reader)? {
+            ..0 if STRICT => Err(reader.error(DecodeErrorKind::Other("a negative count"))),
+            number => Ok(Self(number.max(0))),
+        }
+    }
+
+    fn encode(&self, writer: &mut Writer) -> Result<(), EncodeError> {
+        self.0.encode(writer)
+    }
+
+    fn is_default(&self, _: DefaultValue) -> bool {
+        self.0 == 0
+    }
+}
+
+#[derive(KafkaMessage)]
+#[kafka(data, versions = "0-1", flexible = "1+", optimize_for = code_size)]
+struct Holder<T> {
+    #[kafka(versions = "1+")]
+    value: T,
+}
+
+#[test]
+fn floats_and_borrowed_text_pass() {
+    #[derive(KafkaMessage)]
+    #[kafka(data, versions = "0-1", flexible = "1+", optimize_for = code_size)]
+    struct Quota<'a> {
+        user: Option<&'a str>,
+        rates: Vec<f64>,
+        // As in Kafka, NaN never equals the default, so version 0 has to drop it.
+        #[kafka(versions = "1+", tagged = 0, default = NaN, ignorable)]
+        limit: f64,
+        #[kafka(versions = "1+", tagged = 1)]
+        burst: f64,
+    }
+
+    assert_round_trip::<Quota<'_>>();
+}
+
+#[test]
+#[should_panic(expected = "decoding refuses it: Holder.value: a negative count")]
+fn a_codec_that_refuses_a_value_is_reported() {
+    assert_round_trip::<Holder<Count<true>>>();
+}
+
+#[test]
+#[should_panic(expected = "fails in version 1: its bytes change at offset 0")]
+fn a_codec_that_changes_a_value_is_reported() {
+    assert_round_trip::<Holder<Count<false>>>();
+}
+
+#[test]
+fn own_values_pass_in_the_versions_that_carry_them() {
+    assert_round_trip_of([0, 5].map(|count| Holder { value: Count::<true>(count) }));
+}
+
+#[test]
+#[should_panic(expected = "the Holder at index 1 fails in version 1")]
+fn an_own_value_that_does_not_come_back_is_reported() {
+    assert_round_trip_of([5, -5].map(|count| Holder { value: Count::<false>(count) }));
+}
+
+#[test]
+#[should_panic(expected = "no version can carry the Holder at index 0")]
+fn an_own_value_that_no_version_carries_is_reported() {
+    assert_round_trip_of([Holder { value: "a".repeat(40_000) }]);
+}
