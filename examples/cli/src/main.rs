@@ -42,6 +42,9 @@ enum Command {
     /// Run a cluster in memory, for tests
     #[command(long_about = long_about::<broker::Args>())]
     Broker(broker::Args),
+    /// Check whether a broker behaves like Kafka
+    #[command(long_about = long_about::<check::Args>())]
+    Check(check::Args),
     /// Print the script that completes this command in a shell
     Completions {
         /// The shell that loads the script
@@ -68,6 +71,7 @@ fn main() -> ExitCode {
         Command::Proxy(args) => proxy::run(args),
         Command::Quorum(args) => quorum::run(args),
         Command::Broker(args) => broker::run(args),
+        Command::Check(args) => check::run(args),
         Command::Completions { shell } => print_completions(shell),
     }
 }

@@ -2,7 +2,7 @@
 
 use std::process::Command;
 
-const PROGRAMS: [&str; 9] = [
+const PROGRAMS: [&str; 10] = [
     "explain",
     "dump-log",
     "convert",
@@ -12,6 +12,7 @@ const PROGRAMS: [&str; 9] = [
     "proxy",
     "quorum",
     "broker",
+    "check",
 ];
 
 fn kafka_wire(arguments: &[&str], environment: &[(&str, &str)]) -> (Option<i32>, String) {

@@ -1,0 +1,204 @@
+//! Checks whether a broker behaves like Kafka: the crate `kafka-check` as a program.
+
+use std::io;
+use std::path::PathBuf;
+use std::process::ExitCode;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
+
+use clap::{Parser, ValueEnum};
+use examples::address::HostPort;
+use examples::service::Signals;
+use examples::{escape, program, progress, text};
+use kafka_check::{Options, Outcome, PasswordMechanism, Verdict, Versions};
+use serde_json::{Value, json};
+
+const AFTER_HELP: &str = "\
+What it writes:
+  Topics, records, groups, offsets and transactional ids, all with names that start with
+  kafka-check- and a random part. It deletes the topics and groups, also after Ctrl-C; a second
+  Ctrl-C ends it at once. Transactional ids stay until the broker expires them. A first group or
+  transaction makes Kafka create its internal topics. It changes no setting of the cluster.
+
+Examples:
+  kafka-wire check localhost:9092
+  kafka-wire check localhost:9092 --only fetch/ --verbose
+  kafka-wire check localhost:9092 --known differences.txt --sasl-scram alice:secret
+
+Exit status: 0 no failure but the known ones; 1 a failure; 2 wrong usage, no broker, or Ctrl-C.";
+
+static INTERRUPTED: AtomicBool = AtomicBool::new(false);
+
+/// Checks whether a broker behaves like Kafka.
+///
+/// Each check is one rule, and runs in every advertised version that it concerns. A check that
+/// needs a missing API or right is skipped.
+#[derive(Parser)]
+#[command(name = "check", after_help = AFTER_HELP)]
+#[allow(missing_debug_implementations, reason = "it contains passwords")]
+pub struct Args {
+    /// Any broker of the cluster
+    #[arg(value_name = "HOST:PORT", required_unless_present = "list")]
+    broker: Option<HostPort>,
+    /// Run only the checks whose name contains this; * stands for any text. May be given again
+    #[arg(long, value_name = "PATTERN")]
+    only: Vec<String>,
+    /// Print the rules instead of checking them
+    #[arg(long)]
+    list: bool,
+    /// Accept the failures of the checks in this file: a name on each line, and comments after #
+    #[arg(long, value_name = "FILE")]
+    known: Option<PathBuf>,
+    /// Print a line of JSON for each check
+    #[arg(long)]
+    json: bool,
+    /// Add the requests and responses of each failure
+    #[arg(short, long)]
+    verbose: bool,
+    /// The versions in which each check runs
+    #[arg(long, value_enum, default_value = "all")]
+    versions: Which,
+    /// How long a check waits for one answer or state
+    #[arg(long, value_name = "SECONDS", default_value_t = 20, value_parser = clap::value_parser!(u64).range(1..=3600))]
+    timeout: u64,
+    /// How many checks run at a time
+    #[arg(long, value_name = "COUNT", default_value_t = 16, value_parser = clap::value_parser!(u16).range(1..))]
+    jobs: u16,
+    /// Log in with PLAIN
+    #[arg(long, value_name = "USER:PASSWORD", value_parser = login, group = "login")]
+    sasl_plain: Option<(String, String)>,
+    /// Log in with SCRAM-SHA-256
+    #[arg(long, value_name = "USER:PASSWORD", value_parser = login, group = "login")]
+    sasl_scram: Option<(String, String)>,
+    /// Log in with SCRAM-SHA-512
+    #[arg(long, value_name = "USER:PASSWORD", value_parser = login, group = "login")]
+    sasl_scram_512: Option<(String, String)>,
+}
+
+#[derive(Clone, Copy, ValueEnum)]
+enum Which {
+    /// Each version
+    All,
+    /// The oldest and the newest version
+    Ends,
+    /// The newest version
+    Newest,
+}
+
+/// Runs the program.
+#[must_use]
+pub fn run(args: Args) -> ExitCode {
+    let result = options(&args)
+        .and_then(|options| if args.list { list(&args, &options) } else { check(&args, &options) });
+    program::exit_code("check", result)
+}
+
+fn login(text: &str) -> Result<(String, String), &'static str> {
+    let (user, password) = text.split_once(':').ok_or("write USER:PASSWORD")?;
+    Ok((user.into(), password.into()))
+}
+
+fn options(args: &Args) -> io::Result<Options> {
+    let address = args.broker.as_ref().map(HostPort::to_string).unwrap_or_default();
+    let versions = match args.versions {
+        Which::All => Versions::All,
+        Which::Ends => Versions::Ends,
+        Which::Newest => Versions::Newest,
+    };
+    let mut options = Options::new(&address)
+        .versions(versions)
+        .timeout(Duration::from_secs(args.timeout))
+        .jobs(args.jobs.into());
+
+    for pattern in &args.only {
+        options = options.only(pattern);
+    }
+    if let Some(path) = &args.known {
+        options = options.known(&text::read(path)?);
+    }
+
+    let logins = [
+        (PasswordMechanism::Plain, &args.sasl_plain),
+        (PasswordMechanism::SCRAM_SHA_256, &args.sasl_scram),
+        (PasswordMechanism::SCRAM_SHA_512, &args.sasl_scram_512),
+    ];
+    for (mechanism, login) in logins {
+        if let Some((user, password)) = login {
+            options = options.login(mechanism, user, password);
+        }
+    }
+    Ok(options)
+}
+
+fn list(args: &Args, options: &Options) -> io::Result<bool> {
+    for rule in kafka_check::rules(options)? {
+        let (name, sentence) = (rule.name(), rule.sentence());
+        program::say(&if args.json {
+            json!({ "check": name, "api": rule.api(), "rule": sentence }).to_string()
+        } else {
+            format!("{name}\n     {sentence}")
+        })?;
+    }
+    Ok(true)
+}
+
+fn check(args: &Args, options: &Options) -> io::Result<bool> {
+    let bar = progress::steps(kafka_check::rules(options)?.len() as u64);
+    catch_signals()?;
+    let report = kafka_check::run_with(options, &INTERRUPTED, &mut |outcome| {
+        bar.set_message(outcome.rule.name());
+        bar.inc(1);
+    })?;
+    drop(bar);
+
+    if args.json {
+        for outcome in &report.outcomes {
+            program::say(&escape::json(&to_json(outcome, args.verbose).to_string()))?;
+        }
+    } else {
+        program::say(&if args.verbose { format!("{report:#}") } else { report.to_string() })?;
+    }
+
+    if INTERRUPTED.load(Ordering::Relaxed) {
+        return Err(io::Error::other("interrupted before all checks had run"));
+    }
+    Ok(report.is_ok())
+}
+
+/// The first signal lets the checks clean up; the second ends the process.
+fn catch_signals() -> io::Result<()> {
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
+    let mut signals = runtime.block_on(async { Signals::new() })?;
+    std::thread::spawn(move || {
+        runtime.block_on(signals.next());
+        INTERRUPTED.store(true, Ordering::Relaxed);
+
+        runtime.block_on(signals.next());
+        std::process::exit(2);
+    });
+    Ok(())
+}
+
+fn to_json(outcome: &Outcome, verbose: bool) -> Value {
+    let (result, reason, failures) = match &outcome.verdict {
+        Verdict::Pass => ("pass", None, &[][..]),
+        Verdict::Fail(failures) => ("fail", None, failures.as_slice()),
+        Verdict::Skip(reason) => ("skip", Some(reason), &[][..]),
+    };
+    let failures = failures.iter().map(|failure| {
+        let exchange = verbose.then_some(&failure.exchange);
+        json!({ "version": failure.version, "text": failure.text, "exchange": exchange })
+    });
+
+    json!({
+        "check": outcome.rule.name(),
+        "result": result,
+        "api": outcome.rule.api(),
+        "rule": outcome.rule.sentence(),
+        "known": outcome.is_known,
+        "passed": outcome.passed,
+        "failures": failures.collect::<Vec<_>>(),
+        "reason": reason,
+        "leftovers": outcome.leftovers,
+    })
+}

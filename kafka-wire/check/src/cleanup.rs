@@ -1,0 +1,78 @@
+//! Removes what a check created, however the check ended.
+
+use kafka_wire::{ApiKey, ErrorCode};
+
+use crate::request::{Route, request};
+use crate::session::{Kind, Session};
+use crate::steps::groups::{Member, delete_group, describe_group};
+use crate::steps::topics::delete_topic;
+use crate::steps::transactions::init;
+use crate::stop::{self, Stop, fail};
+
+/// Returns the topics and groups that are left although the broker has an API to remove them.
+pub(crate) fn clean_up(t: &Session<'_>) -> Vec<String> {
+    t.is_cleaning.set(true);
+    let names = t.names.take();
+
+    // An open transaction keeps its group alive, so it goes first.
+    let mut left = Vec::new();
+    for kind in [Kind::Transaction, Kind::Group, Kind::Topic] {
+        for (_, name) in names.iter().filter(|(each, _)| *each == kind) {
+            let removed = stop::catch(&mut || match kind {
+                // A new epoch aborts what the old one left open.
+                Kind::Transaction => drop(t.send(init(name))),
+                Kind::Group => remove_group(t, name),
+                Kind::Topic => remove_topic(t, name),
+            });
+            if kind != Kind::Transaction && matches!(removed, Err(Stop::Wrong(..) | Stop::Late(..)))
+            {
+                left.push(name.clone());
+            }
+        }
+    }
+    left
+}
+
+fn remove_topic(t: &Session<'_>, name: &str) {
+    t.send(delete_topic(name).setup()).one("responses").error_in(&[
+        ErrorCode::NONE,
+        ErrorCode::UNKNOWN_TOPIC_OR_PARTITION,
+        ErrorCode::INVALID_TOPIC_EXCEPTION,
+    ]);
+}
+
+fn remove_group(t: &Session<'_>, group: &str) {
+    // A member that was joining may arrive after the others have left.
+    for _ in 0..3 {
+        let result = t.send(delete_group(group).setup()).one("results");
+        if result.code() != ErrorCode::NON_EMPTY_GROUP {
+            result.error_in(&[ErrorCode::NONE, ErrorCode::GROUP_ID_NOT_FOUND]);
+            return;
+        }
+        remove_members(t, group);
+    }
+    fail(format!("{group} keeps its members"));
+}
+
+fn remove_members(t: &Session<'_>, group: &str) {
+    for member in t.send(describe_group(group).setup()).one("groups").get("members").elements() {
+        let member =
+            Member { group: group.to_owned(), id: member.text("member_id"), generation: -1 };
+        t.send(member.leave().setup());
+    }
+
+    if t.supports(ApiKey::CONSUMER_GROUP_DESCRIBE) {
+        let route = Route::Group(group.to_owned());
+        let described =
+            t.send(request!(CONSUMER_GROUP_DESCRIBE { group_ids: [group] }).to(route.clone()));
+        for member in described.one("groups").get("members").elements() {
+            let id = member.get("member_id");
+            let leave = request!(CONSUMER_GROUP_HEARTBEAT {
+                group_id: group,
+                member_id: id,
+                member_epoch: -1
+            });
+            t.send(leave.to(route.clone()));
+        }
+    }
+}

@@ -1,0 +1,234 @@
+//! A part of a response that knows its path, and what a check can expect of it.
+//!
+//! An expectation of a field that the response's version lacks holds.
+
+use kafka_wire::ErrorCode;
+
+use crate::stop::fail;
+use crate::value::{ToValue, Value};
+
+#[derive(Clone)]
+pub(crate) struct Field {
+    pub(crate) path: String,
+    pub(crate) value: Value,
+}
+
+/// Ways to the parts.
+impl Field {
+    /// The field `name` of this struct.
+    pub(crate) fn get(&self, name: &str) -> Self {
+        let value = match &self.value {
+            Value::Struct(fields) => match fields.iter().find(|(field, _)| *field == name) {
+                Some((_, value)) => value.clone(),
+                None => panic!("{} has no field {name}", self.path),
+            },
+            Value::Absent => Value::Absent,
+            _ => self.differs("a struct"),
+        };
+        Self { path: format!("{}.{name}", self.path), value }
+    }
+
+    /// Whether the response's version has the field `name`.
+    pub(crate) fn has(&self, name: &str) -> bool {
+        self.get(name).value != Value::Absent
+    }
+
+    /// Follows a path such as `topics.partitions`, in which each array has exactly one element.
+    #[track_caller]
+    pub(crate) fn one(&self, path: &str) -> Self {
+        let mut field = self.clone();
+        for name in path.split('.') {
+            field = field.get(name).has_len(1).at(0);
+        }
+        field
+    }
+
+    /// The element of this array at `index`.
+    #[track_caller]
+    pub(crate) fn at(&self, index: usize) -> Self {
+        match self.elements().into_iter().nth(index) {
+            Some(element) => element,
+            None if self.value == Value::Absent => self.clone(),
+            None => self.differs(&format!("more than {index} elements")),
+        }
+    }
+
+    /// The elements of this array; none if it is null.
+    pub(crate) fn elements(&self) -> Vec<Self> {
+        let Value::Array(all) = &self.value else { return Vec::new() };
+        let element = |(index, value): (usize, &Value)| Self {
+            path: format!("{}[{index}]", self.path),
+            value: value.clone(),
+        };
+        all.iter().enumerate().map(element).collect()
+    }
+
+    /// The elements of this array whose field `key` has `value`.
+    pub(crate) fn filter(&self, key: &str, value: &dyn ToValue) -> Vec<Self> {
+        let value = value.to_value();
+        self.elements().into_iter().filter(|each| each.get(key).value == value).collect()
+    }
+
+    /// The only element of this array whose field `key` has `value`.
+    #[track_caller]
+    pub(crate) fn find(&self, key: &str, value: impl ToValue) -> Self {
+        self.count_is(key, &value, 1).swap_remove(0)
+    }
+
+    /// The field `name` of each element of this array.
+    pub(crate) fn each(&self, name: &str) -> Self {
+        let values = self.elements().iter().map(|each| each.get(name).value).collect();
+        Self { path: format!("{}[*].{name}", self.path), value: Value::Array(values) }
+    }
+
+    /// The elements of the arrays in this array, in one array.
+    pub(crate) fn flatten(&self) -> Self {
+        let values =
+            self.elements().iter().flat_map(Self::elements).map(|each| each.value).collect();
+        Self { path: self.path.clone(), value: Value::Array(values) }
+    }
+
+    /// The integer in the field `name`; -1 if the version lacks the field.
+    pub(crate) fn int(&self, name: &str) -> i64 {
+        if let Value::Int(value) = self.get(name).value { value } else { -1 }
+    }
+
+    /// The string in the field `name`; empty for null.
+    pub(crate) fn text(&self, name: &str) -> String {
+        if let Value::Text(text) = self.get(name).value { text } else { String::new() }
+    }
+
+    /// The field `error_code`; NONE if the version lacks it.
+    pub(crate) fn code(&self) -> ErrorCode {
+        if let Value::Code(code) = self.get("error_code").value {
+            ErrorCode(code)
+        } else {
+            ErrorCode::NONE
+        }
+    }
+}
+
+/// Expectations. Each fails the check unless it holds.
+impl Field {
+    #[track_caller]
+    pub(crate) fn is(&self, name: &str, expected: impl ToValue) -> Self {
+        self.get(name).equals_value(&expected.to_value());
+        self.clone()
+    }
+
+    #[track_caller]
+    pub(crate) fn is_not(&self, name: &str, other: impl ToValue) -> Self {
+        let field = self.get(name);
+        if field.value != Value::Absent && field.value == other.to_value() {
+            field.differs("another value");
+        }
+        self.clone()
+    }
+
+    #[track_caller]
+    pub(crate) fn at_least(&self, name: &str, least: i64) -> Self {
+        if self.has(name) && self.int(name) < least {
+            self.get(name).differs(&format!("at least {least}"));
+        }
+        self.clone()
+    }
+
+    #[track_caller]
+    pub(crate) fn ok(&self) -> Self {
+        self.error(ErrorCode::NONE)
+    }
+
+    #[track_caller]
+    pub(crate) fn error(&self, code: ErrorCode) -> Self {
+        self.is("error_code", code)
+    }
+
+    /// For errors among which the protocol leaves a choice.
+    #[track_caller]
+    pub(crate) fn error_in(&self, codes: &[ErrorCode]) -> Self {
+        if !codes.contains(&self.code()) {
+            let names: Vec<_> = codes.iter().map(|code| code.to_value().to_string()).collect();
+            self.get("error_code").differs(&names.join(" or "));
+        }
+        self.clone()
+    }
+
+    /// For a request that must fail, with a code on which no client relies.
+    #[track_caller]
+    pub(crate) fn refused(&self) -> Self {
+        if self.code() == ErrorCode::NONE {
+            self.get("error_code").differs("an error");
+        }
+        self.clone()
+    }
+
+    #[track_caller]
+    pub(crate) fn equals(&self, expected: impl ToValue) {
+        self.equals_value(&expected.to_value());
+    }
+
+    /// This array has these elements, in any order.
+    #[track_caller]
+    pub(crate) fn holds(&self, expected: impl ToValue) {
+        let sorted = |mut value| {
+            if let Value::Array(all) = &mut value {
+                all.sort();
+            }
+            value
+        };
+        let found = Self { path: self.path.clone(), value: sorted(self.value.clone()) };
+        found.equals_value(&sorted(expected.to_value()));
+    }
+
+    #[track_caller]
+    pub(crate) fn contains(&self, element: impl ToValue) {
+        let element = element.to_value();
+        if !matches!(&self.value, Value::Array(all) if all.contains(&element)) {
+            self.differs(&format!("{element} among the elements"));
+        }
+    }
+
+    /// No element of this array has `value` in its field `key`.
+    #[track_caller]
+    pub(crate) fn lacks(&self, key: &str, value: impl ToValue) {
+        self.count_is(key, &value, 0);
+    }
+
+    /// This array has `expected` elements; null has none.
+    #[track_caller]
+    pub(crate) fn has_len(&self, expected: usize) -> Self {
+        let found = self.elements().len();
+        if found != expected && self.value != Value::Absent {
+            fail(format!("{}: expected a length of {expected}, got {found}", self.path));
+        }
+        self.clone()
+    }
+
+    #[track_caller]
+    pub(crate) fn differs(&self, expected: &str) -> ! {
+        fail(format!("{}: expected {expected}, got {}", self.path, self.value))
+    }
+
+    #[track_caller]
+    fn equals_value(&self, expected: &Value) {
+        if self.value != *expected && self.value != Value::Absent && *expected != Value::Absent {
+            self.differs(&expected.to_string());
+        }
+    }
+
+    #[track_caller]
+    fn count_is(&self, key: &str, value: &dyn ToValue, expected: usize) -> Vec<Self> {
+        let found = self.filter(key, value);
+        if found.len() != expected {
+            let (path, value, count) = (&self.path, value.to_value(), found.len());
+            fail(format!("{path}: expected {expected} with {key} {value}, got {count}"));
+        }
+        found
+    }
+}
+
+impl ToValue for Field {
+    fn to_value(&self) -> Value {
+        self.value.clone()
+    }
+}

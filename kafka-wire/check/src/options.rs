@@ -1,0 +1,92 @@
+//! What to check, and how to reach the broker.
+
+use std::fmt;
+use std::time::Duration;
+
+use kafka_wire::sasl::PasswordMechanism;
+
+/// The broker to check, and the checks to run.
+#[derive(Clone)]
+#[must_use]
+pub struct Options {
+    pub(crate) address: String,
+    pub(crate) login: Option<(PasswordMechanism, String, String)>,
+    pub(crate) only: Vec<String>,
+    pub(crate) known: Vec<String>,
+    pub(crate) versions: Versions,
+    pub(crate) timeout: Duration,
+    pub(crate) jobs: usize,
+}
+
+/// The versions in which a check runs, among those that it concerns and the broker advertises.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Versions {
+    /// Each version.
+    All,
+    /// The oldest and the newest version.
+    Ends,
+    /// The newest version.
+    Newest,
+}
+
+impl Options {
+    /// All checks in all versions, against the cluster of the broker at `HOST:PORT`.
+    pub fn new(address: &str) -> Self {
+        Self {
+            address: address.to_owned(),
+            login: None,
+            only: Vec::new(),
+            known: Vec::new(),
+            versions: Versions::All,
+            timeout: Duration::from_secs(20),
+            jobs: 16,
+        }
+    }
+
+    /// Logs in on each connection.
+    pub fn login(mut self, mechanism: PasswordMechanism, user: &str, password: &str) -> Self {
+        self.login = Some((mechanism, user.to_owned(), password.to_owned()));
+        self
+    }
+
+    /// Runs only the checks whose name contains `pattern`, in which `*` stands for any text. Each
+    /// further call adds checks. The whole name of a check selects only that check.
+    pub fn only(mut self, pattern: &str) -> Self {
+        self.only.push(pattern.to_owned());
+        self
+    }
+
+    /// Accepts the failures of these checks. `list` has a name on each line; `#` starts a comment.
+    pub fn known(mut self, list: &str) -> Self {
+        let names = list.lines().filter_map(|line| line.split('#').next()).map(str::trim);
+        self.known.extend(names.filter(|name| !name.is_empty()).map(str::to_owned));
+        self
+    }
+
+    /// Sets the versions in which each check runs.
+    pub fn versions(mut self, versions: Versions) -> Self {
+        self.versions = versions;
+        self
+    }
+
+    /// Sets how long a check waits for one answer or state: 20 seconds by default, at most an hour.
+    pub fn timeout(mut self, timeout: Duration) -> Self {
+        self.timeout = timeout.clamp(Duration::from_millis(1), Duration::from_secs(3600));
+        self
+    }
+
+    /// Sets how many checks run at a time: 16 by default, at least 1.
+    pub fn jobs(mut self, jobs: usize) -> Self {
+        self.jobs = jobs.max(1);
+        self
+    }
+}
+
+// Leaves out the password.
+impl fmt::Debug for Options {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let mut options = f.debug_struct("Options");
+        options.field("address", &self.address).field("only", &self.only).finish_non_exhaustive()
+    }
+}

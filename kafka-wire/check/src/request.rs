@@ -1,0 +1,72 @@
+//! A request that has no version yet, and the node that it goes to.
+
+use kafka_wire::{ApiKey, VersionRange};
+
+use crate::value::{ToValue, Value};
+
+#[derive(Clone)]
+#[must_use]
+pub(crate) struct Request {
+    pub(crate) api: ApiKey,
+    pub(crate) body: Value,
+    pub(crate) route: Route,
+    /// The versions in which the request means what the check intends.
+    pub(crate) versions: VersionRange,
+    /// Whether the request only prepares a check, and so ignores the version under test.
+    pub(crate) is_setup: bool,
+}
+
+#[derive(Clone, PartialEq)]
+pub(crate) enum Route {
+    /// The broker that the user named.
+    Bootstrap,
+    Address(String),
+    Controller,
+    Leader(String, i64),
+    Group(String),
+    Transaction(String),
+}
+
+/// `request!(HEARTBEAT { group_id: "a" })`, with the fields as in `fields!`.
+macro_rules! request {
+    ($api:ident { $($fields:tt)* }) => {
+        $crate::request::Request::new(kafka_wire::ApiKey::$api, $crate::value::fields! { $($fields)* })
+    };
+}
+pub(crate) use request;
+
+impl Request {
+    pub(crate) fn new(api: ApiKey, body: Value) -> Self {
+        Self { api, body, route: Route::Bootstrap, versions: api.versions(), is_setup: false }
+    }
+
+    pub(crate) fn to(self, route: Route) -> Self {
+        Self { route, ..self }
+    }
+
+    /// Sets the field `name` wherever the request has it, or else at the top.
+    pub(crate) fn with(self, name: &'static str, value: impl ToValue) -> Self {
+        self.with_value(name, value.to_value())
+    }
+
+    fn with_value(mut self, name: &'static str, value: Value) -> Self {
+        if !self.body.replace(name, &value)
+            && let Value::Struct(fields) = &mut self.body
+        {
+            fields.push((name, value));
+        }
+        self
+    }
+
+    pub(crate) fn since(self, version: i16) -> Self {
+        Self { versions: self.versions.intersect(VersionRange::from(version)), ..self }
+    }
+
+    pub(crate) fn up_to(self, version: i16) -> Self {
+        Self { versions: self.versions.intersect(VersionRange::new(0, version)), ..self }
+    }
+
+    pub(crate) fn setup(self) -> Self {
+        Self { is_setup: true, ..self }
+    }
+}

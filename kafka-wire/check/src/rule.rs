@@ -1,0 +1,65 @@
+//! A rule of Kafka's behaviour, and the macro that declares rules.
+
+use kafka_wire::{ApiKey, VersionRange};
+
+use crate::connection;
+use crate::session::Session;
+
+/// A rule of Kafka's behaviour, with the check that tests it.
+#[derive(Debug)]
+pub struct Rule {
+    pub(crate) module: &'static str,
+    pub(crate) function: &'static str,
+    pub(crate) doc: &'static str,
+    pub(crate) api: ApiKey,
+    pub(crate) versions: &'static str,
+    pub(crate) check: fn(&Session<'_>),
+}
+
+impl Rule {
+    /// The area and the claim, such as `fetch/first_batch_ignores_limits`.
+    #[must_use]
+    pub fn name(&self) -> String {
+        format!("{}/{}", self.module.rsplit("::").next().unwrap_or_default(), self.function)
+    }
+
+    /// The rule in one sentence.
+    #[must_use]
+    pub fn sentence(&self) -> &'static str {
+        self.doc.trim()
+    }
+
+    /// The name of the API in whose versions the check runs.
+    #[must_use]
+    pub fn api(&self) -> &'static str {
+        connection::name(self.api)
+    }
+
+    /// The versions that the rule concerns.
+    pub(crate) fn range(&self) -> VersionRange {
+        let written = if self.versions.is_empty() { "0+" } else { self.versions };
+        self.api.versions().intersect(written.parse().expect("a range such as 4+ or 0-3"))
+    }
+}
+
+/// Declares the `RULES` of a module. Each function is a check, and its doc comment is the rule.
+/// `#[api(FETCH, "7+")]` runs it in each version of Fetch from 7; without a range, in all.
+macro_rules! rules {
+    ($(
+        $(#[doc = $doc:literal])+
+        #[api($api:ident $(, $versions:literal)?)]
+        fn $name:ident($session:ident: &Session) $body:block
+    )*) => {
+        pub(super) const RULES: &[$crate::rule::Rule] = &[$($crate::rule::Rule {
+            module: module_path!(),
+            function: stringify!($name),
+            doc: concat!($($doc),+),
+            api: kafka_wire::ApiKey::$api,
+            versions: concat!($($versions)?),
+            check: $name,
+        }),*];
+
+        $(fn $name($session: &$crate::session::Session<'_>) $body)*
+    };
+}
+pub(crate) use rules;

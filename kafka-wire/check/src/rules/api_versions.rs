@@ -1,0 +1,70 @@
+//! ApiVersions.
+
+use super::prelude::*;
+
+rules!(
+    /// ApiVersions lists itself, with the version that was just used.
+    #[api(API_VERSIONS)]
+    fn lists_itself(t: &Session) {
+        let apis = t.send(api_versions()).ok().get("api_keys");
+        apis.find("api_key", ApiKey::API_VERSIONS.0).at_least("max_version", t.version.into());
+    }
+
+    /// Each API is listed once, with a range that is not empty.
+    #[api(API_VERSIONS)]
+    fn each_api_has_one_range(t: &Session) {
+        let apis = t.send(api_versions()).ok().get("api_keys");
+        for api in apis.elements() {
+            apis.find("api_key", api.get("api_key"));
+            api.at_least("min_version", 0).at_least("max_version", api.int("min_version"));
+        }
+    }
+
+    /// Each version of ApiVersions lists the same ranges.
+    #[api(API_VERSIONS, "1+")]
+    fn ranges_do_not_depend_on_the_version(t: &Session) {
+        let oldest = t.send(api_versions().up_to(0)).get("api_keys");
+        t.send(api_versions()).ok().get("api_keys").holds(oldest);
+    }
+
+    /// A version from the future gets UNSUPPORTED_VERSION in version 0, with ApiVersions' own range (KIP-511).
+    #[api(API_VERSIONS, "3")]
+    fn future_version_is_answered_in_version_0(t: &Session) {
+        let response =
+            ask_from_the_future(&mut t.connect(&Route::Bootstrap)).error(E::UNSUPPORTED_VERSION);
+        let newest = t.target.advertised.get(ApiKey::API_VERSIONS).max();
+        response.get("api_keys").find("api_key", ApiKey::API_VERSIONS.0).is("max_version", newest);
+    }
+
+    /// After UNSUPPORTED_VERSION, the client can ask again on the same connection.
+    #[api(API_VERSIONS)]
+    fn connection_survives_a_future_version(t: &Session) {
+        let mut connection = t.connect(&Route::Bootstrap);
+        ask_from_the_future(&mut connection);
+        let call = connection.start(&api_versions(), t.version);
+        connection.finish(call).ok();
+    }
+
+    /// A software name with illegal characters gets INVALID_REQUEST (KIP-511).
+    #[api(API_VERSIONS, "3+")]
+    fn illegal_software_name_is_refused(t: &Session) {
+        t.send(api_versions().with("client_software_name", "no spaces!")).error(E::INVALID_REQUEST);
+    }
+
+    /// A feature's finalized level is one that the broker supports (KIP-584).
+    #[api(API_VERSIONS, "4+")]
+    fn finalized_features_are_supported(t: &Session) {
+        let response = t.send(api_versions()).ok();
+        for feature in response.get("finalized_features").elements() {
+            let supported = response.get("supported_features").find("name", feature.get("name"));
+            supported.at_least("max_version", feature.int("max_version_level"));
+        }
+    }
+);
+
+fn ask_from_the_future(connection: &mut crate::connection::Connection) -> Field {
+    let (mut call, frame) = connection.raw_frame(ApiKey::API_VERSIONS, 999, b"\0\x02a\x021\0");
+    connection.write(&frame);
+    call.version = 0;
+    connection.finish(call)
+}

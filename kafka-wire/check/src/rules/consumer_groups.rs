@@ -1,0 +1,278 @@
+//! The consumer group protocol, in which the broker assigns (KIP-848).
+
+use super::prelude::*;
+
+rules!(
+    /// A member that joins gets an id, an epoch and a heartbeat interval.
+    #[api(CONSUMER_GROUP_HEARTBEAT)]
+    fn member_gets_an_epoch(t: &Session) {
+        let joined = first_heartbeat(t, join(&new_member(t), &t.prefix)).ok();
+        joined
+            .at_least("member_epoch", 1)
+            .at_least("heartbeat_interval_ms", 1)
+            .is_not("member_id", NULL);
+    }
+
+    /// From version 1, a member keeps the id that it chose (KIP-1082).
+    #[api(CONSUMER_GROUP_HEARTBEAT, "1+")]
+    fn member_keeps_its_own_id(t: &Session) {
+        let member = new_member(t);
+        first_heartbeat(t, join(&member, &t.prefix)).ok().is("member_id", member.id);
+    }
+
+    /// From version 1, a join without a member id gets INVALID_REQUEST (KIP-1082).
+    #[api(CONSUMER_GROUP_HEARTBEAT, "1+")]
+    fn join_needs_a_member_id(t: &Session) {
+        first_heartbeat(t, join(&t.outsider(), &t.prefix)).error(E::INVALID_REQUEST);
+    }
+
+    /// A join without a subscription gets INVALID_REQUEST.
+    #[api(CONSUMER_GROUP_HEARTBEAT)]
+    fn join_needs_a_subscription(t: &Session) {
+        first_heartbeat(t, join(&new_member(t), &t.prefix).with("subscribed_topic_names", NULL))
+            .error(E::INVALID_REQUEST);
+    }
+
+    /// A join without a rebalance timeout gets INVALID_REQUEST.
+    #[api(CONSUMER_GROUP_HEARTBEAT)]
+    fn join_needs_a_rebalance_timeout(t: &Session) {
+        first_heartbeat(t, join(&new_member(t), &t.prefix).with("rebalance_timeout_ms", -1))
+            .error(E::INVALID_REQUEST);
+    }
+
+    /// An unknown assignor gets UNSUPPORTED_ASSIGNOR.
+    #[api(CONSUMER_GROUP_HEARTBEAT)]
+    fn unknown_assignor_is_refused(t: &Session) {
+        first_heartbeat(
+            t,
+            join(&new_member(t), &t.prefix).with("server_assignor", "no-such-assignor"),
+        )
+        .error(E::UNSUPPORTED_ASSIGNOR);
+    }
+
+    /// A malformed pattern gets INVALID_REGULAR_EXPRESSION.
+    #[api(CONSUMER_GROUP_HEARTBEAT, "1+")]
+    fn malformed_pattern_is_refused(t: &Session) {
+        first_heartbeat(t, join(&new_member(t), &t.prefix).with("subscribed_topic_regex", "("))
+            .error(E::INVALID_REGULAR_EXPRESSION);
+    }
+
+    /// The only member gets all partitions of its topic, by topic id.
+    #[api(CONSUMER_GROUP_HEARTBEAT)]
+    fn only_member_gets_everything(t: &Session) {
+        let partition = t.topic(2, &[]).swap_remove(0);
+        let mut member = new_member(t);
+        let joined = first_heartbeat(t, join(&member, &partition.topic));
+        let topic = assignment(t, &mut member, joined, 2).at(0);
+        topic.is("topic_id", partition.topic_id).get("partitions").holds([0, 1]);
+    }
+
+    /// A pattern subscribes to the topics that it matches.
+    #[api(CONSUMER_GROUP_HEARTBEAT, "1+")]
+    fn pattern_selects_topics(t: &Session) {
+        let partition = t.topic(2, &[]).swap_remove(0);
+        let mut member = new_member(t);
+        let join = join(&member, "")
+            .with("subscribed_topic_names", EMPTY)
+            .with("subscribed_topic_regex", format!("{}-.*", t.prefix));
+        assignment(t, &mut member, first_heartbeat(t, join), 2)
+            .at(0)
+            .is("topic_id", partition.topic_id);
+    }
+
+    /// A partition goes to a second member only after the first member has given it up.
+    #[api(CONSUMER_GROUP_HEARTBEAT)]
+    fn partition_is_revoked_before_it_moves(t: &Session) {
+        let (mut first, partition) = consumer(t);
+        let mut second = Member { id: "second".to_owned(), ..first.clone() };
+        let joined = t.send(join(&second, &partition.topic)).ok();
+        owned(&joined).each("partitions").flatten().has_len(0);
+
+        let told = t.send(heartbeat(&first));
+        let kept = assignment(t, &mut first, told, 1);
+        t.send(heartbeat(&first).with("topic_partitions", &kept)).ok();
+        assignment(t, &mut second, joined, 1)
+            .at(0)
+            .is_not("partitions", kept.at(0).get("partitions"));
+    }
+
+    /// A heartbeat without changes keeps the member's epoch.
+    #[api(CONSUMER_GROUP_HEARTBEAT)]
+    fn steady_member_keeps_its_epoch(t: &Session) {
+        let (member, _) = consumer(t);
+        t.send(heartbeat(&member)).ok().is("member_epoch", member.generation);
+    }
+
+    /// A heartbeat with a future epoch gets FENCED_MEMBER_EPOCH.
+    #[api(CONSUMER_GROUP_HEARTBEAT)]
+    fn future_epoch_is_fenced(t: &Session) {
+        let (member, _) = consumer(t);
+        t.send(heartbeat(&member).with("member_epoch", member.generation + 9))
+            .error(E::FENCED_MEMBER_EPOCH);
+    }
+
+    /// A heartbeat of an unknown member gets UNKNOWN_MEMBER_ID.
+    #[api(CONSUMER_GROUP_HEARTBEAT)]
+    fn heartbeat_needs_a_known_member(t: &Session) {
+        t.send(heartbeat(&consumer(t).0.stranger())).error(E::UNKNOWN_MEMBER_ID);
+    }
+
+    /// A member leaves with the epoch -1, and is then unknown.
+    #[api(CONSUMER_GROUP_HEARTBEAT)]
+    fn member_leaves_with_minus_one(t: &Session) {
+        let (member, _) = consumer(t);
+        t.send(heartbeat(&member).with("member_epoch", -1)).ok().is("member_epoch", -1);
+        t.send(heartbeat(&member)).error(E::UNKNOWN_MEMBER_ID);
+    }
+
+    /// An instance id that is in use gets UNRELEASED_INSTANCE_ID.
+    #[api(CONSUMER_GROUP_HEARTBEAT)]
+    fn instance_id_is_exclusive(t: &Session) {
+        let join = join(&new_member(t), &t.prefix).with("instance_id", "instance");
+        first_heartbeat(t, join.clone()).ok();
+        t.send(join.with("member_id", "second")).error(E::UNRELEASED_INSTANCE_ID);
+    }
+
+    /// A static member that leaves with the epoch -2 frees its instance id for its successor.
+    #[api(CONSUMER_GROUP_HEARTBEAT)]
+    fn static_member_can_be_replaced(t: &Session) {
+        let member = new_member(t);
+        let join = join(&member, &t.prefix).with("instance_id", "instance");
+        first_heartbeat(t, join.clone()).ok();
+        t.send(heartbeat(&member).with("instance_id", "instance").with("member_epoch", -2))
+            .ok()
+            .is("member_epoch", -2);
+        t.send(join.with("member_id", "second")).ok();
+    }
+
+    /// A member commits with its epoch.
+    #[api(OFFSET_COMMIT, "9+")]
+    fn member_can_commit(t: &Session) {
+        let (member, partition) = consumer(t);
+        t.result(member.commit(&partition, 5)).ok();
+        t.committed(&member, &partition).is("committed_offset", 5);
+    }
+
+    /// A commit with a future epoch gets STALE_MEMBER_EPOCH or FENCED_MEMBER_EPOCH.
+    #[api(OFFSET_COMMIT, "9+")]
+    fn commit_needs_the_epoch(t: &Session) {
+        let (member, partition) = consumer(t);
+        let commit = member
+            .commit(&partition, 5)
+            .with("generation_id_or_member_epoch", member.generation + 9);
+        t.result(commit).error_in(&[E::STALE_MEMBER_EPOCH, E::FENCED_MEMBER_EPOCH]);
+    }
+
+    /// An OffsetFetch of an unknown member gets UNKNOWN_MEMBER_ID.
+    #[api(OFFSET_FETCH, "9+")]
+    fn offset_fetch_needs_a_known_member(t: &Session) {
+        let (member, partition) = consumer(t);
+        let fetch = member
+            .fetch_offset(&partition)
+            .with("member_id", "stranger")
+            .with("member_epoch", member.generation);
+        t.offsets(fetch).error(E::UNKNOWN_MEMBER_ID);
+    }
+
+    /// A member is described with its epoch, subscription and assignment.
+    #[api(CONSUMER_GROUP_DESCRIBE)]
+    fn member_is_described(t: &Session) {
+        let (member, partition) = consumer(t);
+        let described = describe(t, &member).ok().is("group_state", "Stable").one("members");
+        described
+            .is("member_epoch", member.generation)
+            .is("subscribed_topic_names", [&partition.topic]);
+        described
+            .get("assignment")
+            .one("topic_partitions")
+            .is("topic_name", partition.topic)
+            .get("partitions")
+            .holds([0, 1]);
+    }
+
+    /// ConsumerGroupDescribe answers a classic group with GROUP_ID_NOT_FOUND, so that tools fall back.
+    #[api(CONSUMER_GROUP_DESCRIBE)]
+    fn classic_group_is_not_found(t: &Session) {
+        describe(t, &t.member()).error(E::GROUP_ID_NOT_FOUND);
+    }
+
+    /// ListGroups gives such a group the type `consumer`.
+    #[api(LIST_GROUPS, "5+")]
+    fn group_is_listed_with_its_type(t: &Session) {
+        let (member, _) = consumer(t);
+        t.send(request!(LIST_GROUPS {}).to(member.route()))
+            .get("groups")
+            .find("group_id", member.group)
+            .is("group_type", "consumer");
+    }
+);
+
+/// A client that has chosen its id, for a group that does not exist yet.
+fn new_member(t: &Session<'_>) -> Member {
+    Member { id: Uuid::new_v4().to_string(), ..t.outsider() }
+}
+
+fn heartbeat(member: &Member) -> Request {
+    request!(CONSUMER_GROUP_HEARTBEAT {
+        group_id: member.group,
+        member_id: member.id,
+        member_epoch: member.generation
+    })
+    .to(member.route())
+}
+
+fn join(member: &Member, topic: &str) -> Request {
+    let join = heartbeat(member).with("member_epoch", 0).with("rebalance_timeout_ms", 45_000);
+    join.with("subscribed_topic_names", [topic]).with("topic_partitions", EMPTY)
+}
+
+/// Kafka advertises the API even if the operator has turned the protocol off.
+fn enabled(response: Field) -> Field {
+    if response.code() == E::UNSUPPORTED_VERSION {
+        skip("the consumer group protocol is off")
+    } else {
+        response
+    }
+}
+
+fn first_heartbeat(t: &Session<'_>, join: Request) -> Field {
+    enabled(t.send(join))
+}
+
+fn describe(t: &Session<'_>, member: &Member) -> Field {
+    enabled(
+        t.send(request!(CONSUMER_GROUP_DESCRIBE { group_ids: [&member.group] }).to(member.route()))
+            .one("groups"),
+    )
+}
+
+/// The topics that a heartbeat's response assigns; null if the assignment has not changed.
+fn owned(response: &Field) -> Field {
+    let assignment = response.get("assignment");
+    if assignment.value == NULL { assignment } else { assignment.get("topic_partitions") }
+}
+
+/// Follows `response` with heartbeats until one assigns `count` partitions, and returns their topics.
+fn assignment(t: &Session<'_>, member: &mut Member, mut response: Field, count: usize) -> Field {
+    let mut patience = t.patience();
+    loop {
+        member.generation = response.ok().int("member_epoch");
+        let partitions = owned(&response).each("partitions").flatten();
+        if partitions.elements().len() == count || !patience.pause() {
+            partitions.has_len(count);
+            return owned(&response);
+        }
+        response = t.send(heartbeat(member));
+    }
+}
+
+/// The only member of a new group, which owns both partitions of a new topic, and the first of those.
+fn consumer(t: &Session<'_>) -> (Member, Partition) {
+    let partition = t.topic(2, &[]).swap_remove(0);
+    let mut member = new_member(t);
+    let joined = first_heartbeat(t, join(&member, &partition.topic));
+    let topics = assignment(t, &mut member, joined, 2);
+    member.generation =
+        t.send(heartbeat(&member).with("topic_partitions", topics)).ok().int("member_epoch");
+    (member, partition)
+}

@@ -1,0 +1,305 @@
+//! Fetch: positions, limits, waits, epochs and sessions.
+
+use super::prelude::*;
+
+rules!(
+    /// Records come back in order, with the offsets that Produce reported.
+    #[api(FETCH)]
+    fn records_come_back_in_order(t: &Session) {
+        let partition = filled(t);
+        t.append(&partition, batch(2));
+
+        let records = t.log(&partition).records();
+        records.each("offset").equals([0, 1, 2, 3, 4]);
+        records.each("value").equals(["0", "1", "2", "0", "1"].map(bytes));
+    }
+
+    /// The response names the topic and the partition of the request.
+    #[api(FETCH)]
+    fn response_names_the_partition(t: &Session) {
+        let (_, partition) = t.neighbors();
+        let topic = t
+            .send(partition.fetch(0))
+            .one("responses")
+            .is("topic", partition.topic)
+            .is("topic_id", partition.topic_id);
+        topic.one("partitions").ok().is("partition_index", partition.index);
+    }
+
+    /// An empty partition has the watermark 0 and no records.
+    #[api(FETCH)]
+    fn empty_partition_has_no_records(t: &Session) {
+        t.fetched(t.partition().fetch(0)).ok().is("high_watermark", 0).batches().has_len(0);
+    }
+
+    /// A partition without new records has empty records, not null, which some clients cannot parse.
+    #[api(FETCH)]
+    fn records_are_not_null(t: &Session) {
+        t.fetched(filled(t).fetch(3)).ok().is("records", bytes(""));
+    }
+
+    /// The high watermark is the offset after the last acknowledged record.
+    #[api(FETCH)]
+    fn high_watermark_follows_the_last_record(t: &Session) {
+        t.polled(filled(t).fetch(0)).is("high_watermark", 3).is("log_start_offset", 0);
+    }
+
+    /// Without transactions, the last stable offset is the high watermark.
+    #[api(FETCH)]
+    fn stable_offset_is_the_watermark(t: &Session) {
+        let result = t.polled(filled(t).fetch(0).with("isolation_level", READ_COMMITTED));
+        result.is("last_stable_offset", 3).get("aborted_transactions").has_len(0);
+    }
+
+    /// A fetch from the middle of a batch gets the record at that offset.
+    #[api(FETCH)]
+    fn offset_may_lie_inside_a_batch(t: &Session) {
+        t.polled(filled(t).fetch(2)).batches().records().find("offset", 2).is("value", bytes("2"));
+    }
+
+    /// A fetch does not return batches that end before its offset.
+    #[api(FETCH)]
+    fn earlier_batches_are_skipped(t: &Session) {
+        let partition = filled(t);
+        t.append(&partition, batch(2));
+        t.polled(partition.fetch(3)).batches().at(0).at_least("last_offset", 3);
+    }
+
+    /// An offset after the end of the log gets OFFSET_OUT_OF_RANGE.
+    #[api(FETCH)]
+    fn offset_after_the_end_is_out_of_range(t: &Session) {
+        t.fetched(filled(t).fetch(4)).error(E::OFFSET_OUT_OF_RANGE);
+    }
+
+    /// A negative offset gets OFFSET_OUT_OF_RANGE.
+    #[api(FETCH)]
+    fn negative_offset_is_out_of_range(t: &Session) {
+        t.fetched(filled(t).fetch(-5)).error(E::OFFSET_OUT_OF_RANGE);
+    }
+
+    /// An unknown topic gets UNKNOWN_TOPIC_OR_PARTITION, or UNKNOWN_TOPIC_ID for an id.
+    #[api(FETCH)]
+    fn unknown_topic_is_an_error(t: &Session) {
+        t.fetched(t.missing_partition().fetch(0)).error(t.unknown_topic(13));
+    }
+
+    /// An unknown partition gets UNKNOWN_TOPIC_OR_PARTITION, and the other partitions get their records.
+    #[api(FETCH)]
+    fn errors_are_for_each_partition(t: &Session) {
+        let known = filled(t);
+        let results = fetch_both(t, known.fetch(0), &known.beyond(), &known);
+        results.find("partition_index", known.beyond().index).error(E::UNKNOWN_TOPIC_OR_PARTITION);
+        results.find("partition_index", known.index).ok().is("high_watermark", 3);
+    }
+
+    /// A fetch without topics gets no topics.
+    #[api(FETCH)]
+    fn empty_request_gets_an_empty_response(t: &Session) {
+        t.send(request!(FETCH { topics: EMPTY })).ok().get("responses").has_len(0);
+    }
+
+    /// A fetch returns its first batch whole, even above the limits (KIP-74).
+    #[api(FETCH)]
+    fn first_batch_ignores_limits(t: &Session) {
+        let fetch = filled(t).fetch(0).with("max_bytes", 10).with("partition_max_bytes", 10);
+        t.polled(fetch).batches().at(0).is("base_offset", 0);
+    }
+
+    /// After the first batch, a partition's limit holds.
+    #[api(FETCH)]
+    fn partition_limit_holds(t: &Session) {
+        t.polled(two_large_batches(t).fetch(0).with("partition_max_bytes", 1500))
+            .batches()
+            .has_len(1);
+    }
+
+    /// After the first batch, the response's limit holds.
+    #[api(FETCH)]
+    fn response_limit_holds(t: &Session) {
+        t.polled(two_large_batches(t).fetch(0).with("max_bytes", 1500)).batches().has_len(1);
+    }
+
+    /// The response's limit is spent in the order of the request's partitions (KIP-74).
+    #[api(FETCH)]
+    fn partitions_are_served_in_request_order(t: &Session) {
+        let (low, high) = t.neighbors();
+        t.append(&low, large(1000));
+        t.append(&high, large(1000));
+
+        let results = fetch_both(t, high.fetch(0).with("max_bytes", 1500), &high, &low);
+        results.find("partition_index", high.index).ok().batches().has_len(1);
+        results.find("partition_index", low.index).ok().batches().has_len(0);
+    }
+
+    /// The batch that may exceed the limits is that of the first partition with records (KIP-74).
+    #[api(FETCH)]
+    fn empty_partition_does_not_use_the_exception(t: &Session) {
+        let (empty, full) = t.neighbors();
+        t.append(&full, large(1000));
+        let results = fetch_both(t, full.fetch(0).with("max_bytes", 10), &empty, &full);
+        results.find("partition_index", full.index).ok().batches().has_len(1);
+    }
+
+    /// A fetch without records waits for max_wait_ms.
+    #[api(FETCH)]
+    fn waits_for_records(t: &Session) {
+        expect_wait(t, t.partition().fetch(0)).batches().has_len(0);
+    }
+
+    /// A fetch with fewer bytes than min_bytes waits, and then returns what there is.
+    #[api(FETCH)]
+    fn waits_for_min_bytes(t: &Session) {
+        expect_wait(t, filled(t).fetch(0).with("min_bytes", 100_000)).batches().at(0);
+    }
+
+    /// A fetch with min_bytes 0 does not wait.
+    #[api(FETCH)]
+    fn min_bytes_0_does_not_wait(t: &Session) {
+        t.fetched(t.partition().fetch(0).with("min_bytes", 0).with("max_wait_ms", forever(t))).ok();
+    }
+
+    /// A fetch that has enough records does not wait.
+    #[api(FETCH)]
+    fn records_end_the_wait(t: &Session) {
+        t.fetched(filled(t).fetch(0).with("max_wait_ms", forever(t))).ok().batches().at(0);
+    }
+
+    /// A fetch with an error does not wait.
+    #[api(FETCH)]
+    fn error_ends_the_wait(t: &Session) {
+        t.fetched(t.partition().fetch(99).with("max_wait_ms", forever(t)))
+            .error(E::OFFSET_OUT_OF_RANGE);
+    }
+
+    /// A write wakes a waiting fetch.
+    #[api(FETCH)]
+    fn write_wakes_a_waiting_fetch(t: &Session) {
+        let partition = t.partition();
+        let waiting = t.start(partition.fetch(0).with("max_wait_ms", forever(t)));
+        waiting.connection.answers_within(Duration::from_millis(30));
+        t.append(&partition, batch(1));
+        waiting.finish().one("responses.partitions").ok();
+    }
+
+    /// A fetch with the leader's epoch is served (KIP-320).
+    #[api(FETCH, "9+")]
+    fn current_epoch_is_accepted(t: &Session) {
+        let partition = filled(t);
+        t.polled(partition.fetch(0).with("current_leader_epoch", partition.epoch)).batches().at(0);
+    }
+
+    /// A fetch with a future leader epoch gets UNKNOWN_LEADER_EPOCH (KIP-320).
+    #[api(FETCH, "9+")]
+    fn future_epoch_is_unknown(t: &Session) {
+        let partition = t.partition();
+        t.fetched(partition.fetch(0).with("current_leader_epoch", partition.future_epoch()))
+            .error(E::UNKNOWN_LEADER_EPOCH);
+    }
+
+    /// The broker writes its leader epoch into each batch (KIP-101).
+    #[api(FETCH, "9+")]
+    fn batch_has_the_leader_epoch(t: &Session) {
+        let partition = filled(t);
+        t.log(&partition).at(0).is("partition_leader_epoch", partition.known_epoch());
+    }
+
+    /// A client whose last epoch ends before its offset is told where the logs diverge (KIP-595).
+    #[api(FETCH, "12+")]
+    fn divergence_is_reported(t: &Session) {
+        let partition = filled(t);
+        let result =
+            t.fetched(partition.fetch(9).with("last_fetched_epoch", partition.known_epoch())).ok();
+        result.get("diverging_epoch").is("epoch", partition.epoch).is("end_offset", 3);
+    }
+
+    /// A fetch with the session epoch -1 opens no session (KIP-227).
+    #[api(FETCH, "7+")]
+    fn sessionless_fetch_gets_no_session(t: &Session) {
+        t.send(t.partition().fetch(0)).ok().is("session_id", 0);
+    }
+
+    /// An unknown session gets FETCH_SESSION_ID_NOT_FOUND.
+    #[api(FETCH, "7+")]
+    fn unknown_session_is_an_error(t: &Session) {
+        // Another client's session may have this id, but hardly this epoch too.
+        let fetch = request!(FETCH { session_id: 1_234_567, session_epoch: 1_234_567_890 });
+        t.send(fetch).error(E::FETCH_SESSION_ID_NOT_FOUND);
+    }
+
+    /// A broker declines a session, or else remembers the session's partitions (KIP-227).
+    #[api(FETCH, "7+")]
+    fn session_remembers_its_partitions(t: &Session) {
+        with_session(t, &|partition, next| {
+            t.append(partition, batch(1));
+            t.polled(next).batches().at(0).is("base_offset", 0);
+        });
+    }
+
+    /// A broker declines a session, or else refuses a wrong epoch with INVALID_FETCH_SESSION_EPOCH.
+    #[api(FETCH, "7+")]
+    fn session_checks_its_epoch(t: &Session) {
+        with_session(t, &|_, next| {
+            t.send(next.with("session_epoch", 5)).error(E::INVALID_FETCH_SESSION_EPOCH);
+        });
+    }
+
+    /// A broker declines a session, or else drops the partitions that the client forgets.
+    #[api(FETCH, "7+")]
+    fn session_forgets_partitions(t: &Session) {
+        with_session(t, &|partition, next| {
+            t.append(partition, batch(1));
+            let topic = fields! { topic: partition.topic, topic_id: partition.topic_id, partitions: [partition.index] };
+            t.send(next.with("forgotten_topics_data", [topic])).ok().get("responses").has_len(0);
+        });
+    }
+);
+
+/// Milliseconds beyond the time limit, so that a fetch that waits fails its check.
+fn forever(t: &Session<'_>) -> i32 {
+    i32::try_from(t.target.options.timeout.as_millis() * 2).unwrap_or(i32::MAX)
+}
+
+/// A new partition with one batch of three records.
+fn filled(t: &Session<'_>) -> Partition {
+    let partition = t.partition();
+    t.append(&partition, batch(3));
+    partition
+}
+
+fn two_large_batches(t: &Session<'_>) -> Partition {
+    let partition = t.partition();
+    t.append(&partition, large(1000));
+    t.append(&partition, large(1000));
+    partition
+}
+
+fn fetch_both(t: &Session<'_>, fetch: Request, first: &Partition, second: &Partition) -> Field {
+    let fetch =
+        fetch.with("partitions", [first.position(0), second.position(0)]).with("max_wait_ms", 5000);
+    t.send(fetch).ok().get("responses").each("partitions").flatten()
+}
+
+/// Only the lower bound is a rule: a busy broker answers late.
+fn expect_wait(t: &Session<'_>, fetch: Request) -> Field {
+    let start = Instant::now();
+    let result = t.fetched(fetch.with("max_wait_ms", 150)).ok();
+    let waited = start.elapsed().as_millis();
+    if waited < 120 {
+        fail(format!("Fetch: expected an answer after 150 ms, got it after {waited} ms"));
+    }
+    result
+}
+
+/// Opens a session for a new partition. Unless the broker declines, calls `part` with the next fetch.
+fn with_session(t: &Session<'_>, part: &dyn Fn(&Partition, Request)) {
+    let partition = t.partition();
+    let opened = t.send(partition.fetch(0).with("session_epoch", 0)).ok();
+    opened.one("responses.partitions").ok();
+
+    let id = opened.int("session_id");
+    if id != 0 {
+        let next = partition.fetch(0).with("topics", EMPTY).with("session_id", id);
+        part(&partition, next.clone().with("session_epoch", 1));
+        t.send(next.with("session_epoch", -1));
+    }
+}

@@ -1,0 +1,131 @@
+//! DescribeGroups, ListGroups and DeleteGroups.
+
+use super::prelude::*;
+
+rules!(
+    /// A stable group is described with its protocol.
+    #[api(DESCRIBE_GROUPS)]
+    fn stable_group_is_described(t: &Session) {
+        let group = t.member().group;
+        let described =
+            described(t, &group).ok().is("group_id", &group).is("group_state", "Stable");
+        described.is("protocol_type", "consumer").is("protocol_data", "range");
+    }
+
+    /// A member is described with its client id, metadata and assignment.
+    #[api(DESCRIBE_GROUPS)]
+    fn member_is_described(t: &Session) {
+        let member = t.member();
+        let described = described(t, &member.group)
+            .one("members")
+            .is("member_id", &member.id)
+            .is("client_id", &t.prefix);
+        described
+            .is("member_metadata", user_data("range"))
+            .is("member_assignment", user_data(&member.id));
+    }
+
+    /// A group that waits for its leader's assignment is CompletingRebalance.
+    #[api(DESCRIBE_GROUPS)]
+    fn group_completes_its_rebalance(t: &Session) {
+        described(t, &t.joined().group).ok().is("group_state", "CompletingRebalance");
+    }
+
+    /// A group that waits for its members is PreparingRebalance.
+    #[api(DESCRIBE_GROUPS)]
+    fn group_prepares_its_rebalance(t: &Session) {
+        let first = t.member();
+        let _second = t.rebalance(&first, Member::outside(&first.group).join());
+        described(t, &first.group).ok().is("group_state", "PreparingRebalance");
+    }
+
+    /// A group that has only offsets is Empty.
+    #[api(DESCRIBE_GROUPS)]
+    fn group_without_members_is_empty(t: &Session) {
+        described(t, &t.group_with_offset().0.group)
+            .ok()
+            .is("group_state", "Empty")
+            .get("members")
+            .has_len(0);
+    }
+
+    /// Before version 6, an unknown group is Dead, without an error.
+    #[api(DESCRIBE_GROUPS, "0-5")]
+    fn unknown_group_is_dead(t: &Session) {
+        described(t, &t.outsider().group).ok().is("group_state", "Dead");
+    }
+
+    /// From version 6, an unknown group gets GROUP_ID_NOT_FOUND (KIP-1043).
+    #[api(DESCRIBE_GROUPS, "6+")]
+    fn unknown_group_is_not_found(t: &Session) {
+        described(t, &t.outsider().group).error(E::GROUP_ID_NOT_FOUND);
+    }
+
+    /// A coordinator lists its groups with their protocol type, state and type.
+    #[api(LIST_GROUPS)]
+    fn group_is_listed(t: &Session) {
+        let member = t.member();
+        let listed = t.send(list(&member)).ok().get("groups").find("group_id", &member.group);
+        listed
+            .is("protocol_type", "consumer")
+            .is("group_state", "Stable")
+            .is("group_type", "classic");
+    }
+
+    /// A filter of states selects groups (KIP-518).
+    #[api(LIST_GROUPS, "4+")]
+    fn states_select_groups(t: &Session) {
+        let member = t.member();
+        t.send(list(&member).with("states_filter", ["Stable"]))
+            .ok()
+            .get("groups")
+            .find("group_id", &member.group);
+        t.send(list(&member).with("states_filter", ["Empty"]))
+            .ok()
+            .get("groups")
+            .lacks("group_id", &member.group);
+    }
+
+    /// A filter of types selects groups (KIP-848).
+    #[api(LIST_GROUPS, "5+")]
+    fn types_select_groups(t: &Session) {
+        let member = t.member();
+        t.send(list(&member).with("types_filter", ["Classic"]))
+            .ok()
+            .get("groups")
+            .find("group_id", &member.group);
+        t.send(list(&member).with("types_filter", ["Consumer"]))
+            .ok()
+            .get("groups")
+            .lacks("group_id", &member.group);
+    }
+
+    /// Deleting a group deletes its offsets (KIP-229).
+    #[api(DELETE_GROUPS)]
+    fn deleted_group_loses_its_offsets(t: &Session) {
+        let (client, partition) = t.group_with_offset();
+        t.send(delete_group(&client.group)).one("results").ok().is("group_id", &client.group);
+        t.committed(&client, &partition).is("committed_offset", -1);
+    }
+
+    /// Deleting a group with members gets NON_EMPTY_GROUP.
+    #[api(DELETE_GROUPS)]
+    fn active_group_cannot_be_deleted(t: &Session) {
+        t.send(delete_group(&t.member().group)).one("results").error(E::NON_EMPTY_GROUP);
+    }
+
+    /// Deleting an unknown group gets GROUP_ID_NOT_FOUND.
+    #[api(DELETE_GROUPS)]
+    fn unknown_group_cannot_be_deleted(t: &Session) {
+        t.send(delete_group(&t.outsider().group)).one("results").error(E::GROUP_ID_NOT_FOUND);
+    }
+);
+
+#[track_caller]
+fn described(t: &Session<'_>, group: &str) -> Field {
+    t.send(describe_group(group)).one("groups")
+}
+
+fn list(member: &Member) -> Request {
+    request!(LIST_GROUPS {}).to(member.route())
+}

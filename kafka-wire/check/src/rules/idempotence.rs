@@ -1,0 +1,141 @@
+//! Producer ids, epochs and sequences (KIP-98).
+
+use super::prelude::*;
+
+rules!(
+    /// Each idempotent producer gets an id of its own, with epoch 0.
+    #[api(INIT_PRODUCER_ID)]
+    fn each_producer_gets_a_new_id(t: &Session) {
+        let first = t.idempotent();
+        let second = t.send(request!(INIT_PRODUCER_ID { transactional_id: NULL })).ok();
+        second.at_least("producer_id", 0).is_not("producer_id", first.id).is("producer_epoch", 0);
+    }
+
+    /// A batch's sequence continues after the last record of the previous batch.
+    #[api(PRODUCE)]
+    fn sequences_count_records(t: &Session) {
+        let (partition, producer) = started(t);
+        t.append(&partition, producer.batch(3, 1)).is("base_offset", 3);
+    }
+
+    /// A repeated batch gets its first offset again, and is stored once.
+    #[api(PRODUCE)]
+    fn retry_is_stored_once(t: &Session) {
+        let (partition, producer) = started(t);
+        let batch = producer.batch(3, 2);
+        t.append(&partition, batch.clone());
+        t.append(&partition, batch).is("base_offset", 3);
+        t.ends_at(&partition, 5);
+    }
+
+    /// Each of the last five batches is recognized when it is repeated.
+    #[api(PRODUCE)]
+    fn five_batches_are_remembered(t: &Session) {
+        let (partition, producer) = started(t);
+        let batches = [3, 4, 5, 6, 7].map(|sequence| (sequence, producer.batch(sequence, 1)));
+        for (offset, batch) in batches.iter().chain(&batches) {
+            t.append(&partition, batch.clone()).is("base_offset", offset);
+        }
+    }
+
+    /// A gap in the sequence gets OUT_OF_ORDER_SEQUENCE_NUMBER.
+    #[api(PRODUCE)]
+    fn gap_is_refused(t: &Session) {
+        let (partition, producer) = started(t);
+        t.produced(partition.produce(producer.batch(4, 1))).error(E::OUT_OF_ORDER_SEQUENCE_NUMBER);
+    }
+
+    /// After a refused gap, the producer can go on with the right sequence.
+    #[api(PRODUCE)]
+    fn gap_does_not_move_the_sequence(t: &Session) {
+        let (partition, producer) = started(t);
+        t.produced(partition.produce(producer.batch(9, 1)));
+        t.append(&partition, producer.batch(3, 1)).is("base_offset", 3);
+    }
+
+    /// A batch that overlaps the previous batch in part gets OUT_OF_ORDER_SEQUENCE_NUMBER.
+    #[api(PRODUCE)]
+    fn overlap_is_refused(t: &Session) {
+        let (partition, producer) = started(t);
+        t.produced(partition.produce(producer.batch(2, 3))).error(E::OUT_OF_ORDER_SEQUENCE_NUMBER);
+    }
+
+    /// A batch with a producer id needs a sequence.
+    #[api(PRODUCE)]
+    fn negative_sequence_is_refused(t: &Session) {
+        let batch = patched(t.idempotent().batch(0, 1), BASE_SEQUENCE, &(-1_i32).to_be_bytes());
+        t.produced(t.partition().produce(batch)).refused();
+    }
+
+    /// A producer may raise its epoch and start again at sequence 0 (KIP-360).
+    #[api(PRODUCE)]
+    fn new_epoch_starts_at_zero(t: &Session) {
+        let (partition, producer) = started(t);
+        t.append(&partition, producer.next_epoch().batch(0, 3)).is("base_offset", 3);
+    }
+
+    /// A new epoch that continues the old sequence gets OUT_OF_ORDER_SEQUENCE_NUMBER.
+    #[api(PRODUCE)]
+    fn new_epoch_cannot_continue(t: &Session) {
+        let (partition, producer) = started(t);
+        t.produced(partition.produce(producer.next_epoch().batch(3, 1)))
+            .error(E::OUT_OF_ORDER_SEQUENCE_NUMBER);
+    }
+
+    /// A batch of an older epoch gets INVALID_PRODUCER_EPOCH.
+    #[api(PRODUCE)]
+    fn old_epoch_is_refused(t: &Session) {
+        let (partition, producer) = started(t);
+        t.append(&partition, producer.next_epoch().batch(0, 1));
+        t.produced(partition.produce(producer.batch(3, 1))).error(E::INVALID_PRODUCER_EPOCH);
+    }
+
+    /// Each producer has its own sequence in a partition.
+    #[api(PRODUCE)]
+    fn producers_count_separately(t: &Session) {
+        let (partition, _) = started(t);
+        t.append(&partition, t.idempotent().batch(0, 3)).is("base_offset", 3);
+    }
+
+    /// A producer has its own sequence in each partition.
+    #[api(PRODUCE)]
+    fn partitions_count_separately(t: &Session) {
+        let producer = t.idempotent();
+        let (first, second) = t.neighbors();
+        t.append(&first, producer.batch(0, 2));
+        t.append(&second, producer.batch(0, 2));
+        t.append(&second, producer.batch(2, 1)).is("base_offset", 2);
+    }
+
+    /// A fetched batch has its producer's id, epoch and sequence.
+    #[api(FETCH)]
+    fn batch_keeps_its_producer(t: &Session) {
+        let (partition, producer) = started(t);
+        t.log(&partition)
+            .at(0)
+            .is("producer_id", producer.id)
+            .is("producer_epoch", producer.epoch)
+            .is("base_sequence", 0);
+    }
+
+    /// DescribeProducers has a producer's last sequence (KIP-664).
+    #[api(DESCRIBE_PRODUCERS)]
+    fn producer_is_described(t: &Session) {
+        let (partition, producer) = started(t);
+        let topics = [fields! { name: partition.topic, partition_indexes: [partition.index] }];
+        let result = t.result(request!(DESCRIBE_PRODUCERS { topics }).to(partition.route)).ok();
+        result
+            .one("active_producers")
+            .is("producer_id", producer.id)
+            .is("last_sequence", 2)
+            .is("current_txn_start_offset", -1);
+    }
+);
+
+/// A new partition, and a producer that has written the sequences 0 to 2.
+fn started(t: &Session<'_>) -> (Partition, Producer) {
+    let producer = t.idempotent();
+    let partition = t.partition();
+    t.append(&partition, producer.batch(0, 3));
+    (partition, producer)
+}

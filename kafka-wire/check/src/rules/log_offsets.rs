@@ -1,0 +1,260 @@
+//! ListOffsets, DeleteRecords and OffsetForLeaderEpoch.
+
+use super::prelude::*;
+
+rules!(
+    /// An empty partition starts and ends at offset 0.
+    #[api(LIST_OFFSETS)]
+    fn empty_partition_is_at_zero(t: &Session) {
+        let partition = t.partition();
+        t.result(partition.list_offsets(EARLIEST)).ok().is("offset", 0);
+        t.ends_at(&partition, 0);
+    }
+
+    /// The latest offset is that of the next record, and has the timestamp -1.
+    #[api(LIST_OFFSETS)]
+    fn latest_is_the_next_offset(t: &Session) {
+        t.result(filled(t).list_offsets(LATEST)).ok().is("offset", 5).is("timestamp", -1);
+    }
+
+    /// The earliest offset is that of the first record, and has the timestamp -1.
+    #[api(LIST_OFFSETS)]
+    fn earliest_is_the_first_offset(t: &Session) {
+        t.result(filled(t).list_offsets(EARLIEST)).ok().is("offset", 0).is("timestamp", -1);
+    }
+
+    /// A record is found by its own timestamp, also inside a batch (KIP-79).
+    #[api(LIST_OFFSETS)]
+    fn timestamp_finds_its_record(t: &Session) {
+        let (partition, start) = timed(t, Compression::NONE, [0, 10, 20, 30]);
+        t.result(partition.list_offsets(start + 10))
+            .ok()
+            .is("offset", 1)
+            .is("timestamp", start + 10);
+    }
+
+    /// A time between two records finds the later record, with that record's timestamp.
+    #[api(LIST_OFFSETS)]
+    fn time_between_records_finds_the_next(t: &Session) {
+        let (partition, start) = timed(t, Compression::NONE, [0, 10, 20, 30]);
+        t.result(partition.list_offsets(start + 11))
+            .ok()
+            .is("offset", 2)
+            .is("timestamp", start + 20);
+    }
+
+    /// A search by time looks inside compressed batches.
+    #[api(LIST_OFFSETS)]
+    fn search_looks_inside_compressed_batches(t: &Session) {
+        let (partition, start) = timed(t, Compression::GZIP, [0, 10, 20, 30]);
+        t.result(partition.list_offsets(start + 30)).ok().is("offset", 3);
+    }
+
+    /// Among unordered timestamps, a search finds the first record that is late enough.
+    #[api(LIST_OFFSETS)]
+    fn search_finds_the_lowest_offset(t: &Session) {
+        let (partition, start) = timed(t, Compression::NONE, [0, 30, 10, 20]);
+        t.result(partition.list_offsets(start + 10)).ok().is("offset", 1);
+    }
+
+    /// The time 0 is a time, and finds the first record.
+    #[api(LIST_OFFSETS)]
+    fn time_zero_finds_the_first_record(t: &Session) {
+        let (partition, start) = timed(t, Compression::NONE, [0, 10, 20, 30]);
+        t.result(partition.list_offsets(0)).ok().is("offset", 0).is("timestamp", start);
+    }
+
+    /// A time after all records gets the offset -1, without an error.
+    #[api(LIST_OFFSETS)]
+    fn time_after_all_records_finds_nothing(t: &Session) {
+        t.result(filled(t).list_offsets(now() + 86_400_000))
+            .ok()
+            .is("offset", -1)
+            .is("timestamp", -1);
+    }
+
+    /// The timestamp -3 finds the record with the largest timestamp (KIP-734).
+    #[api(LIST_OFFSETS, "7+")]
+    fn max_timestamp_finds_its_record(t: &Session) {
+        let (partition, start) = timed(t, Compression::NONE, [0, 10, 30, 20]);
+        t.result(partition.list_offsets(-3)).ok().is("offset", 2).is("timestamp", start + 30);
+    }
+
+    /// An empty partition has no record with the largest timestamp.
+    #[api(LIST_OFFSETS, "7+")]
+    fn empty_partition_has_no_max_timestamp(t: &Session) {
+        t.result(t.partition().list_offsets(-3)).ok().is("offset", -1);
+    }
+
+    /// The timestamp -4 finds the first local offset (KIP-405).
+    #[api(LIST_OFFSETS, "8+")]
+    fn earliest_local_is_the_first_offset(t: &Session) {
+        t.result(filled(t).list_offsets(-4)).ok().is("offset", 0);
+    }
+
+    /// ListOffsets answers an unknown topic or partition with UNKNOWN_TOPIC_OR_PARTITION.
+    #[api(LIST_OFFSETS)]
+    fn unknown_partition_has_no_offsets(t: &Session) {
+        for partition in [t.missing_partition(), t.partition().beyond()] {
+            t.result(partition.list_offsets(LATEST)).error(E::UNKNOWN_TOPIC_OR_PARTITION);
+        }
+    }
+
+    /// A partition that is named twice gets INVALID_REQUEST.
+    #[api(LIST_OFFSETS)]
+    fn partition_named_twice_is_refused(t: &Session) {
+        let entries =
+            [LATEST, EARLIEST].map(|time| fields! { partition_index: 0, timestamp: time });
+        let response = t.send(t.partition().list_offsets(LATEST).with("partitions", entries));
+        response.one("topics").get("partitions").at(0).error(E::INVALID_REQUEST);
+    }
+
+    /// The latest offset comes with the leader's epoch (KIP-320).
+    #[api(LIST_OFFSETS, "4+")]
+    fn offset_has_the_leader_epoch(t: &Session) {
+        let partition = filled(t);
+        t.result(partition.list_offsets(LATEST)).ok().is("leader_epoch", partition.known_epoch());
+    }
+
+    /// ListOffsets with a future leader epoch gets UNKNOWN_LEADER_EPOCH.
+    #[api(LIST_OFFSETS, "4+")]
+    fn future_epoch_is_unknown(t: &Session) {
+        let partition = t.partition();
+        t.result(
+            partition.list_offsets(LATEST).with("current_leader_epoch", partition.future_epoch()),
+        )
+        .error(E::UNKNOWN_LEADER_EPOCH);
+    }
+
+    /// DeleteRecords moves the start of the log to its offset, also inside a batch (KIP-107).
+    #[api(DELETE_RECORDS)]
+    fn deletion_moves_the_start(t: &Session) {
+        let partition = filled(t);
+        t.result(partition.delete_records(2)).ok().is("low_watermark", 2);
+        t.result(partition.list_offsets(EARLIEST)).ok().is("offset", 2);
+    }
+
+    /// The offset -1 deletes up to the high watermark.
+    #[api(DELETE_RECORDS)]
+    fn minus_one_deletes_everything(t: &Session) {
+        t.result(filled(t).delete_records(-1)).ok().is("low_watermark", 5);
+    }
+
+    /// The start of the log never moves back.
+    #[api(DELETE_RECORDS)]
+    fn start_never_moves_back(t: &Session) {
+        t.result(shortened(t).delete_records(1)).ok().is("low_watermark", 3);
+    }
+
+    /// A deletion after the high watermark gets OFFSET_OUT_OF_RANGE.
+    #[api(DELETE_RECORDS)]
+    fn deletion_after_the_end_is_refused(t: &Session) {
+        t.result(filled(t).delete_records(6)).error(E::OFFSET_OUT_OF_RANGE);
+    }
+
+    /// A deletion in an unknown partition gets UNKNOWN_TOPIC_OR_PARTITION.
+    #[api(DELETE_RECORDS)]
+    fn deletion_needs_a_known_partition(t: &Session) {
+        t.result(t.partition().beyond().delete_records(0)).error(E::UNKNOWN_TOPIC_OR_PARTITION);
+    }
+
+    /// A deletion in a topic that is only compacted gets POLICY_VIOLATION.
+    #[api(DELETE_RECORDS)]
+    fn compacted_topic_refuses_deletion(t: &Session) {
+        let partition = t.partition_with(&[("cleanup.policy", "compact")]);
+        t.append(&partition, batch(2));
+        // `send` would take this error for the operator's policy, and skip.
+        let result = t.start(partition.delete_records(1)).finish().one("topics.partitions");
+        result.error_in(&[E::POLICY_VIOLATION, E::TOPIC_AUTHORIZATION_FAILED]);
+    }
+
+    /// After all records are deleted, offsets go on where they were.
+    #[api(PRODUCE)]
+    fn offsets_continue_after_deletion(t: &Session) {
+        let partition = filled(t);
+        t.result(partition.delete_records(5)).ok();
+        t.append(&partition, batch(1)).is("base_offset", 5).is("log_start_offset", 5);
+    }
+
+    /// A fetch of a deleted record gets OFFSET_OUT_OF_RANGE.
+    #[api(FETCH)]
+    fn deleted_records_are_out_of_range(t: &Session) {
+        t.fetched(shortened(t).fetch(2)).error(E::OFFSET_OUT_OF_RANGE);
+    }
+
+    /// The first record that was not deleted can be fetched, with the new start of the log.
+    #[api(FETCH)]
+    fn kept_records_can_be_fetched(t: &Session) {
+        t.polled(shortened(t).fetch(3))
+            .is("log_start_offset", 3)
+            .batches()
+            .records()
+            .find("offset", 3);
+    }
+
+    /// A search by time does not find deleted records.
+    #[api(LIST_OFFSETS)]
+    fn search_skips_deleted_records(t: &Session) {
+        t.result(shortened(t).list_offsets(0)).ok().is("offset", 3);
+    }
+
+    /// The current leader epoch ends at the end of the log (KIP-101).
+    #[api(OFFSET_FOR_LEADER_EPOCH)]
+    fn current_epoch_ends_with_the_log(t: &Session) {
+        let partition = filled(t);
+        t.result(epoch_end(&partition, partition.known_epoch()))
+            .ok()
+            .is("end_offset", 5)
+            .is("leader_epoch", partition.epoch);
+    }
+
+    /// An epoch that has not begun has the end offset -1.
+    #[api(OFFSET_FOR_LEADER_EPOCH)]
+    fn future_epoch_has_no_end(t: &Session) {
+        let partition = filled(t);
+        t.result(epoch_end(&partition, partition.future_epoch()))
+            .ok()
+            .is("end_offset", -1)
+            .is("leader_epoch", -1);
+    }
+
+    /// OffsetForLeaderEpoch answers an unknown partition with UNKNOWN_TOPIC_OR_PARTITION.
+    #[api(OFFSET_FOR_LEADER_EPOCH)]
+    fn unknown_partition_has_no_epochs(t: &Session) {
+        t.result(epoch_end(&t.partition().beyond(), 0)).error(E::UNKNOWN_TOPIC_OR_PARTITION);
+    }
+);
+
+/// A new partition with one batch of five records.
+fn filled(t: &Session<'_>) -> Partition {
+    let partition = t.partition();
+    t.append(&partition, batch(5));
+    partition
+}
+
+/// A new partition that has only the offsets 3 and 4.
+fn shortened(t: &Session<'_>) -> Partition {
+    let partition = filled(t);
+    t.result(partition.delete_records(3)).ok();
+    partition
+}
+
+/// A new partition with two batches of two records, whose timestamps lie `delays` after the returned time.
+fn timed(t: &Session<'_>, codec: Compression, delays: [i64; 4]) -> (Partition, i64) {
+    let partition = if t.supports(ApiKey::CREATE_TOPICS) {
+        t.partition_with(&[CREATE_TIME])
+    } else {
+        t.partition()
+    };
+    let start = now() - 1000;
+    for times in delays.map(|delay| start + delay).chunks(2) {
+        t.append(&partition, batch_with(BatchOptions::new().with_compression(codec), times));
+    }
+    (partition, start)
+}
+
+fn epoch_end(partition: &Partition, epoch: i64) -> Request {
+    let entry = fields! { partition: partition.index, leader_epoch: epoch };
+    let topics = [fields! { topic: partition.topic, partitions: [entry] }];
+    request!(OFFSET_FOR_LEADER_EPOCH { replica_id: -1, topics }).to(partition.route.clone())
+}

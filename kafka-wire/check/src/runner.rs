@@ -1,0 +1,165 @@
+//! Selects checks, and runs each in its versions.
+
+use std::io;
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+use std::sync::mpsc;
+use std::thread;
+
+use kafka_wire::{ApiKey, SupportedVersions, VersionRange};
+
+use crate::cleanup::clean_up;
+use crate::field::Field;
+use crate::options::{Options, Versions};
+use crate::report::{Failure, Outcome, Report, Verdict};
+use crate::request::request;
+use crate::rule::Rule;
+use crate::rules::AREAS;
+use crate::session::{Session, Target};
+use crate::stop::{self, Stop};
+
+/// Runs the checks.
+///
+/// # Errors
+/// If no broker answers, the login fails, or a pattern or a known name matches no check.
+pub fn run(options: &Options) -> io::Result<Report> {
+    run_with(options, &AtomicBool::new(false), &mut |_| {})
+}
+
+/// Runs the checks, and calls `progress` as each ends. Once `interrupted` is set, the running
+/// checks remove what they created, and the report has only those that had ended.
+///
+/// # Errors
+/// Same as [`run`].
+pub fn run_with(
+    options: &Options,
+    interrupted: &AtomicBool,
+    progress: &mut dyn FnMut(&Outcome),
+) -> io::Result<Report> {
+    let rules = rules(options)?;
+    let target = Target { options, advertised: advertised(options)?, interrupted };
+
+    let next = AtomicUsize::new(0);
+    let mut outcomes: Vec<Option<Outcome>> = vec![None; rules.len()];
+    thread::scope(|scope| {
+        let (sender, ended) = mpsc::channel();
+        for _ in 0..options.jobs.min(rules.len()) {
+            let (sender, rules, next, target) = (sender.clone(), &rules, &next, &target);
+            scope.spawn(move || {
+                while !interrupted.load(Ordering::Relaxed) {
+                    let index = next.fetch_add(1, Ordering::Relaxed);
+                    let Some(outcome) = rules.get(index).and_then(|rule| check(target, rule))
+                    else {
+                        break;
+                    };
+                    let _ = sender.send((index, outcome));
+                }
+            });
+        }
+        drop(sender);
+
+        for (index, outcome) in ended {
+            progress(&outcome);
+            if let Some(place) = outcomes.get_mut(index) {
+                *place = Some(outcome);
+            }
+        }
+    });
+    Ok(Report { outcomes: outcomes.into_iter().flatten().collect() })
+}
+
+/// The rules that `options` select. This needs no broker.
+///
+/// # Errors
+/// If a pattern or a known name matches no check.
+pub fn rules(options: &Options) -> io::Result<Vec<&'static Rule>> {
+    let all: Vec<_> = AREAS.iter().copied().flatten().map(|rule| (rule.name(), rule)).collect();
+    let is_name = |text: &str| all.iter().any(|(name, _)| name == text);
+    let invalid = |text| Err(io::Error::new(io::ErrorKind::InvalidInput, text));
+    if let Some(name) = options.known.iter().find(|name| !is_name(name)) {
+        return invalid(format!("the known difference {name:?} is not the name of a check"));
+    }
+
+    let patterns: Vec<_> = options.only.iter().map(|pattern| (pattern, is_name(pattern))).collect();
+    let selects = |&(pattern, is_whole): &(&String, bool), name: &str| {
+        if is_whole { pattern == name } else { matches(pattern, name) }
+    };
+    if let Some((pattern, _)) =
+        patterns.iter().find(|each| !all.iter().any(|(name, _)| selects(each, name)))
+    {
+        return invalid(format!("no check matches {pattern:?}"));
+    }
+
+    let is_selected =
+        |name: &str| patterns.is_empty() || patterns.iter().any(|each| selects(each, name));
+    Ok(all.iter().filter(|(name, _)| is_selected(name)).map(|(_, rule)| *rule).collect())
+}
+
+fn matches(pattern: &str, name: &str) -> bool {
+    pattern.split('*').try_fold(name, |rest, part| Some(rest.split_once(part)?.1)).is_some()
+}
+
+/// Asks for the broker's versions, in the version of ApiVersions that every broker has.
+fn advertised(options: &Options) -> io::Result<SupportedVersions> {
+    let oldest = [(ApiKey::API_VERSIONS, VersionRange::new(0, 0))].into_iter().collect();
+    let target = Target { options, advertised: oldest, interrupted: &AtomicBool::new(false) };
+    let session = Session::new(&target, ApiKey::API_VERSIONS, 0);
+
+    let mut apis = Vec::new();
+    let asked = stop::catch(&mut || {
+        apis = session.send(request!(API_VERSIONS {})).ok().get("api_keys").elements();
+    });
+    if let Err(Stop::Wrong(text, _) | Stop::Late(text, _) | Stop::Skip(text)) = asked {
+        return Err(io::Error::other(text));
+    }
+
+    let short = |api: &Field, name| i16::try_from(api.int(name)).unwrap_or(-1);
+    let valid =
+        apis.iter().filter(|api| (0..=api.int("max_version")).contains(&api.int("min_version")));
+    let range = |api| VersionRange::new(short(api, "min_version"), short(api, "max_version"));
+    Ok(valid.map(|api| (ApiKey(short(api, "api_key")), range(api))).collect())
+}
+
+/// Runs one check in its versions. Returns `None` if the run is interrupted.
+fn check(target: &Target<'_>, rule: &'static Rule) -> Option<Outcome> {
+    let range = target.advertised.get(rule.api).intersect(rule.range());
+    let is_wanted = |version: &i16| match target.options.versions {
+        Versions::All => true,
+        Versions::Ends => [range.min(), range.max()].contains(version),
+        Versions::Newest => *version == range.max(),
+    };
+
+    let mut reason = format!("the broker lacks {} {}", rule.api(), rule.range());
+    let mut passed = Vec::new();
+    let mut failures = Vec::new();
+    let mut leftovers = Vec::new();
+    for version in range.iter().rev().filter(is_wanted) {
+        let session = Session::new(target, rule.api, version);
+        let result = stop::catch(&mut || (rule.check)(&session));
+        let exchange = session.exchange.take();
+        leftovers.extend(clean_up(&session));
+
+        let is_late = matches!(result, Err(Stop::Late(..)));
+        match result {
+            Ok(()) => passed.insert(0, version),
+            Err(Stop::Skip(text)) => reason = text,
+            Err(Stop::Interrupted) => return None,
+            Err(Stop::Wrong(text, place) | Stop::Late(text, place)) => {
+                let source = format!("{}:{}", place.file(), place.line());
+                failures.insert(0, Failure { version, text, source, exchange });
+            }
+        }
+
+        // The older versions would each take the time limit too.
+        if is_late {
+            break;
+        }
+    }
+
+    let verdict = match (failures.is_empty(), passed.is_empty()) {
+        (false, _) => Verdict::Fail(failures),
+        (true, false) => Verdict::Pass,
+        (true, true) => Verdict::Skip(reason),
+    };
+    let is_known = target.options.known.contains(&rule.name());
+    Some(Outcome { rule, verdict, passed, is_known, leftovers })
+}

@@ -1,0 +1,269 @@
+//! One check in one version: a small client that picks versions, finds nodes and retries.
+
+use std::cell::{Cell, RefCell};
+use std::collections::HashMap;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::thread;
+use std::time::{Duration, Instant};
+
+use kafka_wire::{ApiKey, ErrorCode, SupportedVersions};
+use uuid::Uuid;
+
+use crate::connection::{self, Call, Connection, Exchange};
+use crate::field::Field;
+use crate::options::Options;
+use crate::request::{Request, Route, request};
+use crate::stop::{self, Stop, late, skip};
+use crate::value::{EMPTY, fields};
+
+/// After these errors, a client looks for the right node and asks again.
+const TRANSIENT: &[ErrorCode] = &[
+    ErrorCode::LEADER_NOT_AVAILABLE,
+    ErrorCode::NOT_LEADER_OR_FOLLOWER,
+    ErrorCode::OFFSET_NOT_AVAILABLE,
+    ErrorCode::NOT_ENOUGH_REPLICAS,
+    ErrorCode::NOT_CONTROLLER,
+    ErrorCode::COORDINATOR_LOAD_IN_PROGRESS,
+    ErrorCode::COORDINATOR_NOT_AVAILABLE,
+    ErrorCode::NOT_COORDINATOR,
+    ErrorCode::CONCURRENT_TRANSACTIONS,
+    ErrorCode::THROTTLING_QUOTA_EXCEEDED,
+];
+
+/// With these errors, the operator forbids what the check needs.
+const FORBIDDEN: &[ErrorCode] = &[
+    ErrorCode::TOPIC_AUTHORIZATION_FAILED,
+    ErrorCode::GROUP_AUTHORIZATION_FAILED,
+    ErrorCode::CLUSTER_AUTHORIZATION_FAILED,
+    ErrorCode::TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
+    ErrorCode::TOPIC_DELETION_DISABLED,
+    ErrorCode::POLICY_VIOLATION,
+];
+
+/// What all checks of a run share.
+pub(crate) struct Target<'a> {
+    pub(crate) options: &'a Options,
+    pub(crate) advertised: SupportedVersions,
+    pub(crate) interrupted: &'a AtomicBool,
+}
+
+/// What a name is for, and so how it is removed.
+#[derive(Clone, Copy, PartialEq)]
+pub(crate) enum Kind {
+    Topic,
+    Group,
+    Transaction,
+}
+
+pub(crate) struct Session<'a> {
+    pub(crate) target: &'a Target<'a>,
+    api: ApiKey,
+    /// The version under test. Requests of other APIs have their newest version.
+    pub(crate) version: i16,
+    /// The start of all names, and the client id.
+    pub(crate) prefix: String,
+    pub(crate) names: RefCell<Vec<(Kind, String)>>,
+    pub(crate) exchange: Exchange,
+    pub(crate) is_cleaning: Cell<bool>,
+    addresses: RefCell<Vec<(Route, String)>>,
+    idle: RefCell<HashMap<String, Connection>>,
+}
+
+/// A request that waits on a connection of its own.
+pub(crate) struct Pending {
+    pub(crate) connection: Connection,
+    call: Call,
+}
+
+impl Pending {
+    pub(crate) fn finish(mut self) -> Field {
+        self.connection.finish(self.call)
+    }
+}
+
+impl<'a> Session<'a> {
+    pub(crate) fn new(target: &'a Target<'a>, api: ApiKey, version: i16) -> Self {
+        Self {
+            target,
+            api,
+            version,
+            prefix: format!("kafka-check-{:016x}", Uuid::new_v4().as_u64_pair().1),
+            names: RefCell::default(),
+            exchange: Exchange::default(),
+            is_cleaning: Cell::new(false),
+            addresses: RefCell::default(),
+            idle: RefCell::default(),
+        }
+    }
+
+    /// A fresh name. Whatever has this name is removed after the check.
+    pub(crate) fn name(&self, kind: Kind) -> String {
+        self.name_ending(kind, "")
+    }
+
+    pub(crate) fn name_ending(&self, kind: Kind, end: &str) -> String {
+        let mut names = self.names.borrow_mut();
+        let name = format!("{}-{}{end}", self.prefix, names.len());
+        names.push((kind, name.clone()));
+        name
+    }
+
+    /// Sends a request and returns its response. Retries what every client retries.
+    pub(crate) fn send(&self, request: Request) -> Field {
+        let mut patience = self.patience();
+        loop {
+            let response = self.send_once(&request);
+            let Some(code) = response.value.error_among(TRANSIENT) else { return response };
+
+            self.addresses.borrow_mut().retain(|(route, _)| *route != request.route);
+            if !patience.pause() {
+                late(format!("{}: still {code} at the time limit", response.path));
+            }
+        }
+    }
+
+    pub(crate) fn send_once(&self, request: &Request) -> Field {
+        let version = self.version_of(request);
+        let address = self.address(&request.route);
+
+        // A connection that fails is not put back.
+        let idle = self.idle.borrow_mut().remove(&address);
+        let mut connection = idle.unwrap_or_else(|| self.connect(&request.route));
+        let call = connection.start(request, version);
+        let response = connection.finish(call);
+        self.idle.borrow_mut().insert(address, connection);
+
+        if let Some(code) = response.value.error_among(FORBIDDEN) {
+            skip(&format!("{} is refused with {code}", response.path));
+        }
+        response
+    }
+
+    /// Sends a request that the broker may hold, such as a long poll.
+    pub(crate) fn start(&self, request: Request) -> Pending {
+        let mut connection = self.connect(&request.route);
+        let call = connection.start(&request, self.version_of(&request));
+        Pending { connection, call }
+    }
+
+    pub(crate) fn connect(&self, route: &Route) -> Connection {
+        let client_id = if self.is_cleaning.get() { "kafka-check-cleanup" } else { &self.prefix };
+        Connection::open(
+            &self.address(route),
+            self.target.options,
+            client_id,
+            self.exchange.clone(),
+        )
+    }
+
+    /// Repeats `part` until its expectations hold. Use it for a state that Kafka reaches after its
+    /// answer, and judge the contents outside.
+    pub(crate) fn eventually(&self, part: &dyn Fn() -> Field) -> Field {
+        let mut patience = self.patience();
+        loop {
+            let mut result = None;
+            match stop::catch(&mut || result = Some(part())) {
+                Ok(()) => return result.expect("the part has returned"),
+                Err(Stop::Wrong(..)) if patience.pause() => {}
+                Err(Stop::Wrong(text, place)) => Stop::Late(text, place).raise(),
+                Err(stop) => stop.raise(),
+            }
+        }
+    }
+
+    pub(crate) fn supports(&self, api: ApiKey) -> bool {
+        !self.target.advertised.get(api).intersect(api.versions()).is_empty()
+    }
+
+    /// The version in which `request` is sent. Skips the check if the broker has none.
+    pub(crate) fn version_of(&self, request: &Request) -> i16 {
+        if self.target.interrupted.load(Ordering::Relaxed) && !self.is_cleaning.get() {
+            Stop::Interrupted.raise();
+        }
+
+        let usable = self.target.advertised.get(request.api).intersect(request.versions);
+        if usable.is_empty() {
+            skip(&format!(
+                "the broker lacks {} {}",
+                connection::name(request.api),
+                request.versions
+            ));
+        }
+
+        let is_under_test = request.api == self.api && !request.is_setup;
+        if is_under_test && usable.contains(self.version) { self.version } else { usable.max() }
+    }
+
+    /// Metadata without topics, but in version 0, where an empty list asks for all topics.
+    pub(crate) fn cluster(&self) -> Field {
+        self.send(request!(METADATA { topics: EMPTY }).setup())
+    }
+
+    /// The route to each broker.
+    pub(crate) fn nodes(&self) -> Vec<Route> {
+        let brokers = self.cluster().get("brokers").elements();
+        brokers.iter().map(|broker| Route::Address(address_of(broker))).collect()
+    }
+
+    /// The answer of FindCoordinator for one key, in either layout.
+    pub(crate) fn coordinator(&self, key_type: i32, key: &str) -> Field {
+        let find = request!(FIND_COORDINATOR { key, key_type, coordinator_keys: [key] });
+        let response = self.send(find.since(i16::from(key_type != 0)));
+        if response.has("coordinators") { response.one("coordinators") } else { response }
+    }
+
+    pub(crate) fn address(&self, route: &Route) -> String {
+        if let Some((_, address)) = self.addresses.borrow().iter().find(|(each, _)| each == route) {
+            return address.clone();
+        }
+
+        let address = match route {
+            Route::Bootstrap => self.target.options.address.clone(),
+            Route::Address(address) => address.clone(),
+            Route::Group(id) => address_of(&self.coordinator(0, id).ok()),
+            Route::Transaction(id) => address_of(&self.coordinator(1, id).ok()),
+            // A cluster that names no controller takes such requests on any node.
+            Route::Controller => {
+                let cluster = self.cluster();
+                let found = cluster.get("brokers").filter("node_id", &cluster.int("controller_id"));
+                found.first().map_or_else(|| self.address(&Route::Bootstrap), address_of)
+            }
+            Route::Leader(topic, index) => {
+                let topics = [fields! { name: topic }];
+                let ask = request!(METADATA { topics, allow_auto_topic_creation: false });
+                let response = self.send(ask.setup());
+                let partition =
+                    response.one("topics").ok().get("partitions").find("partition_index", index);
+                address_of(&response.get("brokers").find("node_id", partition.int("leader_id")))
+            }
+        };
+        self.addresses.borrow_mut().push((route.clone(), address.clone()));
+        address
+    }
+
+    pub(crate) fn patience(&self) -> Patience {
+        let deadline = Instant::now() + self.target.options.timeout;
+        Patience { deadline, pause: Duration::from_millis(5) }
+    }
+}
+
+/// Growing pauses between attempts, up to the time limit.
+pub(crate) struct Patience {
+    deadline: Instant,
+    pause: Duration,
+}
+
+impl Patience {
+    /// Sleeps, and returns whether there is time for another attempt.
+    pub(crate) fn pause(&mut self) -> bool {
+        thread::sleep(self.pause);
+        self.pause = (self.pause * 2).min(Duration::from_millis(250));
+        Instant::now() < self.deadline
+    }
+}
+
+pub(crate) fn address_of(node: &Field) -> String {
+    let (host, port) = (node.text("host"), node.int("port"));
+    let is_bare_ipv6 = host.contains(':') && !host.starts_with('[');
+    if is_bare_ipv6 { format!("[{host}]:{port}") } else { format!("{host}:{port}") }
+}

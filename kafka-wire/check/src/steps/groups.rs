@@ -1,0 +1,248 @@
+//! Members of classic groups, and committed offsets.
+
+use std::time::Duration;
+
+use kafka_wire::ErrorCode;
+
+use super::logs::Partition;
+use crate::field::Field;
+use crate::request::{Request, Route, request};
+use crate::session::{Kind, Pending, Session};
+use crate::stop::skip;
+use crate::value::{NULL, Value, fields};
+
+#[derive(Clone)]
+pub(crate) struct Member {
+    pub(crate) group: String,
+    pub(crate) id: String,
+    pub(crate) generation: i64,
+}
+
+/// Bytes that are a valid subscription and a valid assignment: no topics, and `text` as user data.
+pub(crate) fn user_data(text: &str) -> Vec<u8> {
+    let length = u32::try_from(text.len()).expect("a short text").to_be_bytes();
+    [&[0; 6], length.as_slice(), text.as_bytes()].concat()
+}
+
+/// The protocols of a JoinGroup. The metadata of each is its name as user data.
+pub(crate) fn protocols(names: &[&str]) -> Value {
+    Value::Array(
+        names.iter().map(|name| fields! { name: name, metadata: user_data(name) }).collect(),
+    )
+}
+
+pub(crate) fn describe_group(group: &str) -> Request {
+    request!(DESCRIBE_GROUPS { groups: [group] }).to(Route::Group(group.to_owned()))
+}
+
+pub(crate) fn delete_group(group: &str) -> Request {
+    request!(DELETE_GROUPS { groups_names: [group] }).to(Route::Group(group.to_owned()))
+}
+
+impl Member {
+    /// A client that has not joined `group`.
+    pub(crate) fn outside(group: &str) -> Self {
+        Self { group: group.to_owned(), id: String::new(), generation: -1 }
+    }
+
+    /// The member that a successful JoinGroup response describes.
+    #[track_caller]
+    pub(crate) fn after(&self, joined: &Field) -> Self {
+        let generation = joined.ok().int("generation_id");
+        Self { group: self.group.clone(), id: joined.text("member_id"), generation }
+    }
+
+    /// A member that the group does not know, in the same generation.
+    pub(crate) fn stranger(&self) -> Self {
+        Self { id: "stranger".to_owned(), ..self.clone() }
+    }
+
+    pub(crate) fn route(&self) -> Route {
+        Route::Group(self.group.clone())
+    }
+
+    pub(crate) fn join(&self) -> Request {
+        request!(JOIN_GROUP {
+            group_id: self.group,
+            member_id: self.id,
+            session_timeout_ms: 45_000,
+            rebalance_timeout_ms: 45_000,
+            protocol_type: "consumer",
+            protocols: protocols(&["range"]),
+        })
+        .to(self.route())
+    }
+
+    /// A SyncGroup that gives each of `members` its own id as user data.
+    pub(crate) fn sync(&self, members: &[&Self]) -> Request {
+        let assignment =
+            |member: &&Self| fields! { member_id: member.id, assignment: user_data(&member.id) };
+        request!(SYNC_GROUP {
+            group_id: self.group,
+            member_id: self.id,
+            generation_id: self.generation,
+            protocol_type: "consumer",
+            protocol_name: "range",
+            assignments: members.iter().map(assignment).collect::<Vec<_>>(),
+        })
+        .to(self.route())
+    }
+
+    pub(crate) fn heartbeat(&self) -> Request {
+        request!(HEARTBEAT {
+            group_id: self.group,
+            member_id: self.id,
+            generation_id: self.generation
+        })
+        .to(self.route())
+    }
+
+    pub(crate) fn leave(&self) -> Request {
+        let members = [fields! { member_id: self.id, group_instance_id: NULL }];
+        request!(LEAVE_GROUP { group_id: self.group, member_id: self.id, members }).to(self.route())
+    }
+
+    pub(crate) fn commit(&self, partition: &Partition, offset: i64) -> Request {
+        request!(OFFSET_COMMIT {
+            group_id: self.group,
+            member_id: self.id,
+            generation_id_or_member_epoch: self.generation,
+            topics: partition.offsets(offset),
+        })
+        .to(self.route())
+    }
+
+    pub(crate) fn fetch_offset(&self, partition: &Partition) -> Request {
+        let Partition { topic, topic_id, index, .. } = partition;
+        let topics = [fields! { name: topic, topic_id: topic_id, partition_indexes: [index] }];
+        let group =
+            fields! { group_id: self.group, member_id: NULL, member_epoch: -1, topics: topics };
+        let topics = [fields! { name: topic, partition_indexes: [index] }];
+        request!(OFFSET_FETCH { group_id: self.group, topics, groups: [group] }).to(self.route())
+    }
+}
+
+impl Partition {
+    /// The `topics` of a commit of `offset`.
+    pub(crate) fn offsets(&self, offset: i64) -> Value {
+        let partition = fields! {
+            partition_index: self.index,
+            committed_offset: offset,
+            committed_leader_epoch: -1,
+            committed_metadata: "",
+        };
+        Value::Array(vec![
+            fields! { name: self.topic, topic_id: self.topic_id, partitions: [partition] },
+        ])
+    }
+}
+
+impl Session<'_> {
+    /// A client outside a group that does not exist yet.
+    pub(crate) fn outsider(&self) -> Member {
+        Member::outside(&self.name(Kind::Group))
+    }
+
+    /// Sends a JoinGroup, and repeats it with the member id if the broker asks for that.
+    pub(crate) fn join(&self, request: Request) -> Field {
+        let response = self.send(request.clone());
+        match response.code() {
+            ErrorCode::MEMBER_ID_REQUIRED => {
+                self.send(request.with("member_id", response.get("member_id")))
+            }
+            ErrorCode::INVALID_SESSION_TIMEOUT => {
+                skip("the broker refuses the check's session timeout")
+            }
+            _ => response,
+        }
+    }
+
+    /// The only member of a new group, before its SyncGroup.
+    pub(crate) fn joined(&self) -> Member {
+        let client = self.outsider();
+        client.after(&self.join(client.join()))
+    }
+
+    /// The only member of a new, stable group.
+    pub(crate) fn member(&self) -> Member {
+        self.member_with(&|join| join)
+    }
+
+    pub(crate) fn member_with(&self, change: &dyn Fn(Request) -> Request) -> Member {
+        let client = self.outsider();
+        let member = client.after(&self.join(change(client.join())));
+        self.send(member.sync(&[&member])).ok();
+        member
+    }
+
+    /// Sends a second client's `join`, and waits until `first` hears of the rebalance.
+    pub(crate) fn rebalance(&self, first: &Member, join: Request) -> Pending {
+        let mut pending = self.start(join.clone());
+        let mut patience = self.patience();
+        loop {
+            if pending.connection.answers_within(Duration::from_millis(5)) {
+                let offer = pending.finish().error(ErrorCode::MEMBER_ID_REQUIRED);
+                pending = self.start(join.clone().with("member_id", offer.get("member_id")));
+            }
+
+            let heartbeat = self.send(first.heartbeat());
+            if heartbeat.code() != ErrorCode::NONE || !patience.pause() {
+                heartbeat.error(ErrorCode::REBALANCE_IN_PROGRESS);
+                return pending;
+            }
+        }
+    }
+
+    /// The leader and the follower of a new group, before their SyncGroup, with their responses.
+    pub(crate) fn pair(&self) -> [(Member, Field); 2] {
+        let first = self.member();
+        let second = self.rebalance(&first, Member::outside(&first.group).join());
+        let responses = [self.send(first.join()), second.finish()];
+
+        let mut pair = responses.map(|response| (first.after(&response), response));
+        if pair[0].1.text("leader") != pair[0].0.id {
+            pair.reverse();
+        }
+        pair
+    }
+
+    /// The leader and the follower of a new, stable group.
+    pub(crate) fn stable_pair(&self) -> (Member, Member) {
+        let [(leader, _), (follower, _)] = self.pair();
+        let waiting = self.start(follower.sync(&[]));
+        self.send(leader.sync(&[&leader, &follower])).ok();
+        waiting.finish().ok();
+        (leader, follower)
+    }
+
+    /// Sends a LeaveGroup for one member, and returns that member's result in either layout.
+    #[track_caller]
+    pub(crate) fn left(&self, request: Request) -> Field {
+        let response = self.send(request);
+        if response.has("members") && response.code() == ErrorCode::NONE {
+            response.one("members")
+        } else {
+            response
+        }
+    }
+
+    /// Sends an OffsetFetch for one group, and returns that group's result in either layout.
+    #[track_caller]
+    pub(crate) fn offsets(&self, request: Request) -> Field {
+        let response = self.send(request);
+        if response.has("groups") { response.one("groups") } else { response }
+    }
+
+    /// A new group without members that has committed offset 7 of a new partition.
+    pub(crate) fn group_with_offset(&self) -> (Member, Partition) {
+        let (client, partition) = (self.outsider(), self.partition());
+        self.result(client.commit(&partition, 7)).ok();
+        (client, partition)
+    }
+
+    /// What the member's group has committed for a partition.
+    #[track_caller]
+    pub(crate) fn committed(&self, member: &Member, partition: &Partition) -> Field {
+        self.offsets(member.fetch_offset(partition)).ok().one("topics.partitions").ok()
+    }
+}

@@ -1,0 +1,153 @@
+//! Writing and reading a partition.
+
+use kafka_wire::ErrorCode;
+
+use crate::field::Field;
+use crate::request::{Request, Route, request};
+use crate::session::Session;
+use crate::stop::skip;
+use crate::value::{ToValue, Value, fields};
+
+// The timestamps with a meaning in ListOffsets.
+pub(crate) const LATEST: i64 = -1;
+pub(crate) const EARLIEST: i64 = -2;
+pub(crate) const READ_COMMITTED: i32 = 1;
+const MEGABYTE: i32 = 1 << 20;
+
+#[derive(Clone)]
+pub(crate) struct Partition {
+    pub(crate) topic: String,
+    pub(crate) topic_id: Value,
+    pub(crate) index: i64,
+    pub(crate) leader: i64,
+    /// The leader's epoch; -1 if Metadata does not have it.
+    pub(crate) epoch: i64,
+    pub(crate) route: Route,
+}
+
+impl Partition {
+    /// A partition that the topic does not have. Its requests go to this partition's leader.
+    pub(crate) fn beyond(&self) -> Self {
+        Self { index: 9999, ..self.clone() }
+    }
+
+    /// The leader's epoch. Skips the check if the broker keeps none.
+    pub(crate) fn known_epoch(&self) -> i64 {
+        if self.epoch < 0 { skip("Metadata has no leader epochs") } else { self.epoch }
+    }
+
+    pub(crate) fn future_epoch(&self) -> i64 {
+        self.known_epoch() + 100
+    }
+
+    pub(crate) fn produce(&self, records: impl ToValue) -> Request {
+        self.produce_all(vec![fields! { index: self.index, records: records }])
+    }
+
+    pub(crate) fn produce_all(&self, partitions: Vec<Value>) -> Request {
+        let topic =
+            fields! { name: self.topic, topic_id: self.topic_id, partition_data: partitions };
+        request!(PRODUCE { acks: -1, timeout_ms: 30_000, topic_data: [topic] })
+            .to(self.route.clone())
+    }
+
+    /// A fetch that does not wait.
+    pub(crate) fn fetch(&self, offset: i64) -> Request {
+        let topic = fields! { topic: self.topic, topic_id: self.topic_id, partitions: [self.position(offset)] };
+        request!(FETCH { max_wait_ms: 0, min_bytes: 1, max_bytes: MEGABYTE, topics: [topic] })
+            .to(self.route.clone())
+    }
+
+    /// This partition's element of a fetch.
+    pub(crate) fn position(&self, offset: i64) -> Value {
+        fields! {
+            partition: self.index,
+            fetch_offset: offset,
+            partition_max_bytes: MEGABYTE,
+            current_leader_epoch: -1,
+            last_fetched_epoch: -1,
+        }
+    }
+
+    pub(crate) fn list_offsets(&self, timestamp: i64) -> Request {
+        let partition =
+            fields! { partition_index: self.index, timestamp: timestamp, current_leader_epoch: -1 };
+        let topic = fields! { name: self.topic, partitions: [partition] };
+        request!(LIST_OFFSETS { replica_id: -1, topics: [topic], timeout_ms: 30_000 })
+            .to(self.route.clone())
+    }
+
+    pub(crate) fn delete_records(&self, offset: i64) -> Request {
+        let partition = fields! { partition_index: self.index, offset: offset };
+        let topic = fields! { name: self.topic, partitions: [partition] };
+        request!(DELETE_RECORDS { topics: [topic], timeout_ms: 30_000 }).to(self.route.clone())
+    }
+}
+
+impl Session<'_> {
+    /// Sends a Produce for one partition, and returns that partition's result.
+    #[track_caller]
+    pub(crate) fn produced(&self, request: Request) -> Field {
+        self.send(request).one("responses.partition_responses")
+    }
+
+    /// Appends a batch that the broker must accept.
+    #[track_caller]
+    pub(crate) fn append(&self, partition: &Partition, batch: Vec<u8>) -> Field {
+        self.produced(partition.produce(batch)).ok()
+    }
+
+    /// Sends a Fetch for one partition, and returns that partition's result.
+    #[track_caller]
+    pub(crate) fn fetched(&self, request: Request) -> Field {
+        self.send(request).ok().one("responses.partitions")
+    }
+
+    /// Same as `fetched` where records are due. A broker may need time to get them from storage.
+    #[track_caller]
+    pub(crate) fn polled(&self, request: Request) -> Field {
+        self.fetched(request.with("max_wait_ms", 5000)).ok()
+    }
+
+    /// Sends a request for one partition whose response has `topics` with `partitions`.
+    #[track_caller]
+    pub(crate) fn result(&self, request: Request) -> Field {
+        self.send(request).one("topics.partitions")
+    }
+
+    /// Expects that the next record gets `offset`.
+    #[track_caller]
+    pub(crate) fn ends_at(&self, partition: &Partition, offset: i64) {
+        self.result(partition.list_offsets(LATEST)).ok().is("offset", offset);
+    }
+
+    /// All batches of a partition, in as many fetches as the broker needs.
+    #[track_caller]
+    pub(crate) fn log(&self, partition: &Partition) -> Field {
+        let mut all = Vec::new();
+        let mut offset = 0;
+        loop {
+            let result = self.polled(partition.fetch(offset));
+            let batches = result.batches();
+            batches.at(0);
+            for batch in batches.elements() {
+                offset = batch.at_least("last_offset", offset).int("last_offset").saturating_add(1);
+                all.push(batch.value);
+            }
+
+            // No check writes more, so a broker that invents records cannot hold the run.
+            if offset >= result.int("high_watermark") || all.len() > 100 {
+                return Field { path: batches.path, value: Value::Array(all) };
+            }
+        }
+    }
+
+    /// The error for an unknown topic in an API that has topic ids from version `first`.
+    pub(crate) fn unknown_topic(&self, first: i16) -> ErrorCode {
+        if self.version >= first {
+            ErrorCode::UNKNOWN_TOPIC_ID
+        } else {
+            ErrorCode::UNKNOWN_TOPIC_OR_PARTITION
+        }
+    }
+}

@@ -1,0 +1,190 @@
+//! The cluster, its topics and their configs.
+
+use kafka_wire::{ApiKey, ErrorCode};
+
+use super::logs::{LATEST, Partition};
+use crate::field::Field;
+use crate::request::{Request, Route, request};
+use crate::session::{Kind, Session};
+use crate::stop::skip;
+use crate::value::{NULL, Value, fields};
+
+/// The time that a request allows the broker.
+pub(crate) const TIMEOUT_MS: i32 = 30_000;
+/// The resource type of a topic.
+pub(crate) const TOPIC: i32 = 2;
+/// The config of a topic that keeps its producers' timestamps, whatever the default is.
+pub(crate) const CREATE_TIME: (&str, &str) = ("message.timestamp.type", "CreateTime");
+
+pub(crate) fn api_versions() -> Request {
+    request!(API_VERSIONS { client_software_name: "kafka-check", client_software_version: "1" })
+}
+
+pub(crate) fn metadata(topic: &str) -> Request {
+    request!(METADATA { topics: [fields! { name: topic }], allow_auto_topic_creation: false })
+}
+
+pub(crate) fn new_topic(name: &str, partitions: i64) -> Value {
+    fields! { name: name, num_partitions: partitions, replication_factor: 1, assignments: Value::Absent, configs: Value::Absent }
+}
+
+pub(crate) fn create_topic(name: &str, partitions: i64) -> Request {
+    request!(CREATE_TOPICS { topics: [new_topic(name, partitions)], timeout_ms: TIMEOUT_MS })
+        .to(Route::Controller)
+}
+
+pub(crate) fn configs(pairs: &[(&str, &str)]) -> Value {
+    Value::Array(pairs.iter().map(|(name, value)| fields! { name: name, value: value }).collect())
+}
+
+pub(crate) fn delete_topic(name: &str) -> Request {
+    request!(DELETE_TOPICS {
+        topic_names: [name],
+        topics: [fields! { name: name }],
+        timeout_ms: TIMEOUT_MS
+    })
+    .to(Route::Controller)
+}
+
+pub(crate) fn describe_configs(topic: &str) -> Request {
+    let resource = fields! { resource_type: TOPIC, resource_name: topic, configuration_keys: NULL };
+    request!(DESCRIBE_CONFIGS { resources: [resource] })
+}
+
+impl Session<'_> {
+    /// The first partition of a new topic.
+    pub(crate) fn partition(&self) -> Partition {
+        self.partition_with(&[])
+    }
+
+    pub(crate) fn partition_with(&self, configs: &[(&str, &str)]) -> Partition {
+        self.topic(1, configs).swap_remove(0)
+    }
+
+    /// Two partitions of a new topic that have the same leader.
+    pub(crate) fn neighbors(&self) -> (Partition, Partition) {
+        let nodes = i64::try_from(self.nodes().len()).unwrap_or(1);
+        let mut all = self.topic(nodes + 1, &[]);
+        while let Some(last) = all.pop() {
+            if let Some(other) = all.iter().find(|other| other.leader == last.leader) {
+                return (other.clone(), last);
+            }
+        }
+        skip("no two partitions have the same leader")
+    }
+
+    /// A new topic that is ready for requests. Without CreateTopics it may have more partitions.
+    pub(crate) fn topic(&self, partitions: i64, pairs: &[(&str, &str)]) -> Vec<Partition> {
+        let name = self.name(Kind::Topic);
+        if pairs.is_empty() && !self.supports(ApiKey::CREATE_TOPICS) {
+            let topic = self.send(metadata(&name).with("allow_auto_topic_creation", true).setup());
+            // Kafka denies the topic while it creates it, so only time tells.
+            let mut patience = self.patience();
+            let mut code = topic.one("topics").code();
+            while code == ErrorCode::UNKNOWN_TOPIC_OR_PARTITION {
+                if !patience.pause() {
+                    skip("the broker lacks CreateTopics and creates no topic by itself");
+                }
+                code = self.send(metadata(&name).setup()).one("topics").code();
+            }
+        } else {
+            // From version 4, the operator's replication factor can be asked for (KIP-464).
+            let create = create_topic(&name, partitions).with("configs", configs(pairs)).setup();
+            let factor = if self.version_of(&create) >= 4 { -1 } else { 1 };
+            let result = self.send(create.with("replication_factor", factor)).one("topics");
+            if result.code() == ErrorCode::INVALID_CONFIG {
+                skip(&format!("the broker refuses the topic configs {}", configs(pairs)));
+            }
+            result.ok();
+        }
+
+        let found = self.ready(&name);
+        if i64::try_from(found.len()).is_ok_and(|found| found < partitions) {
+            skip(&format!("the broker creates no topic with {partitions} partitions"));
+        }
+        found
+    }
+
+    /// Waits until each node knows a topic and each leader serves its partition.
+    pub(crate) fn ready(&self, name: &str) -> Vec<Partition> {
+        let known = |route: &Route| {
+            self.eventually(&|| {
+                let topic = self.send(metadata(name).to(route.clone()).setup()).one("topics").ok();
+                topic.get("partitions").at(0);
+                topic
+            })
+        };
+        let topic = known(&Route::Bootstrap);
+        let nodes = self.nodes();
+        if nodes.len() > 1 {
+            nodes.iter().for_each(|node| drop(known(node)));
+        }
+
+        let partition = |each: &Field| Partition {
+            topic: name.to_owned(),
+            topic_id: topic.get("topic_id").value,
+            index: each.int("partition_index"),
+            leader: each.int("leader_id"),
+            epoch: each.int("leader_epoch"),
+            route: Route::Leader(name.to_owned(), each.int("partition_index")),
+        };
+        let mut partitions: Vec<_> =
+            topic.get("partitions").elements().iter().map(partition).collect();
+        partitions.sort_by_key(|partition| partition.index);
+
+        for partition in partitions.iter().filter(|_| self.supports(ApiKey::LIST_OFFSETS)) {
+            let ask = partition.list_offsets(LATEST).setup();
+            self.eventually(&|| self.send(ask.clone()).one("topics.partitions").ok());
+        }
+        partitions
+    }
+
+    /// A partition of a topic that does not exist, by name and by id.
+    pub(crate) fn missing_partition(&self) -> Partition {
+        let topic_id = Value::Uuid(uuid::Uuid::new_v4());
+        Partition {
+            topic: self.name(Kind::Topic),
+            topic_id,
+            index: 0,
+            leader: -1,
+            epoch: -1,
+            route: Route::Bootstrap,
+        }
+    }
+
+    /// Waits until the bootstrap node has seen all earlier changes to topics and configs.
+    pub(crate) fn settle(&self) {
+        self.partition();
+    }
+
+    /// One config of a topic.
+    #[track_caller]
+    pub(crate) fn config(&self, topic: &str, name: &str) -> Field {
+        self.send(describe_configs(topic)).one("results").ok().get("configs").find("name", name)
+    }
+
+    /// A config of the first broker. Skips the check if the broker does not tell it.
+    pub(crate) fn setting(&self, name: &str) -> String {
+        self.told_setting(name)
+            .unwrap_or_else(|| skip(&format!("the broker does not tell its {name}")))
+    }
+
+    pub(crate) fn told_setting(&self, name: &str) -> Option<String> {
+        const BROKER: i32 = 4;
+
+        let broker = self.cluster().get("brokers").at(0);
+        let id = broker.int("node_id").to_string();
+        let resource =
+            fields! { resource_type: BROKER, resource_name: id, configuration_keys: [name] };
+        let route = Route::Address(crate::session::address_of(&broker));
+        let response =
+            self.send(request!(DESCRIBE_CONFIGS { resources: [resource] }).to(route).setup());
+        let found = response.get("results").each("configs").flatten().filter("name", &name);
+        found.first().map(|config| config.text("value"))
+    }
+
+    pub(crate) fn numeric_setting(&self, name: &str) -> i64 {
+        let number = self.setting(name).parse::<i32>();
+        number.map_or_else(|_| skip(&format!("the broker's {name} is not a number")), i64::from)
+    }
+}

@@ -1,0 +1,44 @@
+//! How a check ends early. It unwinds like a failed test, but without the panic hook's output.
+
+use std::panic::{self, AssertUnwindSafe, Location};
+
+pub(crate) enum Stop {
+    /// The broker broke the rule.
+    Wrong(String, &'static Location<'static>),
+    /// The broker let the time limit pass.
+    Late(String, &'static Location<'static>),
+    /// The rule does not apply to this broker.
+    Skip(String),
+    /// The user ended the run.
+    Interrupted,
+}
+
+impl Stop {
+    pub(crate) fn raise(self) -> ! {
+        panic::resume_unwind(Box::new(self))
+    }
+}
+
+#[track_caller]
+pub(crate) fn fail(text: String) -> ! {
+    Stop::Wrong(text, Location::caller()).raise()
+}
+
+#[track_caller]
+pub(crate) fn late(text: String) -> ! {
+    Stop::Late(text, Location::caller()).raise()
+}
+
+pub(crate) fn skip(reason: &str) -> ! {
+    Stop::Skip(reason.to_owned()).raise()
+}
+
+/// Runs a part of a check. A panic is a bug of this crate; it fails only that check.
+pub(crate) fn catch(part: &mut dyn FnMut()) -> Result<(), Stop> {
+    panic::catch_unwind(AssertUnwindSafe(part)).map_err(|payload| {
+        match payload.downcast::<Stop>() {
+            Ok(stop) => *stop,
+            Err(_) => Stop::Wrong("the check itself panicked".to_owned(), Location::caller()),
+        }
+    })
+}
