@@ -29,6 +29,8 @@ pub(crate) struct Connection {
     exchange: Exchange,
     pub(crate) client_id: Option<String>,
     pub(crate) next_correlation_id: i32,
+    /// The bytes after the last field of the last response.
+    pub(crate) trailing_bytes: usize,
 }
 
 /// A request whose response is still to be read.
@@ -59,7 +61,14 @@ impl Connection {
         }
 
         let client_id = Some(client_id.to_owned());
-        Self { stream, timeout: options.timeout, exchange, client_id, next_correlation_id: 1 }
+        Self {
+            stream,
+            timeout: options.timeout,
+            exchange,
+            client_id,
+            next_correlation_id: 1,
+            trailing_bytes: 0,
+        }
     }
 
     /// Encodes a request with its size and header.
@@ -120,8 +129,12 @@ impl Connection {
         }
 
         let schema = messages::response_schema(api).expect("an API of Kafka");
-        let value = match Tree::response(schema, &frame, version, &DecodeOptions::new()).to_value()
-        {
+        let decode = |bytes| Tree::response(schema, bytes, version, &DecodeOptions::new());
+        let tree = decode(frame.as_slice());
+        // Clients ignore bytes after the last field, so only one rule minds them.
+        let (used, trailing) = frame.split_at(tree.read().min(frame.len()));
+        self.trailing_bytes = trailing.len();
+        let value = match tree.to_value().or_else(|error| decode(used).to_value().or(Err(error))) {
             Ok(body) => Value::decoded(&body, version),
             Err(error) => fail(format!("the answer to {about} is malformed: {error}")),
         };

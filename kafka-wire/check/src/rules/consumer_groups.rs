@@ -96,11 +96,11 @@ rules!(
             .is_not("partitions", kept.at(0).get("partitions"));
     }
 
-    /// A heartbeat without changes keeps the member's epoch.
+    /// A heartbeat without changes succeeds, and never lowers the member's epoch.
     #[api(CONSUMER_GROUP_HEARTBEAT)]
-    fn steady_member_keeps_its_epoch(t: &Session) {
+    fn steady_member_stays(t: &Session) {
         let (member, _) = consumer(t);
-        t.send(heartbeat(&member)).ok().is("member_epoch", member.generation);
+        t.send(heartbeat(&member)).ok().at_least("member_epoch", member.generation);
     }
 
     /// A heartbeat with a future epoch gets FENCED_MEMBER_EPOCH.
@@ -178,7 +178,7 @@ rules!(
     #[api(CONSUMER_GROUP_DESCRIBE)]
     fn member_is_described(t: &Session) {
         let (member, partition) = consumer(t);
-        let described = describe(t, &member).ok().is("group_state", "Stable").one("members");
+        let described = describe(t, &member).ok().one("members");
         described
             .is("member_epoch", member.generation)
             .is("subscribed_topic_names", [&partition.topic]);

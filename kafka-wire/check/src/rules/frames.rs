@@ -104,6 +104,17 @@ rules!(
         connection.finish(call).ok();
     }
 
+    /// A response ends with its last field.
+    #[api(METADATA, "1+")]
+    fn response_has_no_trailing_bytes(t: &Session) {
+        let mut connection = t.connect(&Route::Bootstrap);
+        let call = connection.start(&request!(METADATA { topics: EMPTY }), t.version);
+        connection.finish(call).ok();
+        if connection.trailing_bytes > 0 {
+            fail(format!("Metadata: expected 0 trailing bytes, got {}", connection.trailing_bytes));
+        }
+    }
+
     /// A client that stalls within a frame does not hold up other clients.
     #[api(API_VERSIONS, "0")]
     fn half_a_frame_blocks_nobody(t: &Session) {

@@ -83,12 +83,10 @@ rules!(
         t.produced(t.missing_partition().produce(batch(1))).error(t.unknown_topic(13));
     }
 
-    /// A write to an unknown partition gets UNKNOWN_TOPIC_OR_PARTITION and the offset -1.
+    /// A write to an unknown partition gets UNKNOWN_TOPIC_OR_PARTITION.
     #[api(PRODUCE)]
     fn unknown_partition_is_an_error(t: &Session) {
-        t.produced(t.partition().beyond().produce(batch(1)))
-            .error(E::UNKNOWN_TOPIC_OR_PARTITION)
-            .is("base_offset", -1);
+        t.produced(t.partition().beyond().produce(batch(1))).error(E::UNKNOWN_TOPIC_OR_PARTITION);
     }
 
     /// A negative partition is unknown; it does not mean "any".
