@@ -1,0 +1,207 @@
+//! A log as a chain of objects.
+
+use std::ops::Range;
+use std::sync::{Mutex, PoisonError};
+use std::time::Duration;
+
+use futures_util::{StreamExt, TryStreamExt, stream};
+use kafka_broker::{Block, Log, StoreError};
+
+use crate::folder::{Folder, Listed};
+use crate::object::{HEADER_SIZE, Header, Place, TRIM_SIZE, decode_blocks, encode};
+
+/// The hint moves after this many objects. S3 lists 1,000 in one request.
+const HINT_INTERVAL: usize = 500;
+/// The most objects in one read, and how many of them are fetched at a time.
+const OBJECTS_PER_READ: usize = 256;
+const PARALLEL_GETS: usize = 32;
+
+/// An open log.
+#[derive(Debug)]
+pub struct S3Log {
+    folder: Folder,
+    tail: Mutex<Tail>,
+}
+
+/// Where a log goes on.
+#[derive(Debug, Clone, Copy, Default)]
+struct Tail {
+    next: Place,
+    /// The header of the next object, if that has no blocks.
+    header: Header,
+    objects_after_hint: usize,
+}
+
+impl S3Log {
+    pub(crate) async fn open(folder: Folder, epoch: u64) -> Result<Self, StoreError> {
+        loop {
+            let mut tail = Tail::find(&folder, folder.hint().await?).await?;
+            if tail.header.epoch > epoch {
+                return Err(StoreError::Fenced);
+            }
+            tail.header.epoch = epoch;
+
+            // The place can also be free because the log went on and was trimmed since the listing.
+            // So the fence counts only if it is the last object.
+            if folder.create(tail.next, encode(tail.header, None)?).await? {
+                let listed = folder.list_from(tail.next.offset).await?;
+                if listed.last().is_some_and(|last| last.place == tail.next) {
+                    let tail = Tail::after(tail.next, tail.header, tail.objects_after_hint + 1);
+                    return Ok(Self { folder, tail: Mutex::new(tail) });
+                }
+            }
+
+            // A busy writer can win each race. But its broker soon sees that it has lost its
+            // metadata log, which is quiet, and stops.
+            tokio::time::sleep(Duration::from_millis(20)).await;
+        }
+    }
+
+    fn tail(&self) -> Tail {
+        *self.tail.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Adds an object to the chain.
+    async fn put(&self, mut tail: Tail, blocks: &[Block]) -> Result<(), StoreError> {
+        if tail.objects_after_hint >= HINT_INTERVAL {
+            self.folder.set_hint(tail.next.offset).await?;
+            tail.objects_after_hint = 0;
+        }
+
+        // Other handles put only fences here. So an object with these bytes is our first attempt.
+        let bytes = encode(tail.header, Some(blocks))?;
+        let is_stored = self.folder.create(tail.next, bytes.clone()).await?
+            || self.folder.get(tail.next).await? == Some(bytes);
+        if !is_stored {
+            self.check_epoch(tail).await?;
+            return Err(StoreError::failed("the log was opened again"));
+        }
+
+        let tail = Tail::after(tail.next, tail.header, tail.objects_after_hint + 1);
+        *self.tail.lock().unwrap_or_else(PoisonError::into_inner) = tail;
+        Ok(())
+    }
+
+    async fn check_epoch(&self, own: Tail) -> Result<(), StoreError> {
+        let newest = Tail::find(&self.folder, self.folder.hint().await?).await?;
+        if newest.header.epoch > own.header.epoch { Err(StoreError::Fenced) } else { Ok(()) }
+    }
+
+    /// Lists the appends from the one that has `offset`, which is before the log's end.
+    async fn appends(&self, tail: Tail, offset: i64) -> Result<Vec<Listed>, StoreError> {
+        let list = |from| self.folder.list(from..tail.header.end, TRIM_SIZE + 1, OBJECTS_PER_READ);
+        let later = list(offset).await?;
+        let start = match later.first() {
+            // A reader usually goes on where an append starts.
+            Some(first) if first.place.offset == offset => return Ok(later),
+            Some(first) => self.folder.header(first.place).await?.previous_append,
+            None => tail.header.previous_append,
+        };
+
+        let appends = list(start).await?;
+        match appends.first() {
+            Some(first) if first.place.offset <= offset => Ok(appends),
+            _ => Err(missing(offset)),
+        }
+    }
+}
+
+impl Log for S3Log {
+    async fn offsets(&self) -> Result<Range<i64>, StoreError> {
+        // A newer owner has left its fence at the next place.
+        let tail = self.tail();
+        if self.folder.get(tail.next).await?.is_some() {
+            self.check_epoch(tail).await?;
+        }
+        Ok(tail.header.start..tail.header.end)
+    }
+
+    async fn append(&self, blocks: &[Block]) -> Result<(), StoreError> {
+        let mut tail = self.tail();
+        tail.header.end = blocks.last().map_or(tail.header.end, |last| last.offsets.end);
+        self.put(tail, blocks).await
+    }
+
+    async fn read(&self, offset: i64, max_bytes: usize) -> Result<Vec<Block>, StoreError> {
+        let tail = self.tail();
+        if offset >= tail.header.end {
+            return Ok(Vec::new());
+        }
+
+        let mut gets = Vec::new();
+        let mut size = 0;
+        for append in self.appends(tail, offset).await? {
+            gets.push(self.folder.get(append.place));
+            size += usize::try_from(append.size)?;
+            if size >= max_bytes {
+                break;
+            }
+        }
+        let objects: Vec<_> = stream::iter(gets).buffered(PARALLEL_GETS).try_collect().await?;
+
+        // A gap is never skipped: the read ends before it, and the next one fails.
+        let mut blocks = Vec::new();
+        let mut next = offset;
+        for object in objects.into_iter().flatten() {
+            for block in decode_blocks(object)? {
+                if block.offsets.contains(&next) {
+                    next = block.offsets.end;
+                    blocks.push(block);
+                }
+            }
+        }
+        if blocks.is_empty() { Err(missing(offset)) } else { Ok(blocks) }
+    }
+
+    async fn trim(&self, offset: i64) -> Result<(), StoreError> {
+        // The log starts with a whole append, or is empty.
+        let mut tail = self.tail();
+        let mut start = offset.max(tail.header.start);
+        if tail.header.start < start && start < tail.header.end {
+            let appends = self.appends(tail, start).await?;
+            start = appends.first().map_or(tail.header.start, |first| first.place.offset);
+        }
+
+        // The start is stored first. Whatever a crash or a late put leaves before it does not count.
+        if start > tail.header.start {
+            tail.header.start = start;
+            self.put(tail, &[]).await?;
+        }
+
+        loop {
+            let all_but_fences = self.folder.list(0..start, HEADER_SIZE + 1, 1000).await?;
+            if all_but_fences.is_empty() {
+                return Ok(());
+            }
+            self.folder.delete(&all_but_fences).await?;
+        }
+    }
+}
+
+impl Tail {
+    /// Finds the last object of a log, with a listing that starts at `hint`.
+    async fn find(folder: &Folder, hint: i64) -> Result<Self, StoreError> {
+        let mut listed = folder.list_from(hint).await?;
+        if listed.is_empty() && hint != 0 {
+            // The hint is left from a deleted log of this name.
+            listed = folder.list_from(0).await?;
+        }
+
+        let Some(last) = listed.last() else { return Ok(Self::default()) };
+        Ok(Self::after(last.place, folder.header(last.place).await?, listed.len()))
+    }
+
+    /// The tail after the object at `place`.
+    fn after(place: Place, mut header: Header, objects_after_hint: usize) -> Self {
+        let mut next = Place { offset: place.offset, turn: place.turn + 1 };
+        if header.end > place.offset {
+            next = Place { offset: header.end, turn: 0 };
+            header.previous_append = place.offset;
+        }
+        Self { next, header, objects_after_hint }
+    }
+}
+
+fn missing(offset: i64) -> StoreError {
+    StoreError::failed(format!("no object has offset {offset}"))
+}

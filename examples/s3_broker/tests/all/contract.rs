@@ -1,0 +1,74 @@
+//! The store's contract, and what the store refuses.
+
+use std::sync::Arc;
+
+use kafka_broker::{Log, Store, check_store};
+use object_store::ObjectStoreExt;
+use object_store::path::Path;
+use s3_broker::{Listing, S3Store};
+use url::Url;
+
+use crate::network::{Network, block, filled, name};
+
+async fn check_url(url: Url) {
+    let first = S3Store::connect(&url).await.unwrap();
+    let second = S3Store::connect(&url).await.unwrap();
+    check_store(&first, &second).await.unwrap();
+}
+
+#[tokio::test]
+async fn keeps_the_contract_in_memory() {
+    let network = Arc::<Network>::default();
+    check_store(&network.store().await, &network.store().await).await.unwrap();
+}
+
+#[tokio::test]
+async fn keeps_the_contract_in_a_folder() {
+    let folder = tempfile::tempdir().unwrap();
+    check_url(Url::from_file_path(folder.path().join("new földer")).unwrap()).await;
+}
+
+#[tokio::test]
+#[ignore = "needs a server: set S3_BROKER_STORE to s3://bucket/prefix, and the AWS_* variables"]
+async fn keeps_the_contract_on_s3() {
+    check_url(std::env::var("S3_BROKER_STORE").unwrap().parse().unwrap()).await;
+}
+
+#[tokio::test]
+async fn refuses_a_server_that_ignores_conditions() {
+    let network = Arc::new(Network { ignores_conditions: true, ..Default::default() });
+    let error = S3Store::new(network, Path::default(), Listing::Sorted).await.unwrap_err();
+    assert_eq!(error.to_string(), "the object store has no conditional writes (If-None-Match)");
+}
+
+#[tokio::test]
+async fn refuses_other_urls() {
+    for url in ["file://relative/folder", "s3:///prefix", "memory:///"] {
+        let error = S3Store::connect(&url.parse().unwrap()).await.unwrap_err();
+        assert_eq!(error.to_string(), "expected s3://bucket/prefix or file:///folder");
+    }
+}
+
+#[tokio::test]
+async fn a_missing_or_damaged_object_is_an_error() {
+    let network = Arc::<Network>::default();
+    let store = network.store().await;
+    let log = filled(&store, 1, [0..2, 2..4, 4..6, 6..8]).await;
+    let keys = network.keys().await;
+
+    network.memory.delete(&keys[2]).await.unwrap();
+    assert_eq!(log.read(0, 1000).await.unwrap(), [block(0..2)]);
+    assert_eq!(log.read(2, 1000).await.unwrap_err().to_string(), "no object has offset 2");
+
+    let whole = network.memory.get(&keys[3]).await.unwrap().bytes().await.unwrap();
+    for size in 0..whole.len() {
+        network.memory.put(&keys[3], whole.slice(..size).into()).await.unwrap();
+        assert!(log.read(4, 1000).await.is_err(), "{size} bytes");
+    }
+
+    // Without its last object, the log would give the offsets 6 and 7 again.
+    for (bytes, text) in [("kfk2".repeat(20), "has a newer format"), (String::new(), "")] {
+        network.memory.put(&keys[4], bytes.into()).await.unwrap();
+        assert!(store.open(&name(), 2).await.unwrap_err().to_string().contains(text));
+    }
+}

@@ -1,0 +1,89 @@
+//! The requests that each call makes.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures_util::future::join_all;
+use kafka_broker::{Broker, Config, Log, Record};
+use tokio::time::Instant;
+
+use crate::network::{Cost, Network, block, filled};
+
+const PUT_TIME: Duration = Duration::from_millis(50);
+
+/// Returns the cost of an open, and of reads at the start of an append and inside one.
+async fn costs(appends: i64) -> [Cost; 3] {
+    let network = Arc::<Network>::default();
+    let store = network.store().await;
+    filled(&store, 1, (0..appends).map(|number| number * 2..number * 2 + 2)).await;
+    network.take_cost();
+
+    let log = filled(&store, 2, []).await;
+    let open = network.take_cost();
+    assert_eq!(log.read(200, 1).await.unwrap(), [block(200..202)]);
+    let at_start = network.take_cost();
+    assert_eq!(log.read(201, 1).await.unwrap(), [block(200..202)]);
+    [open, at_start, network.take_cost()]
+}
+
+#[tokio::test]
+async fn an_open_and_a_read_cost_the_same_in_a_log_ten_times_as_long() {
+    let [open, at_start, inside] = costs(700).await;
+    assert_eq!(costs(7200).await, [open, at_start, inside]);
+
+    // An open reads the hint and one header.
+    assert_eq!((open.puts, open.lists, open.gets, open.bytes_read), (1, 2, 2, 8 + 36));
+    assert_eq!((at_start.lists, at_start.gets), (1, 1));
+    assert_eq!((inside.lists, inside.gets), (2, 2));
+}
+
+#[tokio::test]
+async fn an_append_is_one_put_and_every_500th_moves_the_hint() {
+    let network = Arc::<Network>::default();
+    let log = filled(&network.store().await, 1, []).await;
+    network.take_cost();
+
+    for offset in 0..1000 {
+        log.append(&[block(offset..offset + 1)]).await.unwrap();
+    }
+    assert_eq!(network.take_cost(), Cost { puts: 1002, ..Cost::default() });
+}
+
+/// Returns the requests for each MB, and the mean latency as a multiple of one put.
+async fn produce(producers: i32, partitions: i32) -> (f64, f64) {
+    let network = Arc::new(Network { put_time: PUT_TIME, ..Default::default() });
+    let broker = Broker::open(network.store().await, Config::new("127.0.0.1:1")).await.unwrap();
+    broker.create_topic("t", partitions.try_into().unwrap(), &[]).await.unwrap();
+    for partition in 0..partitions {
+        broker.offsets("t", partition).await.unwrap();
+    }
+    network.take_cost();
+
+    // Each producer has one batch of 16 KB in flight.
+    let batches = 512 / producers;
+    let batch = [Record::new(None, Some(vec![7; 16_000].into()))];
+    let producer = async |number| {
+        let start = Instant::now();
+        for _ in 0..batches {
+            broker.append("t", number % partitions, &batch).await.unwrap();
+        }
+        start.elapsed().div_duration_f64(PUT_TIME) / f64::from(batches)
+    };
+    let latencies = join_all((0..producers).map(producer)).await;
+
+    let cost = network.take_cost();
+    let requests = (cost.puts + cost.gets + cost.lists) as f64;
+    (requests / (512.0 * 0.016), latencies.iter().sum::<f64>() / f64::from(producers))
+}
+
+/// The clock is simulated, so the figures repeat. `--nocapture` shows them.
+#[tokio::test(start_paused = true)]
+async fn producers_of_one_partition_share_their_puts() {
+    for (producers, partitions, most_requests) in [(1, 1, 70.0), (64, 1, 5.0), (64, 64, 70.0)] {
+        let (requests, latency) = produce(producers, partitions).await;
+        println!(
+            "{producers} on {partitions}: {requests:.1} requests/MB, {latency:.2} puts of latency"
+        );
+        assert!(requests < most_requests && latency < 2.5);
+    }
+}

@@ -1,0 +1,199 @@
+//! An object store in memory, behind a network that delays, repeats and loses what a test says.
+
+use std::fmt;
+use std::ops::Range;
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use async_trait::async_trait;
+use futures_util::stream::BoxStream;
+use futures_util::{StreamExt, TryStreamExt};
+use kafka_broker::{Block, Log, LogName, Store};
+use object_store::memory::InMemory;
+use object_store::path::Path;
+use object_store::*;
+use s3_broker::{Listing, S3Log, S3Store};
+use tokio::sync::oneshot;
+
+/// What happens to the next conditional put.
+#[derive(Debug)]
+pub enum Fault {
+    /// It arrives when the test says so, even if its caller has gone.
+    Delayed(Gate),
+    /// It lands, but the client gets a server error, and repeats it when the test says so.
+    Repeated(Gate),
+    /// It lands, and the client gets an error.
+    AnswerLost,
+    /// S3's 409: it does not land, because another put is under way.
+    Conflict,
+}
+
+#[derive(Debug)]
+pub struct Gate {
+    reached: oneshot::Sender<()>,
+    released: oneshot::Receiver<()>,
+}
+
+/// Returns a gate, the signal that a put waits there, and what lets it pass.
+pub fn gate() -> (Gate, oneshot::Receiver<()>, oneshot::Sender<()>) {
+    let (reached, is_reached) = oneshot::channel();
+    let (release, released) = oneshot::channel();
+    (Gate { reached, released }, is_reached, release)
+}
+
+impl Gate {
+    async fn pass(self) {
+        let _ = self.reached.send(());
+        let _ = self.released.await;
+    }
+}
+
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct Cost {
+    pub puts: usize,
+    pub gets: usize,
+    pub lists: usize,
+    pub listed_names: usize,
+    pub bytes_read: u64,
+}
+
+#[derive(Debug, Default)]
+pub struct Network {
+    pub memory: Arc<InMemory>,
+    pub ignores_conditions: bool,
+    pub put_time: Duration,
+    pub fault: Mutex<Option<Fault>>,
+    pub cost: Arc<Mutex<Cost>>,
+}
+
+impl Network {
+    pub async fn store(self: &Arc<Self>) -> S3Store {
+        S3Store::new(self.clone(), Path::default(), Listing::Sorted).await.unwrap()
+    }
+
+    pub fn fail_next_put(&self, fault: Fault) {
+        *self.fault.lock().unwrap() = Some(fault);
+    }
+
+    /// The cost since the last call.
+    pub fn take_cost(&self) -> Cost {
+        std::mem::take(&mut self.cost.lock().unwrap())
+    }
+
+    /// The objects of the log.
+    pub async fn keys(&self) -> Vec<Path> {
+        let entries = self.memory.list(Some(&name().as_str().into()));
+        entries.map_ok(|entry| entry.location).try_collect().await.unwrap()
+    }
+}
+
+pub fn name() -> LogName {
+    LogName::new("log").unwrap()
+}
+
+pub fn block(offsets: Range<i64>) -> Block {
+    Block { bytes: format!("{offsets:?}").into(), offsets }
+}
+
+/// Opens the log and makes one append for each range.
+pub async fn filled(
+    store: &S3Store,
+    epoch: u64,
+    appends: impl IntoIterator<Item = Range<i64>>,
+) -> S3Log {
+    let log = store.open(&name(), epoch).await.unwrap();
+    for offsets in appends {
+        log.append(&[block(offsets)]).await.unwrap();
+    }
+    log
+}
+
+impl fmt::Display for Network {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("network")
+    }
+}
+
+#[async_trait]
+impl ObjectStore for Network {
+    async fn put_opts(&self, key: &Path, bytes: PutPayload, how: PutOptions) -> Result<PutResult> {
+        self.cost.lock().unwrap().puts += 1;
+        if !self.put_time.is_zero() {
+            tokio::time::sleep(self.put_time).await;
+        }
+        if self.ignores_conditions || how.mode == PutMode::Overwrite {
+            return self.memory.put(key, bytes).await;
+        }
+
+        let fault = self.fault.lock().unwrap().take();
+        let (memory, key) = (self.memory.clone(), key.clone());
+        let request = tokio::spawn(async move {
+            let put = || memory.put_opts(&key, bytes.clone(), how.clone());
+            match fault {
+                None => {}
+                Some(Fault::Delayed(gate)) => gate.pass().await,
+                Some(Fault::Repeated(gate)) => {
+                    put().await?;
+                    gate.pass().await;
+                }
+                Some(Fault::AnswerLost) => {
+                    put().await?;
+                    return Err(Error::Generic { store: "network", source: "timed out".into() });
+                }
+                Some(Fault::Conflict) => {
+                    return Err(Error::AlreadyExists {
+                        path: key.to_string(),
+                        source: "409".into(),
+                    });
+                }
+            }
+            put().await
+        });
+        request.await.unwrap()
+    }
+
+    async fn get_opts(&self, key: &Path, options: GetOptions) -> Result<GetResult> {
+        self.cost.lock().unwrap().gets += 1;
+        let object = self.memory.get_opts(key, options).await?;
+        self.cost.lock().unwrap().bytes_read += object.range.end - object.range.start;
+        Ok(object)
+    }
+
+    fn list(&self, prefix: Option<&Path>) -> BoxStream<'static, Result<ObjectMeta>> {
+        self.list_with_offset(prefix, &Path::default())
+    }
+
+    fn list_with_offset(
+        &self,
+        prefix: Option<&Path>,
+        after: &Path,
+    ) -> BoxStream<'static, Result<ObjectMeta>> {
+        let cost = self.cost.clone();
+        cost.lock().unwrap().lists += 1;
+        let entries = self.memory.list_with_offset(prefix, after);
+        entries.inspect(move |_| cost.lock().unwrap().listed_names += 1).boxed()
+    }
+
+    fn delete_stream(
+        &self,
+        keys: BoxStream<'static, Result<Path>>,
+    ) -> BoxStream<'static, Result<Path>> {
+        self.memory.delete_stream(keys)
+    }
+
+    async fn put_multipart_opts(
+        &self,
+        key: &Path,
+        options: PutMultipartOptions,
+    ) -> Result<Box<dyn MultipartUpload>> {
+        self.memory.put_multipart_opts(key, options).await
+    }
+
+    async fn list_with_delimiter(&self, prefix: Option<&Path>) -> Result<ListResult> {
+        self.memory.list_with_delimiter(prefix).await
+    }
+
+    async fn copy_opts(&self, from: &Path, to: &Path, options: CopyOptions) -> Result<()> {
+        self.memory.copy_opts(from, to, options).await
+    }
+}

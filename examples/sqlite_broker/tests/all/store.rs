@@ -1,0 +1,64 @@
+//! What `check_store` does not see: long logs, and files that the store refuses.
+
+use std::fs;
+use std::path::Path;
+
+use kafka_broker::{Block, Log, LogName, Store, StoreError};
+use rusqlite::Connection;
+use sqlite_broker::SqliteStore;
+use tempfile::tempdir;
+
+#[tokio::test]
+async fn a_long_log_is_trimmed_and_deleted_whole() {
+    let folder = tempdir().unwrap();
+    let path = folder.path().join("broker.db");
+    let store = SqliteStore::new(&path).await.unwrap();
+    let name = LogName::new("long").unwrap();
+    let block = |offset| Block { offsets: offset..offset + 1, bytes: "x".into() };
+    let log = store.open(&name, 1).await.unwrap();
+    log.append(&(0..1000).map(block).collect::<Vec<_>>()).await.unwrap();
+
+    log.trim(600).await.unwrap();
+    assert_eq!(log.offsets().await.unwrap(), 600..1000);
+
+    // A log of the same name does not bring the old handle back.
+    store.delete(&name).await.unwrap();
+    store.open(&name, 1).await.unwrap();
+    assert!(matches!(log.append(&[block(1000)]).await, Err(StoreError::Fenced)));
+    let db = Connection::open(path).unwrap();
+    assert_eq!(db.query_row("SELECT count(*) FROM blocks", [], |row| row.get(0)), Ok(0));
+}
+
+/// Returns why the file is refused, after checking that it is as it was.
+async fn refusal(path: &Path) -> String {
+    let before = fs::read(path).unwrap();
+    let error = SqliteStore::new(path).await.unwrap_err();
+    assert!(fs::read(path).unwrap() == before, "{path:?} has changed");
+    error.to_string()
+}
+
+#[tokio::test]
+async fn other_files_are_refused_and_left_untouched() {
+    let folder = tempdir().unwrap();
+    let path = |name: &str| folder.path().join(name);
+
+    // SQLite takes a file of one byte for an empty database.
+    for (name, text) in [("byte", "\n".into()), ("text", "notes\n".repeat(1000))] {
+        fs::write(path(name), text).unwrap();
+        assert!(refusal(&path(name)).await.contains("not a database"));
+    }
+
+    // The copy is a database whose program has crashed, with a write-ahead log.
+    let other = Connection::open(path("other")).unwrap();
+    other.execute_batch("PRAGMA journal_mode = WAL; CREATE TABLE logs (line)").unwrap();
+    fs::copy(path("other"), path("crashed")).unwrap();
+    fs::copy(path("other-wal"), path("crashed-wal")).unwrap();
+    drop(other);
+    for name in ["other", "crashed"] {
+        assert_eq!(refusal(&path(name)).await, "the file is not a database of this broker");
+    }
+
+    drop(SqliteStore::new(path("newer")).await.unwrap());
+    Connection::open(path("newer")).unwrap().pragma_update(None, "user_version", 2).unwrap();
+    assert_eq!(refusal(&path("newer")).await, "the database has format 2, and this broker reads 1");
+}
