@@ -1,19 +1,25 @@
 //! A small broker: `cargo run -p small_broker -- --listen 127.0.0.1:9092`.
 //!
 //! It creates a topic with one partition on first use, and keeps all records in memory without a limit.
-//! Clients produce to it and read an assigned partition. It has no groups and no idempotent producers.
-//! `docs/brokers.md` explains it step by step.
+//! Clients produce to it, also with idempotence, and read an assigned partition. It has no groups and
+//! no transactions. `docs/servers.md` explains it step by step.
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
+use std::sync::atomic::{AtomicI64, Ordering};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, UNIX_EPOCH};
 
 use examples::service::{Signals, trace_to_stderr};
-use kafka_wire::messages::{fetch::*, list_offsets::*, metadata::*, produce::*};
-use kafka_wire::records::{Decompressor, ValidationOptions};
+use kafka_coordinator::transactions::{Checked, PartitionProducers};
+use kafka_wire::messages::{
+    fetch::*, init_producer_id::*, list_offsets::*, metadata::*, produce::*,
+};
+use kafka_wire::records::{BatchIndex, Decompressor, ValidatedBatch, ValidationOptions};
 use kafka_wire::server::{Answer, Context, Handle, Reply, Server};
-use kafka_wire::{ErrorCode, KafkaMessage, KafkaString, Records};
-use tokio::{net::TcpListener, sync::watch, time::timeout};
+use kafka_wire::{ErrorCode, KafkaMessage, KafkaString};
+use tokio::net::TcpListener;
+use tokio::sync::Notify;
 
 /// The ranges end before the versions that name topics by id.
 #[derive(KafkaMessage)]
@@ -21,6 +27,7 @@ use tokio::{net::TcpListener, sync::watch, time::timeout};
 enum Api {
     #[kafka(versions = "1-9")]
     Metadata(MetadataRequest),
+    InitProducerId(InitProducerIdRequest),
     #[kafka(versions = "3-12")]
     Produce(ProduceRequest),
     #[kafka(versions = "4-12")]
@@ -28,126 +35,284 @@ enum Api {
     ListOffsets(ListOffsetsRequest),
 }
 
-/// The batches of a partition, each under its last offset.
-type Log = BTreeMap<i64, Records>;
-type Topics = BTreeMap<KafkaString, Log>;
+struct Broker {
+    /// Where clients connect.
+    address: SocketAddr,
+    topics: Mutex<Topics>,
+    /// Wakes the fetches that wait for records.
+    appended: Notify,
+    next_producer_id: AtomicI64,
+}
 
-/// The topics, and the address for clients. The channel is a lock that also wakes waiting fetches.
-struct Broker(watch::Sender<Topics>, SocketAddr);
+type Topics = BTreeMap<KafkaString, Partition>;
 
-/// The offset of a partition's next record.
-fn end(topics: &Topics, name: &KafkaString, partition: i32) -> Result<i64, ErrorCode> {
-    let log = topics.get(name).filter(|_| partition == 0);
-    let log = log.ok_or(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION)?;
-    Ok(log.keys().next_back().map_or(0, |last| last + 1))
+struct Partition {
+    /// All batches, one after the other.
+    bytes: Vec<u8>,
+    index: BatchIndex,
+    producers: PartitionProducers,
+}
+
+impl Broker {
+    fn new(address: SocketAddr) -> Self {
+        // Producers outlive a restart, so their ids must not be given out again.
+        let next_producer_id = AtomicI64::new(now_ms() * 1000);
+        Self { address, topics: Mutex::default(), appended: Notify::new(), next_producer_id }
+    }
+
+    fn topics(&self) -> MutexGuard<'_, Topics> {
+        self.topics.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl Partition {
+    fn new() -> Self {
+        let producers = PartitionProducers::new(10_000);
+        Self { bytes: Vec::new(), index: BatchIndex::new(), producers }
+    }
+
+    /// The offset of the next record.
+    fn end(&self) -> i64 {
+        self.index.last_offset().map_or(0, |last| last + 1)
+    }
+}
+
+fn find<'a>(
+    topics: &'a mut Topics,
+    topic: &KafkaString,
+    index: i32,
+) -> Result<&'a mut Partition, ErrorCode> {
+    match topics.get_mut(topic) {
+        Some(partition) if index == 0 => Ok(partition),
+        _ => Err(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION),
+    }
+}
+
+fn now_ms() -> i64 {
+    let since_1970 = UNIX_EPOCH.elapsed().unwrap_or_default();
+    since_1970.as_millis().try_into().unwrap_or_default()
 }
 
 impl Handle<MetadataRequest> for Broker {
     async fn handle(&self, request: MetadataRequest, _: &Context) -> Reply<MetadataResponse> {
-        let names: Vec<_> = match request.topics {
-            Some(topics) => topics.into_iter().filter_map(|topic| topic.name).collect(),
-            None => self.0.borrow().keys().cloned().collect(),
-        };
-        let (host, port) = (self.1.ip().to_string().into(), self.1.port().into());
-        let brokers = vec![MetadataResponseBroker { host, port, ..Default::default() }];
-        let topics = names.into_iter().map(|name| {
-            self.0.send_modify(|topics| _ = topics.entry(name.clone()).or_default());
-            let (replica_nodes, isr_nodes) = (vec![0], vec![0]);
-            let only = MetadataResponsePartition { replica_nodes, isr_nodes, ..Default::default() };
-            MetadataResponseTopic { name: Some(name), partitions: vec![only], ..Default::default() }
+        let mut response = MetadataResponse::default();
+        response.brokers.push(MetadataResponseBroker {
+            node_id: 0,
+            host: self.address.ip().to_string().into(),
+            port: self.address.port().into(),
+            ..Default::default()
         });
-        Ok(MetadataResponse { brokers, topics: topics.collect(), ..Default::default() }.into())
+
+        // A request without a list asks for all topics.
+        let mut topics = self.topics();
+        let names: Vec<KafkaString> = match request.topics {
+            Some(asked) => asked.into_iter().filter_map(|topic| topic.name).collect(),
+            None => topics.keys().cloned().collect(),
+        };
+
+        for name in names {
+            if request.allow_auto_topic_creation {
+                topics.entry(name.clone()).or_insert_with(Partition::new);
+            }
+
+            let mut topic = MetadataResponseTopic::default();
+            match find(&mut topics, &name, 0) {
+                Ok(_) => topic.partitions.push(MetadataResponsePartition {
+                    leader_id: 0,
+                    replica_nodes: vec![0],
+                    isr_nodes: vec![0],
+                    ..Default::default()
+                }),
+                Err(code) => topic.error_code = code,
+            }
+            topic.name = Some(name);
+            response.topics.push(topic);
+        }
+        Ok(Answer::now(response))
+    }
+}
+
+impl Handle<InitProducerIdRequest> for Broker {
+    async fn handle(
+        &self,
+        request: InitProducerIdRequest,
+        _: &Context,
+    ) -> Reply<InitProducerIdResponse> {
+        if request.transactional_id.is_some() {
+            return Err(ErrorCode::INVALID_REQUEST.into());
+        }
+
+        let producer_id = self.next_producer_id.fetch_add(1, Ordering::Relaxed);
+        Ok(Answer::now(InitProducerIdResponse { producer_id, ..Default::default() }))
     }
 }
 
 impl Handle<ProduceRequest> for Broker {
     async fn handle(&self, request: ProduceRequest, context: &Context) -> Reply<ProduceResponse> {
-        let now = UNIX_EPOCH.elapsed().map_or(0, |time| time.as_millis().try_into().unwrap_or(0));
-        let (rules, mut codecs) = (ValidationOptions::kafka_defaults(), Decompressor::default());
-        let mut append = |name: &KafkaString, data: PartitionProduceData| {
-            end(&self.0.borrow(), name, data.index)?;
-            let records = data.records.unwrap_or_default();
-            let batch = rules.validate(&records, context.version(), now, &mut codecs);
-            let mut batch = batch.map_err(|invalid| invalid.code())?;
-            self.0.send_modify(|topics| {
-                batch.set_base_offset(end(topics, name, 0).unwrap_or_default());
-                let log = topics.entry(name.clone()).or_default();
-                log.insert(batch.last_offset(), batch.to_bytes().into());
-            });
-            Ok(batch.base_offset())
-        };
-        let responses = request.topic_data.into_iter().map(|topic| {
-            let partitions = topic.partition_data.into_iter().map(|data| {
-                let (index, result) = (data.index, append(&topic.name, data));
-                let (error_code, base_offset) = (ErrorCode::of(&result), result.unwrap_or(-1));
-                PartitionProduceResponse { index, error_code, base_offset, ..Default::default() }
-            });
-            let partition_responses = partitions.collect();
-            TopicProduceResponse { name: topic.name, partition_responses, ..Default::default() }
-        });
-        Ok(Answer::now(ProduceResponse { responses: responses.collect(), ..Default::default() }))
+        let mut response = ProduceResponse::default();
+        for topic in request.topic_data {
+            let mut answers = TopicProduceResponse { name: topic.name, ..Default::default() };
+            for data in topic.partition_data {
+                let index = data.index;
+                let result = self.produce(&answers.name, data, context);
+                answers.partition_responses.push(PartitionProduceResponse {
+                    index,
+                    error_code: ErrorCode::of(&result),
+                    base_offset: result.unwrap_or(-1),
+                    ..Default::default()
+                });
+            }
+            response.responses.push(answers);
+        }
+
+        self.appended.notify_waiters();
+        Ok(Answer::now(response))
     }
 }
 
-/// Reads the one batch with the requested offset; the client asks again for the next.
-fn read(topics: &Topics, name: &KafkaString, asked: &FetchPartition) -> PartitionData {
-    let mut data = PartitionData { partition_index: asked.partition, ..Default::default() };
-    let mut batch = None;
-    match end(topics, name, asked.partition) {
-        Ok(end) if (0..=end).contains(&asked.fetch_offset) => {
-            (data.high_watermark, data.last_stable_offset, data.log_start_offset) = (end, end, 0);
-            batch = topics.get(name).and_then(|log| log.range(asked.fetch_offset..).next());
-        }
-        result => data.error_code = result.err().unwrap_or(ErrorCode::OFFSET_OUT_OF_RANGE),
+impl Broker {
+    /// Returns the offset of the batch's first record.
+    fn produce(
+        &self,
+        topic: &KafkaString,
+        data: PartitionProduceData,
+        context: &Context,
+    ) -> Result<i64, ErrorCode> {
+        // Validation decompresses, so it comes before the lock.
+        let records = data.records.unwrap_or_default();
+        let batch = ValidationOptions::kafka_defaults()
+            .validate(&records, context.version(), now_ms(), &mut Decompressor::default())
+            .map_err(|invalid| invalid.code())?;
+
+        find(&mut self.topics(), topic, data.index)?.append(batch)
     }
-    data.records = Some(batch.map(|(_, batch)| batch.clone()).unwrap_or_default());
-    data
+}
+
+impl Partition {
+    fn append(&mut self, mut batch: ValidatedBatch) -> Result<i64, ErrorCode> {
+        // A producer that got no answer sends its batch again, and gets the first answer.
+        let offset = self.end();
+        if let Checked::Repeated { base_offset, .. } = self.producers.check(&batch, offset, None)? {
+            return Ok(base_offset);
+        }
+
+        batch.set_base_offset(offset);
+        batch.put(&mut self.bytes);
+        self.index.push(&batch);
+
+        // On a disk, commit when the write is durable, and call `roll_back` if it fails.
+        self.producers.commit(self.end());
+        Ok(offset)
+    }
 }
 
 impl Handle<FetchRequest> for Broker {
     async fn handle(&self, request: FetchRequest, context: &Context) -> Reply<FetchResponse> {
-        let has_news = |topics: &Topics| {
-            request.topics.iter().any(|FetchTopic { topic, partitions, .. }| {
-                partitions.iter().any(|p| end(topics, topic, p.partition) != Ok(p.fetch_offset))
-            })
-        };
-        let wait = Duration::from_millis(request.max_wait_ms.try_into().unwrap_or(0));
-        let mut changes = self.0.subscribe();
+        let max_wait = Duration::from_millis(request.max_wait_ms.try_into().unwrap_or(0));
         tokio::select! {
-            _ = timeout(wait, changes.wait_for(has_news)) => {}
+            () = self.wait_for_news(&request) => {}
+            () = tokio::time::sleep(max_wait) => {}
             () = context.closed() => {}
         }
-        let responses =
-            request.topics.into_iter().map(|FetchTopic { topic, partitions, .. }| {
-                let partitions =
-                    partitions.iter().map(|p| read(&self.0.borrow(), &topic, p)).collect();
-                FetchableTopicResponse { topic, partitions, ..Default::default() }
-            });
-        Ok(Answer::now(FetchResponse { responses: responses.collect(), ..Default::default() }))
+
+        // As in Kafka, a response has at most 55 MiB of records, whatever the client asks for.
+        let max_bytes = usize::try_from(request.max_bytes).unwrap_or(0).min(55 << 20);
+        let mut budget = Budget { max_bytes, used: 0 };
+        let mut topics = self.topics();
+        let mut response = FetchResponse::default();
+        for topic in request.topics {
+            let mut answers = FetchableTopicResponse { topic: topic.topic, ..Default::default() };
+            for asked in topic.partitions {
+                let mut data = match find(&mut topics, &answers.topic, asked.partition) {
+                    Ok(partition) => partition.read(&asked, &mut budget),
+                    Err(error_code) => PartitionData { error_code, ..Default::default() },
+                };
+                data.partition_index = asked.partition;
+                data.records.get_or_insert_default();
+                answers.partitions.push(data);
+            }
+            response.responses.push(answers);
+        }
+        Ok(Answer::now(response))
     }
 }
 
+/// The bytes of records that a response may have, and that it has.
+struct Budget {
+    max_bytes: usize,
+    used: usize,
+}
+
+impl Broker {
+    /// Waits until the fetch would get a record or an error.
+    async fn wait_for_news(&self, request: &FetchRequest) {
+        loop {
+            // This comes first, so that no append is missed between the look and the wait.
+            let appended = self.appended.notified();
+            for topic in &request.topics {
+                for asked in &topic.partitions {
+                    match find(&mut self.topics(), &topic.topic, asked.partition) {
+                        Ok(partition) if partition.end() == asked.fetch_offset => {}
+                        _ => return,
+                    }
+                }
+            }
+            appended.await;
+        }
+    }
+}
+
+impl Partition {
+    fn read(&self, asked: &FetchPartition, budget: &mut Budget) -> PartitionData {
+        if asked.fetch_offset < 0 || asked.fetch_offset > self.end() {
+            let error_code = ErrorCode::OFFSET_OUT_OF_RANGE;
+            return PartitionData { error_code, ..Default::default() };
+        }
+
+        // The first batch of a response may exceed the limits, so that no consumer is stuck (KIP-74).
+        let room = budget.max_bytes.saturating_sub(budget.used);
+        let max_bytes = room.min(asked.partition_max_bytes.try_into().unwrap_or(0));
+        let range = self.index.read(asked.fetch_offset, max_bytes, budget.used == 0);
+        budget.used += range.len();
+
+        PartitionData {
+            high_watermark: self.end(),
+            last_stable_offset: self.end(),
+            log_start_offset: 0,
+            records: self.bytes.get(range).map(|batches| batches.to_vec().into()),
+            ..Default::default()
+        }
+    }
+}
+
+/// In place of a time, these ask for the first offset and for the offset of the next record.
+const EARLIEST: i64 = -2;
+const LATEST: i64 = -1;
+
 impl Handle<ListOffsetsRequest> for Broker {
     async fn handle(&self, request: ListOffsetsRequest, _: &Context) -> Reply<ListOffsetsResponse> {
-        let topics =
-            request.topics.into_iter().map(|ListOffsetsTopic { name, partitions, .. }| {
-                let one = |ListOffsetsPartition { partition_index, timestamp, .. }| {
-                    let mut found =
-                        ListOffsetsPartitionResponse { partition_index, ..Default::default() };
-                    // -2 asks for the first offset and -1 for the next one. There is no search by time.
-                    match (end(&self.0.borrow(), &name, partition_index), timestamp) {
-                        (Ok(_), -2) => found.offset = 0,
-                        (Ok(end), -1) => found.offset = end,
-                        (end, _) => {
-                            found.error_code = end.err().unwrap_or(ErrorCode::INVALID_REQUEST)
-                        }
-                    }
-                    found
+        let mut topics = self.topics();
+        let mut response = ListOffsetsResponse::default();
+        for topic in request.topics {
+            let mut answers = ListOffsetsTopicResponse { name: topic.name, ..Default::default() };
+            for asked in topic.partitions {
+                let offset = match find(&mut topics, &answers.name, asked.partition_index) {
+                    Ok(_) if asked.timestamp == EARLIEST => Ok(0),
+                    Ok(partition) if asked.timestamp == LATEST => Ok(partition.end()),
+                    // This broker has no search by time.
+                    Ok(_) => Err(ErrorCode::INVALID_REQUEST),
+                    Err(code) => Err(code),
                 };
-                let partitions = partitions.into_iter().map(one).collect();
-                ListOffsetsTopicResponse { name, partitions, ..Default::default() }
-            });
-        Ok(Answer::now(ListOffsetsResponse { topics: topics.collect(), ..Default::default() }))
+                answers.partitions.push(ListOffsetsPartitionResponse {
+                    partition_index: asked.partition_index,
+                    error_code: ErrorCode::of(&offset),
+                    offset: offset.unwrap_or(-1),
+                    ..Default::default()
+                });
+            }
+            response.topics.push(answers);
+        }
+        Ok(Answer::now(response))
     }
 }
 
@@ -161,10 +326,13 @@ struct Args {
 
 #[tokio::main]
 async fn main() -> std::io::Result<()> {
-    let listener = TcpListener::bind(examples::program::parse::<Args>().listen).await?;
-    let (log, mut signals) = (trace_to_stderr(tracing::Level::INFO), Signals::new()?);
-    let broker = Broker(watch::Sender::default(), listener.local_addr()?);
-    log.line(format_args!("listens on {}", broker.1));
+    let args: Args = examples::program::parse();
+    let log = trace_to_stderr(tracing::Level::INFO);
+    let mut signals = Signals::new()?;
+
+    let listener = TcpListener::bind(args.listen).await?;
+    let broker = Broker::new(listener.local_addr()?);
+    log.line(format_args!("listens on {}", broker.address));
     Server::new::<Api, _>(broker).serve(listener, signals.next()).await;
     log.finish()
 }

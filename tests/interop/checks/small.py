@@ -1,5 +1,5 @@
 """kcat and confluent-kafka against `examples/small_broker`: each produces with every codec to a new topic, and reads the
-assigned partition with long polls.
+assigned partition with long polls. Kafka's Java producer writes to it with its default settings.
 """
 
 import argparse
@@ -7,7 +7,7 @@ import subprocess
 import sys
 
 from broker import Example
-from programs import PYTHON, cargo, check, ending, run
+from programs import JAVA, PYTHON, cargo, check, ending, run
 
 CODECS = ("none", "gzip", "snappy", "lz4", "zstd")
 # The longest that librdkafka allows. A reader ends in time only if the broker answers when a record arrives.
@@ -26,6 +26,15 @@ def kcat(address: str) -> None:
         for offset, codec in enumerate(CODECS, 1):
             run([*command, "-P", "-z", codec], input=f"{codec * 100}\n".encode())
             check(reader.stdout.readline() == f"{offset} {codec * 100}\n", f"kcat did not read the record in {codec}")
+
+
+def java(address: str) -> None:
+    """Kafka's console producer is idempotent, as the Java producer is by default."""
+    lines = [f"record {number}" for number in range(100)]
+    producer = [*JAVA, "org.apache.kafka.tools.ConsoleProducer", "--bootstrap-server", address, "--topic", "java"]
+    run(producer, input="\n".join(lines).encode())
+    read = run(["kcat", "-b", address, "-t", "java", "-p", "0", "-C", "-e", "-q", "-o", "beginning"])
+    check(read.decode().splitlines() == lines, f"kcat read {read!r} from the Java producer")
 
 
 def confluent(address: str) -> None:
@@ -57,8 +66,9 @@ def main() -> None:
     with Example(given.program or cargo("small_broker")) as broker:
         kcat(broker.address)
         run([PYTHON, sys.argv[0], "--confluent", broker.address])
+        java(broker.address)
         broker.stop()
-    print("small_broker: kcat and confluent-kafka read what they produced, with long polls")
+    print("small_broker: kcat and confluent-kafka read what they produced, with long polls; Java produces")
 
 
 if __name__ == "__main__":

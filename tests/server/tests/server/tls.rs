@@ -1,4 +1,4 @@
-//! Tests the server over tokio-rustls, with the code of `docs/brokers.md`.
+//! Tests the server over tokio-rustls, with the code of `docs/servers.md`.
 #![allow(deprecated, reason = "ring builds much faster than the default provider")]
 
 use std::future::pending;
