@@ -25,6 +25,7 @@ def copy(consumer: Consumer, producer: Producer) -> None:
 def main() -> None:
     # When a broker leaves the metadata, librdkafka 2.16 may lose the new leader of its partitions until the next refresh.
     common = {"bootstrap.servers": sys.argv[1], "log_level": 2, "topic.metadata.refresh.interval.ms": 1000}
+    common |= dict(setting.split("=") for setting in sys.argv[2:])
     producer = Producer({**common, "transactional.id": "copy"})
     consumer = Consumer({**common, "group.id": "copy", "auto.offset.reset": "earliest", "enable.auto.commit": False})
     producer.init_transactions()

@@ -1,0 +1,98 @@
+"""What the brokers on SQLite and on a folder of objects have stored in each format. Every later commit must open it whole."""
+
+import pathlib
+import shutil
+
+from crashes import ask, committed, create, values
+from programs import PYTHON, ROOT, check, run, settled
+from raw import Message, batch
+from stores import Brokers
+
+FIXTURES = ROOT / "tests/data/brokers"
+# Offsets expire by the clock, and the fixtures grow old.
+FOR_GOOD = "--set=offsets.retention.minutes=2147483647"
+TRANSACTIONS = """
+import sys
+from confluent_kafka import Consumer, Producer, TopicPartition
+producer = Producer({"bootstrap.servers": sys.argv[1], "transactional.id": "shop"})
+group = Consumer({"bootstrap.servers": sys.argv[1], "group.id": "readers"}).consumer_group_metadata()
+producer.init_transactions()
+for offset, value in enumerate(("committed", "aborted", "committed too", "aborted too"), 1):
+    producer.begin_transaction()
+    producer.produce("orders", value, partition=1)
+    producer.send_offsets_to_transaction([TopicPartition("orders", 0, offset)], group)
+    producer.flush()
+    producer.abort_transaction() if "aborted" in value else producer.commit_transaction()
+"""
+
+
+def produce(address: str, topic: str, *texts: str) -> int:
+    """Returns the offset of a batch from the year 2023."""
+    records = batch(-1, -1, -1, False, 1_700_000_000_000, [text.encode() for text in texts])
+    data = [{"Name": topic, "PartitionData": [{"Index": 0, "Records": records}]}]
+    response: Message = ask(address, "Produce", 9, Acks=-1, TimeoutMs=30_000, TopicData=data)
+    return int(response["Responses"][0]["PartitionResponses"][0]["BaseOffset"])
+
+
+def filler(number: int) -> str:
+    """Five of these make the broker write an index, and they compress well."""
+    return str(number) * 300_000
+
+
+def write(brokers: Brokers, fixture: pathlib.Path) -> None:
+    address = brokers.start().address
+    create(address, "deleted", 1)
+    produce(address, "deleted", "gone")
+    ask(address, "DeleteTopics", 5, TopicNames=["deleted"], TimeoutMs=30_000)
+
+    create(address, "orders", 2, retention_ms="-1")
+    produce(address, "orders", "trimmed")
+    produce(address, "orders", "before the start", "first", "second")
+    trimmed = [{"Name": "orders", "Partitions": [{"PartitionIndex": 0, "Offset": 2}]}]
+    ask(address, "DeleteRecords", 2, Topics=trimmed, TimeoutMs=30_000)
+    run([PYTHON, "-c", TRANSACTIONS, address])
+    brokers.newest.stop()
+
+    address = brokers.start().address
+    create(address, "large", 1, retention_ms="-1")
+    for number in range(5):
+        produce(address, "large", filler(number))
+    # These commits make the coordinator take a snapshot, and trim its log.
+    for offset in range(300):
+        partitions = [{"PartitionIndex": 0, "CommittedOffset": offset, "CommittedMetadata": "m" * 4000}]
+        ask(address, "OffsetCommit", 8, GroupId="busy", Topics=[{"Name": "large", "Partitions": partitions}])
+    user = {"Name": "alice", "Mechanism": 1, "Iterations": 4096, "Salt": b"salt", "SaltedPassword": bytes(32)}
+    ask(address, "AlterUserScramCredentials", 0, Upsertions=[user])
+    brokers.newest.stop()
+
+    # Otherwise the database alone would lack the newest writes.
+    check(not (brokers.folder / "data-wal").exists(), "a clean stop has left SQLite's write-ahead log")
+    fixture.parent.mkdir(exist_ok=True)
+    shutil.make_archive(str(fixture).removesuffix(".tar.xz"), "xztar", brokers.folder, "data")
+
+
+def opens_whole(brokers: Brokers, fixture: pathlib.Path) -> str:
+    shutil.unpack_archive(fixture, brokers.folder)
+    address = brokers.start().address
+
+    def same(what: str, found: object, expected: object) -> None:
+        check(found == expected, f"{fixture.name}: {what}: {str(found)[:200]}")
+
+    topics = ask(address, "Metadata", 9)["Topics"]
+    names = {topic["Name"]: len(topic["Partitions"]) for topic in topics if not topic["IsInternal"]}
+    same("the topics", names, {"orders": 2, "large": 1})
+    asked = [{"ResourceType": 2, "ResourceName": "orders", "ConfigurationKeys": ["retention.ms"]}]
+    same("the config", ask(address, "DescribeConfigs", 4, Resources=asked)["Results"][0]["Configs"][0]["Value"], "-1")
+    users = ask(address, "DescribeUserScramCredentials", 0)["Results"]
+    same("the users", [user["User"] for user in users], ["alice"])
+
+    same("the records", values(address, "orders", 0), ["first", "second"])
+    same("the large records", values(address, "large", 0), [filler(number) for number in range(5)])
+    same("the transactions", values(address, "orders", 1), ["committed", "committed too"])
+    offsets = settled(lambda: committed(address, "readers", "orders", [0]), lambda found: found != [-1], 20)
+    same("the group's offset", offsets, [3])
+    same("the offset after a snapshot", committed(address, "busy", "large", [0]), [299])
+    same("the next offset", produce(address, "orders", "third"), 4)
+
+    brokers.newest.stop()
+    return f"{fixture.name} opens whole"
