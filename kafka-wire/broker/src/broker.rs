@@ -9,6 +9,7 @@ use kafka_wire::messages::ProducerIdsRecord;
 use kafka_wire::server::Context;
 
 use crate::authorizer::{Operation, Target};
+use crate::cleaner::Cleaner;
 use crate::clock::Clock;
 use crate::config::{Checked, Config};
 use crate::coordinators::{
@@ -45,6 +46,7 @@ pub(crate) struct Parts {
     pub(crate) groups: Arc<GroupCoordinators>,
     pub(crate) transactions: Arc<TransactionCoordinators>,
     pub(crate) housekeeping: Arc<Housekeeping>,
+    pub(crate) cleaner: Arc<Cleaner>,
     pub(crate) work: Work,
     /// The test cluster's store, and how much memory it may take.
     pub(crate) memory: Option<(MemoryStore, usize)>,
@@ -105,9 +107,17 @@ impl Broker {
         let transactions =
             Arc::new(transactions_of(&metadata, transactions, producer_ids, &groups));
         let housekeeping = Arc::new(Housekeeping::new(&metadata));
+        let cleaner = Arc::new(Cleaner::new(&metadata, !config.rig.keeps_records));
         let (work, memory) = (Work::new(), config.rig.memory.clone());
-        let broker =
-            Self(Arc::new(Parts { metadata, groups, transactions, housekeeping, work, memory }));
+        let broker = Self(Arc::new(Parts {
+            metadata,
+            groups,
+            transactions,
+            housekeeping,
+            cleaner,
+            work,
+            memory,
+        }));
         broker.tell_coordinators_of_topics();
 
         // From here on, the broker before this one can acknowledge only records. It does so in logs
@@ -116,6 +126,7 @@ impl Broker {
         broker.0.transactions.load_all().await?;
         broker.0.housekeeping.fire_timers();
         storage.spawn(Arc::clone(&broker.0.housekeeping).run());
+        storage.spawn(Arc::clone(&broker.0.cleaner).run());
         Ok(broker)
     }
 

@@ -49,6 +49,8 @@ pub(crate) struct Rig {
     pub(crate) users: Users,
     /// The store, if it is the test cluster's memory, and how much of it there is.
     pub(crate) memory: Option<(MemoryStore, usize)>,
+    /// Whether retention by time and compaction run only when a test calls for them.
+    pub(crate) keeps_records: bool,
     pub(crate) span_bytes: Option<usize>,
     pub(crate) simulated: Option<Simulated>,
 }

@@ -274,7 +274,12 @@ impl Configs {
         }
     }
 
-    fn effective<'a>(&'a self, resource: Resource, given: &'a Given, name: &str) -> &'a str {
+    pub(crate) fn effective<'a>(
+        &'a self,
+        resource: Resource,
+        given: &'a Given,
+        name: &str,
+    ) -> &'a str {
         let Ok(config) = resource.find(name) else { return "" };
         self.values(resource, "", given, config).first().map_or("", |value| value.text)
     }

@@ -16,7 +16,7 @@ use crate::configs::{Given, Resource};
 use crate::error::Error;
 use crate::log::Place;
 use crate::partition::Partition;
-use crate::records::{Change, Key, LogStartRecord};
+use crate::records::{Change, CompactedRecord, Key, LogStartRecord};
 use crate::state::State;
 use crate::topics::{TRANSACTIONS_TOPIC, check_name, is_internal};
 
@@ -205,8 +205,8 @@ impl<'a> Draft<'a> {
         else {
             return;
         };
-        let of_partitions =
-            (0..topic.count()).flat_map(|it| [Key::Partition(id, it), Key::LogStart(id, it)]);
+        let of_partitions = (0..topic.count())
+            .flat_map(|it| [Key::Partition(id, it), Key::LogStart(id, it), Key::Compacted(id, it)]);
         records.extend(of_partitions.chain([Key::Topic(id), Key::Removed(id)]).map(Key::tombstone));
     }
 
@@ -222,6 +222,18 @@ impl<'a> Draft<'a> {
     pub(crate) fn move_log_start(&mut self, topic_id: Uuid, partition_id: i32, start: Place) {
         let Place { offset, position } = start;
         self.write(Change::LogStart(LogStartRecord { topic_id, partition_id, offset, position }));
+    }
+
+    /// Records that a partition is compacted up to `clean`, and the position that its start has now.
+    pub(crate) fn set_compacted(&mut self, topic_id: Uuid, index: i32, start: Place, clean: Place) {
+        let Ok(partition) = self.topics.partition_by_id(topic_id, index) else { return };
+        if partition.start.offset == start.offset {
+            self.move_log_start(topic_id, index, start);
+        }
+
+        let Place { offset, position } = clean;
+        let record = CompactedRecord { topic_id, partition_id: index, offset, position };
+        self.write(Change::Compacted(record));
     }
 
     /// Replaces all configs of a resource.

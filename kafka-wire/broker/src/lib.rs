@@ -6,6 +6,7 @@ mod api;
 mod authorizer;
 mod batches;
 mod broker;
+mod cleaner;
 mod clock;
 mod config;
 mod configs;

@@ -23,7 +23,9 @@ use crate::sync::{lock, start};
 mod epochs;
 mod read;
 mod recover;
+mod rewrite;
 mod search;
+mod segment;
 mod span;
 mod tail;
 mod trim;
@@ -33,6 +35,8 @@ mod write;
 
 use epochs::Epochs;
 pub(crate) use read::Read;
+pub(crate) use rewrite::Replacement;
+pub(crate) use segment::{Roll, Segment};
 use span::Spans;
 use tail::Tail;
 pub(crate) use waiting::Fetch;
@@ -43,7 +47,8 @@ pub(crate) use write::{Appended, Job, Receipt};
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) struct Place {
     pub(crate) offset: i64,
-    /// The bytes that were ever appended before the batch that has the offset.
+    /// The bytes that were ever appended before the batch that has the offset. In the compacted part,
+    /// it counts back from that part's end, so the difference of two positions is always a size.
     pub(crate) position: i64,
 }
 
@@ -59,6 +64,8 @@ pub(crate) struct Log {
 pub(crate) struct State {
     /// The oldest record that clients may read.
     pub(crate) start: Place,
+    /// The end of the part that has been compacted.
+    clean: Place,
     /// The next record. It is the high watermark too.
     pub(crate) end: Place,
     pub(crate) producers: PartitionProducers,
@@ -100,6 +107,7 @@ impl Log {
         let room = storage.limits.max_waiting_bytes_per_log.min(Semaphore::MAX_PERMITS);
         let state = State {
             start,
+            clean: Place::default(),
             end: Place::default(),
             producers: PartitionProducers::new(storage.limits.max_producers),
             epochs: Epochs::new(epoch),
@@ -211,6 +219,11 @@ impl State {
     /// Whether `offset` is in a span that has ended.
     pub(crate) fn is_indexed(&self, offset: i64) -> bool {
         offset < self.spans.open.start_offset
+    }
+
+    /// The first record that no compaction has seen.
+    pub(crate) fn dirty_start(&self) -> Place {
+        if self.clean.offset > self.start.offset { self.clean } else { self.start }
     }
 
     /// The bytes from the start to the end.

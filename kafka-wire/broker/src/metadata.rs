@@ -225,6 +225,10 @@ fn take_effect(state: &State, change: &Change, events: &mut Vec<TopicEvent>) {
             let start = Place { offset: record.offset, position: record.position };
             log(record.topic_id, record.partition_id).inspect(|log| log.set_start(start));
         }
+        Change::Compacted(record) => {
+            let clean = Place { offset: record.offset, position: record.position };
+            log(record.topic_id, record.partition_id).inspect(|log| log.set_clean(clean));
+        }
         Change::RemoveTopic(record) => {
             if let Some(topic) = state.topics.removed.get(&record.topic_id) {
                 topic

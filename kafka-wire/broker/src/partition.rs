@@ -24,6 +24,8 @@ pub(crate) struct Partition {
     pub(crate) epoch: i32,
     /// Where its records start, as the metadata has it.
     pub(crate) start: Place,
+    /// Where its compacted part ends.
+    pub(crate) clean: Place,
     log: OnceLock<Arc<Log>>,
 }
 
@@ -36,6 +38,7 @@ impl Partition {
             leader: NO_LEADER,
             epoch: 0,
             start: Place::default(),
+            clean: Place::default(),
             log: OnceLock::new(),
         }
     }
@@ -57,8 +60,11 @@ impl Partition {
 
     /// The log. Ask only the visible metadata for it, never a draft.
     pub(crate) fn log(&self, storage: &Arc<Storage>) -> &Arc<Log> {
-        self.log
-            .get_or_init(|| Arc::new(Log::new(storage, self.log_name(), self.start, self.epoch)))
+        self.log.get_or_init(|| {
+            let log = Log::new(storage, self.log_name(), self.start, self.epoch);
+            log.set_clean(self.clean);
+            Arc::new(log)
+        })
     }
 
     /// The log, if anybody has asked for it.

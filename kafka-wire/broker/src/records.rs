@@ -1,4 +1,4 @@
-//! The records of the metadata log: Kafka's where it has one, and two of our own.
+//! The records of the metadata log: Kafka's where it has one, and some of our own.
 //!
 //! Kafka's metadata records have no key. Here each has one, so that the metadata is compacted like a
 //! coordinator's log. A record that removes something is followed by a tombstone for its key.
@@ -23,6 +23,7 @@ pub(crate) enum Change {
     Topic(TopicRecord),
     Partition(PartitionRecord),
     LogStart(LogStartRecord),
+    Compacted(CompactedRecord),
     RemoveTopic(RemoveTopicRecord),
     Config(ConfigRecord),
     Acl(AccessControlEntryRecord),
@@ -50,7 +51,18 @@ pub(crate) struct LogStartRecord {
     pub(crate) topic_id: Uuid,
     pub(crate) partition_id: i32,
     pub(crate) offset: i64,
-    /// The bytes that were ever appended before the batch that has the offset.
+    /// The bytes that were ever appended before the batch that has the offset, and those that
+    /// compaction has removed after it.
+    pub(crate) position: i64,
+}
+
+/// The records of a partition before an offset have been compacted.
+#[derive(Debug, Clone, KafkaMessage)]
+#[kafka(metadata, api_key = 10_020, versions = "0", flexible = "0+", log = "__cluster_metadata")]
+pub(crate) struct CompactedRecord {
+    pub(crate) topic_id: Uuid,
+    pub(crate) partition_id: i32,
+    pub(crate) offset: i64,
     pub(crate) position: i64,
 }
 
@@ -63,6 +75,7 @@ pub(crate) enum Key<'a> {
     Topic(Uuid),
     Partition(Uuid, i32),
     LogStart(Uuid, i32),
+    Compacted(Uuid, i32),
     /// A deleted topic whose logs are still in the store.
     Removed(Uuid),
     Config(&'a ConfigRecord),
@@ -83,6 +96,7 @@ impl Change {
             Self::Topic(topic) => (Key::Topic(topic.topic_id), false),
             Self::Partition(it) => (Key::Partition(it.topic_id, it.partition_id), false),
             Self::LogStart(it) => (Key::LogStart(it.topic_id, it.partition_id), false),
+            Self::Compacted(it) => (Key::Compacted(it.topic_id, it.partition_id), false),
             // Its tombstones follow when its logs are deleted.
             Self::RemoveTopic(topic) => (Key::Removed(topic.topic_id), false),
             Self::Config(config) => (Key::Config(config), config.value.is_none()),
@@ -119,6 +133,7 @@ impl Key<'_> {
             Self::Topic(id) => key(3, &[id.as_bytes()]),
             Self::Partition(id, index) => key(4, &[id.as_bytes(), &index.to_be_bytes()]),
             Self::LogStart(id, index) => key(5, &[id.as_bytes(), &index.to_be_bytes()]),
+            Self::Compacted(id, index) => key(20, &[id.as_bytes(), &index.to_be_bytes()]),
             Self::Removed(id) => key(REMOVED, &[id.as_bytes()]),
             Self::Config(config) => {
                 let names = texts([Some(&config.resource_name), Some(&config.name)]);

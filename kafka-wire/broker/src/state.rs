@@ -120,6 +120,11 @@ impl State {
                     partition.start = Place { offset: start.offset, position: start.position };
                 }
             }
+            Change::Compacted(end) => {
+                if let Some(partition) = self.topics.grown_to(end.topic_id, end.partition_id) {
+                    partition.clean = Place { offset: end.offset, position: end.position };
+                }
+            }
             Change::RemoveTopic(topic) => self.topics.remove(topic.topic_id),
             Change::Config(config) => self.apply_config(config)?,
 

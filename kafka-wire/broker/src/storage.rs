@@ -33,6 +33,7 @@ pub(crate) trait AnyLog: Send + Sync {
     fn append<'a>(&'a self, blocks: &'a [Block]) -> Call<'a, ()>;
     fn read(&self, offset: i64, max_bytes: usize) -> Call<'_, Vec<Block>>;
     fn trim(&self, offset: i64) -> Call<'_, ()>;
+    fn replace<'a>(&'a self, blocks: &'a [Block]) -> Call<'a, bool>;
 }
 
 // Each call is made inside its future, so that a panic in it happens in a poll.
@@ -61,6 +62,15 @@ impl<L: Log> AnyLog for L {
 
     fn trim(&self, offset: i64) -> Call<'_, ()> {
         Box::pin(async move { Log::trim(self, offset).await })
+    }
+
+    fn replace<'a>(&'a self, blocks: &'a [Block]) -> Call<'a, bool> {
+        Box::pin(async move {
+            match Log::replace(self, blocks).await {
+                Err(StoreError::Unsupported) => Ok(false),
+                replaced => replaced.map(|()| true),
+            }
+        })
     }
 }
 
@@ -203,6 +213,11 @@ impl Handle {
 
     pub(crate) async fn trim(&self, offset: i64) -> Result<(), Error> {
         self.storage.call(&self.name, self.log.trim(offset)).await
+    }
+
+    /// Returns whether the store has this method.
+    pub(crate) async fn replace(&self, blocks: &[Block]) -> Result<bool, Error> {
+        self.storage.call(&self.name, self.log.replace(blocks)).await
     }
 
     /// Reads at least the first block of `offsets`, which must be durable, and none after them.

@@ -53,6 +53,11 @@ pub fn add_user(config: &mut Config, name: &str, password: &str, mechanism: Pass
     }
 }
 
+/// Sets whether retention by time and compaction run without a call of [`Controls`].
+pub fn clean_automatically(config: &mut Config, is_automatic: bool) {
+    config.rig.keeps_records = !is_automatic;
+}
+
 /// Takes the time from `now`, and makes ids from `seed`, which must differ at each start. Logs get
 /// their index entries and snapshots after `span_bytes`.
 pub fn simulate(
@@ -210,6 +215,20 @@ impl Controls {
             transactions.flush();
         }
         parts.housekeeping.fire_timers();
+        parts.cleaner.fire_timers().await;
+    }
+
+    /// Runs a round of compaction and of retention.
+    pub async fn clean_logs(&self) {
+        self.broker.0.cleaner.clean().await;
+    }
+
+    /// Compacts a topic with its active segments.
+    ///
+    /// # Errors
+    /// If there is no such compacted topic, or its records cannot be read.
+    pub async fn compact(&self, topic: &str) -> Result<(), Error> {
+        self.broker.0.cleaner.compact_topic(topic).await
     }
 
     /// The coordinator of a group; `None` as long as nobody has needed `__consumer_offsets`.

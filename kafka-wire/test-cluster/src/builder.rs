@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 use std::{fmt, io};
 
-use kafka_broker::__testing::{Controls, add_node, add_user};
+use kafka_broker::__testing::{Controls, add_node, add_user, clean_automatically};
 use kafka_broker::{Broker, Config};
 use kafka_wire::sasl::{PasswordMechanism, Passwords};
 use kafka_wire::server::{ServedBy, Server};
@@ -40,6 +40,7 @@ pub struct Builder {
     max_versions: Vec<(ApiKey, ApiVersion)>,
     apis: Vec<Box<dyn FnOnce(Server) -> Server + Send>>,
     limits: Limits,
+    cleans_logs: bool,
     tls: Option<fn(&str) -> io::Result<Tls>>,
 }
 
@@ -72,6 +73,7 @@ impl Builder {
             max_versions: Vec::new(),
             apis: Vec::new(),
             limits: Limits::default(),
+            cleans_logs: false,
             tls: None,
         }
     }
@@ -149,6 +151,12 @@ impl Builder {
     ) -> Self {
         self.apis.push(Box::new(|server| server.with_apis::<A, H>(handler)));
         self
+    }
+
+    /// Lets retention by time and compaction run by the cluster's clock, as in Kafka. Without this,
+    /// they run only in [`Cluster::clean_logs`] and [`Cluster::compact`].
+    pub fn log_cleaning(self) -> Self {
+        Self { cleans_logs: true, ..self }
     }
 
     /// Sets the limits on what clients may take.
@@ -239,6 +247,7 @@ impl Builder {
         for (key, value) in self.defaults().iter().chain(&self.configs) {
             config = config.set(key, value);
         }
+        clean_automatically(&mut config, self.cleans_logs);
         for (name, password, mechanism) in &self.users {
             add_user(&mut config, name, password, *mechanism);
         }

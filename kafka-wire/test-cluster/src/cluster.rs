@@ -13,6 +13,7 @@ use crate::hook::{Interceptor, Received};
 use crate::sockets::{Port, Runtime};
 use crate::sync::{call, lock};
 
+mod cleaning;
 mod groups;
 mod records;
 

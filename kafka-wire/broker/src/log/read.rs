@@ -119,7 +119,7 @@ impl Log {
     }
 
     /// Durable blocks from the one that has `offset`, which must be before the log's end.
-    async fn blocks(&self, offset: i64, max_bytes: usize) -> Result<Vec<Block>, Error> {
+    pub(crate) async fn blocks(&self, offset: i64, max_bytes: usize) -> Result<Vec<Block>, Error> {
         let end = {
             let state = self.state();
             match state.tail.read(offset, max_bytes) {

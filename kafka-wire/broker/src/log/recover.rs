@@ -76,7 +76,9 @@ impl Log {
         while next < stored.end {
             let blocks = records.read(next..stored.end, self.storage.span_bytes).await?;
             let mut state = self.state();
-            for batch in blocks.iter().flat_map(|block| Batches::new(&block.bytes)).flatten() {
+            // An unclean election can lead back into a block that compaction has joined with others.
+            let batches = blocks.iter().flat_map(|block| Batches::new(&block.bytes)).flatten();
+            for batch in batches.filter(|batch| batch.last_offset() >= next) {
                 let replayed = state.producers.replay(&batch);
                 replayed.map_err(|error| Error::newer(&self.name, batch.base_offset(), error))?;
             }

@@ -52,22 +52,24 @@ impl Log {
 
     /// The highest timestamp of the batches from the log's start on; -1 if there is none.
     pub(crate) async fn max_timestamp(&self) -> Result<Timestamp, Error> {
-        let (start, end) = {
+        let (start, dirty, end) = {
             let state = self.state();
-            if state.spans.open.newest_offset >= state.start.offset {
+            if state.spans.open.newest_offset >= state.dirty_start().offset {
                 return Ok(state.spans.open.newest_timestamp);
             }
-            (state.start.offset, state.end.offset)
+            (state.start.offset, state.dirty_start().offset, state.end.offset)
         };
 
-        // The newest record is deleted. So are some of the first span, whose entry counts them.
+        // The newest record may be gone. Up to the first dirty span, entries count removed records.
         let mut newest = -1;
-        let mut next = if start < end { self.span_at(start).await?.end_offset } else { end };
-        let first_span = self.scan::<()>(start..next, |batch| {
-            newest = newest.max(batch.max_timestamp());
+        let mut next = if dirty < end { self.span_at(dirty).await?.end_offset } else { end };
+        let first_spans = self.scan::<()>(start..next, |batch| {
+            if batch.records_count() != Some(0) {
+                newest = newest.max(batch.max_timestamp());
+            }
             Continue(())
         });
-        first_span.await?;
+        first_spans.await?;
         while next < end {
             let span = self.span_at(next).await?;
             newest = newest.max(span.max_timestamp);
@@ -78,17 +80,21 @@ impl Log {
 
     /// The place of an offset from the log's start to its end.
     pub(crate) async fn place_of(&self, offset: i64) -> Result<Place, Error> {
-        let (start, end) = {
+        let (start, dirty, end) = {
             let state = self.state();
-            (state.start, state.end)
+            (state.start, state.dirty_start(), state.end)
         };
         if offset >= end.offset {
             return Ok(end);
         }
 
+        // In the compacted part, the positions of the index no longer hold.
         let span = self.span_at(offset).await?.start();
-        let Place { offset: from, mut position } =
-            if span.offset > start.offset { span } else { start };
+        let Place { offset: from, mut position } = match offset < dirty.offset {
+            true => start,
+            false if span.offset > dirty.offset => span,
+            false => dirty,
+        };
         let before = self.scan::<()>(from..offset, |batch| {
             position += if batch.last_offset() < offset { bytes(batch.size()) } else { 0 };
             Continue(())

@@ -77,6 +77,14 @@ impl Span {
         }
     }
 
+    /// Removes the aborted transactions that end with one of these sorted markers. Returns whether
+    /// there was one.
+    pub(super) fn forget_aborted(&mut self, markers: &[i64]) -> bool {
+        let before = self.aborted.len();
+        self.aborted.retain(|it| markers.binary_search(&it.marker_offset).is_err());
+        self.aborted.len() < before
+    }
+
     /// The span that follows this one, while it is empty.
     pub(super) fn successor(&self) -> Self {
         Self {
@@ -103,6 +111,12 @@ impl Spans {
         // A simulation's small spans scale the other bound too.
         let per_producer = BYTES_PER_PRODUCER.min(span_bytes / 256);
         end.position - self.open.start_position >= bytes(span_bytes.max(producers * per_producer))
+    }
+
+    pub(super) fn forget_aborted(&mut self, markers: &[i64]) {
+        for span in &mut self.recent {
+            span.forget_aborted(markers);
+        }
     }
 
     /// Where the stored entries end.

@@ -14,6 +14,9 @@ impl Log {
             state.producers.set_log_start(start.offset);
             state.tail.drop_before(&self.storage, start.offset);
             state.fetches.end();
+        } else if start.offset == state.start.offset {
+            // Compaction has made the log smaller.
+            state.start = start;
         }
     }
 
@@ -43,7 +46,7 @@ impl Log {
     }
 
     /// Stores entries for the records before `offset`, and returns where the index ends.
-    async fn index_up_to(&self, offset: i64, handles: &Handles) -> Result<i64, Error> {
+    pub(super) async fn index_up_to(&self, offset: i64, handles: &Handles) -> Result<i64, Error> {
         let (entries, end) = {
             let mut state = self.state();
             if offset > state.spans.open.start_offset {

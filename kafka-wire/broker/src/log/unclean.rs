@@ -24,6 +24,7 @@ impl Log {
             {
                 let mut state = log.state();
                 state.start.offset = state.start.offset.min(end);
+                state.generation += 1;
                 state.end = Place::default();
                 state.producers = PartitionProducers::new(log.storage.limits.max_producers);
                 state.spans = Spans::default();
@@ -33,6 +34,9 @@ impl Log {
 
             let mut state = log.state();
             state.start.position = state.start.position.min(state.end.position);
+            if state.clean.offset > state.end.offset {
+                state.clean = state.end;
+            }
             Ok(())
         };
         self.work(Box::new(move |log, _| Box::pin(cut(log)))).await.map(drop)

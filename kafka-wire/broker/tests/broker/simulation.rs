@@ -12,6 +12,7 @@ use crate::support::HOUR;
 
 mod admin;
 mod checker;
+mod cleaning;
 mod consumers;
 mod history;
 mod link;
@@ -69,6 +70,8 @@ fn play(seed: u64) -> History {
         }
         clients.spawn(admin::topics(Arc::clone(&world)));
         clients.spawn(admin::records(Arc::clone(&world)));
+        clients.spawn(cleaning::compaction(Arc::clone(&world)));
+        clients.spawn(cleaning::retention(Arc::clone(&world)));
 
         let all = async {
             while let Some(ended) = clients.join_next().await {
@@ -82,6 +85,7 @@ fn play(seed: u64) -> History {
         timeout(HOUR, checker::check(&world))
             .await
             .expect("the broker does not answer the checker");
+        timeout(HOUR, cleaning::check(&world)).await.expect("the broker does not answer");
         std::mem::take(&mut *world.history())
     })
 }

@@ -1,6 +1,7 @@
 //! Tests the cluster through its handle and its sockets, as one binary.
 #![allow(clippy::indexing_slicing, clippy::unwrap_used, reason = "tests fail by panicking")]
 
+mod cleaning;
 mod configs;
 mod deletions;
 mod faults;

@@ -72,6 +72,7 @@ impl World {
         let broker = world.start_process().await.unwrap();
         broker.create_topic("orders", 2, &[]).await.unwrap();
         broker.create_topic("trimmed", 1, &[]).await.unwrap();
+        super::cleaning::create_topics(&broker).await;
         world.has_trouble.store(true, Relaxed);
         world
     }
@@ -197,6 +198,9 @@ impl World {
             .set("offsets.topic.num.partitions", 2)
             .set("transaction.state.log.num.partitions", 2)
             .set("auto.create.topics.enable", false)
+            .set("log.cleaner.backoff.ms", 300)
+            .set("log.cleaner.dedupe.buffer.size", self.one_of(&[300, 1 << 20]))
+            .set("log.retention.check.interval.ms", 700)
             .with_limits(self.limits.clone());
         // The clocks of two machines differ.
         let (world, skew) = (Arc::clone(self), self.pick(0..3000).cast_signed());

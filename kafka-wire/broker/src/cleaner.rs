@@ -1,0 +1,285 @@
+//! Removes old records, by retention and by compaction. It takes one partition at a time, and opens
+//! those that no client has used since the start.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::atomic::{AtomicI64, Ordering::Relaxed};
+use std::sync::{Arc, Mutex, OnceLock};
+
+use kafka_wire::ErrorCode;
+use kafka_wire::server::Refused;
+use tokio::time::sleep;
+use tracing::warn;
+use uuid::Uuid;
+
+use crate::clock::duration;
+use crate::configs::Configs;
+use crate::error::{Error, ErrorKind};
+use crate::log::{Log, Place};
+use crate::metadata::Metadata;
+use crate::sync::{Turn, lock};
+use crate::topics::is_internal;
+
+mod compaction;
+mod dirty;
+mod merge;
+mod retention;
+mod settings;
+mod sieve;
+
+use dirty::Dirty;
+use retention::Oldest;
+use settings::{Compaction, Retention};
+
+const RETENTION_INTERVAL: &str = "log.retention.check.interval.ms";
+const COMPACTION_INTERVAL: &str = "log.cleaner.backoff.ms";
+
+/// As in Kafka, the first check of retention comes this many milliseconds after the start at the latest.
+const FIRST_CHECK: i64 = 30_000;
+/// The shortest pause between two rounds.
+const PAUSE: i64 = 10;
+/// How long compaction leaves a partition alone whose records it cannot read.
+const DAMAGE_PAUSE: i64 = 3_600_000;
+
+/// A topic's id and a partition.
+type Key = (Uuid, i32);
+
+pub(crate) struct Cleaner {
+    metadata: Arc<Metadata>,
+    /// Whether retention by time and compaction run without a call.
+    is_automatic: bool,
+    next_retention: AtomicI64,
+    next_compaction: AtomicI64,
+    /// Whether the store can replace blocks, once that is known.
+    can_replace: OnceLock<bool>,
+    /// This only saves work, so a restart loses nothing with it.
+    progress: Mutex<BTreeMap<Key, Progress>>,
+    turn: Turn,
+}
+
+/// What earlier rounds have learned of a partition.
+#[derive(Debug, Clone, Copy, Default)]
+struct Progress {
+    oldest: Option<Oldest>,
+    dirty: Option<Dirty>,
+    /// The start up to which the store was told to trim.
+    trimmed: i64,
+    /// Whether a compaction has stopped halfway, so that the log is smaller than it knows.
+    is_half_compacted: bool,
+    paused_until: i64,
+}
+
+/// A partition, with the settings of its topic.
+struct Task<S> {
+    key: Key,
+    name: String,
+    log: Arc<Log>,
+    settings: S,
+}
+
+impl Cleaner {
+    pub(crate) fn new(metadata: &Arc<Metadata>, is_automatic: bool) -> Self {
+        let now = metadata.storage.clock.steady();
+        let first = |name| now + metadata.state().configs.number::<i64>(name).min(FIRST_CHECK);
+        Self {
+            metadata: Arc::clone(metadata),
+            is_automatic,
+            next_retention: first(RETENTION_INTERVAL).into(),
+            next_compaction: first(COMPACTION_INTERVAL).into(),
+            can_replace: OnceLock::new(),
+            progress: Mutex::default(),
+            turn: Turn::default(),
+        }
+    }
+
+    pub(crate) async fn run(self: Arc<Self>) {
+        loop {
+            let next = self.next_retention.load(Relaxed).min(self.next_compaction.load(Relaxed));
+            sleep(duration(PAUSE.max(next - self.metadata.storage.clock.steady()))).await;
+            self.fire_timers().await;
+        }
+    }
+
+    /// Does what is due by the broker's clock.
+    pub(crate) async fn fire_timers(&self) {
+        let round = async {
+            let retains = self.is_due(&self.next_retention, RETENTION_INTERVAL);
+            let compacts = self.is_due(&self.next_compaction, COMPACTION_INTERVAL);
+
+            // Compaction comes first: after one that has stopped halfway, only the next knows the size.
+            let interrupted = match self.is_automatic && (compacts || retains) {
+                true => self.compact_all().await,
+                false => BTreeSet::new(),
+            };
+            if retains {
+                self.retain_all(self.is_automatic, &interrupted).await;
+            }
+        };
+        self.turn.run(round).await;
+    }
+
+    /// Runs a round of compaction and of retention now.
+    pub(crate) async fn clean(&self) {
+        let round = async {
+            let interrupted = self.compact_all().await;
+            self.retain_all(true, &interrupted).await;
+        };
+        self.turn.run(round).await;
+    }
+
+    /// Compacts a topic as if each active segment had just ended, however little is new.
+    pub(crate) async fn compact_topic(&self, topic: &str) -> Result<(), Error> {
+        let tasks =
+            self.tasks(|configs, name| Compaction::of(configs, name).filter(|_| name == topic));
+        if tasks.is_empty() {
+            let text = "there is no compacted topic with this name";
+            return Err(Refused::new(ErrorCode::INVALID_TOPIC_EXCEPTION, text).into());
+        }
+
+        let round = async {
+            for task in &tasks {
+                let end = dirty::end_of_all(&task.log, &task.settings).await?;
+                while self.compact(task, end).await? < end.offset {}
+            }
+            Ok(())
+        };
+        self.turn.run(round).await
+    }
+
+    /// Whether a timer has run out. If so, it starts again.
+    fn is_due(&self, timer: &AtomicI64, interval: &str) -> bool {
+        let now = self.metadata.storage.clock.steady();
+        let is_due = now >= timer.load(Relaxed);
+        if is_due {
+            timer
+                .store(now.saturating_add(self.metadata.state().configs.number(interval)), Relaxed);
+        }
+        is_due
+    }
+
+    /// Returns the partitions whose compaction has failed, and will go on in the next round.
+    async fn compact_all(&self) -> BTreeSet<Key> {
+        let clock = &self.metadata.storage.clock;
+        let mut interrupted = BTreeSet::new();
+        for task in self.tasks(Compaction::of) {
+            if self.progress(task.key).paused_until > clock.steady() {
+                continue;
+            }
+            if let Err(error) = self.compact_if_due(&task).await {
+                report("compact", &task, &error);
+                if error.kind() == ErrorKind::Damaged {
+                    self.note(task.key, |it| it.paused_until = clock.steady() + DAMAGE_PAUSE);
+                } else {
+                    interrupted.insert(task.key);
+                }
+            }
+        }
+        interrupted
+    }
+
+    async fn compact_if_due(&self, task: &Task<Compaction>) -> Result<(), Error> {
+        if !self.can_replace(&task.log).await? {
+            return Ok(());
+        }
+        let progress = self.progress(task.key);
+        let dirty = Dirty::find(&task.log, &task.settings, progress.dirty).await?;
+        self.note(task.key, |it| it.dirty = Some(dirty));
+
+        if dirty.is_due(&task.log) || progress.is_half_compacted {
+            self.compact(task, dirty.end()).await?;
+        }
+        Ok(())
+    }
+
+    async fn can_replace(&self, log: &Arc<Log>) -> Result<bool, Error> {
+        if let Some(known) = self.can_replace.get() {
+            return Ok(*known);
+        }
+        let answer = log.can_replace().await?;
+        if !answer {
+            warn!("compacted topics keep all their records, because the store lacks Log::replace");
+        }
+        Ok(*self.can_replace.get_or_init(|| answer))
+    }
+
+    /// Compacts up to `end`, or as far as memory allows. Returns the offset that it has reached.
+    async fn compact(&self, task: &Task<Compaction>, end: Place) -> Result<i64, Error> {
+        self.note(task.key, |it| it.is_half_compacted = true);
+        let (start, clean) = compaction::run(&task.log, &task.settings, end).await?;
+
+        let (topic_id, index) = task.key;
+        self.metadata.change(|draft| draft.set_compacted(topic_id, index, start, clean)).await?;
+        self.note(task.key, |it| *it = Progress { trimmed: it.trimmed, ..Progress::default() });
+        Ok(clean.offset)
+    }
+
+    async fn retain_all(&self, by_time: bool, interrupted: &BTreeSet<Key>) {
+        let tasks = self.tasks(|configs, topic| Retention::of(configs, topic, by_time));
+        let mut starts = Vec::new();
+        for task in &tasks {
+            let bytes = task.settings.bytes.filter(|_| !interrupted.contains(&task.key));
+            let settings = Retention { bytes, ..task.settings };
+            match Oldest::find(&task.log, settings, self.progress(task.key).oldest).await {
+                Ok(oldest) => {
+                    self.note(task.key, |it| it.oldest = Some(oldest));
+                    let is_later = oldest.start().offset > task.log.state().start.offset;
+                    starts.extend(is_later.then_some((task.key, oldest.start())));
+                }
+                Err(error) => report("check the retention of", task, &error),
+            }
+        }
+
+        if !starts.is_empty() {
+            let stored = self.metadata.change(|draft| {
+                for ((topic_id, index), start) in starts {
+                    draft.set_log_start(topic_id, index, start);
+                }
+            });
+            // The log reports its own failures, and the next round tries again.
+            let _ = stored.await;
+        }
+
+        // This also frees what a failure or a crash has left before a start.
+        for task in &tasks {
+            let start = task.log.state().start.offset;
+            if start > self.progress(task.key).trimmed && task.log.trim().await.is_ok() {
+                self.note(task.key, |it| it.trimmed = start);
+            }
+        }
+
+        let state = self.metadata.state();
+        lock(&self.progress)
+            .retain(|(id, index), _| state.topics.partition_by_id(*id, *index).is_ok());
+    }
+
+    /// The partitions of each topic for which there are `settings`. The internal topics are journals,
+    /// which compact themselves.
+    fn tasks<S: Copy>(&self, settings: impl Fn(&Configs, &str) -> Option<S>) -> Vec<Task<S>> {
+        let state = self.metadata.state();
+        let mut tasks = Vec::new();
+        for topic in state.topics.by_name.values().filter(|topic| !is_internal(&topic.name)) {
+            let Some(settings) = settings(&state.configs, &topic.name) else { continue };
+            tasks.extend(topic.partitions.iter().map(|partition| Task {
+                key: (topic.id, partition.index),
+                name: format!("{}-{}", topic.name, partition.index),
+                log: Arc::clone(partition.log(&state.storage)),
+                settings,
+            }));
+        }
+        tasks
+    }
+
+    fn progress(&self, key: Key) -> Progress {
+        lock(&self.progress).get(&key).copied().unwrap_or_default()
+    }
+
+    fn note(&self, key: Key, change: impl FnOnce(&mut Progress)) {
+        change(lock(&self.progress).entry(key).or_default());
+    }
+}
+
+/// It is no failure if the records, the topic or the broker have gone meanwhile.
+fn report<S>(what: &str, task: &Task<S>, error: &Error) {
+    if !matches!(error.kind(), ErrorKind::Refused(_) | ErrorKind::Closed) {
+        warn!("cannot {what} {}: {error}", task.name);
+    }
+}

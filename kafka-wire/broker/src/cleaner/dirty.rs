@@ -1,0 +1,83 @@
+//! Finds how far a log may be compacted, and whether that is due.
+
+use std::sync::Arc;
+
+use kafka_coordinator::Timestamp;
+
+use super::settings::Compaction;
+use crate::error::Error;
+use crate::log::{Log, Place, Segment};
+
+/// The segments after the compacted part that compaction may take.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Dirty {
+    start: Place,
+    /// The first segment that it may not take.
+    next: Segment,
+    /// The lowest timestamp with which one of them starts.
+    since: Option<Timestamp>,
+    /// What they were found with. They hold as long as these are the same.
+    settings: Compaction,
+    generation: u64,
+}
+
+impl Dirty {
+    /// Goes on from what the last round has found, if that still holds.
+    pub(super) async fn find(
+        log: &Arc<Log>,
+        settings: &Compaction,
+        last: Option<Self>,
+    ) -> Result<Self, Error> {
+        log.load().await?;
+        let (start, generation, stable) = {
+            let state = log.state();
+            (state.dirty_start(), state.generation, state.last_stable_offset())
+        };
+        let holds =
+            |it: &Self| (it.start, it.settings, it.generation) == (start, *settings, generation);
+        let next = Segment::new(start, settings.roll);
+        let new = Self { start, next, since: None, settings: *settings, generation };
+        let mut dirty = last.filter(holds).unwrap_or(new);
+
+        loop {
+            log.grow(&mut dirty.next).await?;
+            let segment = dirty.next;
+            if !segment.is_rolled || segment.end.offset > stable || dirty.must_lag(log) {
+                return Ok(dirty);
+            }
+            dirty.since = dirty.since.into_iter().chain(segment.first_timestamp).min();
+            dirty.next = segment.successor();
+        }
+    }
+
+    pub(super) fn end(&self) -> Place {
+        self.next.start
+    }
+
+    /// Whether enough of the log is dirty, or has been so for long enough.
+    #[allow(clippy::cast_precision_loss, reason = "a ratio")]
+    pub(super) fn is_due(&self, log: &Log) -> bool {
+        let dirty = self.end().position - self.start.position;
+        let all = self.end().position - log.state().start.position;
+        let deadline = log.storage.clock.wall().saturating_sub(self.settings.max_lag);
+
+        dirty as f64 > all as f64 * self.settings.min_dirty_ratio && dirty > 0
+            || self.since.is_some_and(|since| since < deadline)
+    }
+
+    /// Whether the next segment has records that are too new.
+    fn must_lag(&self, log: &Log) -> bool {
+        let lag = self.settings.min_lag;
+        lag > 0 && self.next.timestamp() > log.storage.clock.wall().saturating_sub(lag)
+    }
+}
+
+/// How far compaction may go if a segment ends at the last stable offset.
+pub(super) async fn end_of_all(log: &Arc<Log>, settings: &Compaction) -> Result<Place, Error> {
+    let dirty = Dirty::find(log, settings, None).await?;
+    let stable = log.state().last_stable_offset().min(dirty.next.end.offset);
+    if dirty.must_lag(log) || stable <= dirty.end().offset {
+        return Ok(dirty.end());
+    }
+    log.place_of(stable).await
+}

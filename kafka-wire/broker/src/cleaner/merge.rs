@@ -1,0 +1,105 @@
+//! Joins what compaction leaves of blocks into new blocks, and those into replacements.
+//!
+//! A block must end with a batch. Where that batch is removed, its header stays; joining the blocks
+//! makes such places rare.
+
+use kafka_wire::records::RecordBatch;
+
+use crate::log::Replacement;
+use crate::store::Block;
+
+/// The most bytes of a joined block.
+const MAX_BLOCK: usize = 256 << 10;
+/// The most bytes that one replacement removes or stores, unless a single block is larger.
+const MAX_REPLACEMENT: usize = 4 << 20;
+
+/// What stays of a stored block.
+pub(super) struct Sifted {
+    pub(super) original: Block,
+    /// How many of the bytes are after the end of the pass.
+    pub(super) untouched: usize,
+    bytes: Vec<u8>,
+    /// The header of the last batch, if that is removed.
+    header: Option<[u8; 61]>,
+    markers: Vec<i64>,
+}
+
+#[derive(Default)]
+pub(super) struct Merger {
+    /// The blocks that the next replacement removes, and what it has so far.
+    originals: Vec<Block>,
+    replacement: Replacement,
+    weight: usize,
+    /// The block that grows.
+    open: Option<Sifted>,
+    size: usize,
+}
+
+impl Sifted {
+    pub(super) fn of(original: Block) -> Self {
+        Self { original, untouched: 0, bytes: Vec::new(), header: None, markers: Vec::new() }
+    }
+
+    pub(super) fn keep(&mut self, batch: &[u8]) {
+        self.bytes.extend_from_slice(batch);
+        self.header = None;
+    }
+
+    pub(super) fn remove(&mut self, batch: &RecordBatch<'_>, header: [u8; 61]) {
+        self.markers.extend(batch.is_control().then(|| batch.base_offset()));
+        self.header = Some(header);
+    }
+
+    /// Keeps the header of the last batch, if that is removed.
+    pub(super) fn keep_header(&mut self) {
+        self.bytes.extend(self.header.take().into_iter().flatten());
+    }
+}
+
+impl Merger {
+    /// Adds the next block. Returns the replacement of earlier ones, if one is complete.
+    pub(super) fn push(&mut self, mut next: Sifted) -> Option<Replacement> {
+        let weight = next.bytes.len().max(next.original.bytes.len());
+        let complete = if self.weight + weight > MAX_REPLACEMENT { self.finish() } else { None };
+        self.weight += weight;
+        self.originals.push(next.original.clone());
+        self.replacement.markers.append(&mut next.markers);
+
+        match &mut self.open {
+            Some(open) if open.bytes.len() + next.bytes.len() <= MAX_BLOCK => {
+                open.original.offsets.end = next.original.offsets.end;
+                open.bytes.append(&mut next.bytes);
+                open.header = next.header;
+                open.untouched = next.untouched;
+            }
+            _ => {
+                self.close_block();
+                self.open = Some(next);
+            }
+        }
+        complete
+    }
+
+    /// The replacement of the blocks since the last one; `None` if it would change nothing.
+    pub(super) fn finish(&mut self) -> Option<Replacement> {
+        self.close_block();
+        self.weight = 0;
+        let originals = std::mem::take(&mut self.originals);
+        Some(std::mem::take(&mut self.replacement)).filter(|it| it.blocks != originals)
+    }
+
+    /// The bytes of all finished blocks up to the end of the pass.
+    pub(super) fn size(&self) -> usize {
+        self.size
+    }
+
+    fn close_block(&mut self) {
+        let Some(mut open) = self.open.take() else { return };
+        open.keep_header();
+        open.bytes.shrink_to_fit();
+        self.size += open.bytes.len() - open.untouched;
+
+        let block = Block { offsets: open.original.offsets, bytes: open.bytes.into() };
+        self.replacement.blocks.push(block);
+    }
+}

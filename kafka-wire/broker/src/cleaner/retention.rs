@@ -1,0 +1,54 @@
+//! Finds the oldest segment of a log that retention keeps.
+
+use std::sync::Arc;
+
+use super::settings::Retention;
+use crate::error::Error;
+use crate::log::{Log, Place, Roll, Segment};
+
+/// The oldest segment that stays.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Oldest {
+    segment: Segment,
+    /// What it was found with. It holds as long as these are the same.
+    basis: (Roll, u64),
+}
+
+impl Oldest {
+    /// Goes on from what the last round has found, if that still holds.
+    pub(super) async fn find(
+        log: &Arc<Log>,
+        settings: Retention,
+        last: Option<Self>,
+    ) -> Result<Self, Error> {
+        log.load().await?;
+        let (start, basis) = {
+            let state = log.state();
+            (state.start, (settings.roll, state.generation))
+        };
+        let last = last.filter(|last| last.basis == basis && last.start() == start);
+        let mut segment = last.map_or_else(|| Segment::new(start, settings.roll), |it| it.segment);
+
+        // As in Kafka, the active segment goes too when all of it is due.
+        let now = log.storage.clock.wall();
+        loop {
+            log.grow(&mut segment).await?;
+            let rest = log.state().end.position - segment.end.position;
+            let is_surplus = settings.bytes.is_some_and(|bytes| rest >= bytes);
+            let is_old = settings.time.is_some_and(|time| now - segment.timestamp() > time);
+            if segment.is_empty() || !(is_surplus || is_old) {
+                return Ok(Self { segment, basis });
+            }
+
+            let was_active = !segment.is_rolled;
+            segment = segment.successor();
+            if was_active {
+                return Ok(Self { segment, basis });
+            }
+        }
+    }
+
+    pub(super) fn start(&self) -> Place {
+        self.segment.start
+    }
+}

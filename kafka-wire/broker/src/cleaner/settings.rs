@@ -1,0 +1,78 @@
+//! What a topic's configs say about retention and compaction.
+
+use std::str::FromStr;
+
+use crate::configs::{Configs, Resource};
+use crate::log::Roll;
+
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Retention {
+    pub(super) roll: Roll,
+    /// A log keeps at least this many bytes, and the records of this many milliseconds.
+    pub(super) bytes: Option<i64>,
+    pub(super) time: Option<i64>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub(super) struct Compaction {
+    pub(super) roll: Roll,
+    pub(super) min_dirty_ratio: f64,
+    pub(super) min_lag: i64,
+    pub(super) max_lag: i64,
+    /// How long tombstones and markers stay after the compaction that could first remove them.
+    pub(super) delete_retention: i64,
+    /// The memory for the keys of one pass.
+    pub(super) key_bytes: usize,
+}
+
+struct Topic<'a>(&'a Configs, &'a str);
+
+impl Retention {
+    /// `None` if retention deletes nothing from the topic.
+    pub(super) fn of(configs: &Configs, topic: &str, by_time: bool) -> Option<Self> {
+        let topic = Topic(configs, topic);
+        let limit = |name| Some(topic.number(name)).filter(|limit: &i64| *limit >= 0);
+        let (bytes, time) = (limit("retention.bytes"), limit("retention.ms").filter(|_| by_time));
+        let deletes = topic.has_policy("delete") && bytes.or(time).is_some();
+        deletes.then(|| Self { roll: topic.roll(), bytes, time })
+    }
+}
+
+impl Compaction {
+    /// `None` if the topic is not compacted.
+    pub(super) fn of(configs: &Configs, topic: &str) -> Option<Self> {
+        let topic = Topic(configs, topic);
+        topic.has_policy("compact").then(|| Self {
+            roll: topic.roll(),
+            min_dirty_ratio: topic.number("min.cleanable.dirty.ratio"),
+            min_lag: topic.number("min.compaction.lag.ms"),
+            max_lag: topic.number("max.compaction.lag.ms"),
+            delete_retention: topic.number("delete.retention.ms"),
+            key_bytes: configs.number("log.cleaner.dedupe.buffer.size"),
+        })
+    }
+}
+
+impl Topic<'_> {
+    fn roll(&self) -> Roll {
+        let mut time: i64 = self.number("segment.ms");
+        if self.has_policy("compact") {
+            time = time.min(self.number("max.compaction.lag.ms"));
+        }
+        Roll { bytes: self.number("segment.bytes"), time }
+    }
+
+    fn has_policy(&self, policy: &str) -> bool {
+        self.read("cleanup.policy", |text| text.contains(policy))
+    }
+
+    /// A value that is no number would delete records if it counted as 0. The table admits none.
+    fn number<N: FromStr + From<i8>>(&self, name: &str) -> N {
+        self.read(name, |text| text.parse().unwrap_or_else(|_| N::from(-1)))
+    }
+
+    fn read<T>(&self, name: &str, read: impl FnOnce(&str) -> T) -> T {
+        let Self(configs, topic) = self;
+        read(configs.effective(Resource::Topic, configs.given(Resource::Topic, topic), name))
+    }
+}

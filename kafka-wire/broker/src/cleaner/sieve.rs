@@ -1,0 +1,241 @@
+//! Decides which records and batches compaction keeps, by the rules of Kafka's cleaner.
+
+use std::collections::{HashMap, HashSet};
+use std::hash::{BuildHasher, RandomState};
+use std::ops::Range;
+
+use kafka_coordinator::Timestamp;
+use kafka_wire::messages::ProducerSnapshot;
+use kafka_wire::records::{
+    BatchOptions, Batches, ControlRecordType, Decompressor, ReadCommitted, Record, RecordBatch,
+    RecordBatchBuilder, TimestampType,
+};
+
+use super::merge::Sifted;
+use super::settings::Compaction;
+use crate::store::Block;
+
+/// The most memory that a key takes, which is while the table grows.
+const KEY_BYTES: usize = 96;
+
+/// Why a batch cannot be decoded, or built again.
+pub(super) type Unreadable = Box<dyn std::error::Error + Send + Sync>;
+
+pub(super) struct Sieve {
+    keys: Keys,
+    max_keys: usize,
+    now: Timestamp,
+    /// When the tombstones and markers may go that this pass is the first to find removable (KIP-534).
+    horizon: Timestamp,
+    last_batches: HashMap<i64, LastBatch>,
+    /// The producers with a batch since their last marker, which must stay as long as that batch does.
+    in_transaction: HashSet<i64>,
+    decompressor: Decompressor,
+}
+
+/// The latest offset of each key, by a hash of 128 bits whose seeds no client knows.
+#[derive(Default)]
+struct Keys {
+    seeds: [RandomState; 2],
+    latest: HashMap<[u64; 2], i64>,
+}
+
+/// The batch of a producer that stays, if only as a header, because it has the sequence or the epoch.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum LastBatch {
+    Data { last_offset: i64 },
+    Marker { epoch: i16 },
+}
+
+impl Sieve {
+    pub(super) fn new(
+        settings: &Compaction,
+        now: Timestamp,
+        producers: &ProducerSnapshot,
+        decompressor: Decompressor,
+    ) -> Self {
+        let mut last_batches = HashMap::new();
+        for entry in &producers.producer_entries {
+            let marker = LastBatch::Marker { epoch: entry.epoch };
+            let last = last_batches.entry(entry.producer_id).or_insert(marker);
+            if entry.last_sequence >= 0 {
+                *last = LastBatch::Data { last_offset: entry.last_offset };
+            }
+        }
+        Self {
+            keys: Keys::default(),
+            max_keys: (settings.key_bytes / KEY_BYTES).max(1),
+            now,
+            horizon: now.saturating_add(settings.delete_retention),
+            last_batches,
+            in_transaction: HashSet::new(),
+            decompressor,
+        }
+    }
+
+    pub(super) fn is_full(&self) -> bool {
+        self.keys.latest.len() >= self.max_keys
+    }
+
+    /// Notes the keys of whole batches until it is full. Returns the offset that it has reached.
+    pub(super) fn learn(
+        &mut self,
+        blocks: &[Block],
+        offsets: Range<i64>,
+        committed: &mut ReadCommitted,
+    ) -> Result<i64, Unreadable> {
+        for batch in blocks.iter().flat_map(|block| Batches::new(&block.bytes)) {
+            let batch = batch?.without_crc_check();
+            if !offsets.contains(&batch.last_offset()) {
+                continue;
+            }
+            if committed.reads(&batch, &mut self.decompressor)? {
+                for record in &batch.records(&mut self.decompressor)? {
+                    self.keys.note(&record?);
+                }
+            }
+            if self.is_full() {
+                return Ok(batch.last_offset() + 1);
+            }
+        }
+        Ok(offsets.end)
+    }
+
+    /// What stays of a block. Batches before `offsets` are deleted, and those after them untouched.
+    pub(super) fn sift(
+        &mut self,
+        block: Block,
+        offsets: &Range<i64>,
+        committed: &mut ReadCommitted,
+    ) -> Result<Sifted, Unreadable> {
+        let mut sifted = Sifted::of(block.clone());
+        for batch in Batches::new(&block.bytes) {
+            let batch = batch?.without_crc_check();
+            if batch.last_offset() >= offsets.end {
+                sifted.keep(batch.as_bytes());
+                sifted.untouched += batch.size();
+                continue;
+            } else if batch.last_offset() < offsets.start {
+                continue;
+            }
+
+            let is_committed = committed.reads(&batch, &mut self.decompressor)?;
+            if batch.is_transactional() && !batch.is_control() {
+                self.in_transaction.insert(batch.producer_id());
+            }
+            let kept = match batch.is_control() {
+                true => self.sift_marker(&batch)?,
+                false if is_committed => self.sift_records(&batch)?,
+                false => Vec::new(),
+            };
+            if !kept.is_empty() {
+                sifted.keep(&kept);
+                continue;
+            }
+
+            // The header of a pass's last batch tells a consumer where to go on.
+            sifted.remove(&batch, header_of(&batch)?);
+            if self.is_last_of_producer(&batch) || batch.last_offset() + 1 == offsets.end {
+                sifted.keep_header();
+            }
+        }
+        Ok(sifted)
+    }
+
+    /// A marker gets its horizon when no batch of its transaction is left.
+    fn sift_marker(&mut self, batch: &RecordBatch<'_>) -> Result<Vec<u8>, Unreadable> {
+        let is_expired = self.is_expired(batch);
+        let records = batch.records(&mut self.decompressor)?;
+        let Some(record) = records.iter().next().transpose()? else { return Ok(Vec::new()) };
+
+        let is_needed = self.in_transaction.remove(&batch.producer_id());
+        if is_expired && !is_needed {
+            return Ok(Vec::new());
+        } else if is_needed || batch.delete_horizon().is_some() {
+            return Ok(batch.as_bytes().to_vec());
+        }
+
+        let options = BatchOptions::from(batch).with_delete_horizon(self.horizon);
+        let mut builder = RecordBatchBuilder::new(options)?;
+        let kind = ControlRecordType::of(&record)?;
+        builder.append_control(record.timestamp, kind, record.value.unwrap_or_default())?;
+        Ok(builder.build()?)
+    }
+
+    /// The batch with the latest record of each key; no bytes if it has none.
+    fn sift_records(&mut self, batch: &RecordBatch<'_>) -> Result<Vec<u8>, Unreadable> {
+        let is_expired = self.is_expired(batch);
+        let stays =
+            |it: &Record<'_>| self.keys.is_latest(it) && (it.value.is_some() || !is_expired);
+        let records = batch.records(&mut self.decompressor)?;
+
+        let (mut count, mut has_tombstone) = (0, false);
+        for record in &records {
+            let record = record?;
+            if stays(&record) {
+                count += 1;
+                has_tombstone |= record.value.is_none();
+            }
+        }
+
+        let mut options = BatchOptions::from(batch);
+        if has_tombstone && batch.delete_horizon().is_none() {
+            options = options.with_delete_horizon(self.horizon);
+        } else if count == 0 {
+            return Ok(Vec::new());
+        } else if count == records.len() {
+            return Ok(batch.as_bytes().to_vec());
+        }
+
+        let mut builder = RecordBatchBuilder::new(options)?;
+        for record in records.iter().flatten().filter(stays) {
+            builder.append_record(&record)?;
+        }
+        builder.set_last_offset(batch.last_offset())?;
+        Ok(builder.build()?)
+    }
+
+    fn is_expired(&self, batch: &RecordBatch<'_>) -> bool {
+        batch.delete_horizon().is_some_and(|horizon| horizon <= self.now)
+    }
+
+    fn is_last_of_producer(&self, batch: &RecordBatch<'_>) -> bool {
+        let this = match batch.is_control() {
+            true => LastBatch::Marker { epoch: batch.producer_epoch() },
+            false => LastBatch::Data { last_offset: batch.last_offset() },
+        };
+        self.last_batches.get(&batch.producer_id()) == Some(&this)
+    }
+}
+
+impl Keys {
+    fn note(&mut self, record: &Record<'_>) {
+        if let Some(key) = record.key {
+            self.latest.insert(self.hash(key), record.offset);
+        }
+    }
+
+    /// A record without a key is never the latest.
+    fn is_latest(&self, record: &Record<'_>) -> bool {
+        let latest = |key| self.latest.get(&self.hash(key));
+        record.key.is_some_and(|key| latest(key).is_none_or(|latest| record.offset >= *latest))
+    }
+
+    fn hash(&self, key: &[u8]) -> [u64; 2] {
+        self.seeds.each_ref().map(|seed| seed.hash_one(key))
+    }
+}
+
+/// The batch without its records, its codec and its horizon.
+fn header_of(batch: &RecordBatch<'_>) -> Result<[u8; 61], Unreadable> {
+    let mut options = BatchOptions::new()
+        .with_base_offset(batch.base_offset())
+        .with_partition_leader_epoch(batch.partition_leader_epoch())
+        .with_producer(batch.producer_id(), batch.producer_epoch(), batch.base_sequence())
+        .with_transactional(batch.is_transactional())
+        .with_control(batch.is_control());
+    if batch.timestamp_type() == Some(TimestampType::LogAppendTime) {
+        options = options.with_log_append_time(batch.max_timestamp());
+    }
+    Ok(options.empty_batch(batch.last_offset(), batch.max_timestamp())?)
+}

@@ -1,0 +1,113 @@
+//! Replaces blocks of a log by compacted ones.
+//!
+//! Only blocks that the index covers are replaced, so a restart never replays one. Their entries keep
+//! the old sizes; positions in the compacted part count back from its end.
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
+
+use kafka_wire::ErrorCode;
+
+use super::span::Span;
+use super::{Handles, Log, Place};
+use crate::batches::block_of;
+use crate::error::Error;
+use crate::store::Block;
+
+/// Blocks that take the place of stored ones.
+#[derive(Debug, Default)]
+pub(crate) struct Replacement {
+    pub(crate) blocks: Vec<Block>,
+    /// The offsets of the markers that they no longer have, in order.
+    pub(crate) markers: Vec<i64>,
+}
+
+/// The log that replacements are made from.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Original {
+    pub(crate) start: Place,
+    generation: u64,
+}
+
+impl Log {
+    /// Notes where the compacted part ends. The caller has stored that.
+    pub(crate) fn set_clean(&self, clean: Place) {
+        self.state().clean = clean;
+    }
+
+    /// Whether the store has the optional method.
+    pub(crate) async fn can_replace(self: &Arc<Self>) -> Result<bool, Error> {
+        self.ask(|_, handles| async move { handles.records.replace(&[]).await }).await
+    }
+
+    /// Prepares the replacement of the blocks that start before `end`.
+    pub(crate) async fn begin_rewrite(self: &Arc<Self>, end: i64) -> Result<Original, Error> {
+        let index = move |log: Arc<Self>, handles: Handles| async move {
+            log.index_up_to(end, &handles).await.map(drop)
+        };
+        let done = self.work(Box::new(move |log, handles| Box::pin(index(log, handles)))).await?;
+        Ok(Original { start: self.state().start, generation: done.generation })
+    }
+
+    /// Stores a replacement. It is refused if the log has failed or has lost its blocks meanwhile.
+    pub(crate) async fn replace(
+        self: &Arc<Self>,
+        original: Original,
+        Replacement { blocks, markers }: Replacement,
+    ) -> Result<(), Error> {
+        let (Some(first), Some(last)) = (blocks.first(), blocks.last()) else { return Ok(()) };
+        let offsets = first.offsets.start..last.offsets.end;
+
+        let replace = move |log: Arc<Self>, handles: Handles| async move {
+            {
+                let mut state = log.state();
+                let is_trimmed = state.start.offset > offsets.start.max(original.start.offset);
+                if is_trimmed || state.generation != original.generation {
+                    return Ok(false);
+                }
+                // First, because a replacement that fails may land all the same.
+                state.tail.drop_before(&log.storage, offsets.end);
+            }
+            log.forget_aborted(&markers, &handles).await?;
+            handles.records.replace(&blocks).await
+        };
+        match self.ask(replace).await? {
+            true => Ok(()),
+            false => Err(ErrorCode::OFFSET_OUT_OF_RANGE.into()),
+        }
+    }
+
+    /// Removes the aborted transactions with these markers from the index. A consumer that is told of
+    /// one and never meets its marker would skip all later transactions of that producer.
+    async fn forget_aborted(&self, markers: &[i64], handles: &Handles) -> Result<(), Error> {
+        let mut next = 0;
+        for &marker in markers {
+            if marker < next {
+                continue;
+            }
+            let index = &handles.index;
+            let mut span = Span::decode(&index.name, &index.read(marker..marker + 1, 1).await?)?;
+            next = span.end_offset;
+
+            if span.forget_aborted(markers) {
+                index.replace(&[block_of(span.start_offset..span.end_offset, &span)?]).await?;
+            }
+        }
+        self.state().spans.forget_aborted(markers);
+        Ok(())
+    }
+
+    /// Runs work with an answer in the place of a write.
+    async fn ask<F: Future<Output = Result<bool, Error>> + Send + 'static>(
+        self: &Arc<Self>,
+        question: impl FnOnce(Arc<Self>, Handles) -> F + Send + 'static,
+    ) -> Result<bool, Error> {
+        let answer = Arc::new(AtomicBool::new(false));
+        let shared = Arc::clone(&answer);
+        let work = move |log, handles| async move {
+            question(log, handles).await.map(|yes| shared.store(yes, Relaxed))
+        };
+        self.work(Box::new(move |log, handles| Box::pin(work(log, handles)))).await?;
+        Ok(answer.load(Relaxed))
+    }
+}
