@@ -4,8 +4,8 @@ use std::fmt::Display;
 use std::io::{self, Read, Write};
 
 use kafka_wire::messages::SnapshotFooterRecord;
-use kafka_wire::records::{Decompressor, RecordBatch};
-use kafka_wire::{DecodeError, KafkaMessage, producer_snapshot};
+use kafka_wire::records::{BuildErrorKind, Decompressor, RecordBatch, RoundTripError};
+use kafka_wire::{DecodeError, EncodeErrorKind, KafkaMessage, producer_snapshot};
 
 use crate::content::{Content, Decoded, Origin};
 use crate::print::Printer;
@@ -79,8 +79,7 @@ pub(crate) fn batches(
             // The checksum explains whatever else is wrong with the batch.
             (Err(error), _) => out.broken(&located(&error)).map_err(Stopped::Write)?,
             (Ok(()), Some(error)) => return Err(broken(error)),
-            (Ok(()), None) if args.verify => batch
-                .verify_round_trip(&mut decompressor)
+            (Ok(()), None) if args.verify => verify(&batch, &mut decompressor)
                 .map_err(|error| Stopped::Broken(located(&error)))?,
             (Ok(()), None) => {}
         }
@@ -151,4 +150,20 @@ pub(crate) fn producers(
     let snapshot = producer_snapshot::decode(&bytes.into())
         .map_err(|error| Stopped::Broken(error.to_string()))?;
     out.producers(&snapshot).map_err(Stopped::Write)
+}
+
+/// Builds a batch again from its records, and compares the two. Kafka stores a time before 1970 but
+/// builds no batch with one, and neither do we: such a batch only has to be readable.
+fn verify(batch: &RecordBatch<'_>, decompressor: &mut Decompressor) -> Result<(), RoundTripError> {
+    match batch.verify_round_trip(decompressor) {
+        Err(RoundTripError::Encode(error))
+            if matches!(
+                error.kind(),
+                EncodeErrorKind::Records(BuildErrorKind::Timestamp { .. })
+            ) =>
+        {
+            Ok(())
+        }
+        result => result,
+    }
 }

@@ -14,7 +14,9 @@ use kafka_wire::messages::{
     FeatureLevelRecord, LeaderChangeMessage, OffsetCommitKey, OffsetCommitValue, ProducerSnapshot,
     SnapshotFooterRecord, SnapshotHeaderRecord, TopicRecord,
 };
-use kafka_wire::records::{BatchOptions, ControlRecord, RecordBatchBuilder, RecordHeader};
+use kafka_wire::records::{
+    BatchOptions, ControlRecord, RecordBatchBuilder, RecordBatchMut, RecordHeader, TimestampType,
+};
 use kafka_wire::{metadata_record, producer_snapshot, version_prefixed};
 
 /// 2023-11-14T22:13:20Z
@@ -295,4 +297,18 @@ fn wrong_usage_ends_with_2() {
         assert_eq!(code, Some(2), "{error}");
         assert!(error.contains(line), "{error}");
     }
+}
+
+#[test]
+fn a_time_before_1970_is_valid() {
+    let mut bytes = batch(0, &[b"value".to_vec()]);
+    // The builder refuses such a time, so this overwrites the first timestamp.
+    bytes.splice(27..35, (-5000_i64).to_be_bytes());
+    let mut patched = RecordBatchMut::from_slice(&mut bytes).expect("a batch");
+    patched.set_max_timestamp(TimestampType::CreateTime, -5000);
+
+    let file = folder("before-1970", "orders-0").join("00000000000000000000.log");
+    fs::write(&file, bytes).expect("written");
+    let (code, _, error) = dump_log(&["--verify"], &[&file]);
+    assert_eq!((code, error.as_str()), (Some(0), ""));
 }
