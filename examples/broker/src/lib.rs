@@ -58,6 +58,9 @@ pub struct Args {
     /// Do not create a topic when a client requests its metadata.
     #[arg(long)]
     no_auto_create: bool,
+    /// Leave a topic out of the Metadata answer that creates it, as Kafka does.
+    #[arg(long)]
+    late_topics: bool,
     /// The bytes that a partition keeps, whatever its topic's retention is. Beyond that, the oldest
     /// records are dropped [default: no limit].
     #[arg(long, value_name = "BYTES")]
@@ -106,6 +109,9 @@ fn builder(args: &Args) -> Result<Builder, String> {
     }
     if let Some(partitions) = args.partitions {
         builder = builder.config("num.partitions", partitions);
+    }
+    if args.late_topics {
+        builder = builder.late_topics();
     }
     if args.no_auto_create {
         builder = builder.config("auto.create.topics.enable", false);

@@ -9,6 +9,12 @@ use uuid::Uuid;
 
 use crate::authorizer::{Authorizer, Operation, Target};
 
+mod hosts;
+mod index;
+
+pub(crate) use hosts::Hosts;
+use index::{Index, Principals, Rule};
+
 /// Kafka's numbers for patterns and permissions. `ANY` is for filters, in every field.
 pub(crate) const ANY: i8 = 1;
 const MATCH: i8 = 2;
@@ -19,8 +25,12 @@ pub(crate) const ALLOW: i8 = 3;
 /// The operation that stands for all others.
 const ALL: i8 = 2;
 
+const EVERYBODY: &str = "User:*";
+/// Stands for the names of topics, or the ends of names, that no ACL spells out.
+const UNNAMED: &str = "\0";
+
 /// An ACL, with Kafka's numbers. With `Option<&str>` for its texts, it is a filter.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Acl<Text = KafkaString> {
     pub(crate) resource_type: i8,
     pub(crate) name: Text,
@@ -38,6 +48,8 @@ pub(crate) struct Acls {
     /// Each ACL with its id in the metadata.
     pub(crate) all: BTreeMap<Acl, Uuid>,
     pub(crate) by_id: HashMap<Uuid, Acl>,
+    /// The same ACLs, by the types of their resources and patterns.
+    pub(crate) indexes: BTreeMap<(i8, i8), Index>,
     pub(crate) is_enforced: bool,
     pub(crate) super_users: Vec<String>,
     /// Whether everybody may use a resource without ACLs.
@@ -51,13 +63,15 @@ impl Acl {
             _ => self.name == name || self.name == "*",
         }
     }
+}
 
+impl Rule {
     /// Whoever may use a resource may describe it too. A denial implies nothing.
     fn is_about(&self, operation: Operation) -> bool {
         use Operation::*;
         let implied_by: &[Operation] = match operation {
-            Describe if self.permission == ALLOW => &[Read, Write, Delete, Alter],
-            DescribeConfigs if self.permission == ALLOW => &[AlterConfigs],
+            Describe if self.is_allowed => &[Read, Write, Delete, Alter],
+            DescribeConfigs if self.is_allowed => &[AlterConfigs],
             _ => &[],
         };
         self.operation == ALL
@@ -66,7 +80,13 @@ impl Acl {
 }
 
 impl Filter<'_> {
-    pub(crate) fn matches(&self, acl: &Acl) -> bool {
+    /// The type and the name of the resource, if the filter matches only one.
+    pub(crate) fn resource(&self) -> Option<(i8, &str)> {
+        let name = self.name.filter(|_| self.resource_type != ANY && self.pattern != MATCH);
+        Some((self.resource_type, name?))
+    }
+
+    fn matches(&self, acl: &Acl) -> bool {
         let number = |wanted, found| wanted == ANY || wanted == found;
         let text = |wanted: Option<&str>, found: &str| wanted.is_none_or(|wanted| wanted == found);
         let has_name = match self.pattern {
@@ -84,7 +104,7 @@ impl Filter<'_> {
 
 impl Acls {
     pub(crate) fn insert(&mut self, record: &AccessControlEntryRecord) {
-        let acl = Acl {
+        let acl: Acl = Acl {
             resource_type: record.resource_type,
             name: record.resource_name.as_str().into(),
             pattern: record.pattern_type,
@@ -93,14 +113,47 @@ impl Acls {
             operation: record.operation,
             permission: record.permission_type,
         };
+        let rule = Rule {
+            hosts: Hosts::parse(&acl.host).unwrap_or(Hosts::Nobody),
+            operation: acl.operation,
+            is_allowed: acl.permission == ALLOW,
+        };
+
+        let index = self.indexes.entry((acl.resource_type, acl.pattern)).or_default();
+        index.insert(acl.name.clone(), acl.principal.clone(), record.id, rule);
         self.by_id.insert(record.id, acl.clone());
         self.all.insert(acl, record.id);
     }
 
     pub(crate) fn remove(&mut self, id: Uuid) {
-        if let Some(acl) = self.by_id.remove(&id) {
-            self.all.remove(&acl);
+        let Some(acl) = self.by_id.remove(&id) else { return };
+        self.all.remove(&acl);
+        if let Some(index) = self.indexes.get_mut(&(acl.resource_type, acl.pattern)) {
+            index.remove(&acl.name, &acl.principal, id);
         }
+    }
+
+    /// The ACLs that a filter matches, with their ids.
+    pub(crate) fn matching<'a>(
+        &'a self,
+        filter: &'a Filter<'_>,
+    ) -> impl Iterator<Item = (&'a Acl, &'a Uuid)> {
+        // The ACLs of one resource are neighbours. The default comes before all.
+        let resource = filter.resource();
+        let (resource_type, name) = resource.unwrap_or_default();
+        let first = Acl { resource_type, name: name.into(), ..Acl::default() };
+
+        let candidates = self.all.range(first..).take_while(move |(acl, _)| {
+            resource.is_none_or(|resource| resource == (acl.resource_type, acl.name.as_str()))
+        });
+        candidates.filter(|(acl, _)| filter.matches(acl))
+    }
+
+    /// The rules of each pattern that covers a resource.
+    fn covering(&self, resource_type: i8, name: &str) -> impl Iterator<Item = &Principals> {
+        let index = |pattern| self.indexes.get(&(resource_type, pattern)).into_iter();
+        let literal = index(LITERAL).flat_map(|index| [index.get(name), index.get("*")]).flatten();
+        literal.chain(index(PREFIXED).flat_map(|index| index.prefixes_of(name)))
     }
 }
 
@@ -109,27 +162,42 @@ impl Authorizer for Acls {
         if !self.is_enforced {
             return true;
         }
-        let (resource_type, name, _) = target.parts();
-        let principal = format!("User:{}", context.principal().unwrap_or("ANONYMOUS"));
-        let host = context.peer().ip().to_string();
+        let principal = principal(context);
+        if self.super_users.contains(&principal) {
+            return true;
+        }
 
-        let of_target =
-            self.all.keys().filter(|it| it.resource_type == resource_type && it.covers(name));
-        let mut of_target = of_target.peekable();
-        let is_unguarded = self.is_open && of_target.peek().is_none();
-        let mut permissions = of_target
-            .filter(|acl| [principal.as_str(), "User:*"].contains(&acl.principal.as_str()))
-            .filter(|acl| {
-                [host.as_str(), "*"].contains(&acl.host.as_str()) && acl.is_about(operation)
-            })
+        let (resource_type, name, _) = target.parts();
+        let mut patterns = self.covering(resource_type, name).peekable();
+        if patterns.peek().is_none() {
+            return self.is_open;
+        }
+
+        // One rule must allow it, and none may deny it.
+        let mut rules = patterns
+            .flat_map(|pattern| [pattern.get(principal.as_str()), pattern.get(EVERYBODY)])
+            .flatten()
+            .flat_map(BTreeMap::values)
+            .filter(|rule| rule.is_about(operation) && rule.hosts.contains(context.peer().ip()))
             .peekable();
-        let is_allowed =
-            permissions.peek().is_some() && permissions.all(|acl| acl.permission == ALLOW);
-        is_allowed || is_unguarded || self.super_users.contains(&principal)
+        rules.peek().is_some() && rules.all(|rule| rule.is_allowed)
     }
 
     fn allows_some_topic(&self, context: &Context, operation: Operation) -> bool {
-        let mut names = self.all.keys().map(|acl| acl.name.as_str()).chain([""]);
-        names.any(|name| self.allows(context, operation, Target::Topic(name)))
+        let allows = |name: &str| self.allows(context, operation, Target::Topic(name));
+        if allows(UNNAMED) {
+            return true;
+        }
+
+        let principal = principal(context);
+        let own = self.all.keys().filter(|acl| [&*principal, EVERYBODY].contains(&&*acl.principal));
+        own.filter(|acl| acl.permission == ALLOW).any(|acl| match acl.pattern {
+            PREFIXED => allows(&format!("{}{UNNAMED}", acl.name)),
+            _ => allows(&acl.name),
+        })
     }
+}
+
+fn principal(context: &Context) -> String {
+    format!("User:{}", context.principal().unwrap_or("ANONYMOUS"))
 }

@@ -42,6 +42,7 @@ macro_rules! changes {
 
 mod acls;
 mod alter_configs;
+mod alter_replica_log_dirs;
 mod client_quotas;
 mod create_partitions;
 mod create_topics;
@@ -66,6 +67,7 @@ mod reassignments;
 mod scram_credentials;
 mod spread;
 mod transactions;
+mod update_features;
 mod write_txn_markers;
 
 /// The isolation level of Fetch and ListOffsets that hides open and aborted transactions.
@@ -92,6 +94,8 @@ pub(crate) enum Api {
     ElectLeaders(ElectLeadersRequest),
     AlterPartitionReassignments(AlterPartitionReassignmentsRequest),
     ListPartitionReassignments(ListPartitionReassignmentsRequest),
+    AlterReplicaLogDirs(AlterReplicaLogDirsRequest),
+    UpdateFeatures(UpdateFeaturesRequest),
 
     DescribeConfigs(DescribeConfigsRequest),
     AlterConfigs(AlterConfigsRequest),

@@ -48,6 +48,8 @@ pub(crate) struct Parts {
     pub(crate) housekeeping: Arc<Housekeeping>,
     pub(crate) cleaner: Arc<Cleaner>,
     pub(crate) work: Work,
+    /// Whether a topic is missing from the Metadata answer that creates it, as in Kafka.
+    pub(crate) has_late_topics: bool,
     /// The test cluster's store, and how much memory it may take.
     pub(crate) memory: Option<(MemoryStore, usize)>,
 }
@@ -116,6 +118,7 @@ impl Broker {
             housekeeping,
             cleaner,
             work,
+            has_late_topics: config.rig.has_late_topics,
             memory,
         }));
         broker.tell_coordinators_of_topics();

@@ -51,6 +51,7 @@ pub(crate) struct Rig {
     pub(crate) memory: Option<(MemoryStore, usize)>,
     /// Whether retention by time and compaction run only when a test calls for them.
     pub(crate) keeps_records: bool,
+    pub(crate) has_late_topics: bool,
     pub(crate) span_bytes: Option<usize>,
     pub(crate) simulated: Option<Simulated>,
 }

@@ -1,6 +1,6 @@
 //! Items that a request names more than once.
 
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
 use std::hash::Hash;
 
 /// Keeps the first item with each key. A request that names one thing many times gets one answer,
@@ -17,4 +17,28 @@ pub(crate) fn distinct<'a, T: 'a, K: Eq + Hash>(
 pub(crate) fn repeated<K: Copy + Eq + Hash>(keys: impl IntoIterator<Item = K>) -> HashSet<K> {
     let mut seen = HashSet::new();
     keys.into_iter().filter(|key| !seen.insert(*key)).collect()
+}
+
+/// Keeps the last entry for each partition of a request, as Kafka's maps do. `split` gives a topic's key
+/// and its entries; a topic may come several times.
+pub(crate) fn keep_last<T, K: Eq + Hash, P>(
+    topics: &mut Vec<T>,
+    split: impl Fn(&mut T) -> (K, &mut Vec<P>),
+    index: impl Fn(&P) -> i32,
+) {
+    if let [only] = &mut topics[..]
+        && split(only).1.is_sorted_by(|a, b| index(a) < index(b))
+    {
+        return;
+    }
+
+    let mut seen = HashMap::<K, HashSet<i32>>::new();
+    for topic in topics.iter_mut().rev() {
+        let (key, entries) = split(topic);
+        let seen = seen.entry(key).or_default();
+        entries.reverse();
+        entries.retain(|entry| seen.insert(index(entry)));
+        entries.reverse();
+    }
+    topics.retain_mut(|topic| !split(topic).1.is_empty());
 }

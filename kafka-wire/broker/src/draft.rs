@@ -18,7 +18,7 @@ use crate::log::Place;
 use crate::partition::Partition;
 use crate::records::{Change, CompactedRecord, Key, LogStartRecord};
 use crate::state::State;
-use crate::topics::{TRANSACTIONS_TOPIC, check_name, is_internal};
+use crate::topics::{METADATA_TOPIC, TRANSACTIONS_TOPIC, check_name, is_internal};
 
 /// The most partitions of an internal topic. They do not count against the limit of all others.
 const MAX_INTERNAL_PARTITIONS: usize = 10_000;
@@ -88,19 +88,8 @@ impl<'a> Draft<'a> {
         configs: &Given,
         validate_only: bool,
     ) -> Result<Uuid, Refused> {
-        check_name(name)?;
-        match self.topics.colliding(name) {
-            Some(known) if known == name => {
-                let text = format!("topic {name} already exists");
-                return Err(Refused::new(ErrorCode::TOPIC_ALREADY_EXISTS, text));
-            }
-            Some(known) => {
-                let text =
-                    format!("topic {name} collides with {known}: `.` and `_` count as the same");
-                return Err(Refused::new(ErrorCode::INVALID_TOPIC_EXCEPTION, text));
-            }
-            None => self.check_layout(name, &layout)?,
-        }
+        self.check_new_name(name)?;
+        self.check_layout(name, &layout)?;
         if validate_only {
             return Ok(Uuid::nil());
         }
@@ -114,6 +103,26 @@ impl<'a> Draft<'a> {
         self.set_configs(Resource::Topic, name, configs);
         self.grow_topic(name, layout);
         Ok(topic_id)
+    }
+
+    pub(crate) fn check_new_name(&self, name: &str) -> Result<(), Refused> {
+        check_name(name)?;
+        match self.topics.colliding(name) {
+            _ if name == METADATA_TOPIC => Err(Refused::new(
+                ErrorCode::INVALID_REQUEST,
+                "Kafka keeps this name for its metadata",
+            )),
+            Some(known) if known == name => {
+                let text = format!("topic {name} already exists");
+                Err(Refused::new(ErrorCode::TOPIC_ALREADY_EXISTS, text))
+            }
+            Some(known) => {
+                let text =
+                    format!("topic {name} collides with {known}: `.` and `_` count as the same");
+                Err(Refused::new(ErrorCode::INVALID_TOPIC_EXCEPTION, text))
+            }
+            None => Ok(()),
+        }
     }
 
     /// Creates a topic that the broker or a client's Metadata request needs, unless it exists.

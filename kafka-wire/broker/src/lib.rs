@@ -15,6 +15,7 @@ mod coordinators;
 mod distinct;
 mod draft;
 mod error;
+mod features;
 mod host;
 mod housekeeping;
 mod journal;

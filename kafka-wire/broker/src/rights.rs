@@ -44,6 +44,11 @@ impl Rights {
         if !is_asked {
             return i32::MIN;
         }
+        // Whoever may not describe the cluster learns nothing of it.
+        if target == Target::Cluster && self.check(context, Operation::Describe, target).is_err() {
+            return 0;
+        }
+
         let allowed =
             target.operations().iter().filter(|it| self.check(context, **it, target).is_ok());
         allowed.map(|operation| 1 << *operation as i8).sum()

@@ -11,6 +11,7 @@ use tokio::net::TcpListener;
 use crate::api::Api;
 use crate::broker::Broker;
 use crate::error::{Error, ErrorKind};
+use crate::features::features;
 use crate::sync::{start, within};
 
 impl Broker {
@@ -35,12 +36,7 @@ impl Broker {
     #[must_use]
     pub fn server(&self) -> Server {
         let state = self.state();
-        // Each feature's name, its lowest and highest level, and the cluster's level.
-        let features = [
-            ("group.version", 0, 1, 1),
-            ("metadata.version", 7, 33, 33),
-            ("transaction.version", 0, 2, state.configs.number("transaction.version")),
-        ];
+        let features = features(&state.configs);
         let supported = features.map(|(name, min_version, max_version, _)| SupportedFeatureKey {
             name: name.into(),
             min_version,

@@ -58,6 +58,11 @@ pub fn clean_automatically(config: &mut Config, is_automatic: bool) {
     config.rig.keeps_records = !is_automatic;
 }
 
+/// Leaves a topic out of the Metadata answer that creates it.
+pub fn set_late_topics(config: &mut Config, are_late: bool) {
+    config.rig.has_late_topics = are_late;
+}
+
 /// Takes the time from `now`, and makes ids from `seed`, which must differ at each start. Logs get
 /// their index entries and snapshots after `span_bytes`.
 pub fn simulate(

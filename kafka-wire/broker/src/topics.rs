@@ -11,6 +11,7 @@ use uuid::Uuid;
 use crate::configs::Rules;
 use crate::partition::{NO_LEADER, Partition};
 
+pub(crate) const METADATA_TOPIC: &str = "__cluster_metadata";
 pub(crate) const TRANSACTIONS_TOPIC: &str = "__transaction_state";
 
 #[derive(Clone, Default)]

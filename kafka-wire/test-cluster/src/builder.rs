@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 use std::{fmt, io};
 
-use kafka_broker::__testing::{Controls, add_node, add_user, clean_automatically};
+use kafka_broker::__testing::{Controls, add_node, add_user, clean_automatically, set_late_topics};
 use kafka_broker::{Broker, Config};
 use kafka_wire::sasl::{PasswordMechanism, Passwords};
 use kafka_wire::server::{ServedBy, Server};
@@ -34,6 +34,7 @@ pub struct Builder {
     advertise: Option<(String, u16)>,
     configs: Pairs,
     topics: Vec<(String, usize, Pairs)>,
+    has_late_topics: bool,
     users: Vec<(String, String, PasswordMechanism)>,
     mechanisms: Vec<PasswordMechanism>,
     session: Option<Duration>,
@@ -67,6 +68,7 @@ impl Builder {
             advertise: None,
             configs: Vec::new(),
             topics: Vec::new(),
+            has_late_topics: false,
             users: Vec::new(),
             mechanisms: Vec::new(),
             session: None,
@@ -94,6 +96,12 @@ impl Builder {
         let configs = configs.iter().map(|(key, value)| ((*key).into(), (*value).into()));
         self.topics.push((name.into(), partitions, configs.collect()));
         self
+    }
+
+    /// Makes a topic that a Metadata request creates appear only in the next answer. The first one has
+    /// `UNKNOWN_TOPIC_OR_PARTITION`, as in Kafka.
+    pub fn late_topics(self) -> Self {
+        Self { has_late_topics: true, ..self }
     }
 
     /// Sets a config of all nodes, by its name in Kafka's `server.properties`. Any value for
@@ -248,6 +256,7 @@ impl Builder {
             config = config.set(key, value);
         }
         clean_automatically(&mut config, self.cleans_logs);
+        set_late_topics(&mut config, self.has_late_topics);
         for (name, password, mechanism) in &self.users {
             add_user(&mut config, name, password, *mechanism);
         }

@@ -1,11 +1,14 @@
 //! CreateAcls, DescribeAcls and DeleteAcls.
 
+use std::collections::BTreeSet;
+
+use kafka_wire::ErrorCode;
 use kafka_wire::messages::{AccessControlEntryRecord, RemoveAccessControlEntryRecord};
 use kafka_wire::messages::{create_acls::*, delete_acls::*, describe_acls::*};
 use kafka_wire::server::{Context, Refused};
 
 use super::{error_of, invalid_request};
-use crate::acls::{ALLOW, ANY, Acl, DENY, Filter, LITERAL, PREFIXED};
+use crate::acls::{ALLOW, ANY, Acl, DENY, Filter, Hosts, LITERAL, PREFIXED};
 use crate::authorizer::{CLUSTER, Operation, Target};
 use crate::draft::Draft;
 use crate::limits::check_room;
@@ -16,6 +19,9 @@ use crate::state::State;
 const LAST_RESOURCE: i8 = 7;
 const LAST_OPERATION: i8 = 15;
 const CLUSTER_RESOURCE: i8 = 4;
+
+/// The most filters of one DeleteAcls that name no single resource. Each of them reads all ACLs.
+const WIDE_FILTERS: usize = 1000;
 
 changes!(CreateAclsRequest => create);
 reads!(DescribeAclsRequest => describe);
@@ -74,6 +80,10 @@ fn create_one(state: &mut Draft<'_>, creation: &AclCreation) -> Result<(), Refus
         ));
     } else if !principal.contains(':') {
         return Err(invalid_request("write the principal as TYPE:NAME, such as User:alice"));
+    } else if Hosts::parse(host).is_none() {
+        return Err(invalid_request(
+            "write the host as *, an address, or a range such as 10.0.0.0/8",
+        ));
     }
     check_room(state.rights.acls.all.len(), [name, principal, host])?;
 
@@ -109,7 +119,7 @@ fn describe(
 ) -> Result<DescribeAclsResponse, Refused> {
     state.rights.check(context, Operation::Describe, Target::Cluster)?;
     let filter = filter!(request)?;
-    let found: Vec<_> = state.rights.acls.all.keys().filter(|acl| filter.matches(acl)).collect();
+    let found: Vec<_> = state.rights.acls.matching(&filter).map(|(acl, _)| acl).collect();
     let resources = found.chunk_by(|a, b| {
         (a.resource_type, &a.name, a.pattern) == (b.resource_type, &b.name, b.pattern)
     });
@@ -143,35 +153,57 @@ fn delete(
     context: &Context,
 ) -> Result<DeleteAclsResponse, Refused> {
     state.rights.check(context, Operation::Alter, Target::Cluster)?;
-    let results = request.filters.iter().map(|fields| {
-        let filter = filter!(fields);
-        let is_deleted = |acl: &Acl| filter.as_ref().is_ok_and(|filter| filter.matches(acl));
-        let deleted = state.rights.acls.all.iter().filter(|(acl, _)| is_deleted(acl));
-        let deleted: Vec<_> = deleted.map(|(acl, id)| (acl.clone(), *id)).collect();
-        let matching = deleted.into_iter().map(|(acl, id)| {
-            state.write(Change::RemoveAcl(RemoveAccessControlEntryRecord {
-                id,
-                ..Default::default()
-            }));
-            DeleteAclsMatchingAcl {
-                error_message: None,
-                resource_type: acl.resource_type,
-                resource_name: acl.name,
-                pattern_type: acl.pattern,
-                principal: acl.principal,
-                host: acl.host,
-                operation: acl.operation,
-                permission_type: acl.permission,
-                ..Default::default()
+    let filters: Vec<_> = request.filters.iter().map(|fields| filter!(fields)).collect();
+    if filters.iter().flatten().filter(|filter| filter.resource().is_none()).count() > WIDE_FILTERS
+    {
+        return Err(too_much());
+    }
+
+    // Each filter reports all that it matches, also what another one deletes. Such repeats are charged.
+    let mut room = context.memory_limit();
+    let mut deleted = BTreeSet::new();
+    let mut filter_results = Vec::new();
+    for filter in filters {
+        let mut matching_acls = Vec::new();
+        for (acl, id) in filter.iter().flat_map(|filter| state.rights.acls.matching(filter)) {
+            if !deleted.insert(*id) {
+                let texts = acl.name.len() + acl.principal.len() + acl.host.len();
+                room = room
+                    .checked_sub(size_of::<DeleteAclsMatchingAcl>() + texts)
+                    .ok_or_else(too_much)?;
             }
-        });
+            matching_acls.push(reported(acl.clone()));
+        }
+
         let Refused { code: error_code, message: error_message } = error_of(filter);
-        DeleteAclsFilterResult {
+        filter_results.push(DeleteAclsFilterResult {
             error_code,
             error_message,
-            matching_acls: matching.collect(),
+            matching_acls,
             ..Default::default()
-        }
-    });
-    Ok(DeleteAclsResponse { filter_results: results.collect(), ..Default::default() })
+        });
+    }
+
+    for id in deleted {
+        state.write(Change::RemoveAcl(RemoveAccessControlEntryRecord { id, ..Default::default() }));
+    }
+    Ok(DeleteAclsResponse { filter_results, ..Default::default() })
+}
+
+fn reported(acl: Acl) -> DeleteAclsMatchingAcl {
+    DeleteAclsMatchingAcl {
+        error_message: None,
+        resource_type: acl.resource_type,
+        resource_name: acl.name,
+        pattern_type: acl.pattern,
+        principal: acl.principal,
+        host: acl.host,
+        operation: acl.operation,
+        permission_type: acl.permission,
+        ..Default::default()
+    }
+}
+
+fn too_much() -> Refused {
+    Refused::new(ErrorCode::POLICY_VIOLATION, "the filters match too much; send fewer at a time")
 }

@@ -16,6 +16,7 @@ use crate::state::{Entity, State};
 const TYPES: [&str; 3] = ["user", "client-id", "ip"];
 const OF_CLIENTS: &[&str] =
     &["producer_byte_rate", "consumer_byte_rate", "request_percentage", "controller_mutation_rate"];
+const FRACTIONAL: [&str; 2] = ["request_percentage", "controller_mutation_rate"];
 const OF_ADDRESSES: &[&str] = &["connection_creation_rate"];
 
 /// How a component of a filter matches.
@@ -121,6 +122,9 @@ fn change(
         let is_positive = op.value > 0.0;
         if !op.remove && !is_positive {
             return Err(invalid_request("a quota must be greater than 0"));
+        }
+        if !op.remove && !FRACTIONAL.contains(&op.key.as_str()) && op.value.fract() != 0.0 {
+            return Err(invalid_request("this quota is a whole number"));
         }
     }
 

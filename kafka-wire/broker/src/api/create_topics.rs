@@ -11,6 +11,10 @@ use crate::distinct::{distinct, repeated};
 use crate::draft::Draft;
 use crate::draft::Layout;
 use crate::state::State;
+use crate::topics::METADATA_TOPIC;
+
+/// The most partitions of one request, as in Kafka. It bounds the answer too, which has each topic's configs.
+const MAX_PARTITIONS: usize = 10_000;
 
 changes!(CreateTopicsRequest => answer);
 
@@ -19,6 +23,12 @@ fn answer(
     request: CreateTopicsRequest,
     context: &Context,
 ) -> Result<CreateTopicsResponse, Refused> {
+    let layouts = request.topics.iter().filter_map(|topic| layout(state, topic).ok());
+    if layouts.map(|layout| layout.size().0).fold(0, usize::saturating_add) > MAX_PARTITIONS {
+        let text = format!("one request may create at most {MAX_PARTITIONS} partitions");
+        return Err(Refused::new(ErrorCode::POLICY_VIOLATION, text));
+    }
+
     let repeated = repeated(request.topics.iter().map(|topic| &topic.name));
     let topics = distinct(&request.topics, |topic| &topic.name).map(|topic| {
         let created = match repeated.contains(&topic.name) {
@@ -45,7 +55,11 @@ fn create(
     topic: &CreatableTopic,
     validate_only: bool,
 ) -> Result<CreatableTopicResult, Refused> {
-    authorize(state, context, &topic.name)?;
+    if topic.name != METADATA_TOPIC {
+        authorize(state, context, &topic.name)?;
+    }
+    state.check_new_name(&topic.name)?;
+
     let mut given = Given::default();
     for config in &topic.configs {
         given.change(Resource::Topic, &config.name, SET, config.value.as_deref())?;

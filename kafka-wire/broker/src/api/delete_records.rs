@@ -9,6 +9,7 @@ use uuid::Uuid;
 
 use crate::authorizer::{Operation, Target};
 use crate::broker::Broker;
+use crate::distinct::keep_last;
 use crate::log::{Log, Place};
 use crate::sync::start;
 use crate::topics::is_internal;
@@ -28,9 +29,14 @@ struct Deletion {
 
 async fn answer(
     broker: &Broker,
-    request: DeleteRecordsRequest,
+    mut request: DeleteRecordsRequest,
     context: &Context,
 ) -> Result<DeleteRecordsResponse, Refused> {
+    keep_last(
+        &mut request.topics,
+        |of| (of.name.clone(), &mut of.partitions),
+        |it| it.partition_index,
+    );
     let named = request
         .topics
         .iter()

@@ -1,15 +1,20 @@
 //! DeleteTopics.
 
+use std::collections::HashSet;
+
 use kafka_wire::messages::delete_topics::*;
 use kafka_wire::server::{Context, Refused};
-use kafka_wire::{ErrorCode, KafkaString};
-use uuid::Uuid;
+use kafka_wire::{ApiVersion, ErrorCode, KafkaString};
 
-use super::{error_of, explained, invalid_request, not_stored, twice};
+use super::{error_of, invalid_request, not_stored, twice};
 use crate::authorizer::{Operation, Target};
 use crate::broker::Broker;
 use crate::distinct::{distinct, repeated};
 use crate::draft::Draft;
+use crate::state::State;
+
+/// The first version that knows `TOPIC_DELETION_DISABLED`.
+const DISABLED: ApiVersion = 3;
 
 answers!(DeleteTopicsRequest => delete_all);
 
@@ -29,34 +34,74 @@ fn answer(
     context: &Context,
 ) -> Result<DeleteTopicsResponse, Refused> {
     if !state.configs.is_on("delete.topic.enable") {
-        return Err(explained(ErrorCode::TOPIC_DELETION_DISABLED));
-    }
-    let request = request.batched();
-    let repeated = repeated(request.topics.iter().map(|topic| (&topic.name, topic.topic_id)));
-    let responses = distinct(&request.topics, |topic| (&topic.name, topic.topic_id)).map(|asked| {
-        let deleted = match repeated.contains(&(&asked.name, asked.topic_id)) {
-            true => Err(twice()),
-            false => delete(state, context, asked),
+        let code = match context.version() {
+            ..DISABLED => ErrorCode::INVALID_REQUEST,
+            _ => ErrorCode::TOPIC_DELETION_DISABLED,
         };
-        let (name, topic_id) =
-            deleted.clone().unwrap_or_else(|_| (asked.name.clone(), asked.topic_id));
-        let Refused { code: error_code, message: error_message } = error_of(deleted);
-        DeletableTopicResult { name, topic_id, error_code, error_message, ..Default::default() }
+        return Err(Refused::new(code, "delete.topic.enable is false"));
+    }
+
+    let request = request.batched();
+    let named_twice = repeated(request.topics.iter().map(|topic| (&topic.name, topic.topic_id)));
+    let results = distinct(&request.topics, |topic| (&topic.name, topic.topic_id)).map(|asked| {
+        let mut result = DeletableTopicResult {
+            name: asked.name.clone(),
+            topic_id: asked.topic_id,
+            ..Default::default()
+        };
+        let found = match named_twice.contains(&(&asked.name, asked.topic_id)) {
+            true => Err(twice()),
+            false => find(state, context, &mut result),
+        };
+        (result, found)
     });
-    Ok(DeleteTopicsResponse { responses: responses.collect(), ..Default::default() })
+    let results: Vec<_> = results.collect();
+
+    // A topic that comes by its name and by its id gets one answer, and stays.
+    let found = results.iter().filter(|(_, found)| found.is_ok());
+    let found_twice = repeated(found.map(|(result, _)| result.topic_id));
+    let mut answered = HashSet::new();
+    let mut responses = Vec::new();
+    for (result, found) in results {
+        let deleted = match found {
+            Ok(_) if !answered.insert(result.topic_id) => continue,
+            Ok(_) if found_twice.contains(&result.topic_id) => Err(twice()),
+            found => found.and_then(|name| Ok(state.delete_topic(&name)?)),
+        };
+        let Refused { code: error_code, message: error_message } = error_of(deleted);
+        responses.push(DeletableTopicResult { error_code, error_message, ..result });
+    }
+    Ok(DeleteTopicsResponse { responses, ..Default::default() })
 }
 
-fn delete(
-    state: &mut Draft<'_>,
+/// Returns the name of a topic that the client may delete. `result` has the name or the id that the
+/// client gave, and gets the other one if the client may know it.
+fn find(
+    state: &State,
     context: &Context,
-    asked: &DeleteTopicState,
-) -> Result<(Option<KafkaString>, Uuid), Refused> {
-    if asked.name.is_some() != asked.topic_id.is_nil() {
+    result: &mut DeletableTopicResult,
+) -> Result<KafkaString, Refused> {
+    let is_by_name = result.topic_id.is_nil();
+    if result.name.is_some() != is_by_name {
         return Err(invalid_request("give either the topic's name or its id"));
     }
-    let name = asked.name.clone().unwrap_or_default();
-    let name = state.topics.name(&name, asked.topic_id)?.clone();
-    state.rights.check(context, Operation::Delete, Target::Topic(&name))?;
-    let id = state.delete_topic(&name)?;
-    Ok((Some(name), id))
+    let name = result.name.clone().unwrap_or_default();
+    let name = state.topics.name(&name, result.topic_id)?.clone();
+
+    // The right to delete on the cluster stands for both rights on every topic.
+    let may = |operation| {
+        let on_cluster = state.rights.check(context, Operation::Delete, Target::Cluster);
+        on_cluster.or_else(|_| state.rights.check(context, operation, Target::Topic(&name)))
+    };
+    match may(Operation::Describe) {
+        Ok(()) => result.name = Some(name.clone()),
+        Err(code) if is_by_name => return Err(code.into()),
+        Err(_) => {}
+    }
+    let id = state.topics.get(&name)?.id;
+    may(Operation::Delete)?;
+
+    result.name = Some(name.clone());
+    result.topic_id = id;
+    Ok(name)
 }

@@ -6,7 +6,7 @@ use kafka_wire::server::{Context, Refused};
 use super::error_of;
 use crate::authorizer::{Operation, Target};
 use crate::broker::Broker;
-use crate::distinct::distinct;
+use crate::distinct::keep_last;
 use crate::state::State;
 use crate::topics::check_name;
 
@@ -14,9 +14,10 @@ answers!(DescribeProducersRequest => answer);
 
 async fn answer(
     broker: &Broker,
-    request: DescribeProducersRequest,
+    mut request: DescribeProducersRequest,
     context: &Context,
 ) -> Result<DescribeProducersResponse, Refused> {
+    keep_last(&mut request.topics, |of| (of.name.clone(), &mut of.partition_indexes), |it| *it);
     let named = request
         .topics
         .iter()
@@ -24,8 +25,8 @@ async fn answer(
     broker.load_logs(context, Operation::Read, named.collect()).await;
 
     let state = &broker.state();
-    let topics = distinct(&request.topics, |topic| &topic.name).map(|topic| {
-        let partitions = distinct(&topic.partition_indexes, |index| index).map(|index| {
+    let topics = request.topics.iter().map(|topic| {
+        let partitions = topic.partition_indexes.iter().map(|index| {
             let mut found = producers(state, context, &topic.name, *index);
             let active_producers = found.as_mut().map(std::mem::take).unwrap_or_default();
             let Refused { code: error_code, message: error_message } = error_of(found);

@@ -6,8 +6,7 @@ use kafka_wire::server::{Context, Refused};
 
 use crate::authorizer::{Operation, Target};
 use crate::state::State;
-
-const METADATA_TOPIC: &str = "__cluster_metadata";
+use crate::topics::METADATA_TOPIC;
 
 reads!(DescribeQuorumRequest => answer);
 

@@ -1,6 +1,5 @@
 //! Fetch.
 
-use std::collections::HashSet;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -15,6 +14,7 @@ use super::{READ_COMMITTED, for_version};
 use crate::authorizer::{Operation, Target};
 use crate::broker::Broker;
 use crate::clock::duration;
+use crate::distinct::keep_last;
 use crate::log::{Fetch, Log};
 use crate::state::State;
 use crate::sync::{Started, start};
@@ -36,19 +36,26 @@ const PATIENCE: Duration = Duration::from_secs(2);
 
 impl Handle<FetchRequest> for Broker {
     /// Waits until there are as many bytes as the client wants, or until its time is up.
-    async fn handle(&self, request: FetchRequest, context: &Context) -> Reply<FetchResponse> {
+    async fn handle(&self, mut request: FetchRequest, context: &Context) -> Reply<FetchResponse> {
         if let Err(error_code) = check_session(&request) {
             return Ok(FetchResponse { error_code, ..Default::default() }.into());
         }
+        keep_last(
+            &mut request.topics,
+            |topic| ((topic.topic.clone(), topic.topic_id), &mut topic.partitions),
+            |asked| asked.partition,
+        );
+
         let end = Instant::now() + duration(request.max_wait_ms).min(LONGEST);
-        let min_bytes = usize::try_from(request.min_bytes).unwrap_or_default();
+        let min_bytes = min_bytes(&request);
         loop {
             // Counts appended bytes from now on, so that nothing is missed between reading and waiting.
             let fetch = Arc::new(Fetch::new(0));
             let mut read = Read::start(self, &request, context, &fetch);
             read.finish().await;
 
-            let missing = u32::try_from(min_bytes.saturating_sub(read.bytes)).unwrap_or(u32::MAX);
+            let missing =
+                u32::try_from(min_bytes.saturating_sub(read.available)).unwrap_or(u32::MAX);
             if missing == 0 || read.is_final || context.is_closed() || Instant::now() >= end {
                 return Ok(read.response.into());
             }
@@ -65,15 +72,23 @@ impl Handle<FetchRequest> for Broker {
 }
 
 /// Fetch sessions (KIP-227) are not supported. A client that requests a session gets all partitions
-/// without a session, and requests all of them the next time. A client that names a session gets an
+/// without a session, and requests all of them the next time. A client that continues a session gets an
 /// error.
 fn check_session(request: &FetchRequest) -> Result<(), ErrorCode> {
-    match (request.session_id, request.session_epoch) {
-        // -1 also ends a session; nothing to do.
-        (0, 0) | (_, -1) => Ok(()),
-        (0, _) => Err(ErrorCode::INVALID_FETCH_SESSION_EPOCH),
+    match request.session_epoch {
+        // Epoch 0 ends the named session and asks for a new one; -1 only ends it.
+        0 | -1 => Ok(()),
         _ => Err(ErrorCode::FETCH_SESSION_ID_NOT_FOUND),
     }
+}
+
+fn size(bytes: i32) -> usize {
+    usize::try_from(bytes).unwrap_or_default().min(LARGEST)
+}
+
+/// As in Kafka, a fetch never waits for more than it may get in all.
+fn min_bytes(request: &FetchRequest) -> usize {
+    size(request.min_bytes.min(request.max_bytes))
 }
 
 /// The numbers of a topic and of a partition in the response.
@@ -90,8 +105,9 @@ struct Read<'a> {
     reserved: usize,
     /// The number of record bytes.
     bytes: usize,
-    /// Whether waiting adds nothing: the request names no partition, a partition has an error or
-    /// diverges, or there is more than the request's limits allow.
+    /// The bytes that count towards `min_bytes`.
+    available: usize,
+    /// Whether waiting adds nothing: the request names no partition, or one has an error or diverges.
     is_final: bool,
 }
 
@@ -110,17 +126,12 @@ impl<'a> Read<'a> {
             running: Vec::new(),
             reserved: 0,
             bytes: 0,
+            available: 0,
             is_final: request.topics.iter().all(|topic| topic.partitions.is_empty()),
         };
 
-        // A client may name a topic several times with different partitions.
-        let mut seen = HashSet::new();
         for (number, topic) in request.topics.iter().enumerate() {
-            let is_new = |asked: &&FetchPartition| {
-                seen.insert((&topic.topic, topic.topic_id, asked.partition))
-            };
-            let new: Vec<_> = topic.partitions.iter().filter(is_new).collect();
-            let places = new.iter().map(|asked| PartitionData {
+            let places = topic.partitions.iter().map(|asked| PartitionData {
                 partition_index: asked.partition,
                 ..Default::default()
             });
@@ -130,7 +141,7 @@ impl<'a> Read<'a> {
                 partitions: places.collect(),
                 ..Default::default()
             });
-            for (position, asked) in new.into_iter().enumerate() {
+            for (position, asked) in topic.partitions.iter().enumerate() {
                 read.start_partition((number, position), topic, asked, fetch);
             }
         }
@@ -144,13 +155,12 @@ impl<'a> Read<'a> {
         asked: &FetchPartition,
         fetch: &Arc<Fetch>,
     ) {
-        let log = admit(&self.broker.state(), self.context, topic, asked);
+        let log = admit(&self.broker.state(), self.context, self.request, topic, asked);
         let log = match log {
             Ok(log) => log,
             Err(code) => return self.put(place, Err(code)),
         };
 
-        let size = |bytes| usize::try_from(bytes).unwrap_or_default().min(LARGEST);
         let taken = self.bytes + self.reserved;
         let wanted = Wanted {
             offset: asked.fetch_offset,
@@ -158,6 +168,8 @@ impl<'a> Read<'a> {
             only_committed: self.request.isolation_level == READ_COMMITTED,
             max_bytes: size(asked.partition_max_bytes)
                 .min(size(self.request.max_bytes).saturating_sub(taken)),
+            min_bytes: min_bytes(self.request).saturating_sub(self.bytes),
+            partition_max_bytes: size(asked.partition_max_bytes),
             // The first batch is returned whole, whatever the limits (KIP-74).
             at_least_one: taken == 0,
             knows_zstd: self.context.version() >= ZSTD,
@@ -202,6 +214,7 @@ impl<'a> Read<'a> {
         let code = match found {
             Ok(found) => {
                 self.bytes += found.data.records.as_ref().map_or(0, Records::len);
+                self.available += found.available;
                 self.is_final |= found.is_final;
                 *data = PartitionData { partition_index, ..found.data };
                 return;
@@ -242,12 +255,28 @@ impl<'a> Read<'a> {
 fn admit(
     state: &State,
     context: &Context,
+    request: &FetchRequest,
     topic: &FetchTopic,
     asked: &FetchPartition,
 ) -> Result<(Arc<Log>, i32), ErrorCode> {
+    // A replica needs the right of a broker, and then none on the topic.
+    let replica = request.replica_id.max(request.replica_state.replica_id);
+    if replica >= 0 {
+        let allowed = state.rights.check(context, Operation::ClusterAction, Target::Cluster);
+        allowed.or(Err(ErrorCode::TOPIC_AUTHORIZATION_FAILED))?;
+    }
     let name = state.topics.name(&topic.topic, topic.topic_id)?;
-    state.rights.check(context, Operation::Read, Target::Topic(name))?;
+    if replica < 0 {
+        state.rights.check(context, Operation::Read, Target::Topic(name))?;
+    }
+
     let partition = state.topics.partition(name, asked.partition)?;
     partition.check_leader(state.nodes.of(context), asked.current_leader_epoch)?;
+    if replica >= 0 && (replica == partition.leader || !partition.replicas.contains(&replica)) {
+        return Err(match asked.current_leader_epoch {
+            -1 => ErrorCode::NOT_LEADER_OR_FOLLOWER,
+            _ => ErrorCode::UNKNOWN_LEADER_EPOCH,
+        });
+    }
     Ok((Arc::clone(partition.log(&state.storage)), partition.epoch))
 }

@@ -3,7 +3,7 @@
 use kafka_coordinator::transactions::OFFSETS_TOPIC;
 use kafka_wire::messages::find_coordinator::*;
 use kafka_wire::server::{Context, Refused};
-use kafka_wire::{ErrorCode, KafkaString};
+use kafka_wire::{ApiVersion, ErrorCode, KafkaString};
 
 use super::{explained, invalid_request};
 use crate::authorizer::{Operation, Target};
@@ -15,6 +15,9 @@ use crate::topics::TRANSACTIONS_TOPIC;
 /// The types of keys.
 const GROUP: i8 = 0;
 const TRANSACTION: i8 = 1;
+
+/// The first version with a list of keys.
+const SEVERAL_KEYS: ApiVersion = 4;
 
 answers!(FindCoordinatorRequest => answer);
 
@@ -44,7 +47,13 @@ async fn answer(
     });
     let response =
         FindCoordinatorResponse { coordinators: coordinators.collect(), ..Default::default() };
-    Ok(response.for_version(context.version()))
+
+    let mut response = response.for_version(context.version());
+    if context.version() < SEVERAL_KEYS && !response.error_code.is_error() {
+        // Kafka's text for no error.
+        response.error_message = Some("NONE".into());
+    }
+    Ok(response)
 }
 
 /// Checks that the client may ask for a key, and returns the internal topic that has it.

@@ -70,8 +70,25 @@ for_several!(describe_consumers: ConsumerGroupDescribeRequest, group_ids => grou
 for_several!(delete: DeleteGroupsRequest, groups_names => results, |id| id);
 for_several!(fetch_offsets: OffsetFetchRequest, groups => groups, |group| &group.group_id);
 
-answers!(DescribeGroupsRequest => describe);
-answers!(ConsumerGroupDescribeRequest => describe_consumers);
+/// Answers a request that describes groups. A coordinator shows all operations, if it shows any; this
+/// leaves those that the client may do.
+macro_rules! describes {
+    ($request:ty => $describe:ident) => {
+        answers!($request => async |broker: &Broker, request, context| {
+            let mut response = $describe(broker, request, context).await?;
+            let state = broker.state();
+            for group in &mut response.groups {
+                let is_shown = group.authorized_operations != i32::MIN;
+                let target = Target::Group(&group.group_id);
+                group.authorized_operations = state.rights.operations(context, target, is_shown);
+            }
+            Ok::<_, Refused>(response)
+        });
+    };
+}
+
+describes!(DescribeGroupsRequest => describe);
+describes!(ConsumerGroupDescribeRequest => describe_consumers);
 answers!(DeleteGroupsRequest => delete);
 answers!(ListGroupsRequest => list);
 

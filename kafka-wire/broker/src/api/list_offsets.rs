@@ -1,6 +1,6 @@
 //! ListOffsets.
 
-use std::collections::HashSet;
+use std::collections::HashMap;
 use std::sync::Arc;
 
 use kafka_wire::ErrorCode;
@@ -11,7 +11,7 @@ use kafka_wire::server::{Context, Handle, Reply};
 use super::READ_COMMITTED;
 use crate::authorizer::{Operation, Target};
 use crate::broker::Broker;
-use crate::distinct::repeated;
+use crate::distinct::keep_last;
 use crate::error::Error;
 use crate::work::is_light;
 
@@ -31,25 +31,42 @@ const NOTHING: Found = (-1, -1);
 impl Handle<ListOffsetsRequest> for Broker {
     async fn handle(
         &self,
-        request: ListOffsetsRequest,
+        mut request: ListOffsetsRequest,
         context: &Context,
     ) -> Reply<ListOffsetsResponse> {
+        // How often the request names each partition.
+        let mut counts = HashMap::<_, HashMap<i32, usize>>::new();
+        for topic in &request.topics {
+            let counts = counts.entry(topic.name.clone()).or_default();
+            topic
+                .partitions
+                .iter()
+                .for_each(|it| *counts.entry(it.partition_index).or_default() += 1);
+        }
+        keep_last(
+            &mut request.topics,
+            |of| (of.name.clone(), &mut of.partitions),
+            |it| it.partition_index,
+        );
+
         let named = request.topics.iter();
         let named =
             named.flat_map(|of| of.partitions.iter().map(|it| (&*of.name, it.partition_index)));
-        let named: Vec<_> = named.collect();
-        let (repeated, mut seen) = (repeated(named.iter().copied()), HashSet::new());
-        self.load_logs(context, Operation::Describe, named).await;
+        self.load_logs(context, Operation::Describe, named.collect()).await;
 
         let mut topics = Vec::new();
         for topic in &request.topics {
+            let target = Target::Topic(&topic.name);
+            let allowed = self.state().rights.check(context, Operation::Describe, target);
+            let counts = counts.get(&topic.name);
+
             let mut partitions = Vec::new();
             for asked in &topic.partitions {
                 let key = (&*topic.name, asked.partition_index);
-                let found = match (seen.insert(key), repeated.contains(&key)) {
-                    (false, _) => continue,
-                    (true, true) => Err(ErrorCode::INVALID_REQUEST),
-                    (true, false) => {
+                let found = match (allowed, counts.and_then(|counts| counts.get(&key.1))) {
+                    (Err(code), _) => Err(code),
+                    (Ok(()), Some(2..)) => Err(ErrorCode::INVALID_REQUEST),
+                    (Ok(()), _) => {
                         self.offset(context, &topic.name, asked, request.isolation_level).await
                     }
                 };
@@ -87,7 +104,6 @@ impl Broker {
         let (index, epoch) = (asked.partition_index, asked.current_leader_epoch);
         let log = {
             let state = self.state();
-            state.rights.check(context, Operation::Describe, Target::Topic(topic))?;
             if first_version(asked.timestamp).is_none_or(|first| context.version() < first) {
                 return Err(ErrorCode::UNSUPPORTED_VERSION);
             }

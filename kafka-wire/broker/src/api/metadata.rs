@@ -5,8 +5,10 @@ use std::time::Duration;
 
 use kafka_wire::messages::metadata::*;
 use kafka_wire::server::{Context, Refused};
-use kafka_wire::{ErrorCode, KafkaString};
+use kafka_wire::{ApiVersion, ErrorCode, KafkaString};
 
+use super::create_topics::authorize;
+use super::invalid_request;
 use crate::authorizer::{Operation, Target};
 use crate::broker::Broker;
 use crate::distinct::distinct;
@@ -18,19 +20,40 @@ use crate::topics::{Topic, check_name, is_internal};
 /// How long the answer waits for new topics. The topics that exist must not wait for a slow store.
 const PATIENCE: Duration = Duration::from_secs(5);
 
+/// The first version in which a client may ask by id, although 10 and 11 have the field.
+const BY_ID: ApiVersion = 12;
+
 answers!(MetadataRequest => answer);
 
 async fn answer(
     broker: &Broker,
-    request: MetadataRequest,
+    mut request: MetadataRequest,
     context: &Context,
 ) -> Result<MetadataResponse, Refused> {
+    if let Some(topics) = &mut request.topics {
+        let has_ids = topics.iter().any(|asked| !asked.topic_id.is_nil());
+        if context.version() < BY_ID && (has_ids || topics.iter().any(|asked| asked.name.is_none()))
+        {
+            return Err(invalid_request("this version asks for topics only by name"));
+        }
+        // As in Kafka, one id makes all names count for nothing.
+        if has_ids {
+            topics.retain(|asked| !asked.topic_id.is_nil());
+            topics.iter_mut().for_each(|asked| asked.name = None);
+        }
+    }
+
     let missing = missing(&broker.state(), &request, context);
     let mut refusals = HashMap::new();
     if !missing.is_empty() {
         let create = broker.0.metadata.change(|draft| {
             let results = missing.into_iter().map(|name| (name, draft.create_by_default(name)));
-            results.filter_map(|(name, result)| Some((name, result.err()?.code))).collect()
+            let refusals = results.filter_map(|(name, result)| match result {
+                Ok(()) if !broker.0.has_late_topics => None,
+                Ok(()) => Some((name, ErrorCode::UNKNOWN_TOPIC_OR_PARTITION)),
+                Err(refused) => Some((name, refused.code)),
+            });
+            refusals.collect()
         });
         // After a failure, the topics are unknown, and the client asks again.
         refusals =
@@ -51,25 +74,18 @@ fn missing<'a>(
         .filter(|name| state.topics.get(name).is_err());
     let is_allowed = |name: &&KafkaString| {
         state.rights.check(context, Operation::Describe, Target::Topic(name)).is_ok()
-            && may_create(state, request, context, name).is_ok()
+            && is_creating(state, request)
+            && authorize(state, context, name).is_ok()
+            && check_name(name).is_ok()
     };
     unknown.filter(is_allowed).collect()
 }
 
-fn may_create(
-    state: &State,
-    request: &MetadataRequest,
-    context: &Context,
-    name: &str,
-) -> Result<(), ErrorCode> {
-    check_name(name).map_err(|refused| refused.code)?;
-    if !request.allow_auto_topic_creation || !state.configs.is_on("auto.create.topics.enable") {
-        return Err(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION);
-    }
-    super::create_topics::authorize(state, context, name)
+fn is_creating(state: &State, request: &MetadataRequest) -> bool {
+    request.allow_auto_topic_creation && state.configs.is_on("auto.create.topics.enable")
 }
 
-/// Why topics could not be created.
+/// Why the answer lacks topics that the request was to create.
 type Refusals<'a> = HashMap<&'a KafkaString, ErrorCode>;
 
 fn describe(
@@ -90,19 +106,11 @@ fn describe(
             visible.map(|topic| described(state, topic, request, context)).collect()
         }
         Some(topics) => {
-            // An id counts once, under however many names it comes.
-            let topics = distinct(topics, |it| {
-                (it.name.as_ref().filter(|_| it.topic_id.is_nil()), it.topic_id)
-            });
-            let topics = topics.map(|asked| {
+            let topics = distinct(topics, |asked| (&asked.name, asked.topic_id)).map(|asked| {
                 find(state, asked, request, context, refusals).unwrap_or_else(|error_code| {
                     MetadataResponseTopic {
                         error_code,
-                        // A topic requested by id has no name to return; since version 12, it is null.
-                        name: asked
-                            .name
-                            .clone()
-                            .or_else(|| (context.version() < 12).then(Default::default)),
+                        name: asked.name.clone(),
                         topic_id: asked.topic_id,
                         ..Default::default()
                     }
@@ -138,11 +146,30 @@ fn find(
     let name = asked.name.clone().unwrap_or_default();
     let name = state.topics.name(&name, asked.topic_id)?.clone();
     state.rights.check(context, Operation::Describe, Target::Topic(&name))?;
-    if state.topics.get(&name).is_err() {
-        may_create(state, request, context, &name)?;
-        refusals.get(&name).map_or(Ok(()), |code| Err(*code))?;
-    }
-    Ok(described(state, state.topics.get(&name)?, request, context))
+    let error_code = match (refusals.get(&name), state.topics.get(&name)) {
+        (Some(code), _) => *code,
+        (None, Ok(topic)) => return Ok(described(state, topic, request, context)),
+        (None, Err(unknown)) => {
+            if is_creating(state, request) {
+                authorize(state, context, &name)?;
+            }
+            check_name(&name).map_or_else(|refused| refused.code, |()| unknown)
+        }
+    };
+
+    // A client that may know of a topic learns its rights even if there is none.
+    let is_asked = request.include_topic_authorized_operations;
+    Ok(MetadataResponseTopic {
+        error_code,
+        is_internal: is_internal(&name),
+        topic_authorized_operations: state.rights.operations(
+            context,
+            Target::Topic(&name),
+            is_asked,
+        ),
+        name: Some(name),
+        ..Default::default()
+    })
 }
 
 fn described(

@@ -6,6 +6,7 @@ use kafka_wire::server::{Context, Refused};
 
 use crate::authorizer::{Operation, Target};
 use crate::broker::Broker;
+use crate::log::load_all;
 
 answers!(OffsetForLeaderEpochRequest => answer);
 
@@ -14,15 +15,28 @@ async fn answer(
     request: OffsetForLeaderEpochRequest,
     context: &Context,
 ) -> Result<OffsetForLeaderEpochResponse, Refused> {
-    let named = request
+    // A broker needs no rights on the topics.
+    let may = |operation, target| broker.state().rights.check(context, operation, target);
+    let as_broker = may(Operation::ClusterAction, Target::Cluster);
+    let allowed = request
         .topics
         .iter()
-        .flat_map(|of| of.partitions.iter().map(|it| (&*of.topic, it.partition)));
-    broker.load_logs(context, Operation::Describe, named.collect()).await;
+        .map(|topic| as_broker.or_else(|_| may(Operation::Describe, Target::Topic(&topic.topic))));
+    let allowed: Vec<_> = allowed.collect();
+
+    let logs: Vec<_> = {
+        let state = &broker.state();
+        let topics = request.topics.iter().zip(&allowed).filter(|(_, allowed)| allowed.is_ok());
+        let named =
+            topics.flat_map(|(of, _)| of.partitions.iter().map(|it| (&of.topic, it.partition)));
+        named
+            .filter_map(|(topic, index)| state.led_log(context, topic, index, -1).ok().cloned())
+            .collect()
+    };
+    load_all(logs).await;
 
     let state = &broker.state();
-    let topics = request.topics.iter().map(|topic| {
-        let allowed = state.rights.check(context, Operation::Describe, Target::Topic(&topic.topic));
+    let topics = request.topics.iter().zip(allowed).map(|(topic, allowed)| {
         let partitions = topic.partitions.iter().map(|asked| {
             let found = allowed.and_then(|()| {
                 let log = state.led_log(

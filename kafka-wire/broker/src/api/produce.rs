@@ -17,6 +17,7 @@ use super::{explained, for_version};
 use crate::authorizer::{Operation, Target};
 use crate::broker::Broker;
 use crate::clock::duration;
+use crate::distinct::keep_last;
 use crate::error::Error;
 use crate::log::{Appended, Job, Log, Receipt, load_all};
 use crate::state::State;
@@ -32,6 +33,9 @@ const ABORTABLE: ApiVersion = 11;
 
 /// The shortest and the longest wait for a write, whatever a client requests.
 const PATIENCE: (Duration, Duration) = (Duration::from_secs(1), Duration::from_secs(120));
+
+/// The memory of the error for one record, with its text.
+const RECORD_ERROR: usize = 256;
 
 /// A valid batch on its way to its log.
 struct Valid {
@@ -53,8 +57,20 @@ struct Queued {
 }
 
 impl Handle<ProduceRequest> for Broker {
-    async fn handle(&self, request: ProduceRequest, context: &Context) -> Reply<ProduceResponse> {
+    async fn handle(
+        &self,
+        mut request: ProduceRequest,
+        context: &Context,
+    ) -> Reply<ProduceResponse> {
         let is_transactional = authorize_transaction(self, &request, context)?;
+        if !matches!(&request.topic_data[..], [only] if only.partition_data.len() == 1) {
+            keep_last(
+                &mut request.topic_data,
+                |topic| ((topic.name.clone(), topic.topic_id), &mut topic.partition_data),
+                |data| data.index,
+            );
+        }
+
         let (mut response, mut valid) = self.validate_all(&request, context).await;
         if is_transactional {
             let id = request.transactional_id.as_deref().unwrap_or_default();
@@ -123,6 +139,8 @@ impl Broker {
     ) -> (ProduceResponse, Vec<Valid>) {
         let mut response = ProduceResponse::default();
         let mut all = Vec::with_capacity(1);
+        // A topic's own codec can make batches far larger than they came, and so can their errors.
+        let mut room = context.memory_limit().max(self.storage().limits.max_waiting_bytes_per_log);
         response.responses.reserve_exact(request.topic_data.len());
         for (topic_number, topic) in request.topic_data.iter().enumerate() {
             let mut partition_responses = Vec::with_capacity(topic.partition_data.len());
@@ -130,12 +148,23 @@ impl Broker {
                 let index = data.index;
                 partition_responses.push(
                     match self.validate(request, context, topic, data).await {
+                        // The client sends it again, without the batches that had room.
+                        Ok((_, log, Ok(batch))) if batch.size() > room && !all.is_empty() => {
+                            refusal(index, postpone(&log, &batch))
+                        }
                         Ok((topic, log, Ok(batch))) => {
+                            room = room.saturating_sub(batch.size());
                             let place = (topic_number, number);
                             all.push(Valid { place, topic, index, log, batch, verified: Ok(None) });
                             PartitionProduceResponse { index, ..Default::default() }
                         }
-                        Ok((.., Err(invalid))) => invalid.to_response(index),
+                        Ok((.., Err(invalid))) => {
+                            let mut answer = invalid.to_response(index);
+                            answer.record_errors.truncate(room / RECORD_ERROR);
+                            answer.record_errors.shrink_to_fit();
+                            room -= answer.record_errors.len() * RECORD_ERROR;
+                            answer
+                        }
                         Err(code) => {
                             failed(&self.state(), context, code, topic, index, &mut response)
                         }
@@ -258,15 +287,18 @@ async fn enqueue(
         let left = *deadline.get_or_insert_with(|| Instant::now() + patience) - Instant::now();
         room = within(left, Box::pin(log.room(batch.size()))).await.flatten();
     }
-    let Some(room) = room else {
-        log.with_producers(|producers| producers.postpone(&batch, log.storage.clock.wall()));
-        return Err(ErrorCode::REQUEST_TIMED_OUT);
-    };
+    let room = room.ok_or_else(|| postpone(&log, &batch))?;
 
     let has_append_time = batch.timestamp_type() == TimestampType::LogAppendTime;
     let receipt = log.push(Job::Produce(batch, verification, room));
     log.drive();
     Ok(Queued { place, receipt, has_append_time })
+}
+
+/// Refuses a batch for lack of room, and keeps its producer's later batches from overtaking it.
+fn postpone(log: &Log, batch: &ValidatedBatch) -> ErrorCode {
+    log.with_producers(|producers| producers.postpone(batch, log.storage.clock.wall()));
+    ErrorCode::REQUEST_TIMED_OUT
 }
 
 fn report(
@@ -284,7 +316,9 @@ fn report(
         Ok(appended) => {
             answer.base_offset = appended.offset;
             answer.log_start_offset = appended.log_start;
-            answer.log_append_time_ms = if has_append_time { appended.max_timestamp } else { -1 };
+            // For a repeat, Kafka gives the original's time whatever its type.
+            let has_time = has_append_time || appended.is_repeat;
+            answer.log_append_time_ms = if has_time { appended.max_timestamp } else { -1 };
         }
         Err(error) => {
             *answer = refusal(answer.index, for_version(error.code(), version >= STORAGE_ERROR))

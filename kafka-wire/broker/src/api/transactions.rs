@@ -6,6 +6,9 @@ use std::ops::Range;
 use kafka_coordinator::transactions::{
     Output, TransactionRequest, TransactionResponse, Transactions, Write,
 };
+use kafka_wire::messages::add_partitions_to_txn::{
+    AddPartitionsToTxnPartitionResult, AddPartitionsToTxnTopicResult,
+};
 use kafka_wire::messages::describe_transactions::TransactionState;
 use kafka_wire::messages::*;
 use kafka_wire::server::{Context, Refused};
@@ -15,7 +18,7 @@ use super::spread::by_home;
 use crate::authorizer::{Operation, Target};
 use crate::broker::Broker;
 use crate::state::State;
-use crate::topics::TRANSACTIONS_TOPIC;
+use crate::topics::{TRANSACTIONS_TOPIC, is_internal};
 
 /// The first version of AddPartitionsToTxn that brokers send, for several transactions.
 const FROM_BROKERS: ApiVersion = 4;
@@ -123,10 +126,12 @@ async fn add_partitions(
     context: &Context,
 ) -> Result<AddPartitionsToTxnResponse, Refused> {
     if context.version() < FROM_BROKERS {
-        let index = admit(broker, context, &request.v3_and_below_transactional_id).await?;
-        for topic in &request.v3_and_below_topics {
-            broker.state().rights.check(context, Operation::Write, Target::Topic(&topic.name))?;
+        let id = &request.v3_and_below_transactional_id;
+        broker.state().rights.check(context, Operation::Write, Target::Transaction(id))?;
+        if let Some(refusal) = refuse_topics(&broker.state(), &request, context) {
+            return Ok(refusal);
         }
+        let index = admit(broker, context, id).await?;
         return ask(broker, index, request, context).await;
     }
 
@@ -149,13 +154,50 @@ async fn add_partitions(
     Ok(response)
 }
 
+/// The answer to a client that may not write to one of its topics. No partition is added then.
+fn refuse_topics(
+    state: &State,
+    request: &AddPartitionsToTxnRequest,
+    context: &Context,
+) -> Option<AddPartitionsToTxnResponse> {
+    let may_write = |name: &str| {
+        !is_internal(name)
+            && state.rights.check(context, Operation::Write, Target::Topic(name)).is_ok()
+    };
+    if request.v3_and_below_topics.iter().all(|topic| may_write(&topic.name)) {
+        return None;
+    }
+
+    let results = request.v3_and_below_topics.iter().map(|topic| {
+        let is_allowed = may_write(&topic.name);
+        let partitions = topic.partitions.iter().map(|&index| AddPartitionsToTxnPartitionResult {
+            partition_index: index,
+            partition_error_code: match state.topics.partition(&topic.name, index) {
+                _ if !is_allowed => ErrorCode::TOPIC_AUTHORIZATION_FAILED,
+                Ok(_) => ErrorCode::OPERATION_NOT_ATTEMPTED,
+                Err(code) => code,
+            },
+            ..Default::default()
+        });
+        AddPartitionsToTxnTopicResult {
+            name: topic.name.clone(),
+            results_by_partition: partitions.collect(),
+            ..Default::default()
+        }
+    });
+    let results_by_topic_v3_and_below = results.collect();
+    Some(AddPartitionsToTxnResponse { results_by_topic_v3_and_below, ..Default::default() })
+}
+
 async fn add_offsets(
     broker: &Broker,
     request: AddOffsetsToTxnRequest,
     context: &Context,
 ) -> Result<AddOffsetsToTxnResponse, Refused> {
-    let index = admit(broker, context, &request.transactional_id).await?;
+    let id = &request.transactional_id;
+    broker.state().rights.check(context, Operation::Write, Target::Transaction(id))?;
     broker.state().rights.check(context, Operation::Read, Target::Group(&request.group_id))?;
+    let index = admit(broker, context, id).await?;
     ask(broker, index, request, context).await
 }
 

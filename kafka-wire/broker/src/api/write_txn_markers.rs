@@ -7,21 +7,23 @@ use kafka_wire::server::{Context, Refused};
 
 use crate::authorizer::{Operation, Target};
 use crate::broker::Broker;
+use crate::distinct::keep_last;
 use crate::log::Job;
 
 answers!(WriteTxnMarkersRequest => answer);
 
 async fn answer(
     broker: &Broker,
-    request: WriteTxnMarkersRequest,
+    mut request: WriteTxnMarkersRequest,
     context: &Context,
 ) -> Result<WriteTxnMarkersResponse, Refused> {
     let may = |operation| broker.state().rights.check(context, operation, Target::Cluster);
     may(Operation::Alter).or_else(|_| may(Operation::ClusterAction))?;
 
     let mut markers = Vec::new();
-    for asked in &request.markers {
-        let marker = Marker::from(asked);
+    for asked in &mut request.markers {
+        keep_last(&mut asked.topics, |of| (of.name.clone(), &mut of.partition_indexes), |it| *it);
+        let marker = Marker::from(&*asked);
         let mut topics = Vec::new();
         for topic in &asked.topics {
             let mut partitions = Vec::new();

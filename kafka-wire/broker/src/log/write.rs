@@ -51,6 +51,7 @@ type Sender = oneshot::Sender<Result<Appended, Error>>;
 pub(crate) struct Appended {
     pub(crate) offset: i64,
     pub(crate) max_timestamp: Timestamp,
+    pub(crate) is_repeat: bool,
     pub(crate) log_start: i64,
     pub(crate) generation: u64,
 }
@@ -248,7 +249,7 @@ impl Log {
                     }
                     // The answer waits for this append, which may have the original.
                     Checked::Repeated { base_offset, max_timestamp, .. } => {
-                        state.appended(base_offset, max_timestamp)
+                        Appended { is_repeat: true, ..state.appended(base_offset, max_timestamp) }
                     }
                 });
                 (result, Some(room))
@@ -363,6 +364,7 @@ impl State {
         Appended {
             offset,
             max_timestamp,
+            is_repeat: false,
             log_start: self.start.offset,
             generation: self.generation,
         }

@@ -11,6 +11,7 @@ mod limits;
 mod nodes;
 mod offsets;
 mod records;
+mod rights;
 mod security;
 mod support;
 mod topics;

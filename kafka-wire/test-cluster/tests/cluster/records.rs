@@ -222,8 +222,8 @@ async fn there_are_no_fetch_sessions() {
         (0, -1, ErrorCode::NONE),
         // The client requests a new session and gets none.
         (0, 0, ErrorCode::NONE),
-        (0, 1, ErrorCode::INVALID_FETCH_SESSION_EPOCH),
-        (5, 0, ErrorCode::FETCH_SESSION_ID_NOT_FOUND),
+        (0, 1, ErrorCode::FETCH_SESSION_ID_NOT_FOUND),
+        (5, 0, ErrorCode::NONE),
         (5, 1, ErrorCode::FETCH_SESSION_ID_NOT_FOUND),
     ] {
         let request = FetchRequest { session_id, session_epoch, ..fetch(id, 0) };

@@ -195,3 +195,11 @@ async fn partitions_are_described_in_pages() {
     }
     assert_eq!(pages, ["a0a1", "a2b0", "c0c1"]);
 }
+
+#[tokio::test]
+async fn a_late_topic_is_in_the_second_answer() {
+    let cluster = Cluster::builder().late_topics().start().unwrap();
+    let mut client = client(&cluster).await;
+    assert!(topic(&mut client, "orders").await.is_nil());
+    assert!(!topic(&mut client, "orders").await.is_nil());
+}

@@ -19,13 +19,20 @@ pub(super) struct Wanted {
     pub(super) last_fetched_epoch: i32,
     pub(super) only_committed: bool,
     pub(super) max_bytes: usize,
+    /// What the fetch still lacks of its minimum.
+    pub(super) min_bytes: usize,
+    /// The partition's own limit, whatever other partitions have taken.
+    pub(super) partition_max_bytes: usize,
     pub(super) at_least_one: bool,
     pub(super) knows_zstd: bool,
 }
 
 pub(super) struct Found {
     pub(super) data: PartitionData,
-    /// Whether waiting adds nothing: the client diverges, or there is more than it takes.
+    /// The bytes that count towards the fetch's minimum. As in Kafka, a partition that has more than
+    /// was taken counts with its limit.
+    pub(super) available: usize,
+    /// Whether waiting adds nothing, because the client diverges.
     pub(super) is_final: bool,
 }
 
@@ -49,7 +56,8 @@ pub(super) async fn read(
             ..Default::default()
         };
         if let Some(diverging_epoch) = divergence(&state, &wanted)? {
-            return Ok(Found { data: PartitionData { diverging_epoch, ..data }, is_final: true });
+            let data = PartitionData { diverging_epoch, ..data };
+            return Ok(Found { data, available: 0, is_final: true });
         }
 
         // If the leader has moved or the topic has gone since the check, the fetch must not sleep.
@@ -60,8 +68,11 @@ pub(super) async fn read(
         (data, state.visible_end(wanted.only_committed))
     };
 
-    let read =
+    let mut read =
         log.read(wanted.offset..end, wanted.max_bytes, wanted.at_least_one).await.map_err(code)?;
+    if read.next < end && read.bytes.len() < wanted.min_bytes.min(wanted.max_bytes) {
+        read = Box::pin(read_on(&log, read, end, &wanted)).await.map_err(code)?;
+    }
     if !wanted.knows_zstd
         && Batches::new(&read.bytes).flatten().any(|it| it.compression() == Compression::ZSTD)
     {
@@ -72,8 +83,26 @@ pub(super) async fn read(
         data.aborted_transactions =
             Some(Box::pin(aborted(&log, wanted.offset, &read)).await.map_err(code)?);
     }
+
+    let available =
+        read.bytes.len().max(if read.next < end { wanted.partition_max_bytes } else { 0 });
     data.records = Some(read.bytes.into());
-    Ok(Found { data, is_final: read.next < end })
+    Ok(Found { data, available, is_final: false })
+}
+
+/// A store may return less than it has. This reads on until the fetch has its minimum, or nothing fits.
+async fn read_on(log: &Log, first: Read, end: i64, wanted: &Wanted) -> Result<Read, Error> {
+    let mut bytes = first.bytes.to_vec();
+    let mut next = first.next;
+    while bytes.len() < wanted.min_bytes {
+        let more = log.read(next..end, wanted.max_bytes.saturating_sub(bytes.len()), false).await?;
+        if more.bytes.is_empty() {
+            break;
+        }
+        bytes.extend_from_slice(&more.bytes);
+        next = more.next;
+    }
+    Ok(Read { bytes: bytes.into(), next })
 }
 
 async fn aborted(log: &Log, offset: i64, read: &Read) -> Result<Vec<AbortedTransaction>, Error> {

@@ -1,0 +1,61 @@
+//! AlterReplicaLogDirs. A node has one folder, so a replica can only stay where it is.
+
+use std::collections::BTreeMap;
+
+use kafka_wire::ErrorCode;
+use kafka_wire::messages::alter_replica_log_dirs::*;
+use kafka_wire::server::{Context, Refused};
+
+use crate::authorizer::{Operation, Target};
+use crate::state::State;
+
+reads!(AlterReplicaLogDirsRequest => answer);
+
+fn answer(
+    state: &State,
+    request: AlterReplicaLogDirsRequest,
+    context: &Context,
+) -> Result<AlterReplicaLogDirsResponse, Refused> {
+    let allowed = state.rights.check(context, Operation::Alter, Target::Cluster);
+
+    // The last folder that is named for a partition counts.
+    let mut topics = BTreeMap::<_, BTreeMap<_, _>>::new();
+    for folder in &request.dirs {
+        let is_known = folder.path == state.configs.text("log.dirs");
+        for topic in &folder.topics {
+            let moves = topic.partitions.iter().map(|index| (*index, is_known));
+            topics.entry(&topic.name).or_default().extend(moves);
+        }
+    }
+
+    let results = topics.into_iter().map(|(name, moves)| {
+        let partitions = moves.into_iter().map(|(partition_index, is_known)| {
+            let moved =
+                allowed.and_then(|()| check(state, context, name, partition_index, is_known));
+            let error_code = ErrorCode::of(&moved);
+            AlterReplicaLogDirPartitionResult { partition_index, error_code, ..Default::default() }
+        });
+        AlterReplicaLogDirTopicResult {
+            topic_name: name.clone(),
+            partitions: partitions.collect(),
+            ..Default::default()
+        }
+    });
+    Ok(AlterReplicaLogDirsResponse { results: results.collect(), ..Default::default() })
+}
+
+fn check(
+    state: &State,
+    context: &Context,
+    topic: &str,
+    index: i32,
+    is_folder_known: bool,
+) -> Result<(), ErrorCode> {
+    if !is_folder_known {
+        return Err(ErrorCode::LOG_DIR_NOT_FOUND);
+    }
+    match state.topics.partition(topic, index)?.replicas.contains(&state.nodes.of(context)) {
+        true => Ok(()),
+        false => Err(ErrorCode::REPLICA_NOT_AVAILABLE),
+    }
+}

@@ -1,0 +1,49 @@
+//! UpdateFeatures. The levels are fixed at the start, so only an update to the present level succeeds.
+
+use kafka_wire::ErrorCode;
+use kafka_wire::messages::update_features::*;
+use kafka_wire::server::{Context, Refused};
+
+use crate::authorizer::{Operation, Target};
+use crate::features::features;
+use crate::state::State;
+
+/// The types of updates: an upgrade, a safe downgrade and an unsafe one.
+const TYPES: [i8; 3] = [1, 2, 3];
+
+reads!(UpdateFeaturesRequest => answer);
+
+fn answer(
+    state: &State,
+    request: UpdateFeaturesRequest,
+    context: &Context,
+) -> Result<UpdateFeaturesResponse, Refused> {
+    state.rights.check(context, Operation::Alter, Target::Cluster)?;
+
+    // As in Kafka, one invalid update fails them all.
+    let results = match request.feature_updates.iter().try_for_each(|it| check(state, it)) {
+        Ok(()) => request.feature_updates.into_iter().map(|update| UpdatableFeatureResult {
+            feature: update.feature,
+            error_message: None,
+            ..Default::default()
+        }),
+        Err(text) => return Err(Refused::new(ErrorCode::INVALID_UPDATE_VERSION, text)),
+    };
+    Ok(UpdateFeaturesResponse {
+        error_message: None,
+        results: results.collect(),
+        ..Default::default()
+    })
+}
+
+fn check(state: &State, update: &FeatureUpdateKey) -> Result<(), String> {
+    let known = features(&state.configs).into_iter().find(|(name, ..)| update.feature == *name);
+    match known {
+        _ if !TYPES.contains(&update.upgrade_type) => Err("unknown type of update".into()),
+        Some((.., level)) if level == update.max_version_level => Ok(()),
+        Some((name, .., level)) => {
+            Err(format!("{name} keeps the level {level} while the broker runs"))
+        }
+        None => Err("the broker does not have this feature".into()),
+    }
+}
