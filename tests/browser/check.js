@@ -1,12 +1,15 @@
-// Opens pages of the site in Chromium, light and dark, wide and narrow, and uses them.
-// usage: check.js SITE PICTURES     saves a screenshot of each page in PICTURES
+// Opens pages of the site and of the test cluster in Chromium, light and dark, wide and narrow, and uses them.
+// usage: check.js SITE PICTURES BROKER     saves a screenshot of each page in PICTURES
 import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdir } from 'node:fs/promises';
+import { connect } from 'node:net';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { chromium } from 'playwright-core';
 
-const [site, pictures] = process.argv.slice(2).map(path => resolve(path));
+const [site, pictures, broker] = process.argv.slice(2).map(path => resolve(path));
 
 const PAGES = [
   'index', 'EndQuorumEpoch', 'Fetch', 'Produce', 'Metadata', 'ApiVersions', 'StreamsGroupHeartbeat',
@@ -38,7 +41,61 @@ async function open(name, { window = 'wide', scheme = 'light', hash = '' } = {})
   return page;
 }
 
+// Sends OffsetCommit 2 for offset 1 of orders-0, with `name` as its client id and group id.
+async function commit(address, name) {
+  const text = value => Buffer.concat([Buffer.from([0, Buffer.byteLength(value)]), Buffer.from(value)]);
+  const hex = digits => Buffer.from(digits.replaceAll(' ', ''), 'hex');
+  const frame = Buffer.concat([
+    hex('0008 0002 00000007'), text(name), text(name), hex('ffffffff 0000 ffffffffffffffff 00000001'),
+    text('orders'), hex('00000001 00000000 0000000000000001 0000'),
+  ]);
+  const [host, port] = address.split(':');
+  const socket = connect(Number(port), host);
+  socket.write(Buffer.concat([Buffer.from([0, 0, 0, frame.length]), frame]));
+  await once(socket, 'data');
+  socket.destroy();
+}
+
 const checks = {
+  async 'the test cluster shows topics, lag and both frames of a request, and keeps text as text'() {
+    const options = ['--listen', '127.0.0.1:0', '--topic', 'orders:2', '--control', '127.0.0.1:0', '--exit-with-stdin'];
+    const cluster = spawn(broker, options, { stdio: ['pipe', 'pipe', 'ignore'] });
+    try {
+      const { bootstrap_servers: address, control } = JSON.parse((await once(cluster.stdout, 'data'))[0]);
+      const name = '<img src=x onerror=alert(1)>';
+      await fetch(`${control}/topics/orders/records`, { method: 'POST', body: '{"records": [{}, {}, {}]}' });
+      await fetch(`${control}/groups/${encodeURIComponent(name)}/coordinator`);
+      await commit(address, name);
+
+      for (const [window, colorScheme] of [['wide', 'light'], ['narrow', 'dark']]) {
+        const page = await browser.newPage({ viewport: WINDOWS[window], colorScheme });
+        page.on('pageerror', error => complaints.push(`cluster: ${error}`));
+        page.on('console', message => complaints.push(`cluster: ${message.text()}`));
+        const looksRight = async picture => {
+          await page.screenshot({ path: `${pictures}/${picture}-${window}.png` });
+          assert.equal(await page.locator('img').count(), 0);
+          assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), picture);
+        };
+
+        await page.goto(control);
+        const cells = table => page.getByRole('table', { name: table }).locator('td').allTextContents();
+        assert.deepEqual(await cells('Topics'), ['orders', '2', '3']);
+        assert.deepEqual(await cells('Groups'), [name, 'Empty', '0', '2']);
+        await looksRight('cluster');
+
+        await page.getByRole('link', { name: 'OffsetCommit v2' }).click();
+        await page.waitForURL('**/frames/*');
+        assert.deepEqual(await page.locator('h2').allTextContents(), ['OffsetCommitRequest', 'OffsetCommitResponse']);
+        await page.locator('.tree li > p', { hasText: 'GroupId' }).filter({ hasText: name }).hover();
+        assert.match((await page.locator('.hex .lit').allTextContents()).join(' '), /3c 69 6d 67/);
+        await looksRight('cluster-frames');
+        await page.close();
+      }
+    } finally {
+      cluster.stdin.end();
+    }
+  },
+
   async 'every page fits its window and has enough contrast'() {
     for (const name of PAGES) {
       for (const window of Object.keys(WINDOWS)) {

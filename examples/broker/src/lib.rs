@@ -2,7 +2,7 @@
 //!
 //! `cargo run -p broker -- --listen 127.0.0.1:9092 --nodes 3`
 //!
-//! It forgets everything at exit, and has no replication, compaction, share groups or Streams groups.
+//! It forgets everything at exit, and has no replication, share groups or Streams groups.
 //! `docs/testing.md` lists its APIs and how it differs from Kafka; `broker --help` lists its limits.
 
 use std::fmt;
@@ -12,20 +12,26 @@ use std::process::ExitCode;
 use clap::Parser;
 use clap::builder::RangedU64ValueParser;
 use examples::program::exit_code;
-use examples::service::{Signals, trace_to_stderr};
+use examples::service::{Log, Signals, trace_to_stderr};
 use kafka_test_cluster::{Builder, Cluster};
 use tokio::runtime;
 use tracing::{Level, info};
 
+mod harness;
 mod limits;
 mod sasl;
+#[cfg(feature = "tls")]
+mod tls;
 
 const EXAMPLES: &str = "\
 Examples:
   kafka-wire broker --listen 127.0.0.1:9092
   kafka-wire broker --nodes 3 --config num.partitions=6 --sasl-scram alice:secret
+  kafka-wire broker --listen 127.0.0.1:0 --topic orders:3 --control 127.0.0.1:0 --exit-with-stdin
 
-Exit status: 0 after a signal; 2 wrong usage, or the broker cannot start.";
+When it is ready, it prints one line of JSON with bootstrap_servers and control.
+
+Exit status: 0 after a signal or the end of its input; 2 wrong usage, or the broker cannot start.";
 
 /// A Kafka cluster in memory, for tests and trials.
 ///
@@ -45,6 +51,16 @@ pub struct Args {
     /// A config of all nodes, by its name in Kafka's server.properties; may be given again.
     #[arg(long, value_name = "KEY=VALUE", value_parser = config)]
     config: Vec<(String, String)>,
+    /// A topic to start with, which has one partition unless you give a number; may be given again.
+    #[arg(long, value_name = "NAME[:PARTITIONS]", value_parser = topic)]
+    topic: Vec<(String, usize)>,
+    /// The id that the cluster tells its clients.
+    #[arg(long, value_name = "ID")]
+    cluster_id: Option<String>,
+    /// Print the transcript to standard error: each request with its errors and faults, and why each
+    /// connection closed.
+    #[arg(long)]
+    log: bool,
     /// Log each connection.
     #[arg(long, short)]
     verbose: bool,
@@ -67,6 +83,11 @@ pub struct Args {
     retention_bytes: Option<usize>,
     #[command(flatten)]
     sasl: sasl::Sasl,
+    #[cfg(feature = "tls")]
+    #[command(flatten)]
+    tls: tls::Tls,
+    #[command(flatten)]
+    harness: harness::Harness,
     #[command(flatten)]
     limits: limits::Limits,
 }
@@ -78,31 +99,58 @@ impl fmt::Debug for Args {
     }
 }
 
-/// Runs the broker until SIGINT or SIGTERM. The exit code is 2 if it cannot start.
+/// Runs the broker until SIGINT or SIGTERM, or with `--exit-with-stdin` until its input ends. The exit
+/// code is 2 if it cannot start.
 #[must_use]
 pub fn run(args: Args) -> ExitCode {
     let log = trace_to_stderr(if args.verbose { Level::DEBUG } else { Level::INFO });
     let runtime = runtime::Builder::new_current_thread().enable_io().build();
     let runtime = runtime.map_err(|error| format!("cannot start: {error}"));
-    let result = runtime.and_then(|runtime| runtime.block_on(serve(args)));
+    let result = runtime.and_then(|runtime| runtime.block_on(serve(args, &log)));
     // Standard error is the only place to report its own failure.
     let _ = log.finish();
     exit_code("broker", result.map(|()| true))
 }
 
 /// The error is one line.
-async fn serve(args: Args) -> Result<(), String> {
+async fn serve(args: Args, log: &Log) -> Result<(), String> {
     let mut signals =
         Signals::new().map_err(|error| format!("cannot wait for signals: {error}"))?;
-    let cluster = builder(&args)?.start().map_err(|error| error.to_string())?;
+    let cluster = builder(&args, log)?.start().map_err(|error| error.to_string())?;
+
+    #[cfg(feature = "tls")]
+    let certificate = args.tls.publish(&cluster)?;
+    #[cfg(not(feature = "tls"))]
+    let certificate: Option<String> = None;
     info!("listens on {}, advertises {}", cluster.address(1), cluster.bootstrap_servers());
-    signals.next().await;
+    harness::announce(&cluster, certificate.as_deref());
+
+    tokio::select! {
+        () = signals.next() => {}
+        () = args.harness.abandoned() => {}
+    }
     Ok(())
 }
 
-fn builder(args: &Args) -> Result<Builder, String> {
+fn builder(args: &Args, log: &Log) -> Result<Builder, String> {
     let mut builder = Cluster::builder().listen(&args.listen).nodes(args.nodes);
     builder = args.limits.apply(args.sasl.apply(builder), args.retention_bytes);
+    builder = args.harness.apply(builder);
+    #[cfg(feature = "tls")]
+    {
+        builder = args.tls.apply(builder);
+    }
+
+    for (name, partitions) in &args.topic {
+        builder = builder.topic(name, *partitions);
+    }
+    if let Some(id) = &args.cluster_id {
+        builder = builder.cluster_id(id);
+    }
+    if args.log {
+        let log = log.clone();
+        builder = builder.log(move |line| log.line(line));
+    }
     if let Some(given) = &args.advertise {
         let (host, port) = advertised(given)?;
         builder = builder.advertise(&host, port);
@@ -122,6 +170,11 @@ fn builder(args: &Args) -> Result<Builder, String> {
 fn config(text: &str) -> Result<(String, String), &'static str> {
     let (key, value) = text.split_once('=').ok_or("write KEY=VALUE")?;
     Ok((key.into(), value.into()))
+}
+
+fn topic(text: &str) -> Result<(String, usize), &'static str> {
+    let (name, partitions) = text.split_once(':').unwrap_or((text, "1"));
+    Ok((name.into(), partitions.parse().map_err(|_| "write NAME:PARTITIONS")?))
 }
 
 /// The host and port that clients connect to.

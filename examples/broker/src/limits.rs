@@ -65,7 +65,7 @@ impl Limits {
         limits.max_producers = self.max_producers;
         limits.max_groups = self.max_groups;
         limits.max_group_bytes = self.max_group_bytes;
-        // Only a test can list them.
+        // Only a test in Rust can list them.
         limits.max_recorded_bytes = 0;
         let members = i32::try_from(self.max_group_size).unwrap_or(i32::MAX).max(1);
         let builder = builder.config("group.max.size", members);

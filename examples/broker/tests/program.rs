@@ -59,6 +59,36 @@ fn started(arguments: &[&str]) -> (Child, String) {
 }
 
 #[test]
+fn it_says_when_it_is_ready_and_ends_with_its_input() {
+    let arguments = "--listen 127.0.0.1:0 --nodes 2 --topic orders:3 --control 127.0.0.1:0 \
+                     --exit-with-stdin --log --cluster-id mine";
+    let mut command = broker(&arguments.split_whitespace().collect::<Vec<_>>());
+    let mut broker = command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().expect("it runs");
+    let mut line = String::new();
+    BufReader::new(broker.stdout.take().expect("a pipe")).read_line(&mut line).expect("a line");
+    let ready: serde_json::Value = serde_json::from_str(&line).expect("JSON");
+    let text = |key| ready.get(key).and_then(|value| value.as_str()).expect("a string");
+    assert!(text("control").starts_with("http://127.0.0.1:") && !text("control").ends_with('/'));
+
+    let (first, _) = text("bootstrap_servers").split_once(',').expect("two nodes");
+    let mut stream = TcpStream::connect(first).expect("a connection");
+    // Metadata 2 for all topics.
+    stream
+        .write_all(b"\0\0\0\x0e\0\x03\0\x02\0\0\0\x07\xff\xff\xff\xff\xff\xff")
+        .expect("it is read");
+    stream.shutdown(std::net::Shutdown::Write).expect("it is open");
+    let mut answer = Vec::new();
+    stream.read_to_end(&mut answer).expect("an answer");
+    let answer = String::from_utf8_lossy(&answer);
+    assert!(answer.contains("mine") && answer.contains("orders\0\0\0\0\x03"), "{answer:?}");
+
+    // This closes its input first.
+    let output = broker.wait_with_output().expect("the broker ends");
+    let log = String::from_utf8_lossy(&output.stderr);
+    assert!(output.status.success() && log.contains("Metadata v2 -> ok"), "{log}");
+}
+
+#[test]
 fn further_nodes_are_advertised_on_the_next_ports() {
     let arguments =
         ["--listen", "127.0.0.1:0", "--advertise", "[2001:db8::1]:19092", "--nodes", "2"];

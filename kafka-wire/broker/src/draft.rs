@@ -174,6 +174,11 @@ impl<'a> Draft<'a> {
         }
     }
 
+    /// Makes the next partition go to the first node, as in a new cluster.
+    pub(crate) fn restart_placing(&mut self) {
+        self.state.nodes.placed = 0;
+    }
+
     /// Adds partitions in a layout that has been checked.
     pub(crate) fn grow_topic(&mut self, name: &str, layout: Layout) {
         let Ok((id, first)) = self.topics.get(name).map(|topic| (topic.id, topic.count())) else {

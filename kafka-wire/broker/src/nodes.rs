@@ -20,7 +20,7 @@ pub(crate) struct Node {
 pub(crate) struct Nodes {
     pub(crate) all: Vec<Node>,
     /// The number of placed partitions, which take turns on the nodes.
-    placed: usize,
+    pub(crate) placed: usize,
 }
 
 impl Node {

@@ -118,6 +118,35 @@ impl Controls {
         self.broker.state().topics.name(&KafkaString::new(), id).ok().cloned()
     }
 
+    /// The name and the number of partitions of each topic but the internal ones, sorted by name.
+    #[must_use]
+    pub fn topics(&self) -> Vec<(KafkaString, i32)> {
+        let state = self.broker.state();
+        let topics = state.topics.by_name.values().filter(|it| !is_internal(&it.name));
+        topics.map(|topic| (topic.name.clone(), topic.count())).collect()
+    }
+
+    /// Deletes all topics, and with the internal ones all groups and transactions.
+    ///
+    /// # Errors
+    /// If the broker has stopped.
+    pub async fn delete_topics(&self) -> Result<(), Error> {
+        let deleted = self.broker.0.metadata.change(|draft| {
+            draft.restart_placing();
+            let names: Vec<_> = draft.topics.by_name.keys().cloned().collect();
+            names.iter().try_for_each(|name| draft.delete_topic(name).map(drop))
+        });
+        deleted.await??;
+        self.broker.0.housekeeping.delete_logs();
+        Ok(())
+    }
+
+    /// The coordinators of all groups.
+    pub async fn all_groups(&self) -> Vec<GroupService> {
+        self.load_coordinators().await;
+        self.broker.0.groups.services()
+    }
+
     /// The leader of a partition.
     ///
     /// # Errors

@@ -8,16 +8,21 @@ use std::{fmt, io};
 use kafka_broker::__testing::{Controls, add_node, add_user, clean_automatically, set_late_topics};
 use kafka_broker::{Broker, Config};
 use kafka_wire::sasl::{PasswordMechanism, Passwords};
-use kafka_wire::server::{ServedBy, Server};
+use kafka_wire::server::{Gate, ServedBy, Server};
 use kafka_wire::{ApiKey, ApiVersion, VersionRange};
 use tokio::net::TcpSocket;
 
 use crate::cluster::Cluster;
+#[cfg(feature = "control")]
+use crate::control::Control;
 use crate::hook::Interceptor;
 use crate::limits::Limits;
-use crate::sockets::{Port, Runtime, bind};
+use crate::scene::{Scene, Topic};
+use crate::sockets::{Node, Port, Runtime, bind};
 use crate::sync::call;
 use crate::tls::Tls;
+use crate::transcript::{Sink, Transcript};
+use crate::verdict::Verdict;
 
 /// 16 bytes in base64, as in Kafka.
 const CLUSTER_ID: &str = "a2Fma2Etd2lyZS1icm9rZQ";
@@ -33,7 +38,7 @@ pub struct Builder {
     listen: String,
     advertise: Option<(String, u16)>,
     configs: Pairs,
-    topics: Vec<(String, usize, Pairs)>,
+    topics: Vec<Topic>,
     has_late_topics: bool,
     users: Vec<(String, String, PasswordMechanism)>,
     mechanisms: Vec<PasswordMechanism>,
@@ -43,6 +48,10 @@ pub struct Builder {
     limits: Limits,
     cleans_logs: bool,
     tls: Option<fn(&str) -> io::Result<Tls>>,
+    cluster_id: String,
+    log: Option<Sink>,
+    #[cfg(feature = "control")]
+    control: Option<Control>,
 }
 
 impl Cluster {
@@ -77,6 +86,10 @@ impl Builder {
             limits: Limits::default(),
             cleans_logs: false,
             tls: None,
+            cluster_id: CLUSTER_ID.into(),
+            log: None,
+            #[cfg(feature = "control")]
+            control: None,
         }
     }
 
@@ -183,6 +196,25 @@ impl Builder {
         Self { advertise: Some((host.into(), port)), ..self }
     }
 
+    /// Sets the id that the cluster tells its clients. Kafka's ids are 16 bytes in base64.
+    pub fn cluster_id(self, id: &str) -> Self {
+        Self { cluster_id: id.into(), ..self }
+    }
+
+    /// Passes each line of the [transcript](Cluster::transcript) to `log`, which must not block or call
+    /// the cluster. A request has its line when it is answered, and another before that if it meets a
+    /// fault.
+    pub fn log(self, log: impl Fn(&str) + Send + Sync + 'static) -> Self {
+        Self { log: Some(Box::new(log)), ..self }
+    }
+
+    /// Serves HTTP at [`Cluster::control_url`]: faults, nodes and the clock as JSON, and a page that shows
+    /// topics, groups and requests.
+    #[cfg(feature = "control")]
+    pub fn control(self, control: Control) -> Self {
+        Self { control: Some(control), ..self }
+    }
+
     /// Starts the cluster. It accepts connections when this returns.
     ///
     /// # Errors
@@ -191,30 +223,60 @@ impl Builder {
         if !(1..=MOST_NODES).contains(&self.nodes) {
             return Err(invalid(format!("expected 1 to {MOST_NODES} nodes, found {}", self.nodes)));
         }
+        if !(1..=255).contains(&self.cluster_id.len()) {
+            return Err(invalid("a cluster id has 1 to 255 bytes"));
+        }
+
         let listen = self.listen.clone();
         let cannot_listen = |error: io::Error| {
             io::Error::new(error.kind(), format!("cannot listen on {listen}: {error}"))
         };
         let sockets = self.sockets().map_err(cannot_listen)?;
         let runtime = Runtime::start()?;
+        let transcript = Transcript::new(self.log.take());
+        let verdict = Verdict::new(&runtime.handle, &transcript);
         let addresses = self.advertised(&sockets)?;
-        let controls = call(&runtime.handle, self.open(self.broker_config(&sockets, &addresses)?))?;
+        let config = self.broker_config(&sockets, &addresses)?;
+        let opened = Controls::open(config, &self.cluster_id, self.limits.max_log_bytes);
+        let controls = call(&runtime.handle, opened).map_err(invalid)?;
 
-        let interceptor = Interceptor::new(controls.clone(), &self.limits);
-        let server = self.server(&controls.broker).with_hook(interceptor.clone());
+        let gate = Gate::new(self.limits.server.clone());
+        let server = self.server(&controls.broker).with_gate(gate.clone());
+        let scene = Scene {
+            controls,
+            transcript: transcript.clone(),
+            nodes: self.nodes,
+            apis: server.apis().copied().collect(),
+            topics: self.topics,
+        };
+        call(&runtime.handle, scene.create_topics()).map_err(invalid)?;
+        let interceptor = Interceptor::new(scene, &self.limits);
+        let server = server.with_hook(interceptor.clone());
+
         let host = addresses.first().map_or("", |(host, _)| host);
         let tls = self.tls.map(|make| make(host)).transpose()?;
         let mut ports = Vec::new();
         for (id, socket) in (1..).zip(sockets) {
-            let server =
-                server.clone().with_listener_name(id.to_string()).with_identity(CLUSTER_ID, id);
-            let mut port = Port::new(server, tls.clone(), socket)?;
+            let server = server.clone().with_listener_name(id.to_string());
+            let node = Node {
+                id,
+                server: server.with_identity(self.cluster_id.as_str(), id),
+                gate: gate.clone(),
+                tls: tls.clone(),
+                transcript: transcript.clone(),
+            };
+            let mut port = Port::new(node, socket)?;
             port.open(&runtime.handle).map_err(cannot_listen)?;
             ports.push(port);
         }
 
         let servers: Vec<_> = addresses.iter().map(|(host, port)| address(host, *port)).collect();
-        Ok(Cluster::new(controls, servers.join(","), interceptor, ports, runtime))
+        let cluster = Cluster::new(servers.join(","), interceptor, ports, runtime, verdict);
+        #[cfg(feature = "control")]
+        if let Some(control) = self.control {
+            return cluster.with_control(|second| control.start(second, host));
+        }
+        Ok(cluster)
     }
 
     fn sockets(&self) -> io::Result<Vec<TcpSocket>> {
@@ -275,18 +337,6 @@ impl Builder {
             add_node(&mut config, host, *port, listeners);
         }
         Ok(config)
-    }
-
-    /// Opens the broker, and creates the topics.
-    async fn open(&self, config: Config) -> io::Result<Controls> {
-        let controls =
-            Controls::open(config, CLUSTER_ID, self.limits.max_log_bytes).await.map_err(invalid)?;
-        for (name, partitions, configs) in &self.topics {
-            let configs: Vec<_> = configs.iter().map(|(key, value)| (&**key, &**value)).collect();
-            let created = controls.broker.create_topic(name, *partitions, &configs).await;
-            created.map_err(|error| invalid(format!("cannot create the topic {name}: {error}")))?;
-        }
-        Ok(controls)
     }
 
     /// The configs in which the cluster differs from Kafka's defaults.

@@ -2,7 +2,8 @@
 
 use std::fmt::{self, Display};
 use std::net::SocketAddr;
-use std::sync::Mutex;
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
 
 use kafka_broker::__testing::{Controls, TRANSACTIONS_TOPIC};
 use kafka_coordinator::transactions::OFFSETS_TOPIC;
@@ -10,14 +11,26 @@ use kafka_wire::{Codec, Request};
 
 use crate::faults::{AnyRequest, FaultBuilder};
 use crate::hook::{Interceptor, Received};
+use crate::scene::Scene;
 use crate::sockets::{Port, Runtime};
 use crate::sync::{call, lock};
+use crate::transcript::{ENTRIES, Transcript};
+use crate::verdict::Verdict;
+use crate::wait::Wait;
 
 mod cleaning;
+mod crashes;
 mod groups;
 mod records;
+#[cfg(feature = "control")]
+mod remote;
 
+use crashes::Crashes;
+pub use groups::Member;
 pub use records::Record;
+
+/// The lines of the transcript that a wait shows when it times out.
+const NEAREST: usize = 10;
 
 /// A running cluster. Dropping it closes its connections and frees its ports.
 ///
@@ -25,24 +38,43 @@ pub use records::Record;
 /// they return.
 ///
 /// # Panics
-/// A method panics if it is given a node, topic or partition that does not exist.
+/// A method panics if it is given a node, topic or partition that does not exist. Dropping the cluster
+/// panics if anything has panicked on its thread, such as a fault's closure. If the test panics, the
+/// cluster prints the end of its [transcript](Self::transcript).
 pub struct Cluster {
+    /// The URL and the thread of the control server. First, so that it ends before the rest.
+    #[cfg(feature = "control")]
+    control: Option<(String, Runtime)>,
     controls: Controls,
     bootstrap_servers: String,
     interceptor: Interceptor,
-    ports: Mutex<Vec<Port>>,
+    ports: Arc<Mutex<Vec<Port>>>,
+    crashes: Crashes,
     runtime: Runtime,
+    /// Last, so that the thread has ended when it is dropped.
+    _verdict: Option<Verdict>,
 }
 
 impl Cluster {
     pub(crate) fn new(
-        controls: Controls,
         bootstrap_servers: String,
         interceptor: Interceptor,
         ports: Vec<Port>,
         runtime: Runtime,
+        verdict: Verdict,
     ) -> Self {
-        Self { controls, bootstrap_servers, interceptor, ports: Mutex::new(ports), runtime }
+        let Scene { controls, transcript, .. } = interceptor.scene();
+        Self {
+            #[cfg(feature = "control")]
+            control: None,
+            controls: controls.clone(),
+            crashes: Crashes::new(controls, transcript, &runtime.handle),
+            bootstrap_servers,
+            interceptor,
+            ports: Arc::new(Mutex::new(ports)),
+            runtime,
+            _verdict: Some(verdict),
+        }
     }
 
     /// The addresses of all nodes with commas between them, for a client's `bootstrap.servers`.
@@ -62,24 +94,44 @@ impl Cluster {
     #[cfg(feature = "tls")]
     #[must_use]
     pub fn certificate(&self) -> Option<String> {
-        self.with_port(1, |port| Some(port.tls.as_ref()?.certificate.clone()))
+        self.with_port(1, |port| Some(port.node.tls.as_ref()?.certificate.clone()))
     }
 
-    /// Stops a node as a crash does: its connections close, and new ones are refused. Other replicas
-    /// take over what it leads and coordinates. No state is lost.
+    /// Stops a node: its connections close, and new ones are refused. It leaves the metadata at once, and
+    /// other replicas take over what it leads and coordinates. No state is lost.
     #[track_caller]
     pub fn stop_node(&self, node: i32) {
         self.with_port(node, Port::close);
+        self.note(format_args!("node {node} stops, and its connections close"));
+        self.crashes.forget(node);
         expect(self.call(self.controls.set_running(node, false)), format_args!("stop node {node}"));
     }
 
-    /// Starts a stopped node on its old port. It leads the partitions that had no leader.
+    /// Same as [`stop_node`](Self::stop_node), but the node stays in the metadata, as the leader of its
+    /// partitions, until `listed_for` has passed on the [cluster's clock](Self::advance). Kafka lists a
+    /// crashed broker for `broker.session.timeout.ms`, which is 9 seconds by default.
+    #[track_caller]
+    pub fn crash_node(&self, node: i32, listed_for: Duration) {
+        self.with_port(node, Port::close);
+        self.note(format_args!("node {node} crashes, and its connections close"));
+        self.crashes.add(node, listed_for);
+    }
+
+    /// Starts a stopped or crashed node on its old port. It leads the partitions that had no leader.
     #[track_caller]
     pub fn start_node(&self, node: i32) {
-        self.with_port(node, |_| ());
-        expect(self.call(self.controls.set_running(node, true)), format_args!("start node {node}"));
+        expect(self.try_start_node(node), format_args!("start node {node}"));
+    }
+
+    #[track_caller]
+    pub(crate) fn try_start_node(&self, node: i32) -> Result<(), String> {
+        if !self.with_port(node, |port| port.is_open()) {
+            self.note(format_args!("node {node} starts"));
+        }
+        self.crashes.forget(node);
+        self.call(self.controls.set_running(node, true)).map_err(|error| error.to_string())?;
         let opened = self.with_port(node, |port| port.open(&self.runtime.handle));
-        expect(opened, format_args!("start node {node}"));
+        opened.map_err(|error| error.to_string())
     }
 
     /// The node that leads a partition; `None` if all its replicas are stopped.
@@ -93,7 +145,7 @@ impl Cluster {
     /// it replaces the last one.
     #[track_caller]
     pub fn move_leader(&self, topic: &str, partition: i32, node: i32) {
-        let moved = self.call(self.controls.elect(topic, partition, node, None));
+        let moved = self.elect(topic, partition, node, None);
         expect(moved, format_args!("move {topic}-{partition} to node {node}"));
     }
 
@@ -101,7 +153,7 @@ impl Cluster {
     /// with `end_offset` on. They are lost, so a client that has read them meets a diverging epoch.
     #[track_caller]
     pub fn elect_unclean(&self, topic: &str, partition: i32, node: i32, end_offset: i64) {
-        let moved = self.call(self.controls.elect(topic, partition, node, Some(end_offset)));
+        let moved = self.elect(topic, partition, node, Some(end_offset));
         expect(moved, format_args!("move {topic}-{partition} to node {node}"));
     }
 
@@ -148,12 +200,51 @@ impl Cluster {
         self.interceptor.requests()
     }
 
+    /// The latest 4,096 events, one on each line and oldest first: each request with its time, node,
+    /// client, names, error codes and faults; why each connection closed; and what the test did to nodes,
+    /// leaders and the clock. It has no records and no secrets. The format may change in any release.
+    #[must_use]
+    pub fn transcript(&self) -> String {
+        self.events().lines(ENTRIES, |_| true)
+    }
+
+    pub(crate) fn elect(
+        &self,
+        topic: &str,
+        partition: i32,
+        node: i32,
+        end_offset: Option<i64>,
+    ) -> Result<(), kafka_broker::Error> {
+        self.call(self.controls.elect(topic, partition, node, end_offset))?;
+        self.note(format_args!("node {node} leads {topic}-{partition}"));
+        Ok(())
+    }
+
+    pub(crate) fn events(&self) -> &Transcript {
+        &self.interceptor.scene().transcript
+    }
+
+    fn note(&self, text: fmt::Arguments<'_>) {
+        self.events().note(text);
+    }
+
+    /// A wait that shows the end of the transcript when it times out.
+    fn explained<T: Send + 'static>(
+        &self,
+        until: impl Future<Output = T> + Send + 'static,
+        describe: impl FnOnce() -> String + Send + 'static,
+    ) -> Wait<T> {
+        let transcript = self.events().clone();
+        let details = move || transcript.lines(NEAREST, |_| true);
+        Wait::new(&self.runtime.handle, until, describe).with_details(details)
+    }
+
     #[track_caller]
     fn home(&self, topic: &str, id: &str) -> i32 {
         expect(self.call(self.controls.home(topic, id)), format_args!("create {topic}"))
     }
 
-    fn call<T>(&self, future: impl Future<Output = T>) -> T {
+    pub(crate) fn call<T>(&self, future: impl Future<Output = T>) -> T {
         call(&self.runtime.handle, future)
     }
 

@@ -1,28 +1,34 @@
-//! Faults: which requests they choose, what they do to them, and the handle that counts them.
+//! Sets faults, and counts how often they fire.
 
 use std::fmt;
 use std::marker::PhantomData;
-use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
+use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 
-use kafka_wire::server::{Call, Context, Outcome};
-use kafka_wire::{ApiKey, Codec, ErrorCode, KafkaString, Request};
+use kafka_wire::server::{Call, Outcome};
+use kafka_wire::{ApiKey, Codec, ErrorCode, Request};
 use tokio::runtime::Handle;
 use tokio::sync::watch;
-use tokio::time::sleep;
 
-use crate::sync::lock;
+use crate::scene::Scene;
+use crate::transcript::Entry;
 use crate::wait::Wait;
 
+mod choice;
+mod errors;
 mod names;
+mod rules;
 
+use choice::Choice;
 pub(crate) use names::Names;
+use rules::{Action, Condition, Rule, State};
+pub(crate) use rules::{Rules, node};
 
-type OfCall<T> = Box<dyn Fn(&Call<'_>) -> T + Send>;
-
-/// The faults that may still fire, oldest first.
-pub(crate) type Rules = Arc<Mutex<Vec<Rule>>>;
+/// The `times` of a fault that fires until it is removed.
+const ALWAYS: usize = usize::MAX;
+/// The requests that a wait shows when it times out.
+const NEAREST: usize = 5;
 
 /// Stands for all types of requests in [`Cluster::fault_any`](crate::Cluster::fault_any).
 #[derive(Debug)]
@@ -32,12 +38,14 @@ pub enum AnyRequest {}
 /// [`Fault`].
 ///
 /// A fault fires once unless you say otherwise. It applies to a whole request: an error goes to all
-/// partitions in it. If several faults choose a request, only the oldest fires.
+/// partitions in it. If several faults choose a request, only the oldest fires. A
+/// delay or throttle that fires [`always`](Self::always) lets the next fault fire too.
 #[must_use = "end with what happens, such as `.error(code)`"]
 pub struct FaultBuilder<M> {
-    rules: Rules,
+    rules: Arc<Rules>,
     runtime: Handle,
     choice: Choice,
+    conditions: Vec<Condition>,
     times: usize,
     is_after: bool,
     request: PhantomData<fn(M)>,
@@ -47,52 +55,27 @@ pub struct FaultBuilder<M> {
 #[derive(Debug, Clone)]
 pub struct Fault {
     runtime: Handle,
-    counts: Arc<Counts>,
-}
-
-#[derive(Debug)]
-struct Counts {
-    left: AtomicUsize,
-    fired: watch::Sender<usize>,
-}
-
-#[derive(Default)]
-struct Choice {
-    api: Option<ApiKey>,
-    node: Option<i32>,
-    topic: Option<KafkaString>,
-    partition: Option<i32>,
-    group: Option<KafkaString>,
-    transactional_id: Option<KafkaString>,
-    conditions: Vec<OfCall<bool>>,
-}
-
-pub(crate) struct Rule {
-    choice: Choice,
-    is_after: bool,
-    action: OfCall<Action>,
-    counts: Arc<Counts>,
-}
-
-enum Action {
-    Replace(Outcome),
-    Silence,
-    Delay(Duration),
-    Edit(Box<dyn FnOnce(Outcome) -> Outcome + Send>),
-}
-
-/// A fault that has chosen a request.
-pub(crate) struct Firing {
-    is_after: bool,
-    action: Action,
-    counts: Arc<Counts>,
+    state: Arc<State>,
+    scene: Arc<Scene>,
 }
 
 impl<M> FaultBuilder<M> {
-    pub(crate) fn new(rules: &Rules, runtime: &Handle, api: Option<ApiKey>) -> Self {
-        let (rules, runtime) = (Arc::clone(rules), runtime.clone());
-        let choice = Choice { api, ..Choice::default() };
-        Self { rules, runtime, choice, times: 1, is_after: false, request: PhantomData }
+    pub(crate) fn new(rules: &Arc<Rules>, runtime: &Handle, api: Option<ApiKey>) -> Self {
+        Self {
+            rules: Arc::clone(rules),
+            runtime: runtime.clone(),
+            choice: Choice { api, ..Choice::default() },
+            conditions: Vec::new(),
+            times: 1,
+            is_after: false,
+            request: PhantomData,
+        }
+    }
+
+    #[cfg(feature = "control")]
+    pub(crate) fn api(mut self, api: Option<ApiKey>) -> Self {
+        self.choice.api = api;
+        self
     }
 
     /// Chooses only requests to this node.
@@ -132,7 +115,7 @@ impl<M> FaultBuilder<M> {
 
     /// Fires until it is [removed](Fault::remove).
     pub fn always(self) -> Self {
-        self.times(usize::MAX)
+        self.times(ALWAYS)
     }
 
     /// Lets the request take effect first, so that only its answer is wrong, late or lost.
@@ -140,54 +123,82 @@ impl<M> FaultBuilder<M> {
         Self { is_after: true, ..self }
     }
 
-    /// Answers with an error code, in the places where the API's response has one.
-    pub fn error(self, code: ErrorCode) -> Fault {
-        self.set(move |_| Action::Replace(Outcome::refuse(code)))
+    /// Answers with an error code, in the place where Kafka puts that code. It skips a Metadata or Fetch
+    /// request without topics, unless the code is one of the whole request.
+    pub fn error(mut self, code: ErrorCode) -> Fault {
+        self.conditions
+            .push(Box::new(move |call, context| errors::has_place(call, context.version(), code)));
+        self.set(&format!("error {code}"), false, move |_| Action::Error(code))
     }
 
     /// Closes the connection instead of answering.
     pub fn close(self) -> Fault {
-        self.set(|_| Action::Replace(Outcome::close()))
+        self.set("close", false, |_| Action::Replace(Outcome::close()))
     }
 
     /// Answers neither this request nor later ones of its connection, and keeps the connection open.
     pub fn silence(self) -> Fault {
-        self.set(|_| Action::Silence)
+        self.set("silence", false, |_| Action::Silence)
     }
 
     /// Serves the request after this much real time.
     pub fn delay(self, time: Duration) -> Fault {
-        self.set(move |_| Action::Delay(time))
+        self.set(&format!("delay {time:?}"), true, move |_| Action::Delay(time))
     }
 
     /// Answers with this throttle time, and serves the connection's next request only after it.
     pub fn throttle(self, time: Duration) -> Fault {
-        self.after_effect()
-            .set(move |_| Action::Edit(Box::new(move |outcome| outcome.throttled(time))))
+        self.after_effect().set(&format!("throttle {time:?}"), true, move |_| {
+            Action::Edit(Box::new(move |outcome| outcome.throttled(time)))
+        })
     }
 
-    fn set(self, action: impl Fn(&Call<'_>) -> Action + Send + 'static) -> Fault {
-        let counts = Arc::new(Counts { left: self.times.into(), fired: watch::Sender::new(0) });
-        let (choice, is_after, action) = (self.choice, self.is_after, Box::new(action));
-        lock(&self.rules).push(Rule { choice, is_after, action, counts: Arc::clone(&counts) });
-        Fault { runtime: self.runtime, counts }
+    fn set(
+        self,
+        what: &str,
+        only_slows: bool,
+        action: impl Fn(&Call<'_>) -> Action + Send + 'static,
+    ) -> Fault {
+        let Self { rules, runtime, choice, conditions, times, is_after, .. } = self;
+        let scene = Arc::clone(&rules.scene);
+        let id = rules.next_id();
+        let state = Arc::new(State {
+            #[cfg(feature = "control")]
+            id,
+            name: format!("fault {id}: {what}").into(),
+            mistake: choice.mistake(&scene).or_else(|| (times == 0).then(|| "times is 0".into())),
+            choice,
+            left: times.into(),
+            fired: watch::Sender::new(0),
+        });
+
+        scene.transcript.note(format_args!("set {} for {}", state.name, state.choice));
+        if let Some(mistake) = &state.mistake {
+            scene.transcript.note(format_args!("warning: this fault can never fire: {mistake}"));
+        }
+
+        let passes_on = only_slows && times == ALWAYS;
+        let action = Box::new(action);
+        rules.add(Rule { conditions, is_after, passes_on, action, state: Arc::clone(&state) });
+        Fault { runtime, state, scene }
     }
 }
 
-/// The closures run on the cluster's thread. They must not block, set faults, or stop a node.
+/// The closures run on the cluster's thread. They must not block, set faults, or stop a node. If
+/// one panics, its connection closes, and dropping the cluster fails the test.
 impl<M: Request + 'static> FaultBuilder<M>
 where
     M::Response: Codec<'static> + Send + 'static,
 {
     /// Chooses only requests for which `condition` holds.
     pub fn when(mut self, condition: impl Fn(&M) -> bool + Send + 'static) -> Self {
-        self.choice.conditions.push(Box::new(move |call| call.request().is_some_and(&condition)));
+        self.conditions.push(Box::new(move |call, _| call.request().is_some_and(&condition)));
         self
     }
 
     /// Answers with the response that `respond` makes.
     pub fn respond(self, respond: impl Fn(&M) -> M::Response + Send + 'static) -> Fault {
-        self.when(|_| true).set(move |call| {
+        self.when(|_| true).set("respond", false, move |call| {
             Action::Replace(
                 call.request().map(&respond).map_or_else(Outcome::close, Outcome::respond),
             )
@@ -198,7 +209,7 @@ where
     /// partition.
     pub fn edit(self, edit: impl Fn(&mut M::Response) + Send + Sync + 'static) -> Fault {
         let edit = Arc::new(edit);
-        self.after_effect().set(move |_| {
+        self.after_effect().set("edit", false, move |_| {
             let edit = Arc::clone(&edit);
             Action::Edit(Box::new(move |mut outcome| {
                 outcome.response_mut().map(&*edit);
@@ -218,84 +229,57 @@ impl Fault {
     /// How often it has fired. A fault after the effect counts once the effect is there.
     #[must_use]
     pub fn fired(&self) -> usize {
-        *self.counts.fired.borrow()
+        *self.state.fired.borrow()
     }
 
     /// Waits until it has fired this many times.
     pub fn wait(&self, times: usize) -> Wait<()> {
-        let (mut fired, fault) = (self.counts.fired.subscribe(), self.clone());
+        let (mut fired, fault) = (self.state.fired.subscribe(), self.clone());
         // The handle in `describe` keeps the sender alive, so this does not fail.
         let until = async move { drop(fired.wait_for(|fired| *fired >= times).await) };
-        let describe =
-            move || format!("a fault to fire {times} times; it has fired {}", fault.fired());
-        Wait::new(&self.runtime, until, describe)
+        let describe = move || match fault.fired() {
+            0 => format!("a fault to fire {times} times; it has fired 0\n{}", fault.explain()),
+            fired => format!("a fault to fire {times} times; it has fired {fired}"),
+        };
+        let fault = self.clone();
+        Wait::new(&self.runtime, until, describe).with_details(move || match fault.fired() {
+            0 => String::new(),
+            _ => fault.explain(),
+        })
     }
 
     /// Stops it from firing again.
     pub fn remove(&self) {
-        self.counts.left.store(0, Relaxed);
-    }
-}
-
-impl Rule {
-    pub(crate) fn may_fire(&self) -> bool {
-        self.counts.left.load(Relaxed) > 0
+        self.state.left.store(0, Relaxed);
     }
 
-    /// Fires if it chooses this request. Finding the `names` takes time, so it asks for them last.
-    pub(crate) fn fire<'a>(
-        &self,
-        call: &Call<'_>,
-        context: &Context,
-        names: impl Fn() -> &'a Names,
-    ) -> Option<Firing> {
-        let Choice { api, node: id, topic, partition, group, transactional_id, conditions } =
-            &self.choice;
-        let is_partition = |index: i32, (of, named): &(KafkaString, i64)| {
-            *named == i64::from(index) && topic.as_ref().is_none_or(|topic| topic == of)
-        };
-        let is_chosen = api.is_none_or(|api| api == call.api().api_key)
-            && id.is_none_or(|id| id == node(context))
-            && topic.as_ref().is_none_or(|topic| names().topics.contains(topic))
-            && partition.is_none_or(|index| {
-                names().partitions.iter().any(|named| is_partition(index, named))
-            })
-            && group.as_ref().is_none_or(|group| names().groups.contains(group))
-            && transactional_id.as_ref().is_none_or(|id| names().transactional_ids.contains(id))
-            && conditions.iter().all(|holds| holds(call))
-            && self.counts.left.fetch_update(Relaxed, Relaxed, |left| left.checked_sub(1)).is_ok();
-        is_chosen.then(|| Firing {
-            is_after: self.is_after,
-            action: (self.action)(call),
-            counts: Arc::clone(&self.counts),
-        })
+    #[cfg(feature = "control")]
+    pub(crate) fn id(&self) -> usize {
+        self.state.id
     }
-}
 
-impl Firing {
-    pub(crate) async fn run(self, call: Call<'_>, context: &Context) -> Outcome {
-        let served = if self.is_after { Ok(call.run().await) } else { Err(call) };
-        self.counts.fired.send_modify(|fired| *fired += 1);
-        let edit = match self.action {
-            Action::Replace(outcome) => return outcome,
-            Action::Silence => {
-                context.closed().await;
-                return Outcome::close();
+    /// Why it does not fire, if that is known.
+    pub(crate) fn warning(&self) -> Option<String> {
+        let never = self.state.mistake.as_ref().map(|why| format!("it can never fire: {why}"));
+        never.or_else(|| self.state.choice.missing(&self.scene))
+    }
+
+    /// Its name, its warning, and the latest requests of its API, or else of any API.
+    fn explain(&self) -> String {
+        let State { name, choice, .. } = &*self.state;
+        let warning = self.warning().map(|text| format!("warning: {text}\n")).unwrap_or_default();
+
+        let is_of_api =
+            |entry: &Entry| entry.exchange().is_some_and(|it| Some(it.api) == choice.api);
+        let mut nearest = self.scene.transcript.lines(NEAREST, is_of_api);
+        if nearest.is_empty() {
+            nearest = self.scene.transcript.lines(NEAREST, |entry| entry.exchange().is_some());
+        }
+        match nearest.is_empty() {
+            true => format!("It is {name} for {choice}\n{warning}No request has arrived."),
+            false => {
+                format!("It is {name} for {choice}\n{warning}The nearest requests:\n{nearest}")
             }
-            Action::Delay(time) => {
-                sleep(time).await;
-                Box::new(|outcome| outcome)
-            }
-            Action::Edit(edit) => edit,
-        };
-        edit(match served {
-            Ok(outcome) => outcome,
-            Err(call) => call.run().await,
-        })
+        }
     }
-}
-
-/// The node that got a request. Each node's listener has its id as its name.
-pub(crate) fn node(context: &Context) -> i32 {
-    context.listener().parse().unwrap_or(-1)
 }

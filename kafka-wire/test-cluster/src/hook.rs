@@ -1,18 +1,21 @@
-//! What happens around each request: it is recorded, and may meet a fault.
+//! What happens around each request: it is recorded, enters the transcript, and may meet a fault.
 
-use std::cell::LazyCell;
 use std::collections::VecDeque;
 use std::sync::{Arc, Mutex};
 
 use bytes::Bytes;
-use kafka_broker::__testing::Controls;
 use kafka_wire::server::{Call, Context, Hook, Outcome};
 use kafka_wire::{ApiKey, ApiVersion, Codec, Request};
 
-use crate::faults::{Names, Rule, Rules, node};
+use crate::faults::{Rules, node};
+#[cfg(feature = "control")]
+use crate::frames::Frames;
 use crate::limits::Limits;
 use crate::memory::Bounds;
+use crate::scene::Scene;
+use crate::summary;
 use crate::sync::lock;
+use crate::transcript::{Connection, Exchange, kept};
 
 /// A request that has arrived at the cluster.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -32,11 +35,13 @@ pub struct Received<M> {
 pub(crate) struct Interceptor(Arc<Shared>);
 
 struct Shared {
-    controls: Controls,
     bounds: Bounds,
-    rules: Rules,
+    rules: Arc<Rules>,
     recorded: Mutex<Recorded>,
     max_recorded_bytes: usize,
+    /// Set if the cluster has a control server.
+    #[cfg(feature = "control")]
+    frames: std::sync::OnceLock<Frames>,
 }
 
 #[derive(Default)]
@@ -46,22 +51,28 @@ struct Recorded {
 }
 
 impl Interceptor {
-    pub(crate) fn new(controls: Controls, limits: &Limits) -> Self {
+    pub(crate) fn new(scene: Scene, limits: &Limits) -> Self {
         Self(Arc::new(Shared {
-            controls,
             bounds: Bounds::new(limits),
-            rules: Rules::default(),
+            rules: Arc::new(Rules::new(scene)),
             recorded: Mutex::default(),
             max_recorded_bytes: limits.max_recorded_bytes,
+            #[cfg(feature = "control")]
+            frames: std::sync::OnceLock::new(),
         }))
     }
 
     pub(crate) async fn make_room(&self) {
-        self.0.bounds.enforce(&self.0.controls).await;
+        let Scene { controls, transcript, .. } = self.scene();
+        self.0.bounds.enforce(controls, transcript).await;
     }
 
-    pub(crate) fn rules(&self) -> &Rules {
+    pub(crate) fn rules(&self) -> &Arc<Rules> {
         &self.0.rules
+    }
+
+    pub(crate) fn scene(&self) -> &Scene {
+        &self.0.rules.scene
     }
 
     pub(crate) fn requests<M: Request + for<'de> Codec<'de>>(&self) -> Vec<Received<M>> {
@@ -74,6 +85,21 @@ impl Interceptor {
             Some(Received { node: *node, version: *version, client_id: client_id.clone(), request })
         });
         decoded.collect()
+    }
+
+    /// Adds a request to the transcript, and returns its number there.
+    fn begin(&self, call: &Call<'_>, context: &Context) -> u64 {
+        let Scene { controls, transcript, .. } = self.scene();
+        let client_id = kept(context.client_id().unwrap_or_default());
+        let exchange = Exchange {
+            api: call.api().api_key,
+            version: context.version(),
+            subjects: summary::subjects(call, context.version(), controls),
+            faults: Vec::new(),
+            errors: None,
+        };
+        transcript
+            .begin(Connection { node: node(context), peer: context.peer(), client_id }, exchange)
     }
 
     fn record(&self, call: &Call<'_>, context: &Context) {
@@ -99,20 +125,52 @@ impl Interceptor {
     }
 }
 
+#[cfg(feature = "control")]
+impl Interceptor {
+    pub(crate) fn keep_frames(&self) {
+        self.0.frames.get_or_init(Frames::default);
+    }
+
+    pub(crate) fn frames(&self) -> Option<&Frames> {
+        self.0.frames.get()
+    }
+
+    /// Forgets all faults and requests.
+    pub(crate) fn clear(&self) {
+        self.0.rules.clear();
+        self.scene().transcript.clear();
+        self.frames().into_iter().for_each(Frames::clear);
+        *lock(&self.0.recorded) = Recorded::default();
+    }
+}
+
 impl Hook for Interceptor {
     async fn around(&self, call: Call<'_>, context: &Context) -> Outcome {
         self.record(&call, context);
-        let firing = {
-            let names = LazyCell::new(|| Names::of(&call, context.version(), &self.0.controls));
-            let mut rules = lock(&self.0.rules);
-            rules.retain(Rule::may_fire);
-            rules.iter().find_map(|rule| rule.fire(&call, context, || &names))
-        };
-        let outcome = match firing {
-            // Boxed, so that a request without a fault has a small future.
-            Some(firing) => Box::pin(firing.run(call, context)).await,
+        let number = self.begin(&call, context);
+        let transcript = &self.scene().transcript;
+        let schema = call.api().response;
+        #[cfg(feature = "control")]
+        if let Some(frames) = self.frames() {
+            frames.asked(number, &call, context.version(), context.header().correlation_id);
+        }
+
+        let firings = self.0.rules.fire(&call, context);
+        let outcome = match firings {
+            Some(firings) => {
+                transcript.update(number, |exchange| exchange.faults = firings.names());
+                firings.run(call, context.clone()).await
+            }
             None => call.run().await,
         };
+
+        #[cfg(feature = "control")]
+        if let Some(frames) = self.frames().filter(|_| context.expects_response()) {
+            frames.answered(number, &outcome);
+        }
+        if let Some(errors) = summary::errors(&outcome, schema, context.version()) {
+            transcript.update(number, |exchange| exchange.errors = Some(errors));
+        }
         self.make_room().await;
         outcome
     }

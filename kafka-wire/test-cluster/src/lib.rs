@@ -3,17 +3,27 @@
 
 mod builder;
 mod cluster;
+#[cfg(feature = "control")]
+mod control;
 mod faults;
+#[cfg(feature = "control")]
+mod frames;
 mod hook;
 mod limits;
 mod memory;
+mod scene;
 mod sockets;
+mod summary;
 mod sync;
 mod tls;
+mod transcript;
+mod verdict;
 mod wait;
 
 pub use builder::Builder;
-pub use cluster::{Cluster, Record};
+pub use cluster::{Cluster, Member, Record};
+#[cfg(feature = "control")]
+pub use control::Control;
 pub use faults::{AnyRequest, Fault, FaultBuilder};
 pub use hook::Received;
 pub use kafka_coordinator::groups::{GroupState, Summary};

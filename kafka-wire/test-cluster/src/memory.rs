@@ -6,6 +6,7 @@ use kafka_broker::__testing::{Controls, Dropped};
 use tracing::warn;
 
 use crate::limits::Limits;
+use crate::transcript::Transcript;
 
 #[derive(Debug)]
 pub(crate) struct Bounds {
@@ -25,7 +26,7 @@ impl Bounds {
     }
 
     /// Drops the oldest records, if something has been appended beyond a bound.
-    pub(crate) async fn enforce(&self, controls: &Controls) {
+    pub(crate) async fn enforce(&self, controls: &Controls, transcript: &Transcript) {
         let used = controls.memory();
         let grown = used.saturating_sub(self.at_last_look.fetch_min(used, Relaxed));
         // A partition may pass its bound by this much, so that not each request looks at all of them.
@@ -38,9 +39,11 @@ impl Bounds {
         for Dropped { topic, partition, start } in
             Box::pin(controls.make_room(self.per_partition)).await
         {
-            warn!(
+            let text = format!(
                 "{topic}-{partition} has dropped its records before offset {start}, to stay within the bounds on memory"
             );
+            warn!("{text}");
+            transcript.note(text);
         }
         self.at_last_look.store(controls.memory(), Relaxed);
     }

@@ -5,14 +5,16 @@ use std::io;
 use std::net::SocketAddr;
 use std::thread::{self, JoinHandle};
 
-use kafka_wire::server::Server;
-use tokio::net::TcpSocket;
+use kafka_wire::server::{Gate, Limit, Peer, Server};
+use tokio::net::{TcpSocket, TcpStream};
 use tokio::runtime::{self, Handle};
 use tokio::sync::oneshot;
 use tokio::task;
+use tokio::time::timeout;
 
 use crate::sync::block_on;
 use crate::tls::Tls;
+use crate::transcript::Transcript;
 
 /// A runtime on a thread of its own. Dropping it ends all its tasks and closes their sockets.
 #[derive(Debug)]
@@ -21,11 +23,21 @@ pub(crate) struct Runtime {
     running: Option<(oneshot::Sender<()>, JoinHandle<()>)>,
 }
 
+/// What serves the connections of a node.
+#[derive(Debug, Clone)]
+pub(crate) struct Node {
+    pub(crate) id: i32,
+    pub(crate) server: Server,
+    /// The server's gate, which all nodes share.
+    pub(crate) gate: Gate,
+    pub(crate) tls: Option<Tls>,
+    pub(crate) transcript: Transcript,
+}
+
 /// The address of a node, whether it runs or not.
 #[derive(Debug)]
 pub(crate) struct Port {
-    server: Server,
-    pub(crate) tls: Option<Tls>,
+    pub(crate) node: Node,
     pub(crate) address: SocketAddr,
     /// While the node is stopped: keeps the port from others, and refuses connections.
     reserved: Option<TcpSocket>,
@@ -39,6 +51,12 @@ impl Runtime {
         let thread = thread::Builder::new().name("kafka-test-cluster".into());
         let thread = thread.spawn(move || drop(runtime.block_on(stopped)))?;
         Ok(Self { handle, running: Some((stop, thread)) })
+    }
+
+    /// The same runtime, which goes on when this is dropped.
+    #[cfg(feature = "control")]
+    pub(crate) fn borrowed(&self) -> Self {
+        Self { handle: self.handle.clone(), running: None }
     }
 }
 
@@ -62,29 +80,52 @@ pub(crate) fn bind(address: SocketAddr) -> io::Result<TcpSocket> {
     Ok(socket)
 }
 
+impl Node {
+    /// Serves a connection, and tells the transcript why it has closed.
+    async fn serve(self, stream: TcpStream, peer: Peer) -> io::Result<()> {
+        let address = peer.address();
+        let result = match &self.tls {
+            // Boxed, so that a connection without TLS has no room for it.
+            Some(tls) => Box::pin(self.serve_tls(tls, stream, peer)).await,
+            None => self.server.serve_connection(stream, peer).await,
+        };
+
+        let reason = match &result {
+            Ok(()) => "the client has left".into(),
+            Err(error) => error.to_string().replace("closed by the hook", "a fault has fired"),
+        };
+        self.transcript.closed(self.id, address, reason);
+        result
+    }
+
+    async fn serve_tls(&self, tls: &Tls, stream: TcpStream, peer: Peer) -> io::Result<()> {
+        let handshake = timeout(self.gate.limits().authentication_timeout, tls.accept(stream));
+        let stream = handshake.await.map_err(|_| Limit::AuthenticationTimeout)??;
+        self.server.serve_connection(stream, peer).await
+    }
+}
+
 impl Port {
-    pub(crate) fn new(server: Server, tls: Option<Tls>, socket: TcpSocket) -> io::Result<Self> {
-        Ok(Self {
-            server,
-            tls,
-            address: socket.local_addr()?,
-            reserved: Some(socket),
-            serving: None,
-        })
+    pub(crate) fn new(node: Node, socket: TcpSocket) -> io::Result<Self> {
+        Ok(Self { node, address: socket.local_addr()?, reserved: Some(socket), serving: None })
+    }
+
+    pub(crate) fn is_open(&self) -> bool {
+        self.serving.is_some()
     }
 
     /// Accepts connections from the return on.
     pub(crate) fn open(&mut self, runtime: &Handle) -> io::Result<()> {
-        if self.serving.is_some() {
+        if self.is_open() {
             return Ok(());
         }
         let _inside = runtime.enter();
         let listener = self.reserved.take().map_or_else(|| bind(self.address), Ok)?.listen(1024)?;
-        let server = self.server.clone();
-        self.serving = Some(match self.tls.clone() {
-            Some(tls) => runtime.spawn(tls.serve(server, listener)),
-            None => runtime.spawn(async move { server.serve(listener, pending()).await }),
-        });
+        let node = self.node.clone();
+        self.serving = Some(runtime.spawn(async move {
+            let serve = |stream, peer| node.clone().serve(stream, peer);
+            node.gate.accept(listener, pending(), serve).await;
+        }));
         Ok(())
     }
 

@@ -4,15 +4,16 @@ pub(crate) use imp::Tls;
 
 #[cfg(feature = "tls")]
 mod imp {
-    use std::future::pending;
     use std::sync::Arc;
     use std::{fmt, io};
 
-    use kafka_wire::server::Server;
-    use tokio::net::TcpListener;
+    use base64::Engine;
+    use base64::prelude::BASE64_STANDARD;
+    use tokio::net::TcpStream;
     use tokio_rustls::TlsAcceptor;
     use tokio_rustls::rustls::pki_types::PrivateKeyDer;
     use tokio_rustls::rustls::{ServerConfig, crypto};
+    use tokio_rustls::server::TlsStream;
 
     #[derive(Clone)]
     pub(crate) struct Tls {
@@ -36,12 +37,19 @@ mod imp {
                             .with_single_cert(vec![made.cert.der().clone()], key)
                     })
                     .map_err(io::Error::other)?;
-            Ok(Self { acceptor: Arc::new(config).into(), certificate: made.cert.pem() })
+            Ok(Self { acceptor: Arc::new(config).into(), certificate: pem(made.cert.der()) })
         }
 
-        pub(crate) async fn serve(self, server: Server, listener: TcpListener) {
-            server.serve_with(listener, pending(), |stream| self.acceptor.accept(stream)).await;
+        pub(crate) async fn accept(&self, stream: TcpStream) -> io::Result<TlsStream<TcpStream>> {
+            self.acceptor.accept(stream).await
         }
+    }
+
+    /// 48 bytes fill a line of 64 characters (RFC 7468).
+    fn pem(der: &[u8]) -> String {
+        let lines: String =
+            der.chunks(48).map(|line| BASE64_STANDARD.encode(line) + "\n").collect();
+        format!("-----BEGIN CERTIFICATE-----\n{lines}-----END CERTIFICATE-----\n")
     }
 
     impl fmt::Debug for Tls {
@@ -54,12 +62,14 @@ mod imp {
 /// Without the feature, there is no such value.
 #[cfg(not(feature = "tls"))]
 mod imp {
+    use tokio::net::TcpStream;
+
     #[derive(Debug, Clone)]
     pub(crate) enum Tls {}
 
     impl Tls {
-        pub(crate) async fn serve(self, _: kafka_wire::server::Server, _: tokio::net::TcpListener) {
-            match self {}
+        pub(crate) async fn accept(&self, _: TcpStream) -> std::io::Result<TcpStream> {
+            match *self {}
         }
     }
 }

@@ -18,12 +18,18 @@ pub struct Wait<T> {
     until: Boxed<T>,
     /// Says what was expected and what the state is.
     describe: Box<dyn FnOnce() -> String + Send>,
+    /// Says what has led there, in several lines.
+    details: Box<dyn FnOnce() -> String + Send>,
     timeout: Duration,
 }
 
-/// A [`Wait`] has ended before what it waited for. The text says what the state was.
+/// A [`Wait`] has ended before what it waited for. The text says what the state was. `Debug`, which
+/// `unwrap` prints, adds the nearest requests.
 #[derive(Clone, PartialEq, Eq)]
-pub struct TimedOut(String);
+pub struct TimedOut {
+    text: String,
+    details: String,
+}
 
 impl<T: Send + 'static> Wait<T> {
     pub(crate) fn new(
@@ -31,8 +37,17 @@ impl<T: Send + 'static> Wait<T> {
         until: impl Future<Output = T> + Send + 'static,
         describe: impl FnOnce() -> String + Send + 'static,
     ) -> Self {
-        let (until, describe) = (Box::pin(until), Box::new(describe));
-        Self { runtime: runtime.clone(), until, describe, timeout: Duration::from_secs(30) }
+        Self {
+            runtime: runtime.clone(),
+            until: Box::pin(until),
+            describe: Box::new(describe),
+            details: Box::new(String::new),
+            timeout: Duration::from_secs(30),
+        }
+    }
+
+    pub(crate) fn with_details(self, details: impl FnOnce() -> String + Send + 'static) -> Self {
+        Self { details: Box::new(details), ..self }
     }
 
     /// Gives up after this much real time, instead of 30 seconds.
@@ -54,17 +69,16 @@ impl<T: Send + 'static> IntoFuture for Wait<T> {
     type IntoFuture = Boxed<Self::Output>;
 
     fn into_future(self) -> Self::IntoFuture {
-        let Self { runtime, until, describe, timeout } = self;
+        let Self { runtime, until, describe, details, timeout } = self;
         // On the cluster's runtime, because the caller's may have no timers, or a paused clock.
         let task = runtime.spawn(async move { tokio::time::timeout(timeout, until).await });
         Box::pin(async move {
-            match task.await {
-                Ok(Ok(found)) => Ok(found),
-                Ok(Err(_)) => Err(TimedOut(format!("waited {timeout:?} for {}", describe()))),
-                Err(_) => {
-                    Err(TimedOut(format!("the cluster stopped during a wait for {}", describe())))
-                }
-            }
+            let text = match task.await {
+                Ok(Ok(found)) => return Ok(found),
+                Ok(Err(_)) => format!("waited {timeout:?} for {}", describe()),
+                Err(_) => format!("the cluster stopped during a wait for {}", describe()),
+            };
+            Err(TimedOut { text, details: details() })
         })
     }
 }
@@ -77,14 +91,14 @@ impl<T> fmt::Debug for Wait<T> {
 
 impl fmt::Display for TimedOut {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.0)
+        f.write_str(&self.text)
     }
 }
 
-/// The text alone, because that is what `unwrap` prints.
+/// Plain text, because that is what `unwrap` prints.
 impl fmt::Debug for TimedOut {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.0)
+        f.write_str(format!("{}\n{}", self.text, self.details).trim_end())
     }
 }
 

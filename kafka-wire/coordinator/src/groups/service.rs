@@ -154,6 +154,21 @@ impl GroupService {
         async { receiver.await.map_err(|_| ErrorCode::NOT_COORDINATOR) }
     }
 
+    /// Hands the coordinator a request that came over no connection, and so is not authorized. It is
+    /// for the test cluster, and outside the promise of compatibility.
+    #[doc(hidden)]
+    pub fn ask_as_host(
+        &self,
+        version: kafka_wire::ApiVersion,
+        request: GroupRequest,
+    ) -> impl Future<Output = Option<GroupResponse>> + Send + use<> {
+        let (sender, receiver) = oneshot::channel();
+        let client = Client::new("", "");
+        self.with(|groups, now| groups.handle(now, Waiter(sender), &client, version, request));
+        self.flush();
+        async { receiver.await.ok() }
+    }
+
     fn submit(
         &self,
         request: GroupRequest,

@@ -3,19 +3,36 @@
 use std::time::Duration;
 
 use kafka_broker::__testing::Controls;
-use kafka_coordinator::groups::{GroupState, Groups, Summary, Waiter};
+use kafka_coordinator::groups::{GroupRequest, GroupResponse, GroupState, Groups, Summary, Waiter};
+use kafka_wire::ApiVersion;
+use kafka_wire::messages::*;
+use kafka_wire::version_prefixed::VersionPrefixed;
 
 use super::Cluster;
 use crate::sync::call;
 use crate::wait::Wait;
 
+/// A member of a group, with its assignment.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Member {
+    /// The id that the group knows it by.
+    pub id: String,
+    /// Its `client.id`.
+    pub client_id: String,
+    /// The topic and index of each of its partitions, sorted.
+    pub partitions: Vec<(String, i32)>,
+}
+
 impl Cluster {
     /// Moves the cluster's clock forward. When this returns, the sessions, transactions and offsets
     /// that expire by then have expired. The clock also runs by itself.
     ///
-    /// It is the clock of the coordinators and of timestamps. Fetches, faults and connections keep to
-    /// real time.
+    /// It is the clock of the coordinators, of timestamps and of crashed nodes. Fetches, faults and
+    /// connections keep to real time.
     pub fn advance(&self, time: Duration) {
+        self.note(format_args!("the clock advances by {time:?}"));
+        self.crashes.advance(time);
         self.call(self.controls.advance(time));
     }
 
@@ -23,6 +40,20 @@ impl Cluster {
     #[must_use]
     pub fn group(&self, group: &str) -> Option<Summary> {
         self.call(look_now(&self.controls, group, |groups| groups?.summary(group)))
+    }
+
+    /// The members of a group with their partitions, sorted by client id. The members of a classic group
+    /// have partitions only while it is stable, and only if they are consumers.
+    #[must_use]
+    pub fn assignment(&self, group: &str) -> Vec<Member> {
+        let mut members = self.consumer_members(group).or_else(|| self.classic_members(group));
+        for member in members.iter_mut().flatten() {
+            member.partitions.sort();
+        }
+
+        let mut members = members.unwrap_or_default();
+        members.sort_by(|a, b| (&a.client_id, &a.id).cmp(&(&b.client_id, &b.id)));
+        members
     }
 
     /// The offset that a group has committed. Those of an open transaction do not count.
@@ -75,6 +106,55 @@ impl Cluster {
         })
     }
 
+    fn consumer_members(&self, group: &str) -> Option<Vec<Member>> {
+        let request =
+            ConsumerGroupDescribeRequest { group_ids: vec![group.into()], ..Default::default() };
+        let response: ConsumerGroupDescribeResponse = self.ask_group(group, 0, request)?;
+        let described = response.groups.into_iter().find(|it| !it.error_code.is_error())?;
+
+        let members = described.members.iter().map(|member| {
+            let topics = member.assignment.topic_partitions.iter();
+            Member {
+                id: member.member_id.to_string(),
+                client_id: member.client_id.to_string(),
+                partitions: topics.flat_map(|it| pairs(&it.topic_name, &it.partitions)).collect(),
+            }
+        });
+        Some(members.collect())
+    }
+
+    fn classic_members(&self, group: &str) -> Option<Vec<Member>> {
+        let request = DescribeGroupsRequest { groups: vec![group.into()], ..Default::default() };
+        let response: DescribeGroupsResponse = self.ask_group(group, 0, request)?;
+        let described = response.groups.into_iter().next()?;
+
+        let assigned = |bytes: &[u8]| {
+            let prefixed = VersionPrefixed::from_bytes(&bytes.to_vec().into()).ok()?;
+            let assignment: ConsumerProtocolAssignment = prefixed.newest().ok()?;
+            let topics = assignment.assigned_partitions.iter();
+            Some(topics.flat_map(|it| pairs(&it.topic, &it.partitions)).collect())
+        };
+        let members = described.members.iter().map(|member| Member {
+            id: member.member_id.to_string(),
+            client_id: member.client_id.to_string(),
+            partitions: assigned(&member.member_assignment)
+                .filter(|_| described.protocol_type == "consumer")
+                .unwrap_or_default(),
+        });
+        Some(members.collect())
+    }
+
+    /// The answer of a group's coordinator to a request that only reads.
+    pub(crate) fn ask_group<R: TryFrom<GroupResponse>>(
+        &self,
+        group: &str,
+        version: ApiVersion,
+        request: impl Into<GroupRequest>,
+    ) -> Option<R> {
+        let service = self.call(self.controls.groups_of(group))?;
+        self.call(service.ask_as_host(version, request.into()))?.try_into().ok()
+    }
+
     /// `look` returns what the wait is for, or else says what the state is.
     fn wait<T: Send + 'static>(
         &self,
@@ -103,8 +183,12 @@ impl Cluster {
             };
             service.wait_until(look).await
         };
-        Wait::new(&self.runtime.handle, until, describe)
+        self.explained(until, describe)
     }
+}
+
+fn pairs(topic: &str, indexes: &[i32]) -> Vec<(String, i32)> {
+    indexes.iter().map(|index| (topic.to_owned(), *index)).collect()
 }
 
 /// Shows `look` the coordinator of a group, if there is one.

@@ -1,10 +1,21 @@
 //! Creates topics, and appends and reads records without a client.
 
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
+use std::time::Duration;
+
 use bytes::Bytes;
+use kafka_broker::__testing::Controls;
 use kafka_broker::{Broker, Error, ErrorKind};
 use kafka_wire::ErrorCode;
+use tokio::time::sleep;
 
 use super::{Cluster, expect};
+use crate::wait::Wait;
+
+/// How often a wait for records looks at the ends of the partitions.
+const LOOK_EVERY: Duration = Duration::from_millis(2);
 
 /// A record in a partition's log.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -22,7 +33,47 @@ pub struct Record {
     pub headers: Vec<(Bytes, Option<Bytes>)>,
 }
 
+/// Records for [`Cluster::append_records`].
+impl Record {
+    /// A record with this value, without a key. It gets the time at which it is appended.
+    #[must_use]
+    pub fn new(value: impl AsRef<[u8]>) -> Self {
+        Self { offset: -1, timestamp: -1, key: None, value: Some(copy(value)), headers: Vec::new() }
+    }
+
+    /// A record with this key and a null value.
+    #[must_use]
+    pub fn tombstone(key: impl AsRef<[u8]>) -> Self {
+        Self { value: None, ..Self::new([]).with_key(key) }
+    }
+
+    /// Sets the key.
+    #[must_use]
+    pub fn with_key(self, key: impl AsRef<[u8]>) -> Self {
+        Self { key: Some(copy(key)), ..self }
+    }
+
+    /// Sets the timestamp, in milliseconds since 1970.
+    #[must_use]
+    pub fn with_timestamp(self, timestamp: i64) -> Self {
+        Self { timestamp, ..self }
+    }
+
+    /// Adds a header.
+    #[must_use]
+    pub fn with_header(mut self, key: &str, value: impl AsRef<[u8]>) -> Self {
+        self.headers.push((copy(key), Some(copy(value))));
+        self
+    }
+}
+
 impl Cluster {
+    /// The number of partitions of each topic but the internal ones.
+    #[must_use]
+    pub fn topics(&self) -> BTreeMap<String, i32> {
+        self.controls.topics().into_iter().map(|(name, count)| (name.to_string(), count)).collect()
+    }
+
     /// Creates a topic.
     ///
     /// # Panics
@@ -41,8 +92,7 @@ impl Cluster {
         partition: i32,
         values: impl IntoIterator<Item: AsRef<[u8]>>,
     ) -> i64 {
-        let values: Vec<_> = values.into_iter().collect();
-        self.append_all(topic, partition, values.iter().map(|value| (None, Some(value.as_ref()))))
+        self.append_records(topic, partition, values.into_iter().map(Record::new))
     }
 
     /// Same as [`append`](Self::append), for pairs of key and value.
@@ -57,9 +107,21 @@ impl Cluster {
         K: AsRef<[u8]>,
         V: AsRef<[u8]>,
     {
-        let records: Vec<_> = records.into_iter().collect();
-        let records = records.iter().map(|(key, value)| (Some(key.as_ref()), Some(value.as_ref())));
-        self.append_all(topic, partition, records)
+        let records = records.into_iter().map(|(key, value)| Record::new(value).with_key(key));
+        self.append_records(topic, partition, records)
+    }
+
+    /// Same as [`append`](Self::append), for records with headers or timestamps, and for tombstones.
+    /// Their offsets are ignored.
+    #[track_caller]
+    pub fn append_records(
+        &self,
+        topic: &str,
+        partition: i32,
+        records: impl IntoIterator<Item = Record>,
+    ) -> i64 {
+        let appended = self.try_append(topic, partition, records.into_iter().collect());
+        expect(appended, format_args!("append to {topic}-{partition}"))
     }
 
     /// The records of a partition as `read_uncommitted` sees them: also those of aborted and open
@@ -67,7 +129,7 @@ impl Cluster {
     #[must_use]
     #[track_caller]
     pub fn records(&self, topic: &str, partition: i32) -> Vec<Record> {
-        let records = self.call(read(&self.controls.broker, topic, partition, false));
+        let records = self.try_read(topic, partition, false);
         expect(records, format_args!("read {topic}-{partition}"))
     }
 
@@ -75,24 +137,107 @@ impl Cluster {
     #[must_use]
     #[track_caller]
     pub fn committed_records(&self, topic: &str, partition: i32) -> Vec<Record> {
-        let records = self.call(read(&self.controls.broker, topic, partition, true));
+        let records = self.try_read(topic, partition, true);
         expect(records, format_args!("read {topic}-{partition}"))
     }
 
+    /// Same as [`records`](Self::records) for all partitions of a topic, one partition after the other.
+    #[must_use]
     #[track_caller]
-    fn append_all<'a>(
+    pub fn all_records(&self, topic: &str) -> Vec<Record> {
+        expect(self.call(read_all(&self.controls, topic, false)), format_args!("read {topic}"))
+    }
+
+    /// Waits until `read_committed` sees at least `count` records in a topic, which need not exist yet.
+    /// It returns them all, one partition after the other.
+    pub fn wait_for_records(&self, topic: &str, count: usize) -> Wait<Vec<Record>> {
+        let seen = Arc::new(AtomicUsize::new(0));
+        let describe = {
+            let (controls, topic, seen) =
+                (self.controls.clone(), topic.to_owned(), Arc::clone(&seen));
+            move || match controls.leader(&topic, 0) {
+                Ok(_) => format!("{count} records in {topic}; it has {}", seen.load(Relaxed)),
+                Err(_) => format!("{count} records in {topic}; it does not exist"),
+            }
+        };
+
+        let (controls, topic) = (self.controls.clone(), topic.to_owned());
+        let until = async move {
+            let mut read_at = None;
+            loop {
+                // A transaction's marker moves an end too.
+                let ends = Some(ends(&controls.broker, &topic).await);
+                if ends != read_at {
+                    let records = read_all(&controls, &topic, true).await.unwrap_or_default();
+                    if records.len() >= count {
+                        return records;
+                    }
+                    seen.store(records.len(), Relaxed);
+                    read_at = ends;
+                }
+                // Reading takes the longer, the more there is.
+                let slowdown = u32::try_from(seen.load(Relaxed) / 500).unwrap_or(u32::MAX);
+                sleep(LOOK_EVERY * slowdown.clamp(1, 500)).await;
+            }
+        };
+        self.explained(until, describe)
+    }
+
+    pub(crate) fn try_read(
         &self,
         topic: &str,
         index: i32,
-        records: impl Iterator<Item = (Option<&'a [u8]>, Option<&'a [u8]>)>,
-    ) -> i64 {
-        let copy = |bytes: Option<&[u8]>| bytes.map(Bytes::copy_from_slice);
-        let records: Vec<_> =
-            records.map(|(key, value)| kafka_broker::Record::new(copy(key), copy(value))).collect();
+        only_committed: bool,
+    ) -> Result<Vec<Record>, Error> {
+        self.call(read(&self.controls.broker, topic, index, only_committed))
+    }
+
+    pub(crate) fn try_append(
+        &self,
+        topic: &str,
+        index: i32,
+        records: Vec<Record>,
+    ) -> Result<i64, Error> {
+        let records =
+            records.into_iter().map(|Record { timestamp, key, value, headers, .. }| {
+                let mut record = kafka_broker::Record::new(key, value);
+                record.timestamp = timestamp;
+                record.headers = headers;
+                record
+            });
+        let records: Vec<_> = records.collect();
+
         let appended = self.call(self.controls.broker.append(topic, index, &records));
         self.call(self.interceptor.make_room());
-        expect(appended, format_args!("append to {topic}-{index}"))
+        appended
     }
+}
+
+fn copy(bytes: impl AsRef<[u8]>) -> Bytes {
+    Bytes::copy_from_slice(bytes.as_ref())
+}
+
+/// The end offset of each partition of a topic.
+async fn ends(broker: &Broker, topic: &str) -> Vec<i64> {
+    let mut ends = Vec::new();
+    for index in 0..i32::MAX {
+        let Ok(offsets) = broker.offsets(topic, index).await else { break };
+        ends.push(offsets.end);
+    }
+    ends
+}
+
+async fn read_all(
+    controls: &Controls,
+    topic: &str,
+    only_committed: bool,
+) -> Result<Vec<Record>, Error> {
+    controls.leader(topic, 0)?;
+    let mut records = Vec::new();
+    for index in (0..i32::MAX).take_while(|index| controls.leader(topic, *index).is_ok()) {
+        records.extend(read(&controls.broker, topic, index, only_committed).await?);
+    }
+    Ok(records)
 }
 
 async fn read(

@@ -2,63 +2,98 @@
 
 use kafka_broker::__testing::Controls;
 use kafka_wire::inspect::{Content, Role, Tree};
+use kafka_wire::messages::FindCoordinatorRequest;
 use kafka_wire::server::Call;
-use kafka_wire::{ApiVersion, DecodeOptions, EntityType, FieldSchema, KafkaString};
+use kafka_wire::{ApiVersion, DecodeOptions, EntityType, FieldSchema, KafkaString, StructSchema};
 
-/// What Kafka's schemas call the fields with partition indexes.
-const PARTITION_FIELDS: [&str; 5] =
-    ["Index", "Partition", "PartitionIndex", "PartitionIndexes", "Partitions"];
+/// The `KeyType` of a transactional id in FindCoordinator.
+const TRANSACTION: i8 = 1;
 
 #[derive(Debug, Default)]
 pub(crate) struct Names {
-    pub(super) topics: Vec<KafkaString>,
+    pub(crate) topics: Vec<KafkaString>,
     /// Each with the topic before it in the request.
     pub(super) partitions: Vec<(KafkaString, i64)>,
-    pub(super) groups: Vec<KafkaString>,
-    pub(super) transactional_ids: Vec<KafkaString>,
+    pub(crate) groups: Vec<KafkaString>,
+    pub(crate) transactional_ids: Vec<KafkaString>,
+}
+
+/// What a field names.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Kind {
+    Topic,
+    Partition,
+    Group,
+    TransactionalId,
+    /// A key of FindCoordinator, which is a group or a transactional id.
+    Key,
+}
+
+impl Kind {
+    fn of(field: &FieldSchema) -> Option<Self> {
+        Some(match (field.entity_type, field.schema_name) {
+            (Some(EntityType::TopicName | EntityType::TopicId), _)
+            | (_, "ResourceName" | "TopicId") => Self::Topic,
+            (Some(EntityType::GroupId), _) => Self::Group,
+            (Some(EntityType::TransactionalId), _) => Self::TransactionalId,
+            (_, "Key" | "CoordinatorKeys") => Self::Key,
+            (_, "Index" | "Partition" | "PartitionIndex" | "PartitionIndexes" | "Partitions") => {
+                Self::Partition
+            }
+            _ => return None,
+        })
+    }
+
+    /// Whether a struct can name such a thing, at any depth.
+    pub(super) fn is_in(self, schema: &StructSchema) -> bool {
+        schema.fields.iter().any(|field| match (field.ty.nested(), Self::of(field)) {
+            (Some(nested), _) => self.is_in(nested),
+            (None, Some(Self::Key)) => matches!(self, Self::Group | Self::TransactionalId),
+            (None, kind) => kind == Some(self),
+        })
+    }
 }
 
 impl Names {
     pub(crate) fn of(call: &Call<'_>, version: ApiVersion, broker: &Controls) -> Self {
-        let (body, mut names, mut last_field) = (call.body(), Self::default(), None);
+        let key = match call.request::<FindCoordinatorRequest>() {
+            Some(request) if request.key_type == TRANSACTION => Kind::TransactionalId,
+            Some(_) => Kind::Group,
+            None => Kind::Key,
+        };
+
+        let body = call.body();
         let tree = Tree::body(call.api().schema, &body, version, &DecodeOptions::new());
+        let mut names = Self::default();
+        let mut kind = None;
         for node in tree.nodes() {
             match node.role() {
-                Role::Field(field) => last_field = Some(field),
+                Role::Field(field) => kind = Kind::of(field),
                 // The elements of an array of scalars follow their field.
                 Role::Element(..) => {}
                 _ => continue,
             }
-            if let Some(field) = last_field {
-                names.add(field, node.content(), broker);
+            if let Some(kind) = kind {
+                names.add(if kind == Kind::Key { key } else { kind }, node.content(), broker);
             }
         }
         names
     }
 
-    fn add(&mut self, field: &FieldSchema, content: Content<'_>, broker: &Controls) {
-        match (content, field.entity_type, field.schema_name) {
-            (Content::Text(name), Some(EntityType::TopicName), _)
-            | (Content::Text(name), _, "ResourceName") => {
-                self.topics.push(name.into());
-            }
-            (Content::Uuid(id), Some(EntityType::TopicId), _)
-            | (Content::Uuid(id), _, "TopicId")
-                if !id.is_nil() =>
-            {
+    fn add(&mut self, kind: Kind, content: Content<'_>, broker: &Controls) {
+        match (kind, content) {
+            (Kind::Topic, Content::Text(name)) => self.topics.push(name.into()),
+            (Kind::Topic, Content::Uuid(id)) if !id.is_nil() => {
                 self.topics.push(broker.topic_name(id).unwrap_or_default());
             }
-            (Content::Text(id), Some(EntityType::GroupId), _) => self.groups.push(id.into()),
-            (Content::Text(id), Some(EntityType::TransactionalId), _) => {
-                self.transactional_ids.push(id.into())
+            (Kind::Partition, Content::Int(index)) => {
+                self.partitions.push((self.topics.last().cloned().unwrap_or_default(), index));
             }
-            // The keys of FindCoordinator are of either kind.
-            (Content::Text(id), _, "Key" | "CoordinatorKeys") => {
+            (Kind::Group, Content::Text(id)) => self.groups.push(id.into()),
+            (Kind::TransactionalId, Content::Text(id)) => self.transactional_ids.push(id.into()),
+            (Kind::Key, Content::Text(id)) => {
                 self.groups.push(id.into());
                 self.transactional_ids.push(id.into());
-            }
-            (Content::Int(index), _, name) if PARTITION_FIELDS.contains(&name) => {
-                self.partitions.push((self.topics.last().cloned().unwrap_or_default(), index));
             }
             _ => {}
         }

@@ -3,13 +3,17 @@
 
 mod cleaning;
 mod configs;
+#[cfg(feature = "control")]
+mod control;
 mod deletions;
+mod explanations;
 mod faults;
 mod groups;
 mod lifetime;
 mod limits;
 mod nodes;
 mod offsets;
+mod places;
 mod records;
 mod rights;
 mod security;

@@ -1,0 +1,83 @@
+//! What a test in another language needs: the control server, a line when the cluster is ready, and an
+//! end with the test.
+
+use std::future::pending;
+use std::io::{self, Write};
+use std::{env, thread};
+
+use clap::Args;
+use kafka_test_cluster::kafka_wire::inspect::Tree;
+use kafka_test_cluster::{Builder, Cluster, Control};
+use maud::html;
+use serde_json::json;
+use tokio::sync::oneshot;
+
+/// Other users of a machine can read a program's arguments, but not its environment.
+const TOKEN: &str = "KAFKA_WIRE_CONTROL_TOKEN";
+
+/// Contains a token, so it has no `Debug`.
+#[derive(Args)]
+#[command(next_help_heading = "For tests")]
+pub(crate) struct Harness {
+    /// Serve HTTP at this address: faults, nodes and the clock as JSON, and a page of topics, groups and
+    /// requests. Beyond loopback, it needs a token.
+    #[arg(long, value_name = "HOST:PORT")]
+    control: Option<String>,
+    /// The token that each request to the control server must show [default: the variable
+    /// KAFKA_WIRE_CONTROL_TOKEN].
+    #[arg(long, value_name = "TOKEN", requires = "control")]
+    control_token: Option<String>,
+    /// End when standard input closes, as it does when the test that started the broker ends.
+    #[arg(long)]
+    exit_with_stdin: bool,
+}
+
+impl Harness {
+    pub(crate) fn apply(&self, builder: Builder) -> Builder {
+        let Some(address) = &self.control else { return builder };
+        let control = Control::new(address).frames(frames);
+
+        let of_environment = || env::var(TOKEN).ok().filter(|token| !token.is_empty());
+        builder.control(match self.control_token.clone().or_else(of_environment) {
+            Some(token) => control.token(&token),
+            None => control,
+        })
+    }
+
+    /// Resolves when the test has gone, if the broker is to end with it.
+    pub(crate) async fn abandoned(&self) {
+        if !self.exit_with_stdin {
+            return pending().await;
+        }
+
+        let (open, closed) = oneshot::channel::<()>();
+        thread::spawn(move || {
+            let _ = io::copy(&mut io::stdin(), &mut io::sink());
+            drop(open);
+        });
+        let _ = closed.await;
+    }
+}
+
+/// Prints the addresses as one line of JSON.
+pub(crate) fn announce(cluster: &Cluster, certificate: Option<&str>) {
+    let line = json!({
+        "bootstrap_servers": cluster.bootstrap_servers(),
+        "control": cluster.control_url(),
+        "certificate": certificate,
+    });
+    // The cluster serves even if nobody reads this.
+    let _ = writeln!(io::stdout(), "{line}");
+}
+
+/// The byte grids and the trees, as on the reference pages.
+fn frames(title: &str, trees: &[Tree<'_>]) -> String {
+    let content = html! {
+        p { a href="/" { "All requests" } }
+        @for tree in trees {
+            h2 { (tree.schema().name()) }
+            (pages::bytes_and_tree(tree))
+        }
+    };
+    pages::document(title, &content).into_string()
+}

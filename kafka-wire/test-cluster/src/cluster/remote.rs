@@ -1,0 +1,68 @@
+//! What the control server needs of a cluster: a handle of its own, and a reset.
+
+use std::sync::Arc;
+
+use super::Cluster;
+use crate::frames::Frames;
+use crate::scene::Scene;
+use crate::sockets::{Port, Runtime};
+use crate::sync::lock;
+
+impl Cluster {
+    /// The URL of the control server, without a final slash; `None` without
+    /// [`Builder::control`](crate::Builder::control).
+    #[must_use]
+    pub fn control_url(&self) -> Option<&str> {
+        self.control.as_ref().map(|(url, _)| url.as_str())
+    }
+
+    /// Starts the control server with a second handle, which ends nothing when it is dropped.
+    pub(crate) fn with_control(
+        self,
+        start: impl FnOnce(Self) -> std::io::Result<(String, Runtime)>,
+    ) -> std::io::Result<Self> {
+        self.interceptor.keep_frames();
+        let control = start(Self {
+            control: None,
+            controls: self.controls.clone(),
+            bootstrap_servers: self.bootstrap_servers(),
+            interceptor: self.interceptor.clone(),
+            ports: Arc::clone(&self.ports),
+            crashes: self.crashes.clone(),
+            runtime: self.runtime.borrowed(),
+            _verdict: None,
+        })?;
+        Ok(Self { control: Some(control), ..self })
+    }
+
+    pub(crate) fn scene(&self) -> &Scene {
+        self.interceptor.scene()
+    }
+
+    pub(crate) fn frames(&self) -> Option<&Frames> {
+        self.interceptor.frames()
+    }
+
+    pub(crate) fn is_running(&self, node: i32) -> bool {
+        self.with_port(node, |port| port.is_open())
+    }
+
+    /// Closes all connections, and returns to the nodes and the empty topics of the start, without
+    /// groups, transactions, faults or transcript.
+    pub(crate) fn reset(&self) -> Result<(), Box<dyn std::error::Error>> {
+        let mut ports = lock(&self.ports);
+        ports.iter_mut().for_each(Port::close);
+        let emptied = self.call(async {
+            for port in ports.iter() {
+                self.crashes.forget(port.node.id);
+                self.controls.set_running(port.node.id, true).await?;
+            }
+            self.controls.delete_topics().await?;
+            self.scene().create_topics().await.map_err(Box::<dyn std::error::Error>::from)
+        });
+
+        self.interceptor.clear();
+        ports.iter_mut().try_for_each(|port| port.open(&self.runtime.handle))?;
+        emptied
+    }
+}

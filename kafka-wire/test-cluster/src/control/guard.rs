@@ -1,0 +1,85 @@
+//! Keeps strangers out: other machines by a token, and other sites in the user's browser by `Host` and
+//! `Origin`.
+
+use std::net::IpAddr;
+
+use base64::Engine;
+use base64::prelude::BASE64_STANDARD;
+use hyper::StatusCode;
+use hyper::header::{AUTHORIZATION, HOST, HeaderMap, ORIGIN};
+use hyper::http::uri::Authority;
+use subtle::ConstantTimeEq;
+
+use super::reply::Problem;
+
+pub(super) struct Guard {
+    is_loopback: bool,
+    /// The names that the server goes by. Another one may be a site's own, rebound to our address.
+    names: Vec<String>,
+    token: Option<String>,
+}
+
+impl Guard {
+    /// `names` may have ports.
+    pub(super) fn new(
+        address: IpAddr,
+        names: [&str; 2],
+        token: Option<String>,
+    ) -> Result<Self, &'static str> {
+        let is_loopback = address.is_loopback();
+        if token.is_none() && !is_loopback {
+            return Err("it needs a token to listen beyond loopback");
+        }
+        let is_valid =
+            |token: &String| !token.is_empty() && token.chars().all(|it| it.is_ascii_graphic());
+        if !token.as_ref().is_none_or(is_valid) {
+            return Err("a token has one or more visible ASCII characters");
+        }
+
+        let names = names.into_iter().filter(|_| !is_loopback).chain(["localhost"]);
+        Ok(Self { is_loopback, names: names.filter_map(host_of).collect(), token })
+    }
+
+    pub(super) fn check(&self, headers: &HeaderMap) -> Result<(), Problem> {
+        let text = |name| headers.get(name).map(|value| value.to_str().unwrap_or_default());
+        let forbidden = |text: String| Err(Problem::new(StatusCode::FORBIDDEN, text));
+
+        let host = text(HOST).unwrap_or_default();
+        if !host_of(host).is_some_and(|name| self.is_own(&name)) {
+            return forbidden(format!("the host {host:?} is foreign; use the server's address"));
+        }
+        if let Some(origin) = text(ORIGIN).filter(|it| it.strip_prefix("http://") != Some(host)) {
+            return forbidden(format!("the origin {origin:?} is foreign"));
+        }
+
+        let Some(token) = &self.token else { return Ok(()) };
+        match text(AUTHORIZATION).and_then(token_in) {
+            Some(given) if bool::from(given.as_bytes().ct_eq(token.as_bytes())) => Ok(()),
+            _ => Err(Problem::new(StatusCode::UNAUTHORIZED, "send `Authorization: Bearer TOKEN`")),
+        }
+    }
+
+    fn is_own(&self, name: &str) -> bool {
+        match name.trim_matches(['[', ']']).parse::<IpAddr>() {
+            Ok(address) => address.is_loopback() || !self.is_loopback,
+            Err(_) => self.names.iter().any(|own| own == name),
+        }
+    }
+}
+
+/// Without its port, which differs behind a container's mapping.
+fn host_of(authority: &str) -> Option<String> {
+    Some(authority.parse::<Authority>().ok()?.host().to_ascii_lowercase())
+}
+
+fn token_in(authorization: &str) -> Option<String> {
+    let (scheme, value) = authorization.split_once(' ')?;
+    match &*scheme.to_ascii_lowercase() {
+        "bearer" => Some(value.into()),
+        "basic" => {
+            let login = String::from_utf8(BASE64_STANDARD.decode(value).ok()?).ok()?;
+            Some(login.split_once(':')?.1.into())
+        }
+        _ => None,
+    }
+}

@@ -1,0 +1,118 @@
+//! The keys of a request, from its body or its query, and their values.
+
+use std::time::Duration;
+
+use base64::Engine;
+use base64::prelude::BASE64_STANDARD;
+use bytes::Bytes;
+use kafka_wire::{ApiKey, ErrorCode};
+use serde_json::{Map, Value, json};
+
+use super::reply::{Answer, Problem, Reply};
+use crate::wait::Wait;
+
+/// A JSON object whose keys are all known.
+pub(super) struct Input(Map<String, Value>);
+
+/// Reads a value, or says what it should be.
+pub(super) type Read<T> = fn(&Value) -> Result<T, Problem>;
+
+impl Input {
+    pub(super) fn new(value: Value, keys: &[&str]) -> Result<Self, Problem> {
+        let Value::Object(object) = value else {
+            return Err(Problem::bad("expected a JSON object"));
+        };
+        match object.keys().find(|key| !keys.contains(&key.as_str())) {
+            Some(key) => Err(Problem::unknown("key", key, keys)),
+            None => Ok(Self(object)),
+        }
+    }
+
+    /// The value of a key, unless it is missing or null.
+    pub(super) fn optional<T>(&self, key: &str, read: Read<T>) -> Result<Option<T>, Problem> {
+        let value = self.0.get(key).filter(|value| !value.is_null());
+        value.map(read).transpose().map_err(|problem| problem.at(key))
+    }
+
+    pub(super) fn required<T>(&self, key: &str, read: Read<T>) -> Result<T, Problem> {
+        self.optional(key, read)?.ok_or_else(|| Problem::bad(format!("the key `{key}` is missing")))
+    }
+
+    pub(super) fn is_on(&self, key: &str) -> Result<bool, Problem> {
+        let read = |value: &Value| value.as_bool().ok_or_else(|| expected("true or false"));
+        Ok(self.optional(key, read)? == Some(true))
+    }
+
+    /// Answers when a wait has ended, or after the request's `timeout_ms`.
+    pub(super) fn wait<T: Send + 'static>(
+        &self,
+        mut wait: Wait<T>,
+        show: impl FnOnce(T) -> Value + Send + 'static,
+    ) -> Answer {
+        if let Some(timeout) = self.optional("timeout_ms", time)? {
+            wait = wait.timeout(timeout);
+        }
+        Ok(Reply::Later(Box::pin(async { wait.await.map(show) })))
+    }
+}
+
+pub(super) fn text(value: &Value) -> Result<String, Problem> {
+    value.as_str().map(Into::into).ok_or_else(|| expected("a string"))
+}
+
+pub(super) fn list(value: &Value) -> Result<Vec<Value>, Problem> {
+    value.as_array().cloned().ok_or_else(|| expected("an array"))
+}
+
+pub(super) fn number<T: TryFrom<i64>>(value: &Value) -> Result<T, Problem> {
+    let whole = value.as_i64().ok_or_else(|| expected("a whole number"))?;
+    whole.try_into().map_err(|_| Problem::bad(format!("{whole} is out of range")))
+}
+
+pub(super) fn time(value: &Value) -> Result<Duration, Problem> {
+    number(value).map(Duration::from_millis)
+}
+
+pub(super) fn api(value: &Value) -> Result<ApiKey, Problem> {
+    named("API", value, ApiKey::ALL, ApiKey::name, ApiKey)
+}
+
+pub(super) fn error(value: &Value) -> Result<ErrorCode, Problem> {
+    named("error", value, ErrorCode::ALL, ErrorCode::name, ErrorCode)
+}
+
+/// Bytes are a string if they are UTF-8, and otherwise `{"base64": "…"}`.
+pub(super) fn bytes(value: &Value) -> Result<Bytes, Problem> {
+    if let Some(text) = value.as_str() {
+        return Ok(Bytes::copy_from_slice(text.as_bytes()));
+    }
+    let encoded = value.get("base64").and_then(Value::as_str);
+    let decoded = encoded.and_then(|encoded| BASE64_STANDARD.decode(encoded).ok());
+    decoded.map(Into::into).ok_or_else(|| expected(r#"a string or {"base64": "…"}"#))
+}
+
+/// The reverse of [`bytes`].
+pub(super) fn bytes_json(bytes: &Bytes) -> Value {
+    str::from_utf8(bytes)
+        .map_or_else(|_| json!({ "base64": BASE64_STANDARD.encode(bytes) }), Value::from)
+}
+
+/// One of Kafka's numbers, by its name or as it is.
+fn named<T: Copy>(
+    what: &str,
+    value: &Value,
+    all: &[T],
+    name_of: fn(T) -> Option<&'static str>,
+    numbered: fn(i16) -> T,
+) -> Result<T, Problem> {
+    if value.is_number() {
+        return number(value).map(numbered);
+    }
+    let name = text(value)?;
+    let found = all.iter().copied().find(|it| name_of(*it) == Some(&name));
+    found.ok_or_else(|| Problem::unknown(what, &name, all.iter().copied().filter_map(name_of)))
+}
+
+fn expected(what: &str) -> Problem {
+    Problem::bad(format!("expected {what}"))
+}

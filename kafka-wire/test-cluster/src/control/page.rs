@@ -1,0 +1,136 @@
+//! The front page, and the page of a request. `maud` escapes all text.
+
+use kafka_wire::explain::Secrets;
+use kafka_wire::inspect::Tree;
+use maud::{DOCTYPE, Markup, PreEscaped, html};
+
+use super::input::Input;
+use super::reply::{Answer, Reply};
+use super::state::State;
+use super::{groups, requests, topics};
+use crate::frames::FRAME_BYTES;
+use crate::transcript::{Event, api_name};
+
+/// The entries of the transcript that the front page shows.
+const ENTRIES: usize = 200;
+
+const STYLE: &str = "\
+:root { color-scheme: light dark; font: 15px/1.5 system-ui, sans-serif }
+body { margin: 1rem auto; padding: 0 1rem; max-width: 80rem; overflow-wrap: anywhere }
+table { border-collapse: collapse; width: 100% }
+th, td { padding: .2rem 1rem .2rem 0; text-align: left; vertical-align: top; border-bottom: 1px solid #8884 }
+th, td:first-child { overflow-wrap: normal }
+section, pre { overflow-x: auto }
+.failed { font-weight: 600 }";
+
+pub(super) fn front(state: &State, _: &str, _: &Input) -> Answer {
+    let content = html! {
+        p { "Bootstrap servers: " code { (state.cluster.bootstrap_servers()) } }
+        (table("Topics", &["Topic", "Partitions", "Offsets in use"], &topic_rows(state)))
+        (table("Groups", &["Group", "State", "Members", "Lag"], &group_rows(state)))
+        (table("Latest requests", &["Seconds", "Connection", "Event"], &request_rows(state)))
+    };
+    Ok(Reply::Html(document("Kafka test cluster", &content)))
+}
+
+pub(super) fn frames(state: &State, id: &str, _: &Input) -> Answer {
+    let pair = requests::find(state, id)?;
+    let trees: Vec<_> = requests::trees(&pair).into_iter().flatten().collect();
+    let secrets: Vec<_> = trees.iter().map(|tree| Secrets::in_tree(tree, None, None)).collect();
+    let parts = || trees.iter().zip(&secrets);
+    let bytes: Vec<_> = parts().map(|(tree, secrets)| secrets.mask(tree.bytes())).collect();
+    let masked = parts().zip(&bytes).map(|((tree, secrets), bytes)| secrets.mask_tree(tree, bytes));
+
+    let mut title = format!("{} v{}", api_name(pair.api.api_key), pair.version);
+    if trees.len() < 2 {
+        title += &format!(" (a frame was not sent, or has over {} KiB)", FRAME_BYTES >> 10);
+    }
+    Ok(Reply::Html((state.render)(&title, &masked.collect::<Vec<_>>())))
+}
+
+/// The bytes and the trees as plain text.
+pub(super) fn plain_frames(title: &str, trees: &[Tree<'_>]) -> String {
+    let content = html! {
+        @for tree in trees {
+            h2 { (tree.schema().name()) }
+            pre { @for row in tree.hex_rows() { (row) "\n" } }
+            pre { @for node in tree.nodes() { ("  ".repeat(node.depth())) (node) "\n" } }
+        }
+    };
+    document(title, &content)
+}
+
+fn topic_rows(state: &State) -> Markup {
+    let used = |name: &str, count| -> i64 {
+        (0..count)
+            .map(|index| topics::offsets(state, name, index))
+            .map(|it| it.end - it.start)
+            .sum()
+    };
+    html! {
+        @for (name, count) in state.cluster.topics() {
+            tr { td { (name) } td { (count) } td { (used(&name, count)) } }
+        }
+    }
+}
+
+fn group_rows(state: &State) -> Markup {
+    let lag = |name: &str| -> i64 { groups::positions(state, name).iter().map(|it| it.lag).sum() };
+    html! {
+        @for name in groups::names(state) {
+            @if let Some(group) = state.cluster.group(&name) {
+                tr { td { (name) } td { (group.state) } td { (group.members) } td { (lag(&name)) } }
+            }
+        }
+    }
+}
+
+/// The newest first.
+fn request_rows(state: &State) -> Markup {
+    html! {
+        @for entry in state.cluster.events().last(ENTRIES, |_| true).iter().rev() {
+            tr {
+                td { (format!("{:.3}", entry.time.as_secs_f64())) }
+                @match &entry.event {
+                    Event::Request(connection, exchange) => {
+                        td { (connection) }
+                        td.failed[exchange.errors.as_ref().is_some_and(|it| !it.is_empty())] {
+                            a href={ "/frames/" (entry.number) } { (exchange) }
+                        }
+                    }
+                    Event::Closed(connection, reason) => { td { (connection) } td { "closed: " (reason) } }
+                    Event::Note(text) => { td {} td { (text) } }
+                }
+            }
+        }
+    }
+}
+
+fn table(title: &str, heads: &[&str], rows: &Markup) -> Markup {
+    html! {
+        section {
+            h2 { (title) }
+            table aria-label=(title) {
+                thead { tr { @for head in heads { th { (head) } } } }
+                tbody { (rows) }
+            }
+        }
+    }
+}
+
+fn document(title: &str, content: &Markup) -> String {
+    let page = html! {
+        (DOCTYPE)
+        html lang="en" {
+            head {
+                meta charset="utf-8";
+                meta name="viewport" content="width=device-width, initial-scale=1";
+                title { (title) }
+                link rel="icon" href="data:,";
+                style { (PreEscaped(STYLE)) }
+            }
+            body { h1 { (title) } main { (content) } }
+        }
+    };
+    page.into_string()
+}

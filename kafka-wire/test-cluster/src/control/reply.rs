@@ -1,0 +1,103 @@
+//! What the control server answers.
+
+use std::fmt::Display;
+use std::pin::Pin;
+
+use bytes::Bytes;
+use http_body_util::Full;
+use hyper::header::{self, HeaderValue};
+use hyper::{Response, StatusCode};
+use serde_json::{Value, json};
+
+use crate::wait::TimedOut;
+
+/// A page loads nothing, and no other site may frame it.
+const POLICY: &str = "default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'; \
+                      img-src data:; frame-ancestors 'none'";
+
+pub(super) type Answer = Result<Reply, Problem>;
+
+pub(super) enum Reply {
+    Json(Value),
+    Html(String),
+    Text(String),
+    Later(Pin<Box<dyn Future<Output = Result<Value, TimedOut>> + Send>>),
+}
+
+pub(super) struct Problem {
+    status: StatusCode,
+    text: String,
+}
+
+impl Reply {
+    pub(super) fn done() -> Self {
+        Self::Json(json!({}))
+    }
+}
+
+impl Problem {
+    pub(super) fn new(status: StatusCode, text: impl Display) -> Self {
+        Self { status, text: text.to_string() }
+    }
+
+    pub(super) fn bad(text: impl Display) -> Self {
+        Self::new(StatusCode::BAD_REQUEST, text)
+    }
+
+    /// Says that there is no such name, and which is the nearest.
+    pub(super) fn unknown(
+        what: &str,
+        name: &str,
+        known: impl IntoIterator<Item: AsRef<str>>,
+    ) -> Self {
+        let name: String = name.chars().take(255).collect();
+        let small = name.to_lowercase();
+        let likeness = |other: &str| strsim::jaro_winkler(&small, &other.to_lowercase());
+        let known = known.into_iter().map(|other| (likeness(other.as_ref()), other));
+
+        Self::bad(match known.max_by(|a, b| a.0.total_cmp(&b.0)) {
+            Some((_, other)) => {
+                format!("unknown {what} `{name}`; the nearest is `{}`", other.as_ref())
+            }
+            None => format!("unknown {what} `{name}`; there is none"),
+        })
+    }
+
+    /// Names the key whose value is wrong.
+    pub(super) fn at(self, key: &str) -> Self {
+        Self { text: format!("{key}: {}", self.text), ..self }
+    }
+
+    pub(super) fn with_status(self, status: StatusCode) -> Self {
+        Self { status, ..self }
+    }
+}
+
+pub(super) async fn response(answer: Answer) -> Response<Full<Bytes>> {
+    let json = |status, value: Value| (status, "application/json", format!("{value}\n"));
+    let (status, kind, body) = match answer {
+        Ok(Reply::Json(value)) => json(StatusCode::OK, value),
+        Ok(Reply::Html(page)) => (StatusCode::OK, "text/html; charset=utf-8", page),
+        Ok(Reply::Text(text)) => (StatusCode::OK, "text/plain; charset=utf-8", text),
+        Ok(Reply::Later(wait)) => match wait.await {
+            Ok(value) => json(StatusCode::OK, value),
+            Err(late) => json(StatusCode::REQUEST_TIMEOUT, json!({ "error": format!("{late:?}") })),
+        },
+        Err(Problem { status, text }) => json(status, json!({ "error": text })),
+    };
+
+    let mut response = Response::new(Full::from(body));
+    *response.status_mut() = status;
+    let login = (status == StatusCode::UNAUTHORIZED)
+        .then_some((header::WWW_AUTHENTICATE, "Basic realm=\"The token is the password\""));
+    let headers = [
+        (header::CONTENT_TYPE, kind),
+        (header::CACHE_CONTROL, "no-store"),
+        (header::CONTENT_SECURITY_POLICY, POLICY),
+        (header::X_CONTENT_TYPE_OPTIONS, "nosniff"),
+    ];
+    for (name, value) in headers.into_iter().chain(login) {
+        response.headers_mut().insert(name, HeaderValue::from_static(value));
+    }
+    response
+}

@@ -1,0 +1,81 @@
+//! The paths of the control server, with the keys that each takes.
+
+use hyper::{StatusCode, Uri};
+use percent_encoding::percent_decode_str;
+use serde_json::{Map, Value};
+
+use super::input::Input;
+use super::reply::{Answer, Problem};
+use super::state::State;
+use super::{faults, groups, nodes, page, requests, topics};
+
+/// The method and the path, the keys, and what answers. That gets the part of the path where `*` is.
+type Route = (&'static str, &'static [&'static str], fn(&State, &str, &Input) -> Answer);
+
+const ROUTES: &[Route] = &[
+    ("GET /", &[], page::front),
+    ("GET /frames/*", &[], page::frames),
+    ("GET /requests", &["api"], requests::list),
+    ("GET /requests/*", &[], requests::show),
+    ("GET /transcript", &[], requests::transcript),
+    ("GET /faults", &[], faults::list),
+    ("POST /faults", faults::KEYS, faults::set),
+    ("DELETE /faults", &[], faults::remove_all),
+    ("GET /faults/*", &[], faults::show),
+    ("DELETE /faults/*", &[], faults::remove),
+    ("POST /faults/*/wait", &["times", "timeout_ms"], faults::wait),
+    ("GET /nodes", &[], nodes::list),
+    ("POST /nodes/*/stop", &[], nodes::stop),
+    ("POST /nodes/*/crash", &["listed_ms"], nodes::crash),
+    ("POST /nodes/*/start", &[], nodes::start),
+    ("POST /clock", &["advance_ms"], nodes::advance),
+    ("POST /reset", &[], nodes::reset),
+    ("GET /topics", &[], topics::list),
+    ("POST /topics", &["name", "partitions"], topics::create),
+    ("GET /topics/*/records", &["partition", "committed"], topics::records),
+    ("POST /topics/*/records", &["partition", "records"], topics::append),
+    ("POST /topics/*/leader", &["partition", "node", "end_offset"], topics::move_leader),
+    ("POST /topics/*/wait", &["records", "timeout_ms"], topics::wait),
+    ("GET /groups", &[], groups::list),
+    ("GET /groups/*", &[], groups::show),
+    ("POST /groups/*/wait", groups::WAIT_KEYS, groups::wait),
+    ("GET /groups/*/coordinator", &[], nodes::group_coordinator),
+    ("POST /groups/*/coordinator", &["node"], nodes::group_coordinator),
+    ("GET /transactions/*/coordinator", &[], nodes::transaction_coordinator),
+    ("POST /transactions/*/coordinator", &["node"], nodes::transaction_coordinator),
+];
+
+pub(super) fn answer(state: &State, method: &str, uri: &Uri, body: &[u8]) -> Answer {
+    let asked = format!("{method} {}", uri.path());
+    let found = ROUTES.iter().find_map(|route| Some((route, name_in(&asked, route.0)?)));
+    let Some(((_, keys, answer), name)) = found else {
+        let known = ROUTES.iter().map(|route| route.0);
+        return Err(Problem::unknown("path", &asked, known).with_status(StatusCode::NOT_FOUND));
+    };
+
+    let name = percent_decode_str(name).decode_utf8().map_err(Problem::bad)?;
+    let given = match (uri.query(), body) {
+        (query, []) => parameters(query.unwrap_or_default()),
+        (None, json) => serde_json::from_slice(json)
+            .map_err(|error| Problem::bad(format!("the body is not JSON: {error}")))?,
+        _ => return Err(Problem::bad("send either a query or a body")),
+    };
+    answer(state, &name, &Input::new(given, keys)?)
+}
+
+/// The part of `asked` where `pattern` has its `*`, if they match.
+fn name_in<'a>(asked: &'a str, pattern: &str) -> Option<&'a str> {
+    let Some((start, end)) = pattern.split_once('*') else {
+        return (asked == pattern).then_some("");
+    };
+    let name = asked.strip_prefix(start)?.strip_suffix(end)?;
+    (!name.is_empty() && !name.contains('/')).then_some(name)
+}
+
+/// A query as an object. A value that is not JSON is a string.
+fn parameters(query: &str) -> Value {
+    let pairs = form_urlencoded::parse(query.as_bytes()).map(|(key, text)| {
+        (key.into_owned(), serde_json::from_str(&text).unwrap_or_else(|_| Value::from(&*text)))
+    });
+    pairs.collect::<Map<_, _>>().into()
+}

@@ -1,0 +1,54 @@
+//! What the control server keeps, and the checks of the names in its requests.
+
+use std::collections::BTreeMap;
+use std::sync::Mutex;
+
+use kafka_broker::__testing::Controls;
+use kafka_wire::inspect::Tree;
+
+use super::reply::Problem;
+use crate::cluster::Cluster;
+use crate::faults::Fault;
+
+pub(super) type Render = fn(&str, &[Tree<'_>]) -> String;
+
+/// The cluster's methods panic at a mistake, so each request checks its names first.
+pub(super) struct State {
+    pub(super) cluster: Cluster,
+    pub(super) render: Render,
+    /// The faults that were set over HTTP, by their ids.
+    pub(super) faults: Mutex<BTreeMap<usize, Fault>>,
+}
+
+impl State {
+    pub(super) fn new(cluster: Cluster, render: Render) -> Self {
+        Self { cluster, render, faults: Mutex::default() }
+    }
+
+    pub(super) fn controls(&self) -> &Controls {
+        &self.cluster.scene().controls
+    }
+
+    pub(super) fn node(&self, name: &str) -> Result<i32, Problem> {
+        let scene = self.cluster.scene();
+        name.parse().ok().filter(|node| scene.has_node(*node)).ok_or_else(|| {
+            Problem::bad(format!("unknown node `{name}`; the ids are 1 to {}", scene.nodes))
+        })
+    }
+
+    /// The number of a topic's partitions.
+    pub(super) fn partitions(&self, topic: &str) -> Result<i32, Problem> {
+        let topics = self.cluster.topics();
+        topics.get(topic).copied().ok_or_else(|| Problem::unknown("topic", topic, topics.keys()))
+    }
+
+    pub(super) fn partition(&self, topic: &str, index: i32) -> Result<i32, Problem> {
+        let last = self.partitions(topic)? - 1;
+        match (0..=last).contains(&index) {
+            true => Ok(index),
+            false => {
+                Err(Problem::bad(format!("unknown partition {index}; {topic} has 0 to {last}")))
+            }
+        }
+    }
+}

@@ -1,0 +1,88 @@
+//! Which requests a fault chooses, and why it may choose none.
+
+use std::fmt;
+
+use kafka_wire::{ApiKey, KafkaString};
+
+use super::names::{Kind, Names};
+use crate::scene::Scene;
+use crate::transcript::api_name;
+
+#[derive(Debug, Default)]
+pub(super) struct Choice {
+    pub(super) api: Option<ApiKey>,
+    pub(super) node: Option<i32>,
+    pub(super) topic: Option<KafkaString>,
+    pub(super) partition: Option<i32>,
+    pub(super) group: Option<KafkaString>,
+    pub(super) transactional_id: Option<KafkaString>,
+}
+
+impl Choice {
+    /// Finding the `names` takes time, so it asks for them last.
+    pub(super) fn chooses<'a>(&self, key: ApiKey, id: i32, names: impl Fn() -> &'a Names) -> bool {
+        let Self { api, node, topic, partition, group, transactional_id } = self;
+        let is_partition = |index: i32, (of, named): &(KafkaString, i64)| {
+            *named == i64::from(index) && topic.as_ref().is_none_or(|topic| topic == of)
+        };
+
+        api.is_none_or(|api| api == key)
+            && node.is_none_or(|node| node == id)
+            && topic.as_ref().is_none_or(|topic| names().topics.contains(topic))
+            && partition.is_none_or(|index| {
+                names().partitions.iter().any(|named| is_partition(index, named))
+            })
+            && group.as_ref().is_none_or(|group| names().groups.contains(group))
+            && transactional_id.as_ref().is_none_or(|id| names().transactional_ids.contains(id))
+    }
+
+    /// Why no request can ever match.
+    pub(super) fn mistake(&self, scene: &Scene) -> Option<String> {
+        if let Some(node) = self.node.filter(|node| !scene.has_node(*node)) {
+            return Some(format!("there is no node {node}; the ids are 1 to {}", scene.nodes));
+        }
+        if let Some(index @ ..0) = self.partition {
+            return Some(format!("there is no partition {index}; the first is 0"));
+        }
+
+        let key = self.api?;
+        let Some(api) = scene.apis.iter().find(|api| api.api_key == key) else {
+            return Some(format!("the cluster does not serve {}", api_name(key)));
+        };
+        let selectors = [
+            (self.topic.is_some(), Kind::Topic, "topic"),
+            (self.partition.is_some(), Kind::Partition, "partition"),
+            (self.group.is_some(), Kind::Group, "group"),
+            (self.transactional_id.is_some(), Kind::TransactionalId, "transactional id"),
+        ];
+        let is_lacking =
+            |(is_set, kind, _): &(bool, Kind, &str)| *is_set && !kind.is_in(&api.schema.root);
+        let (.., name) = selectors.into_iter().find(is_lacking)?;
+        Some(format!("a {} request names no {name}", api_name(key)))
+    }
+
+    /// What it names that does not exist now, but may be created.
+    pub(super) fn missing(&self, scene: &Scene) -> Option<String> {
+        let topic = self.topic.as_ref()?;
+        if scene.controls.leader(topic, 0).is_err() {
+            return Some(format!("there is no topic {topic}"));
+        }
+        let index = self.partition.filter(|index| scene.controls.leader(topic, *index).is_err())?;
+        Some(format!("{topic} has no partition {index}"))
+    }
+}
+
+impl fmt::Display for Choice {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.api.map_or_else(|| "any request".into(), api_name))?;
+        let selectors = [
+            ("node", self.node.map(|node| node.to_string())),
+            ("topic", self.topic.as_deref().map(Into::into)),
+            ("partition", self.partition.map(|index| index.to_string())),
+            ("group", self.group.as_deref().map(Into::into)),
+            ("transactional_id", self.transactional_id.as_deref().map(Into::into)),
+        ];
+        let mut given = selectors.into_iter().filter_map(|(name, value)| Some((name, value?)));
+        given.try_for_each(|(name, value)| write!(f, " {name}={value}"))
+    }
+}

@@ -1,0 +1,180 @@
+//! Puts an injected error where Kafka puts that code.
+//!
+//! A [`Refusal`] fails a request as a whole. Some responses have a code for that and codes for their
+//! parts, and clients look for each error in only one of these places.
+
+use kafka_wire::gateway::Refusal;
+use kafka_wire::messages::*;
+use kafka_wire::server::{Call, Outcome};
+use kafka_wire::{ApiVersion, Codec, DecodeOptions, ErrorCode as E, KafkaMessage};
+
+/// The errors of a whole Fetch (KIP-227).
+const OF_SESSION: [E; 3] = [
+    E::FETCH_SESSION_ID_NOT_FOUND,
+    E::INVALID_FETCH_SESSION_EPOCH,
+    E::FETCH_SESSION_TOPIC_ID_ERROR,
+];
+/// The errors that belong to a partition in every API.
+const OF_PARTITION: [E; 12] = [
+    E::ELECTION_NOT_NEEDED,
+    E::ELIGIBLE_LEADERS_NOT_AVAILABLE,
+    E::GROUP_SUBSCRIBED_TO_TOPIC,
+    E::INVALID_REPLICATION_FACTOR,
+    E::INVALID_REPLICA_ASSIGNMENT,
+    E::INVALID_TOPIC_EXCEPTION,
+    E::NO_REASSIGNMENT_IN_PROGRESS,
+    E::PREFERRED_LEADER_NOT_AVAILABLE,
+    E::TOPIC_AUTHORIZATION_FAILED,
+    E::UNKNOWN_TOPIC_ID,
+    E::UNKNOWN_TOPIC_OR_PARTITION,
+    E::UNSTABLE_OFFSET_COMMIT,
+];
+/// The errors of one replica in Metadata. The others belong to the topic.
+const OF_REPLICA: [E; 2] = [E::LISTENER_NOT_FOUND, E::REPLICA_NOT_AVAILABLE];
+const OF_MEMBER: [E; 2] = [E::FENCED_INSTANCE_ID, E::UNKNOWN_MEMBER_ID];
+const OF_USER: [E; 2] = [E::DUPLICATE_RESOURCE, E::RESOURCE_NOT_FOUND];
+
+/// Whether the answer has a place for the error. Clients ask for the brokers alone, for example.
+pub(super) fn has_place(call: &Call<'_>, version: ApiVersion, code: E) -> bool {
+    if let Some(request) = call.request::<MetadataRequest>() {
+        // In version 0, an empty list asks for all topics.
+        let has_topics = version == 0 || request.topics.as_ref().is_none_or(|it| !it.is_empty());
+        return has_topics || code == E::REBOOTSTRAP_REQUIRED;
+    }
+    let fetch = call.request::<FetchRequest>();
+    fetch.is_none_or(|request| !request.topics.is_empty() || OF_SESSION.contains(&code))
+}
+
+/// Answers a request with an error. With `is_after`, the request takes effect first.
+pub(super) async fn answer(
+    mut call: Call<'_>,
+    version: ApiVersion,
+    code: E,
+    is_after: bool,
+) -> Outcome {
+    // These two change nothing, and their answers need what only the cluster knows.
+    if code != E::REBOOTSTRAP_REQUIRED
+        && let Some(request) = call.request_mut::<MetadataRequest>()
+    {
+        request.allow_auto_topic_creation &= is_after;
+        return edited(call.run().await, code, in_metadata);
+    }
+    if OF_PARTITION.contains(&code) && call.request::<OffsetFetchRequest>().is_some() {
+        return edited(call.run().await, code, in_offsets);
+    }
+
+    let outcome = in_parts(&call, version, code).unwrap_or_else(|| Outcome::refuse(code));
+    if is_after {
+        drop(call.run().await);
+    }
+    outcome
+}
+
+fn edited<R: 'static>(mut outcome: Outcome, code: E, edit: fn(&mut R, E)) -> Outcome {
+    let Some(response) = outcome.response_mut() else { return Outcome::refuse(code) };
+    edit(response, code);
+    outcome
+}
+
+fn in_metadata(response: &mut MetadataResponse, code: E) {
+    for topic in &mut response.topics {
+        if OF_REPLICA.contains(&code) && !topic.partitions.is_empty() {
+            topic.partitions.iter_mut().for_each(|partition| partition.error_code = code);
+        } else {
+            topic.error_code = code;
+            topic.partitions.clear();
+        }
+    }
+}
+
+fn in_offsets(response: &mut OffsetFetchResponse, code: E) {
+    for partition in response.topics.iter_mut().flat_map(|topic| &mut topic.partitions) {
+        partition.error_code = code;
+        partition.committed_offset = -1;
+    }
+    let topics = response.groups.iter_mut().flat_map(|group| &mut group.topics);
+    for partition in topics.flat_map(|topic| &mut topic.partitions) {
+        partition.error_code = code;
+        partition.committed_offset = -1;
+    }
+}
+
+/// The answer, if the code belongs to the parts of a response that also has a code for the whole.
+fn in_parts(call: &Call<'_>, version: ApiVersion, code: E) -> Option<Outcome> {
+    if let Some(request) = call.request::<FetchRequest>() {
+        return (!OF_SESSION.contains(&code)).then(|| fetched(request, code));
+    }
+    if let Some(request) = call.request::<LeaveGroupRequest>() {
+        return (OF_MEMBER.contains(&code) && !request.members.is_empty())
+            .then(|| left(request, code));
+    }
+    if OF_USER.contains(&code) {
+        return refusal(call, version, code, |it: &mut DescribeUserScramCredentialsResponse| {
+            it.error_code = E::NONE;
+        });
+    }
+    if !OF_PARTITION.contains(&code) {
+        return None;
+    }
+
+    let elections = |it: &mut ElectLeadersResponse| it.error_code = E::NONE;
+    let reassignments = |it: &mut AlterPartitionReassignmentsResponse| it.error_code = E::NONE;
+    call.request()
+        .map(|request| deleted(request, code))
+        .or_else(|| refusal(call, version, code, elections))
+        .or_else(|| refusal(call, version, code, reassignments))
+}
+
+/// The refusal as `edit` changes it, if the request's response is an `R`.
+fn refusal<R>(call: &Call<'_>, version: ApiVersion, code: E, edit: fn(&mut R)) -> Option<Outcome>
+where
+    R: kafka_wire::Response + KafkaMessage + for<'de> Codec<'de> + Send + 'static,
+{
+    let api = Some(call.api()).filter(|api| api.api_key == R::API_KEY)?;
+    let (body, options) = (call.body(), DecodeOptions::new());
+    let answer =
+        Refusal::new(code, None).answer(api.schema, api.response, version, &body, &options);
+
+    let mut response = R::from_bytes(&answer.ok()??, version).ok()?;
+    edit(&mut response);
+    Some(Outcome::respond(response))
+}
+
+fn fetched(request: &FetchRequest, error_code: E) -> Outcome {
+    let partition = |asked: &fetch::FetchPartition| fetch::PartitionData {
+        partition_index: asked.partition,
+        error_code,
+        high_watermark: -1,
+        records: Some(bytes::Bytes::new().into()),
+        ..Default::default()
+    };
+    let topics = request.topics.iter().map(|asked| fetch::FetchableTopicResponse {
+        topic: asked.topic.clone(),
+        topic_id: asked.topic_id,
+        partitions: asked.partitions.iter().map(partition).collect(),
+        ..Default::default()
+    });
+    Outcome::respond(FetchResponse { responses: topics.collect(), ..Default::default() })
+}
+
+fn left(request: &LeaveGroupRequest, error_code: E) -> Outcome {
+    let members = request.members.iter().map(|asked| leave_group::MemberResponse {
+        member_id: asked.member_id.clone(),
+        group_instance_id: asked.group_instance_id.clone(),
+        error_code,
+        ..Default::default()
+    });
+    Outcome::respond(LeaveGroupResponse { members: members.collect(), ..Default::default() })
+}
+
+fn deleted(request: &OffsetDeleteRequest, error_code: E) -> Outcome {
+    let partition = |asked: &offset_delete::OffsetDeleteRequestPartition| {
+        let partition_index = asked.partition_index;
+        offset_delete::OffsetDeleteResponsePartition { partition_index, error_code }
+    };
+    let topics = request.topics.iter().map(|asked| offset_delete::OffsetDeleteResponseTopic {
+        name: asked.name.clone(),
+        partitions: asked.partitions.iter().map(partition).collect(),
+    });
+    Outcome::respond(OffsetDeleteResponse { topics: topics.collect(), ..Default::default() })
+}

@@ -1,0 +1,115 @@
+//! The bytes of the latest requests and of their answers, for the control server.
+
+use std::collections::BTreeMap;
+use std::sync::Mutex;
+
+use bytes::Bytes;
+use kafka_wire::ApiVersion;
+use kafka_wire::frame::RequestFrame;
+use kafka_wire::messages::FetchResponse;
+use kafka_wire::requests::RequestApi;
+use kafka_wire::server::{Call, Outcome};
+
+use crate::sync::lock;
+
+/// The largest frame that is kept.
+pub(crate) const FRAME_BYTES: usize = 64 << 10;
+/// The memory for all frames.
+const ALL_BYTES: usize = 16 << 20;
+/// What a pair takes besides its frames.
+const OVERHEAD: usize = 256;
+
+#[derive(Default)]
+pub(crate) struct Frames(Mutex<Kept>);
+
+#[derive(Default)]
+struct Kept {
+    /// By their numbers in the transcript.
+    pairs: BTreeMap<u64, Pair>,
+    bytes: usize,
+}
+
+/// Two frames as they are, with their secrets. A frame that is not kept is empty.
+#[derive(Clone)]
+pub(crate) struct Pair {
+    pub(crate) api: RequestApi,
+    pub(crate) version: ApiVersion,
+    correlation_id: i32,
+    pub(crate) request: Bytes,
+    pub(crate) response: Bytes,
+}
+
+impl Frames {
+    pub(crate) fn get(&self, number: u64) -> Option<Pair> {
+        lock(&self.0).pairs.get(&number).cloned()
+    }
+
+    pub(crate) fn clear(&self) {
+        *lock(&self.0) = Kept::default();
+    }
+
+    pub(crate) fn asked(&self, number: u64, call: &Call<'_>, version: ApiVersion, id: i32) {
+        // A copy, because the frame may share a larger buffer.
+        let request = match call.frame().len() {
+            ..=FRAME_BYTES => Bytes::copy_from_slice(call.frame()),
+            _ => Bytes::new(),
+        };
+        let api = *call.api();
+        self.put(
+            number,
+            Pair { api, version, correlation_id: id, request, response: Bytes::new() },
+        );
+    }
+
+    pub(crate) fn answered(&self, number: u64, outcome: &Outcome) {
+        if let Some(pair) = self.get(number)
+            && let Some(response) = pair.response_frame(outcome)
+        {
+            self.put(number, Pair { response, ..pair });
+        }
+    }
+
+    fn put(&self, number: u64, pair: Pair) {
+        let mut kept = lock(&self.0);
+        kept.bytes += pair.size();
+        kept.bytes -= kept.pairs.insert(number, pair).map_or(0, |old| old.size());
+        while kept.bytes > ALL_BYTES
+            && let Some((_, oldest)) = kept.pairs.pop_first()
+        {
+            kept.bytes -= oldest.size();
+        }
+    }
+}
+
+impl Pair {
+    fn size(&self) -> usize {
+        OVERHEAD + self.request.len() + self.response.len()
+    }
+
+    /// The frame that the server sends, but for the throttle time that a fault adds to it.
+    fn response_frame(&self, outcome: &Outcome) -> Option<Bytes> {
+        let RequestApi { schema, response, .. } = self.api;
+        if outcome.response().is_some_and(|fetched| records_in(fetched) > FRAME_BYTES) {
+            return None;
+        }
+        let body = match outcome.refused() {
+            Some(refused) => {
+                let request = RequestFrame::from_bytes(&self.request).ok()?;
+                let text = refused.message.as_deref();
+                request.refuse_by(refused.code, text, schema, response).ok()??.body
+            }
+            None => outcome.body(self.version)?,
+        };
+
+        // Version 1 of the header ends with its number of tagged fields.
+        let tags: &[u8] = if response.header_version(self.version)? == 0 { &[] } else { &[0] };
+        let rest = [&self.correlation_id.to_be_bytes()[..], tags, &body].concat();
+        let size = u32::try_from(rest.len()).ok().filter(|_| rest.len() <= FRAME_BYTES)?;
+        Some([&size.to_be_bytes(), &rest[..]].concat().into())
+    }
+}
+
+fn records_in(response: &FetchResponse) -> usize {
+    let partitions = response.responses.iter().flat_map(|topic| &topic.partitions);
+    partitions.filter_map(|it| Some(it.records.as_ref()?.as_bytes().len())).sum()
+}

@@ -1,0 +1,95 @@
+//! What the transcript keeps of a request and of its answer.
+//!
+//! Produce, Fetch and Metadata are frequent or large, so they are read as structs. All other APIs are
+//! read by their schemas.
+
+use kafka_broker::__testing::Controls;
+use kafka_wire::inspect::{Content, Tree};
+use kafka_wire::messages::{
+    FetchRequest, FetchResponse, MetadataResponse, ProduceRequest, ProduceResponse,
+};
+use kafka_wire::server::{Call, Outcome};
+use kafka_wire::{ApiVersion, DecodeOptions, ErrorCode, KafkaString, MessageSchema};
+use uuid::Uuid;
+
+use crate::faults::Names;
+use crate::transcript::{Subject, kept};
+
+/// The names that are kept of one request.
+const SUBJECTS: usize = 8;
+/// A larger message is not read by its schema, because its tree takes many times its size.
+const MOST_BYTES: usize = 256 << 10;
+
+pub(crate) fn subjects(
+    call: &Call<'_>,
+    version: ApiVersion,
+    controls: &Controls,
+) -> Vec<(Subject, KafkaString)> {
+    let topic = |name: &str, id: Uuid| match id.is_nil() {
+        true => (Subject::Topic, kept(name)),
+        false => (Subject::Topic, controls.topic_name(id).unwrap_or_else(|| id.to_string().into())),
+    };
+    if let Some(request) = call.request::<ProduceRequest>() {
+        let topics = request.topic_data.iter().take(SUBJECTS);
+        return topics.map(|it| topic(&it.name, it.topic_id)).collect();
+    }
+    if let Some(request) = call.request::<FetchRequest>() {
+        let topics = request.topics.iter().take(SUBJECTS);
+        return topics.map(|it| topic(&it.topic, it.topic_id)).collect();
+    }
+    if call.frame().len() > MOST_BYTES {
+        return Vec::new();
+    }
+
+    let names = Names::of(call, version, controls);
+    let all = [
+        (Subject::Group, &names.groups),
+        (Subject::TransactionalId, &names.transactional_ids),
+        (Subject::Topic, &names.topics),
+    ];
+    let all = all.into_iter().flat_map(|(of, names)| names.iter().map(move |it| (of, kept(it))));
+    all.take(SUBJECTS).collect()
+}
+
+/// The error codes of an answer, each once; `None` if the connection closes instead.
+pub(crate) fn errors(
+    outcome: &Outcome,
+    schema: &'static MessageSchema,
+    version: ApiVersion,
+) -> Option<Vec<ErrorCode>> {
+    let mut codes = Vec::new();
+    let mut add = |code: ErrorCode| {
+        if code.is_error() && !codes.contains(&code) {
+            codes.push(code);
+        }
+    };
+
+    if let Some(response) = outcome.response::<ProduceResponse>() {
+        let partitions = response.responses.iter().flat_map(|topic| &topic.partition_responses);
+        partitions.for_each(|partition| add(partition.error_code));
+    } else if let Some(response) = outcome.response::<FetchResponse>() {
+        add(response.error_code);
+        let partitions = response.responses.iter().flat_map(|topic| &topic.partitions);
+        partitions.for_each(|partition| add(partition.error_code));
+    } else if let Some(response) = outcome.response::<MetadataResponse>() {
+        add(response.error_code);
+        for topic in &response.topics {
+            add(topic.error_code);
+            topic.partitions.iter().for_each(|partition| add(partition.error_code));
+        }
+    } else if let Some(refused) = outcome.refused() {
+        add(refused.code);
+    } else {
+        let body = outcome.body(version)?;
+        let start = body.slice(..body.len().min(MOST_BYTES));
+        for node in Tree::body(schema, &start, version, &DecodeOptions::new()).nodes() {
+            if let (Some(field), Content::Int(code)) = (node.field(), node.content())
+                && field.schema_name.ends_with("ErrorCode")
+                && let Ok(code) = code.try_into()
+            {
+                add(ErrorCode(code));
+            }
+        }
+    }
+    Some(codes)
+}

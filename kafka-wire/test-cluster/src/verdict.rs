@@ -1,0 +1,71 @@
+//! The end of a test: a panic on the cluster's thread fails it, and a failed one gets the transcript.
+
+use std::cell::OnceCell;
+use std::sync::{Arc, Once, OnceLock};
+use std::{panic, thread};
+
+use tokio::runtime::Handle;
+
+use crate::transcript::Transcript;
+
+/// The lines of the transcript that a failed test prints.
+const LINES: usize = 40;
+
+thread_local! {
+    /// Set on the thread of a cluster.
+    static WITNESS: OnceCell<Witness> = const { OnceCell::new() };
+}
+
+/// Speaks when it is dropped, which must be after the cluster's thread has ended.
+pub(crate) struct Verdict(Witness);
+
+#[derive(Clone)]
+struct Witness {
+    transcript: Transcript,
+    first_panic: Arc<OnceLock<String>>,
+}
+
+impl Verdict {
+    /// Watches the thread of a runtime that has no tasks yet.
+    pub(crate) fn new(runtime: &Handle, transcript: &Transcript) -> Self {
+        static HOOK: Once = Once::new();
+        // A thread that panics cannot set a hook.
+        if !thread::panicking() {
+            HOOK.call_once(add_hook);
+        }
+
+        let witness = Witness { transcript: transcript.clone(), first_panic: Arc::default() };
+        let of_thread = witness.clone();
+        runtime.spawn(async { WITNESS.with(|cell| drop(cell.set(of_thread))) });
+        Self(witness)
+    }
+}
+
+/// Both tokio and the server catch the panics of what they run, so only a hook sees them all.
+fn add_hook() {
+    let previous = panic::take_hook();
+    panic::set_hook(Box::new(move |info| {
+        let _ = WITNESS.try_with(|witness| {
+            if let Some(Witness { first_panic, .. }) = witness.get() {
+                first_panic.get_or_init(|| info.to_string());
+            }
+        });
+        previous(info);
+    }));
+}
+
+impl Drop for Verdict {
+    fn drop(&mut self) {
+        let first_panic = self.0.first_panic.get();
+        if first_panic.is_some() || thread::panicking() {
+            let lines = self.0.transcript.lines(LINES, |_| true);
+            eprint!("The end of the cluster's transcript:\n{lines}");
+        }
+
+        match first_panic {
+            Some(text) if thread::panicking() => eprintln!("The cluster's thread {text}"),
+            Some(text) => panic!("the cluster's thread {text}"),
+            None => {}
+        }
+    }
+}

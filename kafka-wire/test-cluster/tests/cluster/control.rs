@@ -1,0 +1,167 @@
+//! The control server, as a test in another language sees it.
+
+use std::io::{Read, Write};
+use std::net::TcpStream;
+
+use kafka_test_cluster::{Builder, Control};
+use kafka_wire::ErrorCode as E;
+use kafka_wire::messages::*;
+
+use crate::support::*;
+
+fn builder() -> Builder {
+    Cluster::builder().nodes(2).topic("orders", 2).control(Control::new("127.0.0.1:0"))
+}
+
+fn address(cluster: &Cluster) -> &str {
+    cluster.control_url().unwrap().strip_prefix("http://").unwrap()
+}
+
+/// Returns the status and the body.
+fn send(cluster: &Cluster, route: &str, headers: &str, body: &str) -> (u16, String) {
+    let mut stream = TcpStream::connect(address(cluster)).unwrap();
+    let head = format!("{route} HTTP/1.1\r\n{headers}\r\nConnection: close\r\n\r\n");
+    stream.write_all((head + body).as_bytes()).unwrap();
+
+    let mut answer = String::new();
+    stream.read_to_string(&mut answer).unwrap();
+    (answer[9..12].parse().unwrap(), answer.split_once("\r\n\r\n").unwrap().1.into())
+}
+
+fn ask(cluster: &Cluster, route: &str, body: &str) -> (u16, String) {
+    let headers = format!("Host: {}\r\nContent-Length: {}", address(cluster), body.len());
+    send(cluster, route, &headers, body)
+}
+
+#[track_caller]
+fn expect(cluster: &Cluster, route: &str, body: &str, status: u16, part: &str) -> String {
+    let (found, text) = ask(cluster, route, body);
+    assert!(found == status && text.contains(part), "{route} {body}: {found} {text}");
+    text
+}
+
+#[tokio::test]
+async fn it_sets_faults_and_lists_requests() {
+    let cluster = builder().start().unwrap();
+    let mut client = client(&cluster).await;
+    let request = fetch(topic(&mut client, "orders").await, 0);
+    let fault = r#"{"api": "Fetch", "error": "OFFSET_OUT_OF_RANGE", "times": 1}"#;
+    expect(&cluster, "POST /faults", fault, 200, r#""id":1"#);
+    expect(&cluster, "POST /faults/1/wait", r#"{"timeout_ms": 0}"#, 408, "it has fired 0");
+
+    for code in [E::OFFSET_OUT_OF_RANGE, E::NONE] {
+        assert_eq!(partition(&client.send(&request).await.unwrap()).error_code, code);
+    }
+    expect(&cluster, "POST /faults/1/wait", "", 200, r#""fired":1"#);
+    let listed = expect(&cluster, "GET /requests?api=Fetch", "", 200, r#"["OFFSET_OUT_OF_RANGE"]"#);
+    assert_eq!(listed.matches(r#""topics":["orders"]"#).count(), 2);
+    expect(&cluster, "GET /requests/3", "", 200, r#""errorCode":1"#);
+    expect(&cluster, "POST /faults", r#"{"node": 0, "close": true}"#, 200, "there is no node 0");
+}
+
+#[tokio::test]
+async fn it_changes_nodes_records_and_groups_and_resets_them() {
+    let cluster = builder().start().unwrap();
+    let ok = |route, body, part| expect(&cluster, route, body, 200, part);
+    let records =
+        r#"{"records": [{"key": "k", "headers": [{"key": "h"}]}, {"value": {"base64": "/w=="}}]}"#;
+    ok("POST /topics/orders/records", records, r#"{"offset":0}"#);
+    ok("GET /topics/orders/records?partition=0", "", r#""value":{"base64":"/w=="}"#);
+    ok("POST /topics/orders/wait", r#"{"records": 2}"#, r#""key":"k""#);
+    ok("POST /topics", r#"{"name": "other"}"#, "{}");
+
+    ok("POST /groups/a%20b/coordinator", r#"{"node": 1}"#, r#"{"node":1}"#);
+    let partitions = vec![offset_commit::OffsetCommitRequestPartition {
+        committed_offset: 1,
+        ..Default::default()
+    }];
+    let topic = offset_commit::OffsetCommitRequestTopic {
+        name: "orders".into(),
+        partitions,
+        ..Default::default()
+    };
+    let commit =
+        OffsetCommitRequest { group_id: "a b".into(), topics: vec![topic], ..Default::default() };
+    client(&cluster).await.send_at(&commit, 8).await.unwrap();
+    ok("GET /groups", "", r#""lag":1"#);
+    ok("POST /groups/a%20b/wait", r#"{"topic": "orders", "offset": 1}"#, r#"{"offset":1}"#);
+
+    ok("POST /topics/orders/leader", r#"{"partition": 0, "node": 2}"#, "{}");
+    ok("POST /nodes/2/crash", "", "{}");
+    assert_eq!(cluster.leader("orders", 0), Some(2));
+    ok("POST /clock", r#"{"advance_ms": 60000}"#, "{}");
+    assert_eq!(cluster.leader("orders", 0), Some(1));
+    ok("POST /nodes/1/stop", "", "{}");
+    ok("POST /faults", r#"{"always": true, "close": true}"#, "id");
+
+    ok("POST /reset", "", "{}");
+    for route in ["GET /groups", "GET /faults", "GET /requests"] {
+        assert_eq!(ask(&cluster, route, ""), (200, "[]\n".into()));
+    }
+    assert_eq!(cluster.topics(), [("orders".into(), 2)].into());
+    assert_eq!(cluster.all_records("orders"), []);
+    assert_eq!([0, 1].map(|index| cluster.leader("orders", index)), [Some(1), Some(2)]);
+    client_of(&cluster, 2).await;
+    assert_eq!(cluster.committed_offset("a b", "orders", 0), None);
+}
+
+#[test]
+fn a_mistake_gets_400_and_the_nearest_name() {
+    let cluster = builder().start().unwrap();
+    for (route, body, part) in [
+        ("POST /faults", r#"{"api": "Fech", "close": true}"#, "the nearest is `Fetch`"),
+        ("POST /faults", r#"{"error": "OFFSET_OUT_OF_RANG"}"#, "is `OFFSET_OUT_OF_RANGE`"),
+        ("POST /faults", r#"{"close": true, "time": 1}"#, "the nearest is `times`"),
+        ("POST /faults", r#"{"close": true, "times": -1}"#, "times: -1 is out of range"),
+        ("POST /faults", r#"{"close": true, "silence": true}"#, "give one of"),
+        ("POST /clock", "{}", "`advance_ms` is missing"),
+        ("POST /clock", "{", "not JSON"),
+        ("POST /nodes/3/stop", "", "the ids are 1 to 2"),
+        ("GET /topics/order/records", "", "the nearest is `orders`"),
+        ("GET /topics/orders/records?partition=2", "", "orders has 0 to 1"),
+    ] {
+        expect(&cluster, route, body, 400, part);
+    }
+    expect(&cluster, "POST /fault", "", 404, "the nearest is `POST /faults`");
+    expect(&cluster, "POST /faults", &" ".repeat((1 << 20) + 1), 413, "1 MiB");
+    assert_eq!(ask(&cluster, "GET /faults", "").1, "[]\n");
+}
+
+#[test]
+fn it_refuses_strangers() {
+    // This fails before it listens.
+    let error = builder().control(Control::new("0.0.0.0:0")).start().unwrap_err();
+    assert!(error.to_string().contains("needs a token"), "{error}");
+
+    let cluster = builder().control(Control::new("127.0.0.1:0").token("tiger")).start().unwrap();
+    for (headers, status) in [
+        ("Host: localhost:1\r\nAuthorization: Bearer tiger", 200),
+        ("Host: [::1]\r\nOrigin: http://[::1]\r\nAuthorization: Basic OnRpZ2Vy", 200),
+        ("Host: localhost", 401),
+        ("Host: localhost\r\nAuthorization: Bearer tige", 401),
+        ("Host: site.example\r\nAuthorization: Bearer tiger", 403),
+        ("Host: localhost\r\nOrigin: http://localhost:1\r\nAuthorization: Bearer tiger", 403),
+        ("Host: localhost\r\nOrigin: null\r\nAuthorization: Bearer tiger", 403),
+    ] {
+        assert_eq!(send(&cluster, "GET /nodes", headers, "").0, status, "{headers}");
+    }
+}
+
+#[tokio::test]
+async fn its_pages_escape_text_and_hide_secrets() {
+    let cluster = builder().user("alice", "hunter2").start().unwrap();
+    let mut client = Client::new(stream(&cluster, 1).await, Some("<b>".into()));
+    client.negotiate(&hello()).await.unwrap();
+    client.send(&SaslHandshakeRequest { mechanism: "PLAIN".into() }).await.unwrap();
+    let auth_bytes = "\0alice\0hunter2".into();
+    client.send(&SaslAuthenticateRequest { auth_bytes, ..Default::default() }).await.unwrap();
+
+    expect(&cluster, "GET /", "", 200, "&lt;b&gt;@127.0.0.1");
+    expect(&cluster, "GET /requests/2", "", 200, r#""authBytes":"(hidden)""#);
+    let page = expect(&cluster, "GET /frames/2", "", 200, "SaslAuthenticateResponse");
+    let digits: String = page.chars().filter(char::is_ascii_alphanumeric).collect();
+    assert!(
+        !page.contains("<b>") && !page.contains("hunter") && !digits.contains("68756e"),
+        "{page}"
+    );
+}

@@ -1,0 +1,84 @@
+//! Where an injected error stands in its response.
+
+use std::time::Duration;
+
+use kafka_wire::ErrorCode as E;
+use kafka_wire::messages::*;
+
+use crate::support::*;
+
+async fn orders() -> (Cluster, Client) {
+    let cluster = Cluster::builder().topic("orders", 1).start().unwrap();
+    let client = client(&cluster).await;
+    (cluster, client)
+}
+
+fn metadata(names: &[&str]) -> MetadataRequest {
+    let topic = |name: &&str| metadata::MetadataRequestTopic {
+        name: Some((*name).into()),
+        ..Default::default()
+    };
+    MetadataRequest { topics: Some(names.iter().map(topic).collect()), ..Default::default() }
+}
+
+#[tokio::test]
+async fn only_an_error_of_the_session_is_at_the_top_of_a_fetch() {
+    let (cluster, mut client) = orders().await;
+    let mut request = fetch(topic(&mut client, "orders").await, 0);
+    request.topics[0].topic = "orders".into();
+    for version in [4, 7, 12, 13, 17] {
+        cluster.fault::<FetchRequest>().error(E::OFFSET_OUT_OF_RANGE);
+        let response = client.send_at(&request, version).await.unwrap();
+        assert_eq!(response.error_code, E::NONE);
+        assert_eq!(partition(&response).error_code, E::OFFSET_OUT_OF_RANGE);
+    }
+
+    cluster.fault::<FetchRequest>().error(E::FETCH_SESSION_ID_NOT_FOUND);
+    assert_eq!(client.send(&request).await.unwrap().error_code, E::FETCH_SESSION_ID_NOT_FOUND);
+}
+
+#[tokio::test]
+async fn an_error_of_a_topic_comes_with_the_brokers_and_creates_nothing() {
+    let (cluster, mut client) = orders().await;
+    let fault = cluster.fault::<MetadataRequest>().error(E::TOPIC_AUTHORIZATION_FAILED);
+    client.send(&metadata(&[])).await.unwrap();
+    assert_eq!(fault.fired(), 0);
+
+    let response = client.send(&metadata(&["orders", "new"])).await.unwrap();
+    assert_eq!((response.error_code, response.brokers.len()), (E::NONE, 1));
+    let topics: Vec<_> =
+        response.topics.iter().map(|it| (it.error_code, it.partitions.len())).collect();
+    assert_eq!(topics, [(E::TOPIC_AUTHORIZATION_FAILED, 0); 2]);
+    assert_eq!(cluster.topics(), [("orders".into(), 1)].into());
+
+    cluster.fault::<MetadataRequest>().error(E::REBOOTSTRAP_REQUIRED);
+    assert_eq!(client.send(&metadata(&[])).await.unwrap().error_code, E::REBOOTSTRAP_REQUIRED);
+}
+
+#[tokio::test]
+async fn an_error_of_a_member_is_not_one_of_its_group() {
+    let (cluster, mut client) = orders().await;
+    let members = vec![Default::default()];
+    let request = LeaveGroupRequest { group_id: "group".into(), members, ..Default::default() };
+
+    cluster.fault::<LeaveGroupRequest>().error(E::UNKNOWN_MEMBER_ID);
+    let response = client.send(&request).await.unwrap();
+    assert_eq!(
+        (response.error_code, response.members[0].error_code),
+        (E::NONE, E::UNKNOWN_MEMBER_ID)
+    );
+
+    cluster.fault::<LeaveGroupRequest>().error(E::NOT_COORDINATOR);
+    assert_eq!(client.send(&request).await.unwrap().error_code, E::NOT_COORDINATOR);
+}
+
+#[tokio::test]
+async fn a_standing_delay_does_not_hide_a_later_error() {
+    let (cluster, mut client) = orders().await;
+    let delay = cluster.fault_any().always().delay(Duration::from_millis(1));
+    let error = cluster.fault::<MetadataRequest>().error(E::LEADER_NOT_AVAILABLE);
+    for code in [E::LEADER_NOT_AVAILABLE, E::NONE] {
+        assert_eq!(client.send(&metadata(&["orders"])).await.unwrap().topics[0].error_code, code);
+    }
+    assert_eq!((delay.fired(), error.fired()), (2, 1));
+}
