@@ -45,7 +45,8 @@ def pytest() -> str:
 
 def junit() -> str:
     launcher = ["org.junit.platform.console.ConsoleLauncher", "execute", "--fail-if-no-tests", "--details=summary"]
-    done = subprocess.run([*JAVA, *launcher, "-c", "FaultsTest"], capture_output=True, text=True, timeout=600)
+    command = [*JAVA, *launcher, "-c", "FaultsTest"]
+    done = subprocess.run(command, check=False, capture_output=True, text=True, timeout=600)
     check(done.returncode == 0, done.stdout or done.stderr)
     return "JUnit: " + re.search(r"\d+ tests successful", done.stdout)[0]
 
