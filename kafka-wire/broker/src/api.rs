@@ -65,6 +65,9 @@ mod offset_for_leader_epoch;
 mod produce;
 mod reassignments;
 mod scram_credentials;
+mod share_fetch;
+mod share_groups;
+mod share_offsets;
 mod spread;
 mod transactions;
 mod update_features;
@@ -130,6 +133,14 @@ pub(crate) enum Api {
     ListGroups(ListGroupsRequest),
     DescribeGroups(DescribeGroupsRequest),
     DeleteGroups(DeleteGroupsRequest),
+
+    ShareGroupHeartbeat(ShareGroupHeartbeatRequest),
+    ShareGroupDescribe(ShareGroupDescribeRequest),
+    ShareFetch(ShareFetchRequest),
+    ShareAcknowledge(ShareAcknowledgeRequest),
+    DescribeShareGroupOffsets(DescribeShareGroupOffsetsRequest),
+    AlterShareGroupOffsets(AlterShareGroupOffsetsRequest),
+    DeleteShareGroupOffsets(DeleteShareGroupOffsetsRequest),
 
     CreateAcls(CreateAclsRequest),
     DescribeAcls(DescribeAclsRequest),

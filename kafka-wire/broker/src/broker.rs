@@ -13,7 +13,7 @@ use crate::cleaner::Cleaner;
 use crate::clock::Clock;
 use crate::config::{Checked, Config};
 use crate::coordinators::{
-    GroupCoordinators, ProducerIds, TransactionCoordinators, groups_of, transactions_of,
+    GroupCoordinators, ProducerIds, Shares, TransactionCoordinators, groups_of, transactions_of,
 };
 use crate::error::{Error, ErrorKind};
 use crate::housekeeping::Housekeeping;
@@ -21,6 +21,7 @@ use crate::log::load_all;
 use crate::memory::MemoryStore;
 use crate::metadata::{Metadata, TopicEvent};
 use crate::records::{Change, StartRecord};
+use crate::share_sessions::ShareSessions;
 use crate::state::State;
 use crate::storage::{AnyStore, Storage};
 use crate::store::Store;
@@ -45,6 +46,8 @@ pub(crate) struct Parts {
     pub(crate) metadata: Arc<Metadata>,
     pub(crate) groups: Arc<GroupCoordinators>,
     pub(crate) transactions: Arc<TransactionCoordinators>,
+    pub(crate) shares: Arc<Shares>,
+    pub(crate) share_sessions: Arc<ShareSessions>,
     pub(crate) housekeeping: Arc<Housekeeping>,
     pub(crate) cleaner: Arc<Cleaner>,
     pub(crate) work: Work,
@@ -108,6 +111,7 @@ impl Broker {
         let groups = Arc::new(groups_of(&metadata, groups));
         let transactions =
             Arc::new(transactions_of(&metadata, transactions, producer_ids, &groups));
+        let (shares, share_sessions) = (Arc::new(Shares::new(&metadata, &groups)), Arc::default());
         let housekeeping = Arc::new(Housekeeping::new(&metadata));
         let cleaner = Arc::new(Cleaner::new(&metadata, !config.rig.keeps_records));
         let (work, memory) = (Work::new(), config.rig.memory.clone());
@@ -115,6 +119,8 @@ impl Broker {
             metadata,
             groups,
             transactions,
+            shares,
+            share_sessions,
             housekeeping,
             cleaner,
             work,
@@ -128,6 +134,7 @@ impl Broker {
         broker.0.groups.load_all().await?;
         broker.0.transactions.load_all().await?;
         broker.0.housekeeping.fire_timers();
+        broker.0.shares.load_all().await?;
         storage.spawn(Arc::clone(&broker.0.housekeeping).run());
         storage.spawn(Arc::clone(&broker.0.cleaner).run());
         Ok(broker)
@@ -137,6 +144,7 @@ impl Broker {
         // Weak, because the coordinators own the metadata.
         let (groups, transactions) =
             (Arc::downgrade(&self.0.groups), Arc::downgrade(&self.0.transactions));
+        let shares = Arc::downgrade(&self.0.shares);
         let listener = move |events: &[TopicEvent]| {
             let (Some(groups), Some(transactions)) = (groups.upgrade(), transactions.upgrade())
             else {
@@ -150,6 +158,7 @@ impl Broker {
                 }
             }
             groups.hear(events);
+            shares.upgrade().inspect(|shares| shares.hear(events));
         };
         self.0.metadata.listener.get_or_init(|| Box::new(listener));
     }

@@ -9,6 +9,7 @@ use kafka_wire::server::Refused;
 use kafka_wire::{ErrorCode, KafkaString};
 
 mod kind;
+pub(crate) mod offset_reset;
 mod table;
 
 use kind::Kind;
@@ -243,6 +244,11 @@ impl Configs {
 
     pub(crate) fn number<N: FromStr + Default>(&self, name: &str) -> N {
         self.text(name).parse().unwrap_or_default()
+    }
+
+    /// The value of a group's config.
+    pub(crate) fn of_group(&self, group: &str, name: &str) -> &str {
+        self.effective(Resource::Group, self.given(Resource::Group, group), name)
     }
 
     pub(crate) fn is_on(&self, name: &str) -> bool {

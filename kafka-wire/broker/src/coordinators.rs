@@ -2,7 +2,9 @@
 
 mod groups;
 mod home;
+mod shares;
 mod transactions;
 
 pub(crate) use groups::{GroupCoordinators, groups_of};
+pub(crate) use shares::{Shares, share_settings, start_share};
 pub(crate) use transactions::{ProducerIds, TransactionCoordinators, transactions_of};

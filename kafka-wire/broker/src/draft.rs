@@ -18,7 +18,7 @@ use crate::log::Place;
 use crate::partition::Partition;
 use crate::records::{Change, CompactedRecord, Key, LogStartRecord};
 use crate::state::State;
-use crate::topics::{METADATA_TOPIC, TRANSACTIONS_TOPIC, check_name, is_internal};
+use crate::topics::{METADATA_TOPIC, SHARES_TOPIC, TRANSACTIONS_TOPIC, check_name, is_internal};
 
 /// The most partitions of an internal topic. They do not count against the limit of all others.
 const MAX_INTERNAL_PARTITIONS: usize = 10_000;
@@ -133,6 +133,7 @@ impl<'a> Draft<'a> {
         let count = match name {
             OFFSETS_TOPIC => "offsets.topic.num.partitions",
             TRANSACTIONS_TOPIC => "transaction.state.log.num.partitions",
+            SHARES_TOPIC => "share.coordinator.state.topic.num.partitions",
             _ => {
                 return self
                     .create_topic(name, self.default_layout(), &Given::default(), false)

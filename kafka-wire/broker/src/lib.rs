@@ -28,6 +28,7 @@ mod partition;
 mod records;
 mod rights;
 mod serve;
+mod share_sessions;
 mod state;
 mod storage;
 mod store;

@@ -8,6 +8,7 @@ use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 
 use kafka_coordinator::groups::GroupService;
+use kafka_coordinator::shares::Progress;
 use kafka_coordinator::transactions::OFFSETS_TOPIC;
 use kafka_wire::messages::BrokerRegistrationChangeRecord;
 use kafka_wire::sasl::{PasswordMechanism, ScramCredential};
@@ -238,6 +239,7 @@ impl Controls {
     pub async fn advance(&self, time: Duration) {
         let parts = &self.broker.0;
         self.load_coordinators().await;
+        parts.shares.fire_timers().await;
         self.broker.storage().clock.advance(time);
 
         for groups in parts.groups.services() {
@@ -248,6 +250,7 @@ impl Controls {
             transactions.with(|_, _| ());
             transactions.flush();
         }
+        parts.shares.fire_timers().await;
         parts.housekeeping.fire_timers();
         parts.cleaner.fire_timers().await;
     }
@@ -280,6 +283,19 @@ impl Controls {
                 None => changed.await,
             }
         }
+    }
+
+    /// The number of a share group's members, if it exists.
+    pub async fn share_members(&self, group: &str) -> Option<usize> {
+        self.broker.0.shares.members(group).await.ok()?
+    }
+
+    /// How far a share group is in a partition, if it has started there.
+    pub async fn share_progress(&self, group: &str, topic: &str, index: i32) -> Option<Progress> {
+        self.share_members(group).await?;
+        let id = (self.broker.state().topics.get(topic).ok()?.id, index);
+        let partitions = self.broker.0.shares.partitions.of(group).await.ok()?;
+        partitions.with(|partitions, _| partitions.progress(group, id)).ok()?
     }
 
     /// The memory of all records, and of what the partitions know of their producers.

@@ -13,6 +13,7 @@ use crate::partition::{NO_LEADER, Partition};
 
 pub(crate) const METADATA_TOPIC: &str = "__cluster_metadata";
 pub(crate) const TRANSACTIONS_TOPIC: &str = "__transaction_state";
+pub(crate) const SHARES_TOPIC: &str = "__share_group_state";
 
 #[derive(Clone, Default)]
 pub(crate) struct Topics {
@@ -122,7 +123,7 @@ impl Topic {
 }
 
 pub(crate) fn is_internal(name: &str) -> bool {
-    matches!(name, OFFSETS_TOPIC | TRANSACTIONS_TOPIC)
+    matches!(name, OFFSETS_TOPIC | TRANSACTIONS_TOPIC | SHARES_TOPIC)
 }
 
 pub(crate) fn check_name(name: &str) -> Result<(), Refused> {

@@ -8,6 +8,7 @@ pub mod groups;
 mod outbox;
 mod pattern;
 mod record;
+pub mod shares;
 mod timers;
 pub mod transactions;
 mod usage;

@@ -24,6 +24,7 @@ mod groups;
 mod records;
 #[cfg(feature = "control")]
 mod remote;
+mod shares;
 
 use crashes::Crashes;
 pub use groups::Member;

@@ -27,6 +27,7 @@ pub use control::Control;
 pub use faults::{AnyRequest, Fault, FaultBuilder};
 pub use hook::Received;
 pub use kafka_coordinator::groups::{GroupState, Summary};
+pub use kafka_coordinator::shares::Progress as ShareProgress;
 /// The messages and error codes that faults and recorded requests use.
 pub use kafka_wire;
 pub use limits::Limits;

@@ -20,9 +20,7 @@ SUITE = CACHE / "kgo.test"
 PACKAGE = "github.com/twmb/franz-go/pkg/kgo"
 ISOLATED = ["unshare", "--user", "--map-root-user", "--net"]
 SETTINGS = {"KGO_TEST_RF": "1", "KGO_TEST_RECORDS": "2000", "KGO_TEST_MAX_TOPIC_PARTS": "7"}
-QUICK = "^Test(TxnEtl|ConsumeRegex|848RegexBrokerResolves|AddRemovePartitions)$"
-# The cluster has no share groups.
-LEFT_OUT = "^TestShare"
+QUICK = "^Test(TxnEtl|ConsumeRegex|848RegexBrokerResolves|AddRemovePartitions|ShareGroupAckOnClose|ShareGroupOffsetsAdmin)$"
 
 
 def inside(program: str, test: str, nodes: str) -> None:
@@ -65,7 +63,7 @@ def main() -> None:
     # A test reads the package's sources.
     os.chdir(run([*go, "list", "-f", "{{.Dir}}", PACKAGE]).decode().strip())
     listed = run([*ISOLATED, str(SUITE), "-test.list=^Test"]).decode().split()
-    tests = [test for test in listed if re.search(given.only, test) and not re.search(LEFT_OUT, test)]
+    tests = [test for test in listed if re.search(given.only, test)]
     with concurrent.futures.ThreadPoolExecutor(given.jobs) as pool:
         verdicts = list(pool.map(lambda case: verdict(program, *case), [(t, n) for n in (1, 3) for t in tests]))
     print(", ".join(f"{verdicts.count(word)} {word}" for word in ("PASS", "SKIP", "FAIL")))

@@ -80,6 +80,9 @@ class Codec:
             if kind.startswith("[]"):
                 return [self.decode(field, kind[2:], read) for _ in range(length)]
             return read(length).decode() if kind == "string" else read(length)
+        is_nullable = field.get("type") == kind and within(field.get("nullableVersions", "none"), self.version)
+        if is_nullable and read(1) == b"\xff":
+            return None
         message = {f["name"]: self.decode(f, f["type"], read) for f in self.fields(field, kind)}
         for _ in range(number()):
             number()

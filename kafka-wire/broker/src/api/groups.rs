@@ -9,6 +9,7 @@ use kafka_wire::messages::*;
 use kafka_wire::server::{Context, Handle, Refused, Reply};
 use kafka_wire::{ApiVersion, ErrorCode, Request};
 
+use super::share_groups::{self, refuse_share_group};
 use super::spread::by_home;
 use super::transactions::verify;
 use crate::authorizer::{Operation, Target};
@@ -19,11 +20,12 @@ use crate::broker::Broker;
 const SEVERAL_GROUPS: ApiVersion = 8;
 const ABORTABLE: ApiVersion = 4;
 
-/// Requests about one group.
+/// Requests about one group, some with their code for the id of a share group.
 macro_rules! for_one {
-    ($($request:ty),*) => {$(
+    ($($request:ty $(=> $code:ident)?),*) => {$(
         impl Handle<$request> for Broker {
             async fn handle(&self, request: $request, context: &Context) -> Reply<<$request as Request>::Response> {
+                $(refuse_share_group(self, context, &request.group_id, ErrorCode::$code).await?;)?
                 self.0.groups.of(&request.group_id).await?.handle(request, context).await
             }
         }
@@ -31,12 +33,12 @@ macro_rules! for_one {
 }
 
 for_one!(
-    JoinGroupRequest,
+    JoinGroupRequest => INCONSISTENT_GROUP_PROTOCOL,
     SyncGroupRequest,
     HeartbeatRequest,
     LeaveGroupRequest,
-    ConsumerGroupHeartbeatRequest,
-    OffsetCommitRequest,
+    ConsumerGroupHeartbeatRequest => GROUP_ID_NOT_FOUND,
+    OffsetCommitRequest => GROUP_ID_NOT_FOUND,
     OffsetDeleteRequest
 );
 
@@ -67,7 +69,7 @@ macro_rules! for_several {
 
 for_several!(describe: DescribeGroupsRequest, groups => groups, |id| id);
 for_several!(describe_consumers: ConsumerGroupDescribeRequest, group_ids => groups, |id| id);
-for_several!(delete: DeleteGroupsRequest, groups_names => results, |id| id);
+for_several!(delete_others: DeleteGroupsRequest, groups_names => results, |id| id);
 for_several!(fetch_offsets: OffsetFetchRequest, groups => groups, |group| &group.group_id);
 
 /// Answers a request that describes groups. A coordinator shows all operations, if it shows any; this
@@ -111,6 +113,7 @@ impl Handle<TxnOffsetCommitRequest> for Broker {
         request: TxnOffsetCommitRequest,
         context: &Context,
     ) -> Reply<TxnOffsetCommitResponse> {
+        refuse_share_group(self, context, &request.group_id, ErrorCode::GROUP_ID_NOT_FOUND).await?;
         let groups = self.0.groups.of(&request.group_id).await?;
         let (id, group) = (request.transactional_id.clone(), request.group_id.clone());
         let producer = Producer { id: request.producer_id, epoch: request.producer_epoch };
@@ -129,6 +132,22 @@ async fn ask<R: TryFrom<GroupResponse, Error = ErrorCode>>(
     broker.0.groups.get(index).await?.call(request, context).await?.try_into()
 }
 
+/// A group that the other coordinators do not know may be a share group.
+async fn delete(
+    broker: &Broker,
+    request: DeleteGroupsRequest,
+    context: &Context,
+) -> Result<DeleteGroupsResponse, Refused> {
+    let mut response = delete_others(broker, request, context).await?;
+    for result in &mut response.results {
+        if result.error_code == ErrorCode::GROUP_ID_NOT_FOUND && broker.0.shares.are_in_use() {
+            let deleted = share_groups::delete(broker, context, &result.group_id).await;
+            result.error_code = ErrorCode::of(&deleted);
+        }
+    }
+    Ok(response)
+}
+
 /// Each coordinator lists the groups that the request's node has.
 async fn list(
     broker: &Broker,
@@ -144,6 +163,7 @@ async fn list(
         }
         response.groups.append(&mut part.groups);
     }
+    response.groups.extend(share_groups::list(broker, &request, context).await?);
     response.groups.sort_unstable_by(|a, b| a.group_id.cmp(&b.group_id));
     Ok(response)
 }

@@ -90,6 +90,14 @@ const BROKER: &[Definition] = &[
     fixed("delete.topic.enable", Boolean, "true"),
     config("follower.replication.throttled.rate", Long(0), "9223372036854775807"),
     config("leader.replication.throttled.rate", Long(0), "9223372036854775807"),
+    fixed("group.share.delivery.count.limit", Int(2, 10), "5"),
+    fixed("group.share.heartbeat.interval.ms", POSITIVE, "5000"),
+    fixed("group.share.max.share.sessions", POSITIVE, "2000"),
+    fixed("group.share.max.size", Int(1, 1000), "200"),
+    fixed("group.share.partition.max.record.locks", Int(100, 10_000), "2000"),
+    fixed("group.share.record.lock.duration.ms", Int(1000, 3_600_000), "30000"),
+    fixed("group.share.session.timeout.ms", POSITIVE, "45000"),
+    fixed("share.coordinator.state.topic.num.partitions", Int(1, 10_000), "50"),
     fixed("listeners", List(&[]), ""),
     config("log.cleaner.backoff.ms", Long(0), "15000"),
     config("log.cleaner.dedupe.buffer.size", Long(1), "134217728"),
@@ -132,6 +140,20 @@ const GROUP: &[Definition] = &[
         .or("group.consumer.heartbeat.interval.ms"),
     config("consumer.session.timeout.ms", POSITIVE, "45000")
         .or("group.consumer.session.timeout.ms"),
+    config("share.auto.offset.reset", Text, "latest"),
+    config("share.delivery.count.limit", Int(2, 10), "5").or("group.share.delivery.count.limit"),
+    config("share.heartbeat.interval.ms", POSITIVE, "5000").or("group.share.heartbeat.interval.ms"),
+    config(
+        "share.isolation.level",
+        Choice(&["read_committed", "read_uncommitted"]),
+        "read_uncommitted",
+    ),
+    config("share.partition.max.record.locks", Int(100, 4000), "2000")
+        .or("group.share.partition.max.record.locks"),
+    config("share.record.lock.duration.ms", Int(1000, 3_600_000), "30000")
+        .or("group.share.record.lock.duration.ms"),
+    config("share.renew.acknowledge.enable", Boolean, "true"),
+    config("share.session.timeout.ms", POSITIVE, "45000").or("group.share.session.timeout.ms"),
 ];
 
 /// [`BROKER`], the defaults of topics, and the settings of the group coordinator.

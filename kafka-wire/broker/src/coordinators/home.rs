@@ -52,6 +52,8 @@ pub(crate) struct Coordinators<K: Kind> {
     pub(crate) kind: Arc<K>,
     metadata: Arc<Metadata>,
     slots: Mutex<BTreeMap<i32, Arc<Slot<K>>>>,
+    /// The journal of each partition, which all kinds in one topic share.
+    journals: Arc<Mutex<BTreeMap<i32, Arc<Journal>>>>,
 }
 
 struct Slot<K: Kind> {
@@ -89,7 +91,20 @@ impl Home {
 
 impl<K: Kind> Coordinators<K> {
     pub(crate) fn new(metadata: &Arc<Metadata>, kind: K) -> Self {
-        Self { kind: Arc::new(kind), metadata: Arc::clone(metadata), slots: Mutex::default() }
+        Self {
+            kind: Arc::new(kind),
+            metadata: Arc::clone(metadata),
+            slots: Mutex::default(),
+            journals: Arc::default(),
+        }
+    }
+
+    /// The coordinators of another kind, whose records are in the same topic.
+    pub(crate) fn beside<O: Kind>(&self, kind: O) -> Coordinators<O> {
+        Coordinators {
+            journals: Arc::clone(&self.journals),
+            ..Coordinators::new(&self.metadata, kind)
+        }
     }
 
     /// Loads the coordinators of all partitions, which fences their logs.
@@ -160,6 +175,7 @@ impl<K: Kind> Coordinators<K> {
     /// Ends all coordinators, because their topic is deleted.
     pub(crate) fn clear(&self) {
         let slots = std::mem::take(&mut *lock(&self.slots));
+        lock(&self.journals).clear();
         slots.values().for_each(|slot| K::resign(&slot.service));
     }
 
@@ -170,9 +186,13 @@ impl<K: Kind> Coordinators<K> {
         }
 
         let log = self.metadata.state().log(K::TOPIC, index).cloned();
+        let log = log.map_err(|_| ErrorCode::COORDINATOR_NOT_AVAILABLE)?;
+        let journal = Arc::clone(
+            lock(&self.journals).entry(index).or_insert_with(|| Arc::new(Journal::new(log))),
+        );
         let home = Arc::new(Home {
             metadata: Arc::clone(&self.metadata),
-            journal: Arc::new(Journal::new(log.map_err(|_| ErrorCode::COORDINATOR_NOT_AVAILABLE)?)),
+            journal,
             generation: AtomicU64::new(0),
         });
         let slot = Arc::new(Slot {

@@ -18,6 +18,7 @@ mod history;
 mod link;
 mod members;
 mod producers;
+mod shares;
 mod store;
 mod transactions;
 mod world;
@@ -68,6 +69,7 @@ fn play(seed: u64) -> History {
             clients.spawn(consumers::run(Arc::clone(&world), number == 0));
             clients.spawn(members::run(Arc::clone(&world), number));
         }
+        clients.spawn(shares::run(Arc::clone(&world)));
         clients.spawn(admin::topics(Arc::clone(&world)));
         clients.spawn(admin::records(Arc::clone(&world)));
         clients.spawn(cleaning::compaction(Arc::clone(&world)));

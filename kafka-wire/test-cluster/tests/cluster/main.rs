@@ -17,6 +17,7 @@ mod places;
 mod records;
 mod rights;
 mod security;
+mod shares;
 mod support;
 mod topics;
 mod transactions;

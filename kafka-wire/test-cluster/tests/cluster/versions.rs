@@ -29,7 +29,7 @@ async fn nonsense_is_answered_in_each_version() {
     let cluster = cluster();
     let mut client = client(&cluster).await;
     let served = client.send_at(&ApiVersionsRequest::default(), 0).await.unwrap().api_keys;
-    assert_eq!(served.len(), 54);
+    assert_eq!(served.len(), 61);
     let mut connection = Connection::new(stream(&cluster, 1).await, DecodeOptions::new());
     for served in served {
         let key = ApiKey(served.api_key);
@@ -67,7 +67,7 @@ async fn the_cluster_is_described_in_each_version() {
             ..Default::default()
         };
         let response = client.send_at(&request, version).await.unwrap();
-        assert_eq!(response.api_keys.len(), 54);
+        assert_eq!(response.api_keys.len(), 61);
     }
     for version in versions(ApiKey::METADATA) {
         let all = if version == 0 { Some(Vec::new()) } else { None };

@@ -197,6 +197,7 @@ impl World {
         let mut config = config()
             .set("offsets.topic.num.partitions", 2)
             .set("transaction.state.log.num.partitions", 2)
+            .set("share.coordinator.state.topic.num.partitions", 2)
             .set("auto.create.topics.enable", false)
             .set("log.cleaner.backoff.ms", 300)
             .set("log.cleaner.dedupe.buffer.size", self.one_of(&[300, 1 << 20]))

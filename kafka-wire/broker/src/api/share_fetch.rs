@@ -1,0 +1,315 @@
+//! ShareFetch and ShareAcknowledge.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use kafka_coordinator::shares::{PartitionId, Wish};
+use kafka_wire::messages::share_acknowledge::{self as acknowledge, AcknowledgementBatch};
+use kafka_wire::messages::share_fetch::{NodeEndpoint, PartitionData, ShareFetchableTopicResponse};
+use kafka_wire::messages::*;
+use kafka_wire::server::{Context, Refused};
+use kafka_wire::{ErrorCode, Records};
+use tokio::select;
+use tokio::task::consume_budget;
+use tokio::time::{Instant, sleep_until};
+
+use super::{explained, invalid_request};
+use crate::broker::Broker;
+use crate::clock::duration;
+use crate::log::Fetch;
+use crate::share_sessions::{CLOSE, OPEN};
+use crate::state::State;
+
+mod member;
+mod read;
+mod start;
+
+use member::{Acknowledgements, Member};
+
+/// The longest wait and the largest answer, whatever a client requests.
+const LONGEST: Duration = Duration::from_secs(60);
+const LARGEST: usize = 64 << 20;
+
+/// The mode in which a member gets no more records than it asks for (KIP-1206).
+const RECORD_LIMIT: i8 = 1;
+
+/// What the response says of each partition.
+type Answers = BTreeMap<PartitionId, PartitionData>;
+
+answers!(ShareFetchRequest => fetch);
+answers!(ShareAcknowledgeRequest => acknowledge);
+
+async fn fetch(
+    broker: &Broker,
+    request: ShareFetchRequest,
+    context: &Context,
+) -> Result<ShareFetchResponse, Refused> {
+    let member = Member::admit(broker, context, &request.group_id, &request.member_id).await?;
+    let limits = [request.max_wait_ms, request.min_bytes, request.max_bytes, request.max_records];
+    if request.is_renew_ack && limits != [0; 4] {
+        return Err(invalid_request("a request that renews locks cannot fetch"));
+    }
+
+    let mut answers = Answers::new();
+    let mut acknowledgements = Acknowledgements::new();
+    for topic in &request.topics {
+        for partition in &topic.partitions {
+            let id = (topic.topic_id, partition.partition_index);
+            answers.entry(id).or_default();
+            for batch in &partition.acknowledgement_batches {
+                acknowledgements.entry(id).or_default().push(AcknowledgementBatch {
+                    first_offset: batch.first_offset,
+                    last_offset: batch.last_offset,
+                    acknowledge_types: batch.acknowledge_types.clone(),
+                    ..Default::default()
+                });
+            }
+        }
+    }
+    let partitions = enter_session(&member, &request, &mut answers, !acknowledgements.is_empty())?;
+
+    for (id, code) in member.acknowledge(acknowledgements, request.is_renew_ack).await {
+        let (answer, error) = (answers.entry(id).or_default(), explained(code));
+        answer.acknowledge_error_code = error.code;
+        answer.acknowledge_error_message = error.message;
+    }
+    if request.share_session_epoch == CLOSE {
+        broker.0.share_sessions.close(member.session());
+    } else if !request.is_renew_ack {
+        wait_for_records(&member, &request, partitions, &mut answers).await;
+    }
+
+    let (responses, node_endpoints) = by_topic(&broker.state(), answers);
+    Ok(ShareFetchResponse {
+        acquisition_lock_timeout_ms: member.settings.lock_duration_ms,
+        responses,
+        node_endpoints,
+        ..Default::default()
+    })
+}
+
+async fn acknowledge(
+    broker: &Broker,
+    request: ShareAcknowledgeRequest,
+    context: &Context,
+) -> Result<ShareAcknowledgeResponse, Refused> {
+    let member = Member::admit(broker, context, &request.group_id, &request.member_id).await?;
+    broker.0.share_sessions.next(member.session(), request.share_session_epoch).map_err(
+        |code| {
+            // Only a fetch opens a session.
+            let is_opening = request.share_session_epoch == OPEN;
+            explained(if is_opening { ErrorCode::INVALID_SHARE_SESSION_EPOCH } else { code })
+        },
+    )?;
+
+    let mut acknowledgements = Acknowledgements::new();
+    for topic in request.topics {
+        for partition in topic.partitions {
+            let id = (topic.topic_id, partition.partition_index);
+            acknowledgements.entry(id).or_default().extend(partition.acknowledgement_batches);
+        }
+    }
+    let codes = member.acknowledge(acknowledgements, request.is_renew_ack).await;
+    if request.share_session_epoch == CLOSE {
+        broker.0.share_sessions.close(member.session());
+    }
+
+    let answers = codes
+        .into_iter()
+        .map(|(id, error_code)| (id, PartitionData { error_code, ..Default::default() }));
+    let (topics, nodes) = by_topic(&broker.state(), answers.collect());
+    let nodes = nodes.into_iter().map(|NodeEndpoint { node_id, host, port, .. }| {
+        acknowledge::NodeEndpoint { node_id, host, port, ..Default::default() }
+    });
+    Ok(ShareAcknowledgeResponse {
+        acquisition_lock_timeout_ms: member.settings.lock_duration_ms,
+        responses: topics.into_iter().map(acknowledged).collect(),
+        node_endpoints: nodes.collect(),
+        ..Default::default()
+    })
+}
+
+/// Opens or continues the session, and returns its partitions. It keeps only partitions that exist, so
+/// that it cannot grow without bounds.
+fn enter_session(
+    member: &Member<'_>,
+    request: &ShareFetchRequest,
+    answers: &mut Answers,
+    acknowledges: bool,
+) -> Result<Vec<PartitionId>, Refused> {
+    let (broker, key) = (member.broker, member.session());
+    let sessions = &broker.0.share_sessions;
+    let entered = match request.share_session_epoch {
+        OPEN if acknowledges => {
+            return Err(invalid_request("a new session has nothing to acknowledge"));
+        }
+        OPEN => {
+            let limit = broker.state().configs.number("group.share.max.share.sessions");
+            sessions.open(member.context, key, member.locks.clone(), limit)
+        }
+        epoch => sessions.next(key, epoch),
+    };
+    entered.map_err(explained)?;
+    if request.share_session_epoch == CLOSE {
+        return Ok(Vec::new());
+    }
+
+    let mut added = Vec::new();
+    for (&id, answer) in answers {
+        match broker.state().topics.partition_by_id(id.0, id.1) {
+            Ok(_) => added.push(id),
+            Err(code) => answer.error_code = code,
+        }
+    }
+    let changed = sessions.change_partitions(key, |partitions| {
+        partitions.extend(added);
+        for topic in &request.forgotten_topics_data {
+            for index in &topic.partitions {
+                partitions.remove(&(topic.topic_id, *index));
+            }
+        }
+    });
+    Ok(changed?)
+}
+
+/// Acquires records. Without any, it waits until some are appended or come back, or the time is up.
+async fn wait_for_records(
+    member: &Member<'_>,
+    request: &ShareFetchRequest,
+    mut partitions: Vec<PartitionId>,
+    answers: &mut Answers,
+) {
+    // Each partition is the first in its turn.
+    let turn = usize::try_from(request.share_session_epoch).unwrap_or(0);
+    let Some(first) = turn.checked_rem(partitions.len()) else { return };
+    partitions.rotate_left(first);
+
+    let end = Instant::now() + duration(request.max_wait_ms).min(LONGEST);
+    loop {
+        // Counts appended bytes from now on, so that nothing is missed between reading and waiting.
+        let appended = Arc::new(Fetch::new(0));
+        let ends = acquire(member, request, &partitions, &appended, answers).await;
+
+        let is_news =
+            |it: &PartitionData| it.error_code.is_error() || !it.acquired_records.is_empty();
+        let is_over = member.context.is_closed() || Instant::now() >= end;
+        if is_over || request.max_records <= 0 || answers.values().any(is_news) {
+            return;
+        }
+        let has_records = member.locks.wait_until(|locks| {
+            ends.iter().any(|&(id, end)| {
+                locks
+                    .next_offset(member.group(), id, &member.settings)
+                    .is_some_and(|next| next < end)
+            })
+        });
+        select! {
+            biased;
+            () = member.context.closed() => return,
+            _ = appended.acquire() => {}
+            () = has_records => {}
+            () = sleep_until(end) => return,
+        }
+        consume_budget().await;
+    }
+}
+
+/// Acquires what the partitions have now. Returns the offset up to which each has records.
+async fn acquire(
+    member: &Member<'_>,
+    request: &ShareFetchRequest,
+    partitions: &[PartitionId],
+    appended: &Arc<Fetch>,
+    answers: &mut Answers,
+) -> Vec<(PartitionId, i64)> {
+    let mut wish = Wish::default();
+    wish.member = member.session().1.1.clone();
+    wish.max_records = request.max_records;
+    wish.batch_size = request.batch_size;
+    wish.is_exact = request.share_acquire_mode == RECORD_LIMIT;
+    let mut max_bytes = usize::try_from(request.max_bytes).unwrap_or(0).clamp(1, LARGEST);
+
+    let mut ends = Vec::new();
+    for (id, led) in member.open(partitions.iter().copied()).await {
+        let found = match led {
+            Ok(led) => read::acquire(member, &led, &wish, max_bytes, appended).await,
+            Err(code) => Err(code),
+        };
+        match found {
+            Err(code) => answers.entry(id).or_default().error_code = code,
+            Ok(found) if found.acquired.is_empty() => ends.push((id, found.end)),
+            Ok(found) => {
+                let count: i64 =
+                    found.acquired.iter().map(|it| it.last_offset - it.first_offset + 1).sum();
+                wish.max_records =
+                    wish.max_records.saturating_sub(count.try_into().unwrap_or(i32::MAX));
+                max_bytes = max_bytes.saturating_sub(found.bytes.len());
+
+                let answer = answers.entry(id).or_default();
+                answer.records = Some(Records::from(found.bytes));
+                answer.acquired_records = found.acquired;
+            }
+        }
+    }
+    ends
+}
+
+/// Groups the answers. If a partition's leader has changed, the response says to which node.
+fn by_topic(
+    state: &State,
+    answers: Answers,
+) -> (Vec<ShareFetchableTopicResponse>, Vec<NodeEndpoint>) {
+    let mut topics: Vec<ShareFetchableTopicResponse> = Vec::new();
+    let mut nodes = BTreeMap::new();
+    for ((topic_id, index), mut answer) in answers {
+        answer.partition_index = index;
+        answer.error_message = explained(answer.error_code).message;
+        if [answer.error_code, answer.acknowledge_error_code]
+            .contains(&ErrorCode::NOT_LEADER_OR_FOLLOWER)
+        {
+            let partition = state.topics.partition_by_id(topic_id, index).ok();
+            let leader = partition.and_then(|it| Some((state.nodes.get(it.leader)?, it.epoch)));
+            answer.current_leader.leader_id = leader.map_or(-1, |(node, _)| node.id);
+            answer.current_leader.leader_epoch = leader.map_or(-1, |(_, epoch)| epoch);
+            nodes.extend(leader.map(|(node, _)| (node.id, node)));
+        }
+
+        match topics.last_mut() {
+            Some(topic) if topic.topic_id == topic_id => topic.partitions.push(answer),
+            _ => topics.push(ShareFetchableTopicResponse {
+                topic_id,
+                partitions: vec![answer],
+                ..Default::default()
+            }),
+        }
+    }
+
+    let nodes = nodes.into_values().map(|node| NodeEndpoint {
+        node_id: node.id,
+        host: node.host.clone(),
+        port: node.port.into(),
+        ..Default::default()
+    });
+    (topics, nodes.collect())
+}
+
+/// A topic's answers in the form of ShareAcknowledge.
+fn acknowledged(topic: ShareFetchableTopicResponse) -> acknowledge::ShareAcknowledgeTopicResponse {
+    let partitions = topic.partitions.into_iter().map(|answer| acknowledge::PartitionData {
+        partition_index: answer.partition_index,
+        error_code: answer.error_code,
+        error_message: answer.error_message,
+        current_leader: acknowledge::LeaderIdAndEpoch {
+            leader_id: answer.current_leader.leader_id,
+            leader_epoch: answer.current_leader.leader_epoch,
+            ..Default::default()
+        },
+        ..Default::default()
+    });
+    acknowledge::ShareAcknowledgeTopicResponse {
+        topic_id: topic.topic_id,
+        partitions: partitions.collect(),
+        ..Default::default()
+    }
+}

@@ -1,0 +1,138 @@
+//! The sender of a ShareFetch or a ShareAcknowledge, and what it may reach.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use kafka_coordinator::shares::{PartitionId, SharePartitions, ShareService, ShareSettings};
+use kafka_wire::messages::share_acknowledge::AcknowledgementBatch;
+use kafka_wire::server::{Context, Refused};
+use kafka_wire::{ErrorCode, KafkaString};
+
+use crate::authorizer::{Operation, Target};
+use crate::broker::Broker;
+use crate::coordinators::share_settings;
+use crate::log::{Log, load_all};
+use crate::share_sessions::Owner;
+
+/// Kafka's longest member id.
+const MAX_MEMBER_ID: usize = 36;
+
+/// The code for a partition whose share state cannot be stored. Clients try again.
+pub(super) const NOT_STORED: ErrorCode = ErrorCode::KAFKA_STORAGE_ERROR;
+
+pub(super) type Acknowledgements = BTreeMap<PartitionId, Vec<AcknowledgementBatch>>;
+
+pub(super) struct Member<'a> {
+    pub(super) broker: &'a Broker,
+    pub(super) context: &'a Context,
+    pub(super) settings: ShareSettings,
+    pub(super) only_committed: bool,
+    /// The coordinator that has the partitions of its group.
+    pub(super) locks: ShareService<SharePartitions>,
+    node: i32,
+    owner: Owner,
+}
+
+/// A partition that the request's node leads, with its open log.
+pub(super) struct Led {
+    pub(super) id: PartitionId,
+    pub(super) log: Arc<Log>,
+    pub(super) epoch: i32,
+}
+
+impl<'a> Member<'a> {
+    pub(super) async fn admit(
+        broker: &'a Broker,
+        context: &'a Context,
+        group: &Option<KafkaString>,
+        member: &Option<KafkaString>,
+    ) -> Result<Self, Refused> {
+        let invalid = |text| Refused::new(ErrorCode::INVALID_REQUEST, text);
+        let group = group.as_deref().filter(|id| !id.is_empty() && i16::try_from(id.len()).is_ok());
+        let group = group.ok_or_else(|| invalid("a group id has 1 to 32767 bytes"))?;
+        broker.state().rights.check(context, Operation::Read, Target::Group(group))?;
+        let member = member.as_deref().filter(|id| (1..=MAX_MEMBER_ID).contains(&id.len()));
+        let member = member.ok_or_else(|| invalid("a member id has 1 to 36 bytes"))?;
+
+        // With this code, clients start a new session after a pause.
+        let locks = broker.0.shares.partitions.of(group).await;
+        let locks = locks.map_err(|_| ErrorCode::SHARE_SESSION_NOT_FOUND)?;
+
+        let state = broker.state();
+        Ok(Self {
+            broker,
+            context,
+            settings: share_settings(&state, group),
+            only_committed: state.configs.of_group(group, "share.isolation.level")
+                == "read_committed",
+            locks,
+            node: state.nodes.of(context),
+            owner: (group.into(), member.into()),
+        })
+    }
+
+    pub(super) fn group(&self) -> &str {
+        &self.owner.0
+    }
+
+    pub(super) fn session(&self) -> (i32, &Owner) {
+        (self.node, &self.owner)
+    }
+
+    /// Opens the logs of these partitions, all at the same time.
+    pub(super) async fn open(
+        &self,
+        ids: impl Iterator<Item = PartitionId>,
+    ) -> Vec<(PartitionId, Result<Led, ErrorCode>)> {
+        let all: Vec<_> = ids.map(|id| (id, self.led(id))).collect();
+        let logs: Vec<_> =
+            all.iter().flat_map(|(_, led)| led).map(|led| Arc::clone(&led.log)).collect();
+        load_all(logs).await;
+
+        let opened = |led: Led| led.log.loaded().map(drop).map(|()| led);
+        all.into_iter().map(|(id, led)| (id, led.and_then(opened))).collect()
+    }
+
+    /// Applies acknowledgements in one write, and returns each partition's code when that is durable.
+    pub(super) async fn acknowledge(
+        &self,
+        all: Acknowledgements,
+        renews: bool,
+    ) -> Vec<(PartitionId, ErrorCode)> {
+        if all.is_empty() {
+            return Vec::new();
+        }
+        let opened = self.open(all.keys().copied()).await;
+        let (group, member) = &self.owner;
+        let codes = self.locks.call(|locks, _| {
+            let codes = opened.iter().zip(all.values()).map(|((id, led), batches)| {
+                let result = led.as_ref().map_err(|code| *code).and_then(|led| {
+                    if batches.is_empty() {
+                        return Ok(());
+                    }
+                    self.follow(locks, led);
+                    locks.acknowledge((group, member), *id, batches, renews, &self.settings)
+                });
+                (*id, ErrorCode::of(&result))
+            });
+            codes.collect()
+        });
+        codes.await.unwrap_or_else(|_| all.keys().map(|id| (*id, NOT_STORED)).collect())
+    }
+
+    /// Tells the coordinator what has become of a partition's log.
+    pub(super) fn follow(&self, locks: &mut SharePartitions, led: &Led) {
+        let start = led.log.state().start.offset;
+        locks.follow_log(self.group(), led.id, led.epoch, start);
+    }
+
+    fn led(&self, id: PartitionId) -> Result<Led, ErrorCode> {
+        let (state, no_name) = (self.broker.state(), KafkaString::new());
+        let name = state.topics.name(&no_name, id.0)?;
+        state.rights.check(self.context, Operation::Read, Target::Topic(name))?;
+
+        let partition = state.topics.partition(name, id.1)?;
+        partition.check_leader(self.node, -1)?;
+        Ok(Led { id, log: Arc::clone(partition.log(&state.storage)), epoch: partition.epoch })
+    }
+}

@@ -1,0 +1,134 @@
+//! Reads a partition's next records, and locks them for a member.
+
+use std::collections::BTreeSet;
+use std::ops::Range;
+use std::sync::Arc;
+
+use bytes::Bytes;
+use kafka_coordinator::shares::{Offer, Wish};
+use kafka_wire::ErrorCode;
+use kafka_wire::messages::share_fetch::AcquiredRecords;
+use kafka_wire::records::Batches;
+
+use super::member::{Led, Member, NOT_STORED};
+use super::start::start;
+use crate::error::Error;
+use crate::log::{Fetch, Log, Read};
+
+/// The most bytes to read from a partition at once, since a member may get only a few of them.
+const READ: usize = 1 << 20;
+
+#[derive(Default)]
+pub(super) struct Found {
+    /// The batches from the first acquired record to the last.
+    pub(super) bytes: Bytes,
+    pub(super) acquired: Vec<AcquiredRecords>,
+    /// The offset up to which the partition has records for this group.
+    pub(super) end: i64,
+}
+
+/// Acquires what the partition has now, and lets `appended` count what comes afterwards.
+pub(super) async fn acquire(
+    member: &Member<'_>,
+    led: &Led,
+    wish: &Wish,
+    max_bytes: usize,
+    appended: &Arc<Fetch>,
+) -> Result<Found, ErrorCode> {
+    let (group, settings) = (member.group(), &member.settings);
+    let has_started = member.locks.with(|locks, _| locks.progress(group, led.id).is_some());
+    if !has_started.map_err(|_| NOT_STORED)? {
+        Box::pin(start(member, led)).await?;
+    }
+
+    let end = {
+        // If the leader has moved or the topic has gone since the check, the fetch must not sleep.
+        let mut state = led.log.state();
+        match state.epochs.present() == led.epoch && !state.is_closed() {
+            true => state.fetches.push(appended),
+            false => appended.close(),
+        }
+        state.visible_end(member.only_committed)
+    };
+    let next = member.locks.with(|locks, _| {
+        member.follow(locks, led);
+        locks.next_offset(group, led.id, settings)
+    });
+    let is_wanted = |from: &i64| *from < end && wish.max_records > 0 && max_bytes > 0;
+    let Some(from) = next.map_err(|_| NOT_STORED)?.filter(is_wanted) else {
+        return Ok(Found { end, ..Found::default() });
+    };
+
+    let (offer, bytes) = match offer(&led.log, from..end, max_bytes, member.only_committed).await {
+        Ok(read) => read,
+        // The records have just been deleted. The next round starts after them.
+        Err(error) if error.code() == ErrorCode::OFFSET_OUT_OF_RANGE => {
+            return Ok(Found { end, ..Found::default() });
+        }
+        Err(error) => return Err(error.code()),
+    };
+    if offer.batches.is_empty() {
+        return Ok(Found { end: from, ..Found::default() });
+    }
+
+    let acquired =
+        member.locks.call(|locks, _| locks.acquire(group, led.id, wish, &offer, settings));
+    let acquired = acquired.await.map_err(|_| NOT_STORED)?;
+    Ok(Found { bytes: batches_of(&bytes, &acquired), acquired, end })
+}
+
+async fn offer(
+    log: &Log,
+    offsets: Range<i64>,
+    max_bytes: usize,
+    only_committed: bool,
+) -> Result<(Offer, Bytes), Error> {
+    let mut offer = Offer::default();
+    offer.from = offsets.start;
+    let read = log.read(offsets, max_bytes.min(READ), true).await?;
+
+    let batches = Batches::new(&read.bytes).flatten();
+    offer.batches = batches.map(|batch| batch.base_offset()..batch.last_offset() + 1).collect();
+    if only_committed && Batches::new(&read.bytes).flatten().any(|it| it.is_transactional()) {
+        offer.hidden = aborted(log, offer.from, &read).await?;
+    }
+    Ok((offer, read.bytes))
+}
+
+/// The offsets of the batches that belong to aborted transactions. Unlike other consumers, the members
+/// of a share group leave it to the broker to skip them.
+async fn aborted(log: &Log, from: i64, read: &Read) -> Result<Vec<Range<i64>>, Error> {
+    let mut transactions = log.aborted(from..read.next).await?;
+    transactions.sort_by_key(|transaction| transaction.first_offset);
+    let mut transactions = transactions.into_iter().peekable();
+
+    let mut aborting = BTreeSet::new();
+    let mut hidden = Vec::new();
+    for batch in Batches::new(&read.bytes).flatten().filter(|batch| batch.is_transactional()) {
+        while let Some(begun) = transactions.next_if(|it| it.first_offset <= batch.last_offset()) {
+            aborting.insert(begun.producer_id);
+        }
+        if batch.is_control() {
+            aborting.remove(&batch.producer_id());
+        } else if aborting.contains(&batch.producer_id()) {
+            hidden.push(batch.base_offset()..batch.last_offset() + 1);
+        }
+    }
+    Ok(hidden)
+}
+
+/// Cuts off the batches before the first acquired record and after the last.
+fn batches_of(bytes: &Bytes, acquired: &[AcquiredRecords]) -> Bytes {
+    let (Some(first), Some(last)) = (acquired.first(), acquired.last()) else {
+        return Bytes::new();
+    };
+    let (mut from, mut to) = (0, 0);
+    for batch in Batches::new(bytes).flatten().take_while(|it| it.base_offset() <= last.last_offset)
+    {
+        to += batch.size();
+        if batch.last_offset() < first.first_offset {
+            from = to;
+        }
+    }
+    bytes.slice(from..to)
+}

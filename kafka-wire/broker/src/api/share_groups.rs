@@ -1,0 +1,201 @@
+//! The requests about the members of share groups, and their part in listing and deleting groups.
+
+use kafka_coordinator::shares::{ShareGroups, ShareService};
+use kafka_coordinator::transactions::OFFSETS_TOPIC;
+use kafka_wire::messages::list_groups::ListedGroup;
+use kafka_wire::messages::share_group_describe::DescribedGroup;
+use kafka_wire::messages::*;
+use kafka_wire::server::{Context, Refused};
+use kafka_wire::{ErrorCode, KafkaString};
+
+use super::explained;
+use crate::authorizer::Operation::{self, Delete, Describe, Read};
+use crate::authorizer::Target;
+use crate::broker::Broker;
+use crate::coordinators::share_settings;
+use crate::distinct::distinct;
+use crate::topics::Topic;
+
+answers!(ShareGroupHeartbeatRequest => heartbeat);
+answers!(ShareGroupDescribeRequest => describe);
+
+/// Checks that the client may do `operation` to a group, and that the request's node coordinates it.
+pub(super) async fn admit(
+    broker: &Broker,
+    context: &Context,
+    operation: Operation,
+    id: &str,
+) -> Result<ShareService<ShareGroups>, ErrorCode> {
+    broker.state().rights.check(context, operation, Target::Group(id))?;
+    broker.0.groups.need_topic().await?;
+    broker.state().check_coordinator(context, OFFSETS_TOPIC, id)?;
+    broker.0.shares.groups.of(id).await
+}
+
+/// Prepares for a request that creates the share group `id` if it is missing.
+pub(super) async fn make_room(broker: &Broker, id: &str) -> Result<(), Refused> {
+    let shares = &broker.0.shares;
+    if shares.members(id).await?.is_some() {
+        return Ok(());
+    }
+    if broker.0.groups.of(id).await?.with(|groups, _| groups.summary(id)).is_some() {
+        return Err(Refused::new(ErrorCode::GROUP_ID_NOT_FOUND, "the group is not a share group"));
+    }
+
+    let services = shares.groups.services();
+    let counts = services.iter().filter_map(|it| it.with(|groups, _| groups.list().len()).ok());
+    if counts.sum::<usize>() >= broker.storage().limits.max_groups {
+        let text = "the broker has as many share groups as its limits allow";
+        return Err(Refused::new(ErrorCode::GROUP_MAX_SIZE_REACHED, text));
+    }
+    Ok(shares.partitions.need_topic().await?)
+}
+
+/// Refuses a request of another kind of group with `code`, if `id` is a share group.
+pub(super) async fn refuse_share_group(
+    broker: &Broker,
+    context: &Context,
+    id: &str,
+    code: ErrorCode,
+) -> Result<(), ErrorCode> {
+    // The other coordinator refuses a client that must not learn of the group.
+    let may_know = || broker.state().rights.check(context, Describe, Target::Group(id)).is_ok();
+    let shares = &broker.0.shares;
+    if shares.are_in_use() && may_know() && Box::pin(shares.members(id)).await?.is_some() {
+        return Err(code);
+    }
+    Ok(())
+}
+
+async fn heartbeat(
+    broker: &Broker,
+    request: ShareGroupHeartbeatRequest,
+    context: &Context,
+) -> Result<ShareGroupHeartbeatResponse, Refused> {
+    let groups = admit(broker, context, Read, &request.group_id).await.map_err(explained)?;
+    for topic in request.subscribed_topic_names.iter().flatten() {
+        broker.state().rights.check(context, Describe, Target::Topic(topic)).map_err(explained)?;
+    }
+    if request.member_epoch == 0 {
+        make_room(broker, &request.group_id).await?;
+    }
+
+    let host = format!("/{}", context.peer().ip().to_canonical());
+    let client = (context.client_id().unwrap_or_default(), host.as_str());
+    let response = groups.call(|groups, now| {
+        let state = broker.state();
+        let settings = share_settings(&state, &request.group_id);
+        let topic_named = |name: &str| state.topics.get(name).ok().map(Topic::for_groups);
+        groups.heartbeat(now, client, &request, &settings, topic_named)
+    });
+    response.await?.map_err(explained)
+}
+
+async fn describe(
+    broker: &Broker,
+    request: ShareGroupDescribeRequest,
+    context: &Context,
+) -> Result<ShareGroupDescribeResponse, Refused> {
+    let mut response = ShareGroupDescribeResponse::default();
+    let ids: Vec<_> = distinct(&request.group_ids, |id| id).collect();
+    for id in ids {
+        response.groups.push(match describe_one(broker, context, id).await {
+            Ok(group) => {
+                let is_asked = request.include_authorized_operations;
+                let operations =
+                    broker.state().rights.operations(context, Target::Group(id), is_asked);
+                DescribedGroup { authorized_operations: operations, ..group }
+            }
+            Err(code) => {
+                let Refused { code: error_code, message: error_message } = explained(code);
+                DescribedGroup {
+                    group_id: id.clone(),
+                    error_code,
+                    error_message,
+                    ..Default::default()
+                }
+            }
+        });
+    }
+    Ok(response)
+}
+
+async fn describe_one(
+    broker: &Broker,
+    context: &Context,
+    id: &str,
+) -> Result<DescribedGroup, ErrorCode> {
+    let groups = admit(broker, context, Describe, id).await?;
+    let name_of = |id| broker.state().topics.name(&KafkaString::new(), id).ok().cloned();
+    let group = groups.call(|groups, _| groups.describe(id, name_of)).await?;
+    let group = group.ok_or(ErrorCode::GROUP_ID_NOT_FOUND)?;
+
+    for topic in group.members.iter().flat_map(|member| &member.assignment.topic_partitions) {
+        broker.state().rights.check(context, Describe, Target::Topic(&topic.topic_name))?;
+    }
+    Ok(group)
+}
+
+/// The share groups of the request's node that pass its filters.
+pub(super) async fn list(
+    broker: &Broker,
+    request: &ListGroupsRequest,
+    context: &Context,
+) -> Result<Vec<ListedGroup>, ErrorCode> {
+    let passes = |filter: &[KafkaString], value: &str| {
+        filter.is_empty() || filter.iter().any(|one| one.trim().eq_ignore_ascii_case(value))
+    };
+    let mut listed = Vec::new();
+    if !passes(&request.types_filter, "share") {
+        return Ok(listed);
+    }
+    let states = ["Empty", "Stable"].map(|it| passes(&request.states_filter, it).then_some(it));
+
+    let coordinators = &broker.0.shares.groups;
+    for index in coordinators.indexes() {
+        let list = |groups: &mut ShareGroups, _| {
+            for (id, members) in groups.list() {
+                let [empty, stable] = states;
+                let Some(state) = (if members == 0 { empty } else { stable }) else { continue };
+                listed.push(ListedGroup {
+                    group_id: id.clone(),
+                    protocol_type: "share".into(),
+                    group_state: state.into(),
+                    group_type: "share".into(),
+                    ..Default::default()
+                });
+            }
+        };
+        let done = coordinators.get(index).await?.call(list).await;
+        done.map_err(|_| ErrorCode::COORDINATOR_LOAD_IN_PROGRESS)?;
+    }
+
+    // Whoever may describe the cluster sees all groups.
+    let state = broker.state();
+    let may_see = |target| state.rights.check(context, Describe, target).is_ok();
+    let is_listed = |id: &str| {
+        let may_see_group = state.rights.check(context, Describe, Target::Group(id)).is_ok();
+        (may_see_group || may_see(Target::Cluster))
+            && state.check_coordinator(context, OFFSETS_TOPIC, id).is_ok()
+    };
+    listed.retain(|group| is_listed(&group.group_id));
+    Ok(listed)
+}
+
+/// Deletes an empty share group. Its partitions go first, so that no later group inherits them.
+pub(super) async fn delete(broker: &Broker, context: &Context, id: &str) -> Result<(), ErrorCode> {
+    let groups = admit(broker, context, Delete, id).await?;
+    need_empty(broker, id).await?;
+
+    let partitions = broker.0.shares.partitions.of(id).await?;
+    partitions.call(|partitions, _| partitions.delete(id, |_| true)).await?;
+    groups.call(|groups, _| groups.delete(id)).await?
+}
+
+pub(super) async fn need_empty(broker: &Broker, id: &str) -> Result<(), ErrorCode> {
+    match broker.0.shares.members(id).await? {
+        None => Err(ErrorCode::GROUP_ID_NOT_FOUND),
+        Some(0) => Ok(()),
+        Some(_) => Err(ErrorCode::NON_EMPTY_GROUP),
+    }
+}

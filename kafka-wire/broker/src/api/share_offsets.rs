@@ -1,0 +1,221 @@
+//! Describes, alters and deletes the offsets of share groups.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use kafka_coordinator::shares::{PartitionId, Progress};
+use kafka_wire::messages::alter_share_group_offsets::*;
+use kafka_wire::messages::delete_share_group_offsets::*;
+use kafka_wire::messages::describe_share_group_offsets::*;
+use kafka_wire::server::{Context, Refused};
+use kafka_wire::{ErrorCode, KafkaString};
+use uuid::Uuid;
+
+use super::share_groups::{admit, make_room, need_empty};
+use super::{error_of, explained};
+use crate::authorizer::Operation::{self, Delete, Describe, Read};
+use crate::authorizer::Target;
+use crate::broker::Broker;
+use crate::coordinators::start_share;
+use crate::distinct::distinct;
+use crate::log::load_all;
+use crate::state::State;
+
+answers!(DescribeShareGroupOffsetsRequest => describe);
+answers!(AlterShareGroupOffsetsRequest => alter);
+answers!(DeleteShareGroupOffsetsRequest => delete);
+
+async fn describe(
+    broker: &Broker,
+    request: DescribeShareGroupOffsetsRequest,
+    context: &Context,
+) -> Result<DescribeShareGroupOffsetsResponse, Refused> {
+    let mut response = DescribeShareGroupOffsetsResponse::default();
+    let groups: Vec<_> = distinct(&request.groups, |group| &group.group_id).collect();
+    for group in groups {
+        let (topics, error) = match describe_group(broker, group, context).await {
+            Ok(topics) => (topics, Refused::default()),
+            Err(code) => (Vec::new(), explained(code)),
+        };
+        response.groups.push(DescribeShareGroupOffsetsResponseGroup {
+            group_id: group.group_id.clone(),
+            topics,
+            error_code: error.code,
+            error_message: error.message,
+            ..Default::default()
+        });
+    }
+    Ok(response)
+}
+
+async fn describe_group(
+    broker: &Broker,
+    group: &DescribeShareGroupOffsetsRequestGroup,
+    context: &Context,
+) -> Result<Vec<DescribeShareGroupOffsetsResponseTopic>, ErrorCode> {
+    admit(broker, context, Describe, &group.group_id).await?;
+    let known = progress_of(broker, &group.group_id).await?;
+
+    // The lag needs the end of each log.
+    let logs: Vec<_> = {
+        let state = broker.state();
+        let partitions =
+            known.keys().filter_map(|id| state.topics.partition_by_id(id.0, id.1).ok());
+        partitions.map(|partition| partition.log(&state.storage).clone()).collect()
+    };
+    load_all(logs).await;
+
+    // Without a list, the client gets the topics that it may see.
+    let state = broker.state();
+    let mut asked = BTreeMap::<&KafkaString, BTreeSet<i32>>::new();
+    for topic in group.topics.iter().flatten() {
+        asked.entry(&topic.topic_name).or_default().extend(&topic.partitions);
+    }
+    let no_name = KafkaString::new();
+    for &(topic, index) in known.keys().filter(|_| group.topics.is_none()) {
+        let name = state.topics.name(&no_name, topic).ok();
+        if let Some(name) = name.filter(|name| topic_id(&state, context, Describe, name).is_ok()) {
+            asked.entry(name).or_default().insert(index);
+        }
+    }
+
+    let topics = asked.into_iter().map(|(name, indexes)| {
+        let id = topic_id(&state, context, Describe, name);
+        let partitions = indexes.into_iter().map(|index| {
+            let progress = id.ok().and_then(|id| known.get(&(id, index)));
+            let end = state.log(name, index).and_then(|log| Ok(log.loaded()?.end.offset)).ok();
+            let lag =
+                progress.zip(end).map(|(it, end)| (end - it.start_offset - it.finished).max(0));
+
+            // A topic that does not exist has no offsets, which is no error.
+            let refusal = id.err().filter(|code| *code != ErrorCode::UNKNOWN_TOPIC_OR_PARTITION);
+            let error = explained(refusal.unwrap_or_default());
+            DescribeShareGroupOffsetsResponsePartition {
+                partition_index: index,
+                start_offset: progress.map_or(-1, |it| it.start_offset),
+                leader_epoch: progress.map_or(0, |it| it.leader_epoch),
+                lag: lag.unwrap_or(-1),
+                error_code: error.code,
+                error_message: error.message,
+                ..Default::default()
+            }
+        });
+        DescribeShareGroupOffsetsResponseTopic {
+            topic_name: name.clone(),
+            topic_id: id.unwrap_or_default(),
+            partitions: partitions.collect(),
+            ..Default::default()
+        }
+    });
+    Ok(topics.collect())
+}
+
+async fn progress_of(
+    broker: &Broker,
+    group: &str,
+) -> Result<BTreeMap<PartitionId, Progress>, ErrorCode> {
+    if !broker.0.shares.are_in_use() {
+        return Ok(BTreeMap::new());
+    }
+    let service = broker.0.shares.partitions.of(group).await?;
+    let all = service.call(|partitions, _| {
+        let ids = partitions.partitions(group).into_iter();
+        ids.filter_map(|id| Some((id, partitions.progress(group, id)?))).collect()
+    });
+    all.await
+}
+
+async fn alter(
+    broker: &Broker,
+    request: AlterShareGroupOffsetsRequest,
+    context: &Context,
+) -> Result<AlterShareGroupOffsetsResponse, Refused> {
+    let group = &request.group_id;
+    let groups = admit(broker, context, Read, group).await?;
+    make_room(broker, group).await?;
+    groups.call(|groups, _| groups.create(group)).await??;
+    need_empty(broker, group).await.map_err(explained)?;
+
+    let mut response = AlterShareGroupOffsetsResponse::default();
+    let mut starts = BTreeMap::new();
+    for topic in &request.topics {
+        let state = broker.state();
+        let id = topic_id(&state, context, Read, &topic.topic_name);
+        let partitions = topic.partitions.iter().map(|asked| {
+            let index = asked.partition_index;
+            let found =
+                id.and_then(|id| state.topics.partition_by_id(id, index).map(|_| (id, index)));
+            starts.extend(found.map(|id| (id, asked.start_offset)));
+
+            let error = error_of(found.map_err(Refused::from));
+            AlterShareGroupOffsetsResponsePartition {
+                partition_index: index,
+                error_code: error.code,
+                error_message: error.message,
+                ..Default::default()
+            }
+        });
+        response.responses.push(AlterShareGroupOffsetsResponseTopic {
+            topic_name: topic.topic_name.clone(),
+            topic_id: id.unwrap_or_default(),
+            partitions: partitions.collect(),
+            ..Default::default()
+        });
+    }
+
+    // A negative offset leaves the start to `share.auto.offset.reset`.
+    let service = broker.0.shares.partitions.of(group).await?;
+    let altered = service.call(|partitions, _| {
+        partitions.delete(group, |id| starts.get(&id).is_some_and(|offset| *offset < 0));
+        let starts = starts.iter().map(|(id, offset)| (*id, *offset)).filter(|it| it.1 >= 0);
+        start_share(partitions, &broker.state(), group, starts);
+    });
+    altered.await?;
+    Ok(response)
+}
+
+async fn delete(
+    broker: &Broker,
+    request: DeleteShareGroupOffsetsRequest,
+    context: &Context,
+) -> Result<DeleteShareGroupOffsetsResponse, Refused> {
+    let group = &request.group_id;
+    admit(broker, context, Delete, group).await?;
+    need_empty(broker, group).await.map_err(explained)?;
+
+    let service = broker.0.shares.partitions.of(group).await?;
+    let responses = service.call(|partitions, _| {
+        let state = broker.state();
+        let known: BTreeSet<_> = partitions.partitions(group).into_iter().map(|id| id.0).collect();
+        let mut deleted = BTreeSet::new();
+        let topics = distinct(&request.topics, |topic| &topic.topic_name).map(|topic| {
+            let id = topic_id(&state, context, Read, &topic.topic_name).and_then(|id| {
+                known.get(&id).copied().ok_or(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION)
+            });
+            deleted.extend(id);
+
+            let error = error_of(id.map_err(Refused::from));
+            DeleteShareGroupOffsetsResponseTopic {
+                topic_name: topic.topic_name.clone(),
+                topic_id: id.unwrap_or_default(),
+                error_code: error.code,
+                error_message: error.message,
+                ..Default::default()
+            }
+        });
+        let topics = topics.collect();
+        partitions.delete(group, |(topic, _)| deleted.contains(&topic));
+        topics
+    });
+    Ok(DeleteShareGroupOffsetsResponse { responses: responses.await?, ..Default::default() })
+}
+
+/// The id of a topic to which the client may do `operation`.
+fn topic_id(
+    state: &State,
+    context: &Context,
+    operation: Operation,
+    name: &str,
+) -> Result<Uuid, ErrorCode> {
+    state.rights.check(context, operation, Target::Topic(name))?;
+    Ok(state.topics.get(name)?.id)
+}

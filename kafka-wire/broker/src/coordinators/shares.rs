@@ -1,0 +1,196 @@
+//! The hosts of share groups: their members live beside the other groups, and the state of their
+//! partitions in a topic of its own. Both are found by the group's id.
+
+use std::io;
+use std::marker::PhantomData;
+use std::sync::Arc;
+use std::time::Duration;
+
+use bytes::Bytes;
+use kafka_coordinator::shares::{
+    PartitionId, ShareGroups, ShareHost, SharePartitions, ShareService, ShareSettings, ShareState,
+};
+use kafka_coordinator::transactions::OFFSETS_TOPIC;
+use kafka_coordinator::{Record, Timestamp, Write};
+use kafka_wire::ErrorCode;
+use kafka_wire::records::{Decompressor, RecordBatch};
+
+use super::groups::GroupCoordinators;
+use super::home::{Coordinators, Home, Kind};
+use crate::error::Error;
+use crate::journal::Unreadable;
+use crate::metadata::{Metadata, TopicEvent};
+use crate::state::State;
+use crate::topics::SHARES_TOPIC;
+
+/// The coordinators of share groups.
+pub(crate) struct Shares {
+    pub(crate) groups: Coordinators<ShareKind<ShareGroups>>,
+    pub(crate) partitions: Coordinators<ShareKind<SharePartitions>>,
+    metadata: Arc<Metadata>,
+}
+
+pub(crate) struct ShareKind<S>(PhantomData<fn() -> S>);
+
+/// A state machine with its place in the broker.
+pub(crate) trait Housed: ShareState {
+    const TOPIC: &'static str;
+
+    /// Ends the replay.
+    fn loaded(&mut self, state: &State);
+}
+
+struct Host(Arc<Home>);
+
+impl Shares {
+    pub(crate) fn new(metadata: &Arc<Metadata>, others: &GroupCoordinators) -> Self {
+        Self {
+            groups: others.beside(ShareKind(PhantomData)),
+            partitions: Coordinators::new(metadata, ShareKind(PhantomData)),
+            metadata: Arc::clone(metadata),
+        }
+    }
+
+    /// Whether there may be share groups. Their topic is created before the first one, so a broker
+    /// without it spends nothing on them.
+    pub(crate) fn are_in_use(&self) -> bool {
+        let state = self.metadata.state();
+        [SHARES_TOPIC, OFFSETS_TOPIC].iter().all(|topic| state.topics.get(topic).is_ok())
+    }
+
+    pub(crate) async fn load_all(&self) -> Result<(), Error> {
+        if self.are_in_use() {
+            self.groups.load_all().await?;
+        }
+        self.partitions.load_all().await
+    }
+
+    /// The number of members of a share group, if there is one with this id.
+    pub(crate) async fn members(&self, id: &str) -> Result<Option<usize>, ErrorCode> {
+        if !self.are_in_use() {
+            return Ok(None);
+        }
+        self.groups.of(id).await?.call(|groups, _| groups.members(id)).await
+    }
+
+    /// Ends the coordinators whose topic is deleted.
+    pub(crate) fn hear(&self, events: &[TopicEvent]) {
+        for event in events {
+            match event {
+                TopicEvent::Removed(name) if name == OFFSETS_TOPIC => self.groups.clear(),
+                TopicEvent::Removed(name) if name == SHARES_TOPIC => self.partitions.clear(),
+                _ => {}
+            }
+        }
+    }
+
+    /// Ends the sessions and locks that have run out by the broker's clock.
+    pub(crate) async fn fire_timers(&self) {
+        self.groups.fire_timers().await;
+        self.partitions.fire_timers().await;
+    }
+}
+
+impl<S: Housed> Coordinators<ShareKind<S>> {
+    async fn fire_timers(&self) {
+        for index in self.indexes() {
+            let _ = self.get(index).await.and_then(|service| service.with(|_, _| ()));
+        }
+    }
+}
+
+/// The settings of a share group.
+pub(crate) fn share_settings(state: &State, group: &str) -> ShareSettings {
+    let text = |name| state.configs.of_group(group, name);
+    let number = |name| text(name).parse().unwrap_or(i32::MAX);
+
+    let mut settings = ShareSettings::default();
+    settings.max_size = state.configs.number("group.share.max.size");
+    settings.session_timeout_ms = number("share.session.timeout.ms");
+    settings.heartbeat_interval_ms = number("share.heartbeat.interval.ms");
+    settings.lock_duration_ms = number("share.record.lock.duration.ms");
+    settings.delivery_count_limit =
+        number("share.delivery.count.limit").try_into().unwrap_or(i16::MAX);
+    settings.max_record_locks = number("share.partition.max.record.locks");
+    settings.may_renew = text("share.renew.acknowledge.enable").eq_ignore_ascii_case("true");
+    settings
+}
+
+/// Lets a group start at `offset`. On that occasion it forgets the topics that have been deleted.
+pub(crate) fn start_share(
+    partitions: &mut SharePartitions,
+    state: &State,
+    group: &str,
+    starts: impl IntoIterator<Item = (PartitionId, i64)>,
+) {
+    partitions.delete(group, |(topic, index)| state.topics.partition_by_id(topic, index).is_err());
+    for (id, offset) in starts {
+        partitions.start_at(group, id, offset);
+    }
+}
+
+impl Housed for ShareGroups {
+    const TOPIC: &'static str = OFFSETS_TOPIC;
+
+    fn loaded(&mut self, state: &State) {
+        self.resume(state.storage.clock.steady(), |group| share_settings(state, group));
+    }
+}
+
+impl Housed for SharePartitions {
+    const TOPIC: &'static str = SHARES_TOPIC;
+
+    fn loaded(&mut self, _: &State) {}
+}
+
+impl<S: Housed> Kind for ShareKind<S> {
+    const TOPIC: &'static str = S::TOPIC;
+    type Service = ShareService<S>;
+
+    fn service(&self, home: &Arc<Home>) -> ShareService<S> {
+        ShareService::new(Host(Arc::clone(home)))
+    }
+
+    async fn load(&self, home: &Home, service: &ShareService<S>) -> Result<(), Error> {
+        let mut state = S::default();
+        home.replay(|batch| replay(&mut state, batch)).await?;
+        state.loaded(&home.metadata.state());
+        service.replace(Some(state));
+        Ok(())
+    }
+
+    async fn run(service: &ShareService<S>) -> io::Error {
+        service.run().await
+    }
+
+    fn resign(service: &ShareService<S>) {
+        service.replace(None);
+    }
+}
+
+fn replay(state: &mut impl ShareState, batch: &RecordBatch<'_>) -> Result<(), Unreadable> {
+    // Only the offsets of other groups are written in transactions.
+    if batch.is_transactional() {
+        return Ok(());
+    }
+    for record in batch.records(&mut Decompressor::default())? {
+        let record = record?;
+        let key = Bytes::copy_from_slice(record.key.unwrap_or_default());
+        state.replay(&Record { key, value: record.value.map(Bytes::copy_from_slice) })?;
+    }
+    Ok(())
+}
+
+impl ShareHost for Host {
+    fn store(&self, records: Vec<Record>) -> Write {
+        self.0.store(&records, None)
+    }
+
+    fn now(&self) -> Timestamp {
+        self.0.metadata.storage.clock.steady()
+    }
+
+    fn write_timeout(&self) -> Duration {
+        self.0.metadata.storage.limits.store_timeout
+    }
+}

@@ -1,0 +1,128 @@
+//! Share sessions: the partitions that a member fetches from a node, and the number of its next request.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, Mutex, Weak};
+
+use kafka_coordinator::shares::{PartitionId, SharePartitions, ShareService};
+use kafka_wire::server::Context;
+use kafka_wire::{ErrorCode, KafkaString};
+
+use crate::sync::lock;
+
+/// The epochs of a request that opens a session, and of one that closes it.
+pub(crate) const OPEN: i32 = 0;
+pub(crate) const CLOSE: i32 = -1;
+
+/// A group id and a member id.
+pub(crate) type Owner = (KafkaString, KafkaString);
+
+/// The sessions of each node.
+#[derive(Default)]
+pub(crate) struct ShareSessions(Mutex<BTreeMap<i32, BTreeMap<Owner, Session>>>);
+
+struct Session {
+    next_epoch: i32,
+    partitions: BTreeSet<PartitionId>,
+    /// The coordinator that has the member's locks.
+    locks: ShareService<SharePartitions>,
+    /// The connection that has opened it.
+    connection: Weak<Opened>,
+}
+
+/// The sessions that a connection has opened. They end with it.
+#[derive(Default)]
+struct Opened(Mutex<(Weak<ShareSessions>, i32, BTreeSet<Owner>)>);
+
+impl ShareSessions {
+    /// Opens a session in place of the member's old one, unless the node has `limit` others.
+    pub(crate) fn open(
+        self: &Arc<Self>,
+        context: &Context,
+        (node, owner): (i32, &Owner),
+        locks: ShareService<SharePartitions>,
+        limit: usize,
+    ) -> Result<(), ErrorCode> {
+        let opened = context.state::<Opened>();
+        let mut all = lock(&self.0);
+        let sessions = all.entry(node).or_default();
+        if sessions.len() >= limit && !sessions.contains_key(owner) {
+            return Err(ErrorCode::SHARE_SESSION_LIMIT_REACHED);
+        }
+        let connection = Arc::downgrade(&opened);
+        let session = Session { next_epoch: 1, partitions: BTreeSet::new(), locks, connection };
+        sessions.insert(owner.clone(), session);
+
+        let mut opened = lock(&opened.0);
+        let mut owners = std::mem::take(&mut opened.2);
+        owners.retain(|owner| sessions.contains_key(owner));
+        owners.insert(owner.clone());
+        *opened = (Arc::downgrade(self), node, owners);
+        Ok(())
+    }
+
+    /// Counts a request of an open session.
+    pub(crate) fn next(&self, key: (i32, &Owner), epoch: i32) -> Result<(), ErrorCode> {
+        self.with(key, |session| match epoch {
+            CLOSE => Ok(()),
+            _ if epoch != session.next_epoch => Err(ErrorCode::INVALID_SHARE_SESSION_EPOCH),
+            _ => {
+                session.next_epoch = epoch.checked_add(1).unwrap_or(1);
+                Ok(())
+            }
+        })?
+    }
+
+    /// Changes the partitions of a session, and returns them.
+    pub(crate) fn change_partitions(
+        &self,
+        key: (i32, &Owner),
+        change: impl FnOnce(&mut BTreeSet<PartitionId>),
+    ) -> Result<Vec<PartitionId>, ErrorCode> {
+        self.with(key, |session| {
+            change(&mut session.partitions);
+            session.partitions.iter().copied().collect()
+        })
+    }
+
+    /// Ends a session, and releases the records that its member holds in its partitions.
+    pub(crate) fn close(&self, key: (i32, &Owner)) {
+        self.close_if(key, |_| true);
+    }
+
+    fn close_if(&self, (node, owner): (i32, &Owner), is_meant: impl FnOnce(&Session) -> bool) {
+        let session = lock(&self.0).get_mut(&node).and_then(|sessions| {
+            sessions.get(owner).is_some_and(is_meant).then(|| sessions.remove(owner))?
+        });
+        let Some(Session { partitions, locks, .. }) = session else { return };
+
+        // A coordinator that has resigned has no locks.
+        let _ = locks.with(|locks, _| {
+            partitions.into_iter().for_each(|id| locks.release((&owner.0, &owner.1), id));
+        });
+    }
+
+    fn with<R>(
+        &self,
+        (node, owner): (i32, &Owner),
+        change: impl FnOnce(&mut Session) -> R,
+    ) -> Result<R, ErrorCode> {
+        let mut all = lock(&self.0);
+        let session = all.get_mut(&node).and_then(|sessions| sessions.get_mut(owner));
+        session.map(change).ok_or(ErrorCode::SHARE_SESSION_NOT_FOUND)
+    }
+}
+
+impl Drop for Opened {
+    fn drop(&mut self) {
+        let (sessions, node, owners) = std::mem::take(&mut *lock(&self.0));
+        // The release is a write, which may need a task.
+        let (Some(sessions), Ok(_)) = (sessions.upgrade(), tokio::runtime::Handle::try_current())
+        else {
+            return;
+        };
+        for owner in &owners {
+            // The member may have opened a new session on another connection.
+            sessions.close_if((node, owner), |session| session.connection.strong_count() == 0);
+        }
+    }
+}

@@ -1,0 +1,230 @@
+//! The members of share groups.
+
+use std::collections::BTreeMap;
+
+use kafka_wire::messages::share_group_describe as describe;
+use kafka_wire::messages::*;
+use kafka_wire::{DecodeError, ErrorCode, KafkaString};
+use uuid::Uuid;
+
+use super::assignor::Assignment;
+use super::settings::ShareSettings;
+use super::state::ShareState;
+use crate::record::read;
+use crate::timers::Timers;
+use crate::{Record, Timestamp};
+
+mod heartbeat;
+
+/// The share groups of one partition of `__consumer_offsets`, with their members.
+#[derive(Debug, Default)]
+pub struct ShareGroups {
+    groups: BTreeMap<KafkaString, Group>,
+    /// The end of each member's session, by group id and member id.
+    sessions: Timers<(KafkaString, KafkaString)>,
+    records: Vec<Record>,
+}
+
+#[derive(Debug, Default)]
+struct Group {
+    epoch: i32,
+    /// The hash of the subscribed topics in this epoch.
+    topics_hash: i64,
+    members: BTreeMap<KafkaString, Member>,
+    /// What each member gets in this epoch. It follows from the rest, so it is not stored.
+    target: Option<BTreeMap<KafkaString, Assignment>>,
+}
+
+#[derive(Debug, Default)]
+struct Member {
+    metadata: ShareGroupMemberMetadataValue,
+    epoch: i32,
+    previous_epoch: i32,
+    assignment: Assignment,
+}
+
+impl ShareGroups {
+    /// Ends the replay, and starts the sessions of the loaded members.
+    pub fn resume(&mut self, now: Timestamp, settings: impl Fn(&str) -> ShareSettings) {
+        for (id, group) in &self.groups {
+            let end = now.saturating_add(settings(id).session_timeout_ms.into());
+            for member in group.members.keys() {
+                self.sessions.set((id.clone(), member.clone()), end);
+            }
+        }
+    }
+
+    /// The ids of all groups, each with the number of its members.
+    pub fn list(&self) -> impl ExactSizeIterator<Item = (&KafkaString, usize)> {
+        self.groups.iter().map(|(id, group)| (id, group.members.len()))
+    }
+
+    /// The number of a group's members, if it exists.
+    #[must_use]
+    pub fn members(&self, id: &str) -> Option<usize> {
+        self.groups.get(id).map(|group| group.members.len())
+    }
+
+    /// Describes a group, if it exists. Topics that `name_of` does not know are left out.
+    pub fn describe(
+        &self,
+        id: &str,
+        name_of: impl Fn(Uuid) -> Option<KafkaString>,
+    ) -> Option<describe::DescribedGroup> {
+        let (id, group) = self.groups.get_key_value(id)?;
+        let members = group.members.iter().map(|(id, member)| {
+            let topics = member.assignment.iter().filter_map(|(&topic_id, partitions)| {
+                Some(describe::TopicPartitions {
+                    topic_id,
+                    topic_name: name_of(topic_id)?,
+                    partitions: partitions.clone(),
+                    ..Default::default()
+                })
+            });
+            let metadata = member.metadata.clone();
+            describe::Member {
+                member_id: id.clone(),
+                rack_id: metadata.rack_id,
+                member_epoch: member.epoch,
+                client_id: metadata.client_id,
+                client_host: metadata.client_host,
+                subscribed_topic_names: metadata.subscribed_topic_names,
+                assignment: describe::Assignment {
+                    topic_partitions: topics.collect(),
+                    ..Default::default()
+                },
+                ..Default::default()
+            }
+        });
+
+        Some(describe::DescribedGroup {
+            group_id: id.clone(),
+            group_state: if group.members.is_empty() { "Empty" } else { "Stable" }.into(),
+            group_epoch: group.epoch,
+            assignment_epoch: group.epoch,
+            assignor_name: "simple".into(),
+            members: members.collect(),
+            ..Default::default()
+        })
+    }
+
+    /// Creates an empty group, unless it exists.
+    ///
+    /// # Errors
+    /// `INVALID_GROUP_ID` if the id is empty, or too long for a record.
+    pub fn create(&mut self, id: &str) -> Result<(), ErrorCode> {
+        if !is_storable(id) {
+            return Err(ErrorCode::INVALID_GROUP_ID);
+        }
+        if !self.groups.contains_key(id) {
+            self.groups.insert(id.into(), Group::default());
+            self.next_epoch(id);
+        }
+        Ok(())
+    }
+
+    /// Deletes a group. Delete the state of its partitions first.
+    ///
+    /// # Errors
+    /// `GROUP_ID_NOT_FOUND` or `NON_EMPTY_GROUP`.
+    pub fn delete(&mut self, id: &str) -> Result<(), ErrorCode> {
+        if self.members(id).ok_or(ErrorCode::GROUP_ID_NOT_FOUND)? > 0 {
+            return Err(ErrorCode::NON_EMPTY_GROUP);
+        }
+        self.groups.remove(id);
+        self.records.extend(Record::tombstone(&ShareGroupMetadataKey { group_id: id.into() }));
+        Ok(())
+    }
+
+    fn next_epoch(&mut self, id: &str) {
+        let Some(group) = self.groups.get_mut(id) else { return };
+        group.epoch = group.epoch.saturating_add(1);
+        group.target = None;
+
+        let value = ShareGroupMetadataValue {
+            epoch: group.epoch,
+            metadata_hash: group.topics_hash,
+            ..Default::default()
+        };
+        self.records.extend(Record::new(&ShareGroupMetadataKey { group_id: id.into() }, &value, 0));
+    }
+
+    fn remove_member(&mut self, group_id: &KafkaString, member_id: &KafkaString) {
+        let Some(group) = self.groups.get_mut(group_id) else { return };
+        group.members.remove(member_id);
+        self.sessions.cancel(&(group_id.clone(), member_id.clone()));
+
+        let (metadata, assignment) = member_keys(group_id, member_id);
+        self.records.extend(Record::tombstone(&assignment));
+        self.records.extend(Record::tombstone(&metadata));
+        self.next_epoch(group_id);
+    }
+
+    /// A snapshot has records in the order of their last changes, so any record may be the first.
+    fn loaded(&mut self, group: &str, member: &str) -> &mut Member {
+        self.groups.entry(group.into()).or_default().members.entry(member.into()).or_default()
+    }
+}
+
+impl ShareState for ShareGroups {
+    fn replay(&mut self, record: &Record) -> Result<(), DecodeError> {
+        use {
+            ShareGroupCurrentMemberAssignmentKey as Key,
+            ShareGroupCurrentMemberAssignmentValue as Value,
+        };
+
+        let record = record.split()?;
+        if let Some((key, value)) = read::<ShareGroupMetadataKey, ShareGroupMetadataValue>(&record)?
+        {
+            let Some(value) = value else {
+                self.groups.remove(&key.group_id);
+                return Ok(());
+            };
+            let group = self.groups.entry(key.group_id).or_default();
+            group.epoch = value.epoch;
+            group.topics_hash = value.metadata_hash;
+        } else if let Some((key, value)) = read::<ShareGroupMemberMetadataKey, _>(&record)? {
+            if let Some(value) = value {
+                self.loaded(&key.group_id, &key.member_id).metadata = value;
+            } else if let Some(group) = self.groups.get_mut(&key.group_id) {
+                group.members.remove(&key.member_id);
+            }
+        } else if let Some((key, Some(value))) = read::<Key, Value>(&record)? {
+            let member = self.loaded(&key.group_id, &key.member_id);
+            let topics = value.assigned_partitions.into_iter();
+            member.epoch = value.member_epoch;
+            member.previous_epoch = value.previous_member_epoch;
+            member.assignment = topics.map(|topic| (topic.topic_id, topic.partitions)).collect();
+        }
+        Ok(())
+    }
+
+    fn advance(&mut self, now: Timestamp) {
+        while let Some((_, (group, member))) = self.sessions.pop(now) {
+            self.remove_member(&group, &member);
+        }
+    }
+
+    fn deadline(&self) -> Option<Timestamp> {
+        self.sessions.deadline()
+    }
+
+    fn take_records(&mut self) -> Vec<Record> {
+        std::mem::take(&mut self.records)
+    }
+}
+
+fn member_keys(
+    group: &KafkaString,
+    member: &KafkaString,
+) -> (ShareGroupMemberMetadataKey, ShareGroupCurrentMemberAssignmentKey) {
+    (
+        ShareGroupMemberMetadataKey { group_id: group.clone(), member_id: member.clone() },
+        ShareGroupCurrentMemberAssignmentKey { group_id: group.clone(), member_id: member.clone() },
+    )
+}
+
+/// Whether a text can be an id in a record's key. With such ids, every record can be encoded.
+fn is_storable(id: &str) -> bool {
+    !id.trim().is_empty() && i16::try_from(id.len()).is_ok()
+}

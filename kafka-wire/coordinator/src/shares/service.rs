@@ -1,0 +1,186 @@
+//! Runs a state machine of share groups on tokio.
+
+use std::sync::Arc;
+use std::time::Duration;
+use std::{fmt, io};
+
+use kafka_wire::ErrorCode;
+use tokio::sync::oneshot;
+
+use super::state::ShareState;
+use crate::driver::{Driver, Job, Machine, Write, size, steady_now};
+use crate::outbox::Outbox;
+use crate::{Mark, Record, Timestamp};
+
+/// Kafka's default of `share.coordinator.write.timeout.ms`.
+const WRITE_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// What a [`ShareService`] needs from your broker.
+///
+/// The service holds its lock while it calls these functions. They must not block or call it back.
+pub trait ShareHost: Send + Sync + 'static {
+    /// Starts to append records, all or none, after all earlier ones.
+    fn store(&self, records: Vec<Record>) -> Write;
+
+    /// The time. By default, it starts at the system's time, and then ignores steps of that clock.
+    fn now(&self) -> Timestamp {
+        steady_now()
+    }
+
+    /// How long a write may take before it counts as failed. By default, five seconds.
+    fn write_timeout(&self) -> Duration {
+        WRITE_TIMEOUT
+    }
+}
+
+/// A state machine whose records are stored and whose timers fire. Clones share it.
+///
+/// Spawn [`run`](Self::run), which fires the timers and completes the writes.
+pub struct ShareService<S>(Arc<Driver<Hosted<S>>>);
+
+struct Hosted<S> {
+    /// `None` if it has resigned.
+    state: Option<S>,
+    outbox: Outbox<Output>,
+    host: Box<dyn ShareHost>,
+}
+
+enum Output {
+    Store(Mark, Vec<Record>),
+    /// Lets a caller answer its client.
+    Release(oneshot::Sender<()>),
+}
+
+impl<S: ShareState> ShareService<S> {
+    /// A service that has resigned, until you [`replace`](Self::replace) its state.
+    pub fn new(host: impl ShareHost) -> Self {
+        let hosted = Hosted { state: None, outbox: Outbox::default(), host: Box::new(host) };
+        Self(Arc::new(Driver::new(hosted)))
+    }
+
+    /// Serves a state that you have replayed, or resigns. Do not call this from the future of a write.
+    pub fn replace(&self, state: Option<S>) {
+        self.0.replace(|hosted| hosted.state = state);
+    }
+
+    /// Advances the state to the host's time, calls `change` with both, and starts to store its records.
+    /// The result may rest on changes that are not durable yet.
+    ///
+    /// # Errors
+    /// `NOT_COORDINATOR` if the service has resigned.
+    pub fn with<R>(&self, change: impl FnOnce(&mut S, Timestamp) -> R) -> Result<R, ErrorCode> {
+        let result = self.0.with(|hosted, now| hosted.change(now, change));
+        self.0.flush();
+        result
+    }
+
+    /// Same as [`with`](Self::with), but returns when this change and all earlier ones are durable.
+    ///
+    /// # Errors
+    /// `NOT_COORDINATOR` if the service resigns first. The change may have been stored all the same.
+    pub async fn call<R>(
+        &self,
+        change: impl FnOnce(&mut S, Timestamp) -> R,
+    ) -> Result<R, ErrorCode> {
+        let (sender, mut released) = oneshot::channel();
+        let result = self.0.with(|hosted, now| {
+            let result = hosted.change(now, change);
+            hosted.outbox.after_stored(Output::Release(sender));
+            result
+        })?;
+        self.0.flush();
+
+        match released.try_recv() {
+            Ok(()) => {}
+            Err(oneshot::error::TryRecvError::Closed) => return Err(ErrorCode::NOT_COORDINATOR),
+            Err(_) => released.await.map_err(|_| ErrorCode::NOT_COORDINATOR)?,
+        }
+        Ok(result)
+    }
+
+    /// Waits until `check` holds or the service has resigned. It runs now and after every change.
+    pub async fn wait_until(&self, mut check: impl FnMut(&S) -> bool) {
+        self.0
+            .wait_until(|hosted| hosted.state.as_ref().is_none_or(&mut check).then_some(()))
+            .await;
+    }
+
+    /// Fires timers and completes writes until a write fails, and returns its error. The service has
+    /// then resigned.
+    pub async fn run(&self) -> io::Error {
+        self.0.run().await
+    }
+}
+
+impl<S> Clone for ShareService<S> {
+    fn clone(&self) -> Self {
+        Self(Arc::clone(&self.0))
+    }
+}
+
+impl<S> fmt::Debug for ShareService<S> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("ShareService").finish_non_exhaustive()
+    }
+}
+
+impl<S: ShareState> Hosted<S> {
+    fn change<R>(
+        &mut self,
+        now: Timestamp,
+        change: impl FnOnce(&mut S, Timestamp) -> R,
+    ) -> Result<R, ErrorCode> {
+        let state = self.state.as_mut().ok_or(ErrorCode::NOT_COORDINATOR)?;
+        let result = change(state, now);
+
+        let records = state.take_records();
+        if !records.is_empty() {
+            self.outbox.store(|mark| Output::Store(mark, records));
+        }
+        Ok(result)
+    }
+}
+
+impl<S: ShareState> Machine for Hosted<S> {
+    fn now(&self) -> Timestamp {
+        self.host.now()
+    }
+
+    fn advance(&mut self, now: Timestamp) {
+        let _ = self.change(now, S::advance);
+    }
+
+    fn deadline(&self) -> Option<Timestamp> {
+        self.state.as_ref()?.deadline()
+    }
+
+    fn write_timeout(&self) -> Duration {
+        self.host.write_timeout()
+    }
+
+    fn next_job(&mut self) -> Option<Job<Self>> {
+        loop {
+            match self.outbox.poll()? {
+                Output::Store(mark, records) => {
+                    let size = records.iter().map(size).sum();
+                    return Some(Job::Store(mark, size, Write::start(|| self.host.store(records))));
+                }
+                // The caller may be gone.
+                Output::Release(caller) => _ = caller.send(()),
+            }
+        }
+    }
+
+    fn stored(&mut self, mark: Mark) {
+        self.outbox.stored(mark);
+    }
+
+    fn resign(&mut self) {
+        self.state = None;
+        self.outbox.fail();
+    }
+
+    fn has_resigned(&self) -> bool {
+        self.state.is_none()
+    }
+}

@@ -1,0 +1,37 @@
+//! The settings of one share group.
+
+/// The settings of one share group. Pass the present ones with each request.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct ShareSettings {
+    /// `group.share.max.size`: the most members.
+    pub max_size: usize,
+    /// `share.session.timeout.ms`: how long a member may be silent.
+    pub session_timeout_ms: i32,
+    /// `share.heartbeat.interval.ms`.
+    pub heartbeat_interval_ms: i32,
+    /// `share.record.lock.duration.ms`: how long a member may hold a record.
+    pub lock_duration_ms: i32,
+    /// `share.delivery.count.limit`: how often a record is delivered at most.
+    pub delivery_count_limit: i16,
+    /// `share.partition.max.record.locks`: how far deliveries may be ahead of a partition's oldest
+    /// unfinished record.
+    pub max_record_locks: i32,
+    /// `share.renew.acknowledge.enable`: whether members may renew their locks.
+    pub may_renew: bool,
+}
+
+/// Kafka's defaults.
+impl Default for ShareSettings {
+    fn default() -> Self {
+        Self {
+            max_size: 200,
+            session_timeout_ms: 45_000,
+            heartbeat_interval_ms: 5000,
+            lock_duration_ms: 30_000,
+            delivery_count_limit: 5,
+            max_record_locks: 2000,
+            may_renew: true,
+        }
+    }
+}

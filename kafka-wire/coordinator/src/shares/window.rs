@@ -1,0 +1,198 @@
+//! The records of a share partition that are in flight: from the oldest unfinished one to the newest
+//! that was delivered.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+use kafka_wire::KafkaString;
+use kafka_wire::messages::share_snapshot_record::StateBatch;
+
+use crate::Timestamp;
+
+mod acquire;
+
+pub use acquire::{Offer, Wish};
+
+/// Kafka's numbers for the states that are stored.
+const AVAILABLE: i8 = 0;
+const ACKNOWLEDGED: i8 = 2;
+const ARCHIVED: i8 = 4;
+
+#[derive(Debug, Default)]
+pub(super) struct Window {
+    /// All records before this one are finished.
+    pub(super) start: i64,
+    /// By their first offsets. They follow each other from `start` on, without gaps.
+    runs: BTreeMap<i64, Run>,
+    /// Whether something has changed that must be stored.
+    pub(super) is_changed: bool,
+}
+
+/// Consecutive records in the same state.
+#[derive(Debug, Clone)]
+pub(super) struct Run {
+    pub(super) end: i64,
+    pub(super) status: Status,
+    deliveries: i16,
+    /// The records with which these were first delivered. They are delivered together again.
+    batch: Range<i64>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) enum Status {
+    Available,
+    Acquired(Lock),
+    Acknowledged,
+    /// Rejected, delivered too often, aborted, or not in the log.
+    Archived,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct Lock {
+    pub(super) member: KafkaString,
+    pub(super) until: Timestamp,
+    /// Whether the records are archived if they come back.
+    is_last_delivery: bool,
+}
+
+impl Window {
+    pub(super) fn load(start: i64, batches: &[StateBatch]) -> Self {
+        let mut window = Self { start, ..Self::default() };
+        for batch in batches {
+            let status = match batch.delivery_state {
+                ACKNOWLEDGED => Status::Acknowledged,
+                ARCHIVED => Status::Archived,
+                _ => Status::Available,
+            };
+            window.push(batch.first_offset, Status::Available, 0);
+            window.push(batch.last_offset.saturating_add(1), status, batch.delivery_count);
+        }
+        window
+    }
+
+    /// What a restart keeps. Locks are not stored, and neither are the deliveries that they belong to.
+    pub(super) fn stored(&self) -> Vec<StateBatch> {
+        let mut batches: Vec<StateBatch> = Vec::new();
+        for (&first_offset, run) in &self.runs {
+            let state = match run.status {
+                Status::Available => (AVAILABLE, run.deliveries),
+                Status::Acquired(_) => (AVAILABLE, run.deliveries - 1),
+                Status::Acknowledged => (ACKNOWLEDGED, run.deliveries),
+                Status::Archived => (ARCHIVED, run.deliveries),
+            };
+            match batches.last_mut() {
+                _ if state == (AVAILABLE, 0) => {}
+                Some(last)
+                    if last.last_offset + 1 == first_offset
+                        && (last.delivery_state, last.delivery_count) == state =>
+                {
+                    last.last_offset = run.end - 1;
+                }
+                _ => batches.push(StateBatch {
+                    first_offset,
+                    last_offset: run.end - 1,
+                    delivery_state: state.0,
+                    delivery_count: state.1,
+                    ..Default::default()
+                }),
+            }
+        }
+        batches
+    }
+
+    /// The offset after the window.
+    pub(super) fn end(&self) -> i64 {
+        self.runs.last_key_value().map_or(self.start, |(_, run)| run.end)
+    }
+
+    /// The first record that can be acquired, if the window may grow to `max_size` records.
+    pub(super) fn next_offset(&self, max_size: i32) -> Option<i64> {
+        let available = self.runs.iter().find(|(_, run)| run.status == Status::Available);
+        let has_room = self.end() - self.start < max_size.into();
+        available.map(|(first, _)| *first).or_else(|| has_room.then(|| self.end()))
+    }
+
+    pub(super) fn count(&self, is_counted: impl Fn(&Status) -> bool) -> i64 {
+        let counted = self.runs.iter().filter(|(_, run)| is_counted(&run.status));
+        counted.map(|(first, run)| run.end - first).sum()
+    }
+
+    /// When the first lock runs out.
+    pub(super) fn deadline(&self) -> Option<Timestamp> {
+        self.runs.values().filter_map(|run| Some(run.status.lock()?.until)).min()
+    }
+
+    /// Whether `member` holds all of these records that are in the window.
+    pub(super) fn is_held_by(&self, member: &str, offsets: &Range<i64>) -> bool {
+        let before = self.runs.range(..offsets.end).rev();
+        let mut runs = before.take_while(|(_, run)| run.end > offsets.start);
+        runs.all(|(_, run)| run.status.lock().is_some_and(|lock| lock.member == member))
+    }
+
+    /// Changes the runs of exactly these offsets.
+    pub(super) fn change(&mut self, offsets: Range<i64>, mut change: impl FnMut(&mut Run)) {
+        if offsets.is_empty() {
+            return;
+        }
+        self.split_at(offsets.start);
+        self.split_at(offsets.end);
+        self.runs.range_mut(offsets).for_each(|(_, run)| change(run));
+    }
+
+    /// Takes back the records whose locks `has_ended`.
+    pub(super) fn release(&mut self, has_ended: impl Fn(&Lock) -> bool) {
+        for run in self.runs.values_mut().filter(|run| run.status.lock().is_some_and(&has_ended)) {
+            run.status.release();
+            self.is_changed = true;
+        }
+    }
+
+    /// Moves the start to `offset`, if that is later, and then past the finished records.
+    pub(super) fn move_start(&mut self, offset: i64) {
+        let old = self.start;
+        if offset > self.start {
+            self.split_at(offset);
+            self.runs = self.runs.split_off(&offset);
+            self.start = offset;
+        }
+        while let Some(first) = self.runs.first_entry().filter(|it| it.get().status.is_finished()) {
+            self.start = first.remove().end;
+        }
+        self.is_changed |= self.start != old;
+    }
+
+    /// Extends the window up to `end`, by one batch.
+    fn push(&mut self, end: i64, status: Status, deliveries: i16) {
+        let batch = self.end()..end;
+        if !batch.is_empty() {
+            self.runs.insert(batch.start, Run { end, status, deliveries, batch });
+        }
+    }
+
+    fn split_at(&mut self, offset: i64) {
+        let Some((_, run)) = self.runs.range_mut(..offset).next_back() else { return };
+        if run.end > offset {
+            let rest = run.clone();
+            run.end = offset;
+            self.runs.insert(offset, rest);
+        }
+    }
+}
+
+impl Status {
+    pub(super) fn lock(&self) -> Option<&Lock> {
+        match self {
+            Self::Acquired(lock) => Some(lock),
+            _ => None,
+        }
+    }
+
+    pub(super) fn is_finished(&self) -> bool {
+        matches!(self, Self::Acknowledged | Self::Archived)
+    }
+
+    pub(super) fn release(&mut self) {
+        let is_spent = self.lock().is_some_and(|lock| lock.is_last_delivery);
+        *self = if is_spent { Self::Archived } else { Self::Available };
+    }
+}

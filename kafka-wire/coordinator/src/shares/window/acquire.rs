@@ -1,0 +1,220 @@
+//! Decides which records a member gets.
+
+use std::ops::Range;
+
+use kafka_wire::KafkaString;
+use kafka_wire::messages::share_fetch::AcquiredRecords;
+
+use super::{Lock, Status, Window};
+use crate::Timestamp;
+use crate::shares::settings::ShareSettings;
+
+/// What a member asks for.
+#[derive(Debug, Clone, Default)]
+#[non_exhaustive]
+pub struct Wish {
+    /// The member's id.
+    pub member: KafkaString,
+    /// How many records it wants.
+    pub max_records: i32,
+    /// How many records it wants in one range.
+    pub batch_size: i32,
+    /// Whether `max_records` is exact (KIP-1206). Otherwise, it gets the rest of the last batch too.
+    pub is_exact: bool,
+}
+
+/// What you have read from a partition's log.
+#[derive(Debug, Clone, Default)]
+#[non_exhaustive]
+pub struct Offer {
+    /// The offset from which you have read.
+    pub from: i64,
+    /// The offsets of each batch, in order.
+    pub batches: Vec<Range<i64>>,
+    /// Those of the batches that nobody may get, such as aborted ones.
+    pub hidden: Vec<Range<i64>>,
+}
+
+/// One acquisition.
+struct Taking<'a> {
+    window: &'a mut Window,
+    wish: &'a Wish,
+    settings: &'a ShareSettings,
+    until: Timestamp,
+    /// How many more records it may take.
+    room: i64,
+    taken: Vec<Range<i64>>,
+}
+
+impl Window {
+    pub(in crate::shares) fn acquire(
+        &mut self,
+        now: Timestamp,
+        wish: &Wish,
+        offer: &Offer,
+        settings: &ShareSettings,
+    ) -> Vec<AcquiredRecords> {
+        let (Some(first), Some(last)) = (offer.batches.first(), offer.batches.last()) else {
+            return Vec::new();
+        };
+        // The offsets have been altered since the read.
+        if offer.from > self.end() {
+            return Vec::new();
+        }
+        self.skip(offer.from..first.start);
+
+        // A full window gives out only records that have come back.
+        let free = i64::from(settings.max_record_locks) - (self.end() - self.start);
+        let (room, end) = match free {
+            1.. => (free, last.end),
+            _ => (self.end() - offer.from, last.end.min(self.end())),
+        };
+        let mut taking = Taking {
+            window: self,
+            wish,
+            settings,
+            until: now.saturating_add(settings.lock_duration_ms.into()),
+            room: room.min(wish.max_records.into()),
+            taken: Vec::new(),
+        };
+        taking.take_again(first.start..end);
+        taking.take_new(&offer.batches, end);
+
+        let taken = taking.taken;
+        self.hide(&offer.hidden, &taken);
+        taken.into_iter().flat_map(|offsets| self.acquired(offsets)).collect()
+    }
+
+    /// Archives the offsets that the log does not have.
+    fn skip(&mut self, gap: Range<i64>) {
+        if gap.is_empty() {
+            return;
+        }
+        self.push(gap.end, Status::Archived, 0);
+        self.change(gap, |run| {
+            if run.status == Status::Available {
+                run.status = Status::Archived;
+            }
+        });
+        self.move_start(self.start);
+    }
+
+    /// Archives the hidden records among those that were just taken.
+    fn hide(&mut self, hidden: &[Range<i64>], taken: &[Range<i64>]) {
+        for taken in taken {
+            let later = hidden.iter().skip(hidden.partition_point(|it| it.end <= taken.start));
+            for hidden in later.take_while(|hidden| hidden.start < taken.end) {
+                let both = hidden.start.max(taken.start)..hidden.end.min(taken.end);
+                self.change(both, |run| run.status = Status::Archived);
+                self.is_changed = true;
+            }
+        }
+    }
+
+    /// The locked records among `offsets`, in ranges with one delivery count each.
+    fn acquired(&self, offsets: Range<i64>) -> Vec<AcquiredRecords> {
+        let locked = self.runs.range(offsets).filter(|(_, run)| run.status.lock().is_some());
+        let ranges = locked.map(|(&first_offset, run)| AcquiredRecords {
+            first_offset,
+            last_offset: run.end - 1,
+            delivery_count: run.deliveries,
+            ..Default::default()
+        });
+        ranges.collect()
+    }
+}
+
+impl Taking<'_> {
+    /// Takes records that are in the window already, batch by batch.
+    fn take_again(&mut self, offered: Range<i64>) {
+        if offered.is_empty() {
+            return;
+        }
+        self.window.split_at(offered.start);
+        self.window.split_at(offered.end);
+        let available =
+            self.window.runs.range(offered).filter(|it| it.1.status == Status::Available);
+        let runs: Vec<_> = available.map(|(first, run)| (*first, run.clone())).collect();
+
+        for batch in runs.chunk_by(|a, b| a.1.batch == b.1.batch) {
+            // Records that keep coming back travel apart, so that one bad record spoils no others.
+            let is_suspect = batch.iter().any(|(_, run)| run.deliveries >= self.suspect_from());
+            if self.room <= 0 || (is_suspect && !self.taken.is_empty()) {
+                self.room = 0;
+                return;
+            }
+            self.take_batch(batch);
+            if is_suspect {
+                self.room = 0;
+            }
+        }
+    }
+
+    /// Takes the available runs of one batch. Of suspect records, it takes half as many at each delivery,
+    /// and a single one at the last.
+    fn take_batch(&mut self, runs: &[(i64, super::Run)]) {
+        let limit = self.settings.delivery_count_limit;
+        let mut most = if self.wish.is_exact { self.room } else { i64::MAX };
+        let mut share = None;
+        let mut count = 0;
+        for (first, run) in runs {
+            if limit > 2 && run.deliveries >= limit - 1 {
+                most = most.min(1);
+            } else if let Ok(halvings) = u32::try_from(run.deliveries - self.suspect_from()) {
+                let size = (run.batch.end - run.batch.start).checked_shr(halvings + 1).unwrap_or(0);
+                // A share that is used up already does not stop the batch.
+                if share.is_none() && *share.insert(size.max(1)) > count {
+                    most = most.min(size.max(1));
+                }
+            }
+            if count >= most {
+                return;
+            }
+
+            let size = (run.end - first).min(most - count);
+            self.take(*first..first + size);
+            count += size;
+        }
+    }
+
+    /// Extends the window by whole batches of the log, at most up to `end`.
+    fn take_new(&mut self, batches: &[Range<i64>], end: i64) {
+        let first = self.window.end();
+        if self.room <= 0 || first >= end {
+            return;
+        }
+        let wanted = first.saturating_add(self.room);
+        let end = batches.iter().map(|batch| batch.end).find(|end| *end >= wanted).unwrap_or(end);
+        if self.wish.is_exact {
+            self.window.push(end, Status::Available, 0);
+            return self.take(first..end.min(wanted));
+        }
+
+        let starts = batches.iter().map(|batch| batch.start).take_while(|start| *start < end);
+        for cut in starts.chain([end]) {
+            let from = self.window.end();
+            if cut == end || cut - from >= self.wish.batch_size.max(1).into() {
+                self.window.push(cut, Status::Available, 0);
+                self.take(from..cut);
+            }
+        }
+    }
+
+    fn take(&mut self, offsets: Range<i64>) {
+        self.window.change(offsets.clone(), |run| {
+            run.deliveries = run.deliveries.saturating_add(1);
+            run.status = Status::Acquired(Lock {
+                member: self.wish.member.clone(),
+                until: self.until,
+                is_last_delivery: run.deliveries >= self.settings.delivery_count_limit,
+            });
+        });
+        self.room -= offsets.end - offsets.start;
+        self.taken.push(offsets);
+    }
+
+    /// After how many deliveries a record is suspect: half of the limit.
+    fn suspect_from(&self) -> i16 {
+        (self.settings.delivery_count_limit.saturating_add(1) / 2).max(2)
+    }
+}
