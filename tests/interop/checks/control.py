@@ -51,8 +51,8 @@ def junit() -> str:
     return "JUnit: " + re.search(r"\d+ tests successful", done.stdout)[0]
 
 
-def after_a_stop(how: str) -> str:
-    """Says what a busy transactional producer of librdkafka does when its coordinator stops or crashes."""
+def after_stops(how: str) -> list[str]:
+    """Says what a busy transactional producer of librdkafka does when each node in turn stops or crashes, and returns."""
     command = "kafka-wire broker --listen 127.0.0.1:0 --nodes 3 --topic orders:3 --control 127.0.0.1:0 --exit-with-stdin"
     pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "stderr": subprocess.DEVNULL}
     with subprocess.Popen(command.split(), **pipes) as process:
@@ -73,8 +73,15 @@ def after_a_stop(how: str) -> str:
         producer = subprocess.Popen([PYTHON, "-c", BUSY_PRODUCER, broker["bootstrap_servers"]], stderr=subprocess.DEVNULL)
         try:
             check(goes_on(60), "the producer does not start")
-            call(f"/nodes/{call('/transactions/busy/coordinator')['node']}/{how}", b"")
-            return "goes on" if goes_on(40) else "hangs" if producer.poll() is None else "fails"
+            ends = []
+            for node in (1, 2, 3) * 2:
+                call(f"/nodes/{node}/{how}", b"")
+                is_working = goes_on(30)
+                call(f"/nodes/{node}/start", b"")
+                if not (goes_on(30) if is_working else goes_on(15)):
+                    return [*ends, "hangs" if producer.poll() is None else "fails"]
+                ends.append("goes on" if is_working else "waits for the node")
+            return ends
         finally:
             producer.kill()
             producer.wait()
@@ -82,7 +89,7 @@ def after_a_stop(how: str) -> str:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--stops", type=int, help="instead, count how often librdkafka hangs in this many stops and crashes")
+    parser.add_argument("--stops", type=int, help="instead, count the hangs of this many producers, in up to six stops each")
     parser.add_argument("--programs", help="the folder with `kafka-wire`, instead of building it")
     given = parser.parse_args()
     folder = given.programs or pathlib.Path(cargo("kafka-wire")).parent
@@ -91,7 +98,7 @@ def main() -> None:
     with concurrent.futures.ThreadPoolExecutor(6) as pool:
         if given.stops:
             for how in ("stop", "crash"):
-                ends = list(pool.map(after_a_stop, [how] * given.stops))
+                ends = [end for ends in pool.map(after_stops, [how] * given.stops) for end in ends]
                 print(how, {end: ends.count(end) for end in sorted(set(ends))}, flush=True)
             return
         for part in [pool.submit(part) for part in (manual, pytest, junit)]:
