@@ -102,7 +102,8 @@ impl Broker {
         records: &[Record],
     ) -> Result<i64, Error> {
         let log = self.log(topic, partition)?;
-        if is_internal(topic) {
+        // Only a test may write into a coordinator's log.
+        if is_internal(topic) && self.0.memory.is_none() {
             return Err(ErrorCode::INVALID_TOPIC_EXCEPTION.into());
         }
 

@@ -47,7 +47,7 @@
 //! has. A group with many patterns matches them over several heartbeats. Unlike in RE2/J, Unicode's
 //! tables are current, scripts also have their short names, and `(?i)\p{Ll}` matches all capitals.
 //!
-//! Left out: share groups, Streams groups, settings of single groups, and converting a group with
+//! Share groups are in [`shares`](crate::shares). Left out: Streams groups, settings of single groups, and converting a group with
 //! members between the two protocols (as with `group.consumer.migration.policy=disabled`).
 
 use std::collections::BTreeMap;
