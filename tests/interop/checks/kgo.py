@@ -20,7 +20,7 @@ SUITE = CACHE / "kgo.test"
 PACKAGE = "github.com/twmb/franz-go/pkg/kgo"
 ISOLATED = ["unshare", "--user", "--map-root-user", "--net"]
 SETTINGS = {"KGO_TEST_RF": "1", "KGO_TEST_RECORDS": "2000", "KGO_TEST_MAX_TOPIC_PARTS": "7"}
-QUICK = "^Test(TxnEtl|ConsumeRegex|848RegexBrokerResolves|AddRemovePartitions|ShareGroupAckOnClose|ShareGroupOffsetsAdmin)$"
+QUICK = "^Test(TxnEtl|ConsumeRegex|848RegexBrokerResolves|AddRemovePartitions|ShareGroup(OffsetsAdmin)?)$"
 
 
 def inside(program: str, test: str, nodes: str) -> None:
