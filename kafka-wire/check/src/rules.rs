@@ -4,6 +4,7 @@ mod api_versions;
 mod classic_groups;
 mod configs;
 mod consumer_groups;
+mod corners;
 mod fetch;
 mod frames;
 mod group_admin;
@@ -34,6 +35,7 @@ pub(crate) const AREAS: &[&[crate::rule::Rule]] = &[
     offsets::RULES,
     transactions::RULES,
     transactions_v2::RULES,
+    corners::RULES,
 ];
 
 /// What the modules of rules use.

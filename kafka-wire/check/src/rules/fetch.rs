@@ -280,7 +280,7 @@ fn fetch_both(t: &Session<'_>, fetch: Request, first: &Partition, second: &Parti
 }
 
 /// Only the lower bound is a rule: a busy broker answers late.
-fn expect_wait(t: &Session<'_>, fetch: Request) -> Field {
+pub(super) fn expect_wait(t: &Session<'_>, fetch: Request) -> Field {
     let start = Instant::now();
     let result = t.fetched(fetch.with("max_wait_ms", 150)).ok();
     let waited = start.elapsed().as_millis();

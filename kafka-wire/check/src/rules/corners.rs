@@ -1,0 +1,131 @@
+//! Requests that few clients send: entries given twice, limits that contradict each other, the ids of
+//! replicas, and the administration of folders and features.
+
+use super::prelude::*;
+
+rules!(
+    /// Of a partition that a Produce names twice, only the last batch is written.
+    #[api(PRODUCE)]
+    fn partition_twice_is_written_once(t: &Session) {
+        let partition = t.partition();
+        let entry = |count| fields! { index: partition.index, records: batch(count) };
+        t.produced(partition.produce_all(vec![entry(1), entry(2)])).ok();
+        t.ends_at(&partition, 2);
+    }
+
+    /// Of a partition that a Fetch names twice, the last offset counts.
+    #[api(FETCH)]
+    fn partition_twice_is_fetched_once(t: &Session) {
+        let partition = t.partition();
+        t.append(&partition, batch(1));
+        let twice = [partition.position(99), partition.position(0)];
+        t.polled(partition.fetch(0).with("partitions", twice)).batches().has_len(1);
+    }
+
+    /// A fetch of a backlog gets at least min_bytes.
+    #[api(FETCH)]
+    fn backlog_fills_min_bytes(t: &Session) {
+        let partition = backlog(t, 8, 50_000);
+        t.polled(partition.fetch(0).with("min_bytes", 400_000)).batches().has_len(8);
+    }
+
+    /// A partition counts towards min_bytes only up to its own limit, so the fetch waits.
+    #[api(FETCH)]
+    fn full_partition_does_not_end_the_wait(t: &Session) {
+        let fetch = backlog(t, 4, 2000).fetch(0).with("partition_max_bytes", 3000);
+        super::fetch::expect_wait(t, fetch.with("min_bytes", 6000)).batches().at(0);
+    }
+
+    /// A fetch with the id of a broker that is no replica gets NOT_LEADER_OR_FOLLOWER.
+    #[api(FETCH, "4-14")]
+    fn unknown_replica_is_refused(t: &Session) {
+        let answer = t.send_once(&t.partition().fetch(0).with("replica_id", 987_654));
+        answer.one("responses.partitions").error(E::NOT_LEADER_OR_FOLLOWER);
+    }
+
+    /// A later epoch of the session 0 gets FETCH_SESSION_ID_NOT_FOUND.
+    #[api(FETCH, "7+")]
+    fn session_0_does_not_exist(t: &Session) {
+        t.send(request!(FETCH { session_epoch: 1 })).error(E::FETCH_SESSION_ID_NOT_FOUND);
+    }
+
+    /// A topic that exists gets TOPIC_ALREADY_EXISTS, even if its configs are invalid.
+    #[api(CREATE_TOPICS)]
+    fn existence_comes_before_configs(t: &Session) {
+        let create = create_topic(&t.partition().topic, 1);
+        let create = create.with("configs", configs(&[("no.such.config", "1")]));
+        t.send(create).one("topics").error(E::TOPIC_ALREADY_EXISTS);
+    }
+
+    /// A topic that a deletion names once by its name and once by its id gets INVALID_REQUEST, and stays.
+    #[api(DELETE_TOPICS, "6+")]
+    fn topic_by_name_and_by_id_stays(t: &Session) {
+        let first = t.partition();
+        let topics = [fields! { name: first.topic }, fields! { topic_id: first.topic_id }];
+        let delete = delete_topic(&first.topic).with("topics", topics);
+        t.send(delete).one("responses").error(E::INVALID_REQUEST);
+        t.ends_at(&first, 0);
+    }
+
+    /// An unknown topic has authorized operations too, if they are asked for (KIP-430).
+    #[api(METADATA, "8+")]
+    fn unknown_topic_has_operations(t: &Session) {
+        let ask = metadata(&t.name(Kind::Topic)).with("include_topic_authorized_operations", true);
+        t.send(ask).one("topics").at_least("topic_authorized_operations", 0);
+    }
+
+    /// Before version 12, a request for a topic by its id gets INVALID_REQUEST.
+    #[api(METADATA, "10-11")]
+    fn id_needs_version_12(t: &Session) {
+        let topics = [fields! { name: "", topic_id: Uuid::new_v4() }];
+        t.send(request!(METADATA { topics })).one("topics").error(E::INVALID_REQUEST);
+    }
+
+    /// If the newest record is deleted, the timestamp -3 still finds a record.
+    #[api(LIST_OFFSETS, "7+")]
+    fn largest_timestamp_survives_a_deletion(t: &Session) {
+        let partition = t.partition_with(&[CREATE_TIME]);
+        for timestamp in [now(), now() - 5000] {
+            t.append(&partition, batch_with(BatchOptions::new(), &[timestamp]));
+        }
+        t.result(partition.delete_records(1)).ok();
+        t.result(partition.list_offsets(-3)).ok().at_least("offset", 0);
+    }
+
+    /// The answer to a repeated batch has the original's timestamp as its time of appending.
+    #[api(PRODUCE)]
+    fn repeat_has_the_originals_time(t: &Session) {
+        let partition = t.partition_with(&[CREATE_TIME]);
+        let batch = t.idempotent().batch(0, 1);
+        t.append(&partition, batch.clone());
+        let stored = t.log(&partition).at(0).int("max_timestamp");
+        t.append(&partition, batch).is("log_append_time_ms", stored);
+    }
+
+    /// A move to a folder that the broker lacks gets LOG_DIR_NOT_FOUND (KIP-113).
+    #[api(ALTER_REPLICA_LOG_DIRS)]
+    fn unknown_folder_is_refused(t: &Session) {
+        let first = t.partition();
+        let topics = [fields! { name: first.topic, partitions: [first.index] }];
+        let dirs = [fields! { path: format!("/{}", t.prefix), topics: topics }];
+        let answer = t.send(request!(ALTER_REPLICA_LOG_DIRS { dirs }).to(first.route));
+        answer.one("results.partitions").error(E::LOG_DIR_NOT_FOUND);
+    }
+
+    /// A level for a feature that no broker has gets INVALID_UPDATE_VERSION (KIP-584).
+    #[api(UPDATE_FEATURES, "2+")]
+    fn unknown_feature_is_refused(t: &Session) {
+        let feature_updates = [fields! { feature: t.prefix, max_version_level: 1 }];
+        let update = request!(UPDATE_FEATURES { feature_updates, validate_only: true });
+        t.send(update.to(Route::Controller)).error(E::INVALID_UPDATE_VERSION);
+    }
+);
+
+/// A new partition with `count` batches of about `size` bytes.
+fn backlog(t: &Session<'_>, count: usize, size: usize) -> Partition {
+    let partition = t.partition();
+    for _ in 0..count {
+        t.append(&partition, large(size));
+    }
+    partition
+}
