@@ -13,7 +13,8 @@ from typing import Any
 SCHEMAS = pathlib.Path(__file__).resolve().parents[2] / "data/schemas/clients"
 # How long a stalled broker may take for an answer.
 PATIENCE_S = 120
-NUMBERS = {"bool": ">?", "int8": ">b", "int16": ">h", "int32": ">i", "int64": ">q"}
+NUMBERS = {"bool": ">?", "int8": ">b", "int16": ">h", "uint16": ">H", "int32": ">i", "int64": ">q", "float64": ">d"}
+SIZED = ("string", "bytes", "records")
 
 Message = dict[str, Any]
 
@@ -37,13 +38,19 @@ def varint(number: int) -> bytes:
 
 
 class Codec:
-    """Encodes and decodes one message in one of its flexible versions."""
+    """Encodes and decodes one message in one of its versions."""
 
     def __init__(self, name: str, version: int) -> None:
         self.root, self.version = schema(name), version
         self.common = {struct_["name"]: struct_ for struct_ in self.root.get("commonStructs", [])}
-        if not within(self.root["flexibleVersions"], version):
-            raise ValueError(f"{name} is not flexible in version {version}")
+        self.is_flexible = within(self.root["flexibleVersions"], version)
+
+    def length(self, kind: str, length: int) -> bytes:
+        return varint(length + 1) if self.is_flexible else struct.pack(">h" if kind == "string" else ">i", length)
+
+    def has_marker(self, field: Message, kind: str) -> bool:
+        """Whether a byte before a struct says that it is not null."""
+        return kind == field.get("type") and within(field.get("nullableVersions", "none"), self.version)
 
     def fields(self, owner: Message, kind: str) -> list[Message]:
         every = self.common.get(kind, owner)["fields"]
@@ -51,18 +58,20 @@ class Codec:
 
     def encode(self, field: Message, kind: str, value: Any) -> bytes:
         if kind in NUMBERS:
-            default = str(field.get("default", 0)).replace("false", "0").replace("true", "1")
+            default = str(field.get("default", 0)).lower().replace("false", "0").replace("true", "1")
             return struct.pack(NUMBERS[kind], int(default, 0) if value is None else value)
         if kind == "uuid":
             return bytes(value or 16)
         if value is None and within(field.get("nullableVersions", "none"), self.version):
-            return b"\0"
-        if kind in ("string", "bytes", "records"):
+            return self.length(kind, -1) if kind in SIZED or kind.startswith("[]") else b"\xff"
+        if kind in SIZED:
             data: bytes = value.encode() if isinstance(value, str) else value or b""
-            return varint(len(data) + 1) + data
+            return self.length(kind, len(data)) + data
         if kind.startswith("[]"):
-            return varint(len(value or []) + 1) + b"".join(self.encode(field, kind[2:], one) for one in value or [])
-        return b"".join(self.encode(f, f["type"], value.get(f["name"])) for f in self.fields(field, kind)) + b"\0"
+            elements = [self.encode(field, kind[2:], one) for one in value or []]
+            return self.length(kind, len(elements)) + b"".join(elements)
+        content = b"".join(self.encode(f, f["type"], value.get(f["name"])) for f in self.fields(field, kind))
+        return b"\1" * self.has_marker(field, kind) + content + b"\0" * self.is_flexible
 
     def decode(self, field: Message, kind: str, read: Callable[[int], bytes]) -> Any:
         def number() -> int:
@@ -73,18 +82,18 @@ class Codec:
             return struct.unpack(NUMBERS[kind], read(struct.calcsize(NUMBERS[kind])))[0]
         if kind == "uuid":
             return read(16)
-        if kind in ("string", "bytes", "records") or kind.startswith("[]"):
-            length = number() - 1
+        if kind in SIZED or kind.startswith("[]"):
+            fixed = "int16" if kind == "string" else "int32"
+            length = number() - 1 if self.is_flexible else self.decode(field, fixed, read)
             if length < 0:
                 return None
             if kind.startswith("[]"):
                 return [self.decode(field, kind[2:], read) for _ in range(length)]
             return read(length).decode() if kind == "string" else read(length)
-        is_nullable = field.get("type") == kind and within(field.get("nullableVersions", "none"), self.version)
-        if is_nullable and read(1) == b"\xff":
+        if self.has_marker(field, kind) and read(1) == b"\xff":
             return None
         message = {f["name"]: self.decode(f, f["type"], read) for f in self.fields(field, kind)}
-        for _ in range(number()):
+        for _ in range(number() if self.is_flexible else 0):
             number()
             read(number())
         return message
@@ -102,23 +111,23 @@ class Connection:
 
     def ask(self, api: str, version: int, **request: Any) -> Message:
         codec = Codec(f"{api}Response", version)
-        body = self.exchange(frame(api, version, **request))
+        body = self.exchange(frame(api, version, **request), codec.is_flexible)
         response: Message = codec.decode(codec.root, "", io.BytesIO(body).read)
         return response
 
-    def exchange(self, request: bytes) -> bytes:
+    def exchange(self, request: bytes, is_flexible: bool = True) -> bytes:
         """Sends a frame, and returns the response without its header."""
         self.socket.sendall(request)
         # The size, the correlation id and the header's empty tags.
-        if len(header := self.reader.read(9)) < 9:
+        if len(header := self.reader.read(8 + is_flexible)) < 8 + is_flexible:
             api, version = struct.unpack_from(">hh", request, 4)
             raise ConnectionError(f"the broker closed the connection after API {api} version {version}")
-        return self.reader.read(int.from_bytes(header[:4], "big") - 5)
+        return self.reader.read(int.from_bytes(header[:4], "big") - 4 - is_flexible)
 
 
 def frame(api: str, version: int, **request: Any) -> bytes:
     codec = Codec(f"{api}Request", version)
-    header = struct.pack(">hhih", codec.root["apiKey"], version, 1, -1) + b"\0"
+    header = struct.pack(">hhih", codec.root["apiKey"], version, 1, -1) + b"\0" * codec.is_flexible
     content = header + codec.encode(codec.root, "", request)
     return struct.pack(">i", len(content)) + content
 
