@@ -67,7 +67,8 @@ class World:
         yield "ListPartitionReassignments", 0, {"Topics": self.each_topic(PartitionIndexes=[0])}
         yield "AlterReplicaLogDirs", 2, {"Dirs": [{"Path": "/none", "Topics": self.each_topic(Partitions=[0])}]}
         for version, level in ((1, 1), (1, 9), (2, 1), (2, 0)):
-            yield "UpdateFeatures", version, {"FeatureUpdates": [{"Feature": "group.version", "MaxVersionLevel": level}]}
+            update = {"Feature": "group.version", "MaxVersionLevel": level}
+            yield "UpdateFeatures", version, {"FeatureUpdates": [update]}
 
     def records(self) -> Iterator[Request]:
         now = int(time.time() * 1000)
@@ -133,7 +134,8 @@ class World:
         for version in (3, 6):
             yield "TxnOffsetCommit", version, stranger | {"GroupId": self.a, "Topics": self.each_topic(Partitions=[{}])}
         yield "EndTxn", 3, stranger
-        yield "WriteTxnMarkers", 1, {"Markers": [{"ProducerId": 1 << 51, "Topics": self.each_topic(PartitionIndexes=[0])}]}
+        marker = {"ProducerId": 1 << 51, "Topics": self.each_topic(PartitionIndexes=[0])}
+        yield "WriteTxnMarkers", 1, {"Markers": [marker]}
 
     def settings(self) -> Iterator[Request]:
         named = ((TOPIC, self.a), (TOPIC, self.missing), (BROKER, "1"), (METRICS, self.a), (GROUP, self.a))

@@ -1,5 +1,5 @@
-"""No request multiplies the example broker's memory. For a request of every API, each list is sent with a thousand entries,
-equal or numbered, alone and beside each other text at its greatest length. Linux only.
+"""No request multiplies the example broker's memory. For a request of every API, each list is sent with a thousand
+entries, equal or numbered, alone and beside each other text at a great length. Linux only.
 """
 
 import argparse

@@ -23,13 +23,18 @@ fn answer(
     request: CreateTopicsRequest,
     context: &Context,
 ) -> Result<CreateTopicsResponse, Refused> {
-    let layouts = request.topics.iter().filter_map(|topic| layout(state, topic).ok());
+    let repeated = repeated(request.topics.iter().map(|topic| &topic.name));
+    let counted = request.topics.iter().filter(|topic| {
+        !repeated.contains(&topic.name)
+            && topic.name != METADATA_TOPIC
+            && authorize(state, context, &topic.name).is_ok()
+    });
+    let layouts = counted.filter_map(|topic| layout(state, topic).ok());
     if layouts.map(|layout| layout.size().0).fold(0, usize::saturating_add) > MAX_PARTITIONS {
         let text = format!("one request may create at most {MAX_PARTITIONS} partitions");
         return Err(Refused::new(ErrorCode::POLICY_VIOLATION, text));
     }
 
-    let repeated = repeated(request.topics.iter().map(|topic| &topic.name));
     let topics = distinct(&request.topics, |topic| &topic.name).map(|topic| {
         let created = match repeated.contains(&topic.name) {
             true => Err(twice()),

@@ -55,7 +55,7 @@ fn answer(
                 topic_authorized_operations: state.rights.operations(
                     context,
                     Target::Topic(name),
-                    true,
+                    may_see(name).is_ok(),
                 ),
                 ..Default::default()
             });

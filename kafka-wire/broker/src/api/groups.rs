@@ -113,6 +113,9 @@ impl Handle<TxnOffsetCommitRequest> for Broker {
         request: TxnOffsetCommitRequest,
         context: &Context,
     ) -> Reply<TxnOffsetCommitResponse> {
+        let target = Target::Transaction(&request.transactional_id);
+        self.state().rights.check(context, Operation::Write, target)?;
+
         refuse_share_group(self, context, &request.group_id, ErrorCode::GROUP_ID_NOT_FOUND).await?;
         let groups = self.0.groups.of(&request.group_id).await?;
         let (id, group) = (request.transactional_id.clone(), request.group_id.clone());
@@ -178,7 +181,6 @@ async fn verify_offsets(
 ) -> Result<(), ErrorCode> {
     let partition = {
         let state = broker.state();
-        state.rights.check(context, Operation::Write, Target::Transaction(transactional_id))?;
         state.rights.check(context, Operation::Read, Target::Group(group))?;
         state.check_coordinator(context, OFFSETS_TOPIC, group)?;
         state.topics.home_of(OFFSETS_TOPIC, group)

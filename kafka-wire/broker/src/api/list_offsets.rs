@@ -11,7 +11,6 @@ use kafka_wire::server::{Context, Handle, Reply};
 use super::READ_COMMITTED;
 use crate::authorizer::{Operation, Target};
 use crate::broker::Broker;
-use crate::distinct::keep_last;
 use crate::error::Error;
 use crate::work::is_light;
 
@@ -31,7 +30,7 @@ const NOTHING: Found = (-1, -1);
 impl Handle<ListOffsetsRequest> for Broker {
     async fn handle(
         &self,
-        mut request: ListOffsetsRequest,
+        request: ListOffsetsRequest,
         context: &Context,
     ) -> Reply<ListOffsetsResponse> {
         // How often the request names each partition.
@@ -43,11 +42,6 @@ impl Handle<ListOffsetsRequest> for Broker {
                 .iter()
                 .for_each(|it| *counts.entry(it.partition_index).or_default() += 1);
         }
-        keep_last(
-            &mut request.topics,
-            |of| (of.name.clone(), &mut of.partitions),
-            |it| it.partition_index,
-        );
 
         let named = request.topics.iter();
         let named =
@@ -58,13 +52,15 @@ impl Handle<ListOffsetsRequest> for Broker {
         for topic in &request.topics {
             let target = Target::Topic(&topic.name);
             let allowed = self.state().rights.check(context, Operation::Describe, target);
-            let counts = counts.get(&topic.name);
+            let counts = counts.entry(topic.name.clone()).or_default();
 
             let mut partitions = Vec::new();
             for asked in &topic.partitions {
                 let key = (&*topic.name, asked.partition_index);
-                let found = match (allowed, counts.and_then(|counts| counts.get(&key.1))) {
+                let found = match (allowed, counts.remove(&key.1)) {
                     (Err(code), _) => Err(code),
+                    // It has its answer already.
+                    (Ok(()), None) => continue,
                     (Ok(()), Some(2..)) => Err(ErrorCode::INVALID_REQUEST),
                     (Ok(()), _) => {
                         self.offset(context, &topic.name, asked, request.isolation_level).await

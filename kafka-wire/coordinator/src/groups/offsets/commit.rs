@@ -39,13 +39,22 @@ const EXPIRING_RECORD_VERSION: ApiVersion = 1;
 const MAX_REPEATED_BYTES: usize = 1 << 20;
 const ORDINARY_ID: usize = 255;
 
+/// The errors for a producer whose transaction cannot take offsets.
+const OF_TRANSACTIONS: [ErrorCode; 5] = [
+    ErrorCode::INVALID_PRODUCER_EPOCH,
+    ErrorCode::INVALID_PRODUCER_ID_MAPPING,
+    ErrorCode::INVALID_TXN_STATE,
+    ErrorCode::PRODUCER_FENCED,
+    ErrorCode::TRANSACTION_ABORTABLE,
+];
+
 /// The offset for one partition of a request, until something refuses it.
 type Entry = Result<(Place, OffsetCommitValue), ErrorCode>;
 
 /// Serves either API. Their topics and partitions are different types with the same fields.
 macro_rules! commit {
     ($self:ident, $client:ident, $request:ident, $topic:ident, $partition:ident;
-     $admitted:expr, $who:expr, $by_id:expr, $expires:expr) => {{
+     $admitted:expr, $verified:expr, $who:expr, $by_id:expr, $expires:expr) => {{
         let mut entries = Vec::new();
         for asked in &$request.topics {
             let id = $by_id.then_some(asked.topic_id);
@@ -61,7 +70,8 @@ macro_rules! commit {
                     topic_id: topic?.id,
                     ..Default::default()
                 };
-                Ok((find_place(topic?, partition.partition_index)?, value))
+                let place = find_place(topic?, partition.partition_index)?;
+                $verified.map(|()| (place, value))
             }));
         }
 
@@ -103,7 +113,7 @@ impl Coordinator {
         };
         let topics = commit!(
             self, client, request, OffsetCommitResponseTopic, OffsetCommitResponsePartition;
-            admitted, who, version >= TOPIC_IDS, expires
+            admitted, Ok(()), who, version >= TOPIC_IDS, expires
         );
         OffsetCommitResponse { topics, ..Default::default() }
     }
@@ -116,13 +126,19 @@ impl Coordinator {
     ) -> TxnOffsetCommitResponse {
         let (id, group) = (&request.transactional_id, &request.group_id);
         let producer = Producer { id: request.producer_id, epoch: request.producer_epoch };
-        let admitted = client
+        let verified = client
             .admit(Resource::Group(group))
             .and_then(|()| client.admit(Resource::Transaction { id, producer, group }))
             .and_then(|()| {
                 let protocol = Protocol::of_txn_offset_commit(version);
                 client.guard.map_or(Ok(()), |guard| self.markers.check(guard, producer, protocol))
             });
+        // As in Kafka, an error of a topic comes before one of the transaction's state.
+        let admitted = match verified {
+            Err(code) if OF_TRANSACTIONS.contains(&code) => Ok(()),
+            other => other,
+        };
+
         let who = Committer {
             member_id: &request.member_id,
             instance_id: request.group_instance_id.as_deref(),
@@ -132,7 +148,7 @@ impl Coordinator {
         };
         let topics = commit!(
             self, client, request, TxnOffsetCommitResponseTopic, TxnOffsetCommitResponsePartition;
-            admitted, who, version >= TXN_EPOCHS_AND_IDS, -1
+            admitted, verified, who, version >= TXN_EPOCHS_AND_IDS, -1
         );
         TxnOffsetCommitResponse { topics, ..Default::default() }
     }
