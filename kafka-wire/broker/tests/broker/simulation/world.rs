@@ -145,6 +145,12 @@ impl World {
         self.pause(0..2000).await;
         self.has_trouble.store(false, Relaxed);
         while self.start_process().await.is_err() {}
+
+        // An open of a start that was given up may still land, and fence that process.
+        sleep(Duration::from_secs(25)).await;
+        if self.processes.lock().unwrap().last().unwrap().serving.is_finished() {
+            self.start_process().await.unwrap();
+        }
     }
 
     /// Lets open transactions time out, checks that only the newest process still runs, and restarts it.
