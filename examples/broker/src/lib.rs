@@ -6,7 +6,6 @@
 //! `docs/testing.md` lists its APIs and how it differs from Kafka; `broker --help` lists its limits.
 
 use std::fmt;
-use std::net::SocketAddr;
 use std::process::ExitCode;
 
 use clap::Parser;
@@ -19,7 +18,9 @@ use tracing::{Level, info};
 
 mod harness;
 mod limits;
+mod properties;
 mod sasl;
+mod settings;
 #[cfg(feature = "tls")]
 mod tls;
 
@@ -39,18 +40,11 @@ Exit status: 0 after a signal or the end of its input; 2 wrong usage, or the bro
 #[derive(Parser)]
 #[command(name = "broker", after_help = EXAMPLES)]
 pub struct Args {
-    /// The address to listen on; port 0 picks a free port.
-    #[arg(long, value_name = "HOST:PORT", default_value = "127.0.0.1:9092")]
-    listen: String,
-    /// The address that clients connect to, if it is not the one to listen on.
-    #[arg(long, value_name = "HOST:PORT")]
-    advertise: Option<String>,
+    #[command(flatten)]
+    settings: settings::Settings,
     /// The number of nodes. They listen on the given port and on those after it.
     #[arg(long, value_name = "N", default_value_t = 1)]
     nodes: usize,
-    /// A config of all nodes, by its name in Kafka's server.properties; may be given again.
-    #[arg(long, value_name = "KEY=VALUE", value_parser = config)]
-    config: Vec<(String, String)>,
     /// A topic to start with, which has one partition unless you give a number; may be given again.
     #[arg(long, value_name = "NAME[:PARTITIONS]", value_parser = topic)]
     topic: Vec<(String, usize)>,
@@ -95,7 +89,7 @@ pub struct Args {
 /// Leaves out the settings, which contain passwords.
 impl fmt::Debug for Args {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Args").field("listen", &self.listen).finish_non_exhaustive()
+        f.debug_struct("Args").field("listen", &self.settings.listen).finish_non_exhaustive()
     }
 }
 
@@ -133,7 +127,7 @@ async fn serve(args: Args, log: &Log) -> Result<(), String> {
 }
 
 fn builder(args: &Args, log: &Log) -> Result<Builder, String> {
-    let mut builder = Cluster::builder().listen(&args.listen).nodes(args.nodes);
+    let mut builder = Cluster::builder().nodes(args.nodes);
     builder = args.limits.apply(args.sasl.apply(builder), args.retention_bytes);
     builder = args.harness.apply(builder);
     #[cfg(feature = "tls")]
@@ -151,39 +145,28 @@ fn builder(args: &Args, log: &Log) -> Result<Builder, String> {
         let log = log.clone();
         builder = builder.log(move |line| log.line(line));
     }
-    if let Some(given) = &args.advertise {
-        let (host, port) = advertised(given)?;
-        builder = builder.advertise(&host, port);
-    }
-    if let Some(partitions) = args.partitions {
-        builder = builder.config("num.partitions", partitions);
-    }
     if args.late_topics {
         builder = builder.late_topics();
     }
-    if args.no_auto_create {
-        builder = builder.config("auto.create.topics.enable", false);
-    }
-    Ok(args.config.iter().fold(builder, |builder, (key, value)| builder.config(key, value)))
-}
 
-fn config(text: &str) -> Result<(String, String), &'static str> {
-    let (key, value) = text.split_once('=').ok_or("write KEY=VALUE")?;
-    Ok((key.into(), value.into()))
+    #[cfg(feature = "tls")]
+    let tls = args.tls.is_on();
+    #[cfg(not(feature = "tls"))]
+    let tls = false;
+    let offered =
+        settings::Offered { sasl: args.sasl.has_users(), tls, control: args.harness.has_control() };
+    args.settings.apply(builder, offered, |mut builder| {
+        if let Some(partitions) = args.partitions {
+            builder = builder.config("num.partitions", partitions);
+        }
+        if args.no_auto_create {
+            builder = builder.config("auto.create.topics.enable", false);
+        }
+        builder
+    })
 }
 
 fn topic(text: &str) -> Result<(String, usize), &'static str> {
     let (name, partitions) = text.split_once(':').unwrap_or((text, "1"));
     Ok((name.into(), partitions.parse().map_err(|_| "write NAME:PARTITIONS")?))
-}
-
-/// The host and port that clients connect to.
-fn advertised(given: &str) -> Result<(String, u16), String> {
-    // An IPv6 address has brackets here, but not in the protocol.
-    if let Ok(address) = given.parse::<SocketAddr>() {
-        return Ok((address.ip().to_string(), address.port()));
-    }
-    let parts = given.rsplit_once(':').filter(|(host, _)| !host.is_empty());
-    let parts = parts.and_then(|(host, port)| Some((host.to_owned(), port.parse().ok()?)));
-    parts.ok_or_else(|| format!("cannot advertise {given}: write HOST:PORT"))
 }

@@ -27,7 +27,7 @@ pub(crate) struct Limits {
     #[arg(long, value_name = "BYTES", default_value_t = 64 << 20)]
     max_batch_bytes: usize,
     /// Partitions of all topics but the internal ones. A topic name has at most 249 bytes, the value of a topic
-    /// config 1000.
+    /// config 32767.
     #[arg(long, value_name = "COUNT", default_value_t = 10_000)]
     max_partitions: usize,
     /// The memory for the records of all partitions. Beyond it, the largest partition drops its

@@ -10,13 +10,13 @@ use kafka_test_cluster::kafka_wire::sasl::PasswordMechanism;
 #[derive(Clone, Args)]
 #[command(group = ArgGroup::new("user").multiple(true))]
 pub(crate) struct Sasl {
-    /// The user and password with which clients must authenticate through SASL/PLAIN. Without this
-    /// option or --sasl-scram, they need not.
+    /// A user and password for SASL/PLAIN; may be given again. With this option or --sasl-scram,
+    /// clients must authenticate.
     #[arg(long, value_name = "USER:PASSWORD", value_parser = login, group = "user")]
-    sasl_plain: Option<(String, String)>,
-    /// The user and password for SCRAM-SHA-256 and SCRAM-SHA-512.
+    sasl_plain: Vec<(String, String)>,
+    /// A user and password for SCRAM-SHA-256 and SCRAM-SHA-512; may be given again.
     #[arg(long, value_name = "USER:PASSWORD", value_parser = login, group = "user")]
-    sasl_scram: Option<(String, String)>,
+    sasl_scram: Vec<(String, String)>,
     /// How long a session lasts, unless the client authenticates again.
     #[arg(long, value_name = "MILLISECONDS", requires = "user")]
     sasl_session_ms: Option<u64>,
@@ -28,11 +28,15 @@ fn login(text: &str) -> Result<(String, String), &'static str> {
 }
 
 impl Sasl {
+    pub(crate) fn has_users(&self) -> bool {
+        !self.sasl_plain.is_empty() || !self.sasl_scram.is_empty()
+    }
+
     pub(crate) fn apply(&self, mut builder: Builder) -> Builder {
-        if let Some((user, password)) = &self.sasl_plain {
+        for (user, password) in &self.sasl_plain {
             builder = builder.user_with(user, password, &[PasswordMechanism::Plain]);
         }
-        if let Some((user, password)) = &self.sasl_scram {
+        for (user, password) in &self.sasl_scram {
             let scram = [PasswordMechanism::SCRAM_SHA_256, PasswordMechanism::SCRAM_SHA_512];
             builder = builder.user_with(user, password, &scram);
         }

@@ -18,6 +18,10 @@ pub(crate) struct Tls {
 }
 
 impl Tls {
+    pub(crate) fn is_on(&self) -> bool {
+        self.tls
+    }
+
     pub(crate) fn apply(&self, builder: Builder) -> Builder {
         if self.tls { builder.tls() } else { builder }
     }

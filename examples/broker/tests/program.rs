@@ -89,6 +89,23 @@ fn it_says_when_it_is_ready_and_ends_with_its_input() {
 }
 
 #[test]
+fn it_reads_a_server_properties() {
+    let path = format!("{}/server-{}.properties", env!("CARGO_TARGET_TMPDIR"), std::process::id());
+    let text = "\u{feff}# Saved on Windows\r\nnode.id = 7\r\n\r\n\
+                listeners=CONTROLLER://:9093,\\\r\n    PLAINTEXT://:0\r\n\
+                advertised.listeners: PLAINTEXT\\://kafka.example:29092 \r\n";
+    std::fs::write(&path, text).expect("a file");
+    let (mut running, address) = started(&[&path]);
+    running.kill().and_then(|()| running.wait()).expect("the broker ends");
+    assert_eq!(address, "kafka.example:29092");
+
+    let secured = broker(&[&path, "--config", "listeners=SASL_PLAINTEXT://:0"]).output();
+    let text = String::from_utf8(secured.expect("the broker runs").stderr).expect("text");
+    assert!(text.starts_with("broker: the listener SASL_PLAINTEXT needs users"), "{text}");
+    std::fs::remove_file(path).expect("it is there");
+}
+
+#[test]
 fn further_nodes_are_advertised_on_the_next_ports() {
     let arguments =
         ["--listen", "127.0.0.1:0", "--advertise", "[2001:db8::1]:19092", "--nodes", "2"];

@@ -79,7 +79,7 @@ impl Broker {
         let mut attempt = 1;
         loop {
             let mut storage =
-                Storage::new(Arc::clone(&store), epoch, Arc::clone(&clock), config.limits.clone());
+                Storage::new(Arc::clone(&store), epoch, Arc::clone(&clock), checked.limits.clone());
             storage.span_bytes = config.rig.span_bytes.unwrap_or(storage.span_bytes);
             storage.is_trusted = config.rig.memory.is_some();
             let storage = Arc::new(storage);
@@ -102,7 +102,7 @@ impl Broker {
         checked: Checked,
         config: &Config,
     ) -> Result<Self, Error> {
-        let Checked { nodes, configs, rights, groups, transactions } = checked;
+        let Checked { nodes, configs, rights, groups, transactions, .. } = checked;
         let state =
             State::new(Arc::clone(storage), nodes, configs, rights, config.rig.users.clone());
         let metadata = Metadata::load(state).await?;

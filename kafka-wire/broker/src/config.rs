@@ -1,17 +1,20 @@
 //! The settings with which a broker starts.
 
+use std::collections::BTreeSet;
 use std::fmt;
 use std::net::SocketAddr;
 use std::sync::Arc;
+use std::time::Duration;
 
 use kafka_coordinator::groups::GroupConfig;
 use kafka_coordinator::transactions::TransactionConfig;
 use kafka_wire::server::Refused;
+use tracing::warn;
 
 use crate::acls::Acls;
 use crate::authorizer::Authorizer;
 use crate::clock::Simulated;
-use crate::configs::Configs;
+use crate::configs::{Configs, has_effect};
 use crate::error::{Error, ErrorKind};
 use crate::limits::Limits;
 use crate::memory::MemoryStore;
@@ -26,6 +29,11 @@ const DEFAULTS: [(&str, &str); 3] = [
     ("offsets.topic.num.partitions", "1"),
     ("transaction.state.log.num.partitions", "1"),
 ];
+
+/// What a request may have besides one batch of `message.max.bytes`.
+const REQUEST_MARGIN: usize = 64 << 10;
+
+pub(crate) const RACK_SELECTOR: &str = "org.apache.kafka.common.replica.RackAwareReplicaSelector";
 
 pub(crate) type Pairs = Vec<(String, String)>;
 
@@ -46,6 +54,7 @@ pub(crate) struct Rig {
     /// Each node with its own settings, in place of the one that the address gives.
     pub(crate) nodes: Vec<(Node, Pairs)>,
     pub(crate) cluster_id: Option<String>,
+    pub(crate) first_node_id: Option<i32>,
     pub(crate) users: Users,
     /// The store, if it is the test cluster's memory, and how much of it there is.
     pub(crate) memory: Option<(MemoryStore, usize)>,
@@ -61,6 +70,7 @@ pub(crate) struct Rig {
 pub(crate) struct Checked {
     pub(crate) nodes: Nodes,
     pub(crate) configs: Configs,
+    pub(crate) limits: Limits,
     pub(crate) rights: Rights,
     pub(crate) groups: GroupConfig,
     pub(crate) transactions: TransactionConfig,
@@ -83,6 +93,9 @@ impl Config {
 
     /// Sets a config by its name in Kafka's `server.properties`. Any value for
     /// `authorizer.class.name` makes the broker enforce its ACLs.
+    ///
+    /// An unknown name is an error. The names of Kafka's configs that have no effect here are logged as
+    /// one warning.
     pub fn set(mut self, name: &str, value: impl fmt::Display) -> Self {
         self.settings.push((name.into(), value.to_string()));
         self
@@ -108,22 +121,41 @@ impl Config {
         // The test cluster has Kafka's defaults.
         let defaults = DEFAULTS.into_iter().filter(|_| self.rig.nodes.is_empty());
         let settings = self.settings.iter().map(|(name, value)| (name.as_str(), value.as_str()));
+        let mut limits = self.limits.clone();
+        let mut idle = BTreeSet::new();
         for (name, value) in defaults.chain(settings) {
-            groups.set(name, value).and_then(|_| transactions.set(name, value)).map_err(invalid)?;
+            let (name, value) = (name.trim(), value.trim());
+            let of_groups = groups.set(name, value).map_err(invalid)?;
+            let of_transactions = transactions.set(name, value).map_err(invalid)?;
             configs.fix("", name, value).map_err(refused)?;
+
+            let is_id = name == "node.id" && self.rig.nodes.is_empty();
+            let is_limit = set_limit(&mut limits, name, value);
+            if !(of_groups || of_transactions || is_id || is_limit || has_effect(name)) {
+                idle.insert(name);
+            }
+        }
+        fit_requests(&mut limits, &configs);
+        if configs.text("log.retention.ms") == "0" {
+            return Err(invalid("the time of retention cannot be 0; write -1 to keep records"));
         }
 
-        let nodes = match self.rig.nodes.is_empty() {
+        let mut nodes = match self.rig.nodes.is_empty() {
             true => vec![self.only_node(configs.number("node.id"))?],
             false => self.rig.nodes.clone(),
         };
-        for (node, settings) in &nodes {
+        for (node, settings) in &mut nodes {
             let id = node.id.to_string();
             let ids = [("node.id", id.as_str()), ("broker.id", id.as_str())];
             let own = settings.iter().map(|(name, value)| (name.as_str(), value.as_str()));
             for (name, value) in ids.into_iter().chain(own) {
                 configs.fix(&id, name, value).map_err(refused)?;
             }
+            node.rack = configs.set_on(&id, "broker.rack").filter(|rack| !rack.is_empty());
+        }
+        configs.start(if let [(only, _)] = &nodes[..] { Some(only.id) } else { None });
+        if !idle.is_empty() {
+            warn!("these settings have no effect: {}", Vec::from_iter(idle).join(", "));
         }
 
         let acls = Acls {
@@ -137,8 +169,9 @@ impl Config {
             ..Acls::default()
         };
         let rights = Rights { acls, custom: self.authorizer.clone() };
-        let nodes = Nodes::new(nodes.into_iter().map(|(node, _)| node).collect());
-        Ok(Checked { nodes, configs, rights, groups, transactions })
+        let nodes = nodes.into_iter().map(|(node, _)| node).collect();
+        let nodes = Nodes::new(nodes, selects_by_rack(&configs)?);
+        Ok(Checked { nodes, configs, limits, rights, groups, transactions })
     }
 
     fn only_node(&self, id: i32) -> Result<(Node, Pairs), Error> {
@@ -153,14 +186,54 @@ impl Config {
         let Some((host, port)) = parts.filter(|(host, _)| !host.is_empty()) else {
             return Err(invalid(format!("expected an address as HOST:PORT, found {address:?}")));
         };
-        if id < 0 {
-            return Err(invalid(format!("node.id: expected a number from 0 on, found {id}")));
-        }
 
-        let node = Node { id, host: host.into(), port, is_running: true };
+        let node = Node { id, host: host.into(), port, rack: None, is_running: true };
         let listener = format!("PLAINTEXT://{}", node.address());
         Ok((node, vec![("advertised.listeners".into(), listener)]))
     }
+}
+
+/// Of Kafka's plugins, the broker has only the one that Kafka ships.
+fn selects_by_rack(configs: &Configs) -> Result<bool, Error> {
+    match configs.text("replica.selector.class") {
+        "" => Ok(false),
+        RACK_SELECTOR => Ok(true),
+        _ => Err(invalid(format!("invalid replica.selector.class; write {RACK_SELECTOR}"))),
+    }
+}
+
+/// Sets one of the server's limits to a value that has been checked. Returns whether `name` is one.
+fn set_limit(limits: &mut Limits, name: &str, value: &str) -> bool {
+    let server = &mut limits.server;
+    match name {
+        "max.connections" => server.max_connections = value.parse().unwrap_or(usize::MAX),
+        "max.connections.per.ip" => {
+            server.max_connections_per_ip = value.parse().unwrap_or(usize::MAX);
+        }
+        "socket.request.max.bytes" => {
+            server.socket_request_max_bytes = value.parse().unwrap_or(usize::MAX);
+        }
+        // A negative time means never.
+        "connections.max.idle.ms" => {
+            server.connections_max_idle =
+                value.parse().map_or(Duration::MAX, Duration::from_millis);
+        }
+        _ => return false,
+    }
+    true
+}
+
+/// Makes room for a batch of `message.max.bytes`, and for a request of `socket.request.max.bytes`.
+fn fit_requests(limits: &mut Limits, configs: &Configs) {
+    let batch = configs.if_set::<usize>("message.max.bytes");
+    let batch = batch.map(|bytes| bytes.saturating_add(REQUEST_MARGIN));
+    let Some(request) = configs.if_set("socket.request.max.bytes").max(batch) else { return };
+
+    let server = &mut limits.server;
+    server.socket_request_max_bytes = server.socket_request_max_bytes.max(request);
+    // With the four bytes of its size.
+    server.queued_max_request_bytes =
+        server.queued_max_request_bytes.max(request.saturating_add(4));
 }
 
 /// Leaves out the values, which may be secret.

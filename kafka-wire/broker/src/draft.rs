@@ -89,6 +89,7 @@ impl<'a> Draft<'a> {
         validate_only: bool,
     ) -> Result<Uuid, Refused> {
         self.check_new_name(name)?;
+        self.configs.check(Resource::Topic, name, configs)?;
         self.check_layout(name, &layout)?;
         if validate_only {
             return Ok(Uuid::nil());

@@ -12,6 +12,7 @@ pub(crate) struct Node {
     /// The host and port that clients connect to.
     pub(crate) host: KafkaString,
     pub(crate) port: u16,
+    pub(crate) rack: Option<KafkaString>,
     pub(crate) is_running: bool,
 }
 
@@ -19,6 +20,8 @@ pub(crate) struct Node {
 #[derive(Debug, Clone)]
 pub(crate) struct Nodes {
     pub(crate) all: Vec<Node>,
+    /// Whether consumers are sent to a replica in their rack.
+    pub(crate) selects_by_rack: bool,
     /// The number of placed partitions, which take turns on the nodes.
     pub(crate) placed: usize,
 }
@@ -32,8 +35,8 @@ impl Node {
 }
 
 impl Nodes {
-    pub(crate) fn new(all: Vec<Node>) -> Self {
-        Self { all, placed: 0 }
+    pub(crate) fn new(all: Vec<Node>, selects_by_rack: bool) -> Self {
+        Self { all, selects_by_rack, placed: 0 }
     }
 
     pub(crate) fn get(&self, id: i32) -> Option<&Node> {

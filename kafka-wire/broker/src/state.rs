@@ -92,7 +92,7 @@ impl State {
 
     /// Changes this state, and nothing else: logs and coordinators hear only of what is durable.
     ///
-    /// It fails only for a config that this version does not know.
+    /// It fails only for a kind of resource that this version does not know.
     pub(crate) fn apply(&mut self, change: &Change) -> Result<(), Refused> {
         match change {
             Change::Start(start) => self.start = start.clone(),

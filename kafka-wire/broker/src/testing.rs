@@ -36,9 +36,21 @@ const PRODUCER: usize = 512;
 /// Adds a node with the next id, from 1 on, and with settings of its own. Its listener must have its id
 /// as its name.
 pub fn add_node(config: &mut Config, host: &str, port: u16, settings: Vec<(String, String)>) {
-    let id = config.rig.nodes.last().map_or(1, |(node, _)| node.id + 1);
-    config.rig.nodes.push((Node { id, host: host.into(), port, is_running: true }, settings));
+    let first = config.rig.first_node_id.unwrap_or(1);
+    let id = config.rig.nodes.last().map_or(first, |(node, _)| node.id + 1);
+    config
+        .rig
+        .nodes
+        .push((Node { id, host: host.into(), port, rack: None, is_running: true }, settings));
 }
+
+/// Lets the nodes that are added afterwards count from `id`.
+pub fn first_node_id(config: &mut Config, id: i32) {
+    config.rig.first_node_id = Some(id);
+}
+
+/// The value of `replica.selector.class` that sends consumers to a replica in their rack.
+pub const RACK_SELECTOR: &str = crate::config::RACK_SELECTOR;
 
 /// Adds a user who is not in the store.
 pub fn add_user(config: &mut Config, name: &str, password: &str, mechanism: PasswordMechanism) {
@@ -111,6 +123,12 @@ impl Controls {
         config.rig.cluster_id = Some(cluster_id.into());
         config.rig.memory = Some((store.clone(), max_bytes));
         Ok(Self { broker: Broker::open(store.clone(), config).await?, store, max_bytes })
+    }
+
+    /// The server's limits, after the configs that change them.
+    #[must_use]
+    pub fn server_limits(&self) -> kafka_wire::server::Limits {
+        self.broker.storage().limits.server.clone()
     }
 
     /// The name of the topic with this id.

@@ -83,7 +83,7 @@ mod topics;
 pub use api::{GroupRequest, GroupResponse};
 pub use choices::Choices;
 pub use client::{Client, Resource};
-pub use config::GroupConfig;
+pub use config::{GroupConfig, GroupOverrides};
 pub use guard::Guard;
 #[cfg(feature = "server")]
 pub use service::{GroupHost, GroupService, Waiter};

@@ -5,7 +5,10 @@ use std::sync::Arc;
 use std::time::Duration;
 use std::{fmt, io};
 
-use kafka_broker::__testing::{Controls, add_node, add_user, clean_automatically, set_late_topics};
+use kafka_broker::__testing::{
+    Controls, RACK_SELECTOR, add_node, add_user, clean_automatically, first_node_id,
+    set_late_topics,
+};
 use kafka_broker::{Broker, Config};
 use kafka_wire::sasl::{PasswordMechanism, Passwords};
 use kafka_wire::server::{Gate, ServedBy, Server};
@@ -35,6 +38,8 @@ type Pairs = Vec<(String, String)>;
 #[must_use]
 pub struct Builder {
     nodes: usize,
+    first_id: i32,
+    racks: Vec<String>,
     listen: String,
     advertise: Option<(String, u16)>,
     configs: Pairs,
@@ -73,6 +78,8 @@ impl Builder {
     fn new() -> Self {
         Self {
             nodes: 1,
+            first_id: 1,
+            racks: Vec::new(),
             listen: "127.0.0.1:0".into(),
             advertise: None,
             configs: Vec::new(),
@@ -97,6 +104,19 @@ impl Builder {
     /// replicas, unless `default.replication.factor` or their client says otherwise.
     pub fn nodes(self, nodes: usize) -> Self {
         Self { nodes, ..self }
+    }
+
+    /// Gives the nodes these racks in turn, as their `broker.rack`. A consumer with `client.rack` then
+    /// reads from a replica in its rack (KIP-392).
+    pub fn racks(self, racks: &[&str]) -> Self {
+        Self { racks: racks.iter().map(|rack| (*rack).into()).collect(), ..self }
+    }
+
+    /// For the program `broker`, and outside the promise of compatibility: the id that clients see for
+    /// node 1. The cluster's methods cannot steer such nodes.
+    #[doc(hidden)]
+    pub fn __first_node_id(self, first_id: i32) -> Self {
+        Self { first_id, ..self }
     }
 
     /// Adds a topic.
@@ -240,7 +260,7 @@ impl Builder {
         let opened = Controls::open(config, &self.cluster_id, self.limits.max_log_bytes);
         let controls = call(&runtime.handle, opened).map_err(invalid)?;
 
-        let gate = Gate::new(self.limits.server.clone());
+        let gate = Gate::new(controls.server_limits());
         let server = self.server(&controls.broker).with_gate(gate.clone());
         let scene = Scene {
             controls,
@@ -256,7 +276,7 @@ impl Builder {
         let host = addresses.first().map_or("", |(host, _)| host);
         let tls = self.tls.map(|make| make(host)).transpose()?;
         let mut ports = Vec::new();
-        for (id, socket) in (1..).zip(sockets) {
+        for (id, socket) in (self.first_id..).zip(sockets) {
             let server = server.clone().with_listener_name(id.to_string());
             let node = Node {
                 id,
@@ -314,6 +334,9 @@ impl Builder {
         addresses: &[(String, u16)],
     ) -> io::Result<Config> {
         let mut config = Config::new("").with_limits(self.limits.of_broker());
+        if !self.racks.is_empty() {
+            config = config.set("replica.selector.class", RACK_SELECTOR);
+        }
         for (key, value) in self.defaults().iter().chain(&self.configs) {
             config = config.set(key, value);
         }
@@ -329,12 +352,15 @@ impl Builder {
             (false, true) => "SASL_PLAINTEXT",
             (false, false) => "SASL_SSL",
         };
+        let mut racks = self.racks.iter().cycle();
+        first_node_id(&mut config, self.first_id);
         for (socket, (host, port)) in sockets.iter().zip(addresses) {
-            let listeners = vec![
+            let mut own = vec![
                 ("listeners".into(), format!("{protocol}://{}", socket.local_addr()?)),
                 ("advertised.listeners".into(), format!("{protocol}://{}", address(host, *port))),
             ];
-            add_node(&mut config, host, *port, listeners);
+            own.extend(racks.next().map(|rack| ("broker.rack".into(), rack.clone())));
+            add_node(&mut config, host, *port, own);
         }
         Ok(config)
     }
@@ -372,14 +398,14 @@ impl Builder {
     }
 }
 
-/// Leaves out the users' passwords.
+/// Leaves out the users' passwords, and the configs' values, which may be secret too.
 impl fmt::Debug for Builder {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let mut fields = f.debug_struct("Builder");
         fields
             .field("nodes", &self.nodes)
             .field("topics", &self.topics)
-            .field("configs", &self.configs);
+            .field("configs", &Vec::from_iter(self.configs.iter().map(|(name, _)| name)));
         fields.finish_non_exhaustive()
     }
 }

@@ -3,11 +3,12 @@
 use kafka_wire::KafkaString;
 use kafka_wire::messages::{alter_configs as whole, incremental_alter_configs as incremental};
 use kafka_wire::server::{Context, Refused};
+use tracing::warn;
 
 use super::describe_configs::find;
 use super::{error_of, invalid_request, twice};
 use crate::authorizer::Operation;
-use crate::configs::{Given, Resource, SET};
+use crate::configs::{DELETE, Given, Resource, SET, has_effect};
 use crate::distinct::{distinct, repeated};
 use crate::draft::Draft;
 use crate::limits::check_room;
@@ -65,17 +66,32 @@ fn alter(
     if !repeated(changes.iter().map(|(name, ..)| *name)).is_empty() {
         return Err(invalid_request("the request names a config more than once"));
     }
+    if changes.iter().any(|(_, operation, value)| *operation != DELETE && value.is_none()) {
+        return Err(invalid_request("a config needs a value, unless it is deleted"));
+    }
+
     let mut given =
         if replaces { Given::default() } else { state.configs.given(resource, name).clone() };
-    for (name, operation, value) in changes {
-        given.change(resource, name, operation, value)?;
+    for (name, operation, value) in &changes {
+        given.change(resource, name, *operation, *value)?;
     }
-    if resource != Resource::Topic {
+    state.configs.check(resource, name, &given)?;
+    if resource == Resource::Topic {
+        state.topics.get(name)?;
+    } else {
         let others = state.configs.names(resource).into_iter().filter(|other| *other != name);
         check_room(others.count(), [name.as_str()])?;
     }
-    if !validate_only {
-        state.set_configs(resource, name, &given);
+    if validate_only {
+        return Ok(());
+    }
+
+    state.set_configs(resource, name, &given);
+    let is_idle = |(name, operation, _): &&Change<'_>| *operation != DELETE && !has_effect(name);
+    if resource == Resource::Broker
+        && let Some((name, ..)) = changes.iter().find(is_idle)
+    {
+        warn!("a client has set {:?}, which has no effect", format!("{name:.100}"));
     }
     Ok(())
 }

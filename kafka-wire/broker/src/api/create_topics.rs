@@ -78,14 +78,11 @@ fn create(
     {
         return Ok(CreatableTopicResult { topic_config_error_code: code, ..result });
     }
-    let configs = Resource::Topic.definitions().iter().filter_map(|config| {
-        let value = *state.configs.values(Resource::Topic, "", &given, config).first()?;
-        Some(CreatableTopicConfigs {
-            name: config.name.into(),
-            value: Some(value.text.into()),
-            config_source: value.source,
-            ..Default::default()
-        })
+    let configs = state.configs.describe_new(&given).map(|config| CreatableTopicConfigs {
+        name: config.name,
+        value: config.value,
+        config_source: config.source,
+        ..Default::default()
     });
     Ok(CreatableTopicResult {
         num_partitions: partitions.try_into().unwrap_or(i32::MAX),

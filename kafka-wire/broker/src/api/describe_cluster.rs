@@ -30,6 +30,7 @@ fn answer(
         broker_id: node.id,
         host: node.host.clone(),
         port: node.port.into(),
+        rack: node.rack.clone(),
         is_fenced: !node.is_running,
         ..Default::default()
     });

@@ -7,35 +7,43 @@ use kafka_wire::server::{Context, Refused};
 
 use super::{error_of, invalid_request};
 use crate::authorizer::{Operation, Target};
-use crate::configs::Resource;
-use crate::distinct::distinct;
+use crate::configs::{Described, Resource};
 use crate::state::State;
 use crate::topics::check_name;
 
-/// The most resources in one answer, because each is much longer than its name.
-const RESOURCES: usize = 1000;
+/// What a config or a synonym counts besides its texts.
+const ENTRY: usize = 16;
 
 reads!(DescribeConfigsRequest => answer);
 
+/// The cluster's size bounds one description of each topic and node. A client can ask for the rest any
+/// number of times, so the request's memory bounds that.
 fn answer(
     state: &State,
     request: DescribeConfigsRequest,
     context: &Context,
 ) -> Result<DescribeConfigsResponse, Refused> {
-    let resources =
-        distinct(&request.resources, |asked| (asked.resource_type, &asked.resource_name));
-    let results = resources.enumerate().map(|(number, asked)| {
-        let mut configs = match number < RESOURCES {
+    let mut room = context.memory_limit();
+    let mut seen = HashSet::new();
+    let results = request.resources.iter().map(|asked| {
+        let (number, name) = (asked.resource_type, &asked.resource_name);
+        let is_bounded = matches!(Resource::of(number), Ok(Resource::Topic | Resource::Broker))
+            && seen.insert((number, name));
+        let mut configs = match is_bounded || room > 0 {
             true => describe(state, context, asked, request.include_synonyms),
-            false => Err(invalid_request("a request may name at most 1000 resources")),
+            false => Err(invalid_request("the answer is too large; ask for fewer resources")),
         };
+
         let described = configs.as_mut().map(std::mem::take).unwrap_or_default();
+        if !is_bounded {
+            room = room.saturating_sub(described.iter().map(bytes).sum());
+        }
         let Refused { code: error_code, message: error_message } = error_of(configs);
         DescribeConfigsResult {
             error_code,
             error_message,
-            resource_type: asked.resource_type,
-            resource_name: asked.resource_name.clone(),
+            resource_type: number,
+            resource_name: name.clone(),
             configs: described,
             ..Default::default()
         }
@@ -43,7 +51,13 @@ fn answer(
     Ok(DescribeConfigsResponse { results: results.collect(), ..Default::default() })
 }
 
-/// Checks that a resource exists on this node, and that the client may do `operation` to it.
+fn bytes(config: &DescribeConfigsResourceResult) -> usize {
+    let synonyms = config.synonyms.iter().map(|synonym| (&synonym.name, &synonym.value));
+    let all = synonyms.chain([(&config.name, &config.value)]);
+    all.map(|(name, value)| ENTRY + name.len() + value.as_deref().map_or(0, str::len)).sum()
+}
+
+/// Checks that this node answers for a resource of that name, and that the client may do `operation` to it.
 pub(super) fn find(
     state: &State,
     context: &Context,
@@ -59,9 +73,8 @@ pub(super) fn find(
     };
     state.rights.check(context, operation, target)?;
     match resource {
-        Resource::Topic => {
+        Resource::Topic if !name.is_empty() || operation == Operation::DescribeConfigs => {
             check_name(name)?;
-            state.topics.get(name)?;
         }
         Resource::Broker if name.is_empty() => {}
         Resource::Broker | Resource::Logger if name != state.nodes.of(context).to_string() => {
@@ -81,38 +94,33 @@ fn describe(
 ) -> Result<Vec<DescribeConfigsResourceResult>, Refused> {
     let name = &asked.resource_name;
     let resource = find(state, context, Operation::DescribeConfigs, asked.resource_type, name)?;
+    if resource == Resource::Topic {
+        state.topics.get(name)?;
+    }
+
     // Like null, an empty list asks for all.
     let keys: HashSet<&str> =
         asked.configuration_keys.iter().flatten().map(|key| key.as_str()).collect();
-    let configs = resource
-        .definitions()
-        .iter()
-        .filter(|config| keys.is_empty() || keys.contains(config.name));
-    let configs = configs.filter_map(|config| {
-        let values = match name.is_empty() {
-            true => state.configs.cluster_wide(config).into_iter().collect(),
-            false => {
-                state.configs.values(resource, name, state.configs.given(resource, name), config)
-            }
-        };
-        let synonyms =
-            values.iter().filter(|_| include_synonyms).map(|value| DescribeConfigsSynonym {
-                name: value.name.into(),
-                value: Some(value.text.into()),
-                source: value.source,
-                ..Default::default()
-            });
-        let value = values.first()?;
-        Some(DescribeConfigsResourceResult {
-            name: config.name.into(),
-            value: Some(value.text.into()),
-            read_only: config.is_read_only,
-            config_source: value.source,
-            synonyms: synonyms.collect(),
-            config_type: config.kind.number(),
-            documentation: None,
-            ..Default::default()
-        })
-    });
-    Ok(configs.collect())
+    let configs = state.configs.describe(resource, name, |it| keys.is_empty() || keys.contains(it));
+    Ok(configs.into_iter().map(|config| result(config, include_synonyms)).collect())
+}
+
+fn result(config: Described, include_synonyms: bool) -> DescribeConfigsResourceResult {
+    let mut synonyms = Vec::new();
+    if include_synonyms {
+        synonyms.extend(config.synonyms.into_iter().map(|(name, value, source)| {
+            DescribeConfigsSynonym { name, value, source, ..Default::default() }
+        }));
+    }
+    DescribeConfigsResourceResult {
+        name: config.name,
+        value: config.value,
+        read_only: config.is_read_only,
+        is_sensitive: config.is_sensitive,
+        config_source: config.source,
+        synonyms,
+        config_type: config.kind,
+        documentation: None,
+        ..Default::default()
+    }
 }

@@ -19,6 +19,7 @@ use crate::log::{Fetch, Log};
 use crate::state::State;
 use crate::sync::{Started, start};
 
+mod nearest;
 mod partition;
 
 use partition::{Found, Wanted};
@@ -173,6 +174,13 @@ impl<'a> Read<'a> {
             // The first batch is returned whole, whatever the limits (KIP-74).
             at_least_one: taken == 0,
             knows_zstd: self.context.version() >= ZSTD,
+            preferred: nearest::preferred(
+                &self.broker.state(),
+                self.context,
+                self.request,
+                topic,
+                asked.partition,
+            ),
         };
         match start(partition::read(log, wanted, Arc::clone(fetch))) {
             Started::Done(found) => self.put(place, found),
@@ -244,6 +252,7 @@ impl<'a> Read<'a> {
                     node_id: leader.id,
                     host,
                     port,
+                    rack: leader.rack.clone(),
                     ..Default::default()
                 });
             }
@@ -271,7 +280,8 @@ fn admit(
     }
 
     let partition = state.topics.partition(name, asked.partition)?;
-    partition.check_leader(state.nodes.of(context), asked.current_leader_epoch)?;
+    let node = nearest::acting_node(state, context, partition);
+    partition.check_leader(node, asked.current_leader_epoch)?;
     if replica >= 0 && (replica == partition.leader || !partition.replicas.contains(&replica)) {
         return Err(match asked.current_leader_epoch {
             -1 => ErrorCode::NOT_LEADER_OR_FOLLOWER,

@@ -123,6 +123,7 @@ fn describe(
         node_id: node.id,
         host: node.host.clone(),
         port: node.port.into(),
+        rack: node.rack.clone(),
         ..Default::default()
     });
     let is_asked = request.include_cluster_authorized_operations;

@@ -361,6 +361,7 @@ fn failed(
                 node_id: leader.id,
                 host,
                 port,
+                rack: leader.rack.clone(),
                 ..Default::default()
             });
         }

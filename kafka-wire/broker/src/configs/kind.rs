@@ -1,63 +1,140 @@
 //! The types of configs, and their legal values.
 
-use std::fmt;
+use std::collections::HashSet;
 
-/// The values that a config can have.
-#[derive(Debug, Clone, Copy)]
+use super::offset_reset::OffsetReset;
+
+/// The end of a range that only the type bounds.
+pub(super) const MAX: i64 = i64::MAX;
+
+/// The types, with Kafka's numbers.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Kind {
-    Boolean,
-    Int(i64, i64),
-    Long(i64),
-    Ratio,
-    Text,
-    Choice(&'static [&'static str]),
-    /// A comma-separated list; if no values are given here, any are legal.
-    List(&'static [&'static str]),
+    Boolean = 1,
+    Text = 2,
+    Int = 3,
+    Short = 4,
+    Long = 5,
+    Double = 6,
+    List = 7,
+    Class = 8,
+    Password = 9,
 }
 
-use Kind::{Boolean, Choice, Int, List, Long, Ratio, Text};
+/// Which values of its type a config takes.
+#[derive(Debug, Clone, Copy)]
+pub(crate) enum Rule {
+    Any,
+    /// Whole numbers in one of these inclusive ranges.
+    In(&'static [(i64, i64)]),
+    Between(f64, f64),
+    OneOf(&'static [&'static str]),
+    AnyCase(&'static [&'static str]),
+    /// A list in which an item counts once. If no values are given here, any but the empty one are legal.
+    SetOf(&'static [&'static str]),
+    /// `*`, or a list of `PARTITION:NODE`.
+    Replicas,
+    /// Where a share group starts to read.
+    Reset,
+}
 
 impl Kind {
-    pub(crate) fn holds(self, value: &str) -> bool {
-        let is_in = |least, most| value.parse().is_ok_and(|n: i64| (least..=most).contains(&n));
+    /// The value as Kafka shows it after parsing, if it is legal.
+    pub(super) fn parse(self, rule: Rule, written: &str) -> Option<String> {
+        let text = trim(written);
         match self {
-            Boolean => ["true", "false"].iter().any(|is| value.eq_ignore_ascii_case(is)),
-            Int(least, most) => is_in(least, most),
-            Long(least) => is_in(least, i64::MAX),
-            Ratio => value.parse().is_ok_and(|n| (0.0..=1.0).contains(&n)),
-            Text => true,
-            Choice(values) => values.contains(&value),
-            List(values) => {
-                let known = |item: &str| item.is_empty() || values.contains(&item.trim());
-                values.is_empty() || value.split(',').all(known)
+            Self::Boolean => text.to_ascii_lowercase().parse().ok().map(|is: bool| is.to_string()),
+            Self::Short | Self::Int | Self::Long => {
+                let number: i64 = text.parse().ok()?;
+                let is_legal = self.ranges(rule).any(|(from, to)| (from..=to).contains(&number));
+                is_legal.then(|| number.to_string())
+            }
+            Self::Double => double(rule, text),
+            Self::List => list(rule, text),
+            Self::Text | Self::Class | Self::Password => {
+                let is_legal = match rule {
+                    Rule::OneOf(values) => values.contains(&text),
+                    Rule::AnyCase(values) => values.iter().any(|it| it.eq_ignore_ascii_case(text)),
+                    Rule::Reset => OffsetReset::parse(text).is_some(),
+                    _ => true,
+                };
+                is_legal.then(|| text.into())
             }
         }
     }
 
-    /// Kafka's number for the type.
-    pub(crate) fn number(self) -> i8 {
-        match self {
-            Boolean => 1,
-            Choice(_) | Text => 2,
-            Int(..) => 3,
-            Long(_) => 5,
-            Ratio => 6,
-            List(_) => 7,
+    /// The legal values, for an error's text.
+    pub(super) fn expected(self, rule: Rule) -> String {
+        match (self, rule) {
+            (Self::Boolean, _) => "true or false".into(),
+            (Self::Short | Self::Int | Self::Long, _) => {
+                let ranges = self.ranges(rule).map(|(from, to)| format!("from {from} to {to}"));
+                format!("a number {}", ranges.collect::<Vec<_>>().join(" or "))
+            }
+            (_, Rule::Between(from, to)) => format!("a number from {from} to {to}"),
+            (Self::Double, _) => "a number".into(),
+            (_, Rule::OneOf(values) | Rule::AnyCase(values)) => {
+                format!("one of {}", values.join(", "))
+            }
+            (_, Rule::SetOf(values @ [_, ..])) => format!("a list of {}", values.join(", ")),
+            (_, Rule::Replicas) => "* or a list of PARTITION:NODE".into(),
+            (_, Rule::Reset) => "earliest, latest or a duration such as by_duration:PT1H".into(),
+            _ => "a list without empty items".into(),
         }
+    }
+
+    fn ranges(self, rule: Rule) -> impl Iterator<Item = (i64, i64)> {
+        let (least, most) = match self {
+            Self::Short => (i16::MIN.into(), i16::MAX.into()),
+            Self::Int => (i32::MIN.into(), i32::MAX.into()),
+            _ => (i64::MIN, MAX),
+        };
+        let ranges = if let Rule::In(ranges) = rule { ranges } else { &[(i64::MIN, MAX)] };
+        ranges.iter().map(move |(from, to)| (least.max(*from), most.min(*to)))
     }
 }
 
-impl fmt::Display for Kind {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Boolean => f.write_str("true or false"),
-            Int(least, most) => write!(f, "a number from {least} to {most}"),
-            Long(least) => write!(f, "a number from {least} on"),
-            Ratio => f.write_str("a number from 0 to 1"),
-            Text => f.write_str("a text"),
-            List([]) => f.write_str("a list"),
-            Choice(values) => write!(f, "one of {}", values.join(", ")),
-            List(values) => write!(f, "a list of {}", values.join(", ")),
-        }
+/// Removes what Java counts as blank.
+pub(super) fn trim(text: &str) -> &str {
+    text.trim_matches(|char| char <= ' ')
+}
+
+/// Reads and writes a number as Java does.
+fn double(rule: Rule, text: &str) -> Option<String> {
+    let number: f64 = match text.trim_start_matches(['+', '-']) {
+        "NaN" | "Infinity" => text.parse().ok()?,
+        _ if text.contains(['n', 'N']) => return None,
+        _ => text.strip_suffix(['d', 'D', 'f', 'F']).unwrap_or(text).parse().ok()?,
+    };
+    if matches!(rule, Rule::Between(from, to) if number < from || number > to) {
+        return None;
     }
+
+    if !number.is_finite() || number == 0.0 || (1e-3..1e7).contains(&number.abs()) {
+        return Some(format!("{number:?}").replace("inf", "Infinity"));
+    }
+    let text = format!("{number:E}");
+    Some(if text.contains('.') { text } else { text.replace('E', ".0E") })
+}
+
+fn list(rule: Rule, text: &str) -> Option<String> {
+    let mut items: Vec<_> = text.split(',').map(trim).filter(|_| !text.is_empty()).collect();
+    let is_number = |text: &str| !text.is_empty() && text.bytes().all(|it| it.is_ascii_digit());
+    let is_replica = |item: &str| {
+        item.split_once(':')
+            .is_some_and(|(partition, node)| is_number(partition) && is_number(node))
+    };
+
+    let is_legal = match rule {
+        Rule::SetOf(values) => {
+            let mut seen = HashSet::new();
+            items.retain(|item| seen.insert(*item));
+            items.iter().all(|it| !it.is_empty() && (values.is_empty() || values.contains(it)))
+        }
+        Rule::Replicas => {
+            items.concat() == "*" || items.iter().all(|item| item.is_empty() || is_replica(item))
+        }
+        _ => true,
+    };
+    is_legal.then(|| items.join(","))
 }

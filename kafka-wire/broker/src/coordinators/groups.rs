@@ -1,9 +1,11 @@
 //! The group coordinators' host: their log, their topics, and who may reach them.
 
 use std::io;
-use std::sync::Arc;
+use std::sync::{Arc, Weak};
 
-use kafka_coordinator::groups::{GroupConfig, GroupHost, GroupService, Groups, Resource};
+use kafka_coordinator::groups::{
+    GroupConfig, GroupHost, GroupOverrides, GroupService, Groups, Resource,
+};
 use kafka_coordinator::transactions::{Marker, OFFSETS_TOPIC};
 use kafka_coordinator::{Producer, Record, Timestamp, Usage, Write};
 use kafka_wire::server::Context;
@@ -26,7 +28,12 @@ pub(crate) struct GroupKind {
 
 struct Host(Arc<Home>);
 
-pub(crate) fn groups_of(metadata: &Arc<Metadata>, config: GroupConfig) -> GroupCoordinators {
+/// The configs that clients have set on groups, or for all of them.
+#[derive(Debug)]
+struct Overrides(Weak<Metadata>);
+
+pub(crate) fn groups_of(metadata: &Arc<Metadata>, mut config: GroupConfig) -> GroupCoordinators {
+    config.overrides = Some(Arc::new(Overrides(Arc::downgrade(metadata))));
     Coordinators::new(metadata, GroupKind { config, usage: Usage::default() })
 }
 
@@ -107,6 +114,12 @@ impl Kind for GroupKind {
 
     fn resign(service: &GroupService) {
         service.with(|groups, _| groups.resign());
+    }
+}
+
+impl GroupOverrides for Overrides {
+    fn get(&self, group_id: &str, name: &str) -> Option<i32> {
+        self.0.upgrade()?.state().configs.of_group(group_id, name).parse().ok()
     }
 }
 

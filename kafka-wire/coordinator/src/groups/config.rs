@@ -1,11 +1,21 @@
 //! The settings of the group coordinator.
 
+use std::fmt::Debug;
 use std::sync::Arc;
 
 use crate::ConfigError;
 use crate::config::parse;
 
 use super::assignor::{Assignor, Range, Uniform};
+
+/// The settings of single groups, for [`GroupConfig::overrides`].
+pub trait GroupOverrides: Debug + Send + Sync {
+    /// A group's value for `consumer.session.timeout.ms`, `consumer.heartbeat.interval.ms` or
+    /// `consumer.assignment.interval.ms`. With `None`, that of all groups counts.
+    ///
+    /// The coordinator asks at each heartbeat, so do not wait or call it from here.
+    fn get(&self, group_id: &str, name: &str) -> Option<i32>;
+}
 
 macro_rules! settings {
     ($($(#[$doc:meta])* $field:ident: $name:literal = $default:expr, from $least:literal;)*) => {
@@ -28,6 +38,8 @@ macro_rules! settings {
             /// Replayed records, and the assignments of consumer groups that are already admitted,
             /// count but are never refused.
             pub max_bytes: usize,
+            /// Where single groups have settings of their own (nowhere).
+            pub overrides: Option<Arc<dyn GroupOverrides>>,
         }
 
         impl Default for GroupConfig {
@@ -37,6 +49,7 @@ macro_rules! settings {
                     group_consumer_assignors: vec![Arc::new(Uniform), Arc::new(Range)],
                     max_groups: 100_000,
                     max_bytes: 256 << 20,
+                    overrides: None,
                 }
             }
         }
@@ -102,6 +115,25 @@ settings! {
 }
 
 impl GroupConfig {
+    pub(super) fn session_timeout_ms(&self, group: &str) -> i32 {
+        let own = self.own(group, "consumer.session.timeout.ms");
+        own.unwrap_or(self.group_consumer_session_timeout_ms)
+    }
+
+    pub(super) fn heartbeat_interval_ms(&self, group: &str) -> i32 {
+        let own = self.own(group, "consumer.heartbeat.interval.ms");
+        own.unwrap_or(self.group_consumer_heartbeat_interval_ms)
+    }
+
+    pub(super) fn assignment_interval_ms(&self, group: &str) -> i32 {
+        let own = self.own(group, "consumer.assignment.interval.ms");
+        own.unwrap_or(self.group_consumer_assignment_interval_ms)
+    }
+
+    fn own(&self, group: &str, name: &str) -> Option<i32> {
+        self.overrides.as_ref()?.get(group, name)
+    }
+
     pub(super) fn assignor(&self, name: &str) -> Option<&Arc<dyn Assignor>> {
         self.group_consumer_assignors.iter().find(|assignor| assignor.name() == name)
     }

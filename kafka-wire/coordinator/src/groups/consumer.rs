@@ -217,7 +217,7 @@ impl Consumer {
     }
 
     fn keep_alive(&self, cx: &mut Context, id: &KafkaString) {
-        cx.wait(&self.id, Wait::Session(id.clone()), cx.config.group_consumer_session_timeout_ms);
+        cx.wait(&self.id, Wait::Session(id.clone()), cx.config.session_timeout_ms(&self.id));
     }
 
     fn await_revocation(&self, cx: &mut Context, id: &KafkaString, member: &Member) {

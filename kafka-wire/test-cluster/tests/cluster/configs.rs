@@ -30,10 +30,7 @@ async fn described(
         configuration_keys: keys,
         ..Default::default()
     };
-    let request = DescribeConfigsRequest {
-        resources: vec![resource.clone(), resource],
-        ..Default::default()
-    };
+    let request = DescribeConfigsRequest { resources: vec![resource], ..Default::default() };
     let mut results = client.send(&request).await.unwrap().results;
     assert_eq!(results.len(), 1);
     let result = results.remove(0);
@@ -42,7 +39,7 @@ async fn described(
     }
     let configs = result.configs.into_iter();
     Ok(configs
-        .map(|c| (c.name.to_string(), (c.value.unwrap().to_string(), c.config_source)))
+        .map(|c| (c.name.to_string(), (c.value.unwrap_or_default().to_string(), c.config_source)))
         .collect())
 }
 
@@ -117,7 +114,7 @@ async fn configs_are_altered_all_or_none() {
             &[("flush.ms", 0, Some("5")), ("preallocate", 0, Some("maybe"))][..],
             ErrorCode::INVALID_CONFIG,
         ),
-        (&[("flush.ms", 0, None)], ErrorCode::INVALID_CONFIG),
+        (&[("flush.ms", 0, None)], ErrorCode::INVALID_REQUEST),
         (&[("flush.ms", 2, Some("5"))], ErrorCode::INVALID_CONFIG),
         (&[("flush.ms", 4, Some("5"))], ErrorCode::INVALID_REQUEST),
         (&[("leader.replication.throttled.replicas", 0, Some(&long))], ErrorCode::INVALID_CONFIG),
@@ -125,7 +122,7 @@ async fn configs_are_altered_all_or_none() {
     ] {
         assert_eq!(altered(&mut client, changes).await, expected, "{changes:?}");
         let all = described(&mut client, 2, "orders", None).await.unwrap();
-        assert!(all.values().all(|(_, source)| *source == 5), "{changes:?}");
+        assert!(all.values().all(|(_, source)| *source != 1), "{changes:?}");
     }
     for (changes, flush, policy) in [
         (
@@ -177,7 +174,8 @@ async fn a_topic_falls_back_to_the_configs_of_the_brokers() {
     let cluster =
         Cluster::builder().config("message.max.bytes", 3000).topic("orders", 1).start().unwrap();
     let mut client = client(&cluster).await;
-    assert_eq!(described(&mut client, 4, "", None).await, Ok(Configs::new()));
+    let mut defaults = Configs::from([("min.insync.replicas".into(), ("1".into(), 3))]);
+    assert_eq!(described(&mut client, 4, "", None).await, Ok(defaults.clone()));
     let of_node = described(&mut client, 4, "1", None).await.unwrap();
     assert_eq!(
         of_node["advertised.listeners"],
@@ -190,18 +188,23 @@ async fn a_topic_falls_back_to_the_configs_of_the_brokers() {
             value: Some("100".into()),
             ..Default::default()
         };
+        let kept = alter_configs::AlterableConfig {
+            name: "min.insync.replicas".into(),
+            value: Some("1".into()),
+            ..Default::default()
+        };
         let resource = alter_configs::AlterConfigsResource {
             resource_type: 4,
-            configs: vec![config],
+            configs: vec![config, kept],
             ..Default::default()
         };
         let request = AlterConfigsRequest { resources: vec![resource], ..Default::default() };
         client.send(&request).await.unwrap().responses[0].error_code
     };
-    assert_eq!(replace("num.io.threads").await, ErrorCode::NONE);
+    assert_eq!(replace("max.connections").await, ErrorCode::NONE);
     assert_eq!(replace("message.max.bytes").await, ErrorCode::NONE);
     assert_eq!(replace("num.partitions").await, ErrorCode::INVALID_REQUEST);
-    let defaults = Configs::from([("message.max.bytes".into(), ("100".into(), 3))]);
+    defaults.insert("message.max.bytes".into(), ("100".into(), 3));
     assert_eq!(described(&mut client, 4, "", None).await, Ok(defaults));
 
     let resource = DescribeConfigsResource {

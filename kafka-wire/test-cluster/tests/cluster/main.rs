@@ -17,6 +17,7 @@ mod places;
 mod records;
 mod rights;
 mod security;
+mod settings;
 mod shares;
 mod support;
 mod topics;

@@ -104,7 +104,7 @@ async fn valid_topics_are_created_and_others_refused() {
         ),
         (config("cleanup.policy", None), Err(ErrorCode::INVALID_CONFIG)),
         (config("cleanup.policy", Some("keep")), Err(ErrorCode::INVALID_CONFIG)),
-        (config("retention.bytes", Some("-2")), Err(ErrorCode::INVALID_CONFIG)),
+        (config("retention.ms", Some("-2")), Err(ErrorCode::INVALID_CONFIG)),
         (config("colour", Some("blue")), Err(ErrorCode::INVALID_CONFIG)),
         (config("cleanup.policy", Some("compact,delete")), Ok(3)),
         (assigned(&[(0, 1), (2, 1)]), Err(ErrorCode::INVALID_REPLICA_ASSIGNMENT)),

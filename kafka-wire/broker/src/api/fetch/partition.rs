@@ -25,6 +25,8 @@ pub(super) struct Wanted {
     pub(super) partition_max_bytes: usize,
     pub(super) at_least_one: bool,
     pub(super) knows_zstd: bool,
+    /// The follower that the client is to read from instead.
+    pub(super) preferred: Option<i32>,
 }
 
 pub(super) struct Found {
@@ -57,6 +59,10 @@ pub(super) async fn read(
         };
         if let Some(diverging_epoch) = divergence(&state, &wanted)? {
             let data = PartitionData { diverging_epoch, ..data };
+            return Ok(Found { data, available: 0, is_final: true });
+        }
+        if let Some(preferred_read_replica) = wanted.preferred {
+            let data = PartitionData { preferred_read_replica, ..data };
             return Ok(Found { data, available: 0, is_final: true });
         }
 

@@ -211,7 +211,7 @@ impl Consumer {
         Response {
             member_id: Some(id),
             member_epoch: current.map_or(JOIN, |current| current.epoch),
-            heartbeat_interval_ms: cx.config.group_consumer_heartbeat_interval_ms,
+            heartbeat_interval_ms: cx.config.heartbeat_interval_ms(&self.id),
             assignment: current.filter(|_| with_assignment).map(assignment),
             ..Default::default()
         }

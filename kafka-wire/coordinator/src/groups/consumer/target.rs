@@ -21,7 +21,7 @@ impl Consumer {
 
     /// Computes the target for a new epoch, unless the last one is too recent.
     pub(super) fn update_target(&mut self, cx: &mut Context) {
-        let interval = cx.config.group_consumer_assignment_interval_ms.into();
+        let interval = cx.config.assignment_interval_ms(&self.id).into();
         let rests = self.target_time != 0 && cx.now < self.target_time.saturating_add(interval);
         if self.epoch <= self.target_epoch || interval > 0 && rests {
             return;

@@ -1,0 +1,82 @@
+//! Reads a `.properties` file as Java does, and also as editors on Windows save it.
+
+use std::str::Chars;
+
+const BLANK: [char; 3] = [' ', '\t', '\x0c'];
+
+/// The names and values in their order. The error names the line.
+pub(crate) fn read(bytes: &[u8]) -> Result<Vec<(String, String)>, String> {
+    let text = decode(bytes).replace("\r\n", "\n");
+    let mut lines =
+        (1_usize..).zip(text.split(['\n', '\r']).map(|it| it.trim_start_matches(BLANK)));
+    let mut pairs = Vec::new();
+
+    while let Some((number, mut line)) = lines.next() {
+        if line.trim().is_empty() || line.starts_with(['#', '!']) {
+            continue;
+        }
+
+        // An odd number of backslashes at its end continues a line.
+        let mut whole = line.to_owned();
+        while (line.len() - line.trim_end_matches('\\').len()) % 2 == 1 {
+            whole.pop();
+            line = lines.next().map_or("", |(_, line)| line);
+            whole.push_str(line);
+        }
+        let malformed = || format!("line {number}: \\u needs four hexadecimal digits");
+        pairs.push(pair(&whole).ok_or_else(malformed)?);
+    }
+    Ok(pairs)
+}
+
+/// UTF-16 after its byte order mark, else UTF-8, else Latin-1.
+fn decode(bytes: &[u8]) -> String {
+    let wide = |bytes: &[u8], unit: fn([u8; 2]) -> u16| {
+        let units: Vec<_> = bytes.as_chunks().0.iter().copied().map(unit).collect();
+        String::from_utf16_lossy(&units)
+    };
+    match bytes {
+        [0xff, 0xfe, rest @ ..] => wide(rest, u16::from_le_bytes),
+        [0xfe, 0xff, rest @ ..] => wide(rest, u16::from_be_bytes),
+        _ => match str::from_utf8(bytes) {
+            Ok(text) => text.trim_start_matches('\u{feff}').into(),
+            Err(_) => bytes.iter().copied().map(char::from).collect(),
+        },
+    }
+}
+
+/// The name ends at the first `=`, `:` or blank that is not escaped.
+fn pair(line: &str) -> Option<(String, String)> {
+    let mut is_escaped = false;
+    let end = line.find(|char| {
+        let ends = !is_escaped && (matches!(char, '=' | ':') || BLANK.contains(&char));
+        is_escaped = !is_escaped && char == '\\';
+        ends
+    });
+
+    let (name, rest) = line.split_at(end.unwrap_or(line.len()));
+    let rest = rest.trim_start_matches(BLANK);
+    let value = rest.strip_prefix(['=', ':']).unwrap_or(rest);
+    Some((unescape(name.chars())?.trim().into(), unescape(value.chars())?.trim().into()))
+}
+
+fn unescape(mut chars: Chars<'_>) -> Option<String> {
+    let mut units = Vec::new();
+    while let Some(char) = chars.next() {
+        let char = match (char == '\\').then(|| chars.next()).flatten() {
+            Some('u') => {
+                let (digits, rest) = chars.as_str().split_at_checked(4)?;
+                units.push(u16::from_str_radix(digits, 16).ok()?);
+                chars = rest.chars();
+                continue;
+            }
+            Some('t') => '\t',
+            Some('n') => '\n',
+            Some('r') => '\r',
+            Some('f') => '\x0c',
+            other => other.unwrap_or(char),
+        };
+        units.extend_from_slice(char.encode_utf16(&mut [0; 2]));
+    }
+    Some(String::from_utf16_lossy(&units))
+}

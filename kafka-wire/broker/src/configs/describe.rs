@@ -1,0 +1,156 @@
+//! What clients are told of configs: values, where they come from, and what they fall back to.
+
+use std::collections::BTreeSet;
+
+use kafka_wire::KafkaString;
+
+use super::given::{Entry, Given};
+use super::kind::Kind;
+use super::row::{Definition, Mode};
+use super::table::{Resource, of_listener};
+use super::{CLUSTER_WIDE, Configs};
+
+/// Kafka's number for a value that nobody has set.
+const DEFAULT: i8 = 5;
+
+/// A name, its value unless that is null or secret, and Kafka's number for its source.
+type Synonym = (KafkaString, Option<KafkaString>, i8);
+
+#[derive(Debug, Default)]
+pub(crate) struct Described {
+    pub(crate) name: KafkaString,
+    pub(crate) value: Option<KafkaString>,
+    pub(crate) source: i8,
+    /// The values that it has or falls back to; the first one counts.
+    pub(crate) synonyms: Vec<Synonym>,
+    /// Kafka's number for the type, or 0 for a name that no table has.
+    pub(crate) kind: i8,
+    pub(crate) is_read_only: bool,
+    pub(crate) is_sensitive: bool,
+}
+
+impl Configs {
+    /// The configs of the resource called `owner` for which `is_asked` holds, sorted by name.
+    pub(crate) fn describe(
+        &self,
+        resource: Resource,
+        owner: &str,
+        is_asked: impl Fn(&str) -> bool,
+    ) -> Vec<Described> {
+        let given = self.given(resource, owner);
+        let mut names: BTreeSet<&str> = given.0.keys().map(KafkaString::as_str).collect();
+        if !owner.is_empty() {
+            names.extend(resource.definitions().filter(|it| it.is_listed()).map(|it| it.name));
+        }
+        if resource == Resource::Broker && !owner.is_empty() {
+            let layers = self.layers(owner).into_iter();
+            names.extend(layers.flat_map(|(given, _)| given.0.keys().map(KafkaString::as_str)));
+        }
+
+        let names = names.into_iter().filter(|name| is_asked(name));
+        let described = names.filter_map(|name| match resource {
+            Resource::Broker => Some(self.describe_broker(owner, name)),
+            _ => Some(self.describe_other(resource, given, resource.find(name)?)),
+        });
+        described.collect()
+    }
+
+    /// The configs of a new topic. Unlike DescribeConfigs, CreateTopics shows what was set as it was
+    /// written, and names the source of a value that comes from hours or minutes.
+    pub(crate) fn describe_new(&self, given: &Given) -> impl Iterator<Item = Described> {
+        let configs = Resource::Topic.definitions();
+        configs.filter(|it| it.is_listed() || given.0.contains_key(it.name)).map(|config| {
+            let own = given.0.get(config.name).map(|it| (&it.written, source(Resource::Topic)));
+            let inherited = self.of_node(&self.only_node, config.synonyms).next();
+            let inherited = inherited.map(|(_, entry, source)| (&entry.used, source));
+            let (value, source) = match own.or(inherited) {
+                Some((value, source)) => (Some(value.clone()), source),
+                None => (config.default.map(Into::into), DEFAULT),
+            };
+            Described { name: config.name.into(), value, source, ..Described::default() }
+        })
+    }
+
+    fn describe_broker(&self, node: &str, name: &str) -> Described {
+        let config = Resource::Broker.find(name);
+        let kind = config.or_else(|| of_listener(name)).map(|config| config.kind);
+        let is_sensitive = kind.is_none_or(|kind| kind == Kind::Password);
+
+        let mut synonyms = match config.map(|config| config.synonyms) {
+            None | Some([]) => self.synonyms(node, name, &[name]),
+            Some(all) => self.synonyms(node, name, all),
+        };
+        synonyms.retain(|(.., source)| !node.is_empty() || *source == CLUSTER_WIDE);
+        if is_sensitive {
+            synonyms.iter_mut().for_each(|(_, value, _)| *value = None);
+        }
+
+        // Kafka parses only what a node lists.
+        let written = synonyms.first().and_then(|(_, value, _)| value.clone());
+        let parsed = config.filter(|config| config.is_listed() && !node.is_empty());
+        let normal = parsed.zip(written.as_ref()).and_then(|(config, it)| config.parse(it));
+        Described {
+            name: name.into(),
+            value: normal.map(Into::into).or(written),
+            source: first_source(&synonyms),
+            synonyms,
+            kind: kind.map_or(0, |kind| kind as i8),
+            is_read_only: config.is_none_or(|config| config.mode == Mode::ReadOnly),
+            is_sensitive,
+        }
+    }
+
+    fn describe_other(&self, resource: Resource, given: &Given, config: &Definition) -> Described {
+        let name = config.name;
+        let mut synonyms = match config.synonyms.first() {
+            Some(first) => self.synonyms(&self.only_node, first, config.synonyms),
+            None => Vec::new(),
+        };
+
+        let own = given.0.get(name);
+        let value = match self.effective(resource, given, name) {
+            "" if config.default.is_none() => synonyms.first().and_then(|it| it.1.clone()),
+            value => Some(value.into()),
+        };
+        if resource == Resource::Group && config.synonyms.is_empty() {
+            synonyms.push((name.into(), config.default.map(Into::into), DEFAULT));
+        }
+        if own.is_some() {
+            synonyms.insert(0, (name.into(), value.clone(), source(resource)));
+        }
+
+        let (source, kind) = (first_source(&synonyms), config.kind as i8);
+        Described { name: name.into(), value, source, synonyms, kind, ..Described::default() }
+    }
+
+    /// The values of `names` on a node and their defaults, from the first one that is called `name` on.
+    fn synonyms(&self, node: &str, name: &str, names: &[&str]) -> Vec<Synonym> {
+        let set = self.of_node(node, names).map(|(name, Entry { written, .. }, source)| {
+            (KafkaString::from(name), Some(written.clone()), source)
+        });
+        let configs = names.iter().filter_map(|name| Resource::Broker.find(name));
+        let defaults = configs
+            .filter(|config| config.mode != Mode::OnlyDynamic)
+            .filter_map(|config| Some((config.name.into(), Some(config.default?.into()), DEFAULT)));
+
+        let mut all: Vec<_> = set.chain(defaults).skip_while(|(it, ..)| it != name).collect();
+        // A node's own setting replaces that of all nodes.
+        all.dedup_by(|one, other| (&one.0, one.2) == (&other.0, other.2));
+        all
+    }
+}
+
+fn first_source(synonyms: &[Synonym]) -> i8 {
+    synonyms.first().map_or(DEFAULT, |(.., source)| *source)
+}
+
+/// Kafka's number for a value that a client has set on such a resource.
+fn source(resource: Resource) -> i8 {
+    match resource {
+        Resource::Topic => 1,
+        Resource::Broker => super::OF_NODE,
+        Resource::Logger => 6,
+        Resource::ClientMetrics => 7,
+        Resource::Group => 8,
+    }
+}
