@@ -5,7 +5,7 @@ use kafka_wire::messages::{alter_configs as whole, incremental_alter_configs as 
 use kafka_wire::server::{Context, Refused};
 use tracing::warn;
 
-use super::describe_configs::find;
+use super::describe_configs::{check_owner, find};
 use super::{error_of, invalid_request, twice};
 use crate::authorizer::Operation;
 use crate::configs::{DELETE, Given, Resource, SET, has_effect};
@@ -62,7 +62,6 @@ fn alter(
     replaces: bool,
     validate_only: bool,
 ) -> Result<(), Refused> {
-    let resource = find(state, context, Operation::AlterConfigs, resource_type, name)?;
     if !repeated(changes.iter().map(|(name, ..)| *name)).is_empty() {
         return Err(invalid_request("the request names a config more than once"));
     }
@@ -70,11 +69,18 @@ fn alter(
         return Err(invalid_request("a config needs a value, unless it is deleted"));
     }
 
+    let resource = find(state, context, Operation::AlterConfigs, resource_type, name)?;
+    if resource == Resource::Broker {
+        // Kafka looks at other names only after the operations.
+        check_owner(state, context, resource, name)?;
+    }
+
     let mut given =
         if replaces { Given::default() } else { state.configs.given(resource, name).clone() };
     for (name, operation, value) in &changes {
         given.change(resource, name, *operation, *value)?;
     }
+    check_owner(state, context, resource, name)?;
     state.configs.check(resource, name, &given)?;
     if resource == Resource::Topic {
         state.topics.get(name)?;

@@ -57,7 +57,7 @@ fn bytes(config: &DescribeConfigsResourceResult) -> usize {
     all.map(|(name, value)| ENTRY + name.len() + value.as_deref().map_or(0, str::len)).sum()
 }
 
-/// Checks that this node answers for a resource of that name, and that the client may do `operation` to it.
+/// Checks that the client may do `operation` to a resource.
 pub(super) fn find(
     state: &State,
     context: &Context,
@@ -72,10 +72,18 @@ pub(super) fn find(
         _ => Target::Cluster,
     };
     state.rights.check(context, operation, target)?;
+    Ok(resource)
+}
+
+/// Checks that this node answers for a resource of that name.
+pub(super) fn check_owner(
+    state: &State,
+    context: &Context,
+    resource: Resource,
+    name: &str,
+) -> Result<(), Refused> {
     match resource {
-        Resource::Topic if !name.is_empty() || operation == Operation::DescribeConfigs => {
-            check_name(name)?;
-        }
+        Resource::Topic if !name.is_empty() => check_name(name)?,
         Resource::Broker if name.is_empty() => {}
         Resource::Broker | Resource::Logger if name != state.nodes.of(context).to_string() => {
             return Err(invalid_request("a node answers only for its own id"));
@@ -83,7 +91,7 @@ pub(super) fn find(
         _ if name.is_empty() => return Err(invalid_request("the resource needs a name")),
         _ => {}
     }
-    Ok(resource)
+    Ok(())
 }
 
 fn describe(
@@ -95,8 +103,10 @@ fn describe(
     let name = &asked.resource_name;
     let resource = find(state, context, Operation::DescribeConfigs, asked.resource_type, name)?;
     if resource == Resource::Topic {
+        check_name(name)?;
         state.topics.get(name)?;
     }
+    check_owner(state, context, resource, name)?;
 
     // Like null, an empty list asks for all.
     let keys: HashSet<&str> =

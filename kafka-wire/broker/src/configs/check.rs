@@ -97,7 +97,8 @@ impl Configs {
                 format!("{name} can at most be halved or doubled; it is {now}")
             })?;
         }
-        require(name != "log.retention.ms" || number != 0, || format!("{name} cannot be 0"))?;
+        let is_never_zero = matches!(name, "log.retention.ms" | "max.connections");
+        require(!is_never_zero || number != 0, || format!("{name} cannot be 0"))?;
         self.check_bounds(name, number)
     }
 

@@ -8,7 +8,7 @@ use super::given::{Entry, Given};
 use super::kind::Kind;
 use super::row::{Definition, Mode};
 use super::table::{Resource, of_listener};
-use super::{CLUSTER_WIDE, Configs};
+use super::{CLUSTER_WIDE, Configs, STATIC};
 
 /// Kafka's number for a value that nobody has set.
 const DEFAULT: i8 = 5;
@@ -85,8 +85,17 @@ impl Configs {
             synonyms.iter_mut().for_each(|(_, value, _)| *value = None);
         }
 
+        // A synonym that a client has set hides the value from the start.
+        let hidden = config.filter(|config| {
+            let first = self.of_node(node, config.synonyms).next();
+            first.is_some_and(|(other, _, source)| other != name && source != STATIC)
+        });
+        let written = match hidden {
+            Some(config) => config.default.map(Into::into),
+            None => synonyms.first().and_then(|(_, value, _)| value.clone()),
+        };
+
         // Kafka parses only what a node lists.
-        let written = synonyms.first().and_then(|(_, value, _)| value.clone());
         let parsed = config.filter(|config| config.is_listed() && !node.is_empty());
         let normal = parsed.zip(written.as_ref()).and_then(|(config, it)| config.parse(it));
         Described {

@@ -55,8 +55,11 @@ impl Given {
             (DELETE, _) => drop(self.0.remove(name)),
             (SET, Some(value)) => self.set(resource, name, value),
             (APPEND | SUBTRACT, Some(values)) => {
-                let config = resource.find(name).filter(|config| config.kind == Kind::List);
-                let config = config.ok_or_else(|| invalid(format!("{name:.100} is not a list")))?;
+                // Kafka edits no lists of groups or of clients' metrics.
+                let has_lists = matches!(resource, Resource::Topic | Resource::Broker);
+                let config = resource.find(name).filter(|it| has_lists && it.kind == Kind::List);
+                let config = config
+                    .ok_or_else(|| invalid(format!("{name:.100} can only be set or deleted")))?;
                 let old = self.0.get(name).map_or(config.default, |old| Some(&old.written));
                 self.set(resource, name, &edited(old.unwrap_or_default(), operation, values));
             }
