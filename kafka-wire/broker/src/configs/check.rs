@@ -97,8 +97,12 @@ impl Configs {
                 format!("{name} can at most be halved or doubled; it is {now}")
             })?;
         }
-        let is_never_zero = matches!(name, "log.retention.ms" | "max.connections");
+        let is_never_zero =
+            matches!(name, "log.retention.ms" | "max.connections" | "max.connection.creation.rate");
         require(!is_never_zero || number != 0, || format!("{name} cannot be 0"))?;
+        require(name != "log.roll.jitter.ms" || number >= 0, || {
+            format!("{name} cannot be negative")
+        })?;
         self.check_bounds(name, number)
     }
 

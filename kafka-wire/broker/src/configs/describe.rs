@@ -62,7 +62,10 @@ impl Configs {
         configs.filter(|it| it.is_listed() || given.0.contains_key(it.name)).map(|config| {
             let own = given.0.get(config.name).map(|it| (&it.written, source(Resource::Topic)));
             let inherited = self.of_node(&self.only_node, config.synonyms).next();
-            let inherited = inherited.map(|(_, entry, source)| (&entry.used, source));
+            let inherited = inherited.map(|(name, entry, source)| {
+                let is_converted = name.ends_with(".hours") || name.ends_with(".minutes");
+                (if is_converted { &entry.used } else { &entry.written }, source)
+            });
             let (value, source) = match own.or(inherited) {
                 Some((value, source)) => (Some(value.clone()), source),
                 None => (config.default.map(Into::into), DEFAULT),
