@@ -120,7 +120,7 @@ impl Settings {
 
 impl<'a> Listener<'a> {
     fn new(text: &'a str) -> Self {
-        let (name, address) = text.trim().split_once("://").unwrap_or(("", text.trim()));
+        let (name, address) = text.trim().split_once("://").unwrap_or_else(|| ("", text.trim()));
         Self { name, address }
     }
 

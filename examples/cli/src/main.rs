@@ -18,6 +18,7 @@ Output has colors only on a terminal, and never if NO_COLOR is set.";
 /// Tools for Apache Kafka's protocol
 #[derive(Parser)]
 #[command(name = "kafka-wire", version, after_help = EXAMPLES)]
+#[allow(clippy::large_enum_variant, reason = "there is one value")]
 enum Command {
     /// Explain pasted bytes, files and captures, field by field
     #[command(long_about = long_about::<explain::Args>())]

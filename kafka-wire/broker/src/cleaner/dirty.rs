@@ -50,6 +50,7 @@ impl Dirty {
         }
     }
 
+    #[allow(clippy::misnamed_getters, reason = "it ends where the next segment starts")]
     pub(super) fn end(&self) -> Place {
         self.next.start
     }

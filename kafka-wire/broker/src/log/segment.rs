@@ -83,7 +83,8 @@ impl Segment {
 
         self.end = Place { offset: batch.last_offset() + 1, position };
         self.max_timestamp = self.max_timestamp.max(timestamp);
-        self.first_timestamp = self.first_timestamp.or((timestamp >= 0).then_some(timestamp));
+        self.first_timestamp =
+            self.first_timestamp.or_else(|| (timestamp >= 0).then_some(timestamp));
         Continue(())
     }
 }

@@ -113,7 +113,9 @@ async fn damage_is_an_error_that_names_the_log_and_the_offset() {
         }
 
         probe.dials().damage = Some(Box::new(move |name, blocks| {
-            name.ends_with("-0").then(|| damage(blocks)).unwrap_or(())
+            if name.ends_with("-0") {
+                damage(blocks);
+            }
         }));
         let broker = Broker::open(probe.clone(), config()).await.unwrap();
         let error = broker.read("orders", 0, 0, 1000).await.unwrap_err();

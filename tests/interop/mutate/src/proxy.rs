@@ -99,7 +99,7 @@ fn lock(state: &Mutex<State>) -> MutexGuard<'_, State> {
 }
 
 fn relay(mut client: &TcpStream, mut broker: &TcpStream, state: &Mutex<State>) {
-    let _ = client.set_nodelay(true).and(broker.set_nodelay(true));
+    let _ = client.set_nodelay(true).and_then(|()| broker.set_nodelay(true));
     let (sender, requests) = mpsc::channel();
     thread::scope(|scope| {
         scope.spawn(move || {

@@ -157,7 +157,8 @@ impl<F: Fn() -> Write + Send + Sync + 'static> GroupHost for Writes<F> {
 
 #[tokio::test(start_paused = true)]
 async fn a_write_that_panics_or_hangs_has_failed() {
-    let writes: [(fn() -> Write, &str); 3] = [
+    type Start = fn() -> Write;
+    let writes: [(Start, &str); 3] = [
         (|| panic!("disk error"), "the host panicked in a write"),
         (|| Write::later(async { panic!("disk error") }), "the host panicked in a write"),
         (|| Write::later(std::future::pending()), "a write took more than 5s"),
