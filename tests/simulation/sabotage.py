@@ -63,7 +63,8 @@ def main():
     missed = 0
     for number, (what, *_) in enumerate(FAULTS):
         environment = {**os.environ, "SABOTAGE": str(number), "SEEDS": args.seeds, "RUST_BACKTRACE": "0"}
-        played = subprocess.run([tests, "nothing_acknowledged"], env=environment, capture_output=True, text=True)
+        command = [tests, "nothing_acknowledged"]
+        played = subprocess.run(command, env=environment, capture_output=True, text=True, check=False)
         seed = re.search(r"SEEDS=(\d+) fails", played.stdout)
         cause = re.search(r"panicked at .*\n(.*)", played.stdout)
         missed += not seed

@@ -7,6 +7,7 @@ import random
 
 from programs import CACHE, HERE, JAVA, cargo, check, ending, run
 
+# ruff: noqa: SIM905
 ATOMS = [*"aabbAk1-._ éΩ]}", *r". . \. \- \_ \d \D \w \W \s \S \n \x61 \x{e9} \141 \0 \Qa.\E \Q\E \é".split()]
 # `\p{Ll}` is left out, because RE2/J knows only some of its capitals.
 ATOMS += r"\pL \PL \pN \p{Lu} \p{^Lu} \P{^Greek} \p{Latin} \p{Any} \pC \p{Pd}".split()
