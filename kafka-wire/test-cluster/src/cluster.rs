@@ -91,7 +91,8 @@ impl Cluster {
         self.with_port(node, |port| port.address)
     }
 
-    /// The certificate that clients must trust, in PEM; `None` without [`Builder::tls`].
+    /// The certificate that clients must trust, in PEM; `None` without
+    /// [`Builder::tls`](crate::Builder::tls).
     #[cfg(feature = "tls")]
     #[must_use]
     pub fn certificate(&self) -> Option<String> {
