@@ -2,12 +2,13 @@
 
 use kafka_wire::{ApiKey, ErrorCode};
 
-use crate::request::{Route, request};
+use crate::request::{Request, Route};
 use crate::session::{Kind, Session};
 use crate::steps::groups::{Member, delete_group, describe_group};
 use crate::steps::topics::delete_topic;
 use crate::steps::transactions::init;
 use crate::stop::{self, Stop, fail};
+use crate::value::fields;
 
 /// Returns the topics and groups that are left although the broker has an API to remove them.
 pub(crate) fn clean_up(t: &Session<'_>) -> Vec<String> {
@@ -61,18 +62,20 @@ fn remove_members(t: &Session<'_>, group: &str) {
         t.send(member.leave().setup());
     }
 
-    if t.supports(ApiKey::CONSUMER_GROUP_DESCRIBE) {
-        let route = Route::Group(group.to_owned());
-        let described =
-            t.send(request!(CONSUMER_GROUP_DESCRIBE { group_ids: [group] }).to(route.clone()));
-        for member in described.one("groups").get("members").elements() {
-            let id = member.get("member_id");
-            let leave = request!(CONSUMER_GROUP_HEARTBEAT {
-                group_id: group,
-                member_id: id,
-                member_epoch: -1
-            });
-            t.send(leave.to(route.clone()));
+    // Consumer groups and share groups differ only in their APIs.
+    let route = Route::Group(group.to_owned());
+    for (describe, heartbeat) in [
+        (ApiKey::CONSUMER_GROUP_DESCRIBE, ApiKey::CONSUMER_GROUP_HEARTBEAT),
+        (ApiKey::SHARE_GROUP_DESCRIBE, ApiKey::SHARE_GROUP_HEARTBEAT),
+    ] {
+        if !t.supports(describe) {
+            continue;
+        }
+        let describe = Request::new(describe, fields! { group_ids: [group] }).to(route.clone());
+        for member in t.send(describe).one("groups").get("members").elements() {
+            let member_id = member.get("member_id");
+            let leave = fields! { group_id: group, member_id, member_epoch: -1 };
+            t.send(Request::new(heartbeat, leave).to(route.clone()));
         }
     }
 }

@@ -13,6 +13,8 @@ mod log_offsets;
 mod metadata;
 mod offsets;
 mod produce;
+mod share_groups;
+mod share_records;
 mod static_members;
 mod topics;
 mod transactions;
@@ -33,6 +35,8 @@ pub(crate) const AREAS: &[&[crate::rule::Rule]] = &[
     group_admin::RULES,
     consumer_groups::RULES,
     offsets::RULES,
+    share_groups::RULES,
+    share_records::RULES,
     transactions::RULES,
     transactions_v2::RULES,
     corners::RULES,
@@ -53,6 +57,7 @@ mod prelude {
     pub(super) use crate::session::{Kind, Session};
     pub(super) use crate::steps::groups::*;
     pub(super) use crate::steps::logs::*;
+    pub(super) use crate::steps::shares::*;
     pub(super) use crate::steps::topics::*;
     pub(super) use crate::steps::transactions::*;
     pub(super) use crate::stop::{fail, skip};

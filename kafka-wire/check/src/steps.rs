@@ -2,5 +2,6 @@
 
 pub(crate) mod groups;
 pub(crate) mod logs;
+pub(crate) mod shares;
 pub(crate) mod topics;
 pub(crate) mod transactions;

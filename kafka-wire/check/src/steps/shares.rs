@@ -1,0 +1,232 @@
+//! Members of share groups, and their share sessions.
+
+use std::cell::Cell;
+
+use kafka_wire::ErrorCode;
+use uuid::Uuid;
+
+use super::logs::Partition;
+use crate::batch::batch;
+use crate::field::Field;
+use crate::request::{Request, Route, request};
+use crate::session::{Kind, Session};
+use crate::stop::skip;
+use crate::value::{EMPTY, NULL, ToValue, Value, fields};
+
+// The types of acknowledgements.
+pub(crate) const ACCEPT: i32 = 1;
+pub(crate) const RELEASE: i32 = 2;
+pub(crate) const REJECT: i32 = 3;
+
+/// A client of a share group that subscribes to a topic with one partition.
+#[derive(Clone)]
+pub(crate) struct Worker {
+    pub(crate) group: String,
+    pub(crate) id: String,
+    pub(crate) partition: Partition,
+    pub(crate) epoch: Cell<i64>,
+    /// The number of the next request of its share session.
+    pub(crate) session_epoch: Cell<i64>,
+}
+
+/// Acknowledges the records from offset 0, each with its own type.
+fn verdicts(types: &[i32]) -> Value {
+    let last_offset = types.len() - 1;
+    let types: Vec<_> = types.iter().map(ToValue::to_value).collect();
+    [fields! { first_offset: 0, last_offset, acknowledge_types: types }].to_value()
+}
+
+/// Kafka advertises the APIs even if the operator has turned share groups off.
+pub(crate) fn if_shares_are_on(response: Field) -> Field {
+    if response.value.error_among(&[ErrorCode::UNSUPPORTED_VERSION]).is_some() {
+        skip("share groups are off");
+    }
+    response
+}
+
+impl Worker {
+    /// Another client of the same group, which has not joined.
+    pub(crate) fn colleague(&self) -> Self {
+        Self::new(self.group.clone(), self.partition.clone())
+    }
+
+    pub(crate) fn coordinator(&self) -> Route {
+        Route::Group(self.group.clone())
+    }
+
+    pub(crate) fn heartbeat(&self) -> Request {
+        request!(SHARE_GROUP_HEARTBEAT {
+            group_id: self.group,
+            member_id: self.id,
+            member_epoch: self.epoch.get()
+        })
+        .to(self.coordinator())
+    }
+
+    pub(crate) fn join(&self) -> Request {
+        let join = self.heartbeat().with("member_epoch", 0);
+        join.with("subscribed_topic_names", [&self.partition.topic])
+    }
+
+    /// The next fetch of its session, which does not wait.
+    pub(crate) fn fetch(&self) -> Request {
+        let limits = request!(SHARE_FETCH {
+            max_wait_ms: 0,
+            min_bytes: 1,
+            max_bytes: 1 << 20,
+            max_records: 100,
+            batch_size: 100,
+        });
+        self.in_session(limits, &EMPTY)
+    }
+
+    pub(crate) fn acknowledge(&self, types: &[i32]) -> Request {
+        self.in_session(request!(SHARE_ACKNOWLEDGE {}), &verdicts(types))
+    }
+
+    pub(crate) fn alter_offset(&self, start_offset: i64) -> Request {
+        let partitions = [fields! { partition_index: self.partition.index, start_offset }];
+        let topics = [fields! { topic_name: self.partition.topic, partitions }];
+        request!(ALTER_SHARE_GROUP_OFFSETS { group_id: self.group, topics }).to(self.coordinator())
+    }
+
+    fn new(group: String, partition: Partition) -> Self {
+        let id = member_id();
+        Self { group, id, partition, epoch: Cell::new(0), session_epoch: Cell::new(0) }
+    }
+
+    fn in_session(&self, request: Request, acknowledgement_batches: &Value) -> Request {
+        let Partition { topic_id, index, route, .. } = &self.partition;
+        let partitions = [fields! { partition_index: index, acknowledgement_batches }];
+        request
+            .with("group_id", &self.group)
+            .with("member_id", &self.id)
+            .with("share_session_epoch", self.session_epoch.get())
+            .with("topics", [fields! { topic_id, partitions }])
+            .to(route.clone())
+    }
+}
+
+impl Session<'_> {
+    /// A client for a share group that does not exist yet, and for a new topic.
+    pub(crate) fn applicant(&self) -> Worker {
+        // A broker without share groups gets no topic.
+        self.version_of(&request!(SHARE_GROUP_HEARTBEAT {}));
+        Worker::new(self.name(Kind::Group), self.partition())
+    }
+
+    /// A client for an empty share group that starts at `offset`, in a partition with three records.
+    ///
+    /// By itself, a group starts at the end of the log, at a moment that no answer tells.
+    pub(crate) fn applicant_at(&self, offset: i64) -> Worker {
+        let worker = self.applicant();
+        self.append(&worker.partition, batch(3));
+        let altered = if_shares_are_on(self.send(worker.alter_offset(offset).setup()));
+        altered.ok().one("responses.partitions").ok();
+        worker
+    }
+
+    /// Joins, sends heartbeats until one assigns something, and returns the assigned topics.
+    pub(crate) fn enlist(&self, worker: &Worker) -> Field {
+        let mut response = if_shares_are_on(self.send(worker.join()));
+        let mut patience = self.patience();
+        loop {
+            worker.epoch.set(response.ok().int("member_epoch"));
+            let mut topics = response.get("assignment");
+            if topics.value != NULL {
+                topics = topics.get("topic_partitions");
+            }
+
+            if !topics.elements().is_empty() || !patience.pause() {
+                return topics.has_len(1);
+            }
+            response = self.send(worker.heartbeat());
+        }
+    }
+
+    /// The only member of a new group, with three records to fetch from offset 0.
+    pub(crate) fn worker(&self) -> Worker {
+        let worker = self.applicant_at(0);
+        self.enlist(&worker);
+        worker
+    }
+
+    /// Same as [`worker`](Self::worker), but it holds the records.
+    pub(crate) fn holder(&self) -> Worker {
+        let worker = self.worker();
+        self.acquired(&worker, 3).each("offset").equals([0, 1, 2]);
+        worker
+    }
+
+    /// Sends the next request of a worker's session, and returns the partition's result.
+    #[track_caller]
+    pub(crate) fn in_turn(&self, worker: &Worker, request: Request) -> Field {
+        self.counted(worker, request).one("responses.partitions")
+    }
+
+    /// Fetches until the worker has acquired something, and returns the partition's result.
+    pub(crate) fn delivery(&self, worker: &Worker, change: &dyn Fn(Request) -> Request) -> Field {
+        let mut patience = self.patience();
+        loop {
+            // A response may leave out a partition without news.
+            let response = self.counted(worker, change(worker.fetch().with("max_wait_ms", 500)));
+            if has_news(&response) || !patience.pause() {
+                let result = response.one("responses.partitions").ok();
+                result.get("acquired_records").at(0);
+                return result;
+            }
+        }
+    }
+
+    /// Acquires at least `count` records, and returns the `offset` and `delivery_count` of each. A
+    /// broker may cut them into any ranges and responses.
+    pub(crate) fn acquired(&self, worker: &Worker, count: usize) -> Field {
+        let mut records = Vec::new();
+        loop {
+            let ranges = self.delivery(worker, &|fetch| fetch).get("acquired_records");
+            for range in ranges.elements() {
+                let first = range.int("first_offset");
+                let offsets = first..=range.at_least("last_offset", first).int("last_offset");
+                let delivery_count = range.get("delivery_count");
+                // No check writes more, so a broker that invents records cannot hold the run.
+                records.extend(offsets.take(100).map(|offset| fields! { offset, delivery_count }));
+            }
+
+            if records.len() >= count {
+                records.sort();
+                return Field { path: ranges.path, value: Value::Array(records) };
+            }
+        }
+    }
+
+    /// What DescribeShareGroupOffsets says of the worker's partition.
+    #[track_caller]
+    pub(crate) fn progress(&self, worker: &Worker) -> Field {
+        let Partition { topic, index, .. } = &worker.partition;
+        let topics = [fields! { topic_name: topic, partitions: [index] }];
+        let groups = [fields! { group_id: worker.group, topics }];
+        let describe = request!(DESCRIBE_SHARE_GROUP_OFFSETS { groups }).to(worker.coordinator());
+        self.send(describe).one("groups").ok().one("topics.partitions").ok()
+    }
+
+    #[track_caller]
+    fn counted(&self, worker: &Worker, request: Request) -> Field {
+        let response = self.send(request).ok();
+        worker.session_epoch.set(worker.session_epoch.get() + 1);
+        response
+    }
+}
+
+fn has_news(response: &Field) -> bool {
+    let partitions = response.get("responses").each("partitions").flatten().elements();
+    let is_news = |result: &Field| {
+        result.code() != ErrorCode::NONE || !result.get("acquired_records").elements().is_empty()
+    };
+    partitions.iter().any(is_news)
+}
+
+/// An id that Kafka 4.1 can read as a UUID in base64: 22 digits, of which the last has only two bits.
+fn member_id() -> String {
+    let digits: String = Uuid::new_v4().simple().to_string().chars().take(21).collect();
+    digits + "A"
+}
