@@ -121,8 +121,10 @@ impl Session<'_> {
     pub(crate) fn applicant_at(&self, offset: i64) -> Worker {
         let worker = self.applicant();
         self.append(&worker.partition, batch(3));
-        let altered = if_shares_are_on(self.send(worker.alter_offset(offset).setup()));
-        altered.ok().one("responses.partitions").ok();
+
+        // The coordinator hears of a topic after its node has.
+        let alter = || if_shares_are_on(self.send(worker.alter_offset(offset).setup()));
+        self.eventually(&|| alter().ok().one("responses.partitions").ok());
         worker
     }
 
