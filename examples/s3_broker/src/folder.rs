@@ -1,4 +1,4 @@
-//! The requests for the objects of one log.
+//! The requests for the objects below one prefix.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -13,9 +13,6 @@ use object_store::{ObjectStore, ObjectStoreExt, PutMode};
 
 use crate::object::{HEADER_SIZE, Header, Place, decode_header};
 
-/// The object with an offset near the log's end, from which an open lists. Any value is safe.
-const HINT: &str = "hint";
-
 /// The order in which an object store lists.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Listing {
@@ -25,7 +22,7 @@ pub enum Listing {
     Unsorted,
 }
 
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub struct Folder {
     pub objects: Arc<dyn ObjectStore>,
     pub path: Path,
@@ -39,18 +36,31 @@ pub struct Listed {
 }
 
 impl Folder {
-    /// Puts an object if its place is free. `false` can also mean that another put is under way, or
+    pub fn child(&self, name: impl ToString) -> Self {
+        Self { path: self.key(name), ..self.clone() }
+    }
+
+    /// Puts an object if its name is free. `false` can also mean that another put is under way, or
     /// that the client has repeated the request and met its own first attempt.
-    pub async fn create(&self, place: Place, bytes: Bytes) -> Result<bool, StoreError> {
-        match self.objects.put_opts(&self.key(place), bytes.into(), PutMode::Create.into()).await {
+    pub async fn create(&self, name: impl ToString, bytes: Bytes) -> Result<bool, StoreError> {
+        match self.objects.put_opts(&self.key(name), bytes.into(), PutMode::Create.into()).await {
             Ok(_) => Ok(true),
             Err(AlreadyExists { .. }) => Ok(false),
             Err(error) => Err(error.into()),
         }
     }
 
-    pub async fn get(&self, place: Place) -> Result<Option<Bytes>, StoreError> {
-        self.get_key(&self.key(place)).await
+    pub async fn overwrite(&self, name: &str, bytes: Vec<u8>) -> Result<(), StoreError> {
+        self.objects.put(&self.key(name), bytes.into()).await?;
+        Ok(())
+    }
+
+    pub async fn get(&self, name: impl ToString) -> Result<Option<Bytes>, StoreError> {
+        match self.objects.get(&self.key(name)).await {
+            Ok(object) => Ok(Some(object.bytes().await?)),
+            Err(NotFound { .. }) => Ok(None),
+            Err(error) => Err(error.into()),
+        }
     }
 
     pub async fn header(&self, place: Place) -> Result<Header, StoreError> {
@@ -92,16 +102,6 @@ impl Folder {
         self.list(offset..i64::MAX, 0, usize::MAX).await
     }
 
-    pub async fn hint(&self) -> Result<i64, StoreError> {
-        let bytes = self.get_key(&self.key(HINT)).await?.unwrap_or_default();
-        Ok(bytes.as_ref().try_into().map_or(0, i64::from_be_bytes))
-    }
-
-    pub async fn set_hint(&self, offset: i64) -> Result<(), StoreError> {
-        self.objects.put(&self.key(HINT), offset.to_be_bytes().to_vec().into()).await?;
-        Ok(())
-    }
-
     pub async fn delete(&self, objects: &[Listed]) -> Result<(), StoreError> {
         let keys: Vec<_> = objects.iter().map(|listed| Ok(self.key(listed.place))).collect();
         self.delete_keys(stream::iter(keys).boxed()).await
@@ -124,14 +124,6 @@ impl Folder {
             }
         }
         Ok(())
-    }
-
-    async fn get_key(&self, key: &Path) -> Result<Option<Bytes>, StoreError> {
-        match self.objects.get(key).await {
-            Ok(object) => Ok(Some(object.bytes().await?)),
-            Err(NotFound { .. }) => Ok(None),
-            Err(error) => Err(error.into()),
-        }
     }
 
     fn key(&self, name: impl ToString) -> Path {

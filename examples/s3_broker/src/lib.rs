@@ -18,10 +18,10 @@ mod object;
 use std::sync::Arc;
 
 use kafka_broker::{LogName, Store, StoreError};
+use object_store::ObjectStore;
 use object_store::aws::AmazonS3Builder;
 use object_store::local::LocalFileSystem;
 use object_store::path::Path;
-use object_store::{ObjectStore, PutMode};
 use url::Url;
 
 use crate::folder::Folder;
@@ -31,9 +31,7 @@ pub use crate::log::S3Log;
 /// All logs of a broker, each in a folder below one prefix.
 #[derive(Debug, Clone)]
 pub struct S3Store {
-    objects: Arc<dyn ObjectStore>,
-    prefix: Path,
-    listing: Listing,
+    root: Folder,
 }
 
 impl S3Store {
@@ -72,23 +70,15 @@ impl S3Store {
         prefix: Path,
         listing: Listing,
     ) -> Result<Self, StoreError> {
-        // Some servers ignore the condition. There, two brokers would overwrite each other's records.
-        let probe = prefix.clone().join("conditional-writes.probe");
-        for _ in 0..2 {
-            match objects.put_opts(&probe, "probe".into(), PutMode::Create.into()).await {
-                Ok(_) => {}
-                Err(object_store::Error::AlreadyExists { .. }) => {
-                    return Ok(Self { objects, prefix, listing });
-                }
-                Err(error) => return Err(error.into()),
-            }
-        }
-        Err(StoreError::failed("the object store has no conditional writes (If-None-Match)"))
-    }
+        let root = Folder { objects, path: prefix, listing };
 
-    fn folder(&self, name: &LogName) -> Folder {
-        let path = self.prefix.clone().join(name.as_str());
-        Folder { objects: Arc::clone(&self.objects), path, listing: self.listing }
+        // Some servers ignore the condition. There, two brokers would overwrite each other's records.
+        let probe = || root.create("conditional-writes.probe", "probe".into());
+        if probe().await? && probe().await? {
+            let text = "the object store has no conditional writes (If-None-Match)";
+            return Err(StoreError::failed(text));
+        }
+        Ok(Self { root })
     }
 }
 
@@ -96,10 +86,10 @@ impl Store for S3Store {
     type Log = S3Log;
 
     async fn open(&self, name: &LogName, epoch: u64) -> Result<S3Log, StoreError> {
-        S3Log::open(self.folder(name), epoch).await
+        S3Log::open(self.root.child(name), epoch).await
     }
 
     async fn delete(&self, name: &LogName) -> Result<(), StoreError> {
-        self.folder(name).delete_all().await
+        self.root.child(name).delete_all().await
     }
 }

@@ -1,15 +1,17 @@
 //! A log as a chain of objects.
 
 use std::ops::Range;
-use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
 use futures_util::{StreamExt, TryStreamExt, stream};
 use kafka_broker::{Block, Log, StoreError};
+use tokio::sync::Mutex;
 
 use crate::folder::{Folder, Listed};
 use crate::object::{HEADER_SIZE, Header, Place, TRIM_SIZE, decode_blocks, encode};
 
+/// The object with an offset near the log's end, from which an open lists. Any value is safe.
+const HINT: &str = "hint";
 /// The hint moves after this many objects. S3 lists 1,000 in one request.
 const HINT_INTERVAL: usize = 500;
 /// The most objects in one read, and how many of them are fetched at a time.
@@ -35,7 +37,7 @@ struct Tail {
 impl S3Log {
     pub(crate) async fn open(folder: Folder, epoch: u64) -> Result<Self, StoreError> {
         loop {
-            let mut tail = Tail::find(&folder, folder.hint().await?).await?;
+            let mut tail = Tail::find(&folder).await?;
             if tail.header.epoch > epoch {
                 return Err(StoreError::Fenced);
             }
@@ -46,8 +48,7 @@ impl S3Log {
             if folder.create(tail.next, encode(tail.header, None)?).await? {
                 let listed = folder.list_from(tail.next.offset).await?;
                 if listed.last().is_some_and(|last| last.place == tail.next) {
-                    let tail = Tail::after(tail.next, tail.header, tail.objects_after_hint + 1);
-                    return Ok(Self { folder, tail: Mutex::new(tail) });
+                    return Ok(Self { folder, tail: Mutex::new(tail.advanced()) });
                 }
             }
 
@@ -57,14 +58,10 @@ impl S3Log {
         }
     }
 
-    fn tail(&self) -> Tail {
-        *self.tail.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
     /// Adds an object to the chain.
     async fn put(&self, mut tail: Tail, blocks: &[Block]) -> Result<(), StoreError> {
         if tail.objects_after_hint >= HINT_INTERVAL {
-            self.folder.set_hint(tail.next.offset).await?;
+            self.folder.overwrite(HINT, tail.next.offset.to_be_bytes().into()).await?;
             tail.objects_after_hint = 0;
         }
 
@@ -77,13 +74,12 @@ impl S3Log {
             return Err(StoreError::failed("the log was opened again"));
         }
 
-        let tail = Tail::after(tail.next, tail.header, tail.objects_after_hint + 1);
-        *self.tail.lock().unwrap_or_else(PoisonError::into_inner) = tail;
+        *self.tail.lock().await = tail.advanced();
         Ok(())
     }
 
     async fn check_epoch(&self, own: Tail) -> Result<(), StoreError> {
-        let newest = Tail::find(&self.folder, self.folder.hint().await?).await?;
+        let newest = Tail::find(&self.folder).await?;
         if newest.header.epoch > own.header.epoch { Err(StoreError::Fenced) } else { Ok(()) }
     }
 
@@ -109,7 +105,7 @@ impl S3Log {
 impl Log for S3Log {
     async fn offsets(&self) -> Result<Range<i64>, StoreError> {
         // A newer owner has left its fence at the next place.
-        let tail = self.tail();
+        let tail = *self.tail.lock().await;
         if self.folder.get(tail.next).await?.is_some() {
             self.check_epoch(tail).await?;
         }
@@ -117,13 +113,13 @@ impl Log for S3Log {
     }
 
     async fn append(&self, blocks: &[Block]) -> Result<(), StoreError> {
-        let mut tail = self.tail();
+        let mut tail = *self.tail.lock().await;
         tail.header.end = blocks.last().map_or(tail.header.end, |last| last.offsets.end);
         self.put(tail, blocks).await
     }
 
     async fn read(&self, offset: i64, max_bytes: usize) -> Result<Vec<Block>, StoreError> {
-        let tail = self.tail();
+        let tail = *self.tail.lock().await;
         if offset >= tail.header.end {
             return Ok(Vec::new());
         }
@@ -155,7 +151,7 @@ impl Log for S3Log {
 
     async fn trim(&self, offset: i64) -> Result<(), StoreError> {
         // The log starts with a whole append, or is empty.
-        let mut tail = self.tail();
+        let mut tail = *self.tail.lock().await;
         let mut start = offset.max(tail.header.start);
         if tail.header.start < start && start < tail.header.end {
             let appends = self.appends(tail, start).await?;
@@ -179,26 +175,32 @@ impl Log for S3Log {
 }
 
 impl Tail {
-    /// Finds the last object of a log, with a listing that starts at `hint`.
-    async fn find(folder: &Folder, hint: i64) -> Result<Self, StoreError> {
+    /// Finds the last object of a log, with a listing that starts at the hint.
+    async fn find(folder: &Folder) -> Result<Self, StoreError> {
+        let hint = folder.get(HINT).await?.unwrap_or_default();
+        let hint = hint.as_ref().try_into().map_or(0, i64::from_be_bytes);
+
         let mut listed = folder.list_from(hint).await?;
         if listed.is_empty() && hint != 0 {
             // The hint is left from a deleted log of this name.
             listed = folder.list_from(0).await?;
         }
 
-        let Some(last) = listed.last() else { return Ok(Self::default()) };
-        Ok(Self::after(last.place, folder.header(last.place).await?, listed.len()))
+        let Some(last) = listed.pop() else { return Ok(Self::default()) };
+        let header = folder.header(last.place).await?;
+        Ok(Self { next: last.place, header, objects_after_hint: listed.len() }.advanced())
     }
 
-    /// The tail after the object at `place`.
-    fn after(place: Place, mut header: Header, objects_after_hint: usize) -> Self {
-        let mut next = Place { offset: place.offset, turn: place.turn + 1 };
-        if header.end > place.offset {
-            next = Place { offset: header.end, turn: 0 };
-            header.previous_append = place.offset;
+    /// The tail after an object with this header was put at the next place.
+    fn advanced(mut self) -> Self {
+        if self.header.end > self.next.offset {
+            self.header.previous_append = self.next.offset;
+            self.next = Place { offset: self.header.end, turn: 0 };
+        } else {
+            self.next.turn += 1;
         }
-        Self { next, header, objects_after_hint }
+        self.objects_after_hint += 1;
+        self
     }
 }
 
