@@ -15,11 +15,12 @@ use kafka_coordinator::transactions::{Checked, PartitionProducers};
 use kafka_wire::messages::{
     fetch::*, init_producer_id::*, list_offsets::*, metadata::*, produce::*,
 };
-use kafka_wire::records::{BatchIndex, Decompressor, ValidatedBatch, ValidationOptions};
+use kafka_wire::records::{BatchIndex, Decompressor, ValidationOptions};
 use kafka_wire::server::{Answer, Context, Handle, Reply, Server};
 use kafka_wire::{ErrorCode, KafkaMessage, KafkaString};
 use tokio::net::TcpListener;
 use tokio::sync::Notify;
+use tokio::time::{Instant, sleep_until};
 
 /// The ranges end before the versions that name topics by id.
 #[derive(KafkaMessage)]
@@ -77,12 +78,8 @@ impl Partition {
     }
 }
 
-fn find<'a>(
-    topics: &'a mut Topics,
-    topic: &KafkaString,
-    index: i32,
-) -> Result<&'a mut Partition, ErrorCode> {
-    match topics.get_mut(topic) {
+fn find<'a>(all: &'a mut Topics, topic: &str, index: i32) -> Result<&'a mut Partition, ErrorCode> {
+    match all.get_mut(topic) {
         Some(partition) if index == 0 => Ok(partition),
         _ => Err(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION),
     }
@@ -133,15 +130,7 @@ impl Handle<MetadataRequest> for Broker {
 }
 
 impl Handle<InitProducerIdRequest> for Broker {
-    async fn handle(
-        &self,
-        request: InitProducerIdRequest,
-        _: &Context,
-    ) -> Reply<InitProducerIdResponse> {
-        if request.transactional_id.is_some() {
-            return Err(ErrorCode::INVALID_REQUEST.into());
-        }
-
+    async fn handle(&self, _: InitProducerIdRequest, _: &Context) -> Reply<InitProducerIdResponse> {
         let producer_id = self.next_producer_id.fetch_add(1, Ordering::Relaxed);
         Ok(Answer::now(InitProducerIdResponse { producer_id, ..Default::default() }))
     }
@@ -154,7 +143,7 @@ impl Handle<ProduceRequest> for Broker {
             let mut answers = TopicProduceResponse { name: topic.name, ..Default::default() };
             for data in topic.partition_data {
                 let index = data.index;
-                let result = self.produce(&answers.name, data, context);
+                let result = self.append(&answers.name, data, context.version());
                 answers.partition_responses.push(PartitionProduceResponse {
                     index,
                     error_code: ErrorCode::of(&result),
@@ -172,36 +161,29 @@ impl Handle<ProduceRequest> for Broker {
 
 impl Broker {
     /// Returns the offset of the batch's first record.
-    fn produce(
-        &self,
-        topic: &KafkaString,
-        data: PartitionProduceData,
-        context: &Context,
-    ) -> Result<i64, ErrorCode> {
+    fn append(&self, to: &str, data: PartitionProduceData, version: i16) -> Result<i64, ErrorCode> {
         // Validation decompresses, so it comes before the lock.
         let records = data.records.unwrap_or_default();
-        let batch = ValidationOptions::kafka_defaults()
-            .validate(&records, context.version(), now_ms(), &mut Decompressor::default())
+        let mut batch = ValidationOptions::kafka_defaults()
+            .validate(&records, version, now_ms(), &mut Decompressor::default())
             .map_err(|invalid| invalid.code())?;
 
-        find(&mut self.topics(), topic, data.index)?.append(batch)
-    }
-}
+        let mut topics = self.topics();
+        let partition = find(&mut topics, to, data.index)?;
+        let offset = partition.end();
 
-impl Partition {
-    fn append(&mut self, mut batch: ValidatedBatch) -> Result<i64, ErrorCode> {
         // A producer that got no answer sends its batch again, and gets the first answer.
-        let offset = self.end();
-        if let Checked::Repeated { base_offset, .. } = self.producers.check(&batch, offset, None)? {
+        let checked = partition.producers.check(&batch, offset, None)?;
+        if let Checked::Repeated { base_offset, .. } = checked {
             return Ok(base_offset);
         }
 
         batch.set_base_offset(offset);
-        batch.put(&mut self.bytes);
-        self.index.push(&batch);
+        batch.put(&mut partition.bytes);
+        partition.index.push(&batch);
 
         // On a disk, commit when the write is durable, and call `roll_back` if it fails.
-        self.producers.commit(self.end());
+        partition.producers.commit(partition.end());
         Ok(offset)
     }
 }
@@ -209,71 +191,64 @@ impl Partition {
 impl Handle<FetchRequest> for Broker {
     async fn handle(&self, request: FetchRequest, context: &Context) -> Reply<FetchResponse> {
         let max_wait = Duration::from_millis(request.max_wait_ms.try_into().unwrap_or(0));
-        tokio::select! {
-            () = self.wait_for_news(&request) => {}
-            () = tokio::time::sleep(max_wait) => {}
-            () = context.closed() => {}
-        }
+        let deadline = Instant::now() + max_wait;
+        loop {
+            // This comes first, so that no append is missed between the read and the wait.
+            let appended = self.appended.notified();
+            let (response, has_news) = self.fetch(&request);
+            if has_news {
+                return Ok(Answer::now(response));
+            }
 
+            tokio::select! {
+                () = appended => {}
+                () = sleep_until(deadline) => return Ok(Answer::now(response)),
+                () = context.closed() => return Ok(Answer::now(response)),
+            }
+        }
+    }
+}
+
+impl Broker {
+    /// Returns the response, and whether it has a record or an error.
+    fn fetch(&self, request: &FetchRequest) -> (FetchResponse, bool) {
         // As in Kafka, a response has at most 55 MiB of records, whatever the client asks for.
         let max_bytes = usize::try_from(request.max_bytes).unwrap_or(0).min(55 << 20);
-        let mut budget = Budget { max_bytes, used: 0 };
+        let mut used = 0;
+        let mut has_error = false;
+
         let mut topics = self.topics();
         let mut response = FetchResponse::default();
-        for topic in request.topics {
-            let mut answers = FetchableTopicResponse { topic: topic.topic, ..Default::default() };
-            for asked in topic.partitions {
-                let mut data = match find(&mut topics, &answers.topic, asked.partition) {
-                    Ok(partition) => partition.read(&asked, &mut budget),
+        for FetchTopic { topic, partitions, .. } in &request.topics {
+            let mut answers = FetchableTopicResponse { topic: topic.clone(), ..Default::default() };
+            for asked in partitions {
+                let mut data = match find(&mut topics, topic, asked.partition) {
+                    Ok(partition) => partition.read(asked, max_bytes, used),
                     Err(error_code) => PartitionData { error_code, ..Default::default() },
                 };
                 data.partition_index = asked.partition;
-                data.records.get_or_insert_default();
+                used += data.records.get_or_insert_default().len();
+                has_error |= data.error_code != ErrorCode::NONE;
                 answers.partitions.push(data);
             }
             response.responses.push(answers);
         }
-        Ok(Answer::now(response))
-    }
-}
-
-/// The bytes of records that a response may have, and that it has.
-struct Budget {
-    max_bytes: usize,
-    used: usize,
-}
-
-impl Broker {
-    /// Waits until the fetch would get a record or an error.
-    async fn wait_for_news(&self, request: &FetchRequest) {
-        loop {
-            // This comes first, so that no append is missed between the look and the wait.
-            let appended = self.appended.notified();
-            for topic in &request.topics {
-                for asked in &topic.partitions {
-                    match find(&mut self.topics(), &topic.topic, asked.partition) {
-                        Ok(partition) if partition.end() == asked.fetch_offset => {}
-                        _ => return,
-                    }
-                }
-            }
-            appended.await;
-        }
+        (response, used > 0 || has_error)
     }
 }
 
 impl Partition {
-    fn read(&self, asked: &FetchPartition, budget: &mut Budget) -> PartitionData {
+    /// Reads for a response that may have `max_bytes` of records, and has `used` bytes so far.
+    fn read(&self, asked: &FetchPartition, max_bytes: usize, used: usize) -> PartitionData {
         if asked.fetch_offset < 0 || asked.fetch_offset > self.end() {
             let error_code = ErrorCode::OFFSET_OUT_OF_RANGE;
             return PartitionData { error_code, ..Default::default() };
         }
 
         // The first batch of a response may exceed the limits, so that no consumer is stuck (KIP-74).
-        let room = budget.max_bytes.saturating_sub(budget.used);
-        let max_bytes = room.min(asked.partition_max_bytes.try_into().unwrap_or(0));
-        let range = self.index.read(asked.fetch_offset, max_bytes, budget.used == 0);
-        budget.used += range.len();
+        let room = max_bytes.saturating_sub(used);
+        let room = room.min(asked.partition_max_bytes.try_into().unwrap_or(0));
+        let range = self.index.read(asked.fetch_offset, room, used == 0);
 
         PartitionData {
             high_watermark: self.end(),
