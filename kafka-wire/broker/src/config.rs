@@ -136,9 +136,7 @@ impl Config {
             }
         }
         fit_requests(&mut limits, &configs);
-        if configs.text("log.retention.ms") == "0" {
-            return Err(invalid("the time of retention cannot be 0; write -1 to keep records"));
-        }
+        configs.check_times().map_err(refused)?;
 
         let mut nodes = match self.rig.nodes.is_empty() {
             true => vec![self.only_node(configs.number("node.id"))?],

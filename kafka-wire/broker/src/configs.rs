@@ -20,8 +20,8 @@ mod table;
 
 pub(crate) use describe::Described;
 pub(crate) use effect::has_effect;
-pub(crate) use given::{DELETE, Given, SET};
-use given::{Entry, MIN_IN_SYNC};
+use given::Entry;
+pub(crate) use given::{DELETE, Given, MIN_IN_SYNC, SET};
 pub(crate) use table::Resource;
 
 /// Kafka's numbers for where the value of a broker's config comes from.

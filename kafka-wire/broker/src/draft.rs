@@ -162,12 +162,12 @@ impl<'a> Draft<'a> {
         }
 
         let room = self.storage.limits.max_partitions.saturating_sub(self.topics.partitions);
-        if !(1..=nodes).contains(&replicas) {
+        if partitions == 0 && replicas > 0 {
+            Err(Refused::new(ErrorCode::INVALID_PARTITIONS, "a topic needs at least one partition"))
+        } else if !(1..=nodes).contains(&replicas) {
             let text =
                 format!("the replication factor must be from 1 to {nodes}, the number of nodes");
             Err(Refused::new(ErrorCode::INVALID_REPLICATION_FACTOR, text))
-        } else if partitions == 0 {
-            Err(Refused::new(ErrorCode::INVALID_PARTITIONS, "a topic needs at least one partition"))
         } else if partitions > if is_internal(name) { MAX_INTERNAL_PARTITIONS } else { room } {
             let text = format!("the cluster has room for {room} more partitions");
             Err(Refused::new(ErrorCode::POLICY_VIOLATION, text))

@@ -1,14 +1,14 @@
 //! AlterConfigs, which replaces all configs of a resource, and IncrementalAlterConfigs.
 
-use kafka_wire::KafkaString;
 use kafka_wire::messages::{alter_configs as whole, incremental_alter_configs as incremental};
 use kafka_wire::server::{Context, Refused};
+use kafka_wire::{ErrorCode, KafkaString};
 use tracing::warn;
 
 use super::describe_configs::{check_owner, find};
 use super::{error_of, invalid_request, twice};
 use crate::authorizer::Operation;
-use crate::configs::{DELETE, Given, Resource, SET, has_effect};
+use crate::configs::{DELETE, Given, MIN_IN_SYNC, Resource, SET, has_effect};
 use crate::distinct::{distinct, repeated};
 use crate::draft::Draft;
 use crate::limits::check_room;
@@ -82,6 +82,9 @@ fn alter(
     }
     check_owner(state, context, resource, name)?;
     state.configs.check(resource, name, &given)?;
+    if resource == Resource::Broker {
+        check_min_in_sync(name, &changes, replaces)?;
+    }
     if resource == Resource::Topic {
         state.topics.get(name)?;
     } else {
@@ -100,4 +103,17 @@ fn alter(
         warn!("a client has set {:?}, which has no effect", format!("{name:.100}"));
     }
     Ok(())
+}
+
+/// Kafka needs one value for the whole cluster (KIP-966). It refuses even to delete what a node lacks.
+fn check_min_in_sync(node: &str, changes: &[Change<'_>], replaces: bool) -> Result<(), Refused> {
+    let is_legal = match changes.iter().find(|(name, ..)| *name == MIN_IN_SYNC) {
+        Some((_, operation, _)) => node.is_empty() && *operation != DELETE,
+        None => !(node.is_empty() && replaces),
+    };
+    if is_legal {
+        return Ok(());
+    }
+    let text = format!("{MIN_IN_SYNC} must stay set for all nodes, and not for single ones");
+    Err(Refused::new(ErrorCode::INVALID_CONFIG, text))
 }

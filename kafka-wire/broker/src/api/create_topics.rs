@@ -69,6 +69,9 @@ fn create(
     for config in &topic.configs {
         given.change(Resource::Topic, &config.name, SET, config.value.as_deref())?;
     }
+    // Kafka reports a mistake in the configs before one in the layout.
+    state.configs.check(Resource::Topic, &topic.name, &given)?;
+
     let layout = layout(state, topic)?;
     let (partitions, replicas) = layout.size();
     let topic_id = state.create_topic(&topic.name, layout, &given, validate_only)?;

@@ -3,10 +3,11 @@
 use kafka_wire::ErrorCode;
 use kafka_wire::server::Refused;
 
-use super::given::{Given, MIN_IN_SYNC, invalid};
-use super::row::Mode;
-use super::table::{Resource, of_listener};
+use super::given::{Entry, Given, invalid};
+use super::table::Resource;
 use super::{Configs, NOTHING};
+
+mod broker;
 
 /// The longest value, in bytes, as in Kafka.
 const LONGEST: usize = 32_767;
@@ -40,31 +41,33 @@ impl Configs {
         new: &Given,
     ) -> Result<(), Refused> {
         let old = self.given(resource, owner);
-        let is_new = |name: &str| old.0.get(name) != new.0.get(name);
-        for (name, entry) in new.0.iter().filter(|(name, _)| is_new(name)) {
-            let written = &entry.written;
-            require(name.len().max(written.len()) <= LONGEST, || {
-                format!("a name or value may have at most {LONGEST} bytes")
-            })?;
-            match resource {
-                Resource::Broker => self.check_broker(owner, name, written).map_err(as_request)?,
-                Resource::ClientMetrics => check_metrics(name, written, &entry.used)?,
-                Resource::Group => self.check_group(name, written, &entry.used)?,
-                Resource::Topic | Resource::Logger => value(resource, name, written)?,
-            }
-        }
+        let changed = || new.0.iter().filter(|(name, entry)| old.0.get(*name) != Some(entry));
+        require(changed().all(|(name, it)| name.len().max(it.written.len()) <= LONGEST), || {
+            format!("a name or value may have at most {LONGEST} bytes")
+        })?;
 
+        // Kafka takes each step for all configs before the next, which decides the error's code.
+        let check_values =
+            || changed().try_for_each(|(name, it)| value(resource, name, &it.written));
         match resource {
-            Resource::Topic => self.check_topic(new)?,
-            Resource::Group => self.check_sessions(new)?,
-            Resource::Broker => {
-                self.check_lags(Resource::Broker, new, "log.cleaner.").map_err(as_request)?;
-                let is_kept = owner.is_empty() && new.0.contains_key(MIN_IN_SYNC);
-                require(is_kept || !is_new(MIN_IN_SYNC), || {
-                    format!("{MIN_IN_SYNC} must stay set for all nodes, and not for single ones")
-                })?;
+            Resource::Topic => {
+                check_values()?;
+                self.check_topic(new)?;
             }
-            Resource::Logger | Resource::ClientMetrics => {}
+            Resource::Group => {
+                check_values()?;
+                changed().try_for_each(|(name, entry)| self.check_group(name, entry))?;
+                self.check_sessions(new)?;
+            }
+            Resource::ClientMetrics => {
+                if let Some((name, _)) = changed().find(|(name, _)| resource.find(name).is_none()) {
+                    return Err(as_request(invalid(resource.unknown(name))));
+                }
+                check_values()?;
+                changed().try_for_each(|(name, entry)| check_metrics(name, &entry.used))?;
+            }
+            Resource::Broker => self.check_broker(owner, new).map_err(as_request)?,
+            Resource::Logger => check_values()?,
         }
 
         let growth = new.bytes().saturating_sub(old.bytes());
@@ -75,55 +78,20 @@ impl Configs {
         Ok(())
     }
 
-    /// Kafka takes names that it does not know, because a plugin may.
-    fn check_broker(&self, node: &str, name: &str, written: &str) -> Result<(), Refused> {
-        let own = Resource::Broker.find(name);
-        let Some(config) = own.or_else(|| of_listener(name)) else { return Ok(()) };
-        require(own.is_none() || config.mode != Mode::ReadOnly, || {
-            format!("{name} cannot change while the cluster runs")
-        })?;
-        require(!node.is_empty() || config.mode != Mode::PerNode, || {
-            format!("{name} can be set only for a single node")
-        })?;
-        value(Resource::Broker, config.name, written)?;
-
-        let Some(number) = config.parse(written).and_then(|it| it.parse::<i64>().ok()) else {
-            return Ok(());
-        };
-        if name.contains("thread") || name == "num.replica.fetchers" {
-            let now = self.set_on(node, name).and_then(|now| now.parse().ok());
-            let now: i64 = now.unwrap_or_else(|| self.number(config.name));
-            require(((now / 2).max(1)..=now.max(1) * 2).contains(&number), || {
-                format!("{name} can at most be halved or doubled; it is {now}")
-            })?;
-        }
-        let is_never_zero =
-            matches!(name, "log.retention.ms" | "max.connections" | "max.connection.creation.rate");
-        require(!is_never_zero || number != 0, || format!("{name} cannot be 0"))?;
-        require(name != "log.roll.jitter.ms" || number >= 0, || {
-            format!("{name} cannot be negative")
-        })?;
-        self.check_bounds(name, number)
-    }
-
     fn check_topic(&self, new: &Given) -> Result<(), Refused> {
         let is_tiered = self.effective(Resource::Topic, new, "remote.storage.enable") == "true";
         require(!is_tiered, || "the cluster has no tiered storage".into())?;
-        self.check_lags(Resource::Topic, new, "")
+
+        let [least, most] = ["min.compaction.lag.ms", "max.compaction.lag.ms"];
+        let time = |name| self.effective(Resource::Topic, new, name).parse::<i64>().ok();
+        require(time(least) <= time(most), || format!("{least} is more than {most}"))
     }
 
-    fn check_lags(&self, resource: Resource, new: &Given, prefix: &str) -> Result<(), Refused> {
-        let [least, most] = ["min", "max"].map(|end| format!("{prefix}{end}.compaction.lag.ms"));
-        let time = |name| self.effective(resource, new, name).parse::<i64>().ok();
-        require(time(&least) <= time(&most), || format!("{least} is more than {most}"))
-    }
-
-    fn check_group(&self, name: &str, written: &str, used: &str) -> Result<(), Refused> {
-        value(Resource::Group, name, written)?;
+    fn check_group(&self, name: &str, Entry { written, used }: &Entry) -> Result<(), Refused> {
         let is_legal = match name {
             "errors.deadletterqueue.topic.name" => !used.starts_with("__"),
             "streams.assignor.name" => {
-                self.text("group.streams.assignors").split(',').any(|known| known == used)
+                self.text("group.streams.assignors").split(',').any(|known| *used == known)
             }
             // The normal form has each tag once.
             "streams.rack.aware.assignment.tags" => {
@@ -162,11 +130,7 @@ impl Configs {
     }
 }
 
-fn check_metrics(name: &str, written: &str, used: &str) -> Result<(), Refused> {
-    let is_known = Resource::ClientMetrics.find(name).is_some();
-    value(Resource::ClientMetrics, name, written)
-        .map_err(|refused| if is_known { refused } else { as_request(refused) })?;
-
+fn check_metrics(name: &str, used: &str) -> Result<(), Refused> {
     let is_selector = |item: &str| match item.split('=').collect::<Vec<_>>()[..] {
         [key, pattern] => SELECTORS.contains(&key.trim()) && !pattern.is_empty(),
         _ => false,

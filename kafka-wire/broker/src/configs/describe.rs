@@ -76,12 +76,14 @@ impl Configs {
 
     fn describe_broker(&self, node: &str, name: &str) -> Described {
         let config = Resource::Broker.find(name);
-        let kind = config.or_else(|| of_listener(name)).map(|config| config.kind);
+        let general = of_listener(name);
+        let kind = config.or(general).map(|config| config.kind);
         let is_sensitive = kind.is_none_or(|kind| kind == Kind::Password);
 
-        let mut synonyms = match config.map(|config| config.synonyms) {
-            None | Some([]) => self.synonyms(node, name, &[name]),
-            Some(all) => self.synonyms(node, name, all),
+        let mut synonyms = match (config.map(|config| config.synonyms), general) {
+            (_, Some(general)) => self.synonyms(node, name, &[name, general.name]),
+            (None | Some([]), _) => self.synonyms(node, name, &[name]),
+            (Some(all), _) => self.synonyms(node, name, all),
         };
         synonyms.retain(|(.., source)| !node.is_empty() || *source == CLUSTER_WIDE);
         if is_sensitive {
@@ -121,6 +123,8 @@ impl Configs {
 
         let own = given.0.get(name);
         let value = match self.effective(resource, given, name) {
+            // Kafka parses only what it lists.
+            _ if !config.is_listed() => own.map(|entry| entry.written.clone()),
             "" if config.default.is_none() => synonyms.first().and_then(|it| it.1.clone()),
             value => Some(value.into()),
         };

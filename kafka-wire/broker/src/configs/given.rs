@@ -14,7 +14,7 @@ pub(crate) const DELETE: i8 = 1;
 const APPEND: i8 = 2;
 const SUBTRACT: i8 = 3;
 
-pub(super) const MIN_IN_SYNC: &str = "min.insync.replicas";
+pub(crate) const MIN_IN_SYNC: &str = "min.insync.replicas";
 
 /// The memory of an entry besides its texts.
 const ENTRY: usize = 128;

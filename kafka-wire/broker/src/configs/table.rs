@@ -32,7 +32,6 @@ static OWN: &[Definition] = &[
     row("group.consumer.migration.policy", Text, Any, ReadOnly, Some("disabled")),
     row("log.cleaner.dedupe.buffer.size", Long, In(&[(1, MAX)]), Dynamic, Some("134217728")),
     row("log.dirs", List, Any, ReadOnly, Some("/memory")),
-    row("log.roll.ms", Long, In(&[(1, MAX)]), Dynamic, None).or(&["log.roll.ms", "log.roll.hours"]),
     row("offsets.topic.num.partitions", Int, INTERNAL_PARTITIONS, ReadOnly, Some("50")),
     row("process.roles", List, SetOf(&["broker", "controller"]), ReadOnly, Some("broker,controller")),
     row("share.coordinator.state.topic.num.partitions", Int, INTERNAL_PARTITIONS, ReadOnly, Some("50")),
@@ -44,12 +43,15 @@ static OWN: &[Definition] = &[
 const LEVELS: &[&str] = &["FATAL", "ERROR", "WARN", "INFO", "DEBUG", "TRACE"];
 static LOGGER: &[Definition] = &[row("root", Text, OneOf(LEVELS), Dynamic, Some("INFO"))];
 
+/// How the name of one listener's config begins.
+pub(super) const LISTENER: &str = "listener.name.";
+
 /// How the names begin that belong to a listener, to a plugin, or to an older Kafka.
 const FOREIGN: [&str; 6] = [
     "config.providers.",
     "group.share.enable",
     "inter.broker.protocol.version",
-    "listener.name.",
+    LISTENER,
     "log.message.format.version",
     "zookeeper.",
 ];
@@ -105,7 +107,7 @@ pub(super) fn is_foreign(name: &str) -> bool {
 
 /// The config that `listener.name.LISTENER.CONFIG` sets for one listener.
 pub(super) fn of_listener(name: &str) -> Option<&'static Definition> {
-    let (_, config) = name.strip_prefix("listener.name.")?.split_once('.')?;
+    let (_, config) = name.strip_prefix(LISTENER)?.split_once('.')?;
     Resource::Broker.find(config)
 }
 

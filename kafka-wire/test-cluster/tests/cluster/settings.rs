@@ -11,6 +11,27 @@ use kafka_wire::records::BatchOptions;
 
 use crate::support::*;
 
+const NODE: (i8, &str) = (4, "1");
+const ALL_NODES: (i8, &str) = (4, "");
+
+/// Sets each `NAME=VALUE` among the words of `changes`, and deletes each `NAME`. Returns the error's number.
+async fn alter(client: &mut Client, (resource_type, name): (i8, &str), changes: &str) -> i16 {
+    let configs = changes.split(' ').map(|change| match change.split_once('=') {
+        Some((name, value)) => {
+            AlterableConfig { name: name.into(), value: Some(value.into()), ..Default::default() }
+        }
+        None => AlterableConfig { name: change.into(), config_operation: 1, ..Default::default() },
+    });
+    let resources = vec![AlterConfigsResource {
+        resource_type,
+        resource_name: name.into(),
+        configs: configs.collect(),
+        ..Default::default()
+    }];
+    let request = IncrementalAlterConfigsRequest { resources, ..Default::default() };
+    client.send(&request).await.unwrap().responses[0].error_code.0
+}
+
 async fn describe(client: &mut Client, topics: &[String]) -> Vec<DescribeConfigsResult> {
     let resources = topics.iter().map(|name| DescribeConfigsResource {
         resource_type: 2,
@@ -40,6 +61,78 @@ async fn values_are_normalized_and_come_from_synonyms() {
     }
 }
 
+/// The codes are Kafka's. Each change that is accepted counts for those after it.
+#[tokio::test]
+async fn changes_are_judged_by_the_values_that_would_count() {
+    let cluster = cluster();
+    let mut client = client(&cluster).await;
+    for (resource, changes, code) in [
+        (NODE, "ssl.keystore.type=JKS", 42),
+        (NODE, "listener.name.plaintext.ssl.keystore.type=JKS", 0),
+        (ALL_NODES, "listener.name.plaintext.num.partitions=5", 42),
+        (ALL_NODES, "listener.name.plaintext.max.connections=0", 42),
+        (NODE, "listener.name.plaintext.num.network.threads=50", 42),
+        (NODE, "listener.name.plaintext.background.threads=2", 0),
+        (NODE, "log.cleanup.policy=delete,delete", 42),
+        (NODE, "config.providers=,", 0),
+        (NODE, "min.insync.replicas", 40),
+        (ALL_NODES, "min.insync.replicas", 40),
+        (NODE, "log.cleaner.threads=2 log.cleaner.dedupe.buffer.size=2000000", 42),
+        (NODE, "max.connections.per.ip=0", 42),
+        (NODE, "max.connections.per.ip.overrides=127.0.0.1:x", 42),
+        (NODE, "max.connections.per.ip=0 max.connections.per.ip.overrides=127.0.0.1:5,::1:7", 0),
+        (NODE, "max.connections.per.ip.overrides", 42),
+        (NODE, "log.local.retention.ms=-1", 42),
+        (NODE, "log.local.retention.ms=5000", 0),
+        (NODE, "log.remote.copy.lag.ms=5001", 42),
+        (ALL_NODES, "log.retention.ms=4999", 42),
+        (ALL_NODES, "log.roll.ms=0", 42),
+        (NODE, "log.roll.ms=60000", 0),
+        (ALL_NODES, "log.roll.ms=0", 0),
+        (NODE, "log.roll.ms", 42),
+        (NODE, "log.cleaner.min.compaction.lag.ms=100 log.cleaner.max.compaction.lag.ms=1", 0),
+        ((16, "metrics"), "interval.ms=1 match=,", 40),
+        ((16, "metrics"), "match=, unknown=1", 42),
+    ] {
+        assert_eq!(alter(&mut client, resource, changes).await, code, "{resource:?} {changes}");
+    }
+}
+
+#[tokio::test]
+async fn a_rule_that_the_start_has_broken_blocks_no_change() {
+    let cluster = Cluster::builder().config("log.cleaner.dedupe.buffer.size", 200).start().unwrap();
+    assert_eq!(alter(&mut client(&cluster).await, NODE, "message.max.bytes=100").await, 0);
+}
+
+#[tokio::test]
+async fn configs_that_are_not_listed_are_described_as_written() {
+    let cluster = cluster();
+    let mut client = client(&cluster).await;
+    for (resource, name, value, fallback) in [
+        (
+            (32, "g"),
+            "share.assignor.offload.enable",
+            "False",
+            "group.share.assignor.offload.enable",
+        ),
+        (NODE, "listener.name.other.max.connections", "+5000", "max.connections"),
+    ] {
+        assert_eq!(alter(&mut client, resource, &format!("{name}={value}")).await, 0);
+
+        let resources = vec![DescribeConfigsResource {
+            resource_type: resource.0,
+            resource_name: resource.1.into(),
+            configuration_keys: Some(vec![name.into()]),
+            ..Default::default()
+        }];
+        let request =
+            DescribeConfigsRequest { resources, include_synonyms: true, ..Default::default() };
+        let config = client.send(&request).await.unwrap().results.remove(0).configs.remove(0);
+        assert_eq!(config.value.as_deref(), Some(value));
+        assert_eq!(Vec::from_iter(config.synonyms.iter().map(|it| &*it.name)), [name, fallback]);
+    }
+}
+
 #[test]
 fn a_misspelt_name_gets_the_nearest() {
     let error = Cluster::builder().config("num.partition", 3).start().unwrap_err();
@@ -63,21 +156,8 @@ async fn all_topics_are_described_but_repeats_are_bounded() {
 async fn a_group_has_its_own_heartbeat_interval() {
     let cluster = Cluster::builder().topic("orders", 1).start().unwrap();
     let mut client = client(&cluster).await;
-    for (value, code) in [("7000", ErrorCode::NONE), ("10", ErrorCode::INVALID_CONFIG)] {
-        let config = AlterableConfig {
-            name: "consumer.heartbeat.interval.ms".into(),
-            value: Some(value.into()),
-            ..Default::default()
-        };
-        let resources = vec![AlterConfigsResource {
-            resource_type: 32,
-            resource_name: "slow".into(),
-            configs: vec![config],
-            ..Default::default()
-        }];
-        let request = IncrementalAlterConfigsRequest { resources, ..Default::default() };
-        assert_eq!(client.send(&request).await.unwrap().responses[0].error_code, code);
-    }
+    assert_eq!(alter(&mut client, (32, "slow"), "consumer.heartbeat.interval.ms=7000").await, 0);
+    assert_eq!(alter(&mut client, (32, "slow"), "consumer.heartbeat.interval.ms=10").await, 40);
 
     for (group, interval) in [("slow", 7000), ("other", 5000)] {
         let find =

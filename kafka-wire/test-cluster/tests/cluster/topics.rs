@@ -102,6 +102,21 @@ async fn valid_topics_are_created_and_others_refused() {
             CreatableTopic { replication_factor: 3, ..plain("c") },
             Err(ErrorCode::INVALID_REPLICATION_FACTOR),
         ),
+        (
+            CreatableTopic { num_partitions: 0, replication_factor: 3, ..plain("c") },
+            Err(ErrorCode::INVALID_PARTITIONS),
+        ),
+        (
+            CreatableTopic { num_partitions: 0, replication_factor: 0, ..plain("c") },
+            Err(ErrorCode::INVALID_REPLICATION_FACTOR),
+        ),
+        (
+            CreatableTopic {
+                configs: config("colour", Some("red")).configs,
+                ..assigned(&[(2, 1)])
+            },
+            Err(ErrorCode::INVALID_CONFIG),
+        ),
         (config("cleanup.policy", None), Err(ErrorCode::INVALID_CONFIG)),
         (config("cleanup.policy", Some("keep")), Err(ErrorCode::INVALID_CONFIG)),
         (config("retention.ms", Some("-2")), Err(ErrorCode::INVALID_CONFIG)),

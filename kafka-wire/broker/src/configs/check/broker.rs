@@ -1,0 +1,162 @@
+//! Which changes of a broker's configs Kafka refuses.
+
+use std::collections::BTreeMap;
+
+use kafka_wire::server::Refused;
+
+use super::{require, value};
+use crate::configs::given::Given;
+use crate::configs::kind::{Rule, trim};
+use crate::configs::row::Mode;
+use crate::configs::table::{LISTENER, Resource, of_listener};
+use crate::configs::{Configs, NOTHING};
+use crate::distinct::repeated;
+
+/// What a client can set for a listener of all nodes at once.
+const OF_ALL_LISTENERS: [&str; 3] =
+    ["max.connection.creation.rate", "max.connections", "num.network.threads"];
+/// How the names of keys and certificates begin. A client can set them only for a listener.
+const STORES: [&str; 3] = ["ssl.key.", "ssl.keystore.", "ssl.truststore."];
+
+/// A retention without end, and a local retention that is as long as the whole.
+const FOREVER: i64 = -1;
+const WHOLE: i64 = -2;
+
+impl Configs {
+    /// Checks the values that would count if `owner`, a node or all (""), had `new`.
+    pub(super) fn check_broker(&self, owner: &str, new: &Given) -> Result<(), Refused> {
+        let old = self.given(Resource::Broker, owner);
+        let (before, after) = (self.with(owner, old), self.with(owner, new));
+        for (name, written) in old.changes_to(new) {
+            written.map_or(Ok(()), |written| check_written(owner, name, written))?;
+            after.check_step(&before, name)?;
+        }
+
+        // A start is more lenient, and a rule that it has broken does not block other changes.
+        [Self::check_times, Self::check_tiers, Self::check_cleaner, Self::check_addresses]
+            .into_iter()
+            .filter(|rule| rule(&before).is_ok())
+            .try_for_each(|rule| rule(&after))
+    }
+
+    /// Checks the times that topics inherit, in whichever unit they are given.
+    pub(crate) fn check_times(&self) -> Result<(), Refused> {
+        require(self.inherited("retention.ms") != 0, || {
+            "the time of retention cannot be 0; write -1 to keep records".into()
+        })?;
+        require(self.inherited("segment.ms") > 0, || "log.roll.ms must be at least 1".into())?;
+        require(self.inherited("segment.jitter.ms") >= 0, || {
+            "log.roll.jitter.ms cannot be negative".into()
+        })
+    }
+
+    /// The configs of a node, with `given` in place of what clients have set on `owner`.
+    fn with(&self, owner: &str, given: &Given) -> Self {
+        let node = if owner.is_empty() { self.only_node.as_str() } else { owner };
+        let mut dynamic: BTreeMap<_, _> =
+            ["", node].map(|name| (name.into(), self.given(Resource::Broker, name).clone())).into();
+        dynamic.insert(owner.into(), given.clone());
+
+        let dynamic = [(Resource::Broker, dynamic)].into();
+        Self { fixed: self.fixed.clone(), dynamic, bytes: 0, only_node: node.into() }
+    }
+
+    /// Checks a number that differs from the one that counted `before`.
+    fn check_step(&self, before: &Self, name: &str) -> Result<(), Refused> {
+        let listened = || of_listener(name).filter(|it| OF_ALL_LISTENERS.contains(&it.name));
+        let Some(config) = Resource::Broker.find(name).or_else(listened) else { return Ok(()) };
+        let [old, new] =
+            [before, self].map(|it| it.if_set(name).unwrap_or_else(|| it.number(config.name)));
+        if old == new {
+            return Ok(());
+        }
+
+        match config.name {
+            "max.connections" | "max.connection.creation.rate" => {
+                require(new != 0, || format!("{name} cannot be 0"))
+            }
+            pool if pool.contains("thread") || pool == "num.replica.fetchers" => {
+                require((i64::max(old / 2, 1)..=i64::max(old, 1) * 2).contains(&new), || {
+                    format!("{name} can at most be halved or doubled; it is {old}")
+                })
+            }
+            _ => self.check_bounds(name, new),
+        }
+    }
+
+    /// Kafka checks the retention of tiered storage even if it has none.
+    fn check_tiers(&self) -> Result<(), Refused> {
+        ["ms", "bytes"].into_iter().try_for_each(|unit| {
+            let [whole, local, lag] = ["retention", "local.retention", "remote.copy.lag"]
+                .map(|name| self.inherited(&format!("{name}.{unit}")));
+            let local = if local == WHOLE { whole } else { local };
+
+            require(whole <= FOREVER || (0..=whole).contains(&local), || {
+                format!("log.local.retention.{unit} is more than log.retention.{unit}")
+            })?;
+            require(local <= FOREVER || lag <= local, || {
+                format!("log.remote.copy.lag.{unit} is more than the local retention")
+            })
+        })
+    }
+
+    fn check_cleaner(&self) -> Result<(), Refused> {
+        let bytes: i64 = self.number("log.cleaner.dedupe.buffer.size");
+        let threads: i64 = self.number("log.cleaner.threads");
+        require(bytes / threads.max(1) >= 1 << 20, || {
+            "log.cleaner.dedupe.buffer.size needs 1 MiB for each of log.cleaner.threads".into()
+        })
+    }
+
+    fn check_addresses(&self) -> Result<(), Refused> {
+        let overrides = self.text("max.connections.per.ip.overrides").trim_end_matches(',');
+        let is_host = |host: &str| {
+            host.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-%._:".contains(&byte))
+        };
+        let is_override = |item: &str| {
+            item.rsplit_once(':').is_some_and(|(host, count)| {
+                is_host(trim(host)) && trim(count).parse::<i32>().is_ok()
+            })
+        };
+
+        require(overrides.split_terminator(',').all(is_override), || {
+            "invalid max.connections.per.ip.overrides; write a list of HOST:COUNT".into()
+        })?;
+        require(self.text("max.connections.per.ip") != "0" || !overrides.is_empty(), || {
+            "max.connections.per.ip can be 0 only with max.connections.per.ip.overrides".into()
+        })
+    }
+
+    /// The number that a topic has for a config that it does not set.
+    fn inherited(&self, name: &str) -> i64 {
+        self.effective(Resource::Topic, &NOTHING, name).parse().unwrap_or_default()
+    }
+}
+
+/// Checks that a client may set this name on `owner`, and to this value.
+fn check_written(owner: &str, name: &str, written: &str) -> Result<(), Refused> {
+    let own = Resource::Broker.find(name);
+    require(own.is_none_or(|config| config.mode != Mode::ReadOnly), || {
+        format!("{name} cannot change while the cluster runs")
+    })?;
+    require(!STORES.iter().any(|start| own.is_some() && name.starts_with(start)), || {
+        format!("{name} can be set only for a listener; write {LISTENER}NAME.{name}")
+    })?;
+
+    let config = own.or_else(|| of_listener(name));
+    let is_of_node = match name.starts_with(LISTENER) {
+        true => config.is_none_or(|config| !OF_ALL_LISTENERS.contains(&config.name)),
+        false => config.is_some_and(|config| config.mode == Mode::PerNode),
+    };
+    require(!owner.is_empty() || !is_of_node, || {
+        format!("{name:.100} can be set only for a single node")
+    })?;
+
+    // Kafka takes names that it does not know, because a plugin may. It skips the providers too.
+    let Some(config) = config.filter(|_| name != "config.providers") else { return Ok(()) };
+    value(Resource::Broker, config.name, written)?;
+    let is_set = matches!(config.rule, Rule::SetOf(_)) && own.is_some();
+    require(!is_set || repeated(written.split(',').map(trim)).is_empty(), || {
+        format!("{name} has an item twice")
+    })
+}
