@@ -74,7 +74,6 @@ async fn changes_are_judged_by_the_values_that_would_count() {
         (NODE, "listener.name.plaintext.num.network.threads=50", 42),
         (NODE, "listener.name.plaintext.background.threads=2", 0),
         (NODE, "log.cleanup.policy=delete,delete", 42),
-        (NODE, "config.providers=,", 0),
         (NODE, "min.insync.replicas", 40),
         (ALL_NODES, "min.insync.replicas", 40),
         (NODE, "log.cleaner.threads=2 log.cleaner.dedupe.buffer.size=2000000", 42),
@@ -91,6 +90,7 @@ async fn changes_are_judged_by_the_values_that_would_count() {
         (ALL_NODES, "log.roll.ms=0", 0),
         (NODE, "log.roll.ms", 42),
         (NODE, "log.cleaner.min.compaction.lag.ms=100 log.cleaner.max.compaction.lag.ms=1", 0),
+        (NODE, "config.providers=,", 0),
         ((16, "metrics"), "interval.ms=1 match=,", 40),
         ((16, "metrics"), "match=, unknown=1", 42),
     ] {
