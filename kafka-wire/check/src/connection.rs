@@ -116,6 +116,12 @@ impl Connection {
         call
     }
 
+    /// Sends a request and reads its response.
+    pub(crate) fn call(&mut self, request: &Request, version: i16) -> Field {
+        let call = self.start(request, version);
+        self.finish(call)
+    }
+
     /// Reads the next response, which must answer `call`.
     pub(crate) fn finish(&mut self, call: Call) -> Field {
         let Call { api, version, correlation_id } = call;

@@ -43,6 +43,11 @@ impl Field {
         field
     }
 
+    /// The elements of the array `inner` in all elements of the array `outer`.
+    pub(crate) fn all(&self, outer: &str, inner: &str) -> Self {
+        self.get(outer).each(inner).flatten()
+    }
+
     /// The element of this array at `index`.
     #[track_caller]
     pub(crate) fn at(&self, index: usize) -> Self {

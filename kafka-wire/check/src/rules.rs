@@ -61,5 +61,5 @@ mod prelude {
     pub(super) use crate::steps::topics::*;
     pub(super) use crate::steps::transactions::*;
     pub(super) use crate::stop::{fail, skip};
-    pub(super) use crate::value::{EMPTY, NULL, Value, fields};
+    pub(super) use crate::value::{EMPTY, NULL, ToValue, Value, fields};
 }

@@ -129,8 +129,7 @@ impl<'a> Session<'a> {
         // A connection that fails is not put back.
         let idle = self.idle.borrow_mut().remove(&address);
         let mut connection = idle.unwrap_or_else(|| self.connect(&request.route));
-        let call = connection.start(request, version);
-        let response = connection.finish(call);
+        let response = connection.call(request, version);
         self.idle.borrow_mut().insert(address, connection);
 
         if let Some(code) = response.value.error_among(FORBIDDEN) {

@@ -41,8 +41,7 @@ rules!(
     fn connection_survives_a_future_version(t: &Session) {
         let mut connection = t.connect(&Route::Bootstrap);
         ask_from_the_future(&mut connection);
-        let call = connection.start(&api_versions(), t.version);
-        connection.finish(call).ok();
+        connection.call(&api_versions(), t.version).ok();
     }
 
     /// A software name with illegal characters gets INVALID_REQUEST (KIP-511).

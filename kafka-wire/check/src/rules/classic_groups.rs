@@ -57,14 +57,14 @@ rules!(
     /// A member of another protocol type gets INCONSISTENT_GROUP_PROTOCOL.
     #[api(JOIN_GROUP)]
     fn protocol_type_must_match(t: &Session) {
-        t.join(newcomer(&t.member()).with("protocol_type", "connect"))
+        t.join(t.member().newcomer().with("protocol_type", "connect"))
             .error(E::INCONSISTENT_GROUP_PROTOCOL);
     }
 
     /// A member that shares no protocol with the group gets INCONSISTENT_GROUP_PROTOCOL.
     #[api(JOIN_GROUP)]
     fn members_need_a_common_protocol(t: &Session) {
-        t.join(newcomer(&t.member()).with("protocols", protocols(&["sticky"])))
+        t.join(t.member().newcomer().with("protocols", protocols(&["sticky"])))
             .error(E::INCONSISTENT_GROUP_PROTOCOL);
     }
 
@@ -73,7 +73,7 @@ rules!(
     fn common_protocol_is_chosen(t: &Session) {
         let first = t.member();
         let second = t
-            .rebalance(&first, newcomer(&first).with("protocols", protocols(&["sticky", "range"])));
+            .rebalance(&first, first.newcomer().with("protocols", protocols(&["sticky", "range"])));
         t.send(first.join().with("protocols", protocols(&["roundrobin", "range"])))
             .ok()
             .is("protocol_name", "range");
@@ -83,8 +83,7 @@ rules!(
     /// A rebalance puts all members into the next generation.
     #[api(JOIN_GROUP)]
     fn rebalance_raises_the_generation(t: &Session) {
-        let first = t.member();
-        let second = t.rebalance(&first, newcomer(&first));
+        let (first, second) = t.rebalancing();
         t.send(first.join())
             .ok()
             .is("generation_id", first.generation + 1)
@@ -121,7 +120,7 @@ rules!(
         let slow = t.member();
         // The timeout also bounds the wait for SyncGroup, so it is short only from here on.
         let slow = slow.after(&t.send(slow.join().with("rebalance_timeout_ms", 300)));
-        let joined = t.join(newcomer(&slow).with("rebalance_timeout_ms", 300)).ok();
+        let joined = t.join(slow.newcomer().with("rebalance_timeout_ms", 300)).ok();
         joined.one("members").is_not("member_id", slow.id);
     }
 
@@ -181,8 +180,7 @@ rules!(
     /// A SyncGroup during a rebalance gets REBALANCE_IN_PROGRESS.
     #[api(SYNC_GROUP)]
     fn sync_during_a_rebalance_is_refused(t: &Session) {
-        let first = t.member();
-        let _second = t.rebalance(&first, newcomer(&first));
+        let (first, _second) = t.rebalancing();
         t.send(first.sync(&[])).error(E::REBALANCE_IN_PROGRESS);
     }
 
@@ -195,8 +193,7 @@ rules!(
     /// A heartbeat tells a member that another member wants to join.
     #[api(HEARTBEAT)]
     fn heartbeat_announces_a_rebalance(t: &Session) {
-        let first = t.member();
-        let _second = t.rebalance(&first, newcomer(&first));
+        let (first, _second) = t.rebalancing();
         t.send(first.heartbeat()).error(E::REBALANCE_IN_PROGRESS);
     }
 
@@ -253,8 +250,3 @@ rules!(
         results.find("member_id", member.id).ok();
     }
 );
-
-/// The JoinGroup of a second client.
-fn newcomer(first: &Member) -> Request {
-    Member::outside(&first.group).join()
-}

@@ -62,21 +62,14 @@ rules!(
             .error(E::UNKNOWN_TOPIC_OR_PARTITION);
     }
 
-    /// A topic with an unknown config gets INVALID_CONFIG.
+    /// A topic with an unknown config or an invalid value gets INVALID_CONFIG, and is not created.
     #[api(CREATE_TOPICS)]
-    fn unknown_config_is_refused_at_creation(t: &Session) {
-        let create = create_topic(&t.name(Kind::Topic), 1)
-            .with("configs", configs(&[("no.such.config", "1")]));
-        t.send(create).one("topics").error(E::INVALID_CONFIG);
-    }
-
-    /// A topic with an invalid value gets INVALID_CONFIG, and is not created.
-    #[api(CREATE_TOPICS)]
-    fn invalid_value_is_refused_at_creation(t: &Session) {
+    fn invalid_config_is_refused_at_creation(t: &Session) {
         let create = create_topic(&t.name(Kind::Topic), 1);
-        t.send(create.clone().with("configs", configs(&[(RETENTION, "soon")])))
-            .one("topics")
-            .error(E::INVALID_CONFIG);
+        for config in [("no.such.config", "1"), (RETENTION, "soon")] {
+            let invalid = create.clone().with("configs", configs(&[config]));
+            t.send(invalid).one("topics").error(E::INVALID_CONFIG);
+        }
         t.send(create).one("topics").ok();
     }
 

@@ -23,38 +23,31 @@ rules!(
     /// From version 1, a join without a member id gets INVALID_REQUEST (KIP-1082).
     #[api(CONSUMER_GROUP_HEARTBEAT, "1+")]
     fn join_needs_a_member_id(t: &Session) {
-        first_heartbeat(t, join(&t.outsider(), &t.prefix)).error(E::INVALID_REQUEST);
+        join_with(t, "member_id", "").error(E::INVALID_REQUEST);
     }
 
     /// A join without a subscription gets INVALID_REQUEST.
     #[api(CONSUMER_GROUP_HEARTBEAT)]
     fn join_needs_a_subscription(t: &Session) {
-        first_heartbeat(t, join(&new_member(t), &t.prefix).with("subscribed_topic_names", NULL))
-            .error(E::INVALID_REQUEST);
+        join_with(t, "subscribed_topic_names", NULL).error(E::INVALID_REQUEST);
     }
 
     /// A join without a rebalance timeout gets INVALID_REQUEST.
     #[api(CONSUMER_GROUP_HEARTBEAT)]
     fn join_needs_a_rebalance_timeout(t: &Session) {
-        first_heartbeat(t, join(&new_member(t), &t.prefix).with("rebalance_timeout_ms", -1))
-            .error(E::INVALID_REQUEST);
+        join_with(t, "rebalance_timeout_ms", -1).error(E::INVALID_REQUEST);
     }
 
     /// An unknown assignor gets UNSUPPORTED_ASSIGNOR.
     #[api(CONSUMER_GROUP_HEARTBEAT)]
     fn unknown_assignor_is_refused(t: &Session) {
-        first_heartbeat(
-            t,
-            join(&new_member(t), &t.prefix).with("server_assignor", "no-such-assignor"),
-        )
-        .error(E::UNSUPPORTED_ASSIGNOR);
+        join_with(t, "server_assignor", "no-such-assignor").error(E::UNSUPPORTED_ASSIGNOR);
     }
 
     /// A malformed pattern gets INVALID_REGULAR_EXPRESSION.
     #[api(CONSUMER_GROUP_HEARTBEAT, "1+")]
     fn malformed_pattern_is_refused(t: &Session) {
-        first_heartbeat(t, join(&new_member(t), &t.prefix).with("subscribed_topic_regex", "("))
-            .error(E::INVALID_REGULAR_EXPRESSION);
+        join_with(t, "subscribed_topic_regex", "(").error(E::INVALID_REGULAR_EXPRESSION);
     }
 
     /// The only member gets all partitions of its topic, by topic id.
@@ -237,6 +230,11 @@ fn enabled(response: Field) -> Field {
 
 fn first_heartbeat(t: &Session<'_>, join: Request) -> Field {
     enabled(t.send(join))
+}
+
+/// Joins a new group with one changed field.
+fn join_with(t: &Session<'_>, name: &'static str, value: impl ToValue) -> Field {
+    first_heartbeat(t, join(&new_member(t), &t.prefix).with(name, value))
 }
 
 fn describe(t: &Session<'_>, member: &Member) -> Field {

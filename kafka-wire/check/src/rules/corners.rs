@@ -16,8 +16,7 @@ rules!(
     /// Of a partition that a Fetch names twice, the last offset counts.
     #[api(FETCH)]
     fn partition_twice_is_fetched_once(t: &Session) {
-        let partition = t.partition();
-        t.append(&partition, batch(1));
+        let partition = t.filled(1);
         let twice = [partition.position(99), partition.position(0)];
         t.polled(partition.fetch(0).with("partitions", twice)).batches().has_len(1);
     }
@@ -25,14 +24,14 @@ rules!(
     /// A fetch of a backlog gets at least min_bytes.
     #[api(FETCH)]
     fn backlog_fills_min_bytes(t: &Session) {
-        let partition = backlog(t, 8, 50_000);
+        let partition = t.backlog(8, 50_000);
         t.polled(partition.fetch(0).with("min_bytes", 400_000)).batches().has_len(8);
     }
 
     /// A partition counts towards min_bytes only up to its own limit, so the fetch waits.
     #[api(FETCH)]
     fn full_partition_does_not_end_the_wait(t: &Session) {
-        let fetch = backlog(t, 4, 2000).fetch(0).with("partition_max_bytes", 3000);
+        let fetch = t.backlog(4, 2000).fetch(0).with("partition_max_bytes", 3000);
         super::fetch::expect_wait(t, fetch.with("min_bytes", 6000)).batches().at(0);
     }
 
@@ -120,12 +119,3 @@ rules!(
         t.send(update.to(Route::Controller)).error(E::INVALID_UPDATE_VERSION);
     }
 );
-
-/// A new partition with `count` batches of about `size` bytes.
-fn backlog(t: &Session<'_>, count: usize, size: usize) -> Partition {
-    let partition = t.partition();
-    for _ in 0..count {
-        t.append(&partition, large(size));
-    }
-    partition
-}

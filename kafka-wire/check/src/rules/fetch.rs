@@ -6,7 +6,7 @@ rules!(
     /// Records come back in order, with the offsets that Produce reported.
     #[api(FETCH)]
     fn records_come_back_in_order(t: &Session) {
-        let partition = filled(t);
+        let partition = t.filled(3);
         t.append(&partition, batch(2));
 
         let records = t.log(&partition).records();
@@ -26,55 +26,49 @@ rules!(
         topic.one("partitions").ok().is("partition_index", partition.index);
     }
 
-    /// An empty partition has the watermark 0 and no records.
-    #[api(FETCH)]
-    fn empty_partition_has_no_records(t: &Session) {
-        t.fetched(t.partition().fetch(0)).ok().is("high_watermark", 0).batches().has_len(0);
-    }
-
     /// A partition without new records has empty records, not null, which some clients cannot parse.
     #[api(FETCH)]
     fn records_are_not_null(t: &Session) {
-        t.fetched(filled(t).fetch(3)).ok().is("records", bytes(""));
+        t.fetched(t.filled(3).fetch(3)).ok().is("records", bytes(""));
     }
 
     /// The high watermark is the offset after the last acknowledged record.
     #[api(FETCH)]
     fn high_watermark_follows_the_last_record(t: &Session) {
-        t.polled(filled(t).fetch(0)).is("high_watermark", 3).is("log_start_offset", 0);
+        t.polled(t.filled(3).fetch(0)).is("high_watermark", 3).is("log_start_offset", 0);
     }
 
     /// Without transactions, the last stable offset is the high watermark.
     #[api(FETCH)]
     fn stable_offset_is_the_watermark(t: &Session) {
-        let result = t.polled(filled(t).fetch(0).with("isolation_level", READ_COMMITTED));
+        let result = t.polled(t.filled(3).fetch(0).with("isolation_level", READ_COMMITTED));
         result.is("last_stable_offset", 3).get("aborted_transactions").has_len(0);
     }
 
     /// A fetch from the middle of a batch gets the record at that offset.
     #[api(FETCH)]
     fn offset_may_lie_inside_a_batch(t: &Session) {
-        t.polled(filled(t).fetch(2)).batches().records().find("offset", 2).is("value", bytes("2"));
+        t.polled(t.filled(3).fetch(2))
+            .batches()
+            .records()
+            .find("offset", 2)
+            .is("value", bytes("2"));
     }
 
     /// A fetch does not return batches that end before its offset.
     #[api(FETCH)]
     fn earlier_batches_are_skipped(t: &Session) {
-        let partition = filled(t);
+        let partition = t.filled(3);
         t.append(&partition, batch(2));
         t.polled(partition.fetch(3)).batches().at(0).at_least("last_offset", 3);
     }
 
-    /// An offset after the end of the log gets OFFSET_OUT_OF_RANGE.
+    /// A negative offset, or an offset after the end of the log, gets OFFSET_OUT_OF_RANGE.
     #[api(FETCH)]
-    fn offset_after_the_end_is_out_of_range(t: &Session) {
-        t.fetched(filled(t).fetch(4)).error(E::OFFSET_OUT_OF_RANGE);
-    }
-
-    /// A negative offset gets OFFSET_OUT_OF_RANGE.
-    #[api(FETCH)]
-    fn negative_offset_is_out_of_range(t: &Session) {
-        t.fetched(filled(t).fetch(-5)).error(E::OFFSET_OUT_OF_RANGE);
+    fn offset_outside_the_log_is_out_of_range(t: &Session) {
+        let partition = t.filled(3);
+        t.fetched(partition.fetch(4)).error(E::OFFSET_OUT_OF_RANGE);
+        t.fetched(partition.fetch(-5)).error(E::OFFSET_OUT_OF_RANGE);
     }
 
     /// An unknown topic gets UNKNOWN_TOPIC_OR_PARTITION, or UNKNOWN_TOPIC_ID for an id.
@@ -86,7 +80,7 @@ rules!(
     /// An unknown partition gets UNKNOWN_TOPIC_OR_PARTITION, and the other partitions get their records.
     #[api(FETCH)]
     fn errors_are_for_each_partition(t: &Session) {
-        let known = filled(t);
+        let known = t.filled(3);
         let results = fetch_both(t, known.fetch(0), &known.beyond(), &known);
         results.find("partition_index", known.beyond().index).error(E::UNKNOWN_TOPIC_OR_PARTITION);
         results.find("partition_index", known.index).ok().is("high_watermark", 3);
@@ -101,14 +95,14 @@ rules!(
     /// A fetch returns its first batch whole, even above the limits (KIP-74).
     #[api(FETCH)]
     fn first_batch_ignores_limits(t: &Session) {
-        let fetch = filled(t).fetch(0).with("max_bytes", 10).with("partition_max_bytes", 10);
+        let fetch = t.filled(3).fetch(0).with("max_bytes", 10).with("partition_max_bytes", 10);
         t.polled(fetch).batches().at(0).is("base_offset", 0);
     }
 
     /// After the first batch, a partition's limit holds.
     #[api(FETCH)]
     fn partition_limit_holds(t: &Session) {
-        t.polled(two_large_batches(t).fetch(0).with("partition_max_bytes", 1500))
+        t.polled(t.backlog(2, 1000).fetch(0).with("partition_max_bytes", 1500))
             .batches()
             .has_len(1);
     }
@@ -116,7 +110,7 @@ rules!(
     /// After the first batch, the response's limit holds.
     #[api(FETCH)]
     fn response_limit_holds(t: &Session) {
-        t.polled(two_large_batches(t).fetch(0).with("max_bytes", 1500)).batches().has_len(1);
+        t.polled(t.backlog(2, 1000).fetch(0).with("max_bytes", 1500)).batches().has_len(1);
     }
 
     /// The response's limit is spent in the order of the request's partitions (KIP-74).
@@ -143,13 +137,13 @@ rules!(
     /// A fetch without records waits for max_wait_ms.
     #[api(FETCH)]
     fn waits_for_records(t: &Session) {
-        expect_wait(t, t.partition().fetch(0)).batches().has_len(0);
+        expect_wait(t, t.partition().fetch(0)).is("high_watermark", 0).batches().has_len(0);
     }
 
     /// A fetch with fewer bytes than min_bytes waits, and then returns what there is.
     #[api(FETCH)]
     fn waits_for_min_bytes(t: &Session) {
-        expect_wait(t, filled(t).fetch(0).with("min_bytes", 100_000)).batches().at(0);
+        expect_wait(t, t.filled(3).fetch(0).with("min_bytes", 100_000)).batches().at(0);
     }
 
     /// A fetch with min_bytes 0 does not wait.
@@ -161,7 +155,7 @@ rules!(
     /// A fetch that has enough records does not wait.
     #[api(FETCH)]
     fn records_end_the_wait(t: &Session) {
-        t.fetched(filled(t).fetch(0).with("max_wait_ms", forever(t))).ok().batches().at(0);
+        t.fetched(t.filled(3).fetch(0).with("max_wait_ms", forever(t))).ok().batches().at(0);
     }
 
     /// A fetch with an error does not wait.
@@ -184,7 +178,7 @@ rules!(
     /// A fetch with the leader's epoch is served (KIP-320).
     #[api(FETCH, "9+")]
     fn current_epoch_is_accepted(t: &Session) {
-        let partition = filled(t);
+        let partition = t.filled(3);
         t.polled(partition.fetch(0).with("current_leader_epoch", partition.epoch)).batches().at(0);
     }
 
@@ -199,14 +193,14 @@ rules!(
     /// The broker writes its leader epoch into each batch (KIP-101).
     #[api(FETCH, "9+")]
     fn batch_has_the_leader_epoch(t: &Session) {
-        let partition = filled(t);
+        let partition = t.filled(3);
         t.log(&partition).at(0).is("partition_leader_epoch", partition.known_epoch());
     }
 
     /// A client whose last epoch ends before its offset is told where the logs diverge (KIP-595).
     #[api(FETCH, "12+")]
     fn divergence_is_reported(t: &Session) {
-        let partition = filled(t);
+        let partition = t.filled(3);
         let result =
             t.fetched(partition.fetch(9).with("last_fetched_epoch", partition.known_epoch())).ok();
         result.get("diverging_epoch").is("epoch", partition.epoch).is("end_offset", 3);
@@ -259,24 +253,10 @@ fn forever(t: &Session<'_>) -> i32 {
     i32::try_from(t.target.options.timeout.as_millis() * 2).unwrap_or(i32::MAX)
 }
 
-/// A new partition with one batch of three records.
-fn filled(t: &Session<'_>) -> Partition {
-    let partition = t.partition();
-    t.append(&partition, batch(3));
-    partition
-}
-
-fn two_large_batches(t: &Session<'_>) -> Partition {
-    let partition = t.partition();
-    t.append(&partition, large(1000));
-    t.append(&partition, large(1000));
-    partition
-}
-
 fn fetch_both(t: &Session<'_>, fetch: Request, first: &Partition, second: &Partition) -> Field {
     let fetch =
         fetch.with("partitions", [first.position(0), second.position(0)]).with("max_wait_ms", 5000);
-    t.send(fetch).ok().get("responses").each("partitions").flatten()
+    t.send(fetch).ok().all("responses", "partitions")
 }
 
 /// Only the lower bound is a rule: a busy broker answers late.

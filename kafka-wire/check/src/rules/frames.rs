@@ -9,8 +9,7 @@ rules!(
         let mut connection = t.connect(&Route::Bootstrap);
         for id in [0, -1, i32::MAX, i32::MIN, 7, 7] {
             connection.next_correlation_id = id;
-            let call = connection.start(&api_versions(), t.version);
-            connection.finish(call).ok();
+            connection.call(&api_versions(), t.version).ok();
         }
     }
 
@@ -20,8 +19,7 @@ rules!(
         let mut connection = t.connect(&Route::Bootstrap);
         for id in [None, Some(String::new())] {
             connection.client_id = id;
-            let call = connection.start(&api_versions(), t.version);
-            connection.finish(call).ok();
+            connection.call(&api_versions(), t.version).ok();
         }
     }
 
@@ -63,8 +61,7 @@ rules!(
     /// Pipelined batches are appended in the order of their requests.
     #[api(PRODUCE)]
     fn pipelined_writes_keep_their_order(t: &Session) {
-        let partition = t.partition();
-        t.append(&partition, batch(1));
+        let partition = t.filled(1);
 
         let mut connection = t.connect(&partition.route);
         let calls =
@@ -78,38 +75,23 @@ rules!(
         }
     }
 
-    /// An unknown tagged field in a request's header is ignored (KIP-482).
+    /// An unknown tagged field in a request's header or body is ignored (KIP-482).
     #[api(API_VERSIONS, "3-4")]
-    fn unknown_header_tag_is_ignored(t: &Session) {
+    fn unknown_tag_is_ignored(t: &Session) {
         let mut connection = t.connect(&Route::Bootstrap);
-        let (call, frame) = connection.raw_frame(
-            ApiKey::API_VERSIONS,
-            t.version,
-            &[ONE_TAG, SOFTWARE, NO_TAGS].concat(),
-        );
-        connection.write(&frame);
-        connection.finish(call).ok();
-    }
-
-    /// An unknown tagged field in a request's body is ignored (KIP-482).
-    #[api(API_VERSIONS, "3-4")]
-    fn unknown_body_tag_is_ignored(t: &Session) {
-        let mut connection = t.connect(&Route::Bootstrap);
-        let (call, frame) = connection.raw_frame(
-            ApiKey::API_VERSIONS,
-            t.version,
-            &[NO_TAGS, SOFTWARE, ONE_TAG].concat(),
-        );
-        connection.write(&frame);
-        connection.finish(call).ok();
+        for parts in [[ONE_TAG, SOFTWARE, NO_TAGS], [NO_TAGS, SOFTWARE, ONE_TAG]] {
+            let (call, frame) =
+                connection.raw_frame(ApiKey::API_VERSIONS, t.version, &parts.concat());
+            connection.write(&frame);
+            connection.finish(call).ok();
+        }
     }
 
     /// A response ends with its last field.
     #[api(METADATA, "1+")]
     fn response_has_no_trailing_bytes(t: &Session) {
         let mut connection = t.connect(&Route::Bootstrap);
-        let call = connection.start(&request!(METADATA { topics: EMPTY }), t.version);
-        connection.finish(call).ok();
+        connection.call(&request!(METADATA { topics: EMPTY }), t.version).ok();
         if connection.trailing_bytes > 0 {
             fail(format!("Metadata: expected 0 trailing bytes, got {}", connection.trailing_bytes));
         }

@@ -34,8 +34,7 @@ rules!(
     /// A group that waits for its members is PreparingRebalance.
     #[api(DESCRIBE_GROUPS)]
     fn group_prepares_its_rebalance(t: &Session) {
-        let first = t.member();
-        let _second = t.rebalance(&first, Member::outside(&first.group).join());
+        let (first, _second) = t.rebalancing();
         described(t, &first.group).ok().is("group_state", "PreparingRebalance");
     }
 
@@ -65,8 +64,9 @@ rules!(
     #[api(LIST_GROUPS)]
     fn group_is_listed(t: &Session) {
         let member = t.member();
-        let listed = t.send(list(&member)).ok().get("groups").find("group_id", &member.group);
-        listed
+        let groups = t.send(request!(LIST_GROUPS {}).to(member.route())).ok().get("groups");
+        groups
+            .find("group_id", &member.group)
             .is("protocol_type", "consumer")
             .is("group_state", "Stable")
             .is("group_type", "classic");
@@ -76,28 +76,16 @@ rules!(
     #[api(LIST_GROUPS, "4+")]
     fn states_select_groups(t: &Session) {
         let member = t.member();
-        t.send(list(&member).with("states_filter", ["Stable"]))
-            .ok()
-            .get("groups")
-            .find("group_id", &member.group);
-        t.send(list(&member).with("states_filter", ["Empty"]))
-            .ok()
-            .get("groups")
-            .lacks("group_id", &member.group);
+        listed(t, &member, "states_filter", "Stable").find("group_id", &member.group);
+        listed(t, &member, "states_filter", "Empty").lacks("group_id", &member.group);
     }
 
     /// A filter of types selects groups (KIP-848).
     #[api(LIST_GROUPS, "5+")]
     fn types_select_groups(t: &Session) {
         let member = t.member();
-        t.send(list(&member).with("types_filter", ["Classic"]))
-            .ok()
-            .get("groups")
-            .find("group_id", &member.group);
-        t.send(list(&member).with("types_filter", ["Consumer"]))
-            .ok()
-            .get("groups")
-            .lacks("group_id", &member.group);
+        listed(t, &member, "types_filter", "Classic").find("group_id", &member.group);
+        listed(t, &member, "types_filter", "Consumer").lacks("group_id", &member.group);
     }
 
     /// Deleting a group deletes its offsets (KIP-229).
@@ -126,6 +114,8 @@ fn described(t: &Session<'_>, group: &str) -> Field {
     t.send(describe_group(group)).one("groups")
 }
 
-fn list(member: &Member) -> Request {
-    request!(LIST_GROUPS {}).to(member.route())
+/// The groups that the member's coordinator lists, with one value in a filter.
+#[track_caller]
+fn listed(t: &Session<'_>, member: &Member, filter: &'static str, value: &str) -> Field {
+    t.send(request!(LIST_GROUPS {}).with(filter, [value]).to(member.route())).ok().get("groups")
 }

@@ -11,13 +11,6 @@ rules!(
         second.at_least("producer_id", 0).is_not("producer_id", first.id).is("producer_epoch", 0);
     }
 
-    /// A batch's sequence continues after the last record of the previous batch.
-    #[api(PRODUCE)]
-    fn sequences_count_records(t: &Session) {
-        let (partition, producer) = started(t);
-        t.append(&partition, producer.batch(3, 1)).is("base_offset", 3);
-    }
-
     /// A repeated batch gets its first offset again, and is stored once.
     #[api(PRODUCE)]
     fn retry_is_stored_once(t: &Session) {
@@ -38,18 +31,11 @@ rules!(
         }
     }
 
-    /// A gap in the sequence gets OUT_OF_ORDER_SEQUENCE_NUMBER.
+    /// A gap gets OUT_OF_ORDER_SEQUENCE_NUMBER, and the sequence goes on after the last stored record.
     #[api(PRODUCE)]
     fn gap_is_refused(t: &Session) {
         let (partition, producer) = started(t);
         t.produced(partition.produce(producer.batch(4, 1))).error(E::OUT_OF_ORDER_SEQUENCE_NUMBER);
-    }
-
-    /// After a refused gap, the producer can go on with the right sequence.
-    #[api(PRODUCE)]
-    fn gap_does_not_move_the_sequence(t: &Session) {
-        let (partition, producer) = started(t);
-        t.produced(partition.produce(producer.batch(9, 1)));
         t.append(&partition, producer.batch(3, 1)).is("base_offset", 3);
     }
 

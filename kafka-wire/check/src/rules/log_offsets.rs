@@ -14,33 +14,22 @@ rules!(
     /// The latest offset is that of the next record, and has the timestamp -1.
     #[api(LIST_OFFSETS)]
     fn latest_is_the_next_offset(t: &Session) {
-        t.result(filled(t).list_offsets(LATEST)).ok().is("offset", 5).is("timestamp", -1);
+        t.result(t.filled(5).list_offsets(LATEST)).ok().is("offset", 5).is("timestamp", -1);
     }
 
     /// The earliest offset is that of the first record, and has the timestamp -1.
     #[api(LIST_OFFSETS)]
     fn earliest_is_the_first_offset(t: &Session) {
-        t.result(filled(t).list_offsets(EARLIEST)).ok().is("offset", 0).is("timestamp", -1);
+        t.result(t.filled(5).list_offsets(EARLIEST)).ok().is("offset", 0).is("timestamp", -1);
     }
 
-    /// A record is found by its own timestamp, also inside a batch (KIP-79).
+    /// A time finds the first record at or after it, also inside a batch, with that record's timestamp (KIP-79).
     #[api(LIST_OFFSETS)]
-    fn timestamp_finds_its_record(t: &Session) {
+    fn time_finds_the_next_record(t: &Session) {
         let (partition, start) = timed(t, Compression::NONE, [0, 10, 20, 30]);
-        t.result(partition.list_offsets(start + 10))
-            .ok()
-            .is("offset", 1)
-            .is("timestamp", start + 10);
-    }
-
-    /// A time between two records finds the later record, with that record's timestamp.
-    #[api(LIST_OFFSETS)]
-    fn time_between_records_finds_the_next(t: &Session) {
-        let (partition, start) = timed(t, Compression::NONE, [0, 10, 20, 30]);
-        t.result(partition.list_offsets(start + 11))
-            .ok()
-            .is("offset", 2)
-            .is("timestamp", start + 20);
+        let search = |delay: i64| t.result(partition.list_offsets(start + delay)).ok();
+        search(10).is("offset", 1).is("timestamp", start + 10);
+        search(11).is("offset", 2).is("timestamp", start + 20);
     }
 
     /// A search by time looks inside compressed batches.
@@ -67,7 +56,7 @@ rules!(
     /// A time after all records gets the offset -1, without an error.
     #[api(LIST_OFFSETS)]
     fn time_after_all_records_finds_nothing(t: &Session) {
-        t.result(filled(t).list_offsets(now() + 86_400_000))
+        t.result(t.filled(5).list_offsets(now() + 86_400_000))
             .ok()
             .is("offset", -1)
             .is("timestamp", -1);
@@ -89,7 +78,7 @@ rules!(
     /// The timestamp -4 finds the first local offset (KIP-405).
     #[api(LIST_OFFSETS, "8+")]
     fn earliest_local_is_the_first_offset(t: &Session) {
-        t.result(filled(t).list_offsets(-4)).ok().is("offset", 0);
+        t.result(t.filled(5).list_offsets(-4)).ok().is("offset", 0);
     }
 
     /// ListOffsets answers an unknown topic or partition with UNKNOWN_TOPIC_OR_PARTITION.
@@ -112,7 +101,7 @@ rules!(
     /// The latest offset comes with the leader's epoch (KIP-320).
     #[api(LIST_OFFSETS, "4+")]
     fn offset_has_the_leader_epoch(t: &Session) {
-        let partition = filled(t);
+        let partition = t.filled(5);
         t.result(partition.list_offsets(LATEST)).ok().is("leader_epoch", partition.known_epoch());
     }
 
@@ -129,7 +118,7 @@ rules!(
     /// DeleteRecords moves the start of the log to its offset, also inside a batch (KIP-107).
     #[api(DELETE_RECORDS)]
     fn deletion_moves_the_start(t: &Session) {
-        let partition = filled(t);
+        let partition = t.filled(5);
         t.result(partition.delete_records(2)).ok().is("low_watermark", 2);
         t.result(partition.list_offsets(EARLIEST)).ok().is("offset", 2);
     }
@@ -137,7 +126,7 @@ rules!(
     /// The offset -1 deletes up to the high watermark.
     #[api(DELETE_RECORDS)]
     fn minus_one_deletes_everything(t: &Session) {
-        t.result(filled(t).delete_records(-1)).ok().is("low_watermark", 5);
+        t.result(t.filled(5).delete_records(-1)).ok().is("low_watermark", 5);
     }
 
     /// The start of the log never moves back.
@@ -149,7 +138,7 @@ rules!(
     /// A deletion after the high watermark gets OFFSET_OUT_OF_RANGE.
     #[api(DELETE_RECORDS)]
     fn deletion_after_the_end_is_refused(t: &Session) {
-        t.result(filled(t).delete_records(6)).error(E::OFFSET_OUT_OF_RANGE);
+        t.result(t.filled(5).delete_records(6)).error(E::OFFSET_OUT_OF_RANGE);
     }
 
     /// A deletion in an unknown partition gets UNKNOWN_TOPIC_OR_PARTITION.
@@ -171,7 +160,7 @@ rules!(
     /// After all records are deleted, offsets go on where they were.
     #[api(PRODUCE)]
     fn offsets_continue_after_deletion(t: &Session) {
-        let partition = filled(t);
+        let partition = t.filled(5);
         t.result(partition.delete_records(5)).ok();
         t.append(&partition, batch(1)).is("base_offset", 5).is("log_start_offset", 5);
     }
@@ -201,7 +190,7 @@ rules!(
     /// The current leader epoch ends at the end of the log (KIP-101).
     #[api(OFFSET_FOR_LEADER_EPOCH)]
     fn current_epoch_ends_with_the_log(t: &Session) {
-        let partition = filled(t);
+        let partition = t.filled(5);
         t.result(epoch_end(&partition, partition.known_epoch()))
             .ok()
             .is("end_offset", 5)
@@ -211,7 +200,7 @@ rules!(
     /// An epoch that has not begun has the end offset -1.
     #[api(OFFSET_FOR_LEADER_EPOCH)]
     fn future_epoch_has_no_end(t: &Session) {
-        let partition = filled(t);
+        let partition = t.filled(5);
         t.result(epoch_end(&partition, partition.future_epoch()))
             .ok()
             .is("end_offset", -1)
@@ -225,16 +214,9 @@ rules!(
     }
 );
 
-/// A new partition with one batch of five records.
-fn filled(t: &Session<'_>) -> Partition {
-    let partition = t.partition();
-    t.append(&partition, batch(5));
-    partition
-}
-
 /// A new partition that has only the offsets 3 and 4.
 fn shortened(t: &Session<'_>) -> Partition {
-    let partition = filled(t);
+    let partition = t.filled(5);
     t.result(partition.delete_records(3)).ok();
     partition
 }

@@ -3,13 +3,6 @@
 use super::prelude::*;
 
 rules!(
-    /// A client outside any group can commit, with the generation -1 and no member id.
-    #[api(OFFSET_COMMIT)]
-    fn client_without_a_group_can_commit(t: &Session) {
-        let (client, partition) = t.group_with_offset();
-        t.committed(&client, &partition).is("committed_offset", 7);
-    }
-
     /// A member commits with its id and generation.
     #[api(OFFSET_COMMIT)]
     fn member_can_commit(t: &Session) {
@@ -18,7 +11,7 @@ rules!(
         t.committed(&member, &partition).is("committed_offset", 1_i64 << 40);
     }
 
-    /// The last commit wins, even with a lower offset.
+    /// A client outside any group can commit, and its last commit wins, even with a lower offset.
     #[api(OFFSET_COMMIT)]
     fn offset_can_move_back(t: &Session) {
         let (client, partition) = t.group_with_offset();
@@ -29,8 +22,7 @@ rules!(
     /// A commit's metadata is stored with its offset.
     #[api(OFFSET_FETCH)]
     fn metadata_is_stored(t: &Session) {
-        commit_with(t, "committed_metadata", Value::Text("größe".to_owned()))
-            .is("metadata", "größe");
+        commit_with(t, "committed_metadata", "größe").is("metadata", "größe");
     }
 
     /// Null metadata comes back as an empty string.
@@ -42,7 +34,7 @@ rules!(
     /// A commit's leader epoch is stored with its offset (KIP-320).
     #[api(OFFSET_COMMIT, "6+")]
     fn leader_epoch_is_stored(t: &Session) {
-        commit_with(t, "committed_leader_epoch", Value::Int(0)).is("committed_leader_epoch", 0);
+        commit_with(t, "committed_leader_epoch", 0).is("committed_leader_epoch", 0);
     }
 
     /// Metadata above offset.metadata.max.bytes gets OFFSET_METADATA_TOO_LARGE.
@@ -71,9 +63,7 @@ rules!(
         let both = [9999, 0].map(|index| fields! { partition_index: index, committed_offset: 4 });
         let results = t
             .send(client.commit(&partition, 4).with("partitions", both))
-            .get("topics")
-            .each("partitions")
-            .flatten();
+            .all("topics", "partitions");
         results.find("partition_index", 9999).error(E::UNKNOWN_TOPIC_OR_PARTITION);
         t.committed(&client, &partition).is("committed_offset", 4);
     }
@@ -105,8 +95,7 @@ rules!(
     /// A member can still commit after a rebalance has begun, before it joins again.
     #[api(OFFSET_COMMIT)]
     fn member_can_commit_before_it_rejoins(t: &Session) {
-        let (partition, first) = (t.partition(), t.member());
-        let _second = t.rebalance(&first, Member::outside(&first.group).join());
+        let (partition, (first, _second)) = (t.partition(), t.rebalancing());
         t.result(first.commit(&partition, 1)).ok();
     }
 
@@ -214,7 +203,7 @@ rules!(
 );
 
 /// Commits with one changed field, and returns what the group then has.
-fn commit_with(t: &Session<'_>, name: &'static str, value: Value) -> Field {
+fn commit_with(t: &Session<'_>, name: &'static str, value: impl ToValue) -> Field {
     let (client, partition) = (t.outsider(), t.partition());
     t.result(client.commit(&partition, 1).with(name, value)).ok();
     t.committed(&client, &partition)

@@ -59,8 +59,8 @@ rules!(
         let partition = t.partition();
         let mut connection = t.connect(&partition.route);
         connection.start(&partition.produce(batch(2)).with("acks", 0), t.version);
-        let call = connection.start(&partition.produce(batch(1)), t.version);
-        connection.finish(call).one("responses.partition_responses").ok().is("base_offset", 2);
+        let response = connection.call(&partition.produce(batch(1)), t.version);
+        response.one("responses.partition_responses").ok().is("base_offset", 2);
     }
 
     /// A failed write with acks=0 closes the connection, so that the client refreshes its metadata.
@@ -83,31 +83,21 @@ rules!(
         t.produced(t.missing_partition().produce(batch(1))).error(t.unknown_topic(13));
     }
 
-    /// A write to an unknown partition gets UNKNOWN_TOPIC_OR_PARTITION.
+    /// A write to an unknown partition gets UNKNOWN_TOPIC_OR_PARTITION; -1 does not mean "any".
     #[api(PRODUCE)]
     fn unknown_partition_is_an_error(t: &Session) {
-        t.produced(t.partition().beyond().produce(batch(1))).error(E::UNKNOWN_TOPIC_OR_PARTITION);
+        let produce = t.partition().produce(batch(1));
+        for index in [9999, -1] {
+            t.produced(produce.clone().with("index", index)).error(E::UNKNOWN_TOPIC_OR_PARTITION);
+        }
     }
 
-    /// A negative partition is unknown; it does not mean "any".
-    #[api(PRODUCE)]
-    fn negative_partition_is_an_error(t: &Session) {
-        t.produced(t.partition().produce(batch(1)).with("index", -1))
-            .error(E::UNKNOWN_TOPIC_OR_PARTITION);
-    }
-
-    /// A batch with a wrong checksum gets CORRUPT_MESSAGE.
+    /// A batch with a wrong checksum gets CORRUPT_MESSAGE, and takes no offsets.
     #[api(PRODUCE)]
     fn wrong_checksum_is_refused(t: &Session) {
-        t.produced(t.partition().produce(patched(batch(1), CRC, &[1, 2, 3, 4])))
-            .error(E::CORRUPT_MESSAGE);
-    }
-
-    /// A refused batch takes no offsets.
-    #[api(PRODUCE)]
-    fn refused_batch_takes_no_offsets(t: &Session) {
         let partition = t.partition();
-        t.produced(partition.produce(patched(batch(3), CRC, &[1, 2, 3, 4])));
+        let corrupt = patched(batch(3), CRC, &[1, 2, 3, 4]);
+        t.produced(partition.produce(corrupt)).error(E::CORRUPT_MESSAGE);
         t.append(&partition, batch(1)).is("base_offset", 0);
     }
 
@@ -310,10 +300,7 @@ fn produce_both(
 ) -> Field {
     let entries = [&first, &second]
         .map(|(partition, batch)| fields! { index: partition.index, records: batch });
-    t.send(first.0.produce_all(entries.to_vec()))
-        .get("responses")
-        .each("partition_responses")
-        .flatten()
+    t.send(first.0.produce_all(entries.to_vec())).all("responses", "partition_responses")
 }
 
 fn compressed(codec: Compression) -> Vec<u8> {

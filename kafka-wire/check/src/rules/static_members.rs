@@ -85,6 +85,6 @@ fn as_instance(request: Request) -> Request {
 /// The only member of a new group, and the JoinGroup response of the process that replaces it.
 fn restarted(t: &Session<'_>) -> (Member, Field) {
     let old = t.member_with(&as_instance);
-    let joined = t.send(as_instance(Member::outside(&old.group).join())).ok();
+    let joined = t.send(as_instance(old.newcomer())).ok();
     (old, joined)
 }

@@ -48,18 +48,13 @@ rules!(
         created(t, create_topic(&t.name(Kind::Topic), 0)).error(E::INVALID_PARTITIONS);
     }
 
-    /// A replication factor of 0 gets INVALID_REPLICATION_FACTOR.
+    /// No replicas, or more replicas than brokers, get INVALID_REPLICATION_FACTOR.
     #[api(CREATE_TOPICS)]
-    fn zero_replicas_are_refused(t: &Session) {
-        created(t, create_topic(&t.name(Kind::Topic), 1).with("replication_factor", 0))
-            .error(E::INVALID_REPLICATION_FACTOR);
-    }
-
-    /// More replicas than brokers get INVALID_REPLICATION_FACTOR.
-    #[api(CREATE_TOPICS)]
-    fn too_many_replicas_are_refused(t: &Session) {
-        created(t, create_topic(&t.name(Kind::Topic), 1).with("replication_factor", 30_000))
-            .error(E::INVALID_REPLICATION_FACTOR);
+    fn impossible_replicas_are_refused(t: &Session) {
+        for factor in [0, 30_000] {
+            let create = create_topic(&t.name(Kind::Topic), 1).with("replication_factor", factor);
+            created(t, create).error(E::INVALID_REPLICATION_FACTOR);
+        }
     }
 
     /// A name with other characters than ASCII letters, digits, `.`, `_` and `-` gets INVALID_TOPIC_EXCEPTION.
@@ -133,19 +128,13 @@ rules!(
         partitions(t, &name).has_len(1).at(0).is("replica_nodes", [node]);
     }
 
-    /// An assignment to an unknown broker gets INVALID_REPLICA_ASSIGNMENT.
+    /// An assignment that names an unknown broker, or a broker twice, gets INVALID_REPLICA_ASSIGNMENT.
     #[api(CREATE_TOPICS)]
-    fn assignment_needs_known_brokers(t: &Session) {
-        created(t, assigned(&t.name(Kind::Topic), &[1_999_999_999]))
-            .error(E::INVALID_REPLICA_ASSIGNMENT);
-    }
-
-    /// An assignment that names a broker twice gets INVALID_REPLICA_ASSIGNMENT.
-    #[api(CREATE_TOPICS)]
-    fn assignment_needs_distinct_brokers(t: &Session) {
+    fn impossible_assignment_is_refused(t: &Session) {
         let node = t.cluster().get("brokers").at(0).int("node_id");
-        created(t, assigned(&t.name(Kind::Topic), &[node, node]))
-            .error(E::INVALID_REPLICA_ASSIGNMENT);
+        for nodes in [[1_999_999_999].as_slice(), &[node, node]] {
+            created(t, assigned(&t.name(Kind::Topic), nodes)).error(E::INVALID_REPLICA_ASSIGNMENT);
+        }
     }
 
     /// An assignment together with a partition count gets INVALID_REQUEST.
@@ -159,8 +148,7 @@ rules!(
     /// CreatePartitions raises the count to its number, and keeps the old partitions' records (KIP-195).
     #[api(CREATE_PARTITIONS)]
     fn partitions_can_be_added(t: &Session) {
-        let first = t.partition();
-        t.append(&first, batch(2));
+        let first = t.filled(2);
         t.send(grow(&first.topic, 6)).one("results").ok();
         t.eventually(&|| t.send(metadata(&first.topic)).one("topics").get("partitions").has_len(6));
         t.ends_at(&first, 2);
@@ -244,8 +232,7 @@ rules!(
     /// A topic that is created again has a new id and no records.
     #[api(DELETE_TOPICS)]
     fn recreated_topic_starts_empty(t: &Session) {
-        let old = t.partition();
-        t.append(&old, batch(3));
+        let old = t.filled(3);
         t.send(delete_topic(&old.topic)).one("responses").ok();
         for node in t.nodes() {
             t.eventually(&|| {

@@ -128,27 +128,15 @@ rules!(
         t.produced(partition.produce(plain.batch(2, 1))).error(E::INVALID_TXN_STATE);
     }
 
-    /// A commit writes a COMMIT marker, which takes one offset.
+    /// A commit writes a COMMIT marker and an abort an ABORT marker, which takes one offset.
     #[api(END_TXN, "0-4")]
-    fn commit_writes_a_marker(t: &Session) {
-        let (partition, producer) = ended(t, COMMIT);
-        let marker = t
-            .log(&partition)
-            .find("base_offset", 2)
-            .is("is_control", true)
-            .is("is_transactional", true);
-        marker.is("producer_id", producer.id).one("records").is("key", vec![0_u8, 0, 0, 1]);
-    }
-
-    /// An abort writes an ABORT marker, which takes one offset.
-    #[api(END_TXN, "0-4")]
-    fn abort_writes_a_marker(t: &Session) {
-        let (partition, _) = ended(t, ABORT);
-        t.log(&partition)
-            .find("base_offset", 2)
-            .is("is_control", true)
-            .one("records")
-            .is("key", vec![0_u8; 4]);
+    fn end_writes_a_marker(t: &Session) {
+        for committed in [COMMIT, ABORT] {
+            let (partition, producer) = ended(t, committed);
+            let marker = t.log(&partition).find("base_offset", 2).is("producer_id", producer.id);
+            marker.is("is_control", true).is("is_transactional", true);
+            marker.one("records").is("key", vec![0, 0, 0, u8::from(committed)]);
+        }
     }
 
     /// A commit reaches every partition of the transaction.

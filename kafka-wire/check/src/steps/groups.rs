@@ -73,6 +73,11 @@ impl Member {
         .to(self.route())
     }
 
+    /// The JoinGroup of another client.
+    pub(crate) fn newcomer(&self) -> Request {
+        Self::outside(&self.group).join()
+    }
+
     /// A SyncGroup that gives each of `members` its own id as user data.
     pub(crate) fn sync(&self, members: &[&Self]) -> Request {
         let assignment =
@@ -193,10 +198,16 @@ impl Session<'_> {
         }
     }
 
+    /// The first member of a new group, and the JoinGroup of a second client that waits for it.
+    pub(crate) fn rebalancing(&self) -> (Member, Pending) {
+        let first = self.member();
+        let second = self.rebalance(&first, first.newcomer());
+        (first, second)
+    }
+
     /// The leader and the follower of a new group, before their SyncGroup, with their responses.
     pub(crate) fn pair(&self) -> [(Member, Field); 2] {
-        let first = self.member();
-        let second = self.rebalance(&first, Member::outside(&first.group).join());
+        let (first, second) = self.rebalancing();
         let responses = [self.send(first.join()), second.finish()];
 
         let mut pair = responses.map(|response| (first.after(&response), response));

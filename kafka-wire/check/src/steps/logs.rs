@@ -2,6 +2,7 @@
 
 use kafka_wire::ErrorCode;
 
+use crate::batch::{batch, large};
 use crate::field::Field;
 use crate::request::{Request, Route, request};
 use crate::session::Session;
@@ -95,6 +96,22 @@ impl Session<'_> {
     #[track_caller]
     pub(crate) fn append(&self, partition: &Partition, batch: Vec<u8>) -> Field {
         self.produced(partition.produce(batch)).ok()
+    }
+
+    /// A new partition with one batch of `count` records.
+    pub(crate) fn filled(&self, count: usize) -> Partition {
+        let partition = self.partition();
+        self.append(&partition, batch(count));
+        partition
+    }
+
+    /// A new partition with `count` batches of about `size` bytes.
+    pub(crate) fn backlog(&self, count: usize, size: usize) -> Partition {
+        let partition = self.partition();
+        for _ in 0..count {
+            self.append(&partition, large(size));
+        }
+        partition
     }
 
     /// Sends a Fetch for one partition, and returns that partition's result.

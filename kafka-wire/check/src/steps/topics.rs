@@ -179,7 +179,7 @@ impl Session<'_> {
         let route = Route::Address(crate::session::address_of(&broker));
         let response =
             self.send(request!(DESCRIBE_CONFIGS { resources: [resource] }).to(route).setup());
-        let found = response.get("results").each("configs").flatten().filter("name", &name);
+        let found = response.all("results", "configs").filter("name", &name);
         found.first().map(|config| config.text("value"))
     }
 
