@@ -26,10 +26,10 @@ rules!(
         topic.one("partitions").ok().is("partition_index", partition.index);
     }
 
-    /// A partition without new records has empty records, not null, which some clients cannot parse.
+    /// A partition without new records has its watermark and empty records, not null, which some clients cannot parse.
     #[api(FETCH)]
     fn records_are_not_null(t: &Session) {
-        t.fetched(t.filled(3).fetch(3)).ok().is("records", bytes(""));
+        t.fetched(t.filled(3).fetch(3)).ok().is("records", bytes("")).is("high_watermark", 3);
     }
 
     /// The high watermark is the offset after the last acknowledged record.
@@ -223,8 +223,9 @@ rules!(
     /// A broker declines a session, or else remembers the session's partitions (KIP-227).
     #[api(FETCH, "7+")]
     fn session_remembers_its_partitions(t: &Session) {
-        with_session(t, &|partition, next| {
-            t.append(partition, batch(1));
+        let partition = t.partition();
+        with_session(t, &partition, &|next| {
+            t.append(&partition, batch(1));
             t.polled(next).batches().at(0).is("base_offset", 0);
         });
     }
@@ -232,16 +233,34 @@ rules!(
     /// A broker declines a session, or else refuses a wrong epoch with INVALID_FETCH_SESSION_EPOCH.
     #[api(FETCH, "7+")]
     fn session_checks_its_epoch(t: &Session) {
-        with_session(t, &|_, next| {
+        with_session(t, &t.partition(), &|next| {
             t.send(next.with("session_epoch", 5)).error(E::INVALID_FETCH_SESSION_EPOCH);
+        });
+    }
+
+    /// A broker declines a session, or else lets a fetch that names no partition wait for the session's.
+    #[api(FETCH, "7+")]
+    fn idle_session_waits(t: &Session) {
+        with_session(t, &t.partition(), &|next| drop(waited(t, next)));
+    }
+
+    /// A broker declines a session, or else tells the watermark of a partition that joins it, even without records.
+    #[api(FETCH, "7+")]
+    fn session_reports_an_added_partition(t: &Session) {
+        let (first, added) = t.neighbors();
+        t.append(&added, batch(3));
+        with_session(t, &first, &|next| {
+            let fetch = next.with("topics", added.fetched_topics(3)).with("max_wait_ms", 20);
+            t.fetched(fetch).ok().is("partition_index", added.index).is("high_watermark", 3);
         });
     }
 
     /// A broker declines a session, or else drops the partitions that the client forgets.
     #[api(FETCH, "7+")]
     fn session_forgets_partitions(t: &Session) {
-        with_session(t, &|partition, next| {
-            t.append(partition, batch(1));
+        let partition = t.partition();
+        with_session(t, &partition, &|next| {
+            t.append(&partition, batch(1));
             let topic = fields! { topic: partition.topic, topic_id: partition.topic_id, partitions: [partition.index] };
             t.send(next.with("forgotten_topics_data", [topic])).ok().get("responses").has_len(0);
         });
@@ -259,27 +278,31 @@ fn fetch_both(t: &Session<'_>, fetch: Request, first: &Partition, second: &Parti
     t.send(fetch).ok().all("responses", "partitions")
 }
 
-/// Only the lower bound is a rule: a busy broker answers late.
+/// Expects that a fetch waits, and returns the result of its only partition.
 pub(super) fn expect_wait(t: &Session<'_>, fetch: Request) -> Field {
+    waited(t, fetch).one("responses.partitions").ok()
+}
+
+/// Only the lower bound is a rule: a busy broker answers late.
+fn waited(t: &Session<'_>, fetch: Request) -> Field {
     let start = Instant::now();
-    let result = t.fetched(fetch.with("max_wait_ms", 150)).ok();
+    let response = t.send(fetch.with("max_wait_ms", 150)).ok();
     let waited = start.elapsed().as_millis();
     if waited < 120 {
         fail(format!("Fetch: expected an answer after 150 ms, got it after {waited} ms"));
     }
-    result
+    response
 }
 
-/// Opens a session for a new partition. Unless the broker declines, calls `part` with the next fetch.
-fn with_session(t: &Session<'_>, part: &dyn Fn(&Partition, Request)) {
-    let partition = t.partition();
+/// Opens a session for a partition. Unless the broker declines, calls `part` with the next fetch.
+fn with_session(t: &Session<'_>, partition: &Partition, part: &dyn Fn(Request)) {
     let opened = t.send(partition.fetch(0).with("session_epoch", 0)).ok();
     opened.one("responses.partitions").ok();
 
     let id = opened.int("session_id");
     if id != 0 {
         let next = partition.fetch(0).with("topics", EMPTY).with("session_id", id);
-        part(&partition, next.clone().with("session_epoch", 1));
+        part(next.clone().with("session_epoch", 1));
         t.send(next.with("session_epoch", -1));
     }
 }

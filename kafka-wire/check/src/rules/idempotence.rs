@@ -53,6 +53,20 @@ rules!(
         t.produced(t.partition().produce(batch)).refused();
     }
 
+    /// A partition with records accepts any sequence from an unknown producer, whose state may have expired (KIP-360).
+    #[api(PRODUCE)]
+    fn unknown_producer_may_go_on(t: &Session) {
+        t.append(&t.filled(1), t.idempotent().batch(7, 1)).is("base_offset", 1);
+    }
+
+    /// After the largest int32, the sequence goes on at 0.
+    #[api(PRODUCE)]
+    fn sequence_wraps_around(t: &Session) {
+        let (partition, producer) = (t.filled(1), t.idempotent());
+        t.append(&partition, producer.batch(i32::MAX - 1, 2));
+        t.append(&partition, producer.batch(0, 1)).is("base_offset", 3);
+    }
+
     /// A producer may raise its epoch and start again at sequence 0 (KIP-360).
     #[api(PRODUCE)]
     fn new_epoch_starts_at_zero(t: &Session) {

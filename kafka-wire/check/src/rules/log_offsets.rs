@@ -46,6 +46,15 @@ rules!(
         t.result(partition.list_offsets(start + 10)).ok().is("offset", 1);
     }
 
+    /// With LogAppendTime, a search goes by the time of appending, whatever the producer wrote.
+    #[api(LIST_OFFSETS)]
+    fn search_uses_the_append_time(t: &Session) {
+        let partition = t.partition_with(&[("message.timestamp.type", "LogAppendTime")]);
+        let appended = t.append(&partition, batch_with(BatchOptions::new(), &[1000, 2000]));
+        let time = appended.at_least("log_append_time_ms", 2001).int("log_append_time_ms");
+        t.result(partition.list_offsets(time)).ok().is("offset", 0).is("timestamp", time);
+    }
+
     /// The time 0 is a time, and finds the first record.
     #[api(LIST_OFFSETS)]
     fn time_zero_finds_the_first_record(t: &Session) {

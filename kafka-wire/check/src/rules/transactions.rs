@@ -243,6 +243,14 @@ rules!(
         t.stable_at(&partition, 2);
     }
 
+    /// With read_committed, a search by time does not find the records of an open transaction.
+    #[api(LIST_OFFSETS, "2+")]
+    fn search_stops_at_an_open_transaction(t: &Session) {
+        let search = t.open_transaction().0.list_offsets(0);
+        t.result(search.clone()).ok().is("offset", 0);
+        t.result(search.with("isolation_level", READ_COMMITTED)).ok().is("offset", -1);
+    }
+
     /// An offset in a transaction is invisible until the commit.
     #[api(TXN_OFFSET_COMMIT, "0-4")]
     fn offset_appears_with_the_commit(t: &Session) {

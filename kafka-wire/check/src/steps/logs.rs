@@ -54,9 +54,16 @@ impl Partition {
 
     /// A fetch that does not wait.
     pub(crate) fn fetch(&self, offset: i64) -> Request {
-        let topic = fields! { topic: self.topic, topic_id: self.topic_id, partitions: [self.position(offset)] };
-        request!(FETCH { max_wait_ms: 0, min_bytes: 1, max_bytes: MEGABYTE, topics: [topic] })
+        let topics = self.fetched_topics(offset);
+        request!(FETCH { max_wait_ms: 0, min_bytes: 1, max_bytes: MEGABYTE, topics })
             .to(self.route.clone())
+    }
+
+    /// The `topics` of a fetch from `offset`.
+    pub(crate) fn fetched_topics(&self, offset: i64) -> [Value; 1] {
+        [
+            fields! { topic: self.topic, topic_id: self.topic_id, partitions: [self.position(offset)] },
+        ]
     }
 
     /// This partition's element of a fetch.
