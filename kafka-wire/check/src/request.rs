@@ -16,7 +16,7 @@ pub(crate) struct Request {
     pub(crate) is_setup: bool,
 }
 
-#[derive(Clone, PartialEq)]
+#[derive(Clone, PartialEq, Eq, Hash)]
 pub(crate) enum Route {
     /// The broker that the user named.
     Bootstrap,

@@ -36,7 +36,7 @@ pub fn run_with(
     progress: &mut dyn FnMut(&Outcome),
 ) -> io::Result<Report> {
     let rules = rules(options)?;
-    let target = Target { options, advertised: advertised(options)?, interrupted };
+    let target = Target::new(options, advertised(options)?, interrupted);
 
     let next = AtomicUsize::new(0);
     let mut outcomes: Vec<Option<Outcome>> = vec![None; rules.len()];
@@ -101,7 +101,8 @@ fn matches(pattern: &str, name: &str) -> bool {
 /// Asks for the broker's versions, in the version of ApiVersions that every broker has.
 fn advertised(options: &Options) -> io::Result<SupportedVersions> {
     let oldest = [(ApiKey::API_VERSIONS, VersionRange::new(0, 0))].into_iter().collect();
-    let target = Target { options, advertised: oldest, interrupted: &AtomicBool::new(false) };
+    let never = AtomicBool::new(false);
+    let target = Target::new(options, oldest, &never);
     let session = Session::new(&target, ApiKey::API_VERSIONS, 0);
 
     let mut apis = Vec::new();

@@ -3,6 +3,7 @@
 use std::cell::{Cell, RefCell};
 use std::collections::HashMap;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::thread;
 use std::time::{Duration, Instant};
 
@@ -45,6 +46,22 @@ pub(crate) struct Target<'a> {
     pub(crate) options: &'a Options,
     pub(crate) advertised: SupportedVersions,
     pub(crate) interrupted: &'a AtomicBool,
+    addresses: Mutex<HashMap<Route, String>>,
+}
+
+impl<'a> Target<'a> {
+    pub(crate) fn new(
+        options: &'a Options,
+        advertised: SupportedVersions,
+        interrupted: &'a AtomicBool,
+    ) -> Self {
+        Self { options, advertised, interrupted, addresses: Mutex::default() }
+    }
+
+    /// Where the routes led when they were last looked up.
+    pub(crate) fn addresses(&self) -> MutexGuard<'_, HashMap<Route, String>> {
+        self.addresses.lock().unwrap_or_else(PoisonError::into_inner)
+    }
 }
 
 /// What a name is for, and so how it is removed.
@@ -65,7 +82,6 @@ pub(crate) struct Session<'a> {
     pub(crate) names: RefCell<Vec<(Kind, String)>>,
     pub(crate) exchange: Exchange,
     pub(crate) is_cleaning: Cell<bool>,
-    addresses: RefCell<Vec<(Route, String)>>,
     idle: RefCell<HashMap<String, Connection>>,
 }
 
@@ -91,7 +107,6 @@ impl<'a> Session<'a> {
             names: RefCell::default(),
             exchange: Exchange::default(),
             is_cleaning: Cell::new(false),
-            addresses: RefCell::default(),
             idle: RefCell::default(),
         }
     }
@@ -115,7 +130,7 @@ impl<'a> Session<'a> {
             let response = self.send_once(&request);
             let Some(code) = response.value.error_among(TRANSIENT) else { return response };
 
-            self.addresses.borrow_mut().retain(|(route, _)| *route != request.route);
+            self.target.addresses().remove(&request.route);
             if !patience.pause() {
                 late(format!("{}: still {code} at the time limit", response.path));
             }
@@ -129,6 +144,7 @@ impl<'a> Session<'a> {
         // A connection that fails is not put back.
         let idle = self.idle.borrow_mut().remove(&address);
         let mut connection = idle.unwrap_or_else(|| self.connect(&request.route));
+        connection.client_id = Some(self.client_id().to_owned());
         let response = connection.call(request, version);
         self.idle.borrow_mut().insert(address, connection);
 
@@ -146,13 +162,12 @@ impl<'a> Session<'a> {
     }
 
     pub(crate) fn connect(&self, route: &Route) -> Connection {
-        let client_id = if self.is_cleaning.get() { "kafka-check-cleanup" } else { &self.prefix };
-        Connection::open(
-            &self.address(route),
-            self.target.options,
-            client_id,
-            self.exchange.clone(),
-        )
+        let address = self.address(route);
+        Connection::open(&address, self.target.options, self.client_id(), self.exchange.clone())
+    }
+
+    fn client_id(&self) -> &str {
+        if self.is_cleaning.get() { "kafka-check-cleanup" } else { &self.prefix }
     }
 
     /// Repeats `part` until its expectations hold. Use it for a state that Kafka reaches after its
@@ -212,7 +227,7 @@ impl<'a> Session<'a> {
     }
 
     pub(crate) fn address(&self, route: &Route) -> String {
-        if let Some((_, address)) = self.addresses.borrow().iter().find(|(each, _)| each == route) {
+        if let Some(address) = self.target.addresses().get(route) {
             return address.clone();
         }
 
@@ -236,7 +251,7 @@ impl<'a> Session<'a> {
                 address_of(&response.get("brokers").find("node_id", partition.int("leader_id")))
             }
         };
-        self.addresses.borrow_mut().push((route.clone(), address.clone()));
+        self.target.addresses().insert(route.clone(), address.clone());
         address
     }
 

@@ -5,7 +5,7 @@ use kafka_wire::{ApiKey, ErrorCode};
 use super::logs::{LATEST, Partition};
 use crate::field::Field;
 use crate::request::{Request, Route, request};
-use crate::session::{Kind, Session};
+use crate::session::{Kind, Session, address_of};
 use crate::stop::skip;
 use crate::value::{NULL, Value, fields};
 
@@ -107,34 +107,43 @@ impl Session<'_> {
 
     /// Waits until each node knows a topic and each leader serves its partition.
     pub(crate) fn ready(&self, name: &str) -> Vec<Partition> {
-        let known = |route: &Route| {
+        let known = |route: Route| {
             self.eventually(&|| {
-                let topic = self.send(metadata(name).to(route.clone()).setup()).one("topics").ok();
-                topic.get("partitions").at(0);
-                topic
+                let response = self.send(metadata(name).to(route.clone()).setup());
+                response.one("topics").ok().get("partitions").at(0);
+                response
             })
         };
-        let topic = known(&Route::Bootstrap);
-        let nodes = self.nodes();
-        if nodes.len() > 1 {
-            nodes.iter().for_each(|node| drop(known(node)));
+        let response = known(Route::Bootstrap);
+        let (topic, brokers) = (response.one("topics"), response.get("brokers"));
+        if brokers.elements().len() > 1 {
+            for broker in brokers.elements() {
+                known(Route::Address(address_of(&broker)));
+            }
         }
 
-        let partition = |each: &Field| Partition {
-            topic: name.to_owned(),
-            topic_id: topic.get("topic_id").value,
-            index: each.int("partition_index"),
-            leader: each.int("leader_id"),
-            epoch: each.int("leader_epoch"),
-            route: Route::Leader(name.to_owned(), each.int("partition_index")),
-        };
-        let mut partitions: Vec<_> =
-            topic.get("partitions").elements().iter().map(partition).collect();
+        let mut partitions = Vec::new();
+        for each in topic.get("partitions").elements() {
+            let (index, leader) = (each.int("partition_index"), each.int("leader_id"));
+            let route = Route::Leader(name.to_owned(), index);
+            let address = address_of(&brokers.find("node_id", leader));
+            self.target.addresses().insert(route.clone(), address);
+
+            let (topic_id, epoch) = (topic.get("topic_id").value, each.int("leader_epoch"));
+            partitions.push(Partition {
+                topic: name.to_owned(),
+                topic_id,
+                index,
+                leader,
+                epoch,
+                route,
+            });
+        }
         partitions.sort_by_key(|partition| partition.index);
 
         for partition in partitions.iter().filter(|_| self.supports(ApiKey::LIST_OFFSETS)) {
             let ask = partition.list_offsets(LATEST).setup();
-            self.eventually(&|| self.send(ask.clone()).one("topics.partitions").ok());
+            self.eventually(&|| self.result(ask.clone()).ok());
         }
         partitions
     }
@@ -176,7 +185,7 @@ impl Session<'_> {
         let id = broker.int("node_id").to_string();
         let resource =
             fields! { resource_type: BROKER, resource_name: id, configuration_keys: [name] };
-        let route = Route::Address(crate::session::address_of(&broker));
+        let route = Route::Address(address_of(&broker));
         let response =
             self.send(request!(DESCRIBE_CONFIGS { resources: [resource] }).to(route).setup());
         let found = response.all("results", "configs").filter("name", &name);
