@@ -41,7 +41,7 @@ def main() -> None:
         for _ in range(given.times):
             expect_passes("Kafka", [program, kafka.address, *options])
     if given.full:
-        with Cluster() as cluster:
+        with Cluster("default.replication.factor=3\nmin.insync.replicas=2\n") as cluster:
             for _ in range(given.times):
                 expect_passes("three nodes of Kafka", [program, cluster.nodes[0].address, *options])
 

@@ -28,7 +28,10 @@ rules!(
     /// A group that waits for its leader's assignment is CompletingRebalance.
     #[api(DESCRIBE_GROUPS)]
     fn group_completes_its_rebalance(t: &Session) {
-        described(t, &t.joined().group).ok().is("group_state", "CompletingRebalance");
+        // Kafka describes a group once it is replicated, for which only a SyncGroup waits.
+        let leader = t.member();
+        t.send(leader.join()).ok();
+        described(t, &leader.group).ok().is("group_state", "CompletingRebalance");
     }
 
     /// A group that waits for its members is PreparingRebalance.
