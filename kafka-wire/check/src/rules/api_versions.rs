@@ -1,6 +1,7 @@
 //! ApiVersions.
 
 use super::prelude::*;
+use crate::connection::Connection;
 
 rules!(
     /// ApiVersions lists itself, with the version that was just used.
@@ -61,9 +62,14 @@ rules!(
     }
 );
 
-fn ask_from_the_future(connection: &mut crate::connection::Connection) -> Field {
-    let (mut call, frame) = connection.raw_frame(ApiKey::API_VERSIONS, 999, b"\0\x02a\x021\0");
+/// Sends the newest known request as version 999: a later version would start with the same fields.
+fn ask_from_the_future(connection: &mut Connection) -> Field {
+    let (mut call, mut frame) =
+        connection.frame(&api_versions(), ApiKey::API_VERSIONS.versions().max());
+    // The version follows the size and the API's key.
+    frame.splice(6..8, 999_i16.to_be_bytes());
     connection.write(&frame);
+
     call.version = 0;
     connection.finish(call)
 }
