@@ -220,7 +220,7 @@ impl Session<'_> {
 }
 
 fn has_news(response: &Field) -> bool {
-    let partitions = response.get("responses").each("partitions").flatten().elements();
+    let partitions = response.all("responses", "partitions").elements();
     let is_news = |result: &Field| {
         result.code() != ErrorCode::NONE || !result.get("acquired_records").elements().is_empty()
     };

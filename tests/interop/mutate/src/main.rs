@@ -40,10 +40,20 @@ fn main() -> ExitCode {
 }
 
 fn can_fail(proxy: &Proxy, rule: &Rule) -> bool {
-    let name = rule.name();
-    let options = Options::new(&proxy.address).only(&name).versions(Versions::Newest);
+    // On a busy machine a run may be late, or poll more often, so that a change misses its answer.
+    let proof = [1, 5, 20].into_iter().find_map(|seconds| proof(proxy, rule, seconds));
+    match &proof {
+        Some(text) => println!("{}: {text}", rule.name()),
+        None => eprintln!("{}: no change makes it fail", rule.name()),
+    }
+    proof.is_some()
+}
+
+/// The failure that the first effective change causes. A changed run waits `seconds` for a state.
+fn proof(proxy: &Proxy, rule: &Rule, seconds: u64) -> Option<String> {
+    let options = Options::new(&proxy.address).only(&rule.name()).versions(Versions::Newest);
     let run = |change: Option<&Change>, seconds| {
-        proxy.arm(change.cloned());
+        proxy.arm(change.copied());
         let options = options.clone().timeout(Duration::from_secs(seconds));
         match kafka_check::run(&options).ok()?.outcomes.pop()?.verdict {
             Verdict::Fail(mut failures) => failures.pop(),
@@ -55,24 +65,16 @@ fn can_fail(proxy: &Proxy, rule: &Rule) -> bool {
     let mut changes = proxy.possible_changes();
     changes.reverse();
     // The last answer of the check's own API is most likely the one that it judges.
-    let judged = changes
-        .iter()
-        .find(|change| change.api.name() == Some(rule.api()))
-        .map(|change| change.answer);
-    let last = changes.first().map(|change| change.answer);
-    changes.sort_by_key(|change| (![judged, last].contains(&Some(change.answer)), change.kind));
+    let own = changes.iter().find(|change| change.answer.api.name() == Some(rule.api()));
+    let likely = [own, changes.first()].map(|change| change.map(|change| change.answer));
+    changes.sort_by_key(|change| (!likely.contains(&Some(change.answer)), change.kind));
 
-    for change in &changes {
+    changes.iter().enumerate().find_map(|(tries, change)| {
         // A failure that names the changed field is no accident of a busy machine.
-        if let Some(failure) = run(Some(change), 2)
-            && failure.source.contains("rules")
+        let failure = run(Some(change), seconds)?;
+        let is_proof = failure.source.contains("rules")
             && change.explains(&failure.text)
-            && unchanged.as_ref() != Some(&failure.text)
-        {
-            println!("{name}: {}", failure.text);
-            return true;
-        }
-    }
-    eprintln!("{name}: none of {} changes makes it fail", changes.len());
-    false
+            && unchanged.as_ref() != Some(&failure.text);
+        is_proof.then(|| format!("{} (change {})", failure.text, tries + 1))
+    })
 }

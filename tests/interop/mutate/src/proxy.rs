@@ -8,7 +8,7 @@ use std::thread;
 use kafka_test_cluster::Cluster;
 use kafka_wire::inspect::{self, StructValue, Tree, Value};
 use kafka_wire::records::{BatchOptions, RecordBatchBuilder};
-use kafka_wire::{ApiKey, DecodeOptions, ErrorCode, FieldType, messages};
+use kafka_wire::{ApiKey, DecodeOptions, ErrorCode, FieldSchema, FieldType, messages};
 
 /// No check judges these fields, or a change would send the check to another address.
 const UNTOUCHED: &[&str] =
@@ -20,15 +20,22 @@ pub(crate) struct Proxy {
     _cluster: Cluster,
 }
 
-#[derive(Clone)]
+/// Another value for one field of an answer's schema, in each element that has a value of this kind.
+#[derive(Clone, Copy)]
 pub(crate) struct Change {
-    pub(crate) api: ApiKey,
-    /// The answer's place among those to the check, and among those of its API.
-    pub(crate) answer: (usize, usize),
-    /// The field's place in the answer, depth first.
-    place: usize,
-    field: &'static str,
+    pub(crate) answer: Answer,
+    field: &'static FieldSchema,
     pub(crate) kind: Kind,
+}
+
+/// Which answer to a check is meant. Answers with another error do not count, because a check may
+/// get any number of those while it polls.
+#[derive(Clone, Copy, PartialEq)]
+pub(crate) struct Answer {
+    pub(crate) api: ApiKey,
+    has_error: bool,
+    /// How many such answers precede it.
+    index: usize,
 }
 
 /// The kinds of fields, starting with those whose change says most about a check.
@@ -54,13 +61,22 @@ impl Kind {
 #[derive(Default)]
 struct State {
     change: Option<Change>,
-    answers: Vec<ApiKey>,
+    answers: Vec<(ApiKey, bool)>,
+    /// Whether the runner has asked for the broker's versions, which it does first.
+    has_started: bool,
     possible: Vec<Change>,
 }
 
 impl Change {
     pub(crate) fn explains(&self, failure: &str) -> bool {
-        failure.contains(self.field)
+        failure.contains(self.field.name)
+    }
+}
+
+impl PartialEq for Change {
+    fn eq(&self, other: &Self) -> bool {
+        (self.answer, self.kind) == (other.answer, other.kind)
+            && std::ptr::eq(self.field, other.field)
     }
 }
 
@@ -134,18 +150,13 @@ fn write_frame(stream: &mut dyn Write, frame: &[u8]) -> io::Result<()> {
 }
 
 /// Returns the changed answer, if this is the one to change. Without a change, notes its fields.
-fn change(state: &mut State, request: &[u8], answer: &[u8]) -> Option<Vec<u8>> {
-    if request.get(10..)?.starts_with(b"kafka-check-cleanup") {
-        return None;
-    }
-
+fn change(state: &mut State, request: &[u8], frame: &[u8]) -> Option<Vec<u8>> {
     let [a, b, c, d] = *request.first_chunk()?;
     let api = ApiKey(i16::from_be_bytes([a, b]));
-    let position = (state.answers.len(), state.answers.iter().filter(|each| **each == api).count());
-    state.answers.push(api);
-    // The first answer tells the runner the versions.
-    let is_wanted = |change: &Change| (change.api, change.answer.1) == (api, position.1);
-    if position.0 == 0 || !state.change.as_ref().is_none_or(is_wanted) {
+    if !std::mem::replace(&mut state.has_started, true)
+        || request.get(10..)?.starts_with(b"kafka-check-cleanup")
+        || state.change.as_ref().is_some_and(|change| change.answer.api != api)
+    {
         return None;
     }
 
@@ -154,24 +165,24 @@ fn change(state: &mut State, request: &[u8], answer: &[u8]) -> Option<Vec<u8>> {
     let version = Some(i16::from_be_bytes([c, d]))
         .filter(|each| schema.versions.contains(*each))
         .unwrap_or(0);
-    let mut body =
-        Tree::response(schema, answer, version, &DecodeOptions::new()).to_value().ok()?;
-    let header = answer.get(..answer.len() - inspect::write(schema, &body, version).ok()?.len())?;
+    let mut body = Tree::response(schema, frame, version, &DecodeOptions::new()).to_value().ok()?;
+    let header = frame.get(..frame.len() - inspect::write(schema, &body, version).ok()?.len())?;
 
-    let mut place = 0;
-    visit(&mut body, version, &mut |field, ty, value| {
-        match &state.change {
-            None => state.possible.push(Change {
-                api,
-                answer: position,
-                place,
-                field,
-                kind: Kind::of(field, value),
-            }),
-            Some(change) if change.place == place => *value = other(field, ty, value),
-            Some(_) => {}
+    let mut has_error = false;
+    visit(&mut body, version, &mut |field, value| {
+        has_error |= Kind::of(field.name, value) == Kind::Error;
+    });
+    let index = state.answers.iter().filter(|each| **each == (api, has_error)).count();
+    let answer = Answer { api, has_error, index };
+    state.answers.push((api, has_error));
+
+    visit(&mut body, version, &mut |field, value| {
+        let change = Change { answer, field, kind: Kind::of(field.name, value) };
+        if state.change == Some(change) {
+            *value = other(field.name, &field.ty, value);
+        } else if state.change.is_none() && !state.possible.contains(&change) {
+            state.possible.push(change);
         }
-        place += 1;
     });
     Some([header, &inspect::write(schema, &body, version).ok()?].concat())
 }
@@ -179,15 +190,14 @@ fn change(state: &mut State, request: &[u8], answer: &[u8]) -> Option<Vec<u8>> {
 fn visit(
     value: &mut StructValue,
     version: i16,
-    each: &mut dyn FnMut(&'static str, &FieldType, &mut Value),
+    each: &mut dyn FnMut(&'static FieldSchema, &mut Value),
 ) {
     for (field, value) in value.fields_mut() {
         if !field.versions.contains(version) || UNTOUCHED.contains(&field.name) {
             continue;
         }
 
-        // A changed array moves only the places after it.
-        each(field.name, &field.ty, value);
+        each(field, value);
         let nested = match value {
             Value::Array(elements) => elements.as_mut_slice(),
             value => std::slice::from_mut(value),
