@@ -53,7 +53,7 @@ rules!(
     /// The only member gets all partitions of its topic, by topic id.
     #[api(CONSUMER_GROUP_HEARTBEAT)]
     fn only_member_gets_everything(t: &Session) {
-        let partition = t.topic(2, &[]).swap_remove(0);
+        let partition = t.first_of(2);
         let mut member = new_member(t);
         let joined = first_heartbeat(t, join(&member, &partition.topic));
         let topic = assignment(t, &mut member, joined, 2).at(0);
@@ -63,7 +63,7 @@ rules!(
     /// A pattern subscribes to the topics that it matches.
     #[api(CONSUMER_GROUP_HEARTBEAT, "1+")]
     fn pattern_selects_topics(t: &Session) {
-        let partition = t.topic(2, &[]).swap_remove(0);
+        let partition = t.first_of(2);
         let mut member = new_member(t);
         let join = join(&member, "")
             .with("subscribed_topic_names", EMPTY)
@@ -266,7 +266,7 @@ fn assignment(t: &Session<'_>, member: &mut Member, mut response: Field, count: 
 
 /// The only member of a new group, which owns both partitions of a new topic, and the first of those.
 fn consumer(t: &Session<'_>) -> (Member, Partition) {
-    let partition = t.topic(2, &[]).swap_remove(0);
+    let partition = t.first_of(2);
     let mut member = new_member(t);
     let joined = first_heartbeat(t, join(&member, &partition.topic));
     let topics = assignment(t, &mut member, joined, 2);

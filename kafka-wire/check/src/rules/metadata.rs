@@ -238,7 +238,7 @@ rules!(
     /// DescribeTopicPartitions stops at the limit, and its cursor leads to the rest (KIP-966).
     #[api(DESCRIBE_TOPIC_PARTITIONS)]
     fn partitions_come_in_pages(t: &Session) {
-        let topic = t.topic(3, &[]).swap_remove(0).topic;
+        let topic = t.first_of(3).topic;
         let ask = request!(DESCRIBE_TOPIC_PARTITIONS {
             topics: [fields! { name: topic }],
             response_partition_limit: 2

@@ -157,7 +157,7 @@ rules!(
     /// A count that is not above the current count gets INVALID_PARTITIONS.
     #[api(CREATE_PARTITIONS)]
     fn count_must_grow(t: &Session) {
-        let topic = t.topic(2, &[]).swap_remove(0).topic;
+        let topic = t.first_of(2).topic;
         for count in [2, 1] {
             t.send(grow(&topic, count)).one("results").error(E::INVALID_PARTITIONS);
         }

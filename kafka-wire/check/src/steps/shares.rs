@@ -112,7 +112,7 @@ impl Session<'_> {
     pub(crate) fn applicant(&self) -> Worker {
         // A broker without share groups gets no topic.
         self.version_of(&request!(SHARE_GROUP_HEARTBEAT {}));
-        Worker::new(self.name(Kind::Group), self.partition())
+        Worker::new(self.name(Kind::Group), self.first_of(1))
     }
 
     /// A client for an empty share group that starts at `offset`, in a partition with three records.

@@ -73,6 +73,15 @@ impl Session<'_> {
         skip("no two partitions have the same leader")
     }
 
+    /// The first partition of a new topic that has exactly `count`. Auto-creation may not give that.
+    pub(crate) fn first_of(&self, count: usize) -> Partition {
+        let mut all = self.topic(i64::try_from(count).expect("a few partitions"), &[]);
+        if all.len() != count {
+            skip(&format!("the broker creates no topic with a partition count of {count}"));
+        }
+        all.swap_remove(0)
+    }
+
     /// A new topic that is ready for requests. Without CreateTopics it may have more partitions.
     pub(crate) fn topic(&self, partitions: i64, pairs: &[(&str, &str)]) -> Vec<Partition> {
         let name = self.name(Kind::Topic);
