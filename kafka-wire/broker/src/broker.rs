@@ -111,7 +111,8 @@ impl Broker {
         let groups = Arc::new(groups_of(&metadata, groups));
         let transactions =
             Arc::new(transactions_of(&metadata, transactions, producer_ids, &groups));
-        let (shares, share_sessions) = (Arc::new(Shares::new(&metadata, &groups)), Arc::default());
+        let shares = Arc::new(Shares::new(&metadata, &groups));
+        let share_sessions = Arc::new(ShareSessions::new(&metadata));
         let housekeeping = Arc::new(Housekeeping::new(&metadata));
         let cleaner = Arc::new(Cleaner::new(&metadata, !config.rig.keeps_records));
         let (work, memory) = (Work::new(), config.rig.memory.clone());

@@ -7,6 +7,7 @@ use kafka_coordinator::shares::{PartitionId, SharePartitions, ShareService};
 use kafka_wire::server::Context;
 use kafka_wire::{ErrorCode, KafkaString};
 
+use crate::metadata::Metadata;
 use crate::sync::lock;
 
 /// The epochs of a request that opens a session, and of one that closes it.
@@ -17,8 +18,10 @@ pub(crate) const CLOSE: i32 = -1;
 pub(crate) type Owner = (KafkaString, KafkaString);
 
 /// The sessions of each node.
-#[derive(Default)]
-pub(crate) struct ShareSessions(Mutex<BTreeMap<i32, BTreeMap<Owner, Session>>>);
+pub(crate) struct ShareSessions {
+    by_node: Mutex<BTreeMap<i32, BTreeMap<Owner, Session>>>,
+    metadata: Arc<Metadata>,
+}
 
 struct Session {
     next_epoch: i32,
@@ -34,6 +37,10 @@ struct Session {
 struct Opened(Mutex<(Weak<ShareSessions>, i32, BTreeSet<Owner>)>);
 
 impl ShareSessions {
+    pub(crate) fn new(metadata: &Arc<Metadata>) -> Self {
+        Self { by_node: Mutex::default(), metadata: Arc::clone(metadata) }
+    }
+
     /// Opens a session in place of the member's old one, unless the node has `limit` others.
     pub(crate) fn open(
         self: &Arc<Self>,
@@ -43,7 +50,7 @@ impl ShareSessions {
         limit: usize,
     ) -> Result<(), ErrorCode> {
         let opened = context.state::<Opened>();
-        let mut all = lock(&self.0);
+        let mut all = lock(&self.by_node);
         let sessions = all.entry(node).or_default();
         if sessions.len() >= limit && !sessions.contains_key(owner) {
             return Err(ErrorCode::SHARE_SESSION_LIMIT_REACHED);
@@ -90,10 +97,16 @@ impl ShareSessions {
     }
 
     fn close_if(&self, (node, owner): (i32, &Owner), is_meant: impl FnOnce(&Session) -> bool) {
-        let session = lock(&self.0).get_mut(&node).and_then(|sessions| {
+        let session = lock(&self.by_node).get_mut(&node).and_then(|sessions| {
             sessions.get(owner).is_some_and(is_meant).then(|| sessions.remove(owner))?
         });
-        let Some(Session { partitions, locks, .. }) = session else { return };
+        let Some(Session { mut partitions, locks, .. }) = session else { return };
+
+        // What the member holds in a partition that has moved belongs to its session on the new leader.
+        partitions.retain(|&(topic, index)| {
+            let state = self.metadata.state();
+            state.topics.partition_by_id(topic, index).is_ok_and(|it| it.leader == node)
+        });
 
         // A coordinator that has resigned has no locks.
         let _ = locks.with(|locks, _| {
@@ -106,7 +119,7 @@ impl ShareSessions {
         (node, owner): (i32, &Owner),
         change: impl FnOnce(&mut Session) -> R,
     ) -> Result<R, ErrorCode> {
-        let mut all = lock(&self.0);
+        let mut all = lock(&self.by_node);
         let session = all.get_mut(&node).and_then(|sessions| sessions.get_mut(owner));
         session.map(change).ok_or(ErrorCode::SHARE_SESSION_NOT_FOUND)
     }
