@@ -14,7 +14,9 @@ UNKNOWN_ID = b"\7" * 16
 
 
 class World:
-    """The topics `a`, `ab`, `d` and `dd`, the group `a` with offsets, and the open transaction `a`, after a prefix."""
+    """After a prefix: the topics `a`, `ab`, `d` and `dd`, the group `a` and the share group `d` with offsets, and the
+    open transaction `a`.
+    """
 
     def __init__(self, admin: Connection, prefix: str, partitions: int = 1) -> None:
         self.prefix = prefix
@@ -34,6 +36,8 @@ class World:
         offsets = [{"PartitionIndex": index} for index in range(partitions)]
         topics = [{"Name": self.a, "Partitions": offsets}, {"Name": self.ab, "Partitions": [{}]}]
         prepare(admin, "OffsetCommit", 9, GroupId=self.a, Topics=topics)
+        topics = [{"TopicName": topic["Name"], "Partitions": topic["Partitions"]} for topic in topics]
+        prepare(admin, "AlterShareGroupOffsets", 0, GroupId=prefix + "d", Topics=topics)
 
         producer = prepare(admin, "InitProducerId", 4, TransactionalId=self.a, TransactionTimeoutMs=900_000)
         added = [{"Name": self.a, "Partitions": list(range(partitions))}, {"Name": self.ab, "Partitions": [0]}]
@@ -41,7 +45,8 @@ class World:
         prepare(admin, api, version, **fields)
 
     def requests(self) -> Iterator[Request]:
-        for part in (self.cluster, self.records, self.groups, self.transactions, self.settings, self.topics):
+        parts = (self.cluster, self.records, self.groups, self.shares, self.transactions, self.settings, self.topics)
+        for part in parts:
             yield from part()
 
     def each_topic(self, name: str = "Name", **fields: object) -> list[Message]:
@@ -118,6 +123,28 @@ class World:
                 yield "OffsetFetch", version, {"Groups": [{"GroupId": id_, "Topics": topics} for id_ in ids[::2]]}
         yield "OffsetDelete", 0, {"GroupId": self.a, "Topics": self.each_topic(Partitions=[{}])[1:]}
         yield "DeleteGroups", 2, {"GroupsNames": ids[1:]}
+
+    def shares(self) -> Iterator[Request]:
+        group, joined = self.prefix + "d", self.prefix + "dd"
+        for topics in (self.each_topic("TopicName", Partitions=[0]), None):
+            yield "DescribeShareGroupOffsets", 0, {"Groups": [{"GroupId": group, "Topics": topics}]}
+        yield "AlterShareGroupOffsets", 0, {"GroupId": group, "Topics": self.each_topic("TopicName", Partitions=[{}])}
+
+        member = {"GroupId": group, "MemberId": "A" * 21 + "Q"}
+        # For a partition that exists, the answer depends on whether Kafka has loaded it. With an authorizer, Kafka
+        # fails on the id of a missing topic.
+        beyond = {"PartitionIndex": 9999}
+        topics = self.each_topic(Partitions=[beyond])[:2]
+        yield "ShareFetch", 2, member | {"MaxRecords": 1, "BatchSize": 1, "Topics": topics}
+        partitions = [beyond | {"AcknowledgementBatches": [{"AcknowledgeTypes": [1]}]}]
+        request = member | {"Topics": self.each_topic(Partitions=partitions)[:2]}
+        yield "ShareFetch", 2, request | {"ShareSessionEpoch": 1, "MaxRecords": 1, "BatchSize": 1}
+        yield "ShareAcknowledge", 2, request | {"ShareSessionEpoch": -1}
+        yield "DeleteShareGroupOffsets", 0, {"GroupId": group, "Topics": self.each_topic("TopicName")[1:]}
+
+        yield "ShareGroupHeartbeat", 1, member | {"GroupId": joined, "SubscribedTopicNames": [self.a, self.missing]}
+        ids = [group, joined, self.a, self.missing]
+        yield "ShareGroupDescribe", 1, {"GroupIds": ids, "IncludeAuthorizedOperations": True}
 
     def transactions(self) -> Iterator[Request]:
         yield "InitProducerId", 4, {}

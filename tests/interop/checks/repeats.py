@@ -50,8 +50,8 @@ def numbered(entry: object, number: int) -> object:
 def variants(request: Message) -> Iterator[tuple[str, Message]]:
     for path in paths(request, list):
         first = holder(request, path)[path[-1]][0]
-        # Types of resources are single bytes.
-        numbers = range(ENTRIES) if path != ("ResourceTypes",) else range(100)
+        # These types are single bytes.
+        numbers = range(100 if path[-1] in ("ResourceTypes", "AcknowledgeTypes") else ENTRIES)
         texts = [text for text in paths(request, str) if text[: len(path)] != path]
         for how, entries in (("equal", [first] * ENTRIES), ("numbered", [numbered(first, n) for n in numbers])):
             for text in (None, *texts):

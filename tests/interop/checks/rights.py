@@ -29,6 +29,7 @@ OPTIONS = (
     *("--sasl-plain", "admin:secret", "--sasl-scram", "bob:secret", "--late-topics"),
     *("--config", "authorizer.class.name=on", "--config", "super.users=User:admin"),
     *("--config", "offsets.topic.num.partitions=1", "--config", "transaction.state.log.num.partitions=1"),
+    *("--config", "share.coordinator.state.topic.num.partitions=1"),
 )
 
 # Kafka's numbers.

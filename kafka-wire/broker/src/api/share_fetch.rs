@@ -157,8 +157,8 @@ fn enter_session(
 
     let mut added = Vec::new();
     for (&id, answer) in answers {
-        match broker.state().topics.partition_by_id(id.0, id.1) {
-            Ok(_) => added.push(id),
+        match member.find(id) {
+            Ok(()) => added.push(id),
             Err(code) => answer.error_code = code,
         }
     }

@@ -12,6 +12,7 @@ use uuid::Uuid;
 use crate::support::*;
 
 const TOPIC: i8 = 2;
+const GROUP: i8 = 3;
 const CLUSTER: i8 = 4;
 const PREFIXED: i8 = 4;
 const DENY: i8 = 2;
@@ -70,6 +71,19 @@ impl Secured {
         let topics = vec![DeleteTopicState { name: Some(name.into()), ..Default::default() }];
         let response = self.bob.send(&DeleteTopicsRequest { topics, ..Default::default() }).await;
         response.unwrap().responses[0].error_code
+    }
+
+    /// Opens a share session on `orders`, and returns the first error.
+    async fn share_fetch(&mut self) -> E {
+        let (topic_id, partitions) = (self.orders, vec![Default::default()]);
+        let request = ShareFetchRequest {
+            group_id: Some("workers".into()),
+            member_id: Some("a".into()),
+            topics: vec![share_fetch::FetchTopic { topic_id, partitions, ..Default::default() }],
+            ..Default::default()
+        };
+        let response = self.bob.send(&request).await.unwrap();
+        response.responses.first().map_or(response.error_code, |it| it.partitions[0].error_code)
     }
 }
 
@@ -169,4 +183,27 @@ async fn each_filter_reports_its_matches_unless_they_multiply() {
     let resource_name_filter = Some("b".repeat(1000).into());
     let one = DeleteAclsFilter { resource_type_filter: TOPIC, resource_name_filter, ..every_acl() };
     assert_eq!(it.delete(vec![every_acl(), one]).await, [(E::NONE, 3), (E::NONE, 1)]);
+}
+
+#[tokio::test]
+async fn a_share_consumer_reads_its_group_and_its_topics() {
+    let mut it = Secured::new().await;
+    let join = ShareGroupHeartbeatRequest {
+        group_id: "workers".into(),
+        member_id: "a".into(),
+        subscribed_topic_names: Some(vec!["orders".into()]),
+        ..Default::default()
+    };
+
+    let (group, topic) = (E::GROUP_AUTHORIZATION_FAILED, E::TOPIC_AUTHORIZATION_FAILED);
+    for (acl, joined, fetched) in [
+        (allow(GROUP, "workers", DESCRIBE), group, group),
+        (allow(GROUP, "workers", READ), topic, topic),
+        (allow(TOPIC, "orders", DESCRIBE), E::NONE, topic),
+        (allow(TOPIC, "orders", READ), E::NONE, E::NONE),
+    ] {
+        it.create(acl).await;
+        let code = it.bob.send(&join).await.unwrap().error_code;
+        assert_eq!((code, it.share_fetch().await), (joined, fetched));
+    }
 }

@@ -79,6 +79,12 @@ impl<'a> Member<'a> {
         (self.node, &self.owner)
     }
 
+    /// Checks that a partition exists. Only a member that may read the topic learns that it does not.
+    pub(super) fn find(&self, id: PartitionId) -> Result<(), ErrorCode> {
+        let exists = self.broker.state().topics.partition_by_id(id.0, id.1).is_ok();
+        if exists { Ok(()) } else { self.led(id).map(drop) }
+    }
+
     /// Opens the logs of these partitions, all at the same time.
     pub(super) async fn open(
         &self,
