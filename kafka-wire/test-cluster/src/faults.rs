@@ -19,6 +19,7 @@ mod choice;
 mod errors;
 mod names;
 mod rules;
+mod shares;
 
 use choice::Choice;
 pub(crate) use names::Names;
@@ -123,8 +124,9 @@ impl<M> FaultBuilder<M> {
         Self { is_after: true, ..self }
     }
 
-    /// Answers with an error code, in the place where Kafka puts that code. It skips a Metadata or Fetch
-    /// request without topics, unless the code is one of the whole request.
+    /// Answers with an error code, in the place where Kafka puts that code. It skips a Metadata, Fetch,
+    /// ShareFetch or ShareAcknowledge request without topics, unless the code is one of the whole request.
+    /// `INVALID_RECORD_STATE` skips a ShareFetch without acknowledgements.
     pub fn error(mut self, code: ErrorCode) -> Fault {
         self.conditions
             .push(Box::new(move |call, context| errors::has_place(call, context.version(), code)));

@@ -8,6 +8,8 @@ use kafka_wire::messages::*;
 use kafka_wire::server::{Call, Outcome};
 use kafka_wire::{ApiVersion, Codec, DecodeOptions, ErrorCode as E, KafkaMessage};
 
+use super::shares;
+
 /// The errors of a whole Fetch (KIP-227).
 const OF_SESSION: [E; 3] = [
     E::FETCH_SESSION_ID_NOT_FOUND,
@@ -41,6 +43,9 @@ pub(super) fn has_place(call: &Call<'_>, version: ApiVersion, code: E) -> bool {
         let has_topics = version == 0 || request.topics.as_ref().is_none_or(|it| !it.is_empty());
         return has_topics || code == E::REBOOTSTRAP_REQUIRED;
     }
+    if let Some(has_partition) = shares::has_partition(call, code) {
+        return has_partition;
+    }
     let fetch = call.request::<FetchRequest>();
     fetch.is_none_or(|request| !request.topics.is_empty() || OF_SESSION.contains(&code))
 }
@@ -61,6 +66,10 @@ pub(super) async fn answer(
     }
     if OF_PARTITION.contains(&code) && call.request::<OffsetFetchRequest>().is_some() {
         return edited(call.run().await, code, in_offsets);
+    }
+
+    if shares::has_partition(&call, code).is_some() {
+        return shares::answer(call, code, is_after).await;
     }
 
     let outcome = in_parts(&call, version, code).unwrap_or_else(|| Outcome::refuse(code));

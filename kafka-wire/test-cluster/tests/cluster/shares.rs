@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use kafka_wire::ErrorCode;
+use kafka_wire::messages::incremental_alter_configs::{AlterConfigsResource, AlterableConfig};
 use kafka_wire::messages::share_fetch::{
     AcknowledgementBatch, FetchPartition, FetchTopic, PartitionData,
 };
@@ -11,12 +12,13 @@ use kafka_wire::records::BatchOptions;
 use uuid::Uuid;
 
 use crate::support::{
-    Client, Cluster, batch, client, client_of, cluster, produce, produced, topic,
+    Client, Cluster, batch, client, client_of, cluster, produce, produced, topic, watch,
 };
 
 const ACCEPT: i8 = 1;
 const RELEASE: i8 = 2;
 const REJECT: i8 = 3;
+const RENEW: i8 = 4;
 
 /// A member of the group `workers`, which reads partition 0 of `jobs`.
 struct Worker {
@@ -40,12 +42,13 @@ impl Worker {
         worker
     }
 
-    async fn send(
-        &mut self,
+    /// The next fetch of its session.
+    fn request(
+        &self,
         max_records: i32,
         max_wait_ms: i32,
         acknowledged: &[(i64, i64, i8)],
-    ) -> PartitionData {
+    ) -> ShareFetchRequest {
         let batches =
             acknowledged.iter().map(|&(first_offset, last_offset, kind)| AcknowledgementBatch {
                 first_offset,
@@ -57,7 +60,7 @@ impl Worker {
             acknowledgement_batches: batches.collect(),
             ..Default::default()
         }];
-        let request = ShareFetchRequest {
+        ShareFetchRequest {
             group_id: Some("workers".into()),
             member_id: Some(self.id.into()),
             share_session_epoch: self.epoch,
@@ -66,12 +69,23 @@ impl Worker {
             batch_size: 100,
             topics: vec![FetchTopic { topic_id: self.topic_id, partitions, ..Default::default() }],
             ..Default::default()
-        };
-        self.epoch += 1;
+        }
+    }
 
-        let mut response = self.client.send(&request).await.unwrap();
+    async fn answer(&mut self, request: &ShareFetchRequest) -> PartitionData {
+        self.epoch += 1;
+        let mut response = self.client.send(request).await.unwrap();
         assert_eq!(response.error_code, ErrorCode::NONE);
         response.responses.remove(0).partitions.remove(0)
+    }
+
+    async fn send(
+        &mut self,
+        max_records: i32,
+        max_wait_ms: i32,
+        acknowledged: &[(i64, i64, i8)],
+    ) -> PartitionData {
+        self.answer(&self.request(max_records, max_wait_ms, acknowledged)).await
     }
 
     /// The first and last offset of each acquired range, and its delivery count.
@@ -82,6 +96,33 @@ impl Worker {
 
     async fn acknowledge(&mut self, batches: &[(i64, i64, i8)]) -> ErrorCode {
         self.send(0, 0, batches).await.acknowledge_error_code
+    }
+
+    /// Accepts one record with a ShareAcknowledge.
+    async fn accept(&mut self, offset: i64) -> ErrorCode {
+        use share_acknowledge::{AcknowledgePartition, AcknowledgeTopic, AcknowledgementBatch};
+
+        let acknowledgement_batches = vec![AcknowledgementBatch {
+            first_offset: offset,
+            last_offset: offset,
+            acknowledge_types: vec![ACCEPT],
+            ..Default::default()
+        }];
+        let partitions =
+            vec![AcknowledgePartition { acknowledgement_batches, ..Default::default() }];
+        let request = ShareAcknowledgeRequest {
+            group_id: Some("workers".into()),
+            member_id: Some(self.id.into()),
+            share_session_epoch: self.epoch,
+            topics: vec![AcknowledgeTopic {
+                topic_id: self.topic_id,
+                partitions,
+                ..Default::default()
+            }],
+            ..Default::default()
+        };
+        self.epoch += 1;
+        self.client.send(&request).await.unwrap().responses[0].partitions[0].error_code
     }
 }
 
@@ -100,6 +141,21 @@ async fn add_jobs(cluster: &Cluster, count: usize) {
     let id = topic(&mut client, "jobs").await;
     let request = produce("jobs", id, batch(BatchOptions::new(), &vec!["job"; count]));
     assert_eq!(produced(&mut client, &request).await.error_code, ErrorCode::NONE);
+}
+
+/// Changes a setting of the group.
+async fn configure(cluster: &Cluster, name: &str, value: &str) {
+    let config =
+        AlterableConfig { name: name.into(), value: Some(value.into()), ..Default::default() };
+    let resources = vec![AlterConfigsResource {
+        resource_type: 32,
+        resource_name: "workers".into(),
+        configs: vec![config],
+        ..Default::default()
+    }];
+    let request = IncrementalAlterConfigsRequest { resources, ..Default::default() };
+    let response = client(cluster).await.send(&request).await.unwrap();
+    assert_eq!(response.responses[0].error_code, ErrorCode::NONE);
 }
 
 fn progress(cluster: &Cluster) -> (i64, i64, i64) {
@@ -199,4 +255,198 @@ async fn share_groups_are_listed_and_deleted_with_the_others() {
     // A new group with the same id inherits nothing.
     client.send(&heartbeat("b", 0)).await.unwrap();
     assert_eq!(cluster.share_progress("workers", "jobs", 0), None);
+}
+
+#[tokio::test]
+async fn a_lock_that_runs_out_wakes_a_waiting_fetch_unless_it_is_renewed() {
+    let cluster = cluster();
+    configure(&cluster, "share.record.lock.duration.ms", "60000").await;
+    let (mut one, mut other) =
+        (Worker::join(&cluster, "a").await, Worker::join(&cluster, "b").await);
+    add_jobs(&cluster, 2).await;
+    assert_eq!(one.take(0).await, [(0, 1, 1)]);
+
+    cluster.advance(Duration::from_secs(31));
+    let renewal = ShareFetchRequest {
+        is_renew_ack: true,
+        max_bytes: 0,
+        ..one.request(0, 0, &[(0, 0, RENEW)])
+    };
+    assert_eq!(one.answer(&renewal).await.acknowledge_error_code, ErrorCode::NONE);
+    assert_eq!(progress(&cluster), (0, 0, 2));
+
+    let arrival = watch::<ShareFetchRequest>(&cluster);
+    let (taken, ()) = tokio::join!(other.take(60_000), async {
+        arrival.wait(1).await.unwrap();
+        cluster.advance(Duration::from_secs(29));
+    });
+    assert_eq!(taken, [(1, 1, 2)]);
+    assert_eq!(one.acknowledge(&[(1, 1, ACCEPT)]).await, ErrorCode::INVALID_RECORD_STATE);
+    assert_eq!(one.acknowledge(&[(0, 0, ACCEPT)]).await, ErrorCode::NONE);
+}
+
+#[tokio::test]
+async fn a_session_on_a_former_leader_releases_nothing() {
+    let cluster = Cluster::builder().nodes(2).topic("jobs", 1).start().unwrap();
+    cluster.move_leader("jobs", 0, 1);
+    let mut before = Worker::join(&cluster, "a").await;
+    cluster.move_leader("jobs", 0, 2);
+    let moved = before.send(100, 0, &[]).await;
+    assert_eq!(
+        (moved.error_code, moved.current_leader.leader_id),
+        (ErrorCode::NOT_LEADER_OR_FOLLOWER, 2)
+    );
+
+    let mut after = Worker::join(&cluster, "a").await;
+    add_jobs(&cluster, 2).await;
+    assert_eq!(after.take(0).await, [(0, 1, 1)]);
+    before.epoch = -1;
+    before.send(0, 0, &[]).await;
+    assert_eq!(after.acknowledge(&[(0, 1, ACCEPT)]).await, ErrorCode::NONE);
+}
+
+#[tokio::test]
+async fn a_full_group_takes_only_its_own_members() {
+    let builder = Cluster::builder().config("group.share.max.size", 2);
+    let cluster = builder.start().unwrap();
+    let mut client = client(&cluster).await;
+    for (member, epoch, code) in [
+        ("a", 0, ErrorCode::NONE),
+        ("b", 0, ErrorCode::NONE),
+        ("c", 0, ErrorCode::GROUP_MAX_SIZE_REACHED),
+        ("a", 0, ErrorCode::NONE),
+        ("b", -1, ErrorCode::NONE),
+        ("c", 0, ErrorCode::NONE),
+    ] {
+        assert_eq!(client.send(&heartbeat(member, epoch)).await.unwrap().error_code, code);
+    }
+}
+
+#[tokio::test]
+async fn a_full_node_only_replaces_its_sessions() {
+    let builder = Cluster::builder().config("group.share.max.share.sessions", 1);
+    let cluster = builder.start().unwrap();
+    let mut worker = Worker::join(&cluster, "a").await;
+    for (member, epoch, code) in [
+        ("b", 0, ErrorCode::SHARE_SESSION_LIMIT_REACHED),
+        ("a", 0, ErrorCode::NONE),
+        ("a", -1, ErrorCode::NONE),
+        ("b", 0, ErrorCode::NONE),
+    ] {
+        (worker.id, worker.epoch) = (member, epoch);
+        let request = worker.request(0, 0, &[]);
+        assert_eq!(worker.client.send(&request).await.unwrap().error_code, code);
+    }
+}
+
+#[tokio::test]
+async fn the_oldest_unfinished_record_bounds_those_in_flight() {
+    let cluster = cluster();
+    configure(&cluster, "share.partition.max.record.locks", "100").await;
+    let mut worker = Worker::join(&cluster, "a").await;
+    for _ in 0..3 {
+        add_jobs(&cluster, 50).await;
+    }
+    assert_eq!(worker.take(0).await, [(0, 99, 1)]);
+
+    // Only a record that comes back leaves a full window.
+    worker.acknowledge(&[(0, 0, RELEASE), (1, 99, ACCEPT)]).await;
+    assert_eq!(worker.take(0).await, [(0, 0, 2)]);
+    assert_eq!(worker.take(0).await, []);
+    worker.acknowledge(&[(0, 0, ACCEPT)]).await;
+    assert_eq!(worker.take(0).await, [(100, 149, 1)]);
+}
+
+#[tokio::test]
+async fn a_group_starts_where_its_setting_says() {
+    for (reset, start) in [("latest", 3), ("earliest", 0), ("by_duration:PT1H", 2)] {
+        let cluster = Cluster::builder().topic("jobs", 1).start().unwrap();
+        configure(&cluster, "share.auto.offset.reset", reset).await;
+        cluster.append("jobs", 0, ["old", "old"]);
+        cluster.advance(Duration::from_secs(7200));
+        cluster.append("jobs", 0, ["new"]);
+
+        Worker::join(&cluster, "a").await;
+        assert_eq!(progress(&cluster), (start, 0, 0), "{reset}");
+    }
+}
+
+#[tokio::test]
+async fn an_injected_error_stands_in_the_partition_and_keeps_the_session() {
+    const CODE: ErrorCode = ErrorCode::NOT_LEADER_OR_FOLLOWER;
+    let cluster = cluster();
+    let mut worker = Worker::join(&cluster, "a").await;
+    let fault = || cluster.fault::<ShareFetchRequest>().group("workers").topic("jobs").partition(0);
+    add_jobs(&cluster, 3).await;
+
+    fault().error(CODE);
+    let answer = worker.send(100, 0, &[]).await;
+    assert_eq!((answer.error_code, answer.acknowledge_error_code), (CODE, ErrorCode::NONE));
+
+    // This code waits for a request that acknowledges.
+    fault().error(ErrorCode::INVALID_RECORD_STATE);
+    assert_eq!(worker.take(0).await, [(0, 2, 1)]);
+    assert_eq!(worker.acknowledge(&[(0, 0, ACCEPT)]).await, ErrorCode::INVALID_RECORD_STATE);
+    assert_eq!(progress(&cluster), (0, 0, 3));
+
+    fault().after_effect().error(CODE);
+    assert_eq!(worker.acknowledge(&[(0, 0, ACCEPT)]).await, CODE);
+    assert_eq!(progress(&cluster), (1, 0, 2));
+
+    cluster.fault::<ShareAcknowledgeRequest>().topic("jobs").error(CODE);
+    assert_eq!((worker.accept(1).await, progress(&cluster)), (CODE, (1, 0, 2)));
+    assert_eq!((worker.accept(1).await, progress(&cluster)), (ErrorCode::NONE, (2, 0, 1)));
+
+    fault().error(ErrorCode::SHARE_SESSION_NOT_FOUND);
+    let response = worker.client.send(&worker.request(0, 0, &[])).await.unwrap();
+    assert_eq!(response.error_code, ErrorCode::SHARE_SESSION_NOT_FOUND);
+}
+
+#[tokio::test]
+async fn the_transcript_has_the_names_and_codes_of_share_requests() {
+    let cluster = cluster();
+    let mut worker = Worker::join(&cluster, "a").await;
+    worker.acknowledge(&[(0, 0, ACCEPT)]).await;
+    cluster
+        .fault::<ShareGroupHeartbeatRequest>()
+        .group("workers")
+        .error(ErrorCode::NOT_COORDINATOR);
+    worker.client.send(&heartbeat("a", 0)).await.unwrap();
+
+    let transcript = cluster.transcript();
+    for line in [
+        "ShareFetch v2 group=workers topic=jobs -> ok",
+        "ShareFetch v2 group=workers topic=jobs -> INVALID_RECORD_STATE",
+        "ShareGroupHeartbeat v1 group=workers topic=jobs -> NOT_COORDINATOR",
+    ] {
+        assert!(transcript.contains(line), "{line} is not in\n{transcript}");
+    }
+}
+
+#[tokio::test]
+async fn a_group_that_reads_committed_gets_no_open_or_aborted_record() {
+    let cluster = cluster();
+    configure(&cluster, "share.isolation.level", "read_committed").await;
+    let mut worker = Worker::join(&cluster, "a").await;
+
+    let (mut client, transactional_id) = (client(&cluster).await, Some("copy".into()));
+    let init = InitProducerIdRequest {
+        transactional_id,
+        transaction_timeout_ms: 600_000,
+        ..Default::default()
+    };
+    let producer = client.send(&init).await.unwrap();
+    let options =
+        BatchOptions::new().with_producer(producer.producer_id, producer.producer_epoch, 0);
+    let request =
+        produce("jobs", worker.topic_id, batch(options.with_transactional(true), &["job"; 2]));
+    let request = ProduceRequest { transactional_id: init.transactional_id.clone(), ..request };
+    assert_eq!(produced(&mut client, &request).await.error_code, ErrorCode::NONE);
+    add_jobs(&cluster, 1).await;
+    assert_eq!(worker.take(0).await, []);
+
+    // A new epoch aborts the transaction. As in Kafka, the member also gets the marker.
+    client.send(&init).await.unwrap();
+    assert_eq!(worker.take(60_000).await, [(2, 3, 1)]);
+    assert_eq!(progress(&cluster), (2, 0, 2));
 }

@@ -1,0 +1,91 @@
+//! Puts an injected error into the partitions of a ShareFetch or a ShareAcknowledge.
+//!
+//! A client counts such a request as one of its session, so the broker must see the request too.
+
+use std::collections::BTreeSet;
+
+use kafka_coordinator::shares::PartitionId;
+use kafka_wire::ErrorCode as E;
+use kafka_wire::messages::*;
+use kafka_wire::server::{Call, Outcome};
+
+/// The errors of a whole request (KIP-932).
+const OF_SESSION: [E; 4] = [
+    E::GROUP_AUTHORIZATION_FAILED,
+    E::INVALID_SHARE_SESSION_EPOCH,
+    E::SHARE_SESSION_LIMIT_REACHED,
+    E::SHARE_SESSION_NOT_FOUND,
+];
+
+/// If the code belongs to the partitions of this request, whether the request has one for it.
+pub(super) fn has_partition(call: &Call<'_>, code: E) -> Option<bool> {
+    if OF_SESSION.contains(&code) {
+        return None;
+    }
+    let fetch = call.request::<ShareFetchRequest>().map(|request| match code {
+        E::INVALID_RECORD_STATE => !acknowledged(request).is_empty(),
+        _ => !request.topics.is_empty(),
+    });
+    fetch.or_else(|| Some(!call.request::<ShareAcknowledgeRequest>()?.topics.is_empty()))
+}
+
+/// Without `is_after`, the request acquires and acknowledges nothing.
+pub(super) async fn answer(mut call: Call<'_>, code: E, is_after: bool) -> Outcome {
+    let acknowledged = call.request().map(acknowledged).unwrap_or_default();
+    if !is_after {
+        disarm(&mut call);
+    }
+
+    let mut outcome = call.run().await;
+    if let Some(response) = outcome.response_mut::<ShareFetchResponse>() {
+        for topic in &mut response.responses {
+            for partition in &mut topic.partitions {
+                let id = (topic.topic_id, partition.partition_index);
+                in_fetch(partition, code, acknowledged.contains(&id));
+            }
+        }
+    } else if let Some(response) = outcome.response_mut::<ShareAcknowledgeResponse>() {
+        for partition in response.responses.iter_mut().flat_map(|topic| &mut topic.partitions) {
+            partition.error_code = code;
+            partition.current_leader.leader_id = -1;
+            partition.current_leader.leader_epoch = -1;
+        }
+    }
+    outcome
+}
+
+/// The partitions for which a fetch has acknowledgements.
+fn acknowledged(request: &ShareFetchRequest) -> BTreeSet<PartitionId> {
+    let ids = request.topics.iter().flat_map(|topic| {
+        let partitions =
+            topic.partitions.iter().filter(|it| !it.acknowledgement_batches.is_empty());
+        partitions.map(|partition| (topic.topic_id, partition.partition_index))
+    });
+    ids.collect()
+}
+
+fn disarm(call: &mut Call<'_>) {
+    if let Some(request) = call.request_mut::<ShareFetchRequest>() {
+        request.max_records = 0;
+        let partitions = request.topics.iter_mut().flat_map(|topic| &mut topic.partitions);
+        partitions.for_each(|partition| partition.acknowledgement_batches.clear());
+    } else if let Some(request) = call.request_mut::<ShareAcknowledgeRequest>() {
+        let partitions = request.topics.iter_mut().flat_map(|topic| &mut topic.partitions);
+        partitions.for_each(|partition| partition.acknowledgement_batches.clear());
+    }
+}
+
+fn in_fetch(partition: &mut share_fetch::PartitionData, code: E, is_acknowledged: bool) {
+    partition.current_leader.leader_id = -1;
+    partition.current_leader.leader_epoch = -1;
+    if is_acknowledged {
+        partition.acknowledge_error_code = code;
+    }
+
+    // Only an acknowledgement can find a record in the wrong state.
+    if code != E::INVALID_RECORD_STATE {
+        partition.error_code = code;
+        partition.records = Some(bytes::Bytes::new().into());
+        partition.acquired_records.clear();
+    }
+}
