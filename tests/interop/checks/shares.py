@@ -30,6 +30,8 @@ group.share.record.lock.duration.ms=600000
 group.share.max.record.lock.duration.ms=600000
 group.share.assignment.interval.ms=0
 """
+# The seconds that Kafka gets, in each play of a script, for what it does after an answer.
+PAUSES = (0.5, 2, 8)
 PLAYS = itertools.count()
 
 
@@ -43,8 +45,8 @@ class Member:
 class Play:
     """One script on one broker. Its choices depend on the seed and on the broker's answers."""
 
-    def __init__(self, connection: Connection, seed: str) -> None:
-        self.ask, self.random = connection.ask, random.Random(seed)
+    def __init__(self, connection: Connection, seed: str, pause: float) -> None:
+        self.ask, self.random, self.pause = connection.ask, random.Random(seed), pause
         self.name = f"shares-{seed}-{next(PLAYS)}"
         ids = (base64.urlsafe_b64encode(self.random.randbytes(16)).decode()[:22] for _ in range(2))
         self.members = [Member(id_) for id_ in ids]
@@ -79,7 +81,7 @@ class Play:
             lambda answer: bool(answer["Assignment"] and answer["Assignment"]["TopicPartitions"]),
         )
         # Kafka loads the partition at the first fetch.
-        self.send("ShareFetch", self.members[0], [], MaxRecords=1, BatchSize=1, MaxWaitMs=300)
+        self.send("ShareFetch", self.members[0], [], MaxRecords=1, BatchSize=1, MaxWaitMs=int(self.pause * 1000))
 
     def send(self, api: str, member: Member, batches: list[Message], **request: Any) -> Message:
         """Returns the partition's answer, or else the whole response."""
@@ -142,20 +144,20 @@ class Play:
         code = self.send("ShareAcknowledge", member, [], ShareSessionEpoch=-1, Topics=[])["ErrorCode"]
         member.held = []
         # Kafka releases the records after it has answered.
-        time.sleep(0.5)
+        time.sleep(self.pause)
         return "->", code
 
 
-def play(address: str, seed: str, expected: list[str]) -> list[str]:
+def play(address: str, seed: str, expected: list[str], pause: float) -> list[str]:
     with contextlib.closing(Connection(address)) as connection:
-        return Play(connection, seed).run(expected)
+        return Play(connection, seed, pause).run(expected)
 
 
 def differs(kafka: str, ours: str, seed: str) -> bool:
-    """Prints the first difference. Kafka has races of its own, so it gets three plays."""
-    mine = play(ours, seed, [])
-    for _ in range(3):
-        if (theirs := play(kafka, seed, mine)) == mine:
+    """Prints the first difference. Kafka has races of its own, so it gets several plays, each more patient."""
+    mine = play(ours, seed, [], 0)
+    for pause in PAUSES:
+        if (theirs := play(kafka, seed, mine, pause)) == mine:
             return False
     at = next(at for at, pair in enumerate(zip(theirs, mine, strict=True)) if pair[0] != pair[1])
     print("\n".join([f"script {seed}:", *theirs[:at], f"Kafka: {theirs[at]}", f"ours:  {mine[at]}\n"]), flush=True)
