@@ -7,7 +7,7 @@ use std::sync::Arc;
 use kafka_broker::{Block, Log, LogName, Store, StoreError};
 use rusqlite::config::DbConfig::SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE;
 use rusqlite::{Connection, OptionalExtension, TransactionBehavior, params};
-use tokio::sync::Mutex;
+use tokio::sync::{Mutex, mpsc, oneshot};
 
 /// Marks a database as ours: "kfkb" in ASCII.
 const APPLICATION_ID: i32 = 0x6b66_6b62;
@@ -37,7 +37,12 @@ pub struct SqliteStore {
     writer: Arc<Mutex<Connection>>,
     /// A second connection, so that no read waits for the sync of a write.
     reader: Arc<Mutex<Connection>>,
+    /// The broker has at most one append in flight for each log, which bounds this queue.
+    appends: mpsc::UnboundedSender<(Append, Answer)>,
 }
+
+type Append = (Handle, Vec<Block>);
+type Answer = oneshot::Sender<Result<(), StoreError>>;
 
 /// An open log. It can write until the log is opened again, by any process.
 #[derive(Debug)]
@@ -60,12 +65,13 @@ impl SqliteStore {
     /// If the file is anything else than a database of this store. It is not changed then.
     pub async fn new(path: impl AsRef<Path>) -> Result<Self, StoreError> {
         let path = path.as_ref().to_owned();
-        let connect_twice = move || {
-            let writer = Arc::new(Mutex::new(connect(&path)?));
-            let reader = Arc::new(Mutex::new(connect(&path)?));
-            Ok(Self { writer, reader })
-        };
-        tokio::task::spawn_blocking(connect_twice).await?
+        let connect_twice = move || (connect(&path), connect(&path));
+        let (writer, reader) = tokio::task::spawn_blocking(connect_twice).await?;
+        let (writer, reader) = (Arc::new(Mutex::new(writer?)), Arc::new(Mutex::new(reader?)));
+
+        let (appends, queue) = mpsc::unbounded_channel();
+        tokio::spawn(append_together(Arc::clone(&writer), queue));
+        Ok(Self { writer, reader, appends })
     }
 
     /// Runs `work` in a transaction that has the database's write lock from its start.
@@ -142,19 +148,11 @@ impl Log for SqliteLog {
     }
 
     async fn append(&self, blocks: &[Block]) -> Result<(), StoreError> {
-        let Some(end) = blocks.last().map(|last| last.offsets.end) else { return Ok(()) };
-        let handle = self.handle;
         // This copies no bytes: clones of a block share them.
-        let blocks = blocks.to_vec();
-
-        let appended = self.store.write(move |db| {
-            handle.end_if_newest(db)?;
-            handle.insert(db, &blocks)?;
-            let sql = "UPDATE logs SET end_offset = ? WHERE id = ?";
-            db.prepare_cached(sql)?.execute([end, handle.id])?;
-            Ok(())
-        });
-        appended.await
+        let append = (self.handle, blocks.to_vec());
+        let (answer, appended) = oneshot::channel();
+        self.store.appends.send((append, answer))?;
+        appended.await?
     }
 
     async fn read(&self, offset: i64, max_bytes: usize) -> Result<Vec<Block>, StoreError> {
@@ -209,12 +207,48 @@ impl Handle {
         end.optional()?.ok_or(StoreError::Fenced)
     }
 
+    /// Returns false, and writes nothing, if the log has a newer handle.
+    fn append(self, db: &Connection, blocks: &[Block]) -> Result<bool, StoreError> {
+        let end = blocks.last().map(|last| last.offsets.end);
+        let sql = "UPDATE logs SET end_offset = ifnull(?, end_offset) WHERE id = ? AND opening = ?";
+        let is_newest = db.prepare_cached(sql)?.execute((end, self.id, self.opening))? == 1;
+
+        if is_newest {
+            self.insert(db, blocks)?;
+        }
+        Ok(is_newest)
+    }
+
     fn insert(self, db: &Connection, blocks: &[Block]) -> Result<(), StoreError> {
         let mut statement = db.prepare_cached("INSERT INTO blocks VALUES (?, ?, ?, ?)")?;
         for Block { offsets, bytes } in blocks {
             statement.execute(params![self.id, offsets.start, offsets.end, bytes.as_ref()])?;
         }
         Ok(())
+    }
+}
+
+/// Appends that arrive during a commit share the next one, and so its sync.
+async fn append_together(
+    writer: Arc<Mutex<Connection>>,
+    mut queue: mpsc::UnboundedReceiver<(Append, Answer)>,
+) {
+    let mut waiting = Vec::new();
+    while queue.recv_many(&mut waiting, 256).await > 0 {
+        let (appends, answers): (Vec<Append>, Vec<Answer>) = waiting.drain(..).unzip();
+        let append_all = move |db: &Connection| -> Result<Vec<bool>, StoreError> {
+            appends.iter().map(|(handle, blocks)| handle.append(db, blocks)).collect()
+        };
+        let committed = transact(&writer, TransactionBehavior::Immediate, append_all).await;
+
+        for (number, answer) in answers.into_iter().enumerate() {
+            // The broker may have stopped waiting.
+            let _ = answer.send(match &committed {
+                Ok(appended) if appended.get(number) == Some(&true) => Ok(()),
+                Ok(_) => Err(StoreError::Fenced),
+                Err(error) => Err(StoreError::failed(error.to_string())),
+            });
+        }
     }
 }
 

@@ -1,4 +1,4 @@
-//! What `check_store` does not see: long logs, and files that the store refuses.
+//! What `check_store` does not see: long logs, shared commits, and files that the store refuses.
 
 use std::fs;
 use std::path::Path;
@@ -27,6 +27,22 @@ async fn a_long_log_is_trimmed_and_deleted_whole() {
     assert!(matches!(log.append(&[block(1000)]).await, Err(StoreError::Fenced)));
     let db = Connection::open(path).unwrap();
     assert_eq!(db.query_row("SELECT count(*) FROM blocks", [], |row| row.get(0)), Ok(0));
+}
+
+#[tokio::test]
+async fn a_fenced_append_does_not_fail_the_others_of_its_commit() {
+    let folder = tempdir().unwrap();
+    let store = SqliteStore::new(folder.path().join("broker.db")).await.unwrap();
+    let name = LogName::new("shared").unwrap();
+    let old = store.open(&name, 1).await.unwrap();
+    let new = store.open(&name, 2).await.unwrap();
+    let [stale, fresh] =
+        ["stale", "fresh"].map(|text| [Block { offsets: 0..1, bytes: text.into() }]);
+
+    // On one thread, both are in the queue before the commit starts.
+    let results = tokio::join!(old.append(&stale), new.append(&fresh));
+    assert!(matches!(results, (Err(StoreError::Fenced), Ok(()))));
+    assert_eq!(new.read(0, 100).await.unwrap(), fresh);
 }
 
 /// Returns why the file is refused, after checking that it is as it was.
