@@ -86,6 +86,9 @@ pub use limits::{Limit, Limits};
 pub use outcome::Outcome;
 pub use peer::{Peer, network_of};
 pub use routes::ServedBy;
+// For the crates of this workspace, which require exactly this version.
+#[doc(hidden)]
+pub use sync::lock as __lock;
 
 /// Serves the requests of an enum with a value that [handles](Handle) them.
 ///

@@ -3,20 +3,15 @@
 use std::future::poll_fn;
 use std::pin::{Pin, pin};
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::task::{Context, Poll, Waker};
 use std::time::Duration;
 
+pub(crate) use kafka_wire::server::__lock as lock;
 use tokio::sync::Notify;
 use tokio::task::{JoinHandle, unconstrained};
 use tokio::time::timeout;
 
 pub(crate) type Boxed<'a, T> = Pin<Box<dyn Future<Output = T> + Send + 'a>>;
-
-/// Ignores poisoning: a panic in one request must not end all others.
-pub(crate) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
-}
 
 /// A future that has been started. Dropping this does not stop it.
 pub(crate) enum Started<T> {

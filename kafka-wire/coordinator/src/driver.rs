@@ -4,11 +4,12 @@ use std::collections::VecDeque;
 use std::future::{pending, poll_fn};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::pin::Pin;
-use std::sync::{LazyLock, Mutex, MutexGuard, PoisonError, TryLockError};
+use std::sync::{LazyLock, Mutex, TryLockError};
 use std::task::{Context, Poll, Waker};
 use std::time::{Duration, SystemTime};
 use std::{fmt, io};
 
+use kafka_wire::server::__lock as lock;
 use tokio::sync::Notify;
 use tokio::time::{Instant, sleep_until};
 
@@ -359,8 +360,4 @@ impl<M: Machine> State<M> {
         });
         timer.into_iter().chain(self.waiting.front().map(|(deadline, _)| *deadline)).min()
     }
-}
-
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

@@ -35,8 +35,8 @@ impl Signal {
     }
 }
 
-/// Locks `mutex` even if a holder panicked: the server's own state stays consistent.
-pub(super) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+/// Locks `mutex` even if a holder panicked, so that a panic in one request does not end all others.
+pub fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 

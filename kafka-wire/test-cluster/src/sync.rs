@@ -1,17 +1,13 @@
 //! Locks, and blocking on the cluster from any thread.
 
 use std::pin::pin;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::task::{Context, Poll, Wake, Waker};
 use std::thread::{self, Thread};
 
+pub(crate) use kafka_wire::server::__lock as lock;
 use tokio::runtime::Handle;
 use tokio::task::unconstrained;
-
-/// Ignores poisoning: a test that panics must not take the cluster's thread with it.
-pub(crate) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
-}
 
 /// Calls the broker from any thread, the cluster's own too. Its store is ready at once, so the call
 /// runs on this thread, and needs the cluster's runtime only for the tasks that it leaves behind.
