@@ -3,8 +3,7 @@
 use alloc::string::String;
 
 use crate::facts::{Fact, Field, Parent, Value};
-use crate::field::FieldRule;
-use crate::rule::{Group, Subject, Verdict, rules};
+use crate::rule::{FieldRule, Group, Subject, Verdict, never_null, rules};
 use crate::text::Part;
 use crate::{Key, Primitive, Syntax, Text, uuid};
 
@@ -95,7 +94,7 @@ pub const fn a_default_is_of_its_type(field: &Field<'_>, parent: &Parent<'_>) ->
         // An `Option` of a type that cannot be null is a separate mistake.
         Value::Null if ty.can_be_null() || field.is_nullable => return None,
         Value::Null => {
-            let text = crate::field::never_null(ty).fix("write ");
+            let text = never_null(ty).fix("write ");
             text.push(example(ty, parent.syntax))
         }
         value => match misfit(ty, &value, parent.syntax) {

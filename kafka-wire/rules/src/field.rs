@@ -2,12 +2,10 @@
 
 use crate::facts::{Fact, Field, Parent};
 use crate::rule::{Change, Group, Rule, Subject, Verdict, rules};
+pub use crate::rule::{FieldRule, never_null};
 use crate::text::Part;
 use crate::types::Type;
 use crate::{EntityType, Key, Primitive, Syntax, Text, defaults, tags};
-
-/// A rule of one field.
-pub type FieldRule = fn(&Field<'_>, &Parent<'_>) -> Option<Verdict>;
 
 /// All rules of one field.
 pub const OF_FIELD: &[Group<FieldRule>] = &[
@@ -237,13 +235,6 @@ pub const fn the_type_can_be_null(field: &Field<'_>, parent: &Parent<'_>) -> Opt
     }
     let text = never_null(outer).fix("remove ").removed(parent.syntax, Key::Nullable);
     Some(Verdict::key(Key::Nullable, text))
-}
-
-/// Begins an error: `an int32 cannot be null`. The caller appends the advice.
-#[must_use]
-#[inline]
-pub const fn never_null(ty: Primitive) -> Text {
-    Text::new(ty.article()).push(ty.name()).push(" cannot be null")
 }
 
 /// Only strings and bytes can have flexible versions of their own.

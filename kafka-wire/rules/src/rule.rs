@@ -1,6 +1,7 @@
 //! A rule and its verdict.
 
-use crate::{Key, Text, VersionRange};
+use crate::facts::{Field, Parent};
+use crate::{Key, Primitive, Text, VersionRange};
 
 /// A rule.
 #[derive(Debug)]
@@ -14,6 +15,9 @@ pub struct Rule<Check> {
     /// The predicate, which returns a verdict if the rule is broken.
     pub check: Check,
 }
+
+/// A rule of one field.
+pub type FieldRule = fn(&Field<'_>, &Parent<'_>) -> Option<Verdict>;
 
 /// Rules that build on each other: only the first broken one is reported.
 #[derive(Debug)]
@@ -111,6 +115,13 @@ impl Verdict {
     pub(crate) const fn range(at: Key, text: Text, key: Key, meant: VersionRange) -> Self {
         Self { at: At::Value(at), text, change: Change::Write(key, meant) }
     }
+}
+
+/// Begins an error: `an int32 cannot be null`. The caller appends the advice.
+#[must_use]
+#[inline]
+pub const fn never_null(ty: Primitive) -> Text {
+    Text::new(ty.article()).push(ty.name()).push(" cannot be null")
 }
 
 macro_rules! rules {

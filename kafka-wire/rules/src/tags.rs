@@ -1,8 +1,7 @@
 //! Rules of tags: their numbers, and the versions in which a field is tagged.
 
 use crate::facts::{Fact, Field, Parent, Value};
-use crate::field::FieldRule;
-use crate::rule::{Change, Group, Subject, Verdict, rules};
+use crate::rule::{Change, FieldRule, Group, Subject, Verdict, rules};
 use crate::text::Part;
 use crate::{Key, Primitive, Syntax, Text, VersionRange};
 

@@ -15,8 +15,6 @@ const WITH_A_REASON: &[(&str, &str)] = &[
     ("kafka-wire", "codec::entry message"),
     // An error of decoding can contain an error of a record batch, which converts into one of decoding.
     ("kafka-wire", "error::decode records::error"),
-    // The rules of a field include those of its default and its tag, which are built from the same parts.
-    ("kafka-rules", "defaults field tags"),
 ];
 
 #[test]
