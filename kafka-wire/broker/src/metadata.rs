@@ -105,23 +105,28 @@ impl Metadata {
 
     /// Makes all that the log has visible. After a failed write, that may be more than was answered.
     pub(crate) async fn catch_up(&self) -> Result<(), Error> {
-        let offsets = *lock(&self.published)..self.journal.log.state().end.offset;
-        let end = offsets.end;
-        let read = self.journal.read(offsets, |batch| {
-            // Others catch up at the same time.
-            let mut published = lock(&self.published);
-            if batch.base_offset() >= *published {
-                self.publish(batch)?;
-                *published = batch.last_offset() + 1;
-            }
-            Ok(())
-        });
-        let read = read.await;
+        let end = self.journal.log.state().end.offset;
+        loop {
+            let start = *lock(&self.published);
+            let read = self.journal.read(start..end, |batch| {
+                // Others catch up at the same time.
+                let mut published = lock(&self.published);
+                if batch.base_offset() >= *published {
+                    self.publish(batch)?;
+                    *published = batch.last_offset() + 1;
+                }
+                Ok(())
+            });
+            let read = read.await;
 
-        // Another caller may have been faster, and have trimmed the log since.
-        let published = *lock(&self.published);
-        self.journal.compact_if_due(published);
-        if published >= end { Ok(()) } else { read }
+            let published = *lock(&self.published);
+            self.journal.compact_if_due(published);
+            match read {
+                // Another caller may have been faster, and have trimmed the log under this read.
+                Err(_) if published > start => {}
+                read => return read,
+            }
+        }
     }
 
     /// Removes the logs of deleted topics from the store. After a failure or a crash, the next call

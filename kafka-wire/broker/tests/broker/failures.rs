@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use kafka_broker::__testing::simulate;
 use kafka_broker::{Block, Broker, ErrorKind, Limits};
 use kafka_wire::ErrorCode as E;
 use kafka_wire::messages::*;
@@ -55,6 +56,23 @@ async fn an_old_producer_gets_the_error_that_it_knows() {
     let response =
         Client::of(&broker.server()).send(&produce(FIRST, ANYBODY, None, 1, &["a"]), 3).await;
     assert_eq!(produced(response).error_code, E::NOT_LEADER_OR_FOLLOWER);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_change_succeeds_when_a_snapshot_trims_the_metadata_under_its_read() {
+    let (probe, mut limits) = (Probe::default(), Limits::default());
+    limits.max_cached_bytes = 0;
+    let mut config = config().with_limits(limits);
+    simulate(&mut config, || 0, 0, 1000);
+    let broker = Broker::open(probe.clone(), config).await.unwrap();
+
+    // Both read the log from the same offset. The first is large enough for a snapshot.
+    probe.dials().read_delays = [1, 2].map(Duration::from_secs).into();
+    let (large, small) =
+        tokio::join!(broker.create_topic("large", 100, &[]), broker.create_topic("small", 1, &[]));
+    large.unwrap();
+    small.unwrap();
+    assert_eq!(broker.offsets("small", 0).await.unwrap(), 0..0);
 }
 
 #[tokio::test(start_paused = true)]

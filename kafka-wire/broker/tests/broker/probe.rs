@@ -22,6 +22,8 @@ pub(crate) struct Dials {
     pub(crate) read_bytes: usize,
     pub(crate) appends: usize,
     pub(crate) delay: Duration,
+    /// How long each of the next reads waits before it starts.
+    pub(crate) read_delays: std::collections::VecDeque<Duration>,
     /// What the appends to the logs whose names end so do instead.
     pub(crate) broken: Option<(&'static str, Broken)>,
     pub(crate) damage: Option<Damage>,
@@ -87,6 +89,10 @@ impl Log for ProbeLog {
     }
 
     async fn read(&self, offset: i64, max_bytes: usize) -> Result<Vec<Block>, StoreError> {
+        let delay = self.probe.dials().read_delays.pop_front();
+        if let Some(delay) = delay {
+            tokio::time::sleep(delay).await;
+        }
         let mut blocks = self.log.read(offset, max_bytes).await?;
         let mut dials = self.probe.dials();
         dials.read_bytes += blocks.iter().map(|block| block.bytes.len()).sum::<usize>();
