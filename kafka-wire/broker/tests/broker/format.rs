@@ -1,20 +1,27 @@
 //! The stored format: a store from the first version opens whole, and one from a newer version is refused.
 
+use std::time::Duration;
+
 use bytes::Bytes;
 use kafka_broker::__testing::simulate;
-use kafka_broker::{Block, Broker, Config, ErrorKind, Log, LogName, MemoryStore, Store};
+use kafka_broker::{Block, Broker, Config, ErrorKind, Log, LogName, MemoryStore, Record, Store};
 use kafka_wire::messages::alter_client_quotas::{OpData, RequestEntityData, RequestEntryData};
 use kafka_wire::messages::create_acls::AclCreation;
 use kafka_wire::messages::delete_records::{DeleteRecordsPartition, DeleteRecordsTopic};
+use kafka_wire::messages::incremental_alter_configs::{AlterConfigsResource, AlterableConfig};
+use kafka_wire::messages::metadata::MetadataRequestTopic;
+use kafka_wire::messages::share_fetch::{AcknowledgementBatch, FetchPartition, FetchTopic};
 use kafka_wire::messages::*;
 use kafka_wire::records::{BatchOptions, RecordBatchBuilder};
 use kafka_wire::sasl::{Credentials, ScramHash};
 use kafka_wire::{ErrorCode as E, KafkaMessage, KafkaString};
+use tokio::time::{Instant, sleep};
 
 use crate::probe::Probe;
 use crate::support::*;
 
 const FIXTURE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/broker/store-1.bin");
+const QUEUE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/broker/store-1-queue.bin");
 const FIRST: (&str, i32) = ("orders", 0);
 const IDEMPOTENT: Writer = Writer { id: 5, epoch: 0, sequence: 0 };
 
@@ -86,6 +93,97 @@ async fn write_the_fixture() {
     let entries = vec![RequestEntryData { entity, ops, ..Default::default() }];
     client.send(&AlterClientQuotasRequest { entries, ..Default::default() }, 1).await;
 
+    dump(&probe, FIXTURE).await;
+}
+
+#[tokio::test(start_paused = true)]
+#[ignore = "writes the fixture, which must stay as it is once it is released"]
+async fn write_the_fixture_of_a_queue() {
+    let probe = Probe::default();
+    probe.dials().can_replace = true;
+
+    // The cleaner needs a clock that moves.
+    let (mut config, began) = (config(), Instant::now());
+    let now = move || 1_699_999_900_000 + i64::try_from(began.elapsed().as_millis()).unwrap();
+    simulate(&mut config, now, 1, 400);
+    let broker = Broker::open(probe.clone(), config).await.unwrap();
+    let configs = [("cleanup.policy", "compact"), ("segment.ms", "1")];
+    broker.create_topic("queue", 1, &configs).await.unwrap();
+
+    // Each record has its own segment, and compaction removes the first.
+    for (timestamp, key) in (1..).zip(["a", "b", "a", "c", "d"]) {
+        let mut record = Record::new(Some(key.into()), Some(key.into()));
+        record.timestamp = timestamp * 1000;
+        broker.append("queue", 0, &[record]).await.unwrap();
+    }
+    sleep(Duration::from_secs(60)).await;
+
+    let mut client = Client::of(&broker.server());
+    let earliest = AlterableConfig {
+        name: "share.auto.offset.reset".into(),
+        value: Some("earliest".into()),
+        ..Default::default()
+    };
+    let group = AlterConfigsResource {
+        resource_type: 32,
+        resource_name: "workers".into(),
+        configs: vec![earliest],
+        ..Default::default()
+    };
+    let alter = IncrementalAlterConfigsRequest { resources: vec![group], ..Default::default() };
+    client.send(&alter, 1).await;
+    let heartbeat = ShareGroupHeartbeatRequest {
+        group_id: "workers".into(),
+        member_id: "only".into(),
+        subscribed_topic_names: Some(vec!["queue".into()]),
+        ..Default::default()
+    };
+    client.send(&heartbeat, 1).await;
+
+    // Accept, release, reject and release.
+    share_fetch(&mut client, 0, Vec::new()).await;
+    let batch = AcknowledgementBatch {
+        first_offset: 1,
+        last_offset: 4,
+        acknowledge_types: vec![1, 2, 3, 2],
+        ..Default::default()
+    };
+    share_fetch(&mut client, -1, vec![batch]).await;
+
+    dump(&probe, QUEUE).await;
+}
+
+/// Returns the offsets that the share group's member acquires, each with its delivery count.
+async fn share_fetch(
+    client: &mut Client,
+    share_session_epoch: i32,
+    acknowledgement_batches: Vec<AcknowledgementBatch>,
+) -> Vec<(i64, i16)> {
+    let topic = MetadataRequestTopic { name: Some("queue".into()), ..Default::default() };
+    let metadata = MetadataRequest { topics: Some(vec![topic]), ..Default::default() };
+    let topic_id = client.send(&metadata, 12).await.topics[0].topic_id;
+
+    let partitions = vec![FetchPartition { acknowledgement_batches, ..Default::default() }];
+    let request = ShareFetchRequest {
+        group_id: Some("workers".into()),
+        member_id: Some("only".into()),
+        share_session_epoch,
+        max_wait_ms: 1000,
+        max_records: 10,
+        batch_size: 10,
+        topics: vec![FetchTopic { topic_id, partitions, ..Default::default() }],
+        ..Default::default()
+    };
+    let response = client.send(&request, 2).await;
+
+    let ranges = &response.responses[0].partitions[0].acquired_records;
+    let offsets = ranges.iter().flat_map(|range| {
+        (range.first_offset..=range.last_offset).map(|offset| (offset, range.delivery_count))
+    });
+    offsets.collect()
+}
+
+async fn dump(probe: &Probe, path: &str) {
     let (mut blocks, names) = (Vec::new(), probe.dials().names.clone());
     for name in names {
         let log = probe.store.open(&name, 1 << 62).await.unwrap();
@@ -102,13 +200,13 @@ async fn write_the_fixture() {
             });
         }
     }
-    std::fs::write(FIXTURE, Dump { blocks }.to_bytes(0).unwrap()).unwrap();
+    std::fs::write(path, Dump { blocks }.to_bytes(0).unwrap()).unwrap();
 }
 
-async fn fixture() -> MemoryStore {
+async fn fixture(path: &str) -> MemoryStore {
     let store = MemoryStore::new();
     for Dumped { log, start, end, bytes } in
-        Dump::from_slice(&std::fs::read(FIXTURE).unwrap(), 0).unwrap().blocks
+        Dump::from_slice(&std::fs::read(path).unwrap(), 0).unwrap().blocks
     {
         let (log, is_trimmed) =
             (store.open(&LogName::new(&log).unwrap(), 1).await.unwrap(), bytes.is_empty());
@@ -120,7 +218,7 @@ async fn fixture() -> MemoryStore {
 
 #[tokio::test]
 async fn a_store_of_the_first_format_opens_whole() {
-    let broker = Broker::open(fixture().await, fixed_config(2)).await.unwrap();
+    let broker = Broker::open(fixture(FIXTURE).await, fixed_config(2)).await.unwrap();
     let mut client = Client::of(&broker.server());
     assert_eq!(broker.offsets("orders", 0).await.unwrap(), 1..8);
     assert_eq!(
@@ -168,9 +266,19 @@ async fn a_store_of_the_first_format_opens_whole() {
     );
 }
 
+#[tokio::test(start_paused = true)]
+async fn a_compacted_topic_and_its_share_group_open_whole() {
+    let broker = Broker::open(fixture(QUEUE).await, fixed_config(2)).await.unwrap();
+    let records = broker.read("queue", 0, 0, 1000).await.unwrap();
+    assert_eq!(texts(&records), ["b", "a", "c", "d"]);
+
+    let mut client = Client::of(&broker.server());
+    assert_eq!(share_fetch(&mut client, 0, Vec::new()).await, [(2, 2), (4, 2)]);
+}
+
 #[tokio::test]
 async fn a_newer_format_is_refused() {
-    let store = fixture().await;
+    let store = fixture(FIXTURE).await;
     let log = store.open(&LogName::new("metadata").unwrap(), 1).await.unwrap();
     let end = log.offsets().await.unwrap().end;
 

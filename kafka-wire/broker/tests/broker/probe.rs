@@ -27,6 +27,7 @@ pub(crate) struct Dials {
     /// What the appends to the logs whose names end so do instead.
     pub(crate) broken: Option<(&'static str, Broken)>,
     pub(crate) damage: Option<Damage>,
+    pub(crate) can_replace: bool,
 }
 
 #[derive(Clone, Copy)]
@@ -102,5 +103,12 @@ impl Log for ProbeLog {
 
     async fn trim(&self, offset: i64) -> Result<(), StoreError> {
         self.log.trim(offset).await
+    }
+
+    async fn replace(&self, blocks: &[Block]) -> Result<(), StoreError> {
+        if !self.probe.dials().can_replace {
+            return Err(StoreError::Unsupported);
+        }
+        self.log.replace(blocks).await
     }
 }
