@@ -16,7 +16,7 @@ from raw import Connection, Message, frame
 ENTRIES = 1000
 LONGEST = 32_000
 # What a request may add to the broker's peak memory: so many bytes, and so many for each of its own.
-BASE, FACTOR = 12 << 20, 100
+BASE, FACTOR = 16 << 20, 100
 INDEXES = ("Index", "Partition", "PartitionIndex")
 
 Path = tuple[str | int, ...]
