@@ -1,5 +1,5 @@
 """The CPU time of the SQLite broker for the same records as Kafka with `flush.messages=1`, produced and consumed. The two
-take turns, after a round that warms up Java's compiler. It only prints.
+take turns, after rounds that warm up Java's compiler. It only prints.
 """
 
 import argparse
@@ -16,6 +16,8 @@ from raw import Connection, batch, frame
 from stores import Brokers
 
 RECORDS_PER_BATCH, BATCHES = 16, 4096
+# Kafka's CPU time falls for about this many rounds.
+WARM_UP = 8
 
 
 class TunedKafka(Kafka):
@@ -76,10 +78,10 @@ def main() -> None:
         for producers in (1, 64):
             rounds = [
                 [cpu_seconds(broker.address, broker.process.pid, producers, records) for broker in (ours, kafka)]
-                for _ in range(1 + given.times)
+                for _ in range(WARM_UP + given.times)
             ]
-            ratios = [own / kafkas for own, kafkas in rounds[1:]]
-            each = ", ".join(f"{own:.2f} / {kafkas:.2f} s" for own, kafkas in rounds[1:])
+            ratios = [own / kafkas for own, kafkas in rounds[WARM_UP:]]
+            each = ", ".join(f"{own:.2f} / {kafkas:.2f} s" for own, kafkas in rounds[WARM_UP:])
             print(f"{producers} producers: {statistics.median(ratios):.2f} of Kafka's CPU ({each})", flush=True)
 
 
