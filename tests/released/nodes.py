@@ -45,7 +45,12 @@ class Quorum(socketserver.ThreadingTCPServer):
     def __init__(self, convert):
         super().__init__(("127.0.0.1", 0), Voter)
         self.convert, self.port, self.epoch = convert, self.server_address[1], 1
-        threading.Thread(target=self.serve_forever, daemon=True).start()
+        threading.Thread(target=self.serve_forever, args=(0.05,), daemon=True).start()
+
+    def __exit__(self, *_):
+        # Otherwise the thread polls whatever gets the socket's descriptor next, and so keeps a free port in use.
+        self.shutdown()
+        self.server_close()
 
     def answer(self, key, version):
         if key == 18:
