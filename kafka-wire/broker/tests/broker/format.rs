@@ -8,8 +8,6 @@ use kafka_broker::{Block, Broker, Config, ErrorKind, Log, LogName, MemoryStore, 
 use kafka_wire::messages::alter_client_quotas::{OpData, RequestEntityData, RequestEntryData};
 use kafka_wire::messages::create_acls::AclCreation;
 use kafka_wire::messages::delete_records::{DeleteRecordsPartition, DeleteRecordsTopic};
-use kafka_wire::messages::incremental_alter_configs::{AlterConfigsResource, AlterableConfig};
-use kafka_wire::messages::metadata::MetadataRequestTopic;
 use kafka_wire::messages::share_fetch::{AcknowledgementBatch, FetchPartition, FetchTopic};
 use kafka_wire::messages::*;
 use kafka_wire::records::{BatchOptions, RecordBatchBuilder};
@@ -119,26 +117,8 @@ async fn write_the_fixture_of_a_queue() {
     sleep(Duration::from_secs(60)).await;
 
     let mut client = Client::of(&broker.server());
-    let earliest = AlterableConfig {
-        name: "share.auto.offset.reset".into(),
-        value: Some("earliest".into()),
-        ..Default::default()
-    };
-    let group = AlterConfigsResource {
-        resource_type: 32,
-        resource_name: "workers".into(),
-        configs: vec![earliest],
-        ..Default::default()
-    };
-    let alter = IncrementalAlterConfigsRequest { resources: vec![group], ..Default::default() };
-    client.send(&alter, 1).await;
-    let heartbeat = ShareGroupHeartbeatRequest {
-        group_id: "workers".into(),
-        member_id: "only".into(),
-        subscribed_topic_names: Some(vec!["queue".into()]),
-        ..Default::default()
-    };
-    client.send(&heartbeat, 1).await;
+    client.send(&share_from_the_start("workers"), 1).await;
+    client.send(&share_join("workers", "only", "queue"), 1).await;
 
     // Accept, release, reject and release.
     share_fetch(&mut client, 0, Vec::new()).await;
@@ -159,9 +139,7 @@ async fn share_fetch(
     share_session_epoch: i32,
     acknowledgement_batches: Vec<AcknowledgementBatch>,
 ) -> Vec<(i64, i16)> {
-    let topic = MetadataRequestTopic { name: Some("queue".into()), ..Default::default() };
-    let metadata = MetadataRequest { topics: Some(vec![topic]), ..Default::default() };
-    let topic_id = client.send(&metadata, 12).await.topics[0].topic_id;
+    let topic_id = client.send(&metadata("queue"), 12).await.topics[0].topic_id;
 
     let partitions = vec![FetchPartition { acknowledgement_batches, ..Default::default() }];
     let request = ShareFetchRequest {

@@ -7,7 +7,9 @@ use bytes::Bytes;
 use kafka_broker::{Broker, Config, Record, Store};
 use kafka_wire::frame::decode_response;
 use kafka_wire::messages::fetch::{FetchPartition, FetchTopic, PartitionData};
+use kafka_wire::messages::incremental_alter_configs::{AlterConfigsResource, AlterableConfig};
 use kafka_wire::messages::list_offsets::{ListOffsetsPartition, ListOffsetsTopic};
+use kafka_wire::messages::metadata::MetadataRequestTopic;
 use kafka_wire::messages::offset_commit::{OffsetCommitRequestPartition, OffsetCommitRequestTopic};
 use kafka_wire::messages::offset_fetch::OffsetFetchRequestTopic;
 use kafka_wire::messages::produce::{
@@ -187,6 +189,36 @@ pub(crate) fn list_offsets(
         vec![ListOffsetsPartition { partition_index, timestamp, ..Default::default() }];
     let topics = vec![ListOffsetsTopic { name: topic.into(), partitions, ..Default::default() }];
     ListOffsetsRequest { replica_id: -1, topics, ..Default::default() }
+}
+
+pub(crate) fn metadata(topic: &str) -> MetadataRequest {
+    let topic = MetadataRequestTopic { name: Some(topic.into()), ..Default::default() };
+    MetadataRequest { topics: Some(vec![topic]), ..Default::default() }
+}
+
+/// Makes a share group read the records that are older than the group.
+pub(crate) fn share_from_the_start(group: &str) -> IncrementalAlterConfigsRequest {
+    let earliest = AlterableConfig {
+        name: "share.auto.offset.reset".into(),
+        value: Some("earliest".into()),
+        ..Default::default()
+    };
+    let group = AlterConfigsResource {
+        resource_type: 32,
+        resource_name: group.into(),
+        configs: vec![earliest],
+        ..Default::default()
+    };
+    IncrementalAlterConfigsRequest { resources: vec![group], ..Default::default() }
+}
+
+pub(crate) fn share_join(group: &str, member: &str, topic: &str) -> ShareGroupHeartbeatRequest {
+    ShareGroupHeartbeatRequest {
+        group_id: group.into(),
+        member_id: member.into(),
+        subscribed_topic_names: Some(vec![topic.into()]),
+        ..Default::default()
+    }
 }
 
 pub(crate) fn init(transactional_id: Option<&str>) -> InitProducerIdRequest {

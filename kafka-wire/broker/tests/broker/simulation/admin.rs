@@ -6,17 +6,15 @@ use kafka_wire::ErrorCode;
 use kafka_wire::messages::create_topics::{CreatableTopic, CreatableTopicConfig};
 use kafka_wire::messages::delete_records::{DeleteRecordsPartition, DeleteRecordsTopic};
 use kafka_wire::messages::delete_topics::DeleteTopicState;
-use kafka_wire::messages::metadata::MetadataRequestTopic;
-use kafka_wire::messages::{
-    CreateTopicsRequest, DeleteRecordsRequest, DeleteTopicsRequest, MetadataRequest,
-};
+use kafka_wire::messages::{CreateTopicsRequest, DeleteRecordsRequest, DeleteTopicsRequest};
 use uuid::Uuid;
 
 use super::history::TRIMMED;
 use super::link::Link;
 use super::world::World;
 use crate::support::{
-    ANYBODY, commit, fetched_offset, list_offsets, offset_fetch, produce, produced, result,
+    ANYBODY, commit, fetched_offset, list_offsets, metadata, offset_fetch, produce, produced,
+    result,
 };
 
 const TEMPORARY: (&str, i32) = ("temporary", 0);
@@ -84,8 +82,7 @@ async fn create(link: &mut Link, name: &str, segment_ms: u32) {
 }
 
 async fn id_of(reader: &mut Link) -> Uuid {
-    let topic = MetadataRequestTopic { name: Some(TEMPORARY.0.into()), ..Default::default() };
-    let request = MetadataRequest { topics: Some(vec![topic]), ..Default::default() };
+    let request = metadata(TEMPORARY.0);
     let id =
         reader.insist(&request, 12, |it| result(it.topics[0].error_code, it.topics[0].topic_id));
     id.await.expect("an acknowledged topic is missing")

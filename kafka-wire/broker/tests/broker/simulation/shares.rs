@@ -4,8 +4,6 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
-use kafka_wire::messages::incremental_alter_configs::{AlterConfigsResource, AlterableConfig};
-use kafka_wire::messages::metadata::MetadataRequestTopic;
 use kafka_wire::messages::share_fetch::{AcknowledgementBatch, FetchPartition, FetchTopic};
 use kafka_wire::messages::*;
 use tokio::time::timeout;
@@ -14,7 +12,7 @@ use uuid::Uuid;
 use super::history::{ORDERS, Place};
 use super::link::Link;
 use super::world::World;
-use crate::support::result;
+use crate::support::{metadata, result, share_from_the_start, share_join};
 
 const GROUP: &str = "share";
 const PLACE: Place = ORDERS[0];
@@ -44,30 +42,13 @@ pub(super) async fn run(world: Arc<World>) {
 
 /// Creates the group, and returns the id of its topic.
 async fn join(link: &mut Link) -> Uuid {
-    let earliest = AlterableConfig {
-        name: "share.auto.offset.reset".into(),
-        value: Some("earliest".into()),
-        ..Default::default()
-    };
-    let group = AlterConfigsResource {
-        resource_type: 32,
-        resource_name: GROUP.into(),
-        configs: vec![earliest],
-        ..Default::default()
-    };
-    let alter = IncrementalAlterConfigsRequest { resources: vec![group], ..Default::default() };
+    let alter = share_from_the_start(GROUP);
     link.insist(&alter, 1, |it| result(it.responses[0].error_code, ())).await.unwrap();
 
-    let heartbeat = ShareGroupHeartbeatRequest {
-        group_id: GROUP.into(),
-        member_id: "only".into(),
-        subscribed_topic_names: Some(vec![PLACE.0.into()]),
-        ..Default::default()
-    };
+    let heartbeat = share_join(GROUP, "only", PLACE.0);
     link.insist(&heartbeat, 1, |it| result(it.error_code, ())).await.unwrap();
 
-    let topic = MetadataRequestTopic { name: Some(PLACE.0.into()), ..Default::default() };
-    let request = MetadataRequest { topics: Some(vec![topic]), ..Default::default() };
+    let request = metadata(PLACE.0);
     link.insist(&request, 12, |it| result(it.topics[0].error_code, it.topics[0].topic_id))
         .await
         .unwrap()
