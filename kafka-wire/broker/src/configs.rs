@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::str::FromStr;
+use std::sync::Arc;
 
 use kafka_wire::KafkaString;
 use kafka_wire::messages::ConfigRecord;
@@ -18,12 +19,14 @@ mod kind;
 pub(crate) mod offset_reset;
 mod row;
 mod table;
+mod values;
 
 pub(crate) use describe::{Described, is_sensitive};
 pub(crate) use effect::has_effect;
 use given::Entry;
 pub(crate) use given::{DELETE, Given, MIN_IN_SYNC, SET};
 pub(crate) use table::Resource;
+pub(crate) use values::Values;
 
 /// Kafka's numbers for where the value of a broker's config comes from.
 const OF_NODE: i8 = 2;
@@ -50,6 +53,8 @@ pub(crate) struct Configs {
     bytes: usize,
     /// The name of the node whose own configs take effect. With several nodes, it is empty.
     only_node: KafkaString,
+    /// What a topic has unless it sets something else.
+    pub(crate) topic_defaults: Arc<Values>,
 }
 
 /// Why a broker cannot start with a config of this name, if it cannot.
@@ -100,6 +105,9 @@ impl Configs {
 
         if given.0.is_empty() {
             all.remove(owner);
+        }
+        if resource == Resource::Broker {
+            self.update_topic_defaults();
         }
     }
 

@@ -17,6 +17,7 @@ use crate::limits::check_room;
 use crate::log::batches::unwritable;
 use crate::log::{Job, PartitionLog};
 use crate::metadata::draft::Layout;
+use crate::metadata::info::TopicInfo;
 use crate::metadata::topics::is_internal;
 
 /// The bytes of one read of a log.
@@ -64,6 +65,19 @@ impl Broker {
             draft.create_topic(name, layout, &configs, false)
         });
         self.under_lease(async { Ok(created.await??) }).await.map(drop)
+    }
+
+    /// The topics, sorted by name, without Kafka's internal ones.
+    ///
+    /// # Errors
+    /// If the broker has stopped or has no lease.
+    pub async fn topics(&self) -> Result<Vec<TopicInfo>, Error> {
+        let topics = async {
+            let state = self.state();
+            let topics = state.topics.by_name.values().filter(|topic| !is_internal(&topic.name));
+            Ok(topics.map(|topic| TopicInfo::new(topic, &state.configs)).collect())
+        };
+        self.under_lease(topics).await
     }
 
     /// Stores a user for SCRAM-SHA-256 and SCRAM-SHA-512, or changes the password. The store gets only

@@ -29,6 +29,7 @@ pub use host::Record;
 /// The server, the messages and the `bytes` that this crate's API uses.
 pub use kafka_wire;
 pub use limits::Limits;
+pub use metadata::info::TopicInfo;
 pub use settings::Config;
 pub use store::contract::{BrokenRule, CheckOptions, check_store, check_store_with};
 pub use store::memory::{MemoryLog, MemoryStore};

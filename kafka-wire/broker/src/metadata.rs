@@ -25,6 +25,7 @@ use crate::runtime::sync::{AsyncLock, caught};
 use crate::store::{LogName, METADATA};
 
 pub(crate) mod draft;
+pub(crate) mod info;
 pub(crate) mod nodes;
 pub(crate) mod ownership;
 pub(crate) mod partition;

@@ -58,7 +58,7 @@ impl Configs {
         dynamic.insert(owner.into(), given.clone());
 
         let dynamic = [(Resource::Broker, dynamic)].into();
-        Self { fixed: self.fixed.clone(), dynamic, bytes: 0, only_node: node.into() }
+        Self { fixed: self.fixed.clone(), dynamic, only_node: node.into(), ..Self::default() }
     }
 
     /// Checks a number that differs from the one that counted `before`.

@@ -1,0 +1,27 @@
+//! The values that count for a topic, as its host sees them.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use kafka_wire::KafkaString;
+
+use super::table::Resource;
+use super::{Configs, NOTHING};
+
+/// The values of configs in their normal form, by name.
+pub(crate) type Values = BTreeMap<KafkaString, KafkaString>;
+
+impl Configs {
+    /// The values that are set on a topic.
+    pub(crate) fn set_on_topic(&self, topic: &str) -> Values {
+        let given = self.given(Resource::Topic, topic).0.iter();
+        given.map(|(name, entry)| (name.clone(), entry.used.clone())).collect()
+    }
+
+    /// Notes what a topic has unless it sets something else.
+    pub(super) fn update_topic_defaults(&mut self) {
+        let names = Resource::Topic.definitions().filter(|it| it.is_listed()).map(|it| it.name);
+        let value = |name| self.effective(Resource::Topic, &NOTHING, name).into();
+        self.topic_defaults = Arc::new(names.map(|name| (name.into(), value(name))).collect());
+    }
+}
