@@ -40,6 +40,7 @@
 //! | authorize, measure, throttle or break requests | [`Hook`] |
 //! | authenticate clients | [`Server::with_sasl`] |
 //! | use TLS or another stream | [`Server::serve_with`], [`Server::serve_connection`] |
+//! | take the principal from a client certificate | [`Server::serve_with_peer`] |
 //! | have the limits without the handlers, as a proxy does | [`Gate`] |
 
 use std::sync::Arc;
@@ -242,13 +243,38 @@ impl Server {
         S: AsyncRead + AsyncWrite + Send + Unpin + 'static,
         F: Future<Output = io::Result<S>> + Send + 'static,
     {
-        let serve = |stream, peer| {
+        let wrap = |stream, peer| {
+            let wrapped = wrap(stream);
+            async { Ok((wrapped.await?, peer)) }
+        };
+        self.serve_with_peer(listener, shutdown, wrap).await;
+    }
+
+    /// Same as [`serve_with`](Self::serve_with), but `wrap` also gets the connection's [`Peer`], and
+    /// returns the peer that handlers see. For mutual TLS, return
+    /// [`peer.with_principal(name)`](Peer::with_principal) with the name in the client's certificate.
+    ///
+    /// If the server uses [SASL](Self::with_sasl), the principal comes from SASL instead, as in Kafka.
+    pub async fn serve_with_peer<S, F>(
+        &self,
+        listener: TcpListener,
+        shutdown: impl Future<Output = ()>,
+        mut wrap: impl FnMut(TcpStream, Peer) -> F,
+    ) where
+        S: AsyncRead + AsyncWrite + Send + Unpin + 'static,
+        F: Future<Output = io::Result<(S, Peer)>> + Send + 'static,
+    {
+        let serve = |stream, peer: Peer| {
             let config = Arc::clone(&self.config);
+            let stop = Arc::clone(&peer.stop);
             // Boxed, so that the connection does not keep the memory of its handshake.
             let wrapped =
-                Box::pin(timeout(config.gate.limits().authentication_timeout, wrap(stream)));
+                Box::pin(timeout(config.gate.limits().authentication_timeout, wrap(stream, peer)));
             async move {
-                let stream = wrapped.await.map_err(|_| Limit::AuthenticationTimeout)??;
+                let (stream, mut peer) =
+                    wrapped.await.map_err(|_| Limit::AuthenticationTimeout)??;
+                // A peer from `Peer::new` does not know of the listener's shutdown.
+                peer.stop = stop;
                 connection::serve(config, stream, peer).await
             }
         };

@@ -3,7 +3,7 @@
 use std::net::{IpAddr, SocketAddr};
 use std::time::Duration;
 
-use kafka_wire::server::{Server, network_of};
+use kafka_wire::server::{Peer, Server, network_of};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpSocket, TcpStream};
 use tokio::sync::oneshot;
@@ -43,6 +43,25 @@ async fn listeners_count_their_connections_together() {
         assert!(second.finish().await.ids().await.is_empty());
         assert!(connect(one.0).await.ask(work("", 0)).await.is_some());
     }
+}
+
+#[tokio::test]
+async fn a_wrapper_names_the_peer_and_shutdown_still_reaches_it() {
+    let (server, worker) = server_with(|it| it.shutdown_grace = Duration::MAX);
+    let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let mut client = connect(listener.local_addr().unwrap()).await;
+    let wrap = |mut stream: TcpStream, _| async move {
+        let name = char::from(stream.read_u8().await?).to_string();
+        Ok((stream, Peer::new(([192, 0, 2, 7], 1).into()).with_principal(name)))
+    };
+
+    let ask = async move {
+        client.write(b"a").await;
+        client.ask(work("poll", 0)).await.unwrap().context
+    };
+    let ((), told) =
+        tokio::join!(server.serve_with_peer(listener, until_started(&worker, 1), wrap), ask);
+    assert!(told.ends_with("192.0.2.7:1  Some(\"a\")"), "{told}");
 }
 
 #[test]
