@@ -1,0 +1,152 @@
+//! A store for `kafka-broker` in two tables. Each write is one statement, which locks its log's row.
+
+use std::ops::Range;
+
+use kafka_broker::{Block, Log, LogName, Store, StoreError};
+use tokio_postgres::Row;
+use tokio_postgres::types::ToSql;
+
+use crate::Database;
+
+/// All logs of a broker, in one database.
+#[derive(Debug, Clone)]
+pub struct PostgresStore {
+    database: Database,
+    /// For `offsets`, which renews the lease and so must not queue behind writes.
+    checks: Database,
+}
+
+/// An open log. It can write until the log is opened again, by any process.
+#[derive(Debug)]
+pub struct PostgresLog {
+    store: PostgresStore,
+    id: i64,
+    epoch: i64,
+    opening: i64,
+}
+
+impl PostgresStore {
+    /// Keeps the logs in `database`.
+    #[must_use]
+    pub fn new(database: &Database) -> Self {
+        Self { database: database.clone(), checks: database.separate(2) }
+    }
+
+    /// Removes the blocks that end at `offset` or before. It works in steps, so that a call that the
+    /// broker drops is not undone as a whole.
+    async fn remove_blocks(&self, id: i64, offset: i64) -> Result<(), StoreError> {
+        let sql = "DELETE FROM kafka.blocks WHERE log = $1 AND end_offset IN (
+            SELECT end_offset FROM kafka.blocks WHERE log = $1 AND end_offset <= $2
+            ORDER BY end_offset LIMIT 256
+        ) RETURNING 1";
+        while !self.database.query(sql, &[&id, &offset]).await?.is_empty() {}
+        Ok(())
+    }
+}
+
+impl Store for PostgresStore {
+    type Log = PostgresLog;
+
+    async fn open(&self, name: &LogName, epoch: u64) -> Result<PostgresLog, StoreError> {
+        // If the log has seen a higher epoch, this changes nothing and returns no row.
+        let sql = "INSERT INTO kafka.logs (name, epoch) VALUES ($1, $2)
+            ON CONFLICT (name) DO UPDATE SET epoch = $2, opening = logs.opening + 1
+            WHERE logs.epoch <= $2 RETURNING id, opening";
+        let epoch = i64::try_from(epoch)?;
+        let rows = self.database.query(sql, &[&name.as_str(), &epoch]).await?;
+
+        let row = rows.first().ok_or(StoreError::Fenced)?;
+        Ok(PostgresLog { store: self.clone(), id: row.get(0), epoch, opening: row.get(1) })
+    }
+
+    async fn delete(&self, name: &LogName) -> Result<(), StoreError> {
+        let sql = "SELECT id FROM kafka.logs WHERE name = $1";
+        for row in self.database.query(sql, &[&name.as_str()]).await? {
+            let id: i64 = row.get(0);
+            self.remove_blocks(id, i64::MAX).await?;
+            self.database.query("DELETE FROM kafka.logs WHERE id = $1", &[&id]).await?;
+        }
+        Ok(())
+    }
+}
+
+impl Log for PostgresLog {
+    async fn offsets(&self) -> Result<Range<i64>, StoreError> {
+        let sql = "SELECT epoch, end_offset, (
+                SELECT start_offset FROM kafka.blocks WHERE log = $1 ORDER BY end_offset LIMIT 1
+            ) FROM kafka.logs WHERE id = $1";
+        let rows = self.store.checks.query(sql, &[&self.id]).await?;
+
+        let row = rows.first().ok_or_else(|| StoreError::failed("the log has been deleted"))?;
+        if row.get::<_, i64>(0) > self.epoch {
+            return Err(StoreError::Fenced);
+        }
+        let (end, start): (i64, Option<i64>) = (row.get(1), row.get(2));
+        Ok(start.unwrap_or(end)..end)
+    }
+
+    async fn append(&self, blocks: &[Block]) -> Result<(), StoreError> {
+        let sql = "WITH owned AS (
+                UPDATE kafka.logs SET end_offset = $4
+                WHERE id = $1 AND opening = $2 AND end_offset = $3 RETURNING id
+            )
+            INSERT INTO kafka.blocks SELECT * FROM owned, unnest($5::int8[], $6::int8[], $7::bytea[])
+            RETURNING 1";
+        self.write(sql, blocks).await
+    }
+
+    async fn read(&self, offset: i64, max_bytes: usize) -> Result<Vec<Block>, StoreError> {
+        // `length` does not load the bytes.
+        let sql = "SELECT start_offset, end_offset, bytes FROM (
+                SELECT *, sum(length(bytes)) OVER (ORDER BY end_offset) - length(bytes) AS before
+                FROM kafka.blocks WHERE log = $1 AND end_offset > $2 ORDER BY end_offset LIMIT 1000
+            ) AS following WHERE before <= $3 ORDER BY end_offset";
+        let max_bytes = i64::try_from(max_bytes).unwrap_or(i64::MAX);
+        let rows = self.store.database.query(sql, &[&self.id, &offset, &max_bytes]).await?;
+
+        let block = |row: &Row| Block {
+            offsets: row.get(0)..row.get(1),
+            bytes: row.get::<_, Vec<u8>>(2).into(),
+        };
+        Ok(rows.iter().map(block).collect())
+    }
+
+    async fn trim(&self, offset: i64) -> Result<(), StoreError> {
+        self.store.remove_blocks(self.id, offset).await
+    }
+
+    async fn replace(&self, blocks: &[Block]) -> Result<(), StoreError> {
+        // A statement cannot delete a key and insert it again, so blocks that keep their end are updated.
+        let sql = "WITH owned AS (
+                SELECT id FROM kafka.logs WHERE id = $1 AND opening = $2 FOR UPDATE
+            ), removed AS (
+                DELETE FROM kafka.blocks USING owned
+                WHERE log = id AND end_offset > $3 AND end_offset <= $4 AND end_offset <> ALL($6)
+            )
+            INSERT INTO kafka.blocks SELECT * FROM owned, unnest($5::int8[], $6::int8[], $7::bytea[])
+            ON CONFLICT (log, end_offset)
+            DO UPDATE SET start_offset = excluded.start_offset, bytes = excluded.bytes
+            RETURNING 1";
+        self.write(sql, blocks).await
+    }
+}
+
+impl PostgresLog {
+    /// Runs `sql`, which returns no row if it refuses to write.
+    async fn write(&self, sql: &str, blocks: &[Block]) -> Result<(), StoreError> {
+        let starts: Vec<i64> = blocks.iter().map(|block| block.offsets.start).collect();
+        let ends: Vec<i64> = blocks.iter().map(|block| block.offsets.end).collect();
+        let bytes: Vec<&[u8]> = blocks.iter().map(|block| block.bytes.as_ref()).collect();
+        let (Some(start), Some(end)) = (starts.first(), ends.last()) else { return Ok(()) };
+
+        let values: [&(dyn ToSql + Sync); 7] =
+            [&self.id, &self.opening, start, end, &starts, &ends, &bytes];
+        if self.store.database.query(sql, &values).await?.is_empty() {
+            // This answers `Fenced` if that is the reason.
+            let stored = self.offsets().await?;
+            let text = format!("this handle cannot write {start}..{end}; the log has {stored:?}");
+            return Err(StoreError::failed(text));
+        }
+        Ok(())
+    }
+}
