@@ -3,7 +3,7 @@
 //! `cargo run -p broker -- --listen 127.0.0.1:9092 --nodes 3`
 //!
 //! It forgets everything at exit, and has no replication or Streams groups.
-//! `docs/testing.md` lists its APIs and how it differs from Kafka; `broker --help` lists its limits.
+//! `docs/broker-reference.md` lists its APIs and how it differs from Kafka; `broker --help` lists its limits.
 
 use std::fmt;
 use std::process::ExitCode;
