@@ -17,6 +17,7 @@ pub(super) const SETTINGS: [&str; 5] = [
 ];
 
 const DEFAULT_PORT: u16 = 9092;
+const PROTOCOLS: [&str; 4] = ["PLAINTEXT", "SASL_PLAINTEXT", "SASL_SSL", "SSL"];
 
 /// A listener for clients. An empty host is the program's to choose.
 #[derive(Debug, Clone)]
@@ -97,6 +98,53 @@ impl Settings {
         Ok(listeners)
     }
 
+    /// Same as [`listeners`](Self::listeners), for a broker that guesses no more than Kafka does.
+    ///
+    /// As in Kafka's image, variables without `listeners` listen on all interfaces at the advertised
+    /// ports. Otherwise the default is loopback, so an empty host was written, and means all interfaces.
+    ///
+    /// # Errors
+    /// Also if a listener has no protocol, or an advertised listener does not exist.
+    pub fn strict_listeners(
+        &mut self,
+        listen: Option<&str>,
+        advertise: Option<&str>,
+    ) -> Result<Vec<Listener>, String> {
+        let setting = self.get("advertised.listeners");
+        let advertised = self.entries(setting, "advertise")?;
+        if setting.is_some_and(|it| it.source == Source::Environment)
+            && self.get("listeners").is_none()
+        {
+            let all = advertised.iter().map(|it| format!("{}://:{}", it.name, it.address.port));
+            let (name, value) = ("listeners".into(), Vec::from_iter(all).join(","));
+            self.0.insert(0, Setting { name, value, source: Source::Environment });
+        }
+
+        let written = self.entries(self.get("listeners"), "listen on")?;
+        let mut listeners = self.listeners(listen, advertise)?;
+        for listener in &mut listeners {
+            let name = &listener.name;
+            if !(name.is_empty() || PROTOCOLS.contains(&&**name) || self.protocol(name)?.is_some())
+            {
+                return Err(format!(
+                    "the listener {name} has no protocol; add it to listener.security.protocol.map"
+                ));
+            }
+            if written.is_empty() && listen.is_none() {
+                listener.address.host = "127.0.0.1".into();
+            }
+        }
+
+        let names = written.iter().map(|it| &it.name).chain(listeners.iter().map(|it| &it.name));
+        let exists = |entry: &Entry| names.clone().any(|name| *name == entry.name);
+        match advertised.iter().find(|it| !it.name.is_empty() && !exists(it)) {
+            Some(Entry { name, .. }) => {
+                Err(format!("the advertised listener {name} does not exist; add it to listeners"))
+            }
+            None => Ok(listeners),
+        }
+    }
+
     /// What a listener advertises. If a flag has moved it away from the address that the file or a
     /// variable gives, that address would send clients to another broker.
     fn advertised(
@@ -131,8 +179,9 @@ impl Settings {
         Ok(None)
     }
 
-    /// A name that the map lacks is its own protocol, or else stands for plain text.
-    fn security(&self, name: &str) -> Result<Security, String> {
+    /// What `listener.security.protocol.map` has for a listener.
+    fn protocol(&self, name: &str) -> Result<Option<String>, String> {
+        let name = if name.is_empty() { "PLAINTEXT" } else { name };
         let map = items(self.get("listener.security.protocol.map"));
         let mut protocol = None;
         for item in map {
@@ -143,8 +192,12 @@ impl Settings {
                 protocol = Some(value.trim().to_ascii_uppercase());
             }
         }
+        Ok(protocol)
+    }
 
-        let (sasl, tls) = match protocol.as_deref() {
+    /// A name that the map lacks is its own protocol, or else stands for plain text.
+    fn security(&self, name: &str) -> Result<Security, String> {
+        let (sasl, tls) = match self.protocol(name)?.as_deref() {
             None => (name.starts_with("SASL_"), name.ends_with("SSL")),
             Some("PLAINTEXT") => (false, false),
             Some("SSL") => (false, true),

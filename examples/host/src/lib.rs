@@ -1,0 +1,71 @@
+//! The program around a durable broker's store. `docs/running.md` is its manual.
+//!
+//! A `main` flattens [`Args`] into its own flags and calls [`run`], as `examples/sqlite_broker` does.
+
+use std::error::Error;
+use std::process::ExitCode;
+
+use examples::program;
+use examples::service::{Signals, trace_to_stderr};
+use kafka_broker::Config;
+use tokio_util::sync::CancellationToken;
+
+mod args;
+mod election;
+mod http;
+mod listener;
+mod metrics;
+mod process;
+mod security;
+mod state;
+mod subject;
+mod tls;
+
+pub use args::Args;
+pub use process::Opened;
+
+use election::Election;
+use process::Process;
+
+/// Why a program cannot start or go on.
+pub type Failure = Box<dyn Error>;
+
+/// Runs the program `name` until a signal or an error ends it.
+///
+/// `open` makes the store and opens a [`Broker`](kafka_broker::Broker) on it, with the given `Config`
+/// or a changed one. It returns that broker, or an [`Opened`] with a task. It is called each time that
+/// this process is to own the store, and never while the process stands by.
+pub async fn run<O: Into<Opened>>(
+    name: &str,
+    args: &Args,
+    open: impl AsyncFn(Config) -> Result<O, Failure>,
+) -> ExitCode {
+    let log = trace_to_stderr(tracing::Level::INFO);
+    let result = until_signal(args, async |config| open(config).await.map(Into::into)).await;
+    let _ = log.finish();
+    program::exit_code(name, result.map(|()| true))
+}
+
+async fn until_signal(
+    args: &Args,
+    open: impl AsyncFn(Config) -> Result<Opened, Failure>,
+) -> Result<(), Failure> {
+    let (mut signals, stop) = (Signals::new()?, CancellationToken::new());
+    let on_signal = stop.clone();
+    tokio::spawn(async move {
+        signals.next().await;
+        on_signal.cancel();
+    });
+
+    let mut process = Process::new(args, stop).await?;
+    if let Some(address) = &args.http {
+        http::start(address, process.state.clone()).await?;
+    }
+    match &args.standby {
+        None => process.own(&open).await,
+        Some(other) => {
+            let election = Election::new(args.lease(), async || http::ask(other).await);
+            process.take_turns(election, &open).await
+        }
+    }
+}

@@ -1,0 +1,114 @@
+//! One port for clients. A standby holds it, but refuses connections.
+
+use std::io;
+use std::net::SocketAddr;
+
+use examples::address::HostPort;
+use examples::settings;
+use kafka_broker::Broker;
+use kafka_broker::kafka_wire::server::Server;
+use tokio::net::{TcpListener, TcpSocket, lookup_host};
+use tokio_util::sync::CancellationToken;
+use tracing::{info, warn};
+
+use crate::security::Guard;
+use crate::tls;
+
+const BACKLOG: u32 = 1024;
+
+pub(crate) struct Listener {
+    /// Empty if only an address was given.
+    pub(crate) name: String,
+    pub(crate) advertised: HostPort,
+    address: SocketAddr,
+    /// Keeps the port while nothing listens on it.
+    held: Option<TcpSocket>,
+    guard: Guard,
+}
+
+impl Listener {
+    pub(crate) async fn bind(wanted: settings::Listener, guard: Guard) -> Result<Self, String> {
+        let settings::Listener { name, address: given, advertised, .. } = wanted;
+        let bound = first_free(&given).await.and_then(|socket| Ok((socket.local_addr()?, socket)));
+        let (address, socket) = bound.map_err(|error| format!("{given}: {error}"))?;
+
+        let own_host = match (address.ip().is_unspecified(), name.is_empty()) {
+            (true, _) => String::new(),
+            (false, true) => address.ip().to_string(),
+            (false, false) => given.host,
+        };
+        let mut advertised = advertised.unwrap_or(HostPort { host: own_host, port: 0 });
+        if advertised.port == 0 {
+            advertised.port = address.port();
+        }
+        if advertised.host.is_empty() {
+            advertised.host = "localhost".into();
+            warn!(
+                "advertises {advertised} for {address}, which only clients on this machine can reach; \
+                 set advertised.listeners or --advertise"
+            );
+        }
+        Ok(Self { name, advertised, address, held: Some(socket), guard })
+    }
+
+    /// Takes the port back after the socket of [`listen`](Self::listen) has been dropped.
+    pub(crate) fn hold(&mut self) -> Result<(), String> {
+        if self.held.is_none() {
+            self.held = Some(bind(self.address).map_err(|error| self.about(&error))?);
+        }
+        Ok(())
+    }
+
+    pub(crate) fn listen(&mut self) -> Result<TcpListener, String> {
+        let socket = self.held.take().map_or_else(|| bind(self.address), Ok);
+        socket.and_then(|socket| socket.listen(BACKLOG)).map_err(|error| self.about(&error))
+    }
+
+    /// Serves a clone of `server`, so that all listeners share its limits.
+    pub(crate) async fn serve(
+        &self,
+        socket: TcpListener,
+        broker: &Broker,
+        server: &Server,
+        stop: &CancellationToken,
+    ) {
+        let mut server = server.clone().with_listener_name(self.name.as_str());
+        if let Some(sasl) = &self.guard.sasl {
+            server = server.with_sasl(sasl.passwords(broker));
+        }
+
+        match self.name.as_str() {
+            "" => info!("listens on {}", self.address),
+            name => info!("listens on {} as {name}", self.address),
+        }
+        match &self.guard.tls {
+            None => server.serve(socket, stop.cancelled()).await,
+            Some(acceptor) => {
+                let wrap = |stream, peer| tls::accept(acceptor.clone(), stream, peer);
+                server.serve_with_peer(socket, stop.cancelled(), wrap).await;
+            }
+        }
+    }
+
+    fn about(&self, error: &io::Error) -> String {
+        format!("{}: {error}", self.address)
+    }
+}
+
+/// As in Kafka, an empty host stands for all interfaces.
+async fn first_free(HostPort { host, port }: &HostPort) -> io::Result<TcpSocket> {
+    let host = if host.is_empty() { "0.0.0.0" } else { host };
+    let mut result = Err(io::ErrorKind::AddrNotAvailable.into());
+    for address in lookup_host((host, *port)).await? {
+        result = result.or_else(|_| bind(address));
+    }
+    result
+}
+
+fn bind(address: SocketAddr) -> io::Result<TcpSocket> {
+    let socket = if address.is_ipv4() { TcpSocket::new_v4() } else { TcpSocket::new_v6() }?;
+    // The connections of an earlier start may linger. On Windows, the option would share the port.
+    socket.set_reuseaddr(cfg!(unix))?;
+    socket.bind(address)?;
+    Ok(socket)
+}

@@ -1,0 +1,154 @@
+//! A process from its settings to its end: it stands by, opens the store, and serves.
+
+use std::future::pending;
+use std::{fmt, io};
+
+use futures_util::FutureExt;
+use futures_util::future::{LocalBoxFuture, join_all};
+use kafka_broker::__testing::check_config;
+use kafka_broker::{Broker, Config, ErrorKind};
+use tokio::time::sleep;
+use tokio_util::sync::CancellationToken;
+use tracing::subscriber::{NoSubscriber, with_default};
+use tracing::{error, info, warn};
+
+use crate::Failure;
+use crate::args::Args;
+use crate::election::{Election, PAUSE};
+use crate::listener::Listener;
+use crate::security::{FirstUser, Security};
+use crate::state::{Report, Role, State};
+
+/// A broker that is ready to serve, with a task to run beside it.
+pub struct Opened {
+    broker: Broker,
+    task: LocalBoxFuture<'static, ()>,
+}
+
+pub(crate) struct Process {
+    pub(crate) state: State,
+    config: Config,
+    listeners: Vec<Listener>,
+    first_user: Option<FirstUser>,
+    stop: CancellationToken,
+}
+
+impl Opened {
+    /// `task` runs while `broker` serves, and is dropped when that ends. If `task` returns, the broker
+    /// goes on. If it panics, the process ends.
+    pub fn new(broker: Broker, task: impl Future<Output = ()> + 'static) -> Self {
+        Self { broker, task: task.boxed_local() }
+    }
+}
+
+impl From<Broker> for Opened {
+    fn from(broker: Broker) -> Self {
+        Self::new(broker, async {})
+    }
+}
+
+impl fmt::Debug for Opened {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Opened").field("broker", &self.broker).finish_non_exhaustive()
+    }
+}
+
+impl Process {
+    /// Checks all that does not need the store, so that a standby does not fail at its takeover.
+    pub(crate) async fn new(args: &Args, stop: CancellationToken) -> Result<Self, Failure> {
+        let mut settings = args.settings()?;
+        let wanted =
+            settings.strict_listeners(args.listen.as_deref(), args.advertise.as_deref())?;
+        let first_user = FirstUser::new(args, &wanted)?;
+
+        let mut security = Security::new(&settings);
+        let mut listeners = Vec::new();
+        for listener in wanted {
+            let guard = security.of_listener(&listener)?;
+            listeners.push(Listener::bind(listener, guard).await?);
+        }
+
+        let first = listeners.first().ok_or("there is no listener for clients")?;
+        let mut config = Config::new(first.advertised.to_string())
+            .with_lease(args.lease())
+            .with_skip_damaged(args.skip_damaged);
+        for listener in listeners.iter().filter(|it| !it.name.is_empty()) {
+            config = config.with_listener(&listener.name, listener.advertised.to_string());
+        }
+        for setting in security.rest()? {
+            config = config.set(&setting.name, &setting.value);
+        }
+        // The broker logs the warnings when it opens.
+        with_default(NoSubscriber::new(), || check_config(&config))?;
+
+        Ok(Self { state: State::new(), config, listeners, first_user, stop })
+    }
+
+    /// Owns the store whenever the other process does not.
+    pub(crate) async fn take_turns(
+        &mut self,
+        mut election: Election<impl AsyncFn() -> io::Result<Report>>,
+        open: &impl AsyncFn(Config) -> Result<Opened, Failure>,
+    ) -> Result<(), Failure> {
+        let result = loop {
+            info!("stands by");
+            match self.stop.run_until_cancelled(election.until_turn(self.state.id)).await {
+                Some(turn) => turn?,
+                None => break Ok(()),
+            }
+
+            let Err(error) = self.own(open).await else { break Ok(()) };
+            self.state.set(Role::Standby, None);
+            self.listeners.iter_mut().try_for_each(Listener::hold)?;
+            match error.downcast_ref().map(kafka_broker::Error::kind) {
+                Some(ErrorKind::Fenced) => {
+                    warn!("{error}");
+                    election.note_fence();
+                }
+                Some(ErrorKind::Store) | None => {
+                    error!("cannot start, and will try again: {error}");
+                    self.stop.run_until_cancelled(election.give_way()).await;
+                }
+                Some(_) => break Err(error),
+            }
+        };
+
+        // An answer spares the other process the wait that follows silence.
+        self.state.set(Role::Stopped, None);
+        sleep(3 * PAUSE).await;
+        result
+    }
+
+    /// Opens the store, and serves until a signal or an error.
+    pub(crate) async fn own(
+        &mut self,
+        open: &impl AsyncFn(Config) -> Result<Opened, Failure>,
+    ) -> Result<(), Failure> {
+        self.state.set(Role::Starting, None);
+        // The ports come first: a broker that cannot listen must not take over from one that can.
+        let sockets = self.listeners.iter_mut().map(Listener::listen);
+        let sockets = sockets.collect::<Result<Vec<_>, _>>()?;
+
+        let opened = self.stop.run_until_cancelled(open(self.config.clone())).await;
+        let Some(Opened { broker, task }) = opened.transpose()? else { return Ok(()) };
+
+        let serving = async {
+            if let Some(user) = &self.first_user {
+                user.create(&broker).await?;
+            }
+            let server = broker.server();
+            let listeners = self.listeners.iter().zip(sockets);
+            let served =
+                listeners.map(|(it, socket)| it.serve(socket, &broker, &server, &self.stop));
+
+            self.state.set(Role::Serving, Some(&broker));
+            let beside = async {
+                self.stop.run_until_cancelled(task.then(|()| pending::<()>())).await;
+                self.state.set(Role::Stopping, Some(&broker));
+            };
+            tokio::join!(join_all(served), beside);
+            Ok(())
+        };
+        broker.run(serving).await?
+    }
+}

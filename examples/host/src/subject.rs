@@ -1,0 +1,71 @@
+//! The principal of a client's certificate: its subject as Java writes it (RFC 2253), so that ACLs
+//! from Kafka match.
+
+use std::io;
+
+use tokio_rustls::rustls::pki_types::CertificateDer;
+use webpki::EndEntityCert;
+use yasna::models::TaggedDerValue;
+use yasna::tags::{TAG_BMPSTRING, TAG_TELETEXSTRING};
+use yasna::{ASN1Result, BERReader, construct_der, parse_der};
+
+const KEYWORDS: [(&str, &str); 9] = [
+    ("2.5.4.3", "CN"),
+    ("2.5.4.6", "C"),
+    ("2.5.4.7", "L"),
+    ("2.5.4.8", "ST"),
+    ("2.5.4.9", "STREET"),
+    ("2.5.4.10", "O"),
+    ("2.5.4.11", "OU"),
+    ("0.9.2342.19200300.100.1.1", "UID"),
+    ("0.9.2342.19200300.100.1.25", "DC"),
+];
+
+pub(crate) fn subject(certificate: &CertificateDer<'_>) -> io::Result<String> {
+    let certificate = EndEntityCert::try_from(certificate).map_err(io::Error::other)?;
+    // webpki leaves out the tag and the length of the sequence.
+    let name = construct_der(|writer| {
+        writer.write_sequence(|sequence| sequence.next().write_der(certificate.subject()));
+    });
+    let parts = parse_der(&name, |name| {
+        name.collect_sequence_of(|part| Ok(part.collect_set_of(attribute)?.join("+")))
+    });
+    let mut parts = parts.map_err(|it| io::Error::other(format!("malformed subject: {it}")))?;
+    parts.reverse();
+    Ok(parts.join(","))
+}
+
+fn attribute(reader: BERReader<'_, '_>) -> ASN1Result<String> {
+    reader.read_sequence(|pair| {
+        let (oid, der) = (pair.next().read_oid()?.to_string(), pair.next().read_der()?);
+        let keyword = KEYWORDS.iter().find(|(known, _)| *known == oid).map(|(_, word)| *word);
+        let text = keyword.and(text(&parse_der(&der, |it| it.read_tagged_der())?));
+        let hex = || der.iter().map(|byte| format!("{byte:02x}")).collect::<String>();
+        let value = text.map_or_else(|| format!("#{}", hex()), |text| escape(&text));
+        Ok(format!("{}={value}", keyword.unwrap_or(&oid)))
+    })
+}
+
+fn text(value: &TaggedDerValue) -> Option<String> {
+    match value.tag() {
+        TAG_BMPSTRING => {
+            let units = value.value().as_chunks().0.iter().map(|unit| u16::from_be_bytes(*unit));
+            char::decode_utf16(units).collect::<Result<_, _>>().ok()
+        }
+        TAG_TELETEXSTRING => Some(value.value().iter().map(|byte| char::from(*byte)).collect()),
+        _ => String::from_utf8(value.value().to_vec()).ok(),
+    }
+}
+
+/// No value can pass for several attributes.
+fn escape(text: &str) -> String {
+    let inner = text.len() - text.trim_start_matches(' ').len()..text.trim_end_matches(' ').len();
+    let mut escaped = String::new();
+    for (index, char) in text.char_indices() {
+        if ",=+<>#;\"\\".contains(char) || !inner.contains(&index) {
+            escaped.push('\\');
+        }
+        escaped.push(char);
+    }
+    escaped
+}
