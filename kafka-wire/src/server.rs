@@ -71,6 +71,7 @@ mod handle;
 mod hook;
 mod lease;
 mod limits;
+mod meter;
 mod outcome;
 mod output;
 mod peer;
@@ -90,7 +91,7 @@ pub use peer::{Peer, network_of};
 pub use routes::ServedBy;
 // For the crates of this workspace, which require exactly this version.
 #[doc(hidden)]
-pub use {lease::Lease as __Lease, sync::lock as __lock};
+pub use {lease::Lease as __Lease, meter::Meter as __Meter, sync::lock as __lock};
 
 /// Serves the requests of an enum with a value that [handles](Handle) them.
 ///
@@ -208,6 +209,13 @@ impl Server {
     #[must_use]
     pub fn __with_lease(self, lease: Arc<dyn __Lease>) -> Self {
         self.with(|config| config.lease = Some(lease))
+    }
+
+    /// Counts the requests of all connections in `meter`. This is for `kafka-broker`.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn __with_meter(self, meter: Arc<__Meter>) -> Self {
+        self.with(|config| config.meter = Some(meter))
     }
 
     fn with(mut self, change: impl FnOnce(&mut Config)) -> Self {

@@ -3,7 +3,7 @@
 use std::fmt;
 use std::sync::Arc;
 
-use kafka_wire::server::Context;
+use kafka_wire::server::{__Meter, Context};
 
 use crate::access::authorizer::{Operation, Target};
 use crate::access::quotas::Meters;
@@ -41,6 +41,8 @@ pub(crate) struct Parts {
     pub(crate) cleaner: Arc<Cleaner>,
     pub(crate) work: Work,
     pub(crate) meters: Meters,
+    /// Counts the requests of the broker's servers.
+    pub(crate) meter: Arc<__Meter>,
     /// Whether a topic is missing from the Metadata answer that creates it, as in Kafka.
     pub(crate) has_late_topics: bool,
     pub(crate) may_append_to_internal_topics: bool,

@@ -1,10 +1,11 @@
 //! Why the broker cannot do something.
 
 use std::fmt::{self, Display};
+use std::panic::AssertUnwindSafe;
 use std::sync::Arc;
 
-use kafka_wire::ErrorCode;
 use kafka_wire::server::Refused;
+use kafka_wire::{ErrorCode, KafkaString};
 
 use crate::store::{LogName, StoreError};
 
@@ -12,10 +13,19 @@ use crate::store::{LogName, StoreError};
 pub(crate) type Unreadable = Box<dyn std::error::Error + Send + Sync>;
 
 /// Why a broker cannot start, has stopped, or cannot do what its host asks.
+///
+/// After a failure of the store, [`source`](std::error::Error::source) is the store's own error, and the
+/// text has all its causes.
 #[derive(Clone)]
 pub struct Error {
     kind: ErrorKind,
-    text: Option<Arc<str>>,
+    details: Option<Arc<Details>>,
+}
+
+struct Details {
+    text: String,
+    /// The wrapper keeps an `Error` unwind safe, whatever the store's error is.
+    source: AssertUnwindSafe<Option<Box<dyn std::error::Error + Send + Sync>>>,
 }
 
 /// The kinds of [`Error`].
@@ -51,18 +61,29 @@ impl Error {
     }
 
     pub(crate) fn new(kind: ErrorKind, text: impl Display) -> Self {
-        Self { kind, text: Some(text.to_string().into()) }
+        Self::caused(kind, text.to_string(), None)
     }
 
-    pub(crate) fn of_store(log: &LogName, error: &StoreError) -> Self {
-        match error {
-            StoreError::Fenced => {
-                let text =
-                    format!("another broker has taken over: the log {log} has a newer owner");
-                Self::new(ErrorKind::Fenced, text)
-            }
-            _ => Self::new(ErrorKind::Store, format!("the store fails on the log {log}: {error}")),
+    fn caused(kind: ErrorKind, text: String, source: Option<Unreadable>) -> Self {
+        Self { kind, details: Some(Arc::new(Details { text, source: AssertUnwindSafe(source) })) }
+    }
+
+    /// For a failed call on `log`, which belongs to a topic's partition if it has an `owner`.
+    pub(crate) fn of_store(
+        log: &LogName,
+        owner: Option<(KafkaString, i32)>,
+        error: StoreError,
+    ) -> Self {
+        let log = match owner {
+            Some((topic, index)) => format!("{log} of the partition {topic}-{index}"),
+            None => log.to_string(),
+        };
+        if matches!(error, StoreError::Fenced) {
+            let text = format!("another broker has taken over: the log {log} has a newer owner");
+            return Self::new(ErrorKind::Fenced, text);
         }
+        let text = format!("the store fails on the log {log}: {}", one_line(error.with_causes()));
+        Self::caused(ErrorKind::Store, text, Some(error.into()))
     }
 
     pub(crate) fn damaged(log: &LogName, offset: i64, cause: impl Display) -> Self {
@@ -110,21 +131,23 @@ impl Error {
 
 impl From<ErrorCode> for Error {
     fn from(code: ErrorCode) -> Self {
-        Self { kind: ErrorKind::Refused(code), text: None }
+        Self { kind: ErrorKind::Refused(code), details: None }
     }
 }
 
 impl From<Refused> for Error {
     fn from(refused: Refused) -> Self {
-        let text = refused.message.map(|text| text.as_str().into());
-        Self { kind: ErrorKind::Refused(refused.code), text }
+        match refused.message {
+            Some(text) => Self::new(ErrorKind::Refused(refused.code), text),
+            None => refused.code.into(),
+        }
     }
 }
 
 impl Display for Error {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match &self.text {
-            Some(text) => f.write_str(text),
+        match &self.details {
+            Some(details) => f.write_str(&details.text),
             None => write!(f, "{}", self.code()),
         }
     }
@@ -137,4 +160,20 @@ impl fmt::Debug for Error {
     }
 }
 
-impl std::error::Error for Error {}
+impl std::error::Error for Error {
+    fn source(&self) -> Option<&(dyn std::error::Error + 'static)> {
+        Some(self.details.as_ref()?.source.as_deref()?)
+    }
+}
+
+/// Escapes the control characters of a foreign text, which could forge a line of the log.
+pub(crate) fn one_line(text: impl Display) -> String {
+    let mut line = String::new();
+    for character in text.to_string().chars() {
+        match character.is_control() {
+            true => line.extend(character.escape_debug()),
+            false => line.push(character),
+        }
+    }
+    line
+}

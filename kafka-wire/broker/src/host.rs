@@ -5,10 +5,12 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use bytes::Bytes;
-use kafka_wire::ErrorCode;
-use kafka_wire::records::{Batches, ReadCommitted, RecordBatchBuilder, RecordHeader};
+use kafka_wire::records::{
+    Batches, Decompressor, ReadCommitted, RecordBatch, RecordBatchBuilder, RecordHeader,
+};
 use kafka_wire::sasl::{ScramCredential, ScramHash};
 use kafka_wire::server::Refused;
+use kafka_wire::{DecodeError, ErrorCode};
 
 use crate::broker::Broker;
 use crate::configs::Given;
@@ -45,6 +47,32 @@ impl Record {
     pub fn new(key: Option<Bytes>, value: Option<Bytes>) -> Self {
         Self { offset: -1, timestamp: -1, key, value, headers: Vec::new() }
     }
+
+    /// The records of a stored batch from `offset` on; none unless `filter` lets the batch through.
+    pub(crate) fn all_of(
+        batch: &RecordBatch<'_>,
+        offset: i64,
+        filter: &mut ReadCommitted,
+        decompressor: &mut Decompressor,
+    ) -> Result<Vec<Self>, DecodeError> {
+        let (batch, mut records) = (batch.clone().without_crc_check(), Vec::new());
+        if !filter.reads(&batch, decompressor)? {
+            return Ok(records);
+        }
+        for record in &batch.records(decompressor)? {
+            let (record, copy) = (record?, Bytes::copy_from_slice);
+            let headers =
+                record.headers.iter().map(|header| (copy(header.key), header.value.map(copy)));
+            records.extend((record.offset >= offset).then(|| Self {
+                offset: record.offset,
+                timestamp: record.timestamp,
+                key: record.key.map(copy),
+                value: record.value.map(copy),
+                headers: headers.collect(),
+            }));
+        }
+        Ok(records)
+    }
 }
 
 impl Broker {
@@ -78,6 +106,39 @@ impl Broker {
             Ok(topics.map(|topic| TopicInfo::new(topic, &state.configs)).collect())
         };
         self.under_lease(topics).await
+    }
+
+    /// The topic with this name, which may be an internal one.
+    ///
+    /// # Errors
+    /// `Refused(UNKNOWN_TOPIC_OR_PARTITION)`; or if the broker has stopped or has no lease.
+    pub async fn topic(&self, name: &str) -> Result<TopicInfo, Error> {
+        let topic = async {
+            let state = self.state();
+            Ok(TopicInfo::new(state.topics.get(name)?, &state.configs))
+        };
+        self.under_lease(topic).await
+    }
+
+    /// Waits until the [`topics`](Self::topics) differ from `known`, and returns all of them. Pass the
+    /// last result, or at first an empty list: then you miss no topic, partition or config that lasts.
+    ///
+    /// It also waits while the broker has no lease.
+    ///
+    /// # Errors
+    /// If the broker has stopped.
+    pub async fn topics_changed(&self, known: &[TopicInfo]) -> Result<Vec<TopicInfo>, Error> {
+        let changed = || async {
+            loop {
+                let change = self.0.metadata.changed.notified();
+                let topics = self.topics().await?;
+                if topics != known {
+                    return Ok(topics);
+                }
+                change.await;
+            }
+        };
+        self.storage().until_served(changed).await
     }
 
     /// Stores a user for SCRAM-SHA-256 and SCRAM-SHA-512, or changes the password. The store gets only
@@ -177,7 +238,8 @@ impl Broker {
         self.under_lease(records).await
     }
 
-    /// Same as [`read`](Self::read), as `read_committed` sees the records.
+    /// Same as [`read`](Self::read), as `read_committed` sees the records. To follow a partition, use a
+    /// [`cursor`](Self::cursor): it waits, and reads aborted records only once.
     ///
     /// # Errors
     /// Same as `read`.
@@ -193,7 +255,7 @@ impl Broker {
     }
 
     /// The check afterwards counts, because the process may be paused at any time before it.
-    async fn under_lease<T>(
+    pub(crate) async fn under_lease<T>(
         &self,
         call: impl Future<Output = Result<T, Error>>,
     ) -> Result<T, Error> {
@@ -227,42 +289,17 @@ async fn read(
     while next < end && (size < max_bytes || records.is_empty()) {
         let read = log.read(next..end, max_bytes.saturating_sub(size).min(READ), true).await?;
         let aborted = if only_committed { log.aborted(next..read.next).await? } else { Vec::new() };
-        let filter = ReadCommitted::new(aborted.iter().map(|it| (it.producer_id, it.first_offset)));
+        let mut filter =
+            ReadCommitted::new(aborted.iter().map(|it| (it.producer_id, it.first_offset)));
 
-        let decoded = decode(log, &read.bytes, filter, &mut records, next);
-        decoded.map_err(|error| Error::damaged(&log.name, next, error))?;
+        let mut decompressor = log.storage.limits.decompressor();
+        for batch in Batches::new(&read.bytes) {
+            let decoded =
+                batch.and_then(|it| Record::all_of(&it, next, &mut filter, &mut decompressor));
+            records.extend(decoded.map_err(|error| Error::damaged(&log.name, next, error))?);
+        }
         size += read.bytes.len();
         next = read.next.max(next + 1);
     }
     Ok(records)
-}
-
-/// Adds the records from `offset` on that `filter` lets through.
-fn decode(
-    log: &PartitionLog,
-    batches: &Bytes,
-    mut filter: ReadCommitted,
-    records: &mut Vec<Record>,
-    offset: i64,
-) -> Result<(), kafka_wire::DecodeError> {
-    let mut decompressor = log.storage.limits.decompressor();
-    for batch in Batches::new(batches) {
-        let batch = batch?.without_crc_check();
-        if !filter.reads(&batch, &mut decompressor)? {
-            continue;
-        }
-        for record in &batch.records(&mut decompressor)? {
-            let (record, copy) = (record?, Bytes::copy_from_slice);
-            let headers =
-                record.headers.iter().map(|header| (copy(header.key), header.value.map(copy)));
-            records.extend((record.offset >= offset).then(|| Record {
-                offset: record.offset,
-                timestamp: record.timestamp,
-                key: record.key.map(copy),
-                value: record.value.map(copy),
-                headers: headers.collect(),
-            }));
-        }
-    }
-    Ok(())
 }

@@ -7,15 +7,18 @@ mod broker;
 mod cleaner;
 mod configs;
 mod coordinators;
+mod cursor;
 mod error;
 mod host;
 mod limits;
 mod log;
 mod metadata;
+mod offsets;
 mod runtime;
 mod serve;
 mod settings;
 mod start;
+mod status;
 mod store;
 
 #[doc(hidden)]
@@ -24,13 +27,16 @@ pub mod __testing;
 
 pub use access::authorizer::{Authorizer, Operation, Target};
 pub use broker::Broker;
+pub use cursor::{Chunk, Cursor};
 pub use error::{Error, ErrorKind};
 pub use host::Record;
 /// The server, the messages and the `bytes` that this crate's API uses.
 pub use kafka_wire;
 pub use limits::Limits;
+pub use log::monitor::CallStatus;
 pub use metadata::info::TopicInfo;
 pub use settings::Config;
+pub use status::{ApiStatus, GroupOffset, PartitionStatus, Status};
 pub use store::contract::{BrokenRule, CheckOptions, check_store, check_store_with};
 pub use store::memory::{MemoryLog, MemoryStore};
-pub use store::{Block, Log, LogName, Store, StoreError};
+pub use store::{Block, Log, LogKind, LogName, Store, StoreError};

@@ -28,6 +28,7 @@ mod damage;
 mod epochs;
 pub(crate) mod handle;
 pub(crate) mod journal;
+pub(crate) mod monitor;
 mod read;
 mod rebuild;
 mod recover;

@@ -234,6 +234,7 @@ impl Metadata {
             let Some(value) = record.value.map(Bytes::copy_from_slice) else {
                 if let Some(id) = Key::removed_topic(record.key.unwrap_or_default()) {
                     state.topics.removed.remove(&id);
+                    self.storage.monitor.name_topic(id, None);
                 }
                 continue;
             };
@@ -255,6 +256,7 @@ impl Metadata {
 fn take_effect(state: &State, change: &Change, events: &mut Vec<TopicEvent>) {
     let log = |id: Uuid, index: i32| state.topics.partition_by_id(id, index).ok()?.log_in_use();
     match change {
+        Change::Topic(topic) => state.storage.monitor.name_topic(topic.topic_id, Some(&topic.name)),
         Change::Partition(record) => {
             if let Some(log) = log(record.topic_id, record.partition_id) {
                 log.begin_epoch(record.leader_epoch);

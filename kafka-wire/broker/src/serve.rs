@@ -57,6 +57,7 @@ impl Broker {
 
         let server = Server::new::<Api, _>(self.clone())
             .with_features(supported.into(), finalized.collect(), 1)
+            .__with_meter(Arc::clone(&self.0.meter))
             .with_limits(state.storage.limits.server.clone())
             .with_identity(state.start.cluster_id.clone(), state.nodes.controller());
 

@@ -154,6 +154,7 @@ impl Broker {
             cleaner,
             work,
             meters: Meters::default(),
+            meter: Arc::default(),
             has_late_topics: config.testing.has_late_topics,
             may_append_to_internal_topics: config.testing.may_append_to_internal_topics,
             memory,

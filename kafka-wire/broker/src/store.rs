@@ -6,6 +6,7 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use bytes::Bytes;
+use uuid::Uuid;
 
 pub(crate) mod contract;
 pub(crate) mod erased;
@@ -13,6 +14,8 @@ pub(crate) mod memory;
 
 /// The name of the metadata's log. Whoever opens it in the highest epoch owns the store.
 pub(crate) const METADATA: &str = "metadata";
+/// The most causes in the text of an error, in case its chain is a cycle.
+const CAUSES: usize = 32;
 
 /// A set of append-only logs. Write the methods as `async fn`.
 ///
@@ -145,7 +148,7 @@ impl fmt::Debug for Block {
 /// an object key and in SQL.
 ///
 /// It is made of a topic's id and a partition, never of a client's text. A topic that is created
-/// again has new logs. One name may be a prefix of another.
+/// again has new logs. One name may be a prefix of another. [`kind`](Self::kind) says what a name means.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct LogName(Arc<str>);
 
@@ -168,6 +171,35 @@ impl LogName {
         self.0.starts_with(METADATA)
     }
 
+    /// What the log holds, so that a store can choose a table or a tier for it.
+    #[must_use]
+    pub fn kind(&self) -> LogKind {
+        let (owner, part) = match self.0.rsplit_once('-') {
+            Some((owner, part @ ("index" | "snapshot"))) => (owner, part),
+            _ => (&*self.0, ""),
+        };
+        let partition = owner.split_once('-').and_then(|(id, index)| {
+            Some((Uuid::try_parse(id).ok()?, index.parse().ok().filter(|index| *index >= 0)?))
+        });
+        match (partition, part) {
+            (Some((topic_id, partition)), "index") => LogKind::Index { topic_id, partition },
+            (Some((topic_id, partition)), "snapshot") => LogKind::Snapshots { topic_id, partition },
+            (Some((topic_id, partition)), _) => LogKind::Records { topic_id, partition },
+            (None, _) if owner == METADATA => LogKind::Metadata,
+            (None, _) => LogKind::Other,
+        }
+    }
+
+    /// The topic's id and the partition that this log belongs to.
+    pub(crate) fn partition(&self) -> Option<(Uuid, i32)> {
+        match self.kind() {
+            LogKind::Records { topic_id, partition }
+            | LogKind::Index { topic_id, partition }
+            | LogKind::Snapshots { topic_id, partition } => Some((topic_id, partition)),
+            LogKind::Metadata | LogKind::Other => None,
+        }
+    }
+
     /// The name as text.
     #[must_use]
     pub fn as_str(&self) -> &str {
@@ -179,6 +211,37 @@ impl fmt::Display for LogName {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.0)
     }
+}
+
+/// What a [`LogName`] names. The logs of every kind must follow all rules of [`Store`] and [`Log`].
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+#[non_exhaustive]
+pub enum LogKind {
+    /// One of the logs with the topics, configs, ACLs and users. Each renewal of the lease calls one.
+    Metadata,
+    /// The records of a partition, also of an internal topic such as `__consumer_offsets`.
+    Records {
+        /// The topic's [id](crate::TopicInfo::id).
+        topic_id: Uuid,
+        /// The partition's index.
+        partition: i32,
+    },
+    /// The index of a partition, with a small block for about each MiB of its records.
+    Index {
+        /// The topic's [id](crate::TopicInfo::id).
+        topic_id: Uuid,
+        /// The partition's index.
+        partition: i32,
+    },
+    /// The snapshots of the coordinator in a partition of an internal topic.
+    Snapshots {
+        /// The topic's [id](crate::TopicInfo::id).
+        topic_id: Uuid,
+        /// The partition's index.
+        partition: i32,
+    },
+    /// A name that no broker uses, such as those of [`check_store`](crate::check_store).
+    Other,
 }
 
 /// Why a call of a store did not succeed. `?` turns any error into [`Failed`](Self::Failed).
@@ -197,6 +260,19 @@ impl StoreError {
     /// Creates [`Failed`](Self::Failed) from a text or an error.
     pub fn failed(cause: impl Into<Box<dyn Error + Send + Sync>>) -> Self {
         Self::Failed(cause.into())
+    }
+
+    /// The text, and that of each cause which it does not have yet.
+    pub(crate) fn with_causes(&self) -> String {
+        let mut text = self.to_string();
+        let Self::Failed(error) = self else { return text };
+        for cause in std::iter::successors(error.source(), |&cause| cause.source()).take(CAUSES) {
+            let cause = cause.to_string();
+            if !text.contains(&cause) {
+                text = format!("{text}: {cause}");
+            }
+        }
+        text
     }
 }
 

@@ -55,7 +55,7 @@
 use std::collections::BTreeMap;
 
 use kafka_wire::records::{ControlRecordType, Decompressor, RecordBatch};
-use kafka_wire::{ApiVersion, DecodeError, ErrorCode};
+use kafka_wire::{ApiVersion, DecodeError, ErrorCode, KafkaString};
 
 use crate::outbox::Outbox;
 use crate::transactions::Marker;
@@ -344,6 +344,16 @@ impl<T> Groups<T> {
     pub fn committed(&self, group_id: &str, topic: &str, partition: i32) -> Option<i64> {
         let offsets = &self.coordinator.groups.get(group_id)?.offsets;
         Some(offsets.committed.get(&(topic.into(), partition))?.value.offset)
+    }
+
+    /// The group, topic, partition and value of each offset that [`committed`](Self::committed) has;
+    /// none after a resignation. It is for `kafka-broker`, and outside the promise of compatibility.
+    #[doc(hidden)]
+    pub fn all_committed(&self) -> impl Iterator<Item = (&KafkaString, &KafkaString, i32, i64)> {
+        self.coordinator.groups.iter().filter(|_| !self.resigned).flat_map(|(id, group)| {
+            let offsets = group.offsets.committed.iter();
+            offsets.map(move |((topic, index), offset)| (id, topic, *index, offset.value.offset))
+        })
     }
 
     /// The estimated bytes of this coordinator, which count against [`GroupConfig::max_bytes`].

@@ -77,6 +77,29 @@ impl<'a> Encoded<'a> {
     }
 }
 
+/// The first error code in an encoded struct, at any depth.
+#[cfg(feature = "server")]
+pub(crate) fn first_error(
+    mut reader: Reader<'_>,
+    schema: &'static StructSchema,
+) -> Option<crate::ErrorCode> {
+    Fields::read(&mut reader, schema).ok()?.iter().find_map(|(field, mut value)| match field.ty {
+        FieldType::Int16 if field.schema_name.ends_with("ErrorCode") => {
+            let code = i16::from_be_bytes(*value.reader.take(2).ok()?.first_chunk()?);
+            Some(crate::ErrorCode(code)).filter(|code| code.is_error())
+        }
+        FieldType::Array(&FieldType::Struct(element)) => {
+            let mut found = None;
+            let search = value.elements::<DecodeError>(|value| {
+                found = found.or_else(|| first_error(value.reader, element));
+                Ok(())
+            });
+            search.ok().and(found)
+        }
+        _ => None,
+    })
+}
+
 /// Skips a value.
 pub(super) fn skip(reader: &mut Reader<'_>, ty: &FieldType, null: Null) -> Result<(), DecodeError> {
     match ty {

@@ -8,6 +8,7 @@ use super::gate::Gate;
 use super::handle::Handle;
 use super::hook::AnyHook;
 use super::lease::Lease;
+use super::meter::Meter;
 use super::routes::{OwnedRequest, Route};
 use crate::api_key::ApiKey;
 use crate::messages::api_versions::ApiVersion;
@@ -19,6 +20,7 @@ pub(super) struct Config {
     pub(super) routes: Vec<Route>,
     pub(super) hook: Option<Arc<dyn AnyHook>>,
     pub(super) lease: Option<Arc<dyn Lease>>,
+    pub(super) meter: Option<Arc<Meter>>,
     pub(super) gate: Gate,
     pub(super) mechanisms: Option<AnyMechanisms>,
     pub(super) node: Arc<Node>,

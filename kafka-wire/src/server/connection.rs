@@ -270,6 +270,10 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
                 self.in_flight.pop_front()
         {
             self.is_active = true;
+            let metered = self.config.meter.as_deref().map(|meter| {
+                meter.count(&asked, &outcome);
+                (meter, self.output.buffer.remaining())
+            });
             if self.output.state != Writing::Open {
                 continue;
             }
@@ -280,6 +284,9 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
             if let Err(error) = outcome.write(&asked, &mut self.output.buffer) {
                 self.output.state = Writing::Closing;
                 self.stop_reading(Some(error));
+            }
+            if let Some((meter, before)) = metered {
+                meter.count_response(self.output.buffer.remaining().saturating_sub(before));
             }
         }
         self.follow_authentication();

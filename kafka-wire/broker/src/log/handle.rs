@@ -50,7 +50,7 @@ impl Handle {
     }
 
     pub(crate) async fn offsets(&self) -> Result<Range<i64>, Error> {
-        self.storage.call(&self.name, self.log.offsets()).await
+        self.storage.call("offsets", &self.name, self.log.offsets()).await
     }
 
     /// Without blocks, this is a no-op.
@@ -59,17 +59,17 @@ impl Handle {
             return Ok(());
         }
         assert_consecutive(blocks);
-        self.storage.call(&self.name, self.log.append(blocks)).await
+        self.storage.call("append", &self.name, self.log.append(blocks)).await
     }
 
     pub(crate) async fn trim(&self, offset: i64) -> Result<(), Error> {
-        self.storage.call(&self.name, self.log.trim(offset)).await
+        self.storage.call("trim", &self.name, self.log.trim(offset)).await
     }
 
     /// Returns whether the store has this method.
     pub(crate) async fn replace(&self, blocks: &[Block]) -> Result<bool, Error> {
         assert_consecutive(blocks);
-        self.storage.call(&self.name, self.log.replace(blocks)).await
+        self.storage.call("replace", &self.name, self.log.replace(blocks)).await
     }
 
     /// Reads at least the first block of `offsets`, which must be durable, and none after them.
@@ -79,7 +79,7 @@ impl Handle {
         max_bytes: usize,
     ) -> Result<Stored, Error> {
         let read = self.log.read(offsets.start, max_bytes);
-        let mut blocks = self.storage.call(&self.name, read).await?;
+        let mut blocks = self.storage.call("read", &self.name, read).await?;
         blocks.retain(|block| block.offsets.end > offsets.start);
 
         let Some(first) = blocks.first().filter(|first| first.offsets.start <= offsets.start)

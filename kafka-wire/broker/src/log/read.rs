@@ -6,7 +6,6 @@ use bytes::Bytes;
 use kafka_wire::ErrorCode;
 use kafka_wire::messages::fetch::AbortedTransaction;
 use kafka_wire::records::{Batches, RecordBatch};
-use tracing::error;
 
 use super::damage::placeholder;
 use super::handle::{Handle, Stored};
@@ -146,7 +145,7 @@ impl PartitionLog {
     pub(crate) async fn blocks(&self, offset: i64, max_bytes: usize) -> Result<Vec<Block>, Error> {
         let blocks = self.stored(offset, max_bytes).await?.blocks();
         if let Err(error) = &blocks {
-            error!("{error}");
+            self.storage.monitor.failed(&self.name, error);
         }
         blocks
     }
@@ -187,7 +186,7 @@ impl PartitionLog {
         if let Err(code) = self.check_readable(offset) {
             return code.into();
         }
-        error!("{error}");
+        self.storage.monitor.failed(&self.name, &error);
         if matches!(error.kind(), ErrorKind::Store | ErrorKind::Fenced) {
             self.reopen(handle);
         }

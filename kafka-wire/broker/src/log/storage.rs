@@ -9,6 +9,7 @@ use tokio::sync::{Notify, Semaphore};
 use tokio::time::{Instant, sleep};
 use tracing::error;
 
+use super::monitor::Monitor;
 use crate::error::{Error, ErrorKind};
 use crate::limits::Limits;
 use crate::runtime::clock::Clock;
@@ -35,6 +36,7 @@ pub(crate) struct Storage {
     pub(crate) tuning: Tuning,
     pub(crate) skips_damage: bool,
     pub(crate) lease: Arc<Lease>,
+    pub(crate) monitor: Monitor,
     /// A permit for each byte that may wait to be stored.
     pub(crate) room: Arc<Semaphore>,
     /// The bytes in the tails of all logs, and the number of producers that they remember.
@@ -97,6 +99,7 @@ impl Storage {
             epoch,
             lease: Arc::new(Lease::new(lease, Arc::clone(&clock))),
             clock,
+            monitor: Monitor::default(),
             tuning,
             skips_damage,
             room: Arc::new(Semaphore::new(limits.max_waiting_bytes.min(Semaphore::MAX_PERMITS))),
@@ -126,7 +129,7 @@ impl Storage {
             self.confirm_lease().await?;
         }
 
-        let log = self.call(name, self.store.open(name, self.epoch)).await;
+        let log = self.call("open", name, self.store.open(name, self.epoch)).await;
         match &log {
             Err(error) if error.kind() == ErrorKind::Fenced => self.stop(error.clone()),
             Err(_) if !name.is_of_metadata() => self.doubt_opens(),
@@ -136,7 +139,12 @@ impl Storage {
     }
 
     pub(crate) async fn delete(&self, name: &LogName) -> Result<(), Error> {
-        self.call(name, self.store.delete(name)).await
+        self.call("delete", name, self.store.delete(name)).await
+    }
+
+    /// The produced bytes that have room in the queues of the logs.
+    pub(crate) fn waiting_bytes(&self) -> usize {
+        self.limits.max_waiting_bytes.min(Semaphore::MAX_PERMITS) - self.room.available_permits()
     }
 
     /// Notes that an `open` may be under way whose outcome nobody will learn.
@@ -188,6 +196,18 @@ impl Storage {
             }
             // Never at once, because the failure has started to open the log again.
             Box::pin(sleep(back_off(failures + 1))).await;
+        }
+    }
+
+    /// Repeats a step for as long as the store fails, and ends it when the broker stops.
+    pub(crate) async fn until_served<T, F: Future<Output = Result<T, Error>>>(
+        &self,
+        step: impl FnMut() -> F,
+    ) -> Result<T, Error> {
+        tokio::select! {
+            biased;
+            why = self.until_stopped() => Err(why),
+            result = self.retry_within(u32::MAX, Duration::MAX, step) => result,
         }
     }
 
@@ -258,14 +278,21 @@ impl Storage {
         }
     }
 
-    pub(super) async fn call<T>(&self, name: &LogName, call: Call<'_, T>) -> Result<T, Error> {
+    pub(super) async fn call<T>(
+        &self,
+        method: &'static str,
+        name: &LogName,
+        call: Call<'_, T>,
+    ) -> Result<T, Error> {
         self.check_running()?;
-        let limit = self.limits.store_timeout;
+        let (limit, began) = (self.limits.store_timeout, Instant::now());
         let result = match within(limit, catching(call)).await {
             Some(Ok(result)) => result,
             Some(Err(_)) => Err(StoreError::failed("it has panicked")),
             None => Err(StoreError::failed(format!("no answer within {limit:?}"))),
         };
-        result.map_err(|error| Error::of_store(name, &error))
+        let result = result.map_err(|error| Error::of_store(name, self.monitor.owner(name), error));
+        self.monitor.called(method, name, began.elapsed(), result.as_ref().err());
+        result
     }
 }

@@ -8,7 +8,6 @@ use kafka_wire::ErrorCode;
 use kafka_wire::records::{RecordBatch, RecordBatchMut, ValidatedBatch};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot};
 use tokio::time::sleep;
-use tracing::error;
 
 use super::{Generation, Handles, Health, LogState, PartitionLog};
 use crate::error::{Error, ErrorKind};
@@ -259,7 +258,6 @@ impl PartitionLog {
         unchecked: &mut Vec<Vec<u8>>,
     ) -> (Result<Appended, Error>, Option<Room>) {
         if let Err(error) = state.damages.check_writable() {
-            error!("{error}");
             state.postpone(&job, self.storage.clock.wall());
             return (Err(error), None);
         }
@@ -354,6 +352,9 @@ impl PartitionLog {
         drop(state);
 
         for (sender, result, _room) in answers {
+            if let Err(error) = &result {
+                self.storage.monitor.failed(&self.name, error);
+            }
             // Whoever waited may have gone.
             let _ = sender.send(stored.clone().and(result));
         }
@@ -362,9 +363,7 @@ impl PartitionLog {
 
     /// Gives up the handles and all that waits. Returns the pause before the next try.
     fn fail(&self, error: &Error) -> std::time::Duration {
-        if error.kind() != ErrorKind::Closed {
-            error!("{error}");
-        }
+        self.storage.monitor.failed(&self.name, error);
         let now = self.storage.clock.wall();
         let mut state = self.state();
         state.producers.roll_back(now);

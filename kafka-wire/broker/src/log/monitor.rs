@@ -1,0 +1,167 @@
+//! Counts the calls of the store, remembers which logs fail, and logs failures without a flood.
+
+use std::collections::{BTreeMap, HashMap};
+use std::fmt::Display;
+use std::time::Duration;
+
+use kafka_wire::KafkaString;
+use tokio::time::Instant;
+use tracing::{error, info, warn};
+use uuid::Uuid;
+
+use crate::error::{Error, ErrorKind, one_line};
+use crate::runtime::locks::Lock;
+use crate::store::LogName;
+
+/// How long a failure counts, and the time in which one kind of event is logged at most `BURST` times.
+const MINUTE: Duration = Duration::from_secs(60);
+const BURST: u32 = 5;
+
+const METHODS: [&str; 7] = ["open", "delete", "offsets", "append", "read", "trim", "replace"];
+/// Stands for the method if a log has failed although the store has not, as after damage.
+const NO_METHOD: &str = "";
+
+/// The calls of one method of the store.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct CallStatus {
+    /// The calls that have ended.
+    pub calls: u64,
+    /// Those that have failed, panicked or timed out.
+    pub failures: u64,
+    /// The time of all these calls together.
+    pub time: Duration,
+}
+
+#[derive(Default)]
+pub(crate) struct Monitor(Lock<Seen>);
+
+#[derive(Default)]
+struct Seen {
+    calls: BTreeMap<&'static str, CallStatus>,
+    failing: BTreeMap<LogName, Failure>,
+    /// The names of the topics that have logs.
+    topics: HashMap<Uuid, KafkaString>,
+    rates: BTreeMap<&'static str, Rate>,
+}
+
+struct Failure {
+    method: &'static str,
+    error: Error,
+    at: Instant,
+    logged_at: Option<Instant>,
+}
+
+/// How often one kind of event has been logged since a time.
+struct Rate {
+    since: Instant,
+    logged: u32,
+    /// The events that were left out since the last one in the log.
+    suppressed: u64,
+}
+
+impl Monitor {
+    pub(crate) fn calls(&self) -> BTreeMap<&'static str, CallStatus> {
+        let seen = self.0.lock();
+        METHODS.map(|method| (method, seen.calls.get(method).copied().unwrap_or_default())).into()
+    }
+
+    pub(crate) fn failing_logs(&self) -> BTreeMap<LogName, Error> {
+        let seen = self.0.lock();
+        let recent = seen.failing.iter().filter(|(_, failure)| failure.at.elapsed() < MINUTE);
+        recent.map(|(log, failure)| (log.clone(), failure.error.clone())).collect()
+    }
+
+    /// Notes a topic's name, or with `None` that its logs are gone.
+    pub(crate) fn name_topic(&self, id: Uuid, name: Option<&str>) {
+        let topics = &mut self.0.lock().topics;
+        match name {
+            Some(name) => topics.insert(id, name.into()),
+            None => topics.remove(&id),
+        };
+    }
+
+    /// The topic and the partition that a log belongs to.
+    pub(crate) fn owner(&self, log: &LogName) -> Option<(KafkaString, i32)> {
+        let (id, partition) = log.partition()?;
+        Some((self.0.lock().topics.get(&id)?.clone(), partition))
+    }
+
+    /// Notes the end of a call of the store.
+    pub(crate) fn called(
+        &self,
+        method: &'static str,
+        log: &LogName,
+        time: Duration,
+        error: Option<&Error>,
+    ) {
+        let mut seen = self.0.lock();
+        let counts = seen.calls.entry(method).or_default();
+        counts.calls += 1;
+        counts.failures += u64::from(error.is_some());
+        counts.time += time;
+
+        let is_mended = |failure: &Failure| failure.method == method || method == "delete";
+        if let Some(error) = error {
+            drop(seen);
+            self.fail(method, log, error);
+        } else if seen.failing.get(log).is_some_and(is_mended) {
+            let was_logged = seen.failing.remove(log).is_some_and(|it| it.logged_at.is_some());
+            drop(seen);
+            if was_logged && method != "delete" {
+                info!(%log, method, "a log works again");
+            }
+        }
+    }
+
+    /// Notes that a log cannot be read or written. A failed call of the store is known already.
+    pub(crate) fn failed(&self, log: &LogName, error: &Error) {
+        if matches!(error.kind(), ErrorKind::Damaged | ErrorKind::NewerFormat) {
+            self.fail(NO_METHOD, log, error);
+        }
+    }
+
+    /// Logs a failure of the broker's own work that may repeat.
+    pub(crate) fn warn(&self, message: &'static str, error: impl Display) {
+        let admitted = self.0.lock().admit(message);
+        if let Some(suppressed) = admitted {
+            warn!(error = %one_line(error), suppressed, "{message}");
+        }
+    }
+
+    /// Logs the failures of one log once a minute.
+    fn fail(&self, method: &'static str, log: &LogName, error: &Error) {
+        const MESSAGE: &str = "a log fails";
+        let (mut seen, at) = (self.0.lock(), Instant::now());
+        let last = seen.failing.get(log).and_then(|failure| failure.logged_at);
+        let is_due = last.is_none_or(|last| at - last >= MINUTE);
+        let admitted = if is_due { seen.admit(MESSAGE) } else { None };
+
+        let logged_at = admitted.map(|_| at).or(last);
+        seen.failing.insert(log.clone(), Failure { method, error: error.clone(), at, logged_at });
+        drop(seen);
+
+        if let Some(suppressed) = admitted {
+            let (topic, partition) = self.owner(log).unzip();
+            let method = Some(method).filter(|method| *method != NO_METHOD);
+            error!(%log, topic = topic.as_deref(), partition, method, %error, suppressed, "{MESSAGE}");
+        }
+    }
+}
+
+impl Seen {
+    /// `None` if this event is one too many. Otherwise, how many were left out before it, if any.
+    fn admit(&mut self, message: &'static str) -> Option<Option<u64>> {
+        let since = Instant::now();
+        let rate = self.rates.entry(message).or_insert(Rate { since, logged: 0, suppressed: 0 });
+        if since - rate.since >= MINUTE {
+            (rate.since, rate.logged) = (since, 0);
+        }
+        if rate.logged == BURST {
+            rate.suppressed += 1;
+            return None;
+        }
+        rate.logged += 1;
+        Some(Some(std::mem::take(&mut rate.suppressed)).filter(|count| *count > 0))
+    }
+}

@@ -1,0 +1,122 @@
+//! The host commits and reads a group's offsets, through the group's coordinator.
+
+use kafka_coordinator::groups::{GroupRequest, GroupResponse};
+use kafka_wire::messages::offset_commit::*;
+use kafka_wire::messages::offset_fetch::*;
+use kafka_wire::{ApiVersion, ErrorCode};
+
+use crate::broker::Broker;
+use crate::error::{Error, ErrorKind};
+use crate::metadata::info::TopicInfo;
+
+/// The version of OffsetCommit and OffsetFetch that names topics by their ids.
+const TOPIC_IDS: ApiVersion = 10;
+/// The longest string of the protocol.
+const LONGEST_ID: usize = i16::MAX as usize;
+
+impl Broker {
+    /// Commits a group's offset in a partition, and returns when that is durable. Kafka's tools then
+    /// show the group and its lag.
+    ///
+    /// As for any group without members, the offset expires `offsets.retention.minutes` after its last
+    /// commit, which is 7 days by default.
+    ///
+    /// # Errors
+    /// `Refused(UNKNOWN_TOPIC_ID)` if the topic is deleted, `Refused(UNKNOWN_MEMBER_ID)` if the group has
+    /// members, or Kafka's other refusals. After a failure of the store, the offset may have been
+    /// committed all the same.
+    pub async fn commit_offset(
+        &self,
+        group: &str,
+        topic: &TopicInfo,
+        partition: i32,
+        offset: i64,
+    ) -> Result<(), Error> {
+        if offset < 0 {
+            return Err(ErrorCode::OFFSET_OUT_OF_RANGE.into());
+        }
+        let partitions = vec![OffsetCommitRequestPartition {
+            partition_index: partition,
+            committed_offset: offset,
+            ..Default::default()
+        }];
+        let topics =
+            vec![OffsetCommitRequestTopic { topic_id: topic.id, partitions, ..Default::default() }];
+        let request = OffsetCommitRequest { group_id: group.into(), topics, ..Default::default() };
+
+        let commit = async {
+            let shares = &self.0.shares;
+            if shares.are_in_use() && shares.members(group).await.map_err(failure)?.is_some() {
+                return Err(ErrorCode::GROUP_ID_NOT_FOUND.into());
+            }
+            let response: OffsetCommitResponse = self.ask(group, request.into()).await?;
+            let mut partitions = response.topics.iter().flat_map(|topic| &topic.partitions);
+            partitions.try_for_each(|partition| check(partition.error_code))
+        };
+        self.under_lease(commit).await
+    }
+
+    /// The offset that a group has committed in a partition, if there is one. An offset in an open
+    /// transaction does not count.
+    ///
+    /// # Errors
+    /// `Refused(UNKNOWN_TOPIC_ID)` if the topic is deleted; or if it lacks the partition, or the store
+    /// fails.
+    pub async fn committed_offset(
+        &self,
+        group: &str,
+        topic: &TopicInfo,
+        partition: i32,
+    ) -> Result<Option<i64>, Error> {
+        let topics = Some(vec![OffsetFetchRequestTopics {
+            topic_id: topic.id,
+            partition_indexes: vec![partition],
+            ..Default::default()
+        }]);
+        let asked =
+            OffsetFetchRequestGroup { group_id: group.into(), topics, ..Default::default() };
+        let request = OffsetFetchRequest { groups: vec![asked], ..Default::default() };
+
+        let fetch = async {
+            self.state().topics.partition_by_id(topic.id, partition)?;
+            let response: OffsetFetchResponse = self.ask(group, request.into()).await?;
+            response.groups.iter().try_for_each(|group| check(group.error_code))?;
+
+            let topics = response.groups.iter().flat_map(|group| &group.topics);
+            let Some(found) = topics.flat_map(|topic| &topic.partitions).next() else {
+                return Ok(None);
+            };
+            check(found.error_code)?;
+            Ok(Some(found.committed_offset).filter(|offset| *offset >= 0))
+        };
+        self.under_lease(fetch).await
+    }
+
+    async fn ask<R>(&self, group: &str, request: GroupRequest) -> Result<R, Error>
+    where
+        R: TryFrom<GroupResponse, Error = ErrorCode>,
+    {
+        if group.is_empty() || group.len() > LONGEST_ID {
+            return Err(ErrorCode::INVALID_GROUP_ID.into());
+        }
+        let service = self.0.groups.of(group).await.map_err(failure)?;
+        let response = service.ask_as_host(TOPIC_IDS, request).await;
+        response.ok_or(ErrorCode::NOT_COORDINATOR).and_then(R::try_from).map_err(failure)
+    }
+}
+
+fn check(code: ErrorCode) -> Result<(), Error> {
+    if code.is_error() { Err(failure(code)) } else { Ok(()) }
+}
+
+/// The host has no other coordinator to go to. One is missing only while its log fails.
+fn failure(code: ErrorCode) -> Error {
+    match code {
+        ErrorCode::NOT_COORDINATOR
+        | ErrorCode::COORDINATOR_NOT_AVAILABLE
+        | ErrorCode::COORDINATOR_LOAD_IN_PROGRESS => {
+            Error::new(ErrorKind::Store, "the store fails on the log of the group's coordinator")
+        }
+        code => code.into(),
+    }
+}

@@ -1,0 +1,153 @@
+//! What a broker tells its host about itself, from memory.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+use std::sync::atomic::Ordering::Relaxed;
+
+use kafka_wire::server::{__Lease, __lock};
+use kafka_wire::{ApiKey, ErrorCode, KafkaString};
+
+use crate::broker::Broker;
+use crate::error::Error;
+use crate::log::monitor::CallStatus;
+use crate::metadata::partition::Partition;
+use crate::store::LogName;
+
+/// A broker's health and counts. All counts begin at 0 when the broker opens.
+#[derive(Debug, Clone)]
+#[non_exhaustive]
+pub struct Status {
+    /// Whether the broker answers clients: it runs, and its [lease](crate::Config::with_lease) is valid.
+    pub has_lease: bool,
+    /// The logs that have failed in the last minute, each with its last error. A log leaves this map
+    /// earlier when the failed method of the store succeeds on it.
+    pub failing_logs: BTreeMap<LogName, Error>,
+    /// The requests that the servers from [`Broker::server`] have ended, for each API that was used.
+    pub apis: BTreeMap<ApiKey, ApiStatus>,
+    /// The bytes of those requests.
+    pub bytes_in: u64,
+    /// The bytes of their responses.
+    pub bytes_out: u64,
+    /// The calls of the store, by method: `open`, `delete`, `offsets`, `append`, `read`, `trim` and
+    /// `replace`.
+    pub store: BTreeMap<&'static str, CallStatus>,
+    /// The produced bytes that wait to be stored; see [`max_waiting_bytes`](crate::Limits::max_waiting_bytes).
+    pub waiting_bytes: usize,
+    /// The bytes of records in memory; see [`max_cached_bytes`](crate::Limits::max_cached_bytes).
+    pub cached_bytes: usize,
+    /// The partitions of all topics, also of the internal ones, sorted by topic and index.
+    pub partitions: Vec<PartitionStatus>,
+    /// The committed offsets, sorted by group, topic and partition. Share groups have none. A group is
+    /// missing while its coordinator loads after a failure.
+    pub group_offsets: Vec<GroupOffset>,
+}
+
+/// The requests of one API.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct ApiStatus {
+    /// All requests, with or without an error.
+    pub requests: u64,
+    /// The requests that got an error, also for only one topic or partition, by the first error in the
+    /// response. One that closed its connection instead counts as `UNKNOWN_SERVER_ERROR`.
+    pub errors: BTreeMap<ErrorCode, u64>,
+}
+
+/// The offsets of a partition.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct PartitionStatus {
+    /// The topic's name.
+    pub topic: KafkaString,
+    /// The partition's index.
+    pub partition: i32,
+    /// Same as [`Broker::offsets`]; `None` if nothing has opened the partition since the start.
+    pub offsets: Option<Range<i64>>,
+}
+
+/// How far a group has come in a partition.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+#[non_exhaustive]
+pub struct GroupOffset {
+    /// The group's id.
+    pub group: KafkaString,
+    /// The topic's name.
+    pub topic: KafkaString,
+    /// The partition's index.
+    pub partition: i32,
+    /// The committed offset. Its write may still be in flight.
+    pub offset: i64,
+    /// The offsets from there to the partition's end, at least 0; `None` if the partition is not open.
+    pub lag: Option<i64>,
+}
+
+impl Broker {
+    /// The broker's health and counts, for metrics and probes.
+    ///
+    /// This never calls the store, so it answers while the store hangs. Its time grows with the number
+    /// of partitions and committed offsets.
+    #[must_use]
+    pub fn status(&self) -> Status {
+        let (storage, meter) = (self.storage(), &self.0.meter);
+        Status {
+            has_lease: storage.check_running().is_ok() && storage.lease.is_valid(),
+            failing_logs: storage.monitor.failing_logs(),
+            apis: self.apis(),
+            bytes_in: meter.bytes_in.load(Relaxed),
+            bytes_out: meter.bytes_out.load(Relaxed),
+            store: storage.monitor.calls(),
+            waiting_bytes: storage.waiting_bytes(),
+            cached_bytes: storage.cached.load(Relaxed),
+            partitions: self.partitions(),
+            group_offsets: self.group_offsets(),
+        }
+    }
+
+    fn apis(&self) -> BTreeMap<ApiKey, ApiStatus> {
+        let mut apis = BTreeMap::<_, ApiStatus>::new();
+        for (&(api_key, code), &count) in __lock(&self.0.meter.requests).iter() {
+            let api = apis.entry(api_key).or_default();
+            api.requests += count;
+            api.errors.extend(code.is_error().then_some((code, count)));
+        }
+        apis
+    }
+
+    fn partitions(&self) -> Vec<PartitionStatus> {
+        let mut all = Vec::new();
+        for topic in self.state().topics.by_name.values() {
+            all.extend(topic.partitions.iter().map(|partition| PartitionStatus {
+                topic: topic.name.clone(),
+                partition: partition.index,
+                offsets: offsets_if_open(partition),
+            }));
+        }
+        all
+    }
+
+    fn group_offsets(&self) -> Vec<GroupOffset> {
+        let mut all = Vec::new();
+        for service in self.0.groups.services() {
+            service.with(|groups, _| {
+                all.extend(groups.all_committed().map(|(group, topic, partition, offset)| {
+                    let (group, topic) = (group.clone(), topic.clone());
+                    GroupOffset { group, topic, partition, offset, lag: None }
+                }));
+            });
+        }
+        all.sort_unstable();
+
+        let state = self.state();
+        for it in &mut all {
+            let partition = state.topics.partition(&it.topic, it.partition).ok();
+            let offsets = partition.and_then(offsets_if_open);
+            it.lag = offsets.map(|offsets| offsets.end.saturating_sub(it.offset).max(0));
+        }
+        all
+    }
+}
+
+fn offsets_if_open(partition: &Partition) -> Option<Range<i64>> {
+    let log = partition.log_in_use()?.loaded().ok()?;
+    Some(log.start.offset..log.end.offset)
+}

@@ -1,0 +1,66 @@
+//! Counts the requests of a server, their errors and their bytes.
+
+use std::collections::BTreeMap;
+use std::sync::Mutex;
+use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
+
+use super::outcome::{Asked, Outcome};
+use super::sync::lock;
+use crate::api_key::ApiKey;
+use crate::codec::Reader;
+use crate::error_code::ErrorCode;
+use crate::gateway::walk::first_error;
+use crate::messages::{FetchResponse, ProduceResponse, ShareFetchResponse};
+use crate::options::DecodeOptions;
+
+/// What the connections of some servers have served.
+#[derive(Debug, Default)]
+pub struct Meter {
+    /// The requests that have ended, by their API and the first error in their response.
+    pub requests: Mutex<BTreeMap<(ApiKey, ErrorCode), u64>>,
+    /// The bytes of those requests.
+    pub bytes_in: AtomicU64,
+    /// The bytes of their responses.
+    pub bytes_out: AtomicU64,
+}
+
+impl Meter {
+    /// Out of line, so that a server without a meter pays only for a branch.
+    #[inline(never)]
+    pub(super) fn count(&self, asked: &Asked<'_>, outcome: &Outcome) {
+        let error = error_of(asked, outcome).unwrap_or(ErrorCode::NONE);
+        *lock(&self.requests).entry((asked.api.api_key, error)).or_default() += 1;
+        self.bytes_in.fetch_add(asked.frame.len() as u64, Relaxed);
+    }
+
+    pub(super) fn count_response(&self, bytes: usize) {
+        self.bytes_out.fetch_add(bytes as u64, Relaxed);
+    }
+}
+
+/// The responses on the path of records are read by type. The others are encoded, and read by schema.
+fn error_of(asked: &Asked<'_>, outcome: &Outcome) -> Option<ErrorCode> {
+    if let Some(refused) = outcome.refused() {
+        Some(refused.code)
+    } else if let Some(response) = outcome.response::<ProduceResponse>() {
+        let partitions = response.responses.iter().flat_map(|topic| &topic.partition_responses);
+        partitions.map(|it| it.error_code).find(|code| code.is_error())
+    } else if let Some(response) = outcome.response::<FetchResponse>() {
+        let partitions = response.responses.iter().flat_map(|topic| &topic.partitions);
+        let codes = partitions.map(|it| it.error_code);
+        [response.error_code].into_iter().chain(codes).find(|code| code.is_error())
+    } else if let Some(response) = outcome.response::<ShareFetchResponse>() {
+        let partitions = response.responses.iter().flat_map(|topic| &topic.partitions);
+        let codes = partitions.flat_map(|it| [it.error_code, it.acknowledge_error_code]);
+        [response.error_code].into_iter().chain(codes).find(|code| code.is_error())
+    } else {
+        let (schema, version) = (asked.api.response, asked.version);
+        // Without a body, the connection closes.
+        let Some(body) = outcome.body(version) else {
+            return Some(ErrorCode::UNKNOWN_SERVER_ERROR);
+        };
+        let options = DecodeOptions::new();
+        let reader = Reader::new(&body, &options).at_version(version, schema.is_flexible(version));
+        first_error(reader, &schema.root)
+    }
+}
