@@ -75,6 +75,7 @@ mod meter;
 mod outcome;
 mod output;
 mod peer;
+mod responses;
 mod routes;
 mod sync;
 mod timer;
@@ -91,7 +92,10 @@ pub use peer::{Peer, network_of};
 pub use routes::ServedBy;
 // For the crates of this workspace, which require exactly this version.
 #[doc(hidden)]
-pub use {lease::Lease as __Lease, meter::Meter as __Meter, sync::lock as __lock};
+pub use {
+    lease::Lease as __Lease, meter::Meter as __Meter, responses::Reservation as __Reservation,
+    sync::lock as __lock,
+};
 
 /// Serves the requests of an enum with a value that [handles](Handle) them.
 ///

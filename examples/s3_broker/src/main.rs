@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use examples::program;
 use host::Failure;
-use kafka_broker::{Broker, Config, Limits};
+use kafka_broker::{Broker, Config};
 use s3_broker::{Options, S3Store, SlateStore, has_chains};
 use url::Url;
 
@@ -41,11 +41,7 @@ async fn open(args: &Args, config: Config) -> Result<Broker, Failure> {
         let mut options = Options::default();
         options.flush_interval = Duration::from_millis(args.flush_ms);
         let store = SlateStore::connect(&args.store, options).await.map_err(with_url)?;
-
-        // librdkafka sends a request for each partition, and all of them wait for the same put.
-        let mut limits = Limits::default();
-        limits.server.max_in_flight = 4096;
-        Broker::open(store, config.with_limits(limits)).await?
+        Broker::open(store, config).await?
     };
     Ok(broker)
 }

@@ -65,6 +65,7 @@ mod metadata;
 mod offset_for_leader_epoch;
 mod produce;
 mod reassignments;
+mod room;
 mod scram_credentials;
 mod share_fetch;
 mod share_groups;

@@ -9,7 +9,9 @@ use kafka_wire::server;
 #[derive(Debug, Clone)]
 #[non_exhaustive]
 pub struct Limits {
-    /// Connections, requests and their timeouts.
+    /// Connections, requests, responses and their timeouts. Two defaults differ from a server's:
+    /// `max_connections_per_ip` is 10,000, because a proxy gives all clients one address, and
+    /// `max_in_flight_produce_bytes` is 16 MiB.
     pub server: server::Limits,
     /// The decompressed size of one batch: 64 MiB.
     pub max_batch_bytes: usize,
@@ -34,12 +36,17 @@ pub struct Limits {
     pub store_timeout: Duration,
     /// How long a start repeats a step in which the store fails: 60 seconds.
     pub start_timeout: Duration,
+    /// `fetch.max.bytes`.
+    pub(crate) max_fetch_bytes: i32,
 }
 
 impl Default for Limits {
     fn default() -> Self {
+        let mut server = server::Limits::default();
+        server.max_connections_per_ip = server.max_connections;
+        server.max_in_flight_produce_bytes = 16 << 20;
         Self {
-            server: server::Limits::default(),
+            server,
             max_batch_bytes: 64 << 20,
             max_partitions: 100_000,
             max_producers: 10_000,
@@ -50,6 +57,7 @@ impl Default for Limits {
             max_cached_bytes: 64 << 20,
             store_timeout: Duration::from_secs(30),
             start_timeout: Duration::from_secs(60),
+            max_fetch_bytes: i32::MAX,
         }
     }
 }

@@ -203,6 +203,7 @@ impl Config {
             }
         }
         fit_requests(&mut limits, &configs);
+        limits.max_fetch_bytes = configs.number("fetch.max.bytes");
         configs.check_times().map_err(refused)?;
 
         let mut nodes = match self.testing.nodes.is_empty() {

@@ -251,7 +251,7 @@ impl<'de> Reader<'de> {
 
 impl<'de> Reader<'de> {
     /// The remaining part of the memory limit.
-    #[cfg(feature = "inspect")]
+    #[cfg(any(feature = "inspect", feature = "server"))]
     pub(crate) fn memory(&self) -> usize {
         self.memory
     }

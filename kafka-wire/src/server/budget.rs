@@ -77,6 +77,12 @@ impl Budget {
             Room { all: bytes, whole: part(bytes), half: part(bytes / 2), login: part(bytes / 64) };
         Self(Mutex::new(State { room, waiting: BTreeMap::new(), next_ticket: 0 }))
     }
+
+    /// The bytes that are charged, without the frames that overdraw.
+    pub(super) fn used(&self) -> usize {
+        let room = lock(&self.0).room;
+        room.whole.size - room.all
+    }
 }
 
 impl Charge {
@@ -124,6 +130,18 @@ impl Charge {
             state.wake();
         }
         Poll::Ready(granted)
+    }
+
+    /// Raises the charge to `wanted` bytes if memory is plentiful, and returns whether it is.
+    pub(super) fn raise_if_plentiful(&mut self, wanted: usize) -> bool {
+        let room = &mut lock(&self.budget.0).room;
+        let more = wanted.saturating_sub(self.bytes);
+        let is_raised =
+            !self.overdraws && room.is_plentiful(self.share, more) && room.take(self.share, more);
+        if is_raised {
+            self.bytes += more;
+        }
+        is_raised
     }
 
     pub(super) fn is_waiting(&self) -> bool {

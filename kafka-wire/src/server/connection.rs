@@ -16,7 +16,7 @@ use super::authentication::Admitted;
 use super::budget::{Charge, Share};
 use super::config::Config;
 use super::context::Session;
-use super::dispatch::{InFlight, Progress};
+use super::dispatch::{InFlight, OwnWaker, Progress};
 use super::frames::{Frames, api_key_of};
 use super::lease::LeaseWatch;
 use super::limits::{Limit, Limits};
@@ -33,6 +33,10 @@ const BATCH: usize = 16 << 10;
 const TURN: usize = 64 << 10;
 /// What a request counts in a turn besides its bytes.
 const REQUEST_COST: usize = TURN / 32;
+/// The memory of a waiting request besides its bytes: the futures of its hook and its handler.
+const REQUEST_MEMORY: usize = 2 << 10;
+/// A decoded request up to this size does not count against the shared memory.
+const UNCOUNTED_DECODED: usize = 64 << 10;
 
 /// Serves a connection until it ends.
 pub(super) async fn serve<S>(config: Arc<Config>, mut stream: S, peer: Peer) -> io::Result<()>
@@ -41,7 +45,8 @@ where
 {
     let node = Arc::clone(&config.node);
     let options = config.gate.limits().decode_options();
-    let session = Arc::new(Session::new(node, config.mechanisms.clone(), peer, options));
+    let responses = Arc::clone(config.gate.responses());
+    let session = Arc::new(Session::new(node, config.mechanisms.clone(), peer, options, responses));
     if let Some(lease) = &config.lease {
         session.lease.get_or_init(|| Arc::clone(lease));
     }
@@ -83,6 +88,9 @@ struct Connection<'a, S> {
     awaits_frame: bool,
     /// In the order of arrival. All but the last one are deferred or done.
     in_flight: VecDeque<InFlight<'a>>,
+    /// The most requests in flight: `max_in_flight`, and the extra ones that count by their bytes.
+    most_in_flight: usize,
+    extra_bytes: usize,
     output: Output,
     /// The first error, which is the connection's result.
     error: Option<io::Error>,
@@ -108,6 +116,7 @@ enum Due {
     Authentication,
     HalfClose,
     Pause,
+    Backlog,
 }
 
 impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
@@ -127,6 +136,8 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
             frames: Some(frames),
             awaits_frame: false,
             in_flight: VecDeque::new(),
+            most_in_flight: limits.max_in_flight,
+            extra_bytes: 0,
             output: Output::default(),
             error: None,
             is_ending: false,
@@ -147,7 +158,7 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
             self.session.closed.set();
         }
         if !self.in_flight.is_empty() {
-            self.in_flight.iter_mut().for_each(|request| request.poll(cx));
+            self.in_flight.iter_mut().for_each(|request| request.poll_again(cx));
             self.answer();
         }
 
@@ -215,7 +226,7 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
     fn may_start(&self) -> bool {
         self.paused_until.is_none()
             && self.in_flight.back().is_none_or(|newest| {
-                self.in_flight.len() < self.limits.max_in_flight
+                self.in_flight.len() < self.most_in_flight
                     && (newest.is_done() || self.session.is_deferred())
             })
     }
@@ -258,17 +269,69 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
 
         let mut request = InFlight::start(self.config, self.session, frame, principal)?;
         request.charge = charge;
+        if request.decoded_bytes > UNCOUNTED_DECODED && !self.charge_decoded(&mut request, cx) {
+            return Ok(());
+        }
         request.poll(cx);
+        if self.in_flight.len() + 1 >= self.most_in_flight {
+            self.count_as_extra(&mut request, cx);
+        }
         self.in_flight.push_back(request);
         Ok(())
     }
 
+    /// Returns whether there is room for the decoded request. Otherwise only its frame waits, and is
+    /// decoded again.
+    #[cold]
+    fn charge_decoded(&mut self, request: &mut InFlight<'a>, cx: &Context<'_>) -> bool {
+        let (frame, bytes) = (&request.asked.frame, request.bytes());
+        let mut charge = request.charge.take().unwrap_or_else(|| {
+            let share = match self.authentication_deadline {
+                Some(_) => Share::Login,
+                None => share_of(frame, &self.in_flight),
+            };
+            Box::new(self.config.gate.charge(share))
+        });
+
+        if charge.poll_raise(bytes, bytes, cx).is_ready() {
+            request.charge = Some(charge);
+        } else if let Some(frames) = &mut self.frames {
+            frames.put_back(frame.clone(), charge, bytes);
+        }
+        request.charge.is_some()
+    }
+
+    /// Lets a Produce request that would take the last place in flight count by its bytes instead.
+    #[cold]
+    fn count_as_extra(&mut self, request: &mut InFlight<'a>, cx: &Context<'_>) {
+        let bytes = request.bytes() + REQUEST_MEMORY;
+        if request.asked.api.api_key != ApiKey::PRODUCE
+            || self.extra_bytes + bytes > self.limits.max_in_flight_produce_bytes
+        {
+            return;
+        }
+
+        let new = || Box::new(self.config.gate.charge(Share::Half));
+        if request.charge.get_or_insert_with(new).raise_if_plentiful(bytes) {
+            request.extra = Some(OwnWaker::woken(cx));
+            self.most_in_flight += 1;
+            self.extra_bytes += bytes;
+        }
+    }
+
     /// Puts the responses that are next in order into the buffer.
     fn answer(&mut self) {
-        while self.in_flight.front().is_some_and(InFlight::is_done)
-            && let Some(InFlight { asked, progress: Progress::Done(outcome), .. }) =
+        while let Some(front) = self.in_flight.front().filter(|front| front.is_done()) {
+            if front.extra.is_some() {
+                self.most_in_flight -= 1;
+                self.extra_bytes -= front.bytes() + REQUEST_MEMORY;
+            }
+            let Some(InFlight { asked, progress: Progress::Done(outcome), .. }) =
                 self.in_flight.pop_front()
-        {
+            else {
+                break;
+            };
+
             self.is_active = true;
             let metered = self.config.meter.as_deref().map(|meter| {
                 meter.count(&asked, &outcome);
@@ -390,6 +453,9 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
         if is_blocked && self.is_ending && !self.is_muted {
             consider(after(self.active_at, self.limits.half_close_timeout), Due::HalfClose);
         }
+        if is_blocked && let Some(end) = self.output.count_backlog(self.config.gate.responses()) {
+            consider(end, Due::Backlog);
+        }
 
         self.timer.poll(nearest.0, cx).map(|()| nearest.1)
     }
@@ -407,6 +473,13 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
             Due::Pause => {
                 self.paused_until = None;
                 self.is_muted = false;
+            }
+            Due::Backlog => {
+                let is_slow = self.output.is_slower_than(self.limits.min_frame_rate);
+                if is_slow && self.config.gate.responses().is_full() {
+                    self.stop_writing(Limit::QueuedMaxResponseBytes.into());
+                    self.stop_reading(None);
+                }
             }
             Due::Idle => return self.expire_idle(),
         }

@@ -12,6 +12,7 @@ use bytes::Bytes;
 use super::authentication::{AnyMechanisms, Authentication};
 use super::lease::Lease;
 use super::peer::Peer;
+use super::responses::{Pool, Reservation};
 use super::sync::{Signal, lock};
 use crate::codec::KafkaString;
 use crate::header::RequestHeader;
@@ -47,6 +48,7 @@ pub(super) struct Session {
     pub(super) authentication: Option<Box<Authentication>>,
     pub(super) options: DecodeOptions,
     pub(super) closed: Signal,
+    responses: Arc<Pool>,
     /// The wrapper keeps a `Context` unwind safe, whatever implements the lease.
     pub(super) lease: AssertUnwindSafe<OnceLock<Arc<dyn Lease>>>,
     /// Whether the newest request lets the next one start. Only the connection's task uses it.
@@ -60,12 +62,14 @@ impl Session {
         mechanisms: Option<AnyMechanisms>,
         peer: Peer,
         options: DecodeOptions,
+        responses: Arc<Pool>,
     ) -> Self {
         Self {
             authentication: mechanisms.map(|it| Box::new(Authentication::new(it))),
             node,
             peer,
             options,
+            responses,
             closed: Signal::default(),
             lease: AssertUnwindSafe(OnceLock::new()),
             is_deferred: AtomicBool::new(false),
@@ -170,6 +174,13 @@ impl Context {
     #[must_use]
     pub fn is_closed(&self) -> bool {
         self.session.closed.is_set()
+    }
+
+    /// Waits for memory for a response, and returns how many of the `wanted` bytes it may have. Pass
+    /// the reservation to [`Answer::__holding`](super::Answer::__holding). This is for `kafka-broker`.
+    #[doc(hidden)]
+    pub async fn __reserve(&self, wanted: usize) -> (usize, Reservation) {
+        self.session.responses.reserve(wanted).await
     }
 
     /// Ties this connection to a lease, unless it has one. This is for `kafka-broker`.

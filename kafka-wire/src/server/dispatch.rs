@@ -3,7 +3,8 @@
 use std::io;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
-use std::task::{self, Poll};
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::task::{self, Poll, Wake, Waker};
 
 use bytes::Bytes;
 
@@ -30,8 +31,31 @@ const UNDERSTOOD_BY_ALL: ApiVersion = 0;
 pub(super) struct InFlight<'a> {
     pub(super) asked: Asked<'a>,
     pub(super) progress: Progress<'a>,
-    /// Keeps a large frame in the budget.
+    /// Keeps a large request in the budget.
     pub(super) charge: Option<Box<Charge>>,
+    /// The memory of the decoded request besides its frame.
+    pub(super) decoded_bytes: usize,
+    /// Set if the request is beyond `max_in_flight`.
+    pub(super) extra: Option<Arc<OwnWaker>>,
+}
+
+/// Tells which of thousands of requests has woken their connection, so that it polls only that one.
+pub(super) struct OwnWaker {
+    is_woken: AtomicBool,
+    connection: Waker,
+}
+
+impl OwnWaker {
+    pub(super) fn woken(cx: &task::Context<'_>) -> Arc<Self> {
+        Arc::new(Self { is_woken: AtomicBool::new(true), connection: cx.waker().clone() })
+    }
+}
+
+impl Wake for OwnWaker {
+    fn wake(self: Arc<Self>) {
+        self.is_woken.store(true, Ordering::SeqCst);
+        self.connection.wake_by_ref();
+    }
 }
 
 pub(super) enum Progress<'a> {
@@ -62,7 +86,9 @@ impl<'a> InFlight<'a> {
         let body_offset = reader.offset();
         let expects_response = expects_response(api_key, version, &reader);
         // Trailing bytes are ignored, as in Kafka.
+        let memory = reader.memory();
         let decoded = endpoint.decode(&mut reader, version)?;
+        let decoded_bytes = memory.saturating_sub(reader.memory());
         let asked = Asked { api, version, correlation_id, expects_response, frame: frame.clone() };
 
         session.begin_request();
@@ -72,7 +98,8 @@ impl<'a> InFlight<'a> {
             Some(hook) => hook.around(Call { api, decoded, context, body_offset }),
             None => decoded.run(context),
         };
-        Ok(Self { asked, progress: Progress::Running(future), charge: None })
+        let progress = Progress::Running(future);
+        Ok(Self { asked, progress, charge: None, decoded_bytes, extra: None })
     }
 
     /// Only ApiVersions has an answer for a version that the server lacks: in version 0, its own
@@ -98,7 +125,8 @@ impl<'a> InFlight<'a> {
                     api_keys: advertised(route),
                     ..ApiVersionsResponse::default()
                 });
-                Ok(Self { asked, progress: Progress::Done(outcome), charge: None })
+                let progress = Progress::Done(outcome);
+                Ok(Self { asked, progress, charge: None, decoded_bytes: 0, extra: None })
             }
             api => Err(RequestError::not_served(header, api, &[]).into()),
         }
@@ -106,6 +134,25 @@ impl<'a> InFlight<'a> {
 
     pub(super) fn is_done(&self) -> bool {
         matches!(self.progress, Progress::Done(_))
+    }
+
+    /// The memory of the frame and of the decoded request.
+    pub(super) fn bytes(&self) -> usize {
+        self.asked.frame.len() + self.decoded_bytes
+    }
+
+    /// Same as [`poll`](Self::poll), but skips an extra request that has not been woken.
+    pub(super) fn poll_again(&mut self, cx: &mut task::Context<'_>) {
+        let Some(own) = &mut self.extra else { return self.poll(cx) };
+
+        if !own.connection.will_wake(cx.waker()) {
+            *own = OwnWaker::woken(cx);
+        }
+        if own.is_woken.load(Ordering::SeqCst) {
+            own.is_woken.store(false, Ordering::SeqCst);
+            let waker = Waker::from(Arc::clone(own));
+            self.poll(&mut task::Context::from_waker(&waker));
+        }
     }
 
     /// Polls the handler if it is running. A panic becomes an outcome that closes the connection.

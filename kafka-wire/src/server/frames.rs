@@ -46,6 +46,8 @@ pub struct Frames {
     is_authenticated: bool,
     /// The first frame's part of the gate's memory. Boxed, because most frames have none.
     charge: Option<Box<Charge>>,
+    /// A frame that was put back, and the memory for which its charge waits.
+    put_back: Option<Box<(Bytes, usize)>>,
     /// Set while the reader waits for the rest of a frame.
     pace: Option<Pace>,
     /// When a part of an unfinished frame last arrived.
@@ -73,6 +75,7 @@ impl Gate {
             buffer: BytesMut::new(),
             is_authenticated: true,
             charge: None,
+            put_back: None,
             pace: None,
             last_arrival: None,
             timer: Timer::default(),
@@ -127,6 +130,9 @@ impl Frames {
         cx: &mut Context<'_>,
         share: impl Fn(&[u8]) -> Share,
     ) -> Poll<io::Result<Option<Bytes>>> {
+        if self.put_back.is_some() {
+            return self.poll_put_back(cx).map(Ok);
+        }
         loop {
             let size = match split(&self.buffer, &self.options) {
                 Ok(Split::Frame { frame, .. }) => {
@@ -162,6 +168,20 @@ impl Frames {
 
     pub(super) fn take_charge(&mut self) -> Option<Box<Charge>> {
         self.charge.take()
+    }
+
+    /// Makes `frame` the next one again, as soon as `charge` has grown to `bytes`.
+    pub(super) fn put_back(&mut self, frame: Bytes, charge: Box<Charge>, bytes: usize) {
+        self.charge = Some(charge);
+        self.put_back = Some(Box::new((frame, bytes)));
+    }
+
+    #[cold]
+    fn poll_put_back(&mut self, cx: &Context<'_>) -> Poll<Option<Bytes>> {
+        if let (Some(charge), Some((_, bytes))) = (&mut self.charge, self.put_back.as_deref()) {
+            ready!(charge.poll_raise(*bytes, *bytes, cx));
+        }
+        Poll::Ready(self.put_back.take().map(|put_back| put_back.0))
     }
 
     pub(super) fn poll_closed<S: AsyncRead + Unpin>(

@@ -17,6 +17,7 @@ use tracing::{debug, info, warn};
 use super::budget::{Budget, Charge, Share};
 use super::limits::{Limit, Limits};
 use super::peer::{Peer, network_of};
+use super::responses::Pool;
 use super::sync::{Signal, lock};
 use super::timer::Timer;
 
@@ -36,6 +37,7 @@ struct Usage {
     limits: Limits,
     connections: Mutex<Connections>,
     budget: Arc<Budget>,
+    responses: Arc<Pool>,
 }
 
 #[derive(Debug, Default)]
@@ -55,13 +57,26 @@ impl Gate {
     #[must_use]
     pub fn new(limits: Limits) -> Self {
         let budget = Arc::new(Budget::new(limits.queued_max_request_bytes));
-        Self(Arc::new(Usage { limits, connections: Mutex::default(), budget }))
+        let responses = Arc::new(Pool::new(limits.queued_max_response_bytes));
+        Self(Arc::new(Usage { limits, connections: Mutex::default(), budget, responses }))
     }
 
     /// The limits.
     #[must_use]
     pub fn limits(&self) -> &Limits {
         &self.0.limits
+    }
+
+    /// The bytes that count against [`Limits::queued_max_request_bytes`] now.
+    #[must_use]
+    pub fn queued_request_bytes(&self) -> usize {
+        self.0.budget.used()
+    }
+
+    /// The bytes that count against [`Limits::queued_max_response_bytes`] now.
+    #[must_use]
+    pub fn queued_response_bytes(&self) -> usize {
+        self.0.responses.used()
     }
 
     /// Runs the future that `serve` returns in a task for each connection, and logs its error. It
@@ -168,6 +183,10 @@ impl Gate {
     /// Creates an empty charge for one frame.
     pub(super) fn charge(&self, share: Share) -> Charge {
         Charge::new(Arc::clone(&self.0.budget), share)
+    }
+
+    pub(super) fn responses(&self) -> &Arc<Pool> {
+        &self.0.responses
     }
 }
 

@@ -5,6 +5,7 @@ use std::pin::Pin;
 use std::time::Duration;
 
 use super::context::Context;
+use super::responses::{Reservation, UNCOUNTED};
 use crate::codec::KafkaString;
 use crate::error_code::ErrorCode;
 use crate::message::Request;
@@ -105,6 +106,7 @@ pub type Reply<R> = Result<Answer<R>, Refused>;
 pub struct Answer<R> {
     pub(super) when: When<R>,
     pub(super) throttle_time_ms: i32,
+    pub(super) reservation: Option<Box<Reservation>>,
 }
 
 pub(super) enum When<R> {
@@ -116,21 +118,34 @@ impl<R> Answer<R> {
     /// Answers with `response`.
     #[must_use]
     pub fn now(response: R) -> Self {
-        Self { when: When::Now(response), throttle_time_ms: 0 }
+        Self { when: When::Now(response), throttle_time_ms: 0, reservation: None }
     }
 
     /// Answers with the result of `future`, and lets the connection's next request start meanwhile.
     /// Responses still leave in the order of their requests, and at most
-    /// [`Limits::max_in_flight`](super::Limits::max_in_flight) are outstanding.
+    /// [`Limits::max_in_flight`](super::Limits::max_in_flight) are outstanding, and further Produce
+    /// requests up to [`max_in_flight_produce_bytes`](super::Limits::max_in_flight_produce_bytes).
     #[must_use]
     pub fn later(future: impl Future<Output = Result<R, Refused>> + Send + 'static) -> Self {
-        Self { when: When::Later(Box::pin(future)), throttle_time_ms: 0 }
+        Self { when: When::Later(Box::pin(future)), throttle_time_ms: 0, reservation: None }
     }
 
     /// Throttles the client, as [`Outcome::throttled`](super::Outcome::throttled) does in a hook.
     #[must_use]
     pub fn throttled(self, time: Duration) -> Self {
         Self { throttle_time_ms: throttle_millis(time), ..self }
+    }
+
+    /// Keeps `bytes` reserved while a response that is ready waits for its turn. This is for
+    /// `kafka-broker`.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn __holding(self, mut reservation: Reservation, bytes: usize) -> Self {
+        if bytes <= UNCOUNTED {
+            return self;
+        }
+        reservation.resize(bytes);
+        Self { reservation: Some(Box::new(reservation)), ..self }
     }
 }
 

@@ -29,8 +29,9 @@ pub struct Limits {
     pub socket_request_max_bytes: usize,
     /// The size of a frame before authentication. It can only be lowered. Default: 512 KiB.
     pub sasl_server_max_receive_size: usize,
-    /// The memory for the frames of all connections, from their arrival until they are answered.
-    /// Frames up to 8 KiB do not count, so that small requests always pass. Default: 512 MiB.
+    /// The memory for the requests of all connections, from their arrival until they are answered: their
+    /// frames, and what they take when decoded. Frames up to 8 KiB and decoded requests up to 64 KiB do
+    /// not count, so that small requests always pass. Default: 512 MiB.
     ///
     /// A connection that finds no room waits. It is closed only if its frame exceeds this limit alone,
     /// or if it waits for `connections_max_idle`.
@@ -39,6 +40,13 @@ pub struct Limits {
     /// leave room for producers. Connections that have not authenticated may fill a 64th. One frame of
     /// each of these three kinds may exceed the limit, so that unfinished frames cannot deadlock.
     pub queued_max_request_bytes: usize,
+    /// The memory for the responses of all connections, until they are written. Responses up to 8 KiB
+    /// do not count. Default: 256 MiB.
+    ///
+    /// The fetches of `kafka-broker` get less as this memory fills, and wait while it is full. Other
+    /// responses never wait. While it is full, a connection is closed if its peer has read less than
+    /// `min_frame_rate` for 5 seconds.
+    pub queued_max_response_bytes: usize,
     /// The memory for one decoded request besides its frame. Default: `None`, which leaves it to
     /// [`DecodeOptions::memory_limit`].
     pub request_memory: Option<usize>,
@@ -59,6 +67,10 @@ pub struct Limits {
     /// Requests of one connection that have started and are not answered. At this number, the next
     /// one waits. Default: 16.
     pub max_in_flight: usize,
+    /// The memory for the Produce requests that one connection may have in flight beyond
+    /// `max_in_flight`, for clients that send a request for each partition. Each counts with 2 KiB more
+    /// than it takes, here and in `queued_max_request_bytes`, of which half must stay free. Default: 0.
+    pub max_in_flight_produce_bytes: usize,
     /// The time for requests in flight after the server is told to shut down. Default: 10 seconds.
     pub shutdown_grace: Duration,
 }
@@ -72,6 +84,7 @@ impl Default for Limits {
             socket_request_max_bytes: 100 << 20,
             sasl_server_max_receive_size: UNAUTHENTICATED_FRAME_LIMIT,
             queued_max_request_bytes: 512 << 20,
+            queued_max_response_bytes: 256 << 20,
             request_memory: None,
             frame_timeout: Duration::from_secs(60),
             min_frame_rate: 16 << 10,
@@ -79,6 +92,7 @@ impl Default for Limits {
             connection_failed_authentication_delay: Duration::from_millis(100),
             half_close_timeout: Duration::from_secs(30),
             max_in_flight: 16,
+            max_in_flight_produce_bytes: 0,
             shutdown_grace: Duration::from_secs(10),
         }
     }
@@ -119,6 +133,8 @@ pub enum Limit {
     AuthenticationTimeout,
     /// [`Limits::half_close_timeout`].
     HalfCloseTimeout,
+    /// [`Limits::queued_max_response_bytes`].
+    QueuedMaxResponseBytes,
 }
 
 impl Limit {
@@ -148,6 +164,9 @@ impl fmt::Display for Limit {
             }
             Self::QueuedMaxRequestBytes => {
                 "no memory for a frame (queued_max_request_bytes)"
+            }
+            Self::QueuedMaxResponseBytes => {
+                "responses were not read while others needed their memory (queued_max_response_bytes)"
             }
             Self::FrameTimeout => "a frame was not finished in time (frame_timeout)",
             Self::AuthenticationTimeout => "not authenticated in time (authentication_timeout)",

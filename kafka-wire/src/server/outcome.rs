@@ -8,6 +8,7 @@ use bytes::Bytes;
 use tracing::error;
 
 use super::handle::{Refused, throttle_millis};
+use super::responses::Reservation;
 use crate::api_key::ApiKey;
 use crate::codec::{Codec, Reader};
 use crate::error::EncodeError;
@@ -28,6 +29,8 @@ use crate::version::ApiVersion;
 pub struct Outcome {
     kind: Kind,
     pub(super) throttle_time_ms: i32,
+    /// Counts the response until the connection's output does.
+    reservation: Option<Box<Reservation>>,
 }
 
 enum Kind {
@@ -56,12 +59,12 @@ impl Outcome {
     /// Answers with `response`. A response of another API closes the connection.
     pub fn respond<R: Response + Codec<'static> + Send + 'static>(response: R) -> Self {
         let keyed = Box::new(Keyed { api_key: R::API_KEY, response });
-        Self { kind: Kind::Response(keyed), throttle_time_ms: 0 }
+        Self::new(Kind::Response(keyed))
     }
 
     /// Answers with an error: an [`ErrorCode`](crate::ErrorCode) or a [`Refused`].
     pub fn refuse(refused: impl Into<Refused>) -> Self {
-        Self { kind: Kind::Refused(refused.into()), throttle_time_ms: 0 }
+        Self::new(Kind::Refused(refused.into()))
     }
 
     /// Closes the connection after the responses to earlier requests, without answering this one.
@@ -70,7 +73,18 @@ impl Outcome {
     }
 
     pub(super) fn fail(error: io::Error) -> Self {
-        Self { kind: Kind::Close(error), throttle_time_ms: 0 }
+        Self::new(Kind::Close(error))
+    }
+
+    #[inline]
+    fn new(kind: Kind) -> Self {
+        Self { kind, throttle_time_ms: 0, reservation: None }
+    }
+
+    #[inline]
+    pub(super) fn holding(mut self, reservation: Option<Box<Reservation>>) -> Self {
+        self.reservation = reservation;
+        self
     }
 
     /// Throttles the client as Kafka does (KIP-219): the response leaves at once with `time` in its

@@ -2,16 +2,22 @@
 
 use std::io;
 use std::pin::Pin;
+use std::sync::Arc;
 use std::task::{Context, Poll, ready};
+use std::time::Duration;
 
 use ::tokio::io::AsyncWrite;
+use ::tokio::time::Instant;
 use bytes::Buf;
 
+use super::responses::{Pool, Reservation, UNCOUNTED};
 use crate::frame::SendBuffer;
 use crate::tokio::poll_send;
 
 /// A send buffer that has held more than this is freed when it is empty.
 const KEPT: usize = 512;
+/// The time in seconds over which a peer's rate of reading is measured.
+const PERIOD: u64 = 5;
 
 #[derive(Default)]
 pub(super) struct Output {
@@ -23,6 +29,16 @@ pub(super) struct Output {
     peak: usize,
     /// Whether the stream may hold written bytes in a buffer of its own, as TLS does.
     is_unflushed: bool,
+    backlog: Option<Box<Backlog>>,
+}
+
+/// Responses that wait for the peer to read.
+struct Backlog {
+    /// The buffer frees nothing until it is empty.
+    reservation: Reservation,
+    /// The bytes that the stream has taken in the period that ends at `period_end`.
+    written: usize,
+    period_end: Instant,
 }
 
 #[derive(Clone, Copy, Default, PartialEq)]
@@ -58,12 +74,16 @@ impl Output {
             *is_active = true;
             self.has_written = true;
             self.is_unflushed = true;
+            if let Some(backlog) = &mut self.backlog {
+                backlog.written += unsent - self.buffer.remaining();
+            }
         }
         ready!(sent)?;
 
         if self.peak > KEPT {
             self.buffer = SendBuffer::new();
             self.peak = 0;
+            self.backlog = None;
         }
         if self.is_unflushed {
             ready!(Pin::new(&mut *stream).poll_flush(cx))?;
@@ -76,6 +96,29 @@ impl Output {
             self.state = Writing::Closed;
         }
         Poll::Ready(Ok(()))
+    }
+
+    /// Counts a buffer that could not be written against `pool`. Returns when to ask
+    /// [`is_slower_than`](Self::is_slower_than).
+    #[cold]
+    pub(super) fn count_backlog(&mut self, pool: &Arc<Pool>) -> Option<Instant> {
+        let unsent = self.buffer.remaining();
+        if unsent > UNCOUNTED {
+            let backlog = self.backlog.get_or_insert_with(|| {
+                let period_end = Instant::now() + Duration::from_secs(PERIOD);
+                Box::new(Backlog { reservation: pool.count(unsent), written: 0, period_end })
+            });
+            backlog.reservation.resize(unsent.max(backlog.reservation.bytes()));
+        }
+        self.backlog.as_ref().map(|backlog| backlog.period_end)
+    }
+
+    /// Whether the peer has read less than `rate` bytes a second in this period. Starts the next one.
+    pub(super) fn is_slower_than(&mut self, rate: usize) -> bool {
+        self.backlog.as_mut().is_some_and(|backlog| {
+            backlog.period_end = Instant::now() + Duration::from_secs(PERIOD);
+            std::mem::take(&mut backlog.written) / (PERIOD as usize) < rate.max(1)
+        })
     }
 
     pub(super) fn abandon(&mut self) {

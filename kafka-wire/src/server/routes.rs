@@ -220,10 +220,11 @@ impl<'a, M: OwnedRequest, H: Handle<M>> Decoded<'a> for (M, &'a H) {
         Box::pin(async move {
             let (request, handler) = *self;
             let (future, throttle_time_ms) = match handler.handle(request, &context).await {
-                Ok(Answer { when: When::Now(response), throttle_time_ms }) => {
-                    return Outcome::respond(response).with_throttle_time_ms(throttle_time_ms);
+                Ok(Answer { when: When::Now(response), throttle_time_ms, reservation }) => {
+                    let outcome = Outcome::respond(response).holding(reservation);
+                    return outcome.with_throttle_time_ms(throttle_time_ms);
                 }
-                Ok(Answer { when: When::Later(future), throttle_time_ms }) => {
+                Ok(Answer { when: When::Later(future), throttle_time_ms, .. }) => {
                     (future, throttle_time_ms)
                 }
                 Err(refused) => return Outcome::refuse(refused),

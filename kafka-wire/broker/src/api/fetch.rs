@@ -10,6 +10,7 @@ use tokio::select;
 use tokio::task::{JoinHandle, consume_budget};
 use tokio::time::{Instant, sleep_until, timeout_at};
 
+use super::room::Room;
 use super::{READ_COMMITTED, for_version};
 use crate::access::authorizer::{Operation, Target};
 use crate::access::quotas::{CONSUMED, Quota};
@@ -30,9 +31,8 @@ const STORAGE_ERROR: ApiVersion = 6;
 const ZSTD: ApiVersion = 10;
 const NEW_LEADER: ApiVersion = 16;
 
-/// The longest wait and the largest answer, whatever a client requests.
+/// The longest wait, whatever a client requests.
 const LONGEST: Duration = Duration::from_secs(60);
-const LARGEST: usize = 64 << 20;
 /// How long the records of some partitions wait for a store that is slow with others.
 const PATIENCE: Duration = Duration::from_secs(2);
 
@@ -48,6 +48,7 @@ impl Handle<FetchRequest> for Broker {
             |asked| asked.partition,
         );
 
+        request.max_bytes = request.max_bytes.min(self.storage().limits.max_fetch_bytes);
         let is_replica = request.replica_id.max(request.replica_state.replica_id) >= 0;
         let quota = self.0.meters.quota(&self.state(), context, CONSUMED).filter(|_| !is_replica);
         match quota.as_ref().map(Quota::allowance) {
@@ -58,12 +59,12 @@ impl Handle<FetchRequest> for Broker {
             None => {}
         }
 
-        let mut response = wait_for_records(self, &request, context).await;
+        let (mut response, bytes, room) = wait_for_records(self, &mut request, context).await;
         if let Some(quota) = quota {
             response.throttle_time_ms =
                 quota.charge(response.encoded_len(context.version()).unwrap_or(0));
         }
-        Ok(throttled(response))
+        Ok(room.keep_for(throttled(response), bytes))
     }
 }
 
@@ -73,25 +74,30 @@ fn throttled(response: FetchResponse) -> Answer<FetchResponse> {
     Answer::now(response).throttled(pause)
 }
 
-/// Waits until there are as many bytes as the client wants, or until its time is up.
+/// Waits until there are as many bytes as the client wants, or until its time is up. Returns the
+/// response, the bytes of its records, and their memory.
 async fn wait_for_records(
     broker: &Broker,
-    request: &FetchRequest,
+    request: &mut FetchRequest,
     context: &Context,
-) -> FetchResponse {
+) -> (FetchResponse, usize, Room) {
     let end = Instant::now() + duration(request.max_wait_ms).min(LONGEST);
-    let min_bytes = min_bytes(request);
+    let (max_bytes, most_bytes) = (request.max_bytes, most_bytes(request));
     loop {
+        let room = Room::reserve(context, most_bytes, end).await;
+        request.max_bytes = room.limit(max_bytes);
+        let min_bytes = min_bytes(request);
+
         // Counts appended bytes from now on, so that nothing is missed between reading and waiting.
         let fetch = Arc::new(AppendedBytes::new(0));
-        let mut read = Attempt::start(broker, request, context, &fetch);
+        let mut read = Attempt::start(broker, request, context, &fetch, room.has_any());
         read.finish().await;
 
         let missing = u32::try_from(min_bytes.saturating_sub(read.available)).unwrap_or(u32::MAX);
         if missing == 0 || read.is_final || context.is_closed() || Instant::now() >= end {
-            return read.response;
+            return (read.response, read.bytes, room);
         }
-        drop(read);
+        drop((read, room));
         select! {
             biased;
             _ = fetch.acquire_many(missing) => {}
@@ -114,12 +120,19 @@ fn check_session(request: &FetchRequest) -> Result<(), ErrorCode> {
 }
 
 fn size(bytes: i32) -> usize {
-    usize::try_from(bytes).unwrap_or_default().min(LARGEST)
+    usize::try_from(bytes).unwrap_or_default()
 }
 
 /// As in Kafka, a fetch never waits for more than it may get in all.
 fn min_bytes(request: &FetchRequest) -> usize {
     size(request.min_bytes.min(request.max_bytes))
+}
+
+/// The most that a fetch can get, apart from a first batch that exceeds its limits.
+fn most_bytes(request: &FetchRequest) -> usize {
+    let partitions = request.topics.iter().flat_map(|topic| &topic.partitions);
+    let limits = partitions.map(|asked| size(asked.partition_max_bytes));
+    limits.fold(0, usize::saturating_add).min(size(request.max_bytes))
 }
 
 /// The numbers of a topic and of a partition in the response.
@@ -130,6 +143,8 @@ struct Attempt<'a> {
     broker: &'a Broker,
     request: &'a FetchRequest,
     context: &'a Context,
+    /// Whether there is memory for records.
+    has_room: bool,
     response: FetchResponse,
     /// The partitions that wait for the store, and the most bytes that they may bring.
     running: Vec<(ResponseIndex, JoinHandle<Result<FetchedPartition, ErrorCode>>)>,
@@ -148,11 +163,13 @@ impl<'a> Attempt<'a> {
         request: &'a FetchRequest,
         context: &'a Context,
         fetch: &Arc<AppendedBytes>,
+        has_room: bool,
     ) -> Self {
         let mut read = Self {
             broker,
             request,
             context,
+            has_room,
             response: FetchResponse::default(),
             running: Vec::new(),
             reserved: 0,
@@ -202,7 +219,7 @@ impl<'a> Attempt<'a> {
             min_bytes: min_bytes(self.request).saturating_sub(self.bytes),
             partition_max_bytes: size(asked.partition_max_bytes),
             // The first batch is returned whole, whatever the limits (KIP-74).
-            at_least_one: taken == 0,
+            at_least_one: taken == 0 && self.has_room,
             knows_zstd: self.context.version() >= ZSTD,
             preferred: nearest::preferred(
                 &self.broker.state(),

@@ -14,6 +14,7 @@ use tokio::select;
 use tokio::task::consume_budget;
 use tokio::time::{Instant, sleep_until};
 
+use super::room::Room;
 use super::{explained, invalid_request};
 use crate::access::quotas::CONSUMED;
 use crate::broker::Broker;
@@ -28,9 +29,8 @@ mod start;
 
 use member::{Acknowledgements, Member};
 
-/// The longest wait and the largest answer, whatever a client requests.
+/// The longest wait, whatever a client requests.
 const LONGEST: Duration = Duration::from_secs(60);
-const LARGEST: usize = 64 << 20;
 
 /// The mode in which a member gets no more records than it asks for (KIP-1206).
 const RECORD_LIMIT: i8 = 1;
@@ -44,9 +44,11 @@ impl Handle<ShareFetchRequest> for Broker {
         request: ShareFetchRequest,
         context: &Context,
     ) -> Reply<ShareFetchResponse> {
-        let response = fetch(self, request, context).await?;
+        let (response, room) = fetch(self, request, context).await?;
+        let partitions = response.responses.iter().flat_map(|topic| &topic.partitions);
+        let bytes = partitions.flat_map(|data| &data.records).map(Records::len).sum();
         let pause = duration(response.throttle_time_ms);
-        Ok(Answer::now(response).throttled(pause))
+        Ok(room.keep_for(Answer::now(response).throttled(pause), bytes))
     }
 }
 
@@ -56,7 +58,7 @@ async fn fetch(
     broker: &Broker,
     mut request: ShareFetchRequest,
     context: &Context,
-) -> Result<ShareFetchResponse, Refused> {
+) -> Result<(ShareFetchResponse, Room), Refused> {
     let member = Member::admit(broker, context, &request.group_id, &request.member_id).await?;
     let limits = [request.max_wait_ms, request.min_bytes, request.max_bytes, request.max_records];
     if request.is_renew_ack && limits != [0; 4] {
@@ -92,10 +94,12 @@ async fn fetch(
     if let Some(quota) = &quota {
         request.max_bytes = request.max_bytes.min(quota.allowance().unwrap_or(0));
     }
+    request.max_bytes = request.max_bytes.min(broker.storage().limits.max_fetch_bytes);
+    let mut room = Room::default();
     if request.share_session_epoch == CLOSE {
         broker.0.share_sessions.close(member.session());
     } else if !request.is_renew_ack && !partitions.is_empty() {
-        wait_for_records(&member, &request, &partitions, &mut answers).await;
+        room = wait_for_records(&member, &request, &partitions, &mut answers).await;
     }
 
     let has_records = |id: &&_| answers.get(*id).is_some_and(|it| !it.acquired_records.is_empty());
@@ -114,7 +118,7 @@ async fn fetch(
         response.throttle_time_ms =
             quota.charge(response.encoded_len(context.version()).unwrap_or(0));
     }
-    Ok(response)
+    Ok((response, room))
 }
 
 async fn acknowledge(
@@ -207,20 +211,26 @@ async fn wait_for_records(
     request: &ShareFetchRequest,
     partitions: &[PartitionId],
     answers: &mut Answers,
-) {
+) -> Room {
     let end = Instant::now() + duration(request.max_wait_ms).min(LONGEST);
+    let size = |bytes| usize::try_from(bytes).unwrap_or(0);
+    let most_bytes = size(request.max_bytes).min(partitions.len().saturating_mul(read::READ));
     loop {
+        let room = Room::reserve(member.context, most_bytes, end).await;
+        let max_bytes = size(room.limit(request.max_bytes));
+
         // Counts appended bytes from now on, so that nothing is missed between reading and waiting.
         let appended = Arc::new(AppendedBytes::new(0));
-        let ends = acquire(member, request, partitions, &appended, answers).await;
+        let ends = acquire(member, request, partitions, max_bytes, &appended, answers).await;
 
         let is_news =
             |it: &PartitionData| it.error_code.is_error() || !it.acquired_records.is_empty();
         let is_over = member.context.is_closed() || Instant::now() >= end;
-        let has_room = request.max_records > 0 && request.max_bytes > 0;
-        if is_over || !has_room || answers.values().any(is_news) {
-            return;
+        let wants_records = request.max_records > 0 && request.max_bytes > 0;
+        if is_over || !wants_records || answers.values().any(is_news) {
+            return room;
         }
+        drop(room);
         let has_records = member.locks.wait_until(|locks| {
             ends.iter().any(|&(id, end)| {
                 locks
@@ -230,10 +240,10 @@ async fn wait_for_records(
         });
         select! {
             biased;
-            () = member.context.closed() => return,
+            () = member.context.closed() => return Room::default(),
             _ = appended.acquire() => {}
             () = has_records => {}
-            () = sleep_until(end) => return,
+            () = sleep_until(end) => return Room::default(),
         }
         consume_budget().await;
     }
@@ -244,6 +254,7 @@ async fn acquire(
     member: &Member<'_>,
     request: &ShareFetchRequest,
     partitions: &[PartitionId],
+    mut max_bytes: usize,
     appended: &Arc<AppendedBytes>,
     answers: &mut Answers,
 ) -> Vec<(PartitionId, i64)> {
@@ -253,7 +264,6 @@ async fn acquire(
     wish.max_records = request.max_records;
     wish.batch_size = request.batch_size;
     wish.is_exact = request.share_acquire_mode == RECORD_LIMIT;
-    let mut max_bytes = usize::try_from(request.max_bytes).unwrap_or(0).min(LARGEST);
 
     let mut opened = member.open(partitions.iter().copied()).await;
     start::start(member, &mut opened).await;

@@ -15,6 +15,7 @@ const OF_BROKER: &[&str] = &[
     "broker.rack",
     "default.replication.factor",
     "delete.topic.enable",
+    "fetch.max.bytes",
     "group.share.max.share.sessions",
     "group.share.max.size",
     "log.cleaner.backoff.ms",

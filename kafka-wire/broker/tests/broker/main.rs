@@ -10,6 +10,7 @@ mod failures;
 mod format;
 mod invariants;
 mod lease;
+mod memory;
 mod probe;
 mod simulation;
 mod starts;

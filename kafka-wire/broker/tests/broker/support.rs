@@ -101,7 +101,12 @@ pub(crate) fn peer() -> Peer {
 impl Client {
     /// A client, and the server's end of its stream.
     pub(crate) fn pair() -> (Self, DuplexStream) {
-        let (near, far) = tokio::io::duplex(1 << 20);
+        Self::pair_of(1 << 20)
+    }
+
+    /// The same with a stream that buffers so many bytes.
+    pub(crate) fn pair_of(bytes: usize) -> (Self, DuplexStream) {
+        let (near, far) = tokio::io::duplex(bytes);
         (Self(Connection::new(near, DecodeOptions::new())), far)
     }
 

@@ -107,6 +107,7 @@ const OF_BROKERS: &[(&str, &str, Tour)] = &[
 /// What needs more than a tour, and has tests of its own. So have the settings of the coordinators.
 const TESTED_ELSEWHERE: &[&str] = &[
     "connections.max.idle.ms",
+    "fetch.max.bytes",
     "log.cleaner.dedupe.buffer.size",
     "max.connections",
     "max.connections.per.ip",

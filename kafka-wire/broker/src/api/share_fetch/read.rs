@@ -16,7 +16,7 @@ use crate::error::Error;
 use crate::log::{AppendedBytes, PartitionLog, ReadBatches};
 
 /// The most bytes to read from a partition at once, since a member may get only a few of them.
-const READ: usize = 1 << 20;
+pub(super) const READ: usize = 1 << 20;
 
 #[derive(Default)]
 pub(super) struct Found {

@@ -1,0 +1,99 @@
+//! The memory for responses that the connections of a gate share.
+//!
+//! A handler that can choose the size of its response reserves memory first, and gets less the fuller
+//! the pool is. Any other response exists before it is counted, so the pool can be overdrawn.
+
+use std::sync::Arc;
+use std::sync::atomic::AtomicUsize;
+use std::sync::atomic::Ordering::SeqCst;
+
+use ::tokio::sync::Notify;
+
+/// A response up to this size does not count.
+pub(super) const UNCOUNTED: usize = 8 << 10;
+/// The smallest grant, so that a fetch is still worth its round trip.
+const LEAST_GRANTED: usize = 64 << 10;
+/// The smallest reservation. A fetch gets its first batch whole, and Kafka's default allows a MiB.
+const LEAST_RESERVED: usize = 1 << 20;
+
+#[derive(Debug)]
+pub(super) struct Pool {
+    size: usize,
+    used: AtomicUsize,
+    /// Wakes the handler that has waited longest, which wakes the next.
+    has_room: Notify,
+}
+
+/// Memory for a response, until this is dropped.
+#[derive(Debug)]
+pub struct Reservation {
+    pool: Arc<Pool>,
+    bytes: usize,
+}
+
+impl Pool {
+    pub(super) fn new(size: usize) -> Self {
+        Self { size: size.max(1), used: AtomicUsize::new(0), has_room: Notify::new() }
+    }
+
+    pub(super) fn used(&self) -> usize {
+        self.used.load(SeqCst)
+    }
+
+    pub(super) fn is_full(&self) -> bool {
+        self.used() >= self.size
+    }
+
+    /// Counts `bytes` that exist already.
+    pub(super) fn count(self: &Arc<Self>, bytes: usize) -> Reservation {
+        self.used.fetch_add(bytes, SeqCst);
+        Reservation { pool: Arc::clone(self), bytes }
+    }
+
+    /// Waits while the pool is full. Returns how many of the `wanted` bytes the response may have.
+    pub(super) async fn reserve(self: &Arc<Self>, wanted: usize) -> (usize, Reservation) {
+        let mut has_waited = false;
+        while self.is_full() {
+            self.has_room.notified().await;
+            has_waited = true;
+        }
+
+        let granted = wanted.min(self.grant());
+        let reservation = self.count(granted.max(LEAST_RESERVED));
+        if has_waited && !self.is_full() {
+            self.has_room.notify_one();
+        }
+        (granted, reservation)
+    }
+
+    /// A quarter of an empty pool, and a 64th if half is free. It falls so steeply that a thousand
+    /// responses that nobody reads leave room for the next.
+    fn grant(&self) -> usize {
+        let free = self.size.saturating_sub(self.used()) as f64 / self.size as f64;
+        let squared = free * free;
+        LEAST_GRANTED.max(((self.size / 4) as f64 * squared * squared) as usize)
+    }
+}
+
+impl Reservation {
+    pub(super) fn bytes(&self) -> usize {
+        self.bytes
+    }
+
+    /// Holds `bytes` from now on, whether they are free or not.
+    pub(super) fn resize(&mut self, bytes: usize) {
+        let Pool { size, used, has_room } = &*self.pool;
+        let before = std::mem::replace(&mut self.bytes, bytes);
+        if bytes >= before {
+            used.fetch_add(bytes - before, SeqCst);
+        } else if used.fetch_sub(before - bytes, SeqCst) >= *size {
+            has_room.notify_one();
+        }
+    }
+}
+
+impl Drop for Reservation {
+    fn drop(&mut self) {
+        self.resize(0);
+    }
+}
