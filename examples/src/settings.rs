@@ -30,7 +30,7 @@ const OTHER_VARIABLES: [&str; 11] = [
 ];
 
 /// How the words begin that show a name to be about security.
-const SECURITY_WORDS: [&str; 19] = [
+const SECURITY_WORDS: [&str; 20] = [
     "acl",
     "auth",
     "encrypt",
@@ -43,6 +43,7 @@ const SECURITY_WORDS: [&str; 19] = [
     "password",
     "principal",
     "rbac",
+    "reauth",
     "sasl",
     "scram",
     "secur",

@@ -1,7 +1,7 @@
 //! `--http`: probes and metrics, and the question that a standby asks there.
 
 use std::convert::Infallible;
-use std::future::{pending, ready};
+use std::future::pending;
 use std::io;
 
 use examples::address::HostPort;
@@ -13,6 +13,8 @@ use hyper_util::rt::{TokioIo, TokioTimer};
 use kafka_broker::kafka_wire::server::{Gate, Limits};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
+use tokio::sync::Mutex;
+use tokio::task::spawn_blocking;
 use tracing::info;
 
 use crate::metrics;
@@ -50,7 +52,7 @@ pub(crate) async fn ask(address: &HostPort) -> io::Result<Report> {
 }
 
 async fn serve(stream: TcpStream, state: State) -> io::Result<()> {
-    let service = service_fn(|request| ready(Ok::<_, Infallible>(answer(&request, &state))));
+    let service = service_fn(|request| answer(request, &state));
     let mut http = http1::Builder::new();
     http.timer(TokioTimer::new()).half_close(true);
     // A client that leaves or speaks no HTTP is not worth a line in the log.
@@ -58,7 +60,7 @@ async fn serve(stream: TcpStream, state: State) -> io::Result<()> {
     Ok(())
 }
 
-fn answer<B>(request: &Request<B>, state: &State) -> Response<String> {
+async fn answer<B>(request: Request<B>, state: &State) -> Result<Response<String>, Infallible> {
     let report = state.report();
     let (status, body) = match request.uri().path() {
         _ if ![Method::GET, Method::HEAD].contains(request.method()) => {
@@ -68,7 +70,7 @@ fn answer<B>(request: &Request<B>, state: &State) -> Response<String> {
             (StatusCode::SERVICE_UNAVAILABLE, format!("{report}\n"))
         }
         "/health" | "/ready" => (StatusCode::OK, format!("{report}\n")),
-        "/metrics" => match metrics::text(report.role, state.broker().as_ref()) {
+        "/metrics" => match scrape(report.role, state).await {
             Ok(text) => (StatusCode::OK, text),
             Err(error) => (StatusCode::INTERNAL_SERVER_ERROR, format!("{error}\n")),
         },
@@ -80,5 +82,16 @@ fn answer<B>(request: &Request<B>, state: &State) -> Response<String> {
     let plain = HeaderValue::from_static("text/plain; version=0.0.4; charset=utf-8");
     response.headers_mut().insert(CONTENT_TYPE, plain);
     response.headers_mut().insert(ALLOW, HeaderValue::from_static("GET, HEAD"));
-    response
+    Ok(response)
+}
+
+/// Many partitions take long, so this runs on a thread where it delays no client and no probe.
+async fn scrape(role: Role, state: &State) -> io::Result<String> {
+    static ONE_AT_A_TIME: Mutex<()> = Mutex::const_new(());
+    let (turn, broker) = (ONE_AT_A_TIME.lock().await, state.broker());
+    let text = spawn_blocking(move || {
+        let _turn = turn;
+        metrics::text(role, broker.map(|it| it.status()))
+    });
+    text.await?.map_err(io::Error::other)
 }

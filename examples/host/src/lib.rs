@@ -19,6 +19,8 @@ mod process;
 mod security;
 mod state;
 mod subject;
+#[cfg(test)]
+mod tests;
 mod tls;
 
 pub use args::Args;

@@ -64,7 +64,7 @@ impl State {
 
     pub(crate) fn report(&self) -> Report {
         let role = match self.now.borrow().clone() {
-            (Role::Serving, Some(_broker)) if false => Role::CutOff,
+            (Role::Serving, Some(broker)) if !broker.has_lease() => Role::CutOff,
             (role, _) => role,
         };
         Report { role, id: self.id }

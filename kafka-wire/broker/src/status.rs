@@ -90,7 +90,7 @@ impl Broker {
     pub fn status(&self) -> Status {
         let (storage, meter) = (self.storage(), &self.0.meter);
         Status {
-            has_lease: storage.check_running().is_ok() && storage.lease.is_valid(),
+            has_lease: self.has_lease(),
             failing_logs: storage.monitor.failing_logs(),
             apis: self.apis(),
             bytes_in: meter.bytes_in.load(Relaxed),
@@ -101,6 +101,12 @@ impl Broker {
             partitions: self.partitions(),
             group_offsets: self.group_offsets(),
         }
+    }
+
+    /// Same as [`Status::has_lease`], in constant time, for a probe that is asked often.
+    #[must_use]
+    pub fn has_lease(&self) -> bool {
+        self.storage().check_running().is_ok() && self.storage().lease.is_valid()
     }
 
     fn apis(&self) -> BTreeMap<ApiKey, ApiStatus> {

@@ -1,4 +1,4 @@
-//! A full disk, files that shrink, and the recipes of `docs/brokers.md`.
+//! A full disk, files that shrink, and the recipes of `docs/running.md`.
 
 use std::future::pending;
 use std::path::Path;
@@ -34,7 +34,7 @@ fn size(path: &Path) -> u64 {
 
 /// The SQL of the manual's command that starts with these words.
 fn recipe(command: &str) -> &'static str {
-    let manual = include_str!("../../../../docs/brokers.md");
+    let manual = include_str!("../../../../docs/running.md");
     manual.lines().find_map(|line| line.strip_prefix(command)).unwrap().trim_matches([' ', '"'])
 }
 

@@ -1,0 +1,21 @@
+//! The host on a store in memory. `tests/interop/checks/running.py` has TLS, and Kafka's clients.
+
+use clap::Parser;
+use tokio_util::sync::CancellationToken;
+
+use crate::process::Process;
+use crate::{Args, Failure};
+
+mod settings;
+mod standby;
+
+#[derive(Parser)]
+struct Program {
+    #[command(flatten)]
+    host: Args,
+}
+
+async fn process(flags: &str, stop: &CancellationToken) -> Result<Process, Failure> {
+    let program = Program::try_parse_from(["program"].into_iter().chain(flags.split_whitespace()))?;
+    Process::new(&program.host, stop.clone()).await
+}

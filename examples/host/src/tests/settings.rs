@@ -1,0 +1,73 @@
+//! Which settings stop a start.
+
+use super::*;
+
+const PLAIN: &str = "--listen=127.0.0.1:0";
+const SASL: &str = "--set=listeners=SASL_PLAINTEXT://127.0.0.1:0";
+const TLS: &str = "--set=listeners=SSL://127.0.0.1:0";
+
+async fn refusal(flags: &str) -> Option<String> {
+    process(flags, &CancellationToken::new()).await.err().map(|error| error.to_string())
+}
+
+#[tokio::test]
+async fn a_security_setting_without_effect_stops_the_start() {
+    let cases = [
+        (PLAIN, "ssl.client.auth=required"),
+        (PLAIN, "ssl.keystore.location=broker.pem"),
+        (PLAIN, "sasl.enabled.mechanisms=SCRAM-SHA-512"),
+        (PLAIN, "connections.max.reauth.ms=1000"),
+        (PLAIN, "super.users=User:admin"),
+        (PLAIN, "allow.everyone.if.no.acl.found=false"),
+        (PLAIN, "principal.builder.class=Mine"),
+        (PLAIN, "ssl.principal.mapping.rules=RULE:^CN=(.*)$/$1/"),
+        (SASL, "sasl.enabled.mechanisms=SCRAM-SHA-512,PLAIN"),
+        (SASL, "sasl.server.callback.handler.class=Mine"),
+        (SASL, "listener.name.other.sasl.enabled.mechanisms=SCRAM-SHA-512"),
+        (SASL, "scram-sha-256.sasl.jaas.config=x"),
+        (TLS, "ssl.keystore.type=JKS"),
+        (TLS, "ssl.enabled.protocols=TLSv1.1"),
+    ];
+    for (listener, setting) in cases {
+        let error = refusal(&format!("{listener} --set={setting}")).await.expect(setting);
+        assert!(error.contains(setting.split('=').next().unwrap()), "{setting}: {error}");
+    }
+}
+
+#[tokio::test]
+async fn a_listener_is_never_more_open_than_its_settings() {
+    let map = "--set=listener.security.protocol.map";
+    let cases = [
+        ("--set=listeners=SASL_SSL://127.0.0.1:0", "ssl.keystore.location is missing"),
+        (&format!("{PLAIN} --set=listeners=SSL://:1"), "ssl.keystore.location is missing"),
+        (&format!("{PLAIN} {map}=PLAINTEXT:SSL"), "ssl.keystore.location is missing"),
+        (&format!("--set=listeners=OUT://127.0.0.1:0 {map}=UOT:SSL"), "OUT has no protocol"),
+        (&format!("{SASL} --set=advertised.listeners=SASL_SSL://a:1"), "SASL_SSL does not exist"),
+        (&format!("{PLAIN} --first-user=a --first-password-file=b"), "no listener asks"),
+        (&format!("{TLS} --set=ssl.keystore.location=Cargo.toml"), "expected a certificate"),
+    ];
+    for (flags, expected) in cases {
+        let error = refusal(flags).await.expect(flags);
+        assert!(error.contains(expected), "{flags}: {error}");
+    }
+}
+
+#[tokio::test]
+async fn accepts_security_settings_that_hold() {
+    let cases = [
+        (PLAIN, "ssl.client.auth=none --set=ssl.endpoint.identification.algorithm="),
+        (PLAIN, "security.inter.broker.protocol=PLAINTEXT"),
+        (PLAIN, "authorizer.class.name=any --set=super.users=User:admin"),
+        (SASL, "listener.name.sasl_plaintext.sasl.enabled.mechanisms=SCRAM-SHA-512"),
+        (SASL, "connections.max.reauth.ms=1000"),
+    ];
+    for (listener, settings) in cases {
+        assert_eq!(refusal(&format!("{listener} --set={settings}")).await, None, "{settings}");
+    }
+}
+
+#[tokio::test]
+async fn finds_an_invalid_value_without_the_store() {
+    let error = refusal(&format!("{PLAIN} --set=num.partitions=many")).await.unwrap();
+    assert!(error.contains("num.partitions"), "{error}");
+}

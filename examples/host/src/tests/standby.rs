@@ -1,0 +1,188 @@
+//! Two processes on one store, with a paused clock.
+
+use std::cell::{Cell, RefCell};
+use std::future::pending;
+use std::io;
+use std::rc::Rc;
+use std::time::Duration;
+
+use kafka_broker::{Broker, Config, MemoryStore};
+use tokio::time::{Instant, sleep};
+
+use super::*;
+use crate::Opened;
+use crate::election::Election;
+use crate::state::Role::{self, *};
+use crate::state::{Report, State};
+
+const SECOND: Duration = Duration::from_secs(1);
+const LEASE: Duration = Duration::from_secs(5);
+
+/// What a test sees of a process, and does to it.
+struct Side {
+    state: State,
+    stop: CancellationToken,
+    is_blind: Cell<bool>,
+    cannot_open: Cell<bool>,
+    opens: RefCell<Vec<Instant>>,
+    /// Each running task has a clone.
+    tasks: Rc<()>,
+}
+
+impl Side {
+    async fn new() -> (Self, Process) {
+        let stop = CancellationToken::new();
+        let process = process("--listen=127.0.0.1:0", &stop).await.unwrap();
+        let (is_blind, cannot_open, opens, tasks) = Default::default();
+        (Self { state: process.state.clone(), stop, is_blind, cannot_open, opens, tasks }, process)
+    }
+
+    async fn run(&self, mut process: Process, other: &Self, store: &MemoryStore) {
+        let ask = async || match self.is_blind.get() {
+            true => pending().await,
+            false => Ok(other.state.report()),
+        };
+        let open = async |config| {
+            self.opens.borrow_mut().push(Instant::now());
+            if self.cannot_open.get() {
+                return Err("no connection".into());
+            }
+            let (broker, task) = (Broker::open(store.clone(), config).await?, self.tasks.clone());
+            Ok(Opened::new(broker, async move {
+                let _task = task;
+                pending().await
+            }))
+        };
+        process.take_turns(Election::new(LEASE, ask), &open).await.unwrap();
+    }
+
+    fn role(&self) -> Role {
+        self.state.report().role
+    }
+
+    fn opens(&self) -> usize {
+        self.opens.borrow().len()
+    }
+
+    fn has_task(&self) -> bool {
+        Rc::strong_count(&self.tasks) > 1
+    }
+}
+
+/// Starts two processes at once. The first that `test` gets has the lower id.
+async fn pair(test: impl AsyncFnOnce(&Side, &Side, &MemoryStore)) {
+    let mut sides = [Side::new().await, Side::new().await];
+    sides.sort_by_key(|(side, _)| side.state.id);
+    let ([(first, one), (second, two)], store) = (sides, MemoryStore::default());
+
+    let test = async {
+        test(&first, &second, &store).await;
+        first.stop.cancel();
+        second.stop.cancel();
+    };
+    tokio::join!(test, second.run(two, &first, &store), first.run(one, &second, &store));
+}
+
+#[tokio::test(start_paused = true)]
+async fn of_two_that_start_at_once_only_one_opens_the_store() {
+    pair(async |first, second, _| {
+        sleep(SECOND).await;
+        assert_eq!((first.role(), second.role()), (Serving, Standby));
+        sleep(60 * SECOND).await;
+        assert_eq!((first.opens(), second.opens()), (1, 0));
+    })
+    .await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn after_a_signal_the_standby_does_not_wait_for_the_lease() {
+    pair(async |first, second, _| {
+        sleep(SECOND).await;
+        first.stop.cancel();
+        sleep(SECOND / 2).await;
+        assert_eq!((first.role(), second.role()), (Stopped, Serving));
+        assert_eq!((first.has_task(), second.has_task()), (false, true));
+    })
+    .await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_fenced_owner_becomes_the_standby_and_can_take_over_again() {
+    pair(async |first, second, _| {
+        sleep(SECOND).await;
+        second.is_blind.set(true);
+        sleep(60 * SECOND).await;
+        assert_eq!((first.role(), second.role()), (Standby, Serving));
+        assert_eq!((first.opens(), second.opens(), first.has_task()), (1, 1, false));
+
+        second.stop.cancel();
+        sleep(SECOND).await;
+        assert_eq!((first.role(), first.has_task()), (Serving, true));
+    })
+    .await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn two_that_cannot_see_each_other_back_off() {
+    pair(async |first, second, _| {
+        first.is_blind.set(true);
+        second.is_blind.set(true);
+        sleep(1200 * SECOND).await;
+        let mut opens = [first, second].map(|side| side.opens.borrow().clone()).concat();
+        opens.sort();
+        assert!(opens.len() <= 9, "{} starts", opens.len());
+        assert!(opens[opens.len() - 1] - opens[opens.len() - 2] > 300 * SECOND);
+        assert!([first.role(), second.role()].contains(&Serving));
+
+        // One answer ends the backoff.
+        let standby = if first.role() == Standby { first } else { second };
+        standby.is_blind.set(false);
+        sleep(2 * SECOND).await;
+        assert_eq!(standby.role(), Standby);
+        standby.is_blind.set(true);
+        sleep(3 * LEASE).await;
+        assert_eq!(standby.role(), Serving);
+    })
+    .await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_process_that_cannot_open_the_store_gives_way() {
+    pair(async |first, second, _| {
+        first.cannot_open.set(true);
+        sleep(60 * SECOND).await;
+        assert_eq!((first.role(), second.role()), (Standby, Serving));
+        assert_eq!((first.opens(), second.opens()), (1, 1));
+    })
+    .await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_pair_takes_the_store_back_from_a_third_process() {
+    pair(async |first, second, store| {
+        sleep(SECOND).await;
+        let _third = Broker::open(store.clone(), Config::new("third:1")).await;
+        sleep(60 * SECOND).await;
+        assert_eq!((first.role(), second.role()), (Serving, Standby));
+    })
+    .await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn waits_a_lease_for_an_owner_that_is_cut_off_or_gone() {
+    for role in [Some(CutOff), None] {
+        let began = Instant::now();
+        let ask = async || {
+            let role = if began.elapsed() < 60 * SECOND { Some(Starting) } else { role };
+            role.map(|role| Report { role, id: 2 }).ok_or(io::ErrorKind::ConnectionRefused.into())
+        };
+        Election::new(LEASE, ask).until_turn(1).await.unwrap();
+        assert!((64 * SECOND..66 * SECOND).contains(&began.elapsed()));
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_process_is_not_its_own_standby() {
+    let mut election = Election::new(LEASE, async || Ok(Report { role: Standby, id: 1 }));
+    assert!(election.until_turn(1).await.unwrap_err().contains("names this process"));
+}

@@ -1,0 +1,84 @@
+"""A durable broker as a process with probes, and what its manual says."""
+
+import contextlib
+import http.client
+import os
+import pathlib
+import re
+import signal
+import subprocess
+from collections.abc import Iterator, Sequence
+
+from broker import free_ports
+from programs import ROOT, check, settled, tail
+
+MANUAL = (ROOT / "docs/running.md").read_text()
+
+
+def block(language: str) -> str:
+    return re.findall(rf"(?s)```{language}\n(.*?)```", MANUAL)[0]
+
+
+def recipe(start: str) -> str:
+    """The manual's first command that starts with these words."""
+    return next(line for line in MANUAL.splitlines() if line.startswith(start))
+
+
+class Host:
+    """One process, which can be started again. It runs in `folder`."""
+
+    def __init__(self, folder: pathlib.Path) -> None:
+        self.port, self.http = free_ports(2)
+        self.address = f"127.0.0.1:{self.port}"
+        self.folder, self.output = folder, folder / f"output-{self.port}"
+
+    def start(self, command: Sequence[str], variables: dict[str, str]) -> None:
+        inherited = {name: value for name, value in os.environ.items() if not name.startswith("KAFKA_")}
+        command = [*command, f"--http=127.0.0.1:{self.http}"]
+        with self.output.open("ab") as output:
+            self.process = subprocess.Popen(
+                command, stdout=output, stderr=output, cwd=self.folder, env=inherited | variables
+            )
+
+    @contextlib.contextmanager
+    def running(self, command: Sequence[str], variables: dict[str, str] | None = None) -> Iterator["Host"]:
+        self.start(command, variables or {})
+        try:
+            yield self
+        except Exception:
+            print(f"-- the last words of {self.address}:\n{tail(self.output.read_bytes())}", flush=True)
+            raise
+        finally:
+            self.process.kill()
+            self.process.wait()
+
+    def get(self, path: str, method: str = "GET") -> tuple[int, str]:
+        """The status and the body, or 0 without an answer."""
+        try:
+            with contextlib.closing(http.client.HTTPConnection("127.0.0.1", self.http, timeout=10)) as connection:
+                connection.request(method, path)
+                response = connection.getresponse()
+                return response.status, response.read().decode()
+        except OSError:
+            return 0, ""
+
+    def role(self) -> str:
+        check(self.process.poll() is None, f"the broker ended with {self.process.returncode}")
+        return self.get("/health")[1].partition(" ")[0]
+
+    def becomes(self, role: str) -> None:
+        found = settled(self.role, lambda found: found == role, 120)
+        check(found == role, f"{self.address} is {found!r}, not {role}")
+
+    def stop(self) -> None:
+        self.process.send_signal(signal.SIGTERM)
+        check(self.process.wait(60) == 0, f"the broker ended with {self.process.returncode}")
+
+
+@contextlib.contextmanager
+def serving(folder: pathlib.Path, *command: str) -> Iterator[Host]:
+    host = Host(folder)
+    with host.running([*command, f"--listen={host.address}"]):
+        host.becomes("serving")
+        yield host
+        host.stop()

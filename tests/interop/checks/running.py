@@ -1,0 +1,288 @@
+"""The durable brokers as docs/running.md runs them: a compose file's variables, TLS and logins, metrics, backups, and a
+standby under load.
+"""
+
+import argparse
+import concurrent.futures
+import contextlib
+import os
+import pathlib
+import re
+import shlex
+import shutil
+import subprocess
+import tempfile
+from collections.abc import Callable
+from functools import partial
+
+import standby
+from broker import free_ports
+from crashes import ask, create, values
+from database import Postgres, install_postgres
+from durable import QUICK, report
+from hosts import MANUAL, Host, block, recipe, serving
+from programs import CACHE, JAVA, cargo, check, ending, results, run
+from stores import S3_BROKER, install_seaweedfs, s3_tests, seaweedfs
+
+PROMTOOL = CACHE / "prometheus/usr/bin/promtool"
+Part = Callable[[pathlib.Path], str]
+
+
+def shell(line: str, folder: pathlib.Path, *variables: str) -> None:
+    run(["env", *variables, "sh", "-ec", line], folder=folder)
+
+
+def write(address: str, value: str, *settings: str) -> bool:
+    """Whether kcat can write to the topic `t`. It ends at once if its connection fails."""
+    command = ["kcat", "-b", address, "-t", "t", "-p", "0", "-P", *(f"-X{setting}" for setting in settings)]
+    return subprocess.run(command, input=value.encode(), capture_output=True, timeout=120, check=False).returncode == 0
+
+
+def compose(command: list[str], folder: pathlib.Path) -> str:
+    host, inside = Host(folder), free_ports(1)[0]
+    text = re.sub(r"\b2?9092\b", lambda port: str(host.port if port[0] == "9092" else inside), block("yaml"))
+    variables = dict(re.findall(r"(KAFKA_\w+): (.*)", text)) | {"KAFKA_NODE_ID": "7", "KAFKA_NUM_PARTITIONS": "2"}
+    # What such files have for Kafka alone.
+    variables |= {"KAFKA_PROCESS_ROLES": "broker,controller", "KAFKA_CONTROLLER_LISTENER_NAMES": "CONTROLLER"}
+    variables |= {"KAFKA_INTER_BROKER_LISTENER_NAME": "INSIDE", "KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR": "1"}
+    variables["KAFKA_LISTENERS"] += ",CONTROLLER://:9093"
+    (folder / "server.properties").write_text("node.id=3\nnum.partitions=1\n")
+
+    with host.running([*command, "server.properties", "--from-env", "--set=num.partitions=3"], variables):
+        host.becomes("serving")
+        check(write(host.address, "a") and values(host.address, "t", 0) == ["a"], "the outside listener does not serve")
+        for name, port in (("localhost", host.port), ("kafka", inside)):
+            answer = ask(f"127.0.0.1:{port}", "Metadata", 4, Topics=[{"Name": "t"}])
+            nodes = [(node["NodeId"], node["Host"], node["Port"]) for node in answer["Brokers"]]
+            check(nodes == [(7, name, port)], f"port {port} advertises {nodes}")
+            check(len(answer["Topics"][0]["Partitions"]) == 3, "a variable has won over a flag")
+        host.stop()
+    return "both listeners serve"
+
+
+def wildcard(command: list[str], folder: pathlib.Path) -> str:
+    host = Host(folder)
+    with host.running([*command, f"--listen=0.0.0.0:{host.port}"]):
+        host.becomes("serving")
+        node = ask(host.address, "Metadata", 4, Topics=[])["Brokers"][0]
+        host.stop()
+    check(node["Host"] == "localhost" and "advertises localhost" in host.output.read_text(), f"it advertises {node}")
+    return "is not advertised"
+
+
+def certificate(folder: pathlib.Path, name: str, subject: str, is_signed: bool = True) -> None:
+    """Writes NAME.pem with a certificate and its key. The first one is the authority `ca`."""
+    command = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -utf8 -days 2"
+    command += f" -subj {shlex.quote(subject)} -keyout {name}.key -out {name}.crt"
+    if name != "ca":
+        command += " -addext basicConstraints=CA:false -addext subjectAltName=DNS:localhost"
+        command += " -CA ca.crt -CAkey ca.key" * is_signed
+    shell(f"{command}; cat {name}.crt {name}.key >{name}.pem", folder)
+
+
+def logins(program: str, folder: pathlib.Path) -> str:
+    certificate(folder, "ca", "/CN=authority")
+    certificate(folder, "broker", "/CN=broker")
+    host = Host(folder)
+    (folder / "server.properties").write_text(block("properties").replace("9093", str(host.port)))
+    address, tls = f"localhost:{host.port}", [f"ssl.ca.location={folder}/ca.crt", "broker.address.family=v4"]
+
+    def logs_in(password: str, mechanism: str = "SCRAM-SHA-512") -> bool:
+        sasl = ["security.protocol=sasl_ssl", f"sasl.mechanism={mechanism}", "sasl.username=admin"]
+        return write(address, "a", *tls, *sasl, f"sasl.password={password}")
+
+    # The second start keeps the first password.
+    for password in ("first secret", "second secret"):
+        (folder / "password.txt").write_text(f"{password}\n")
+        with host.running([program, *recipe("sqlite_broker").split()[1:]]):
+            host.becomes("serving")
+            check(logs_in("first secret") and logs_in("first secret", "SCRAM-SHA-256"), "the first user cannot write")
+            check(not logs_in("second secret") and not logs_in("first secret", "PLAIN"), "a wrong login has written")
+            for protocol in ("plaintext", "ssl"):
+                has_written = write(address, "a", *tls, f"security.protocol={protocol}", "message.timeout.ms=1000")
+                check(not has_written, f"an anonymous client has written with {protocol}")
+            host.stop()
+    check("secret" not in host.output.read_text(), "the log has a password")
+    return "only the first user writes"
+
+
+def client_certificates(command: list[str], folder: pathlib.Path) -> str:
+    subject = "/C=DE/O=Müller, Meier \\+ Co/CN=app/emailAddress=a@b"
+    for name, its in (("ca", "/CN=authority"), ("broker", "/CN=broker"), ("app", subject), ("other", "/CN=other")):
+        certificate(folder, name, its)
+    certificate(folder, "forged", subject, is_signed=False)
+    # Kafka's principal is what Java makes of the subject.
+    (folder / "Name.java").write_text(
+        "class Name { public static void main(String[] file) throws Exception { System.out.print("
+        '((java.security.cert.X509Certificate) java.security.cert.CertificateFactory.getInstance("X.509")'
+        ".generateCertificate(new java.io.FileInputStream(file[0]))).getSubjectX500Principal().getName()); } }"
+    )
+    principal = run([*JAVA[:4], "Name.java", "app.crt"], folder=folder).decode()
+
+    host = Host(folder)
+    settings = [f"listeners=SSL://localhost:{host.port}", "ssl.keystore.location=broker.pem", "ssl.keystore.type=PEM"]
+    settings += ["ssl.truststore.location=ca.crt", "authorizer.class.name=com.example.Mine"]
+
+    def writes(name: str | None) -> bool:
+        own = [f"ssl.certificate.location={folder}/{name}.crt", f"ssl.key.location={folder}/{name}.key"] if name else []
+        tls = ["security.protocol=ssl", f"ssl.ca.location={folder}/ca.crt", "broker.address.family=v4"]
+        return write(f"localhost:{host.port}", "a", *tls, *own)
+
+    for mode, allowed in (("required", ["app"]), ("requested", ["app", None])):
+        more = [f"ssl.client.auth={mode}", f"super.users=User:{principal};User:ANONYMOUS"]
+        with host.running([*command, *(f"--set={setting}" for setting in settings + more)]):
+            host.becomes("serving")
+            # librdkafka does not send a certificate of an authority that the broker has not named.
+            names = ["app", "other", None] + ["forged"] * (mode == "required")
+            found = [name for name in names if writes(name)]
+            check(found == allowed, f"with certificates {mode}, these have written: {found}")
+            host.stop()
+    check("does not load the class" in host.output.read_text(), "no warning names the foreign authorizer")
+    return f"User:{principal} writes"
+
+
+def install_promtool() -> bool:
+    """Unpacks Debian's package, because installing it would start a server."""
+    if not PROMTOOL.exists() and shutil.which("apt-get"):
+        PROMTOOL.parents[2].mkdir(parents=True, exist_ok=True)
+        unpack = (
+            "apt-get download -qq prometheus && dpkg-deb --fsys-tarfile *.deb | tar -x ./usr/bin/promtool; rm -f *.deb"
+        )
+        subprocess.run(["sh", "-c", unpack], cwd=PROMTOOL.parents[2], capture_output=True, check=False)
+    if not PROMTOOL.exists():
+        print("skipped: promtool cannot be installed")
+    return PROMTOOL.exists()
+
+
+def metrics(command: list[str], folder: pathlib.Path) -> str:
+    with serving(folder, *command) as host:
+        create(host.address, "t", 1)
+        check(write(host.address, "private\nprivate\nprivate"), "cannot write")
+        ask(host.address, "FindCoordinator", 1, Key="g")
+        offsets = [{"Name": "t", "Partitions": [{"PartitionIndex": 0, "CommittedOffset": 1}]}]
+        ask(host.address, "OffsetCommit", 7, GroupId='g"\n', GenerationIdOrMemberEpoch=-1, Topics=offsets)
+        ask(host.address, "Metadata", 4, Topics=[{"Name": "missing"}], AllowAutoTopicCreation=False)
+
+        statuses = [host.get(path)[0] for path in ("/health", "/ready", "/")] + [host.get("/ready", "POST")[0]]
+        check(statuses == [200, 200, 404, 405], f"the probes answer {statuses}")
+        text = host.get("/metrics")[1]
+
+    expected = [r'group_lag{group="g\"\n",partition="0",topic="t"} 2', 'role{role="serving"} 1']
+    expected += ['request_errors_total{api="Metadata",error="UNKNOWN_TOPIC_OR_PARTITION"} 1']
+    for line in expected + re.findall(r"`(kafka_broker_\w+)", MANUAL):
+        check(line in text, f"the metrics lack {line}:\n{text}")
+    check("private" not in text, "the metrics show a record")
+    if install_promtool():
+        run([str(PROMTOOL), "check", "metrics"], input=text.encode())
+    return f"{text.count('# TYPE')} metrics"
+
+
+def restores(
+    first: list[str], second: list[str], back_up: str, restore: str, variables: list[str], folder: pathlib.Path
+) -> str:
+    """Backs up a running broker with a shell command. Without a command to `restore`, the broker stops first."""
+    with serving(folder, *first) as host:
+        check(write(host.address, "before"), "cannot write")
+        if restore:
+            shell(back_up, folder, *variables)
+            check(write(host.address, "lost"), "cannot write after the backup")
+    shell(restore or back_up, folder, *variables)
+
+    with serving(folder, *second) as host:
+        check(write(host.address, "after"), "cannot write after the restore")
+        found = values(host.address, "t", 0)
+    check(found == ["before", "after"], f"the restored broker has {found}")
+    return "the backup opens, and takes writes"
+
+
+def failover(command: standby.Command, port: int, faults: list[str], is_full: bool) -> Part:
+    def with_flags(relay: int) -> tuple[list[str], dict[str, str]]:
+        words, variables = command(relay)
+        return [*words, QUICK, *([] if is_full else ["--lease-ms=3000"])], variables
+
+    return lambda folder: standby.fails_over(folder, with_flags, port, faults, is_timed=is_full)
+
+
+def sqlite_parts(program: str, is_full: bool) -> dict[str, Part]:
+    command = [program, "--data=broker.db"]
+    return {
+        "sqlite, standby": failover(lambda _: (command, {}), 0, ["kill", "stop"], is_full),
+        "sqlite, compose": partial(compose, command),
+        "sqlite, wildcard": partial(wildcard, command),
+        "sqlite, logins": partial(logins, program),
+        "sqlite, certificates": partial(client_certificates, command),
+        "sqlite, metrics": partial(metrics, command),
+        "sqlite, backup": partial(restores, command, command, recipe("sqlite3 -readonly"), recipe("rm -f"), []),
+    }
+
+
+def postgres_parts(program: str, server: Postgres, is_full: bool) -> dict[str, Part]:
+    url, new_url, for_compose, shared = map(server.create, ("old", "new", "compose", "standby"))
+    variables = [f"URL={url}", f"NEW_URL={new_url}", f"PATH={server.programs}:{os.environ['PATH']}"]
+
+    def command(port: int) -> tuple[list[str], dict[str, str]]:
+        return [program, f"--url={shared.replace(f':{server.port}/', f':{port}/')}"], {}
+
+    brokers = [[program, f"--url={each}"] for each in (url, new_url)]
+    return {
+        "postgres, standby": failover(command, server.port, [*standby.FAULTS] if is_full else ["freeze"], is_full),
+        "postgres, compose": partial(compose, [program, f"--url={for_compose}"]),
+        "postgres, backup": partial(restores, *brokers, recipe("pg_dump"), recipe("pg_restore"), variables),
+    }
+
+
+def s3_parts(program: str, bucket: str, is_full: bool) -> dict[str, Part]:
+    port = int(os.environ["AWS_ENDPOINT"].rpartition(":")[2])
+
+    def command(relay: int) -> tuple[list[str], dict[str, str]]:
+        return [program, f"--store={bucket}/standby"], {"AWS_ENDPOINT": f"http://127.0.0.1:{relay}"}
+
+    def backup(folder: pathlib.Path) -> str:
+        brokers = [[program, f"--store=file://{folder}/{name}"] for name in ("old", "new")]
+        return restores(*brokers, "cp -r old new", "", [], folder)
+
+    return {
+        "s3, standby": failover(command, port, [*standby.FAULTS] if is_full else ["cut"], is_full),
+        "s3, compose": partial(compose, [program, f"--store={bucket}/compose"]),
+        "s3, backup": backup,
+    }
+
+
+def in_new_folder(part: Part) -> str:
+    with tempfile.TemporaryDirectory(prefix="running-") as folder:
+        return part(pathlib.Path(folder))
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument(
+        "--full", action="store_true", help="each fault on each store, with the default lease and timed"
+    )
+    parser.add_argument("--stores", nargs="+", default=["sqlite", "postgres", "s3"])
+    parser.add_argument("--only", default="", help="the parts whose name contains this, such as standby")
+    parser.add_argument("--programs", help="the folder with the brokers, instead of building them")
+    given = parser.parse_args()
+
+    def program(name: str) -> str:
+        if given.programs:
+            return str(pathlib.Path(given.programs, name).absolute())
+        if name != "s3_broker":
+            return str(cargo(name))
+        s3_tests("--no-run")
+        return S3_BROKER
+
+    with contextlib.ExitStack() as stack:
+        parts = sqlite_parts(program("sqlite_broker"), given.full) if "sqlite" in given.stores else {}
+        if "postgres" in given.stores and (installed := install_postgres()):
+            parts |= postgres_parts(program("postgres_broker"), stack.enter_context(Postgres(installed)), given.full)
+        if "s3" in given.stores and install_seaweedfs():
+            parts |= s3_parts(program("s3_broker"), stack.enter_context(seaweedfs()), given.full)
+
+        # The standbys mostly wait, so the other parts run beside them.
+        chosen = sorted((name for name in parts if given.only in name), key=lambda name: "standby" not in name)
+        with concurrent.futures.ThreadPoolExecutor(4) as pool:
+            results([pool.submit(report, name, partial(in_new_folder, parts[name])) for name in chosen])
+
+
+if __name__ == "__main__":
+    ending(main)
