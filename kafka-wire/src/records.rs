@@ -113,3 +113,6 @@ pub use validate::{
     InvalidRecord, InvalidRecordKind, ValidatedBatch, ValidationError, ValidationErrorKind,
     ValidationOptions,
 };
+// For the crates of this workspace, which require exactly this version.
+#[doc(hidden)]
+pub use validate::PlainRecords as __PlainRecords;

@@ -19,6 +19,7 @@ use crate::metadata::state::State;
 use crate::runtime::locks::Shared;
 use crate::runtime::work::Work;
 use crate::store::memory::MemoryStore;
+use crate::validator::calls::Calls;
 
 /// A Kafka broker on a [`Store`](crate::Store). Clones share it, and it stops when the last one is dropped.
 ///
@@ -40,6 +41,7 @@ pub(crate) struct Parts {
     pub(crate) housekeeping: Arc<Housekeeping>,
     pub(crate) cleaner: Arc<Cleaner>,
     pub(crate) work: Work,
+    pub(crate) validator: Option<Calls>,
     pub(crate) meters: Meters,
     /// Counts the requests of the broker's servers.
     pub(crate) meter: Arc<__Meter>,

@@ -10,6 +10,7 @@ use kafka_wire::records::{Compression, TimestampType, ValidationOptions};
 use kafka_wire::server::Refused;
 
 mod check;
+mod declared;
 mod describe;
 mod effect;
 pub(crate) mod features;
@@ -21,6 +22,7 @@ mod row;
 mod table;
 mod values;
 
+pub(crate) use declared::Declared;
 pub(crate) use describe::{Described, is_sensitive};
 pub(crate) use effect::has_effect;
 use given::Entry;
@@ -53,6 +55,8 @@ pub(crate) struct Configs {
     bytes: usize,
     /// The name of the node whose own configs take effect. With several nodes, it is empty.
     only_node: KafkaString,
+    /// The host's own configs of topics.
+    declared: Vec<Declared>,
     /// What a topic has unless it sets something else.
     pub(crate) topic_defaults: Arc<Values>,
 }

@@ -20,6 +20,7 @@ mod settings;
 mod start;
 mod status;
 mod store;
+mod validator;
 
 #[doc(hidden)]
 #[path = "testing.rs"]
@@ -40,3 +41,4 @@ pub use status::{ApiStatus, GroupOffset, PartitionStatus, Status};
 pub use store::contract::{BrokenRule, CheckOptions, check_store, check_store_with};
 pub use store::memory::{MemoryLog, MemoryStore};
 pub use store::{Block, Log, LogKind, LogName, Store, StoreError};
+pub use validator::{BatchError, ProducedBatch, Validator};

@@ -27,7 +27,8 @@ pub struct Limits {
     /// The produced bytes that wait to be stored in one log: 16 MiB. Beyond it, a request waits for
     /// room until its own timeout.
     pub max_waiting_bytes_per_log: usize,
-    /// The same for all logs together: 256 MiB.
+    /// The same for all logs together: 256 MiB. As many decompressed bytes may wait for a
+    /// [`Validator`](crate::Validator).
     pub max_waiting_bytes: usize,
     /// The memory for the newest records of all logs, which consumers get without a read of the
     /// store: 64 MiB. One log keeps at most 4 MiB, or its last append.

@@ -16,13 +16,15 @@ use crate::access::acls::Acls;
 use crate::access::authorizer::Authorizer;
 use crate::access::rights::Rights;
 use crate::access::users::Users;
-use crate::configs::{Configs, has_effect};
+use crate::configs::{Configs, Declared, has_effect};
 use crate::error::{Error, ErrorKind};
 use crate::limits::Limits;
 use crate::log::storage::{StorageSettings, Tuning};
 use crate::metadata::nodes::{Endpoint, Node, Nodes};
 use crate::runtime::clock::Simulated;
 use crate::store::memory::MemoryStore;
+use crate::validator::Validator;
+use crate::validator::calls::AnyValidator;
 
 /// Where a broker differs from Kafka's defaults. One process gathers the writes of all groups into one
 /// append, so more partitions would only mean more logs to open at each start.
@@ -54,6 +56,8 @@ pub struct Config {
     settings: Pairs,
     pub(crate) limits: Limits,
     authorizer: Option<Arc<dyn Authorizer>>,
+    pub(crate) validator: Option<Arc<dyn AnyValidator>>,
+    topic_configs: Vec<Declared>,
     lease: Duration,
     skips_damage: bool,
     pub(crate) testing: TestSettings,
@@ -115,6 +119,8 @@ impl Config {
             settings: Vec::new(),
             limits: Limits::default(),
             authorizer: None,
+            validator: None,
+            topic_configs: Vec::new(),
             lease: LEASE,
             skips_damage: false,
             testing: TestSettings::default(),
@@ -149,6 +155,35 @@ impl Config {
     /// Lets `authorizer` decide who may do what, in place of Kafka's ACLs.
     pub fn with_authorizer(self, authorizer: impl Authorizer) -> Self {
         Self { authorizer: Some(Arc::new(authorizer)), ..self }
+    }
+
+    /// Lets `validator` decide which batches clients may store, in place of an earlier one.
+    pub fn with_validator(self, validator: impl Validator) -> Self {
+        Self { validator: Some(Arc::new(validator)), ..self }
+    }
+
+    /// Gives topics a config of your own. Clients set and describe it like Kafka's, and you read it with
+    /// [`TopicInfo::config`](crate::TopicInfo::config). Choose a prefix that Kafka does not use.
+    ///
+    /// `check` gets each new value, without blanks around it. If it fails, the client gets
+    /// `INVALID_CONFIG` with the error's text. It must not block or call the broker.
+    ///
+    /// ```
+    /// # let config = kafka_broker::Config::new("localhost:9092");
+    /// let config = config.with_topic_config("acme.max.depth", "8", str::parse::<u8>);
+    /// ```
+    ///
+    /// A stored value stays if a later start does not declare its config, or has a check that refuses
+    /// it. That start logs a warning. The value is still described and read, and clients can delete it.
+    pub fn with_topic_config<T, E: fmt::Display>(
+        mut self,
+        name: &str,
+        default: &str,
+        check: impl Fn(&str) -> Result<T, E> + Send + Sync + 'static,
+    ) -> Self {
+        let check = move |value: &str| check(value).map(drop).map_err(|why| why.to_string());
+        self.topic_configs.push(Declared::new(name, default, Arc::new(check)));
+        self
     }
 
     /// Sets the lease, which is 5 seconds by default. Zero turns it off.
@@ -205,6 +240,7 @@ impl Config {
         fit_requests(&mut limits, &configs);
         limits.max_fetch_bytes = configs.number("fetch.max.bytes");
         configs.check_times().map_err(refused)?;
+        self.topic_configs.iter().try_for_each(|it| configs.declare(it)).map_err(refused)?;
 
         let mut nodes = match self.testing.nodes.is_empty() {
             true => vec![self.only_node(configs.number("node.id"))?],

@@ -27,6 +27,7 @@ use crate::runtime::work::Work;
 use crate::settings::{Checked, Config};
 use crate::store::erased::AnyStore;
 use crate::store::{LogName, METADATA, Store};
+use crate::validator::calls::Calls;
 
 /// The steps from one epoch to the next try grow sixteenfold, up to five centuries. A clock that says
 /// 1970 at each start adds only that much each time.
@@ -93,6 +94,7 @@ impl Broker {
         let empty = State::new(Arc::clone(storage), nodes, configs, rights, testing.users.clone());
         let metadata = Metadata::new(empty.clone());
         persist(storage, || metadata.load(empty.clone())).await?;
+        metadata.state().configs.name_undeclared();
         if metadata.state().start.starts > 0 {
             storage.doubt_opens();
         }
@@ -143,6 +145,8 @@ impl Broker {
         let housekeeping = Arc::new(Housekeeping::new(&metadata));
         let cleaner = Arc::new(Cleaner::new(&metadata, config.testing.cleaning));
         let (work, memory) = (Work::new(), config.testing.memory.clone());
+        let max_bytes = config.limits.max_waiting_bytes;
+        let validator = config.validator.clone().map(|it| Calls::new(it, max_bytes));
         let broker = Self(Arc::new(Parts {
             running,
             metadata,
@@ -153,6 +157,7 @@ impl Broker {
             housekeeping,
             cleaner,
             work,
+            validator,
             meters: Meters::default(),
             meter: Arc::default(),
             has_late_topics: config.testing.has_late_topics,

@@ -7,6 +7,7 @@
 mod batch;
 mod error;
 mod options;
+mod plain;
 mod rebuild;
 mod record;
 
@@ -31,6 +32,7 @@ use record::{Fields, Flaw, Mode, Source};
 pub use batch::ValidatedBatch;
 pub use error::{InvalidRecord, InvalidRecordKind, ValidationError, ValidationErrorKind};
 pub use options::ValidationOptions;
+pub use plain::PlainRecords;
 
 impl ValidationOptions {
     /// Checks the records of one partition of a Produce request, as Kafka's broker does before it

@@ -7,7 +7,9 @@ use std::time::Duration;
 use kafka_coordinator::Producer;
 use kafka_coordinator::transactions::{Protocol, Verification, Write, produce_error};
 use kafka_wire::messages::produce::*;
-use kafka_wire::records::{TimestampType, ValidatedBatch, ValidationError};
+use kafka_wire::records::{
+    __PlainRecords as PlainRecords, TimestampType, ValidatedBatch, ValidationError,
+};
 use kafka_wire::server::{Answer, Context, Handle, Reply};
 use kafka_wire::{ApiVersion, ErrorCode, KafkaMessage, KafkaString};
 use tokio::time::{Instant, timeout_at};
@@ -19,12 +21,15 @@ use crate::access::quotas::PRODUCED;
 use crate::broker::Broker;
 use crate::error::Error;
 use crate::log::{Appended, Job, PartitionLog, Receipt, load_all};
+use crate::metadata::info::TopicInfo;
 use crate::metadata::state::State;
 use crate::metadata::topics::is_internal;
 use crate::runtime::clock::duration;
 use crate::runtime::distinct::keep_last;
 use crate::runtime::sync::within;
 use crate::runtime::work::is_light;
+use crate::validator::calls::Call;
+use crate::validator::{BatchError, ProducedBatch};
 
 /// The first versions that know `KAFKA_STORAGE_ERROR` and the new leader (KIP-951).
 const STORAGE_ERROR: ApiVersion = 4;
@@ -34,7 +39,7 @@ const NEW_LEADER: ApiVersion = 10;
 const SHORTEST: Duration = Duration::from_secs(1);
 const LONGEST: Duration = Duration::from_secs(120);
 
-/// The memory of the error for one record, with its text.
+/// The least memory of the error for one record, with its text and its encoding.
 const RECORD_ERROR: usize = 256;
 
 /// A valid batch on its way to its log.
@@ -47,6 +52,8 @@ struct Valid {
     batch: ValidatedBatch,
     /// What the transaction's coordinator has allowed.
     verified: Result<Option<Verification>, ErrorCode>,
+    /// The unfinished call of the host's validator.
+    call: Option<Call>,
 }
 
 /// What the checks have found for one partition of a request.
@@ -93,7 +100,7 @@ impl Handle<ProduceRequest> for Broker {
             Box::pin(self.verify_all(id, &mut valid, context)).await;
         }
 
-        let patience = duration(request.timeout_ms).clamp(SHORTEST, LONGEST);
+        let patience = patience(&request);
         let version = context.version();
         let (mut waiting, mut deadline) = (Vec::new(), None);
         for valid in valid {
@@ -124,6 +131,10 @@ impl Handle<ProduceRequest> for Broker {
         });
         Ok(answer.throttled(duration(throttle_time_ms)))
     }
+}
+
+fn patience(request: &ProduceRequest) -> Duration {
+    duration(request.timeout_ms).clamp(SHORTEST, LONGEST)
 }
 
 /// Returns whether the request has a transactional batch.
@@ -173,7 +184,7 @@ impl Broker {
                         all.push(valid);
                         PartitionProduceResponse { index, ..Default::default() }
                     }
-                    Verdict::Invalid(error) => invalid(&error, index, &mut room),
+                    Verdict::Invalid(error) => fitted(error.to_response(index), &mut room),
                     Verdict::Failed(code) => {
                         failed(&self.state(), context, code, topic, index, &mut response)
                     }
@@ -187,6 +198,10 @@ impl Broker {
                 partition_responses,
                 ..Default::default()
             });
+        }
+        if self.0.validator.is_some() {
+            // Boxed, so that other brokers have a small future.
+            all = Box::pin(keep_accepted(all, &mut response, room)).await;
         }
         (response, all)
     }
@@ -203,10 +218,13 @@ impl Broker {
         let admitted = {
             let state = self.state();
             admit(&state, request, context, topic, index).and_then(|(name, log)| {
-                Ok((name.clone(), Arc::clone(log), state.topics.get(name)?.rules))
+                let topic = state.topics.get(name)?;
+                let info = || Box::new(TopicInfo::new(topic, &state.configs));
+                let validator = self.0.validator.as_ref().map(|calls| (calls, info()));
+                Ok((name.clone(), Arc::clone(log), topic.rules, validator))
             })
         };
-        let (topic, log, rules) = match admitted {
+        let (topic, log, rules, validator) = match admitted {
             Ok(admitted) => admitted,
             Err(code) => return Verdict::Failed(code),
         };
@@ -216,14 +234,24 @@ impl Broker {
             (self.storage().clock.wall(), self.storage().limits.decompressor());
         // The topic's own codec is expensive even for uncompressed records.
         let light = !rules.has_codec && is_light(records.as_bytes());
-        let validate = move || rules.validation.validate(&records, version, now, &mut decompressor);
-        match self.0.work.run(context.peer().ip(), light, validate).await {
-            Ok(Ok(batch)) => {
-                Verdict::Accepted(Valid { place, topic, index, log, batch, verified: Ok(None) })
-            }
-            Ok(Err(error)) => Verdict::Invalid(error),
-            Err(code) => Verdict::Failed(code),
-        }
+        let (options, reads) = (rules.validation, validator.is_some());
+        let validate = move || match reads {
+            true => PlainRecords::validate(&options, &records, version, now, &mut decompressor)
+                .map(|(batch, plain)| (batch, Some(plain))),
+            false => Ok((options.validate(&records, version, now, &mut decompressor)?, None)),
+        };
+        let (batch, plain) = match self.0.work.run(context.peer().ip(), light, validate).await {
+            Ok(Ok(validated)) => validated,
+            Ok(Err(error)) => return Verdict::Invalid(error),
+            Err(code) => return Verdict::Failed(code),
+        };
+
+        let call = validator.zip(plain).map(|((calls, topic), records)| {
+            let batch = ProducedBatch { topic: *topic, partition: index, records };
+            // The other half is for the writes of the request's other batches.
+            calls.start(batch, context, patience(request) / 2)
+        });
+        Verdict::Accepted(Valid { place, topic, index, log, batch, verified: Ok(None), call })
     }
 
     /// Asks the coordinator about the batches that would open a transaction in their partitions.
@@ -288,6 +316,51 @@ fn admit<'a>(
     Ok((name, partition.log(&state.storage)))
 }
 
+/// Waits for the host's validator. Returns the batches that it accepts, and answers for the others.
+async fn keep_accepted(
+    all: Vec<Valid>,
+    response: &mut ProduceResponse,
+    mut room: usize,
+) -> Vec<Valid> {
+    let mut accepted = Vec::with_capacity(all.len());
+    for mut valid in all {
+        let verdict = match valid.call.take() {
+            Some(call) => call.verdict().await,
+            None => Ok(()),
+        };
+        let Err(error) = verdict else {
+            accepted.push(valid);
+            continue;
+        };
+
+        if error.code.is_retriable() {
+            postpone(&valid.log, &valid.batch);
+        }
+        if let Some(answer) = answer_at(response, valid.place) {
+            *answer = fitted(refused_by_host(error, &valid), &mut room);
+        }
+    }
+    accepted
+}
+
+fn refused_by_host(error: BatchError, valid: &Valid) -> PartitionProduceResponse {
+    let record_errors = error.records.into_iter().filter_map(|(index, message)| {
+        let batch_index =
+            i32::try_from(index).ok().filter(|it| *it < valid.batch.records_count())?;
+        let batch_index_error_message = Some(message);
+        Some(BatchIndexAndErrorMessage {
+            batch_index,
+            batch_index_error_message,
+            ..Default::default()
+        })
+    });
+    PartitionProduceResponse {
+        record_errors: record_errors.collect(),
+        error_message: Some(error.message),
+        ..refusal(valid.index, error.code)
+    }
+}
+
 /// Waits for room in the log's queue, and starts the write. The request's `deadline` is set when it
 /// first waits.
 async fn enqueue(
@@ -311,23 +384,27 @@ async fn enqueue(
     Ok(Queued { place, receipt, has_append_time })
 }
 
-/// Refuses a batch for lack of room, and keeps its producer's later batches from overtaking it.
+/// Refuses a batch for now, and keeps its producer's later batches from overtaking it.
 fn postpone(log: &PartitionLog, batch: &ValidatedBatch) -> ErrorCode {
     log.with_producers(|producers| producers.postpone(batch, log.storage.clock.wall()));
     ErrorCode::REQUEST_TIMED_OUT
 }
 
-fn report(
+fn answer_at(
     response: &mut ProduceResponse,
     (topic, partition): (usize, usize),
+) -> Option<&mut PartitionProduceResponse> {
+    response.responses.get_mut(topic)?.partition_responses.get_mut(partition)
+}
+
+fn report(
+    response: &mut ProduceResponse,
+    place: (usize, usize),
     result: Result<Appended, Error>,
     has_append_time: bool,
     version: ApiVersion,
 ) {
-    let topic = response.responses.get_mut(topic);
-    let Some(answer) = topic.and_then(|topic| topic.partition_responses.get_mut(partition)) else {
-        return;
-    };
+    let Some(answer) = answer_at(response, place) else { return };
     match result {
         Ok(appended) => {
             answer.base_offset = appended.offset;
@@ -342,12 +419,13 @@ fn report(
     }
 }
 
-/// The answer for invalid records, with as many of their errors as there is `room` for.
-fn invalid(error: &ValidationError, index: i32, room: &mut usize) -> PartitionProduceResponse {
-    let mut answer = error.to_response(index);
-    answer.record_errors.truncate(*room / RECORD_ERROR);
+/// Keeps as many errors of single records as there is `room` for.
+fn fitted(mut answer: PartitionProduceResponse, room: &mut usize) -> PartitionProduceResponse {
+    answer.record_errors.retain(|error| {
+        let text = error.batch_index_error_message.as_deref().map_or(0, str::len);
+        room.checked_sub(RECORD_ERROR.max(2 * text)).map(|left| *room = left).is_some()
+    });
     answer.record_errors.shrink_to_fit();
-    *room -= answer.record_errors.len() * RECORD_ERROR;
     answer
 }
 

@@ -51,7 +51,7 @@ impl Configs {
             || changed().try_for_each(|(name, it)| value(resource, name, &it.written));
         match resource {
             Resource::Topic => {
-                check_values()?;
+                changed().try_for_each(|(name, entry)| self.check_topic_value(name, entry))?;
                 self.check_topic(new)?;
             }
             Resource::Group => {

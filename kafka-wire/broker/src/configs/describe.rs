@@ -48,15 +48,19 @@ impl Configs {
         if !owner.is_empty() {
             names.extend(resource.definitions().filter(|it| it.is_listed()).map(|it| it.name));
         }
+        if resource == Resource::Topic {
+            names.extend(self.declared.iter().map(|config| config.name.as_str()));
+        }
         if resource == Resource::Broker && !owner.is_empty() {
             let layers = self.layers(owner).into_iter();
             names.extend(layers.flat_map(|(given, _)| given.0.keys().map(KafkaString::as_str)));
         }
 
         let names = names.into_iter().filter(|name| is_asked(name));
-        let described = names.filter_map(|name| match resource {
-            Resource::Broker => Some(self.describe_broker(owner, name)),
-            _ => Some(self.describe_other(resource, given, resource.find(name)?)),
+        let described = names.filter_map(|name| match (resource, resource.find(name)) {
+            (Resource::Broker, _) => Some(self.describe_broker(owner, name)),
+            (Resource::Topic, None) => Some(self.describe_declared(given, name)),
+            (_, config) => Some(self.describe_other(resource, given, config?)),
         });
         described.collect()
     }
@@ -65,7 +69,8 @@ impl Configs {
     /// written, and names the source of a value that comes from hours or minutes.
     pub(crate) fn describe_new(&self, given: &Given) -> impl Iterator<Item = Described> {
         let configs = Resource::Topic.definitions();
-        configs.filter(|it| it.is_listed() || given.0.contains_key(it.name)).map(|config| {
+        let configs = configs.filter(|it| it.is_listed() || given.0.contains_key(it.name));
+        let of_kafka = configs.map(|config| {
             let own = given.0.get(config.name).map(|it| (&it.written, source(Resource::Topic)));
             let inherited = self.of_node(&self.only_node, config.synonyms).next();
             let inherited = inherited.map(|(name, entry, source)| {
@@ -77,7 +82,21 @@ impl Configs {
                 None => (config.default.map(Into::into), DEFAULT),
             };
             Described { name: config.name.into(), value, source, ..Described::default() }
-        })
+        });
+        of_kafka.chain(self.declared.iter().map(|it| self.describe_declared(given, &it.name)))
+    }
+
+    /// A config of topics that the host declares, or that it has declared at an earlier start.
+    fn describe_declared(&self, given: &Given, name: &str) -> Described {
+        let own = given.0.get(name).map(|entry| (&entry.used, source(Resource::Topic)));
+        let default = self.declared(name).map(|config| (&config.default, DEFAULT));
+        let layers = own.into_iter().chain(default);
+        let synonyms: Vec<Synonym> =
+            layers.map(|(value, source)| (name.into(), Some(value.clone()), source)).collect();
+
+        let value = synonyms.first().and_then(|(_, value, _)| value.clone());
+        let (source, kind) = (first_source(&synonyms), Kind::Text as i8);
+        Described { name: name.into(), value, source, synonyms, kind, ..Described::default() }
     }
 
     fn describe_broker(&self, node: &str, name: &str) -> Described {

@@ -74,7 +74,7 @@ impl Configs {
     /// Logs the configs that `new` sets on a resource in vain.
     pub(crate) fn name_idle(&self, resource: Resource, owner: &str, new: &Given) {
         let is_idle = |name: &&str| match resource {
-            Resource::Topic => !OF_TOPICS.contains(name),
+            Resource::Topic => !OF_TOPICS.contains(name) && self.declared(name).is_none(),
             Resource::Group => !OF_GROUPS.contains(name),
             // Several nodes are one broker, which follows what is set for all.
             Resource::Broker => {

@@ -78,10 +78,19 @@ impl Resource {
 
     /// The text for a name that such a resource does not have, with the nearest one that it has.
     pub(super) fn unknown(self, name: &str) -> String {
+        self.unknown_among(name, [].into_iter())
+    }
+
+    /// The same for a resource that also has the configs `more`.
+    pub(super) fn unknown_among<'a>(
+        self,
+        name: &str,
+        more: impl Iterator<Item = &'a str>,
+    ) -> String {
         let name = format!("{name:.100}");
         let plain = name.to_lowercase().replace(['_', '-'], ".");
-        let distances =
-            self.definitions().map(|it| (strsim::levenshtein(&plain, it.name), it.name));
+        let known = self.definitions().map(|it| -> &'a str { it.name }).chain(more);
+        let distances = known.map(|known| (strsim::levenshtein(&plain, known), known));
         match distances.min().filter(|(distance, _)| *distance <= name.len() / 2) {
             Some((_, nearest)) => format!("unknown config {name}; the nearest is {nearest}"),
             None => format!("unknown config {name}"),

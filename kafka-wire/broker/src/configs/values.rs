@@ -22,6 +22,8 @@ impl Configs {
     pub(super) fn update_topic_defaults(&mut self) {
         let names = Resource::Topic.definitions().filter(|it| it.is_listed()).map(|it| it.name);
         let value = |name| self.effective(Resource::Topic, &NOTHING, name).into();
-        self.topic_defaults = Arc::new(names.map(|name| (name.into(), value(name))).collect());
+        let declared = self.declared.iter().map(|it| (it.name.clone(), it.default.clone()));
+        let defaults = names.map(|name| (name.into(), value(name))).chain(declared);
+        self.topic_defaults = Arc::new(defaults.collect());
     }
 }

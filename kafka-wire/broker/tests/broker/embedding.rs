@@ -2,10 +2,11 @@
 
 use std::sync::Arc;
 
+use kafka_broker::__testing::{add_listener, add_node};
 use kafka_broker::{Authorizer, Broker, Config, ErrorKind, MemoryStore, Operation, Target};
 use kafka_wire::messages::*;
 use kafka_wire::server::{Context, Handle, Reply};
-use kafka_wire::{ApiKey, ErrorCode as E, KafkaMessage, VersionRange};
+use kafka_wire::{ApiKey, ErrorCode as E, FieldType, KafkaMessage, VersionRange};
 
 use crate::support::*;
 
@@ -117,6 +118,91 @@ async fn each_listener_is_told_its_own_address() {
             [(node.host, node.port), (described.host, described.port), (found.host, found.port)];
         assert!(told.iter().all(|it| it.0 == host && it.1 == port), "{listener}: {told:?}");
     }
+}
+
+fn has_port(ty: &FieldType) -> bool {
+    match ty {
+        FieldType::Struct(of) => {
+            of.fields.iter().any(|it| it.schema_name == "Port" || has_port(&it.ty))
+        }
+        FieldType::Array(element) => has_port(element),
+        _ => false,
+    }
+}
+
+/// Sends a request, and checks that its answer has only addresses of the listener INSIDE.
+async fn ask_inside<M: Sendable<Response: std::fmt::Debug>>(
+    client: &mut Client,
+    request: M,
+    version: i16,
+) -> ApiKey {
+    let answer = format!("{:?}", client.send(&request, version).await);
+    assert!(answer.contains("host: \"inside\", port: 29092"), "{answer}");
+    assert!(!answer.contains("outside") && !answer.contains("port: 9092"), "{answer}");
+    M::API_KEY
+}
+
+/// It takes two nodes, because most of these answers name only a leader that is another node.
+#[tokio::test(start_paused = true)]
+async fn every_answer_with_an_address_has_that_of_its_listener() {
+    let mut config = config().set("offsets.topic.replication.factor", 1);
+    for _ in 0..2 {
+        add_node(&mut config, "outside", 9092, Vec::new());
+        add_listener(&mut config, "INSIDE", "inside", 29092);
+    }
+    let broker = with_orders(MemoryStore::new(), config).await;
+    let topic_id = broker.topics().await.unwrap()[0].id;
+    let server = broker.server().with_listener_name("1/INSIDE");
+    let client = &mut Client::of(&server);
+
+    let find = FindCoordinatorRequest { coordinator_keys: vec!["g".into()], ..Default::default() };
+    let quorum = describe_quorum::RequestTopicData {
+        topic_name: "__cluster_metadata".into(),
+        partitions: vec![Default::default()],
+        ..Default::default()
+    };
+    let quorum = DescribeQuorumRequest { topics: vec![quorum], ..Default::default() };
+    let mut fetch = fetch(("", 1), 0, false);
+    fetch.topics[0].topic_id = topic_id;
+
+    let (group_id, member_id) = (Some("g".into()), Some("m".into()));
+    let partitions = vec![share_fetch::FetchPartition { partition_index: 1, ..Default::default() }];
+    let topics = vec![share_fetch::FetchTopic { topic_id, partitions, ..Default::default() }];
+    let share =
+        ShareFetchRequest { group_id, member_id, topics, max_records: 1, ..Default::default() };
+    let batch = share_acknowledge::AcknowledgementBatch {
+        acknowledge_types: vec![1],
+        ..Default::default()
+    };
+    let partitions = vec![share_acknowledge::AcknowledgePartition {
+        partition_index: 1,
+        acknowledgement_batches: vec![batch],
+        ..Default::default()
+    }];
+    let acknowledge = ShareAcknowledgeRequest {
+        group_id: share.group_id.clone(),
+        member_id: share.member_id.clone(),
+        share_session_epoch: 1,
+        topics: vec![share_acknowledge::AcknowledgeTopic {
+            topic_id,
+            partitions,
+            ..Default::default()
+        }],
+        ..Default::default()
+    };
+
+    let asked = [
+        ask_inside(client, produce(("orders", 1), ANYBODY, None, 1, &["a"]), 12).await,
+        ask_inside(client, fetch, 16).await,
+        ask_inside(client, metadata("orders"), 13).await,
+        ask_inside(client, find, 6).await,
+        ask_inside(client, quorum, 2).await,
+        ask_inside(client, DescribeClusterRequest::default(), 2).await,
+        ask_inside(client, share, 1).await,
+        ask_inside(client, acknowledge, 1).await,
+    ];
+    let with_port = server.apis().filter(|api| has_port(&FieldType::Struct(&api.response.root)));
+    assert_eq!(Vec::from_iter(with_port.map(|api| api.api_key)), asked);
 }
 
 #[tokio::test]

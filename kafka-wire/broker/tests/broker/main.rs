@@ -16,3 +16,5 @@ mod simulation;
 mod starts;
 mod support;
 mod threads;
+mod topic_configs;
+mod validator;

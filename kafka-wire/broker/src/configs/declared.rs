@@ -1,0 +1,91 @@
+//! The configs of topics that the host declares beside Kafka's.
+
+use std::collections::BTreeSet;
+use std::fmt;
+use std::sync::Arc;
+
+use kafka_wire::KafkaString;
+use kafka_wire::server::Refused;
+use tracing::warn;
+
+use super::given::{Entry, invalid};
+use super::kind::trim;
+use super::table::Resource;
+use super::{Configs, check};
+
+/// The most names in the warning about stored values.
+const MOST_NAMES: usize = 200;
+
+type Check = dyn Fn(&str) -> Result<(), String> + Send + Sync;
+
+#[derive(Clone)]
+pub(crate) struct Declared {
+    pub(super) name: KafkaString,
+    pub(super) default: KafkaString,
+    check: Arc<Check>,
+}
+
+impl Declared {
+    pub(crate) fn new(name: &str, default: &str, check: Arc<Check>) -> Self {
+        Self { name: name.into(), default: trim(default).into(), check }
+    }
+
+    fn check(&self, value: &str) -> Result<(), Refused> {
+        (self.check)(value).map_err(|why| invalid(format!("invalid {}: {why:.1000}", self.name)))
+    }
+}
+
+impl fmt::Debug for Declared {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}={}", self.name, self.default)
+    }
+}
+
+impl Configs {
+    /// Adds a config of topics, before the start ends.
+    pub(crate) fn declare(&mut self, config: &Declared) -> Result<(), Refused> {
+        let name = &config.name;
+        let is_legal = |byte: u8| byte.is_ascii_alphanumeric() || b"._-".contains(&byte);
+        if !(1..=249).contains(&name.len()) || !name.bytes().all(is_legal) {
+            let text = format!("invalid topic config {name:?}; write letters, digits, ., _ and -");
+            return Err(invalid(text));
+        }
+        if Resource::Topic.find(name).is_some() || self.declared(name).is_some() {
+            return Err(invalid(format!("topics have the config {name} already")));
+        }
+        config.check(&config.default)?;
+        self.declared.push(config.clone());
+        Ok(())
+    }
+
+    pub(super) fn declared(&self, name: &str) -> Option<&Declared> {
+        self.declared.iter().find(|config| config.name == name)
+    }
+
+    /// Checks the name and the value of a topic's config, whether it is Kafka's or the host's.
+    pub(super) fn check_topic_value(&self, name: &str, entry: &Entry) -> Result<(), Refused> {
+        match self.declared(name) {
+            Some(config) => config.check(&entry.used),
+            None if Resource::Topic.find(name).is_none() => {
+                let declared = self.declared.iter().map(|config| config.name.as_str());
+                Err(invalid(Resource::Topic.unknown_among(name, declared)))
+            }
+            None => check::value(Resource::Topic, name, &entry.written),
+        }
+    }
+
+    /// Logs the stored configs of topics that this start does not declare, or whose values it would
+    /// refuse. They stay, so that a start by an older program loses nothing.
+    pub(crate) fn name_undeclared(&self) {
+        let topics = self.dynamic.get(&Resource::Topic).into_iter().flat_map(|all| all.values());
+        let stale = topics.flat_map(|given| &given.0).filter(|(name, entry)| {
+            Resource::Topic.find(name).is_none()
+                && self.declared(name).is_none_or(|config| config.check(&entry.used).is_err())
+        });
+        let names: BTreeSet<_> = stale.map(|(name, _)| name.as_str()).collect();
+        if !names.is_empty() {
+            let configs = Vec::from_iter(names.into_iter().take(MOST_NAMES));
+            warn!(?configs, "topics keep configs that are not declared, or that fail their checks");
+        }
+    }
+}

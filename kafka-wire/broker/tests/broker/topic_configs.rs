@@ -1,0 +1,130 @@
+//! The configs of topics that the host declares.
+
+use kafka_broker::{Broker, Config, ErrorKind, MemoryStore};
+use kafka_wire::ErrorCode as E;
+use kafka_wire::messages::*;
+
+use crate::support::*;
+
+const DEPTH: &str = "acme.depth";
+/// Kafka's numbers for the sources of a value.
+const OF_TOPIC: i8 = 1;
+const DEFAULT: i8 = 5;
+
+fn with_depth() -> Config {
+    config().with_topic_config(DEPTH, "8", str::parse::<u8>)
+}
+
+/// Sets a config of `orders`, or deletes it. Returns the error with its text.
+async fn alter(broker: &Broker, name: &str, value: Option<&str>) -> (E, String) {
+    let config = incremental_alter_configs::AlterableConfig {
+        name: name.into(),
+        config_operation: value.is_none().into(),
+        value: value.map(Into::into),
+        ..Default::default()
+    };
+    let resource = incremental_alter_configs::AlterConfigsResource {
+        resource_type: 2,
+        resource_name: "orders".into(),
+        configs: vec![config],
+        ..Default::default()
+    };
+    let request =
+        IncrementalAlterConfigsRequest { resources: vec![resource], ..Default::default() };
+    let answer = Client::of(&broker.server()).send(&request, 1).await.responses.remove(0);
+    (answer.error_code, answer.error_message.unwrap_or_default().into())
+}
+
+/// The depth of `orders` and its source. Clients and the host must agree on it.
+async fn depth(broker: &Broker) -> Option<(String, i8)> {
+    let resource = describe_configs::DescribeConfigsResource {
+        resource_type: 2,
+        resource_name: "orders".into(),
+        configuration_keys: None,
+        ..Default::default()
+    };
+    let request = DescribeConfigsRequest { resources: vec![resource], ..Default::default() };
+    let configs = Client::of(&broker.server()).send(&request, 4).await.results.remove(0).configs;
+    let described = configs.into_iter().find(|config| config.name == DEPTH);
+
+    let value = described.as_ref().and_then(|config| config.value.as_deref());
+    assert_eq!(broker.topics().await.unwrap()[0].config(DEPTH), value);
+    described.map(|config| (config.value.unwrap().into(), config.config_source))
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_declared_config_is_checked_altered_and_described() {
+    let broker = with_orders(MemoryStore::new(), with_depth()).await;
+    assert_eq!(depth(&broker).await, Some(("8".into(), DEFAULT)));
+    assert_eq!(alter(&broker, DEPTH, Some(" 3 ")).await.0, E::NONE);
+
+    for (name, text) in [
+        (DEPTH, "invalid acme.depth: number too large to fit in target type"),
+        ("acme.dept", "unknown config acme.dept; the nearest is acme.depth"),
+    ] {
+        assert_eq!(alter(&broker, name, Some("300")).await, (E::INVALID_CONFIG, text.into()));
+    }
+    assert_eq!(depth(&broker).await, Some(("3".into(), OF_TOPIC)));
+
+    assert_eq!(alter(&broker, DEPTH, None).await.0, E::NONE);
+    assert_eq!(depth(&broker).await, Some(("8".into(), DEFAULT)));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_new_topic_gets_a_declared_config() {
+    let broker = Broker::open(MemoryStore::new(), with_depth()).await.unwrap();
+    let refused = broker.create_topic("orders", 1, &[(DEPTH, "deep")]).await.unwrap_err();
+    assert_eq!(refused.kind(), ErrorKind::Refused(E::INVALID_CONFIG));
+
+    let (name, value) = (DEPTH.into(), Some("3".into()));
+    let topic = create_topics::CreatableTopic {
+        name: "orders".into(),
+        num_partitions: 1,
+        replication_factor: 1,
+        configs: vec![create_topics::CreatableTopicConfig { name, value, ..Default::default() }],
+        ..Default::default()
+    };
+    let request = CreateTopicsRequest { topics: vec![topic], ..Default::default() };
+    let created = Client::of(&broker.server()).send(&request, 7).await.topics.remove(0);
+    let told = created.configs.unwrap().into_iter().find(|config| config.name == DEPTH).unwrap();
+    assert_eq!((told.value.as_deref(), told.config_source), (Some("3"), OF_TOPIC));
+    assert_eq!(depth(&broker).await, Some(("3".into(), OF_TOPIC)));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_stored_value_outlasts_starts_that_would_refuse_it() {
+    let store = MemoryStore::new();
+    let broker = with_orders(store.clone(), with_depth()).await;
+    assert_eq!(alter(&broker, DEPTH, Some("3")).await.0, E::NONE);
+    shut_down(broker).await;
+
+    // Small spans make the metadata take snapshots.
+    let stricter = config().with_topic_config(DEPTH, "true", str::parse::<bool>);
+    for config in [Clock::new().config(1, 200), stricter] {
+        let broker = Broker::open(store.clone(), config).await.unwrap();
+        for time in 1000..1030 {
+            assert_eq!(alter(&broker, "retention.ms", Some(&time.to_string())).await.0, E::NONE);
+        }
+        assert_eq!(alter(&broker, DEPTH, Some("4")).await.0, E::INVALID_CONFIG);
+        assert_eq!(depth(&broker).await, Some(("3".into(), OF_TOPIC)));
+        shut_down(broker).await;
+    }
+
+    let broker = Broker::open(store, config()).await.unwrap();
+    assert_eq!(alter(&broker, DEPTH, None).await.0, E::NONE);
+    assert_eq!(depth(&broker).await, None);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_mistake_in_a_declaration_stops_the_start() {
+    for (name, default, text) in [
+        ("retention.ms", "1", "topics have the config retention.ms already"),
+        (DEPTH, "1", "topics have the config acme.depth already"),
+        ("a=b", "1", "invalid topic config \"a=b\""),
+        ("acme.width", "wide", "invalid acme.width: invalid digit"),
+    ] {
+        let config = with_depth().with_topic_config(name, default, str::parse::<u8>);
+        let error = Broker::open(MemoryStore::new(), config).await.unwrap_err();
+        assert!(error.kind() == ErrorKind::Config && error.to_string().contains(text), "{error}");
+    }
+}
