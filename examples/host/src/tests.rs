@@ -1,5 +1,7 @@
 //! The host on a store in memory. `tests/interop/checks/running.py` has TLS, and Kafka's clients.
 
+#![allow(clippy::indexing_slicing, clippy::unwrap_used, reason = "a panic fails the test")]
+
 use clap::Parser;
 use tokio_util::sync::CancellationToken;
 

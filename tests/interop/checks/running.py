@@ -61,12 +61,18 @@ def compose(command: list[str], folder: pathlib.Path) -> str:
 
 
 def wildcard(command: list[str], folder: pathlib.Path) -> str:
-    host = Host(folder)
-    with host.running([*command, f"--listen=0.0.0.0:{host.port}"]):
-        host.becomes("serving")
-        node = ask(host.address, "Metadata", 4, Topics=[])["Brokers"][0]
-        host.stop()
-    check(node["Host"] == "localhost" and "advertises localhost" in host.output.read_text(), f"it advertises {node}")
+    # As in Kafka's image, the variable alone makes the broker listen on all interfaces.
+    for is_flag in (True, False):
+        host = Host(folder)
+        address = f"0.0.0.0:{host.port}"
+        option = f"--listen={address}" if is_flag else "--from-env"
+        with host.running([*command, option], {"KAFKA_ADVERTISED_LISTENERS": f"PLAINTEXT://{address}"}):
+            host.becomes("serving")
+            node = ask(host.address, "Metadata", 4, Topics=[])["Brokers"][0]
+            host.stop()
+        log = host.output.read_text()
+        check((node["Host"], node["Port"]) == ("localhost", host.port), f"it advertises {node}")
+        check("advertises localhost" in log and f"listens on {address}" in log, f"its log is:\n{log}")
     return "is not advertised"
 
 

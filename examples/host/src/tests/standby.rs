@@ -174,7 +174,7 @@ async fn waits_a_lease_for_an_owner_that_is_cut_off_or_gone() {
         let began = Instant::now();
         let ask = async || {
             let role = if began.elapsed() < 60 * SECOND { Some(Starting) } else { role };
-            role.map(|role| Report { role, id: 2 }).ok_or(io::ErrorKind::ConnectionRefused.into())
+            Ok(Report { role: role.ok_or(io::ErrorKind::ConnectionRefused)?, id: 2 })
         };
         Election::new(LEASE, ask).until_turn(1).await.unwrap();
         assert!((64 * SECOND..66 * SECOND).contains(&began.elapsed()));
