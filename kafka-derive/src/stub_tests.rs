@@ -6,6 +6,11 @@ use crate::diagnostic::{Diagnostics, Origin};
 use crate::model::{Goal, Output, Shape};
 use crate::{expand, parse, validate};
 
+#[path = "../../tests/support/seeded.rs"]
+mod seeded;
+
+use seeded::Random;
+
 /// Spellings that can be right, although they look as if they left out a lifetime.
 const OWN_TYPES: &[&str] = &[
     "self::IntArray",
@@ -61,17 +66,7 @@ const FIELD_KEYS: &[&str] = &[
     "replaces",
 ];
 
-/// A seeded xorshift generator.
-struct Random(u64);
-
 impl Random {
-    fn pick<T: Copy>(&mut self, all: &[T]) -> T {
-        self.0 ^= self.0 << 13;
-        self.0 ^= self.0 >> 7;
-        self.0 ^= self.0 << 17;
-        *all.iter().cycle().nth(usize::from(self.0.to_le_bytes()[1])).expect("an element")
-    }
-
     fn ty(&mut self) -> String {
         let types = self.pick(&[OWN_TYPES, OTHER_TYPES]);
         self.pick(CONTAINERS).replace('#', self.pick(types))
@@ -133,7 +128,7 @@ fn is_accepted(source: &str) -> bool {
 
 #[test]
 fn an_item_has_an_error_or_no_stub() {
-    let mut random = Random(0x9e37_79b9_7f4a_7c15);
+    let mut random = Random(1);
     let accepted = (0..1000).filter(|_| is_accepted(&random.item())).count();
     assert!((200..800).contains(&accepted), "{accepted} of 1000 items have no error");
 }

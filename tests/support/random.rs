@@ -6,25 +6,12 @@ use kafka_wire::inspect::{StructValue, Value};
 use kafka_wire::{FieldSchema, FieldType, StructSchema, TaggedFields};
 use uuid::Uuid;
 
-/// A random number generator (xorshift64).
-pub struct Random(pub u64);
+#[path = "seeded.rs"]
+mod seeded;
+
+pub use seeded::Random;
 
 impl Random {
-    pub fn next(&mut self) -> u64 {
-        self.0 ^= self.0 << 13;
-        self.0 ^= self.0 >> 7;
-        self.0 ^= self.0 << 17;
-        self.0
-    }
-
-    pub fn below(&mut self, end: usize) -> usize {
-        usize::try_from(self.next() >> 33).expect("31 bits") % end
-    }
-
-    fn one_in(&mut self, of: usize) -> bool {
-        self.below(of) == 0
-    }
-
     /// A value that `version` can carry. A field that is not in it holds its default, unless the
     /// field is ignorable.
     pub fn structure(

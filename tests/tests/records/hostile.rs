@@ -10,6 +10,7 @@ use kafka_wire::records::{
 
 use crate::batch_bytes::batch;
 use crate::counting::usage;
+use crate::seeded::Random;
 
 /// Batches that Kafka wrote, in every format and with every codec.
 fn kafkas() -> Vec<Vec<u8>> {
@@ -103,13 +104,8 @@ fn every_changed_byte_is_handled() {
 /// Random records, in a batch with a plausible count.
 #[test]
 fn random_bytes_never_panic() {
-    let mut state = 0x9e37_79b9_7f4a_7c15_u64;
-    let mut next = || {
-        state ^= state << 13;
-        state ^= state >> 7;
-        state ^= state << 17;
-        state
-    };
+    let mut random = Random(1);
+    let mut next = || random.next();
     let mut decompressor = Decompressor::new(RecordsOptions::default().with_batch_limit(1 << 16));
     for round in 0..20_000 {
         let length = usize::try_from(next() % 80).expect("small");

@@ -29,6 +29,8 @@ mod reuse;
 mod round_trip;
 #[path = "../../support/sealed.rs"]
 mod sealed;
+#[path = "../../support/seeded.rs"]
+mod seeded;
 mod tree;
 mod validation;
 

@@ -12,6 +12,8 @@ mod invariants;
 mod lease;
 mod memory;
 mod probe;
+#[path = "../../../../tests/support/seeded.rs"]
+mod seeded;
 mod simulation;
 mod starts;
 mod support;

@@ -2,4 +2,6 @@
 #![allow(clippy::indexing_slicing, clippy::unwrap_used, reason = "tests fail by panicking")]
 
 mod groups;
+#[path = "../../../../tests/support/seeded.rs"]
+mod seeded;
 mod transactions;

@@ -158,20 +158,19 @@ fn control(random: &mut Random, kind: u64) -> Result<Vec<u8>, EncodeError> {
     builder.build()
 }
 
-/// A random number generator (splitmix64).
-pub(crate) struct Random(u64);
+#[path = "../../../support/seeded.rs"]
+mod seeded;
+
+/// Random numbers in the types that batches have.
+pub(crate) struct Random(seeded::Random);
 
 impl Random {
     pub(crate) fn new(seed: u64, index: u64) -> Self {
-        let mut random = Self(seed);
-        Self(random.next() ^ index)
+        Self(seeded::Random(seeded::Random(seed).next() ^ index))
     }
 
     fn next(&mut self) -> u64 {
-        self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
-        let mixed = (self.0 ^ self.0 >> 30).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-        let mixed = (mixed ^ mixed >> 27).wrapping_mul(0x94d0_49bb_1331_11eb);
-        mixed ^ mixed >> 31
+        self.0.next()
     }
 
     /// A number from 0 to below `end`.

@@ -10,6 +10,8 @@ mod frames;
 mod listener;
 mod peers;
 mod scripts;
+#[path = "../../../support/seeded.rs"]
+mod seeded;
 
 use std::error::Error;
 use std::process::ExitCode;

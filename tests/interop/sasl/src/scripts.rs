@@ -6,6 +6,7 @@ use kafka_wire::sasl::{SaslError, UNAUTHENTICATED_FRAME_LIMIT};
 use crate::Result;
 use crate::frames::{Frame, api_versions, authenticate, handshake, metadata, raw};
 use crate::peers::ends_authenticated;
+use crate::seeded::Random;
 
 const ALICE: &[u8] = b"\0alice\0secret";
 const ADMIN: &[u8] = b"\0admin\0admin-secret";
@@ -83,14 +84,8 @@ pub fn mutated(address: &str, seed: u64, count: usize) -> Result<usize> {
         vec![handshake("PLAIN", 1)?, authenticate(ALICE, 1)?],
         vec![handshake("PLAIN", 0)?, raw(ALICE)],
     ];
-    let mut random = seed.wrapping_mul(2).wrapping_add(1);
-    // Xorshift. The quality of the numbers does not matter; they only have to follow from `--seed`.
-    let mut below = |limit: usize| {
-        random ^= random << 13;
-        random ^= random >> 7;
-        random ^= random << 17;
-        usize::try_from(random % u64::try_from(limit.max(1)).unwrap_or(1)).unwrap_or(0)
-    };
+    let mut random = Random(seed);
+    let mut below = |limit: usize| random.below(limit.max(1));
     let mut authenticated = 0;
     for _ in 0..count {
         let mut script = right.get(below(right.len())).cloned().unwrap_or_default();

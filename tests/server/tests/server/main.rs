@@ -11,6 +11,8 @@ mod limits;
 mod memory;
 mod replaced;
 mod schedules;
+#[path = "../../../support/seeded.rs"]
+mod seeded;
 mod support;
 #[cfg(feature = "tls")]
 mod tls;

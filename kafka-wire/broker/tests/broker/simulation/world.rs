@@ -13,13 +13,14 @@ use tokio::time::{Instant, sleep};
 
 use super::disk::Disk;
 use super::history::History;
+use crate::seeded::Random;
 use crate::support::{Client, config};
 
 /// How many milliseconds the clock of a process may be behind.
 pub(super) const SKEW: u64 = 3000;
 
 pub(super) struct World {
-    random: AtomicU64,
+    random: Mutex<Random>,
     began: Instant,
     /// Whether the clock is paused. The real one runs on several threads, with shorter waits.
     pub(super) is_paused: bool,
@@ -47,19 +48,12 @@ pub(super) enum Stage {
     Calm,
 }
 
-/// SplitMix64.
-fn next(state: &AtomicU64) -> u64 {
-    let mut bits = state.fetch_add(0x9e37_79b9_7f4a_7c15, Relaxed);
-    bits = (bits ^ (bits >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-    bits = (bits ^ (bits >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
-    bits ^ (bits >> 31)
-}
-
 impl World {
     /// Each seed has its own kind of store, and its own limits.
     pub(super) fn new(seed: u64, is_paused: bool) -> Arc<Self> {
-        let random = AtomicU64::new(seed << 32);
-        let choose = |values: [u64; 3]| values[usize::try_from(next(&random) % 3).unwrap()];
+        let random = Mutex::new(Random(seed << 32));
+        let next = || random.lock().unwrap().next();
+        let choose = |values: [u64; 3]| values[usize::try_from(next() % 3).unwrap()];
         let size = |values| usize::try_from(choose(values)).unwrap();
         let mut limits = Limits::default();
         limits.max_cached_bytes = size([0, 2000, 1 << 20]);
@@ -87,7 +81,7 @@ impl World {
     }
 
     pub(super) fn pick(&self, range: Range<u64>) -> u64 {
-        range.start + next(&self.random) % (range.end - range.start)
+        range.start + self.random.lock().unwrap().next() % (range.end - range.start)
     }
 
     pub(super) fn one_of<T: Copy>(&self, values: &[T]) -> T {

@@ -7,7 +7,8 @@ use kafka_coordinator::groups::assignor::{
     Assignor, GroupSpec, Partition, Range, Subscriber, Uniform,
 };
 
-use super::support::{Random, topic};
+use super::support::topic;
+use crate::seeded::Random;
 
 #[derive(Clone)]
 struct Member {
@@ -49,7 +50,7 @@ fn assign(assignor: &dyn Assignor, topics: &[Topic], members: &[Member]) -> Vec<
 /// Calls `check` with a group before and after each assignment, while members and topics change.
 fn evolve(assignor: &dyn Assignor, alike: bool, check: impl Fn(&[Topic], &[Member], &[Member])) {
     for seed in 0..60 {
-        let mut random = Random::new(seed);
+        let mut random = Random(seed);
         let mut topics: Vec<_> = (0..4).map(|number| topic(number, 1 + random.below(12))).collect();
         let mut members: Vec<Member> = Vec::new();
         for round in 0..20 {

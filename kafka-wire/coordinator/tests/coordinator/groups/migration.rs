@@ -13,7 +13,8 @@ use kafka_wire::messages::{
 use kafka_wire::version_prefixed::{self, VersionPrefixed};
 use kafka_wire::{ErrorCode as E, KafkaString};
 
-use super::support::{Broker, Random, config, enter, join, topic};
+use super::support::{Broker, config, enter, join, topic};
+use crate::seeded::Random;
 
 /// The last version of JoinGroup in which a new member is not sent back for its id.
 const JOIN: i16 = 3;
@@ -184,7 +185,7 @@ fn settle(broker: &mut Broker, members: &mut [Member]) {
 #[test]
 fn in_a_mixed_group_no_partition_has_two_owners_and_every_one_gets_an_owner() {
     for seed in 0..40 {
-        let (mut random, mut config, mut partitions) = (Random::new(seed), config(), 4);
+        let (mut random, mut config, mut partitions) = (Random(seed), config(), 4);
         config.set("group.consumer.migration.policy", "upgrade").unwrap();
         config.group_consumer_assignment_interval_ms = [0, 1000][random.below(2)];
         let (mut broker, first) = classic_group(config.clone(), "range", &[0, 1, 2, 3], b"");

@@ -8,7 +8,8 @@ use kafka_wire::messages::consumer_group_heartbeat::RequestTopicPartitions;
 use kafka_wire::messages::{ConsumerGroupDescribeRequest, ConsumerGroupHeartbeatRequest};
 use uuid::Uuid;
 
-use super::support::{Broker, Random, config, enter, topic};
+use super::support::{Broker, config, enter, topic};
+use crate::seeded::Random;
 
 type Partitions = BTreeSet<(Uuid, i32)>;
 
@@ -84,7 +85,7 @@ fn check_owners(broker: &mut Broker, consumers: &mut [Consumer], seed: u64) -> P
 #[test]
 fn no_partition_has_two_owners_and_every_one_gets_an_owner() {
     for seed in 0..40 {
-        let mut random = Random::new(seed);
+        let mut random = Random(seed);
         let mut config = config();
         config.group_consumer_assignment_interval_ms = [0, 1000][random.below(2)];
         let mut topics: Vec<Topic> = (0..3).map(|n| topic(n, 1 + random.below(6))).collect();

@@ -6,7 +6,8 @@ use kafka_wire::messages::{
     ConsumerGroupDescribeRequest, ConsumerGroupHeartbeatRequest, ConsumerGroupRegularExpressionKey,
 };
 
-use super::support::{Broker, Random, config, enter, topic};
+use super::support::{Broker, config, enter, topic};
+use crate::seeded::Random;
 
 fn broker(names: &[impl AsRef<str>]) -> Broker {
     let named = |(number, name): (_, &str)| Topic { name: name.into(), ..topic(number, 1) };
@@ -62,7 +63,7 @@ fn patterns_have_the_syntax_of_kafka() {
 
 #[test]
 fn a_pattern_is_refused_if_it_costs_too_much() {
-    let mut random = Random::new(1);
+    let mut random = Random(1);
     let name = |_| String::from_iter((0..200).map(|_| ["a", "b"][random.below(2)]));
     let names = Vec::from_iter((0..200).map(name));
     assert_eq!(assigned(&names, "(?:.*){1000}z").as_deref(), Ok(""));

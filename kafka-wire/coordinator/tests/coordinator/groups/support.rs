@@ -12,22 +12,6 @@ use uuid::Uuid;
 
 pub(super) const START: i64 = 1_700_000_000_000;
 
-/// Xorshift: the same seed gives the same case.
-pub(super) struct Random(u64);
-
-impl Random {
-    pub(super) fn new(seed: u64) -> Self {
-        Self(seed.wrapping_mul(0x9e37_79b9_7f4a_7c15) | 1)
-    }
-
-    pub(super) fn below(&mut self, end: usize) -> usize {
-        self.0 ^= self.0 << 13;
-        self.0 ^= self.0 >> 7;
-        self.0 ^= self.0 << 17;
-        usize::try_from(self.0 >> 33).unwrap() % end
-    }
-}
-
 /// The topics are called `t0`, `t1`, and so on.
 pub(super) fn topic(number: usize, partitions: usize) -> Topic {
     let (name, id) = (format!("t{number}").into(), Uuid::from_u128(number as u128 + 1));

@@ -9,18 +9,9 @@ use kafka_coordinator::transactions::{PartitionProducers, Protocol};
 use kafka_wire::records::{Decompressor, ReadCommitted, RecordBatch, Sequence};
 
 use super::support::{Coordinator, START, TIMEOUT_MS, batch};
+use crate::seeded::Random;
 
 const IDS: [&str; 2] = ["a", "b"];
-
-struct Random(u64);
-
-impl Random {
-    fn below(&mut self, end: usize) -> usize {
-        self.0 =
-            self.0.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-        usize::try_from(self.0 >> 33).unwrap() % end
-    }
-}
 
 /// Each batch has one record, so its index is its offset.
 struct Log {
