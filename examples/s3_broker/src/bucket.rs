@@ -12,8 +12,6 @@ use url::Url;
 
 use crate::http::Connector;
 
-pub const NO_CONDITIONS: &str = "the object store has no conditional writes (If-None-Match)";
-
 /// The order in which an object store lists.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Listing {
@@ -66,6 +64,17 @@ impl Bucket {
             Err(object_store::Error::AlreadyExists { .. }) => Ok(false),
             Err(error) => Err(error.into()),
         }
+    }
+
+    /// Creates `name` twice. Some servers ignore the condition, and there two brokers would overwrite
+    /// each other's records.
+    pub async fn check_conditions(&self, name: &str) -> Result<(), StoreError> {
+        let create = || self.create(name, "probe".into());
+        if create().await? && create().await? {
+            let text = "the object store has no conditional writes (If-None-Match)";
+            return Err(StoreError::failed(text));
+        }
+        Ok(())
     }
 
     pub async fn get(&self, name: &str) -> Result<Option<Bytes>, StoreError> {

@@ -24,7 +24,7 @@ use url::Url;
 
 use self::folder::Folder;
 pub use self::log::S3Log;
-use crate::bucket::{Bucket, Listing, NO_CONDITIONS};
+use crate::bucket::{Bucket, Listing};
 
 /// All logs of a broker, each as a chain of objects in a folder below one prefix.
 ///
@@ -53,14 +53,9 @@ impl S3Store {
         prefix: Path,
         listing: Listing,
     ) -> Result<Self, StoreError> {
-        let root = Folder { bucket: Bucket { objects, prefix }, listing };
-
-        // Some servers ignore the condition. There, two brokers would overwrite each other's records.
-        let probe = || root.create("conditional-writes.probe", "probe".into());
-        if probe().await? && probe().await? {
-            return Err(StoreError::failed(NO_CONDITIONS));
-        }
-        Ok(Self { root })
+        let bucket = Bucket { objects, prefix };
+        bucket.check_conditions("conditional-writes.probe").await?;
+        Ok(Self { root: Folder { bucket, listing } })
     }
 }
 

@@ -9,7 +9,7 @@ use object_store::Error::{NotImplemented, Precondition};
 use object_store::{ObjectStoreExt, PutMode, UpdateVersion};
 use url::Url;
 
-use crate::bucket::{Bucket, NO_CONDITIONS};
+use crate::bucket::Bucket;
 
 /// The object that says which format a prefix has. It is the oldest object, and never changes.
 ///
@@ -63,11 +63,7 @@ pub async fn probe(bucket: &Bucket) -> Result<bool, StoreError> {
 }
 
 async fn try_puts(bucket: &Bucket, name: &str) -> Result<bool, StoreError> {
-    // Some servers ignore the condition. There, two brokers would overwrite each other's records.
-    let create = || bucket.create(name, "probe".into());
-    if create().await? && create().await? {
-        return Err(StoreError::failed(NO_CONDITIONS));
-    }
+    bucket.check_conditions(name).await?;
 
     let key = bucket.key(name);
     let put = bucket.objects.put(&key, "probe".into()).await.map_err(|error| {
