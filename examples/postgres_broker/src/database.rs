@@ -1,5 +1,8 @@
 //! Connections to PostgreSQL, each of which runs one statement at a time.
 
+use std::error::Error;
+use std::iter::successors;
+
 use deadpool_postgres::{Manager, Object, Pool};
 use kafka_broker::StoreError;
 use tokio_postgres::types::ToSql;
@@ -26,6 +29,11 @@ impl Database {
     /// # Errors
     /// If the server cannot be reached, or the database belongs to something else. It is not changed then.
     pub async fn connect(url: &str) -> Result<Self, StoreError> {
+        let connected = Self::set_up(url).await.map_err(Box::<dyn Error>::from);
+        connected.map_err(|error| StoreError::failed(with_causes(&*error)))
+    }
+
+    async fn set_up(url: &str) -> Result<Self, StoreError> {
         let mut config: Config = url.parse()?;
         config.options(format!("{OPTIONS} {}", config.get_options().unwrap_or_default()));
         if let (None, Ok(password)) = (config.get_password(), std::env::var("PGPASSWORD")) {
@@ -69,4 +77,10 @@ impl Drop for Busy {
     fn drop(&mut self) {
         drop(self.0.take().map(Object::take));
     }
+}
+
+/// The driver's own text is only "db error".
+pub(crate) fn with_causes(error: &(dyn Error + 'static)) -> String {
+    let causes = successors(Some(error), |&error| error.source());
+    Vec::from_iter(causes.map(ToString::to_string)).join(": ")
 }

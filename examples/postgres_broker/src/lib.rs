@@ -1,7 +1,11 @@
 //! A broker on PostgreSQL: its store, and topics whose records are JSON and appear in a table.
 
+mod copier;
 mod database;
+mod json;
 mod store;
 
+pub use copier::copy_json_topics;
 pub use database::Database;
+pub use json::with_json_topics;
 pub use store::{PostgresLog, PostgresStore};

@@ -64,7 +64,7 @@ class Feeder:
     def attempt(self, partition: int) -> int:
         """Sends the next batch once, and returns the error code."""
         sent = self.sent[partition]
-        new = [f"{partition}-{number}{self.padding}" for number in range(len(sent), len(sent) + 3)]
+        new = [f'{{"{partition}-{number}":"{self.padding}"}}' for number in range(len(sent), len(sent) + 3)]
         records = batch(self.producer_id, 0, len(sent), False, int(time.time() * 1000), [one.encode() for one in new])
         data = [{"Name": "in", "PartitionData": [{"Index": partition, "Records": records}]}]
         response = ask(self.brokers.newest.address, "Produce", 9, Acks=-1, TimeoutMs=30_000, TopicData=data)
@@ -159,10 +159,12 @@ def take_over_from_frozen(brokers: Brokers) -> None:
     take_over(brokers, is_frozen=True)
 
 
-def copy_exactly_once(brokers: Brokers, client: str, faults: Sequence[Callable[[Brokers], None]], seed: int) -> str:
+def copy_exactly_once(
+    brokers: Brokers, client: str, faults: Sequence[Callable[[Brokers], None]], seed: int, **configs: str
+) -> str:
     moments = random.Random(f"{seed} {client}")
     for topic in ("in", "out"):
-        create(brokers.newest.address, topic, len(PARTITIONS))
+        create(brokers.newest.address, topic, len(PARTITIONS), **configs)
     feeder = Feeder(brokers)
 
     with contextlib.closing(Copy(brokers, client)) as copy:

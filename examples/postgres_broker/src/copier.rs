@@ -1,0 +1,113 @@
+//! Copies the committed records of JSON topics to the table `kafka.records`.
+//!
+//! A group's offset says where to go on, so Kafka's tools show the lag. After a crash between an insert
+//! and its commit, the table's primary key drops the records that come again.
+
+use std::collections::HashMap;
+use std::error::Error;
+use std::time::Duration;
+
+use kafka_broker::kafka_wire::ErrorCode;
+use kafka_broker::{Broker, ErrorKind, Record, StoreError, TopicInfo};
+use tokio::time::sleep;
+use tokio_util::task::AbortOnDropHandle;
+use tracing::warn;
+
+use crate::database::{Database, with_causes};
+use crate::json::{is_json, object};
+
+const GROUP: &str = "sql-copier";
+const CHUNK_BYTES: usize = 256 << 10;
+const PAUSE: Duration = Duration::from_secs(1);
+
+/// Copies each partition of each topic with `sql.json=true`, until the broker stops or this is dropped.
+pub async fn copy_json_topics(broker: Broker, database: Database) {
+    // A backlog of copies must not delay the writes of producers.
+    let database = database.separate(4);
+    let (mut topics, mut tasks) = (Vec::new(), HashMap::new());
+
+    while let Ok(changed) = broker.topics_changed(&topics).await {
+        topics = changed;
+        // The tasks that remain in `earlier` end with it.
+        let mut earlier = std::mem::take(&mut tasks);
+        for topic in topics.iter().filter(|topic| is_json(topic)) {
+            for partition in 0..topic.partitions {
+                let task = earlier.remove(&(topic.id, partition)).unwrap_or_else(|| {
+                    let (broker, database, topic) =
+                        (broker.clone(), database.clone(), topic.clone());
+                    let copier = Copier { broker, database, topic, partition };
+                    AbortOnDropHandle::new(tokio::spawn(copier.run()))
+                });
+                tasks.insert((topic.id, partition), task);
+            }
+        }
+    }
+}
+
+struct Copier {
+    broker: Broker,
+    database: Database,
+    topic: TopicInfo,
+    partition: i32,
+}
+
+impl Copier {
+    /// Goes on after each failure. One that repeats is logged once.
+    async fn run(self) {
+        let mut logged = String::new();
+        while let Err(error) = self.copy().await.map_err(|error| with_causes(&*error)) {
+            if error != logged {
+                warn!(topic = %self.topic.name, self.partition, error, "the copy is interrupted");
+                logged = error;
+            }
+            sleep(PAUSE).await;
+        }
+    }
+
+    /// Returns when the topic is deleted.
+    async fn copy(&self) -> Result<(), Box<dyn Error + Send + Sync>> {
+        let Self { broker, topic, partition, .. } = self;
+        let committed = broker.committed_offset(GROUP, topic, *partition).await?;
+        let mut cursor = broker.cursor(topic, *partition, committed);
+        loop {
+            match cursor.next(CHUNK_BYTES).await {
+                Ok(Some(chunk)) => {
+                    self.insert(&chunk.records).await?;
+                    broker.commit_offset(GROUP, topic, *partition, chunk.next_offset).await?;
+                }
+                Ok(None) => return Ok(()),
+                Err(error)
+                    if error.kind() == ErrorKind::Refused(ErrorCode::OFFSET_OUT_OF_RANGE) =>
+                {
+                    warn!(topic = %topic.name, partition, "records were deleted before their copy");
+                    cursor = broker.cursor(topic, *partition, None);
+                }
+                Err(error) => return Err(error.into()),
+            }
+        }
+    }
+
+    async fn insert(&self, records: &[Record]) -> Result<(), StoreError> {
+        let sql = "INSERT INTO kafka.records
+            SELECT $1, $2::text::uuid, $3, record_offset, timestamp_ms, key, value::json, other_value
+            FROM unnest($4::int8[], $5::int8[], $6::bytea[], $7::text[], $8::bytea[])
+                AS given (record_offset, timestamp_ms, key, value, other_value)
+            ON CONFLICT DO NOTHING";
+
+        let offsets = Vec::from_iter(records.iter().map(|record| record.offset));
+        let timestamps = Vec::from_iter(records.iter().map(|record| record.timestamp));
+        let keys = Vec::from_iter(records.iter().map(|record| record.key.as_deref()));
+        let values = records.iter().map(|record| match object(record.value.as_deref()) {
+            Ok(text) => (Some(text), None),
+            Err(_) => (None, record.value.as_deref()),
+        });
+        let (objects, others): (Vec<_>, Vec<_>) = values.unzip();
+
+        let (name, id) = (self.topic.name.as_str(), self.topic.id.to_string());
+        let partition = self.partition;
+        self.database
+            .query(sql, &[&name, &id, &partition, &offsets, &timestamps, &keys, &objects, &others])
+            .await?;
+        Ok(())
+    }
+}

@@ -1,0 +1,33 @@
+//! A durable broker on PostgreSQL: `cargo run -p postgres_broker -- --url postgres://user@host/database`.
+//!
+//! `docs/postgres.md` is its manual, and `examples/host` is the program around it.
+
+use std::process::ExitCode;
+
+use examples::program;
+use host::Opened;
+use kafka_broker::Broker;
+use postgres_broker::{Database, PostgresStore, copy_json_topics, with_json_topics};
+
+/// A Kafka broker that keeps everything in PostgreSQL. A topic with the config sql.json=true accepts
+/// only JSON objects, and its committed records appear in the table kafka.records.
+#[derive(clap::Parser)]
+struct Args {
+    /// postgres://USER@HOST:PORT/DATABASE, which must be empty at the first start. The password comes
+    /// from PGPASSWORD.
+    #[arg(long, value_name = "URL")]
+    url: String,
+    #[command(flatten)]
+    host: host::Args,
+}
+
+#[tokio::main]
+async fn main() -> ExitCode {
+    let args: Args = program::parse();
+    let open = async |config| {
+        let database = Database::connect(&args.url).await?;
+        let broker = Broker::open(PostgresStore::new(&database), with_json_topics(config)).await?;
+        Ok(Opened::new(broker.clone(), copy_json_topics(broker, database)))
+    };
+    host::run("postgres_broker", &args.host, open).await
+}

@@ -1,0 +1,174 @@
+"""The broker on PostgreSQL: the store's contract, `kafka-wire check`, JSON topics through two listeners, and their copy in
+a table while broker and database are killed.
+"""
+
+import argparse
+import concurrent.futures
+import contextlib
+import os
+import pathlib
+import random
+import subprocess
+from collections.abc import Iterator
+from functools import partial
+
+import crashes
+from broker import free_ports, wait_for
+from crashes import ask, committed, create, kill, take_over_from_frozen
+from database import Postgres, install_postgres
+from durable import QUICK, Part, behaves_like_kafka, report
+from programs import HERE, JAVA, PYTHON, ROOT, cargo, check, ending, results, run, settled
+from stores import Brokers
+
+PRODUCERS = {"java": [*JAVA, "Verdicts"], "librdkafka": [PYTHON, str(HERE / "clients/confluent_verdicts.py")]}
+# The table's type takes both of these, which jsonb does not.
+OBJECTS = [r'{"text": "\u0000 é"}', '{"twice": 1, "twice": 2}']
+# What a client says of a valid record and of three invalid ones in one batch. Python's shows only the codes.
+REFUSALS = {
+    "java": ["part of a batch", "expected a map", "EOF", "recursion limit"],
+    "librdkafka": ["_INVALID_DIFFERENT_RECORD", *["INVALID_RECORD: Broker"] * 3],
+}
+
+
+@contextlib.contextmanager
+def started(postgres: Postgres, database: str, *options: str) -> Iterator[Brokers]:
+    with Brokers(cargo("postgres_broker"), f"--url={postgres.create(database)}", QUICK, *options) as brokers:
+        brokers.start()
+        yield brokers
+
+
+def contract(postgres: Postgres) -> str:
+    os.environ["POSTGRES_BROKER_SERVER"] = postgres.url
+    tests = ["cargo", "test", "--locked", "--quiet", "--test", "postgres", "--", "--ignored"]
+    output = run(tests, seconds=1800, folder=ROOT)
+    check(b" 0 passed" not in output, f"the tests did not run: {output!r}")
+    return "holds"
+
+
+def like_kafka(postgres: Postgres, versions: str) -> str:
+    with started(postgres, "rules") as brokers:
+        return behaves_like_kafka(cargo("kafka-wire"), versions, brokers)
+
+
+def expect_rows(postgres: Postgres, database: str, where: str, expected: list[str]) -> None:
+    """Waits for the copy. A row that is wrong is final."""
+
+    def read() -> list[str]:
+        value = "coalesce(value::text, 'other ' || convert_from(other_value, 'UTF8'))"
+        return postgres.query(database, f"SELECT {value} FROM kafka.records WHERE {where} ORDER BY record_offset")
+
+    found = settled(read, lambda rows: rows == expected or rows != expected[: len(rows)])
+    check(found == expected, f"where {where}, the table has {found}, not {expected}")
+
+
+def set_json(address: str, topic: str, value: str) -> int:
+    configs = [{"Name": "sql.json", "ConfigOperation": 0, "Value": value}]
+    resources = [{"ResourceType": 2, "ResourceName": topic, "Configs": configs}]
+    return int(ask(address, "IncrementalAlterConfigs", 1, Resources=resources)["Responses"][0]["ErrorCode"])
+
+
+def produce(client: str, address: str, topic: str, *batches: list[str]) -> list[str]:
+    return run([*PRODUCERS[client], address, topic, *map("\n".join, batches)]).decode().splitlines()
+
+
+def json_topics(postgres: Postgres) -> str:
+    inside, outside = (f"127.0.0.1:{port}" for port in free_ports(2))
+    settings = {
+        "listeners": f"INSIDE://{inside},OUTSIDE://{outside}",
+        "listener.security.protocol.map": "INSIDE:PLAINTEXT,OUTSIDE:PLAINTEXT",
+    }
+    command = [cargo("postgres_broker"), f"--url={postgres.create('json')}"]
+    broker = subprocess.Popen([*command, *(f"--set={key}={value}" for key, value in settings.items())])
+    try:
+        wait_for(inside, broker)
+        for client, address in zip(PRODUCERS, (inside, outside), strict=True):
+            node = ask(address, "Metadata", 12, Topics=[])["Brokers"][0]
+            check(f"{node['Host']}:{node['Port']}" == address, f"{address} advertises {node}")
+            refuses_all_but_objects(postgres, client, address)
+        follows_changes_of_a_topic(postgres, inside)
+    finally:
+        broker.kill()
+        broker.wait()
+    return "only objects are stored and copied"
+
+
+def nested(depth: int) -> str:
+    return '{"a":' * depth + "0" + "}" * depth
+
+
+def refuses_all_but_objects(postgres: Postgres, client: str, address: str) -> None:
+    create(address, client, 1, sql_json="true")
+    verdicts = produce(client, address, client, OBJECTS, ["{}", "[1]", "{", nested(128)], [nested(127)])
+
+    check(verdicts[:2] + verdicts[6:] == ["0", "1", "2"], f"{client} reports {verdicts}")
+    for verdict, text in zip(verdicts[2:6], REFUSALS[client], strict=True):
+        check(text in verdict, f"{client} reports {verdict!r} instead of {text!r}")
+    expect_rows(postgres, "json", f"topic = '{client}'", [*OBJECTS, nested(127)])
+
+
+def follows_changes_of_a_topic(postgres: Postgres, address: str) -> None:
+    create(address, "late", 1)
+    check(produce("librdkafka", address, "late", ["text", "{}"]) == ["0", "1"], "a plain topic refuses records")
+    check(set_json(address, "late", "yes") == 40, "sql.json takes any value")
+    check(set_json(address, "late", "true") == 0, "sql.json cannot be set")
+    expect_rows(postgres, "json", "topic = 'late'", ["other text", "{}"])
+    lag = settled(lambda: committed(address, "sql-copier", "late", [0]), lambda offsets: offsets == [2])
+    check(lag == [2], f"the copier's group has committed {lag}")
+
+    # The same offsets of a new topic are other records.
+    ask(address, "DeleteTopics", 5, TopicNames=["late"], TimeoutMs=60_000)
+    create(address, "late", 1, sql_json="true")
+    transaction(address, "abort", '{"aborted": 1}')
+    transaction(address, "commit", '{"again": 1}')
+    expect_rows(postgres, "json", "topic = 'late' AND value::text LIKE '%1}'", ['{"again": 1}'])
+
+
+def transaction(address: str, end: str, value: str) -> None:
+    script = f"""from confluent_kafka import Producer
+producer = Producer({{"bootstrap.servers": {address!r}, "transactional.id": "json"}})
+producer.init_transactions(); producer.begin_transaction()
+producer.produce("late", {value!r}); producer.flush(); producer.{end}_transaction()"""
+    run([PYTHON, "-c", script])
+
+
+def copy_through_kills(programs: pathlib.Path, client: str, kills: int, seed: int) -> str:
+    def kill_database(_: Brokers) -> None:
+        postgres.kill()
+        postgres.start()
+
+    # A server of its own, since it is killed.
+    with Postgres(programs) as postgres, started(postgres, "copy", "--lease-ms=2000") as brokers:
+        faults = [kill, kill_database, take_over_from_frozen] * kills
+        summary = crashes.copy_exactly_once(brokers, client, faults, seed, sql_json="true")
+        for topic in ("in", "out"):
+            for partition in crashes.PARTITIONS:
+                stored = crashes.values(brokers.newest.address, topic, partition)
+                expect_rows(postgres, "copy", f"topic = '{topic}' AND partition = {partition}", stored)
+    return f"{summary}; the table has each record once"
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--seed", type=int, default=random.randrange(1 << 32), help="of the moments of the faults")
+    parser.add_argument("--kills", type=int, default=1, help="rounds of a killed broker, database, and a takeover")
+    parser.add_argument("--versions", default="newest", help="for `kafka-wire check`: newest, ends or all")
+    parser.add_argument("--only", default="", help="the parts whose name contains this")
+    given = parser.parse_args()
+    print(f"seed {given.seed}", flush=True)
+
+    programs = install_postgres()
+    if not programs:
+        return
+    with Postgres(programs) as postgres, concurrent.futures.ThreadPoolExecutor(4) as pool:
+        parts: dict[str, Part] = {
+            f"kills, {client}": partial(copy_through_kills, programs, client, given.kills, given.seed)
+            for client in crashes.COPIES
+        }
+        parts["check"] = partial(like_kafka, postgres, given.versions)
+        parts["json"] = partial(json_topics, postgres)
+        parts["contract"] = partial(contract, postgres)
+        results([pool.submit(report, name, part) for name, part in parts.items() if given.only in name])
+
+
+if __name__ == "__main__":
+    ending(main)
