@@ -43,9 +43,22 @@ pub async fn run<O: Into<Opened>>(
     open: impl AsyncFn(Config) -> Result<O, Failure>,
 ) -> ExitCode {
     let log = trace_to_stderr(tracing::Level::INFO);
+    #[cfg(unix)]
+    raise_file_limit();
     let result = until_signal(args, async |config| open(config).await.map(Into::into)).await;
     let _ = log.finish();
     program::exit_code(name, result.map(|()| true))
+}
+
+/// Each connection takes a file, and the usual soft limit is 1,024. Java and Go raise it too.
+#[cfg(unix)]
+fn raise_file_limit() {
+    use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
+
+    let limit = getrlimit(Resource::Nofile);
+    if let Err(error) = setrlimit(Resource::Nofile, Rlimit { current: limit.maximum, ..limit }) {
+        tracing::info!(%error, files = limit.current, "cannot raise the limit of open files");
+    }
 }
 
 async fn until_signal(

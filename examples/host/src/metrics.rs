@@ -63,6 +63,8 @@ impl Metrics {
             ),
             ("waiting_bytes", "Produced bytes that wait for the store.", status.waiting_bytes),
             ("cached_bytes", "Bytes of records in memory.", status.cached_bytes),
+            ("request_bytes", "Memory of requests that are not answered.", status.request_bytes),
+            ("response_bytes", "Memory of responses that are not written.", status.response_bytes),
         ];
         for (name, help, level) in levels {
             let gauge = self.gauge(name, help, &[])?;

@@ -3,7 +3,7 @@
 use std::fmt;
 use std::sync::Arc;
 
-use kafka_wire::server::{__Meter, Context};
+use kafka_wire::server::{__Meter, Context, Gate};
 
 use crate::access::authorizer::{Operation, Target};
 use crate::access::quotas::Meters;
@@ -42,6 +42,8 @@ pub(crate) struct Parts {
     pub(crate) cleaner: Arc<Cleaner>,
     pub(crate) work: Work,
     pub(crate) validator: Option<Calls>,
+    /// Counts the connections and the memory of all servers of this broker.
+    pub(crate) gate: Gate,
     pub(crate) meters: Meters,
     /// Counts the requests of the broker's servers.
     pub(crate) meter: Arc<__Meter>,

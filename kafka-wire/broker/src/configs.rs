@@ -17,6 +17,7 @@ pub(crate) mod features;
 mod given;
 mod kafka;
 mod kind;
+mod limits;
 pub(crate) mod offset_reset;
 mod row;
 mod table;
@@ -27,6 +28,7 @@ pub(crate) use describe::{Described, is_sensitive};
 pub(crate) use effect::has_effect;
 use given::Entry;
 pub(crate) use given::{DELETE, Given, MIN_IN_SYNC, SET};
+pub(crate) use limits::set_limit;
 pub(crate) use table::Resource;
 pub(crate) use values::Values;
 

@@ -22,7 +22,7 @@ pub struct Limits {
     pub max_producers: usize,
     /// Groups, with members or with committed offsets: 100,000.
     pub max_groups: usize,
-    /// The memory for all groups: 256 MiB.
+    /// The memory for all groups and the members of share groups: 256 MiB.
     pub max_group_bytes: usize,
     /// The produced bytes that wait to be stored in one log: 16 MiB. Beyond it, a request waits for
     /// room until its own timeout.

@@ -33,7 +33,7 @@ impl Broker {
     /// A server for all APIs of the broker, with its limits. Add APIs of your own to it, replace some or
     /// leave them out, set SASL or a hook, and then [`run`](Self::run) it.
     ///
-    /// For several listeners, clone one server, so that they share the limits. To give one its own
+    /// All servers of a broker count against its limits together. To give a listener its own
     /// address, name it as in [`Config::with_listener`](crate::Config::with_listener).
     #[must_use]
     pub fn server(&self) -> Server {
@@ -58,7 +58,7 @@ impl Broker {
         let server = Server::new::<Api, _>(self.clone())
             .with_features(supported.into(), finalized.collect(), 1)
             .__with_meter(Arc::clone(&self.0.meter))
-            .with_limits(state.storage.limits.server.clone())
+            .with_gate(self.0.gate.clone())
             .with_identity(state.start.cluster_id.clone(), state.nodes.controller());
 
         let lease = &state.storage.lease;

@@ -16,7 +16,7 @@ use crate::access::acls::Acls;
 use crate::access::authorizer::Authorizer;
 use crate::access::rights::Rights;
 use crate::access::users::Users;
-use crate::configs::{Configs, Declared, has_effect};
+use crate::configs::{Configs, Declared, has_effect, set_limit};
 use crate::error::{Error, ErrorKind};
 use crate::limits::Limits;
 use crate::log::storage::{StorageSettings, Tuning};
@@ -34,9 +34,6 @@ const DEFAULTS: [(&str, &str); 4] = [
     ("share.coordinator.state.topic.num.partitions", "1"),
     ("transaction.state.log.num.partitions", "1"),
 ];
-
-/// What a request may have besides one batch of `message.max.bytes`.
-const REQUEST_MARGIN: usize = 64 << 10;
 
 /// The default of the lease, and its bounds.
 const LEASE: Duration = Duration::from_secs(5);
@@ -232,13 +229,12 @@ impl Config {
             configs.fix("", name, value).map_err(refused)?;
 
             let is_id = name == "node.id" && self.testing.nodes.is_empty();
-            let is_limit = set_limit(&mut limits, name, value);
+            let is_limit = set_limit(&mut limits.server, name, value);
             if !(of_groups || of_transactions || is_id || is_limit || has_effect(name)) {
                 idle.insert(name);
             }
         }
-        fit_requests(&mut limits, &configs);
-        limits.max_fetch_bytes = configs.number("fetch.max.bytes");
+        configs.agree_with(&mut limits).map_err(refused)?;
         configs.check_times().map_err(refused)?;
         self.topic_configs.iter().try_for_each(|it| configs.declare(it)).map_err(refused)?;
 
@@ -319,40 +315,6 @@ fn selects_by_rack(configs: &Configs) -> Result<bool, Error> {
         RACK_SELECTOR => Ok(true),
         _ => Err(invalid(format!("invalid replica.selector.class; write {RACK_SELECTOR}"))),
     }
-}
-
-/// Sets one of the server's limits to a value that has been checked. Returns whether `name` is one.
-fn set_limit(limits: &mut Limits, name: &str, value: &str) -> bool {
-    let server = &mut limits.server;
-    match name {
-        "max.connections" => server.max_connections = value.parse().unwrap_or(usize::MAX),
-        "max.connections.per.ip" => {
-            server.max_connections_per_ip = value.parse().unwrap_or(usize::MAX);
-        }
-        "socket.request.max.bytes" => {
-            server.socket_request_max_bytes = value.parse().unwrap_or(usize::MAX);
-        }
-        // A negative time means never.
-        "connections.max.idle.ms" => {
-            server.connections_max_idle =
-                value.parse().map_or(Duration::MAX, Duration::from_millis);
-        }
-        _ => return false,
-    }
-    true
-}
-
-/// Makes room for a batch of `message.max.bytes`, and for a request of `socket.request.max.bytes`.
-fn fit_requests(limits: &mut Limits, configs: &Configs) {
-    let batch = configs.if_set::<usize>("message.max.bytes");
-    let batch = batch.map(|bytes| bytes.saturating_add(REQUEST_MARGIN));
-    let Some(request) = configs.if_set("socket.request.max.bytes").max(batch) else { return };
-
-    let server = &mut limits.server;
-    server.socket_request_max_bytes = server.socket_request_max_bytes.max(request);
-    // With the four bytes of its size.
-    server.queued_max_request_bytes =
-        server.queued_max_request_bytes.max(request.saturating_add(4));
 }
 
 /// Leaves out the values, which may be secret.

@@ -3,8 +3,10 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use kafka_coordinator::Usage;
 use kafka_coordinator::groups::GroupConfig;
 use kafka_coordinator::transactions::{OFFSETS_TOPIC, TransactionConfig};
+use kafka_wire::server::Gate;
 use tokio::time::{Instant, sleep_until};
 use tracing::info;
 
@@ -137,10 +139,11 @@ impl Broker {
         producer_ids: &Arc<ProducerIds>,
         config: &Config,
     ) -> Self {
-        let groups = Arc::new(groups_of(&metadata, groups));
+        let (usage, gate) = (Usage::default(), Gate::new(metadata.storage.limits.server.clone()));
+        let groups = Arc::new(groups_of(&metadata, groups, usage.clone()));
         let transactions =
             Arc::new(transactions_of(&metadata, transactions, producer_ids, &groups));
-        let shares = Arc::new(Shares::new(&metadata, &groups));
+        let shares = Arc::new(Shares::new(&metadata, &groups, usage));
         let share_sessions = Arc::new(ShareSessions::new(&metadata));
         let housekeeping = Arc::new(Housekeeping::new(&metadata));
         let cleaner = Arc::new(Cleaner::new(&metadata, config.testing.cleaning));
@@ -158,6 +161,7 @@ impl Broker {
             cleaner,
             work,
             validator,
+            gate,
             meters: Meters::default(),
             meter: Arc::default(),
             has_late_topics: config.testing.has_late_topics,

@@ -35,6 +35,12 @@ pub struct Status {
     pub waiting_bytes: usize,
     /// The bytes of records in memory; see [`max_cached_bytes`](crate::Limits::max_cached_bytes).
     pub cached_bytes: usize,
+    /// The memory of large requests until they are answered; see
+    /// [`queued_max_request_bytes`](kafka_wire::server::Limits::queued_max_request_bytes).
+    pub request_bytes: usize,
+    /// The memory of large responses until they are written; see
+    /// [`queued_max_response_bytes`](kafka_wire::server::Limits::queued_max_response_bytes).
+    pub response_bytes: usize,
     /// The partitions of all topics, also of the internal ones, sorted by topic and index.
     pub partitions: Vec<PartitionStatus>,
     /// The committed offsets, sorted by group, topic and partition. Share groups have none. A group is
@@ -98,6 +104,8 @@ impl Broker {
             store: storage.monitor.calls(),
             waiting_bytes: storage.waiting_bytes(),
             cached_bytes: storage.cached.load(Relaxed),
+            request_bytes: self.0.gate.queued_request_bytes(),
+            response_bytes: self.0.gate.queued_response_bytes(),
             partitions: self.partitions(),
             group_offsets: self.group_offsets(),
         }

@@ -154,10 +154,10 @@ impl Controls {
         Ok(Self { broker: Broker::open(store.clone(), config).await?, store, max_bytes })
     }
 
-    /// The server's limits, after the configs that change them.
+    /// The gate of the broker's servers.
     #[must_use]
-    pub fn server_limits(&self) -> kafka_wire::server::Limits {
-        self.broker.storage().limits.server.clone()
+    pub fn gate(&self) -> kafka_wire::server::Gate {
+        self.broker.0.gate.clone()
     }
 
     /// The name of the topic with this id.

@@ -7,7 +7,8 @@ use std::sync::atomic::Ordering::Relaxed;
 /// A count that several coordinators share, so that their limits hold for all of them together.
 ///
 /// Give one to [`Groups::with_usage`](crate::groups::Groups::with_usage) for all partitions of
-/// `__consumer_offsets`, and another to
+/// `__consumer_offsets`, the same one to
+/// [`ShareGroups::with_usage`](crate::shares::ShareGroups::with_usage), and another to
 /// [`Transactions::with_usage`](crate::transactions::Transactions::with_usage). Clones share the
 /// count. A coordinator returns its share when it is dropped. Coordinators that run in parallel may
 /// each pass a limit by one request.

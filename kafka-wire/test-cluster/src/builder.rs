@@ -10,7 +10,7 @@ use kafka_broker::__testing::{
 };
 use kafka_broker::{Broker, Config};
 use kafka_wire::sasl::{PasswordMechanism, Passwords};
-use kafka_wire::server::{Gate, ServedBy, Server};
+use kafka_wire::server::{ServedBy, Server};
 use kafka_wire::{ApiKey, ApiVersion, VersionRange};
 
 use crate::cluster::Cluster;
@@ -269,12 +269,11 @@ impl Builder {
         let opened = Controls::open(config, &self.cluster_id, self.limits.max_log_bytes);
         let controls = call(&runtime.handle, opened).map_err(invalid)?;
 
-        let gate = Gate::new(controls.server_limits());
+        let gate = controls.gate();
         let open = self.apis.drain(..).fold(controls.broker.server(), |server, add| add(server));
         let with_sasl = self.with_sasl(open.clone(), &controls.broker);
-        let [open, with_sasl] = [open, with_sasl].map(|server| {
-            server.with_versions(|api| self.versions(api.api_key)).with_gate(gate.clone())
-        });
+        let [open, with_sasl] =
+            [open, with_sasl].map(|server| server.with_versions(|api| self.versions(api.api_key)));
 
         let scene = Scene {
             controls,

@@ -6,7 +6,8 @@ use kafka_wire::server;
 #[derive(Debug, Clone)]
 #[non_exhaustive]
 pub struct Limits {
-    /// Connections, requests and their timeouts, for all nodes together.
+    /// Connections, requests and their timeouts, for all nodes together. The defaults are a
+    /// [broker's](kafka_broker::Limits::server).
     pub server: server::Limits,
     /// The decompressed size of one batch: 64 MiB.
     pub max_batch_bytes: usize,
@@ -33,7 +34,7 @@ pub struct Limits {
 impl Default for Limits {
     fn default() -> Self {
         Self {
-            server: server::Limits::default(),
+            server: kafka_broker::Limits::default().server,
             max_batch_bytes: 64 << 20,
             max_partitions: 100_000,
             max_log_bytes: 1 << 30,

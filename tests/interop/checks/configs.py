@@ -27,9 +27,12 @@ STATIC = [
     "group.consumer.min.session.timeout.ms=6000",
     # On a busy machine, Kafka must not fence its broker, which would fail CreateTopics.
     "broker.session.timeout.ms=600000",
-    # Our program sets these two from its limits.
+    # Our program sets these from its limits.
     "group.max.size=1000",
     "group.consumer.max.size=1000",
+    "max.connections=1000",
+    "max.connections.per.ip=500",
+    "queued.max.request.bytes=536870912",
 ]
 # Not described: where each broker listens and stores, and the defaults that the manual lists as different.
 OWN = re.compile(

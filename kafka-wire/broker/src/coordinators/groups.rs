@@ -32,9 +32,13 @@ struct HostOfGroups(Arc<StateLog>);
 #[derive(Debug)]
 struct Overrides(Weak<Metadata>);
 
-pub(crate) fn groups_of(metadata: &Arc<Metadata>, mut config: GroupConfig) -> GroupCoordinators {
+pub(crate) fn groups_of(
+    metadata: &Arc<Metadata>,
+    mut config: GroupConfig,
+    usage: Usage,
+) -> GroupCoordinators {
     config.overrides = Some(Arc::new(Overrides(Arc::downgrade(metadata))));
-    Coordinators::new(metadata, GroupKind { config, usage: Usage::default() })
+    Coordinators::new(metadata, GroupKind { config, usage })
 }
 
 impl GroupCoordinators {

@@ -3,7 +3,6 @@
 
 use std::collections::BTreeSet;
 use std::io;
-use std::marker::PhantomData;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -12,7 +11,7 @@ use kafka_coordinator::shares::{
     ShareGroups, ShareHost, SharePartitions, ShareService, ShareSettings, ShareState,
 };
 use kafka_coordinator::transactions::OFFSETS_TOPIC;
-use kafka_coordinator::{Record, Timestamp, Write};
+use kafka_coordinator::{Record, Timestamp, Usage, Write};
 use kafka_wire::records::{Decompressor, RecordBatch};
 use kafka_wire::{ErrorCode, KafkaString};
 use uuid::Uuid;
@@ -31,7 +30,8 @@ pub(crate) struct Shares {
     metadata: Arc<Metadata>,
 }
 
-pub(crate) struct ShareKind<S>(PhantomData<fn() -> S>);
+/// Makes the empty state into which a log is replayed.
+pub(crate) struct ShareKind<S>(Box<dyn Fn() -> S + Send + Sync>);
 
 /// A state machine with its place in the broker.
 pub(crate) trait StoredShareState: ShareState {
@@ -44,10 +44,12 @@ pub(crate) trait StoredShareState: ShareState {
 struct HostOfShares(Arc<StateLog>);
 
 impl Shares {
-    pub(crate) fn new(metadata: &Arc<Metadata>, others: &GroupCoordinators) -> Self {
+    pub(crate) fn new(metadata: &Arc<Metadata>, others: &GroupCoordinators, usage: Usage) -> Self {
+        let max_bytes = metadata.storage.limits.max_group_bytes;
+        let no_groups = move || ShareGroups::with_usage(&usage, max_bytes);
         Self {
-            groups: others.beside(ShareKind(PhantomData)),
-            partitions: Coordinators::new(metadata, ShareKind(PhantomData)),
+            groups: others.beside(ShareKind(Box::new(no_groups))),
+            partitions: Coordinators::new(metadata, ShareKind(Box::new(SharePartitions::default))),
             metadata: Arc::clone(metadata),
         }
     }
@@ -171,7 +173,7 @@ impl<S: StoredShareState> CoordinatorKind for ShareKind<S> {
     }
 
     async fn load(&self, state_log: &StateLog, service: &ShareService<S>) -> Result<(), Error> {
-        let mut state = S::default();
+        let mut state = self.0();
         state_log.replay(|batch| replay(&mut state, batch)).await?;
         state.loaded(&state_log.metadata.state());
         service.replace(Some(state));

@@ -2,12 +2,13 @@
 
 use std::time::Duration;
 
-use kafka_broker::{Broker, Limits, Record};
+use kafka_broker::{Broker, Config, Limits, Record};
 use kafka_wire::ErrorCode as E;
 use kafka_wire::frame::encode_request;
+use kafka_wire::messages::describe_configs::DescribeConfigsResource;
 use kafka_wire::messages::fetch::FetchPartition;
-use kafka_wire::messages::{FetchRequest, FetchResponse, ProduceRequest};
-use kafka_wire::server::{Gate, Server};
+use kafka_wire::messages::*;
+use kafka_wire::server::Server;
 use kafka_wire::{ApiKey, Records, RequestHeader};
 use tokio::io::{AsyncWriteExt, DuplexStream, duplex};
 use tokio::task::JoinSet;
@@ -40,12 +41,16 @@ async fn small_requests_of_one_connection_share_their_round_trips() {
     }
 }
 
-/// A broker with a MiB in each partition, in batches of `batch` bytes, and its server's gate.
-async fn with_backlog(batch: usize, change: impl FnOnce(&mut Limits)) -> (Server, Gate) {
+fn limited(change: impl FnOnce(&mut Limits)) -> Config {
     let mut limits = Limits::default();
     change(&mut limits);
-    let gate = Gate::new(limits.server.clone());
-    let broker = Broker::open(Probe::default(), config().with_limits(limits)).await.unwrap();
+    config().with_limits(limits)
+}
+
+/// A broker with a MiB in each partition, in batches of `batch` bytes, and its server.
+async fn with_backlog(batch: usize, config: Config) -> (Server, Broker) {
+    let probe = Probe::default();
+    let broker = Broker::open(probe.clone(), config).await.unwrap();
     broker.create_topic("wide", PARTITIONS.try_into().unwrap(), &[]).await.unwrap();
 
     let record = [Record::new(None, Some(vec![7; batch - 100].into()))];
@@ -54,7 +59,8 @@ async fn with_backlog(batch: usize, change: impl FnOnce(&mut Limits)) -> (Server
             broker.append("wide", partition, &record).await.unwrap();
         }
     }
-    (broker.server().with_gate(gate.clone()), gate)
+    probe.dials().read_delays = [CALL; 10_000].into();
+    (broker.server(), broker)
 }
 
 /// What Java's consumer asks for by default.
@@ -96,7 +102,7 @@ async fn stalled(server: &Server, count: usize) -> Vec<DuplexStream> {
 
 #[tokio::test(start_paused = true)]
 async fn consumers_that_do_not_read_leave_room_for_one_that_does() {
-    let (server, gate) = with_backlog(32 << 10, |_| {}).await;
+    let (server, broker) = with_backlog(32 << 10, config()).await;
     let mut reader = Client::of(&server);
     assert!(bytes_of(&reader.send(&fetch_all(), 12).await) > 49 * MIB);
 
@@ -105,7 +111,7 @@ async fn consumers_that_do_not_read_leave_room_for_one_that_does() {
         streams.extend(stalled(&server, count - streams.len()).await);
         let began = Instant::now();
         let (held, got) =
-            (gate.queued_response_bytes(), bytes_of(&reader.send(&fetch_all(), 12).await));
+            (broker.status().response_bytes, bytes_of(&reader.send(&fetch_all(), 12).await));
         println!("{count} consumers hold {} MiB; the next gets {} KiB", held / MIB, got >> 10);
         assert!((100 * MIB..256 * MIB).contains(&held));
         assert!(got >= 32_000 && began.elapsed() <= CALL);
@@ -113,15 +119,15 @@ async fn consumers_that_do_not_read_leave_room_for_one_that_does() {
 
     drop(streams);
     sleep(SECOND).await;
-    assert_eq!(gate.queued_response_bytes(), 0);
+    assert_eq!(broker.status().response_bytes, 0);
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_full_budget_gives_empty_answers_until_stalled_consumers_are_closed() {
-    let (server, gate) =
-        with_backlog(MIB, |it| it.server.queued_max_response_bytes = 8 * MIB).await;
+    let (server, broker) =
+        with_backlog(MIB, limited(|it| it.server.queued_max_response_bytes = 8 * MIB)).await;
     let _streams = stalled(&server, 50).await;
-    assert!((8 * MIB..9 * MIB).contains(&gate.queued_response_bytes()));
+    assert!((8 * MIB..9 * MIB).contains(&broker.status().response_bytes));
 
     let (mut reader, began) = (Client::of(&server), Instant::now());
     assert_eq!(bytes_of(&reader.send(&fetch_all(), 12).await), 0);
@@ -133,29 +139,30 @@ async fn a_full_budget_gives_empty_answers_until_stalled_consumers_are_closed() 
 
 #[tokio::test(start_paused = true)]
 async fn consumers_take_turns_with_a_budget_for_one_batch() {
-    let (server, gate) = with_backlog(MIB, |it| it.server.queued_max_response_bytes = 1).await;
+    let (server, broker) =
+        with_backlog(MIB, limited(|it| it.server.queued_max_response_bytes = 1)).await;
     let mut all = JoinSet::new();
     for _ in 0..20 {
         let ((mut near, far), server) = (Client::pair_of(4096), server.clone());
         tokio::spawn(async move { server.serve_connection(far, peer()).await });
         // It gets the batch although it asks for more.
-        let request = FetchRequest { min_bytes: 10 << 20, ..fetch_all() };
+        let request = FetchRequest { min_bytes: 10 << 20, max_wait_ms: 9000, ..fetch_all() };
         all.spawn(async move { bytes_of(&near.send(&request, 12).await) });
     }
 
     let began = Instant::now();
     assert!(all.join_all().await.iter().all(|bytes| (MIB / 2..=MIB).contains(bytes)));
-    assert_eq!((began.elapsed(), gate.queued_response_bytes()), (Duration::ZERO, 0));
+    assert!(began.elapsed() <= 20 * CALL && broker.status().response_bytes == 0);
 }
 
 #[tokio::test(start_paused = true)]
 async fn answers_count_while_they_wait_for_a_write_and_polls_count_nothing() {
-    let (probe, gate) = (Probe::default(), Gate::default());
+    let probe = Probe::default();
     let broker = with_orders(probe.clone(), config()).await;
     broker.append("orders", 0, &[value(&"a".repeat(100_000))]).await.unwrap();
     probe.dials().delay = 3 * SECOND;
 
-    let mut client = Client::of(&broker.server().with_gate(gate.clone()));
+    let mut client = Client::of(&broker.server());
     client.queue(&produce(("orders", 1), ANYBODY, None, 1, &["a"]), 12);
     (0..3).for_each(|_| client.queue(&fetch(("orders", 0), 0, false), 12));
     let at_the_end = fetch(("orders", 0), 1, false);
@@ -163,8 +170,128 @@ async fn answers_count_while_they_wait_for_a_write_and_polls_count_nothing() {
 
     let counted = async {
         sleep(SECOND).await;
-        gate.queued_response_bytes()
+        broker.status().response_bytes
     };
     let (_, counted) = tokio::join!(client.receive::<ProduceRequest>(12), counted);
-    assert_eq!((counted / 1000, gate.queued_response_bytes()), (300, 0));
+    assert_eq!((counted / 1000, broker.status().response_bytes), (300, 0));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_share_fetch_gets_less_beside_consumers_that_do_not_read() {
+    let config = limited(|it| it.server.queued_max_response_bytes = 8 * MIB);
+    let (server, broker) = with_backlog(256 << 10, config).await;
+    let mut client = Client::of(&server);
+    client.send(&share_from_the_start("queue"), 1).await;
+    let joined = client.send(&share_join("queue", "member", "wide"), 1).await;
+    let topic_id = joined.assignment.unwrap().topic_partitions[0].topic_id;
+
+    let partitions = (0..PARTITIONS).map(|partition_index| share_fetch::FetchPartition {
+        partition_index,
+        ..Default::default()
+    });
+    let topic = share_fetch::FetchTopic {
+        topic_id,
+        partitions: partitions.collect(),
+        ..Default::default()
+    };
+    let request = ShareFetchRequest {
+        group_id: Some("queue".into()),
+        member_id: Some("member".into()),
+        max_wait_ms: 500,
+        max_bytes: 50 << 20,
+        max_records: 500,
+        batch_size: 500,
+        topics: vec![topic],
+        ..Default::default()
+    };
+
+    let _streams = stalled(&server, 3).await;
+    assert!(broker.status().response_bytes > 2 * MIB);
+    let response = client.send(&request, 1).await;
+    let partitions = &response.responses[0].partitions;
+    let bytes: usize = partitions.iter().flat_map(|data| &data.records).map(Records::len).sum();
+    assert!(partitions.iter().all(|data| data.error_code == E::NONE));
+    assert!((1..MIB).contains(&bytes), "{bytes}");
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_members_of_share_groups_count_with_other_groups_also_after_a_restart() {
+    let probe = Probe::default();
+    let config = || limited(|it| it.max_group_bytes = 256 << 10);
+    let topics: Vec<_> = (0..1000).map(|number| format!("t{number}").into()).collect();
+    let join = |group, member_epoch| ShareGroupHeartbeatRequest {
+        member_epoch,
+        subscribed_topic_names: Some(topics.clone()),
+        ..share_join(group, "member", "")
+    };
+
+    let broker = with_orders(probe.clone(), config()).await;
+    let mut client = Client::of(&broker.server());
+    for (group, code) in [("a", E::NONE), ("b", E::NONE), ("c", E::GROUP_MAX_SIZE_REACHED)] {
+        assert_eq!(client.send(&join(group, 0), 1).await.error_code, code);
+    }
+    assert_eq!(client.send(&ListGroupsRequest::default(), 5).await.groups.len(), 2);
+    shut_down(broker).await;
+
+    let broker = Broker::open(probe, config()).await.unwrap();
+    let mut client = Client::of(&broker.server());
+    let long_commit = commit(&"g".repeat(30_000), ("orders", 0), 0);
+    for has_room in [false, true] {
+        let committed = client.send(&long_commit, 8).await.topics[0].partitions[0].error_code;
+        let joined = client.send(&join("c", 0), 1).await.error_code;
+        assert_eq!([committed, joined].map(|code| code == E::NONE), [has_room; 2]);
+        for group in ["a", "b"] {
+            client.send(&join(group, -1), 1).await;
+        }
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_limits_in_force_are_described() {
+    let others = limited(|it| {
+        it.server.max_connections_per_ip = 7;
+        it.server.socket_request_max_bytes = 16 * MIB;
+        it.server.connections_max_idle = Duration::MAX;
+    });
+    let configs = others
+        .clone()
+        .set("max.connections.per.ip", 8)
+        .set("message.max.bytes", 20_000_000)
+        .set("queued.max.request.bytes", 30_000_000)
+        .set("sasl.server.max.receive.size", 1_000_000);
+    let names = [
+        "connections.max.idle.ms",
+        "max.connections",
+        "max.connections.per.ip",
+        "queued.max.request.bytes",
+        "sasl.server.max.receive.size",
+        "socket.request.max.bytes",
+    ];
+    for (config, expected) in [
+        (config(), "600000 10000 10000 536870912 524288 104857600"),
+        (others.set("queued.max.request.bytes", -1), "-1 10000 7 536870912 524288 16777216"),
+        (configs, "-1 10000 8 30000000 524288 20065536"),
+    ] {
+        let broker = Broker::open(Probe::default(), config).await.unwrap();
+        let resources = vec![DescribeConfigsResource {
+            resource_type: 4,
+            resource_name: "1".into(),
+            configuration_keys: Some(names.map(Into::into).into()),
+            ..Default::default()
+        }];
+        let request = DescribeConfigsRequest { resources, ..Default::default() };
+        let response = Client::of(&broker.server()).send(&request, 4).await;
+        let values = response.results[0].configs.iter().filter_map(|it| it.value.as_deref());
+        assert_eq!(Vec::from_iter(values).join(" "), expected);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn fetch_max_bytes_bounds_an_answer() {
+    let broker = with_orders(Probe::default(), config().set("fetch.max.bytes", 2500)).await;
+    for _ in 0..5 {
+        broker.append("orders", 0, &[value(&"a".repeat(1000))]).await.unwrap();
+    }
+    let data = Client::of(&broker.server()).fetch(&fetch(("orders", 0), 0, false)).await;
+    assert_eq!(data.records.unwrap().batches().count(), 2);
 }

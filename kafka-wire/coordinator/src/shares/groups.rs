@@ -12,17 +12,31 @@ use super::settings::ShareSettings;
 use super::state::ShareState;
 use crate::record::read;
 use crate::timers::Timers;
-use crate::{Record, Timestamp};
+use crate::usage::{Account, Lease};
+use crate::{Record, Timestamp, Usage};
 
 mod heartbeat;
 
+/// The estimated memory of a group or a member, and of a subscribed topic, without their texts.
+const ENTRY: usize = 1024;
+const TOPIC: usize = 96;
+
 /// The share groups of one partition of `__consumer_offsets`, with their members.
-#[derive(Debug, Default)]
+#[derive(Debug)]
 pub struct ShareGroups {
     groups: BTreeMap<KafkaString, Group>,
     /// The end of each member's session, by group id and member id.
     sessions: Timers<(KafkaString, KafkaString)>,
     records: Vec<Record>,
+    account: Account,
+    max_bytes: usize,
+}
+
+/// Groups without a limit on their memory.
+impl Default for ShareGroups {
+    fn default() -> Self {
+        Self::with_usage(&Usage::default(), usize::MAX)
+    }
 }
 
 #[derive(Debug, Default)]
@@ -33,6 +47,7 @@ struct Group {
     members: BTreeMap<KafkaString, Member>,
     /// What each member gets in this epoch. It follows from the rest, so it is not stored.
     target: Option<BTreeMap<KafkaString, Assignment>>,
+    _lease: Option<Lease>,
 }
 
 #[derive(Debug, Default)]
@@ -41,9 +56,23 @@ struct Member {
     epoch: i32,
     previous_epoch: i32,
     assignment: Assignment,
+    lease: Option<Lease>,
 }
 
 impl ShareGroups {
+    /// Creates a state without groups, whose memory counts in `usage`. A group or member that would
+    /// take that count beyond `max_bytes` gets `GROUP_MAX_SIZE_REACHED`.
+    #[must_use]
+    pub fn with_usage(usage: &Usage, max_bytes: usize) -> Self {
+        Self {
+            groups: BTreeMap::new(),
+            sessions: Timers::default(),
+            records: Vec::new(),
+            account: Account::new(usage),
+            max_bytes,
+        }
+    }
+
     /// Ends the replay, and starts the sessions of the loaded members.
     pub fn resume(&mut self, now: Timestamp, settings: impl Fn(&str) -> ShareSettings) {
         for (id, group) in &self.groups {
@@ -111,13 +140,15 @@ impl ShareGroups {
     /// Creates an empty group, unless it exists.
     ///
     /// # Errors
-    /// `INVALID_GROUP_ID` if the id is empty, or too long for a record.
+    /// `INVALID_GROUP_ID` if the id is empty, or too long for a record; `GROUP_MAX_SIZE_REACHED` if
+    /// there is no memory.
     pub fn create(&mut self, id: &str) -> Result<(), ErrorCode> {
         if !is_storable(id) {
             return Err(ErrorCode::INVALID_GROUP_ID);
         }
         if !self.groups.contains_key(id) {
-            self.groups.insert(id.into(), Group::default());
+            self.check_room(group_size(id))?;
+            self.group(id);
             self.next_epoch(id);
         }
         Ok(())
@@ -160,9 +191,26 @@ impl ShareGroups {
         self.next_epoch(group_id);
     }
 
+    fn check_room(&self, bytes: usize) -> Result<(), ErrorCode> {
+        let fits = self.account.fits(bytes, self.max_bytes);
+        fits.then_some(()).ok_or(ErrorCode::GROUP_MAX_SIZE_REACHED)
+    }
+
+    /// The group, which is added if it is missing.
+    fn group(&mut self, id: &str) -> &mut Group {
+        let new = || Group { _lease: Some(self.account.take(group_size(id))), ..Group::default() };
+        self.groups.entry(id.into()).or_insert_with(new)
+    }
+
+    fn set_metadata(&mut self, group: &str, member: &str, metadata: ShareGroupMemberMetadataValue) {
+        let lease = self.account.take(member_size(group, member, &metadata));
+        let member = self.loaded(group, member);
+        (member.metadata, member.lease) = (metadata, Some(lease));
+    }
+
     /// A snapshot has records in the order of their last changes, so any record may be the first.
     fn loaded(&mut self, group: &str, member: &str) -> &mut Member {
-        self.groups.entry(group.into()).or_default().members.entry(member.into()).or_default()
+        self.group(group).members.entry(member.into()).or_default()
     }
 }
 
@@ -180,12 +228,12 @@ impl ShareState for ShareGroups {
                 self.groups.remove(&key.group_id);
                 return Ok(());
             };
-            let group = self.groups.entry(key.group_id).or_default();
+            let group = self.group(&key.group_id);
             group.epoch = value.epoch;
             group.topics_hash = value.metadata_hash;
         } else if let Some((key, value)) = read::<ShareGroupMemberMetadataKey, _>(&record)? {
             if let Some(value) = value {
-                self.loaded(&key.group_id, &key.member_id).metadata = value;
+                self.set_metadata(&key.group_id, &key.member_id, value);
             } else if let Some(group) = self.groups.get_mut(&key.group_id) {
                 group.members.remove(&key.member_id);
             }
@@ -212,6 +260,19 @@ impl ShareState for ShareGroups {
     fn take_records(&mut self) -> Vec<Record> {
         std::mem::take(&mut self.records)
     }
+}
+
+/// The id is in memory and in the group's record.
+fn group_size(id: &str) -> usize {
+    ENTRY + 2 * id.len()
+}
+
+/// The ids are in memory, in the timer of the session, and in two records.
+fn member_size(group: &str, member: &str, metadata: &ShareGroupMemberMetadataValue) -> usize {
+    let topics = &metadata.subscribed_topic_names;
+    let texts = [&metadata.client_id, &metadata.client_host].into_iter().chain(&metadata.rack_id);
+    let texts: usize = texts.chain(topics).map(|text| text.len()).sum();
+    ENTRY + 4 * (group.len() + member.len()) + TOPIC * topics.len() + 2 * texts
 }
 
 fn member_keys(

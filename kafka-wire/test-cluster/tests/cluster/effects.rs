@@ -106,12 +106,15 @@ const OF_BROKERS: &[(&str, &str, Tour)] = &[
 
 /// What needs more than a tour, and has tests of its own. So have the settings of the coordinators.
 const TESTED_ELSEWHERE: &[&str] = &[
+    "connection.failed.authentication.delay.ms",
     "connections.max.idle.ms",
     "fetch.max.bytes",
     "log.cleaner.dedupe.buffer.size",
     "max.connections",
     "max.connections.per.ip",
+    "queued.max.request.bytes",
     "replica.selector.class",
+    "sasl.server.max.receive.size",
     "socket.request.max.bytes",
 ];
 

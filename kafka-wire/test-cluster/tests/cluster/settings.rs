@@ -133,7 +133,10 @@ async fn configs_that_are_not_listed_are_described_as_written() {
             DescribeConfigsRequest { resources, include_synonyms: true, ..Default::default() };
         let config = client.send(&request).await.unwrap().results.remove(0).configs.remove(0);
         assert_eq!(config.value.as_deref(), Some(value));
-        assert_eq!(Vec::from_iter(config.synonyms.iter().map(|it| &*it.name)), [name, fallback]);
+        // A limit is there twice: as it is in force, and with Kafka's default.
+        let mut names = Vec::from_iter(config.synonyms.iter().map(|it| &*it.name));
+        names.dedup();
+        assert_eq!(names, [name, fallback]);
     }
 }
 

@@ -1,11 +1,11 @@
-//! Tests the memory for frames, which all connections share.
+//! Tests the memory for requests and responses, which all connections share.
 
 use std::time::Duration;
 
 use kafka_wire::messages::ProduceRequest;
 use kafka_wire::sasl::{Passwords, Users};
-use kafka_wire::server::{Gate, Limit, Limits, Server};
-use tokio::io::{AsyncWriteExt, duplex};
+use kafka_wire::server::{Call, Context, Gate, Hook, Limit, Limits, Outcome, Server};
+use tokio::io::{AsyncReadExt, AsyncWriteExt, duplex};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, timeout};
 
@@ -151,4 +151,73 @@ async fn a_cancelled_read_keeps_nobody_waiting() {
     ours.write_all(&bytes[90_000..]).await.unwrap();
     let frame = timeout(SECOND, frames.next(theirs)).await.unwrap();
     assert!(frame.unwrap().unwrap() == bytes);
+}
+
+/// Lets each request wait for ten seconds before its handler runs.
+struct Slow;
+
+impl Hook for Slow {
+    async fn around(&self, call: Call<'_>, _: &Context) -> Outcome {
+        sleep(10 * SECOND).await;
+        call.run().await
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_small_frame_waits_for_the_memory_of_its_decoded_request() {
+    let topic_data = vec![Default::default(); 2000];
+    let decoded = size_of_val(&topic_data[..]);
+    let bytes = frame(0, &ProduceRequest { acks: 1, topic_data, ..Default::default() }, 9);
+    assert!(bytes.len() < 8 << 10);
+
+    let mut limits = Limits::default();
+    limits.queued_max_request_bytes = 3 * (decoded + bytes.len());
+    let ((server, worker), gate) = (server_with(|_| {}), Gate::new(limits));
+    let _clients = crowd(&server.with_gate(gate.clone()).with_hook(Slow), 12, &bytes).await;
+    assert_eq!(gate.queued_request_bytes(), gate.limits().queued_max_request_bytes);
+
+    // Three fit, and one overdraws.
+    for started in [4, 8, 12] {
+        sleep(10 * SECOND).await;
+        assert_eq!(worker.started(), started);
+    }
+    assert_eq!(gate.queued_request_bytes(), 0);
+}
+
+#[tokio::test(start_paused = true)]
+async fn produce_requests_beyond_max_in_flight_count_by_their_bytes() {
+    let bytes = [frame(0, &work("later", 5000), 1), produce(2048).repeat(200)].concat();
+    // Each counts 4 KiB, and these requests may take a quarter of the budget.
+    for (own, all, extra) in [(0, BUDGET, 0), (40 << 10, BUDGET, 10), (usize::MAX, 320 << 10, 20)] {
+        let (server, worker) = server_with(|it| {
+            (it.max_in_flight_produce_bytes, it.queued_max_request_bytes) = (own, all);
+        });
+        let ((mut reader, mut writer), bytes) =
+            (tokio::io::split(stream(&server).0), bytes.clone());
+        tokio::spawn(async move { writer.write_all(&bytes).await.and(writer.shutdown().await) });
+        sleep(SECOND).await;
+        assert_eq!(worker.started(), 16 + extra);
+
+        reader.read_to_end(&mut Vec::new()).await.unwrap();
+        assert_eq!(worker.started(), 201);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn only_a_full_budget_closes_a_connection_and_only_one_that_does_not_read() {
+    let (server, _) = server_with(|it| it.queued_max_response_bytes = BUDGET);
+    let request = frame(0, &padded(BUDGET * 2 / 3), 1);
+    let (mut stalled, served) = stream(&server);
+    stalled.write_all(&request).await.unwrap();
+    let closed = tokio::spawn(async { (served.limit().await, Instant::now()) });
+    sleep(61 * SECOND).await;
+
+    let ((mut slow, _), full_since) = (stream(&server), Instant::now());
+    slow.write_all(&request).await.unwrap();
+    for _ in 0..33 {
+        sleep(SECOND).await;
+        slow.read_exact(&mut [0; 20_000]).await.unwrap();
+    }
+    let expected = (Some(Limit::QueuedMaxResponseBytes), full_since + 4 * SECOND);
+    assert_eq!(closed.await.unwrap(), expected);
 }

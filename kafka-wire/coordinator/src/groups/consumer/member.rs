@@ -44,6 +44,8 @@ impl Subscription {
     pub(super) fn new(mut names: Vec<KafkaString>, pattern: KafkaString) -> Arc<Self> {
         names.sort_unstable();
         names.dedup();
+        // Only the distinct names count against the limit.
+        names.shrink_to_fit();
         Arc::new(Self { names, pattern })
     }
 }

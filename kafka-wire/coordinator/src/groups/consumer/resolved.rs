@@ -55,6 +55,7 @@ impl Resolved {
         time: Timestamp,
     ) -> Self {
         topics.sort_unstable();
+        topics.shrink_to_fit();
         Self { lease: cx.memory.take(Self::size(&topics)), topics, version, time }
     }
 

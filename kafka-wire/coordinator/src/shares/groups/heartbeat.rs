@@ -8,10 +8,11 @@ use kafka_wire::messages::*;
 use kafka_wire::{ErrorCode, KafkaString};
 use twox_hash::XxHash3_64;
 
-use super::{Member, ShareGroups, is_storable, member_keys};
+use super::{Member, ShareGroups, group_size, is_storable, member_keys, member_size};
 use crate::groups::Topic;
 use crate::shares::assignor::{Assignment, assign};
 use crate::shares::settings::ShareSettings;
+use crate::usage::Lease;
 use crate::{Record, Timestamp};
 
 /// The member epochs of a request that joins and of one that leaves.
@@ -36,6 +37,7 @@ impl ShareGroups {
         topic_named: impl Fn(&str) -> Option<Topic>,
     ) -> Result<ShareGroupHeartbeatResponse, ErrorCode> {
         validate(request)?;
+        let metadata = self.new_metadata((client_id, client_host), request)?;
         if request.member_epoch == JOIN {
             self.create(&request.group_id)?;
         }
@@ -55,7 +57,7 @@ impl ShareGroups {
         }
         self.sessions.set(ids.clone(), now.saturating_add(settings.session_timeout_ms.into()));
 
-        let has_subscribed = self.update_member(&ids, (client_id, client_host), request);
+        let has_subscribed = metadata.is_some_and(|new| self.update_member(&ids, new));
         self.update_target(group_id, has_subscribed, topic_named);
         let (member, has_changed) = self.reconcile(&ids).ok_or(ErrorCode::UNKNOWN_MEMBER_ID)?;
 
@@ -88,17 +90,24 @@ impl ShareGroups {
         }
     }
 
-    /// Stores what a member says of itself. Returns whether its subscription has changed.
-    fn update_member(
-        &mut self,
-        (group_id, member_id): &(KafkaString, KafkaString),
+    /// What a member says of itself, if that is new. Fails if there is no memory for it.
+    fn new_metadata(
+        &self,
         (client_id, client_host): (&str, &str),
         request: &ShareGroupHeartbeatRequest,
-    ) -> bool {
-        let old = &mut self.loaded(group_id, member_id).metadata;
-        let topics = request.subscribed_topic_names.as_ref().unwrap_or(&old.subscribed_topic_names);
-        let topics: BTreeSet<&str> = topics.iter().map(KafkaString::as_str).collect();
-        let rack = request.rack_id.as_deref().or(old.rack_id.as_deref());
+    ) -> Result<Option<ShareGroupMemberMetadataValue>, ErrorCode> {
+        let group = self.groups.get(&request.group_id);
+        let member = group.and_then(|group| group.members.get(&request.member_id));
+        if request.member_epoch == LEAVE || (request.member_epoch != JOIN && member.is_none()) {
+            return Ok(None);
+        }
+
+        let old = member.map(|member| &member.metadata);
+        let old_topics = old.map(|old| &old.subscribed_topic_names);
+        let topics = request.subscribed_topic_names.as_ref().or(old_topics);
+        let topics: BTreeSet<&str> =
+            topics.into_iter().flatten().map(KafkaString::as_str).collect();
+        let rack = request.rack_id.as_deref().or(old.and_then(|old| old.rack_id.as_deref()));
         let new = ShareGroupMemberMetadataValue {
             rack_id: rack.filter(|rack| !rack.is_empty()).map(Into::into),
             client_id: client_id.into(),
@@ -106,14 +115,27 @@ impl ShareGroups {
             subscribed_topic_names: topics.into_iter().map(Into::into).collect(),
             ..Default::default()
         };
-        if new == *old {
-            return false;
+        if Some(&new) == old {
+            return Ok(None);
         }
 
+        let for_group = if group.is_some() { 0 } else { group_size(&request.group_id) };
+        let held = member.and_then(|member| member.lease.as_ref()).map_or(0, Lease::bytes);
+        let size = member_size(&request.group_id, &request.member_id, &new);
+        self.check_room(for_group + size.saturating_sub(held))?;
+        Ok(Some(new))
+    }
+
+    /// Stores what a member says of itself. Returns whether its subscription has changed.
+    fn update_member(
+        &mut self,
+        (group_id, member_id): &(KafkaString, KafkaString),
+        new: ShareGroupMemberMetadataValue,
+    ) -> bool {
+        let old = &self.loaded(group_id, member_id).metadata;
         let has_subscribed = new.subscribed_topic_names != old.subscribed_topic_names;
-        let record = Record::new(&member_keys(group_id, member_id).0, &new, 0);
-        *old = new;
-        self.records.extend(record);
+        self.records.extend(Record::new(&member_keys(group_id, member_id).0, &new, 0));
+        self.set_metadata(group_id, member_id, new);
         has_subscribed
     }
 

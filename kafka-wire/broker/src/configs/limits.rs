@@ -1,0 +1,83 @@
+//! The limits that Kafka has as configs. A config sets its limit at the start, and each limit is
+//! described as it is in force.
+
+use std::time::Duration;
+
+use kafka_wire::sasl::UNAUTHENTICATED_FRAME_LIMIT;
+use kafka_wire::server::{self, Refused};
+
+use super::Configs;
+use crate::limits::Limits;
+
+const CONNECTIONS: &str = "max.connections";
+const PER_IP: &str = "max.connections.per.ip";
+const IDLE: &str = "connections.max.idle.ms";
+const REQUEST: &str = "socket.request.max.bytes";
+const QUEUED: &str = "queued.max.request.bytes";
+const LOGIN: &str = "sasl.server.max.receive.size";
+const FAILED_LOGIN: &str = "connection.failed.authentication.delay.ms";
+
+/// What a request may have besides one batch of `message.max.bytes`.
+const REQUEST_MARGIN: usize = 64 << 10;
+/// The length prefix of a frame, which counts in the queue but not in the limit of a request.
+const SIZE: usize = 4;
+
+/// Sets one of the server's limits to a value that has been checked. Returns whether `name` is one.
+pub(crate) fn set_limit(server: &mut server::Limits, name: &str, value: &str) -> bool {
+    let number = value.parse().unwrap_or(usize::MAX);
+    // A negative time means never.
+    let time = value.parse().map_or(Duration::MAX, Duration::from_millis);
+    match name {
+        CONNECTIONS => server.max_connections = number,
+        PER_IP => server.max_connections_per_ip = number,
+        IDLE => server.connections_max_idle = time,
+        REQUEST => server.socket_request_max_bytes = number,
+        // Kafka's default, -1, is in many files and must not lift the bound on memory.
+        QUEUED if matches!(number, 0 | usize::MAX) => {}
+        QUEUED => server.queued_max_request_bytes = number,
+        LOGIN => server.sasl_server_max_receive_size = number,
+        FAILED_LOGIN => server.connection_failed_authentication_delay = time,
+        _ => return false,
+    }
+    true
+}
+
+impl Configs {
+    /// Completes `limits` after [`set_limit`], and sets each config that would describe another value.
+    pub(crate) fn agree_with(&mut self, limits: &mut Limits) -> Result<(), Refused> {
+        limits.max_fetch_bytes = self.number("fetch.max.bytes");
+        self.fit_requests(&mut limits.server);
+
+        let server = &limits.server;
+        let int = |number: usize| i32::try_from(number).unwrap_or(i32::MAX).into();
+        let queued = server.queued_max_request_bytes.saturating_sub(SIZE);
+        let request = server.socket_request_max_bytes.min(queued);
+        let delay = server.connection_failed_authentication_delay.as_millis();
+        let in_force: [(&str, i64); 7] = [
+            (CONNECTIONS, int(server.max_connections)),
+            (PER_IP, int(server.max_connections_per_ip)),
+            (IDLE, server.connections_max_idle.as_millis().try_into().unwrap_or(-1)),
+            (REQUEST, int(request.max(1))),
+            (QUEUED, server.queued_max_request_bytes.try_into().unwrap_or(-1)),
+            (LOGIN, int(server.sasl_server_max_receive_size.min(UNAUTHENTICATED_FRAME_LIMIT))),
+            (FAILED_LOGIN, delay.try_into().unwrap_or(i32::MAX).into()),
+        ];
+        for (name, value) in in_force {
+            if self.number::<i64>(name) != value {
+                self.fix("", name, &value.to_string())?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Makes room for a batch of `message.max.bytes`, and for a request of `socket.request.max.bytes`.
+    fn fit_requests(&self, server: &mut server::Limits) {
+        let batch = self.if_set::<usize>("message.max.bytes");
+        let batch = batch.map(|bytes| bytes.saturating_add(REQUEST_MARGIN));
+        if let Some(request) = self.if_set(REQUEST).max(batch) {
+            server.socket_request_max_bytes = server.socket_request_max_bytes.max(request);
+            server.queued_max_request_bytes =
+                server.queued_max_request_bytes.max(request.saturating_add(SIZE));
+        }
+    }
+}
