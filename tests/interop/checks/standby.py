@@ -129,7 +129,8 @@ class Load:
         return len(acknowledged)
 
     def says(self, what: str) -> str:
-        return f"{self.client} {what}:\n{tail(self.output.read_bytes())}"
+        others = re.sub(rb'(?m)^.*"(producer_send_success|record_data)".*\n', b"", self.output.read_bytes())
+        return f"{self.client} {what}:\n{tail(others)}"
 
 
 def refuses_clients(host: Host) -> None:
