@@ -36,9 +36,10 @@
 //! |---|---|
 //! | start the next request before this one is answered | [`Answer::later`] |
 //! | end a long poll when its client has gone | [`Context::closed`] |
+//! | read or change the response of another handler | [`Answer::map`], [`Answer::and_then`] |
 //! | let a library's value serve a family of APIs | [`Include`] |
 //! | authorize, measure, throttle or break requests | [`Hook`] |
-//! | authenticate clients | [`Server::with_sasl`] |
+//! | authenticate clients | [`Server::with_sasl`], [`Server::with_sasl_mechanism`] |
 //! | use TLS or another stream | [`Server::serve_with`], [`Server::serve_connection`] |
 //! | take the principal from a client certificate | [`Server::serve_with_peer`] |
 //! | have the limits without the handlers, as a proxy does | [`Gate`] |
@@ -51,8 +52,8 @@ use ::tokio::net::{TcpListener, TcpStream};
 use ::tokio::time::timeout;
 
 use crate::codec::KafkaString;
+use crate::messages::ApiVersionsRequest;
 use crate::messages::api_versions::{FinalizedFeatureKey, SupportedFeatureKey};
-use crate::messages::{ApiVersionsRequest, SaslAuthenticateRequest, SaslHandshakeRequest};
 use crate::requests::{NodeIdentity, RequestApi};
 use crate::sasl::Mechanisms;
 use crate::version::VersionRange;
@@ -71,6 +72,7 @@ mod handle;
 mod hook;
 mod lease;
 mod limits;
+mod mechanisms;
 mod meter;
 mod outcome;
 mod output;
@@ -87,6 +89,7 @@ pub use gate::Gate;
 pub use handle::{Answer, Handle, Include, Refused, Reply};
 pub use hook::{Call, Hook};
 pub use limits::{Limit, Limits};
+pub use mechanisms::AsyncMechanism;
 pub use outcome::Outcome;
 pub use peer::{Peer, network_of};
 pub use routes::ServedBy;
@@ -169,11 +172,19 @@ impl Server {
     where
         M: Mechanisms<Mechanism: Send + 'static> + Send + Sync + 'static,
     {
-        self.with(|config| {
-            config.mechanisms = Some(authentication::AnyMechanisms::new(mechanisms));
-            config.add_built_in::<SaslHandshakeRequest>();
-            config.add_built_in::<SaslAuthenticateRequest>();
-        })
+        self.with(|config| config.require_sasl().set_immediate(mechanisms))
+    }
+
+    /// Offers a mechanism that can wait, under a name such as `OAUTHBEARER`, and requires clients to
+    /// authenticate. The mechanisms of [`with_sasl`](Self::with_sasl) and of earlier calls stay, unless
+    /// one has that name.
+    #[must_use]
+    pub fn with_sasl_mechanism(
+        self,
+        name: impl Into<KafkaString>,
+        mechanism: impl AsyncMechanism,
+    ) -> Self {
+        self.with(|config| config.require_sasl().add_waiting(name.into(), mechanism))
     }
 
     /// Names this node, so that a client that expects another one gets `REBOOTSTRAP_REQUIRED`
@@ -202,10 +213,20 @@ impl Server {
         })
     }
 
-    /// Sets the hook around every request, in place of an earlier one.
+    /// Sets the hook around every request, in place of all earlier ones.
     #[must_use]
     pub fn with_hook(self, hook: impl Hook) -> Self {
         self.with(|config| config.hook = Some(Arc::new(hook)))
+    }
+
+    /// Adds a hook around the earlier ones. It sees each request first and each outcome last, and its
+    /// [`Call::run`] runs the others.
+    #[must_use]
+    pub fn with_outer_hook(self, hook: impl Hook) -> Self {
+        match self.config.hook.clone() {
+            Some(inner) => self.with(|config| config.hook = Some(hook::nest(hook, inner))),
+            None => self.with_hook(hook),
+        }
     }
 
     /// Ties all connections to a lease. This is for `kafka-broker`.

@@ -21,7 +21,8 @@ pub trait Mechanisms {
     fn start(&self, name: &str) -> Option<Self::Mechanism>;
 }
 
-/// The server's side of one exchange.
+/// The server's side of one exchange. A mechanism that must wait implements `server::AsyncMechanism`
+/// instead.
 pub trait ServerMechanism {
     /// Evaluates a token from the client. The bytes are whatever the peer sent.
     ///

@@ -117,6 +117,28 @@ impl<M: Mechanisms> Server<M> {
         result
     }
 
+    /// The token that [`handle_frame`](Self::handle_frame) would take from `frame`.
+    #[cfg(feature = "server")]
+    pub(crate) fn token_in(&self, frame: &Bytes) -> Option<Bytes> {
+        let State::Exchange(exchange) = &self.state else { return None };
+        check_size(frame).ok()?;
+        if exchange.raw {
+            return Some(frame.slice(SIZE_LENGTH.min(frame.len())..));
+        }
+
+        let frame = RequestFrame::from_bytes(frame).ok();
+        let frame = frame.filter(|it| it.header.request_api_key == ApiKey::SASL_AUTHENTICATE)?;
+        let request: SaslAuthenticateRequest = message(&frame).ok()?;
+        Some(Bytes::copy_from_slice(request.auth_bytes.expose()))
+    }
+
+    /// The mechanism of the exchange in progress.
+    #[cfg(feature = "server")]
+    pub(crate) fn mechanism(&mut self) -> Option<&mut M::Mechanism> {
+        let State::Exchange(exchange) = &mut self.state else { return None };
+        Some(&mut exchange.mechanism)
+    }
+
     fn unauthenticated(
         &mut self,
         frame: &Bytes,

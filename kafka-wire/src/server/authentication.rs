@@ -1,61 +1,20 @@
 //! Drives the SASL states of a connection.
 
-use std::sync::{Arc, Mutex};
+use std::sync::Mutex;
 
 use ::tokio::time::Instant;
 use bytes::{Buf, Bytes};
 
 use super::frames::api_key_of;
+use super::mechanisms::AnyMechanisms;
 use super::sync::lock;
 use crate::api_key::ApiKey;
 use crate::codec::{Codec, KafkaString};
 use crate::frame::{SendBuffer, decode_response};
 use crate::message::Response;
 use crate::options::DecodeOptions;
-use crate::sasl::{self, Mechanisms, RAW_TOKENS, SaslError, ServerEvent, ServerMechanism};
+use crate::sasl::{self, RAW_TOKENS, SaslError, ServerEvent};
 use crate::version::ApiVersion;
-
-type AnyMechanism = Box<dyn ServerMechanism + Send>;
-
-/// Type-erased [`Mechanisms`].
-#[derive(Clone)]
-pub(super) struct AnyMechanisms(Arc<dyn Mechanisms<Mechanism = AnyMechanism> + Send + Sync>);
-
-/// Boxes each exchange of `M`.
-struct Boxing<M>(M);
-
-impl AnyMechanisms {
-    pub(super) fn new<M>(mechanisms: M) -> Self
-    where
-        M: Mechanisms<Mechanism: Send + 'static> + Send + Sync + 'static,
-    {
-        Self(Arc::new(Boxing(mechanisms)))
-    }
-}
-
-impl<M: Mechanisms<Mechanism: Send + 'static>> Mechanisms for Boxing<M> {
-    type Mechanism = AnyMechanism;
-
-    fn names(&self) -> Vec<KafkaString> {
-        self.0.names()
-    }
-
-    fn start(&self, name: &str) -> Option<AnyMechanism> {
-        Some(Box::new(self.0.start(name)?))
-    }
-}
-
-impl Mechanisms for AnyMechanisms {
-    type Mechanism = AnyMechanism;
-
-    fn names(&self) -> Vec<KafkaString> {
-        self.0.names()
-    }
-
-    fn start(&self, name: &str) -> Option<AnyMechanism> {
-        self.0.start(name)
-    }
-}
 
 /// The SASL state of one connection.
 pub(super) struct Authentication {
@@ -75,7 +34,9 @@ struct State {
 pub(super) enum Admitted {
     /// A request for its handler, with the client's principal if it has one yet.
     Request(Option<KafkaString>),
-    /// A raw token, which has been answered, or a [failure](Authentication::take_failure).
+    /// A token for [`Authentication::exchange_raw`].
+    RawToken,
+    /// A [failure](Authentication::take_failure).
     No,
 }
 
@@ -93,8 +54,7 @@ impl Authentication {
         lock(&self.state).failure.take()
     }
 
-    /// Checks that the client may send this frame now. Only a raw token writes to `out`; no request
-    /// is in flight then.
+    /// Checks that the client may send this frame now. Nothing is written to `out`.
     pub(super) fn admit(&self, frame: &Bytes, out: &mut SendBuffer) -> Admitted {
         let mut state = lock(&self.state);
         state.admit(frame, self.now_ms(), out).unwrap_or_else(|error| {
@@ -105,22 +65,45 @@ impl Authentication {
 
     /// Advances the exchange by a SASL request, and returns its response; `None` if the request does
     /// not belong to an exchange.
-    pub(super) fn exchange<R>(&self, frame: &Bytes, version: ApiVersion) -> Option<R>
+    pub(super) async fn exchange<R>(&self, frame: &Bytes, version: ApiVersion) -> Option<R>
     where
         R: Response + for<'de> Codec<'de>,
     {
-        let mut state = lock(&self.state);
-        let mut out = SendBuffer::new();
-        match state.server.handle_frame(frame, self.now_ms(), &mut out) {
-            Ok(ServerEvent::Continue) if R::API_KEY == ApiKey::SASL_HANDSHAKE => {
-                state.is_raw = version == RAW_TOKENS;
-            }
-            Ok(_) => {}
-            Err(error) => state.failure = Some(error),
-        }
-
-        let response = out.copy_to_bytes(out.remaining());
+        let starts_raw = R::API_KEY == ApiKey::SASL_HANDSHAKE && version == RAW_TOKENS;
+        let response = self.advance(frame, starts_raw).await;
         Some(decode_response(&response, version, &DecodeOptions::new()).ok()?.1)
+    }
+
+    /// The same for a raw token. The answer is a frame, or empty after a failure.
+    pub(super) async fn exchange_raw(&self, frame: &Bytes) -> Bytes {
+        self.advance(frame, true).await
+    }
+
+    /// Returns the answer to a frame. `is_raw` is for the next frame, if the exchange continues.
+    async fn advance(&self, frame: &Bytes, is_raw: bool) -> Bytes {
+        let step = {
+            let server = &mut lock(&self.state).server;
+            server
+                .token_in(frame)
+                .zip(server.mechanism())
+                .and_then(|(token, it)| it.begin_step(token))
+        };
+        let stepped = match step {
+            Some(step) => Some(step.await),
+            None => None,
+        };
+
+        let mut state = lock(&self.state);
+        if let Some((place, stepped)) = state.server.mechanism().zip(stepped) {
+            *place = stepped;
+        }
+        let mut out = SendBuffer::new();
+        let event = state.server.handle_frame(frame, self.now_ms(), &mut out);
+        state.is_raw = is_raw && matches!(event, Ok(ServerEvent::Continue));
+        if let Err(error) = event {
+            state.failure = Some(error);
+        }
+        out.copy_to_bytes(out.remaining())
     }
 
     fn now_ms(&self) -> u64 {
@@ -136,9 +119,7 @@ impl State {
         out: &mut SendBuffer,
     ) -> Result<Admitted, SaslError> {
         if self.is_raw {
-            let event = self.server.handle_frame(frame, now_ms, out)?;
-            self.is_raw = event == ServerEvent::Continue;
-            return Ok(Admitted::No);
+            return Ok(Admitted::RawToken);
         }
 
         // The handlers of these two advance the state, so that the hook comes first.

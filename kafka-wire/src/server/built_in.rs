@@ -41,7 +41,7 @@ impl<H: Send + Sync + 'static> Handle<SaslHandshakeRequest> for H {
         _: SaslHandshakeRequest,
         context: &Context,
     ) -> Reply<SaslHandshakeResponse> {
-        exchange(context)
+        exchange(context).await
     }
 }
 
@@ -52,12 +52,13 @@ impl<H: Send + Sync + 'static> Handle<SaslAuthenticateRequest> for H {
         _: SaslAuthenticateRequest,
         context: &Context,
     ) -> Reply<SaslAuthenticateResponse> {
-        exchange(context)
+        exchange(context).await
     }
 }
 
-fn exchange<R: Response + for<'de> Codec<'de>>(context: &Context) -> Reply<R> {
-    let authentication = context.session.authentication.as_ref();
-    let response = authentication.and_then(|it| it.exchange(&context.frame, context.version()));
+async fn exchange<R: Response + for<'de> Codec<'de>>(context: &Context) -> Reply<R> {
+    let authentication =
+        context.session.authentication.as_ref().ok_or(ErrorCode::ILLEGAL_SASL_STATE)?;
+    let response = authentication.exchange(&context.frame, context.version()).await;
     Ok(Answer::now(response.ok_or(ErrorCode::ILLEGAL_SASL_STATE)?))
 }

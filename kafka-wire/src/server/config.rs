@@ -2,16 +2,17 @@
 
 use std::sync::Arc;
 
-use super::authentication::AnyMechanisms;
 use super::context::Node;
 use super::gate::Gate;
 use super::handle::Handle;
 use super::hook::AnyHook;
 use super::lease::Lease;
+use super::mechanisms::AnyMechanisms;
 use super::meter::Meter;
 use super::routes::{OwnedRequest, Route};
 use crate::api_key::ApiKey;
 use crate::messages::api_versions::ApiVersion;
+use crate::messages::{SaslAuthenticateRequest, SaslHandshakeRequest};
 use crate::supported_versions::SupportedVersions;
 
 #[derive(Clone, Default)]
@@ -49,6 +50,13 @@ impl Config {
         if self.route(M::API_KEY).is_none() {
             self.add(Route::new::<M, ()>(Arc::new(Arc::new(()))));
         }
+    }
+
+    /// Requires SASL, and returns the mechanisms.
+    pub(super) fn require_sasl(&mut self) -> &mut AnyMechanisms {
+        self.add_built_in::<SaslHandshakeRequest>();
+        self.add_built_in::<SaslAuthenticateRequest>();
+        self.mechanisms.get_or_insert_default()
     }
 
     fn position(&self, api_key: ApiKey) -> Result<usize, usize> {

@@ -227,7 +227,7 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
         self.paused_until.is_none()
             && self.in_flight.back().is_none_or(|newest| {
                 self.in_flight.len() < self.most_in_flight
-                    && (newest.is_done() || self.session.is_deferred())
+                    && (newest.is_done_and_open() || self.session.is_deferred())
             })
     }
 
@@ -263,6 +263,18 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
         if let Some(authentication) = &self.session.authentication {
             match authentication.admit(&frame, &mut self.output.buffer) {
                 Admitted::Request(admitted) => principal = admitted,
+                Admitted::RawToken => {
+                    let mut token = InFlight::start_raw_token(
+                        self.config,
+                        self.session,
+                        authentication,
+                        frame,
+                    )?;
+                    token.charge = charge;
+                    token.poll(cx);
+                    self.in_flight.push_back(token);
+                    return Ok(());
+                }
                 Admitted::No => return Ok(()),
             }
         }
@@ -338,6 +350,9 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
                 (meter, self.output.buffer.remaining())
             });
             if self.output.state != Writing::Open {
+                if outcome.closes() {
+                    self.stop_reading(None);
+                }
                 continue;
             }
 

@@ -9,8 +9,9 @@ use std::sync::{Arc, Mutex, OnceLock};
 
 use bytes::Bytes;
 
-use super::authentication::{AnyMechanisms, Authentication};
+use super::authentication::Authentication;
 use super::lease::Lease;
+use super::mechanisms::AnyMechanisms;
 use super::peer::Peer;
 use super::responses::{Pool, Reservation};
 use super::sync::{Signal, lock};

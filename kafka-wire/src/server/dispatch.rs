@@ -6,13 +6,16 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::task::{self, Poll, Wake, Waker};
 
+use ::tokio::time::timeout;
 use bytes::Bytes;
 
+use super::authentication::Authentication;
 use super::budget::Charge;
 use super::config::{Config, advertised};
 use super::context::{Context, Session};
 use super::handle::BoxFuture;
 use super::hook::Call;
+use super::limits::Limit;
 use super::outcome::{Asked, Outcome};
 use super::routes::Route;
 use crate::api_key::ApiKey;
@@ -22,6 +25,7 @@ use crate::frame::{self, RequestFrame, expects_response};
 use crate::messages::ApiVersionsResponse;
 use crate::options::DecodeOptions;
 use crate::requests::RequestError;
+use crate::sasl::RAW_TOKENS;
 use crate::version::ApiVersion;
 
 /// The version of ApiVersions that every client can read.
@@ -94,12 +98,34 @@ impl<'a> InFlight<'a> {
         session.begin_request();
         let session = Arc::clone(session);
         let context = Context { header, frame, expects_response, principal, session };
-        let future = match &config.hook {
+        let mut future = match &config.hook {
             Some(hook) => hook.around(Call { api, decoded, context, body_offset }),
             None => decoded.run(context),
         };
+        if api_key == ApiKey::SASL_AUTHENTICATE {
+            future = within_login_time(config, future);
+        }
         let progress = Progress::Running(future);
         Ok(Self { asked, progress, charge: None, decoded_bytes, extra: None })
+    }
+
+    /// Creates the future for a raw token of SASL, which counts as a part of its handshake.
+    #[cold]
+    pub(super) fn start_raw_token(
+        config: &'a Config,
+        session: &Session,
+        authentication: &'a Authentication,
+        frame: Bytes,
+    ) -> io::Result<Self> {
+        let api = &config.route(ApiKey::SASL_HANDSHAKE).ok_or(io::ErrorKind::Unsupported)?.api;
+        let token = frame.clone();
+        let asked =
+            Asked { api, version: RAW_TOKENS, correlation_id: 0, expects_response: true, frame };
+
+        session.begin_request();
+        let future = async move { Outcome::token(authentication.exchange_raw(&token).await) };
+        let progress = Progress::Running(within_login_time(config, Box::pin(future)));
+        Ok(Self { asked, progress, charge: None, decoded_bytes: 0, extra: None })
     }
 
     /// Only ApiVersions has an answer for a version that the server lacks: in version 0, its own
@@ -136,6 +162,11 @@ impl<'a> InFlight<'a> {
         matches!(self.progress, Progress::Done(_))
     }
 
+    /// Whether it is done, and the connection stays open after it.
+    pub(super) fn is_done_and_open(&self) -> bool {
+        matches!(&self.progress, Progress::Done(outcome) if !outcome.closes())
+    }
+
     /// The memory of the frame and of the decoded request.
     pub(super) fn bytes(&self) -> usize {
         self.asked.frame.len() + self.decoded_bytes
@@ -169,4 +200,13 @@ impl<'a> InFlight<'a> {
         };
         self.progress = Progress::Done(outcome);
     }
+}
+
+/// Closes the connection if a step of SASL takes too long. Clients would take an error for final.
+#[cold]
+fn within_login_time<'a>(config: &Config, step: BoxFuture<'a, Outcome>) -> BoxFuture<'a, Outcome> {
+    let step = timeout(config.gate.limits().authentication_timeout, step);
+    Box::pin(async {
+        step.await.unwrap_or_else(|_| Outcome::fail(Limit::AuthenticationTimeout.into()))
+    })
 }

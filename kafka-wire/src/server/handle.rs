@@ -136,6 +136,40 @@ impl<R> Answer<R> {
         Self { throttle_time_ms: throttle_millis(time), ..self }
     }
 
+    /// Changes the response when it is ready. A handler that passes its request to another handler
+    /// uses this on that one's answer. The answer keeps its throttle time, and a [later](Self::later)
+    /// one still lets the next request start.
+    #[must_use]
+    pub fn map<T>(self, change: impl FnOnce(R) -> T + Send + 'static) -> Answer<T>
+    where
+        R: 'static,
+    {
+        let Self { when, throttle_time_ms, reservation } = self;
+        let when = match when {
+            When::Now(response) => When::Now(change(response)),
+            When::Later(future) => When::Later(Box::pin(async { future.await.map(change) })),
+        };
+        Answer { when, throttle_time_ms, reservation }
+    }
+
+    /// Same as [`map`](Self::map), for a change that waits or refuses. If the response is ready, the
+    /// connection's next request waits for the change too.
+    ///
+    /// # Errors
+    /// If the response is ready, and `change` refuses. What the other handler has done stays done.
+    pub async fn and_then<T, F>(self, change: impl FnOnce(R) -> F + Send + 'static) -> Reply<T>
+    where
+        R: Send + 'static,
+        F: Future<Output = Result<T, Refused>> + Send,
+    {
+        let Self { when, throttle_time_ms, reservation } = self;
+        let when = match when {
+            When::Now(response) => When::Now(change(response).await?),
+            When::Later(future) => When::Later(Box::pin(async { change(future.await?).await })),
+        };
+        Ok(Answer { when, throttle_time_ms, reservation })
+    }
+
     /// Keeps `bytes` reserved while a response that is ready waits for its turn. This is for
     /// `kafka-broker`.
     #[doc(hidden)]

@@ -1,6 +1,8 @@
 //! The hook around every request.
 
+use std::any::Any;
 use std::fmt;
+use std::sync::Arc;
 
 use bytes::Bytes;
 
@@ -34,6 +36,15 @@ use crate::requests::RequestApi;
 /// The hook also sees ApiVersions and the SASL requests, which arrive before there is a principal.
 /// It does not see a frame that the server cannot decode, or the raw tokens after SaslHandshake
 /// version 0.
+///
+/// # Refusing Produce
+/// Do not refuse Produce with a retriable error, except to inject a fault. The handler never learns of
+/// the refused batch, so it may store the batches that an idempotent producer has sent after it. librdkafka
+/// then reports the refused records as delivered, although they are lost.
+///
+/// To make a producer try again, return [`Outcome::close`]: no later request of the connection runs. A
+/// delay keeps the order too. With `kafka-broker`, check records in its `Validator`, which also
+/// knows the names of the topics that Produce gives only by id.
 pub trait Hook: Send + Sync + 'static {
     /// Decides the outcome of a request. The handler runs only if this calls [`Call::run`]. To delay
     /// the request or its response, wait before or after that call.
@@ -80,8 +91,8 @@ impl Call<'_> {
         self.frame().slice(self.body_offset..)
     }
 
-    /// Runs the handler. If it answers [later](super::Answer::later), this waits for that answer
-    /// while the connection's next request starts.
+    /// Runs the inner hooks, if there are any, and the handler. If it answers
+    /// [later](super::Answer::later), this waits for that answer while the connection's next request starts.
     pub async fn run(self) -> Outcome {
         self.decoded.run(self.context).await
     }
@@ -103,5 +114,46 @@ impl<H: Hook> AnyHook for H {
     fn around<'a>(&'a self, call: Call<'a>) -> BoxFuture<'a, Outcome> {
         let context = call.context.clone();
         Box::pin(async move { Hook::around(self, call, &context).await })
+    }
+}
+
+/// Puts `outer` around `inner`.
+pub(super) fn nest(outer: impl Hook, inner: Arc<dyn AnyHook>) -> Arc<dyn AnyHook> {
+    Arc::new(Nested { outer: Box::new(outer), inner })
+}
+
+struct Nested {
+    outer: Box<dyn AnyHook>,
+    inner: Arc<dyn AnyHook>,
+}
+
+impl AnyHook for Nested {
+    fn around<'a>(&'a self, call: Call<'a>) -> BoxFuture<'a, Outcome> {
+        let Call { api, decoded, context, body_offset } = call;
+        let decoded = Box::new(Hooked { hook: &*self.inner, api, decoded, body_offset });
+        self.outer.around(Call { api, decoded, context, body_offset })
+    }
+}
+
+/// A request whose handler has a hook around it.
+struct Hooked<'a> {
+    hook: &'a dyn AnyHook,
+    api: &'a RequestApi,
+    decoded: Box<dyn Decoded<'a> + 'a>,
+    body_offset: usize,
+}
+
+impl<'a> Decoded<'a> for Hooked<'a> {
+    fn request(&self) -> &dyn Any {
+        self.decoded.request()
+    }
+
+    fn request_mut(&mut self) -> &mut dyn Any {
+        self.decoded.request_mut()
+    }
+
+    fn run(self: Box<Self>, context: Context) -> BoxFuture<'a, Outcome> {
+        let Self { hook, api, decoded, body_offset } = *self;
+        hook.around(Call { api, decoded, context, body_offset })
     }
 }

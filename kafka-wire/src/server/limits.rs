@@ -56,7 +56,7 @@ pub struct Limits {
     /// The rate in bytes per second at which a frame may take any time. Default: 16 KiB.
     pub min_frame_rate: usize,
     /// The time to authenticate with SASL, and the time for the handshake of a wrapper such as TLS.
-    /// Default: 30 seconds.
+    /// Each step of a later re-authentication has this time too. Default: 30 seconds.
     pub authentication_timeout: Duration,
     /// How long the answer to a failed authentication is held back. Default: 100 ms.
     pub connection_failed_authentication_delay: Duration,

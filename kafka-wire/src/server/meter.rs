@@ -53,6 +53,8 @@ fn error_of(asked: &Asked<'_>, outcome: &Outcome) -> Option<ErrorCode> {
         let partitions = response.responses.iter().flat_map(|topic| &topic.partitions);
         let codes = partitions.flat_map(|it| [it.error_code, it.acknowledge_error_code]);
         [response.error_code].into_iter().chain(codes).find(|code| code.is_error())
+    } else if outcome.is_token() {
+        None
     } else {
         let (schema, version) = (asked.api.response, asked.version);
         // Without a body, the connection closes.

@@ -36,6 +36,8 @@ pub struct Outcome {
 enum Kind {
     Response(Box<Keyed<dyn AnyResponse>>),
     Refused(Refused),
+    /// The frame that answers a raw token of SASL.
+    Token(Bytes),
     Close(io::Error),
 }
 
@@ -68,12 +70,25 @@ impl Outcome {
     }
 
     /// Closes the connection after the responses to earlier requests, without answering this one.
+    /// Unless this request's handler has answered [later](super::Answer::later), no further request runs.
     pub fn close() -> Self {
         Self::fail(io::Error::new(io::ErrorKind::ConnectionAborted, "closed by the hook"))
     }
 
     pub(super) fn fail(error: io::Error) -> Self {
         Self::new(Kind::Close(error))
+    }
+
+    pub(super) fn token(frame: Bytes) -> Self {
+        Self::new(Kind::Token(frame))
+    }
+
+    pub(super) fn is_token(&self) -> bool {
+        matches!(self.kind, Kind::Token(_))
+    }
+
+    pub(super) fn closes(&self) -> bool {
+        matches!(self.kind, Kind::Close(_))
     }
 
     #[inline]
@@ -129,12 +144,16 @@ impl Outcome {
     pub(super) fn write(self, asked: &Asked<'_>, out: &mut SendBuffer) -> io::Result<()> {
         let &Asked { api, version, correlation_id, .. } = asked;
         let header = ResponseHeader { correlation_id, ..ResponseHeader::default() };
-        if !asked.expects_response && !matches!(self.kind, Kind::Close(_)) {
+        if !asked.expects_response && !self.closes() {
             return self.check_unanswered(version);
         }
 
         let frame = match self.kind {
             Kind::Close(error) => return Err(error),
+            Kind::Token(frame) => {
+                out.put_bytes(&frame);
+                None
+            }
             // Only a hook can make this mistake.
             Kind::Response(keyed) if keyed.api_key != api.api_key => {
                 let text = format!("a response of {} to {}", keyed.api_key, api.api_key);
@@ -190,6 +209,7 @@ impl fmt::Debug for Outcome {
         match &self.kind {
             Kind::Response(keyed) => write!(f, "Response({})", keyed.api_key),
             Kind::Refused(refused) => refused.fmt(f),
+            Kind::Token(_) => f.write_str("Token"),
             Kind::Close(error) => write!(f, "Close({error})"),
         }
     }

@@ -99,3 +99,53 @@ async fn throttling_answers_at_once_and_delays_the_next_request() {
     assert_eq!((response.throttle_time_ms, response.responses.len()), (300, 1));
     assert_eq!(start.elapsed(), 2 * TIME);
 }
+
+#[tokio::test(start_paused = true)]
+async fn no_request_runs_after_one_that_closes() {
+    for has_left in [false, true] {
+        let (server, worker) = server();
+        let (mut client, served) = connect(&server.with_hook(Obey));
+        // The first answer cannot be written to a client that has left.
+        client.send(&[work("", 0), work("later", 10), work("close", 0), work("", 0)]).await;
+        if !has_left {
+            assert_eq!(client.ids().await, [0, 1]);
+        }
+        drop(client);
+        served.result().await.unwrap_err();
+        assert_eq!(worker.started(), 2);
+    }
+}
+
+/// Adds its name to the request's padding, and to the response's.
+struct Sign(&'static str);
+
+impl Hook for Sign {
+    async fn around(&self, mut call: Call<'_>, _: &Context) -> Outcome {
+        let sign =
+            |padding: &mut bytes::Bytes| *padding = [padding, self.0.as_bytes()].concat().into();
+        sign(&mut call.request_mut::<WorkRequest>().unwrap().padding);
+        let mut outcome = call.run().await;
+        outcome.response_mut().into_iter().for_each(|it: &mut WorkResponse| sign(&mut it.padding));
+        outcome
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_outer_hook_runs_around_the_earlier_ones() {
+    let signed = server().0.with_outer_hook(Sign("a")).with_outer_hook(Sign("b"));
+    let signed = signed.with_outer_hook(Sign("c"));
+    for (server, padding) in [(signed.clone(), "cbaabc"), (signed.with_hook(Sign("d")), "dd")] {
+        let (mut client, _) = connect(&server);
+        let start = Instant::now();
+        client.send(&vec![work("later", 300); 2]).await;
+        for _ in 0..2 {
+            assert_eq!(client.read::<WorkResponse>(1).await.unwrap().1.padding, padding);
+        }
+        assert_eq!(start.elapsed(), TIME);
+    }
+
+    let (server, worker) = server();
+    let server = server.with_hook(Obey).with_outer_hook(Sign("a"));
+    let response = connect(&server).0.ask(work("before", 0)).await.unwrap();
+    assert_eq!((response.error_code, worker.started()), (ErrorCode::NOT_COORDINATOR, 0));
+}

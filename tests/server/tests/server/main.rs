@@ -9,6 +9,7 @@ mod hook;
 mod included;
 mod limits;
 mod memory;
+mod passing_on;
 mod replaced;
 mod schedules;
 #[path = "../../../support/seeded.rs"]
@@ -16,3 +17,4 @@ mod seeded;
 mod support;
 #[cfg(feature = "tls")]
 mod tls;
+mod waiting_login;

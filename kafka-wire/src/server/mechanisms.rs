@@ -1,0 +1,134 @@
+//! The SASL mechanisms of a server: those that answer at once, and those that wait.
+
+use std::sync::Arc;
+
+use bytes::Bytes;
+
+use super::handle::BoxFuture;
+use crate::codec::KafkaString;
+use crate::sasl::{Mechanisms, Rejected, ServerMechanism, ServerStep};
+
+/// A SASL mechanism that can wait, for [`Server::with_sasl_mechanism`](super::Server::with_sasl_mechanism):
+/// for example OAUTHBEARER, with a call to an identity provider. Write `step` as an `async fn`.
+///
+/// Each exchange runs on a clone of its own, so fields can keep its state from one step to the next.
+///
+/// A step may take [`Limits::authentication_timeout`](super::Limits::authentication_timeout). The server
+/// then drops it, and closes the connection without an answer. Clients try again after that, but many
+/// give up after a rejection. So while the identity provider is down, keep trying.
+pub trait AsyncMechanism: Clone + Send + Sync + 'static {
+    /// Evaluates a token from the client. The bytes are whatever the peer sent.
+    ///
+    /// # Errors
+    /// If the client's credentials are wrong, or if the token is malformed.
+    fn step(&mut self, token: &[u8]) -> impl Future<Output = Result<ServerStep, Rejected>> + Send;
+}
+
+/// The type-erased mechanisms of a server.
+#[derive(Clone, Default)]
+pub(super) struct AnyMechanisms {
+    /// These hide immediate ones of the same names.
+    waiting: Vec<(KafkaString, Arc<dyn AnyAsync>)>,
+    immediate: Option<Arc<dyn Mechanisms<Mechanism = Exchange> + Send + Sync>>,
+}
+
+/// One exchange. The sans-I/O states cannot wait, so a step that waits runs before they ask for it.
+pub(super) enum Exchange {
+    Immediate(Box<dyn ServerMechanism + Send>),
+    /// The next token has not arrived.
+    Idle(Box<dyn AnyAsync>),
+    /// A step is running, or has been dropped.
+    Stepping,
+    Stepped(Box<dyn AnyAsync>, Result<ServerStep, Rejected>),
+}
+
+/// A type-erased [`AsyncMechanism`].
+pub(super) trait AnyAsync: Send + Sync {
+    fn start(&self) -> Exchange;
+    fn step(self: Box<Self>, token: Bytes) -> BoxFuture<'static, Exchange>;
+}
+
+/// Boxes each exchange of `M`.
+struct Boxing<M>(M);
+
+impl AnyMechanisms {
+    pub(super) fn set_immediate<M>(&mut self, mechanisms: M)
+    where
+        M: Mechanisms<Mechanism: Send + 'static> + Send + Sync + 'static,
+    {
+        self.immediate = Some(Arc::new(Boxing(mechanisms)));
+    }
+
+    pub(super) fn add_waiting(&mut self, name: KafkaString, mechanism: impl AsyncMechanism) {
+        self.waiting.retain(|(other, _)| *other != name);
+        self.waiting.push((name, Arc::new(mechanism)));
+    }
+
+    fn waiting(&self, name: &str) -> Option<&dyn AnyAsync> {
+        self.waiting.iter().find(|(known, _)| known == name).map(|(_, mechanism)| &**mechanism)
+    }
+}
+
+impl Mechanisms for AnyMechanisms {
+    type Mechanism = Exchange;
+
+    fn names(&self) -> Vec<KafkaString> {
+        let mut names = self.immediate.as_ref().map(|it| it.names()).unwrap_or_default();
+        names.retain(|name| self.waiting(name).is_none());
+        names.extend(self.waiting.iter().map(|(name, _)| name.clone()));
+        names
+    }
+
+    fn start(&self, name: &str) -> Option<Exchange> {
+        self.waiting(name).map(AnyAsync::start).or_else(|| self.immediate.as_ref()?.start(name))
+    }
+}
+
+impl<M: Mechanisms<Mechanism: Send + 'static>> Mechanisms for Boxing<M> {
+    type Mechanism = Exchange;
+
+    fn names(&self) -> Vec<KafkaString> {
+        self.0.names()
+    }
+
+    fn start(&self, name: &str) -> Option<Exchange> {
+        Some(Exchange::Immediate(Box::new(self.0.start(name)?)))
+    }
+}
+
+impl<M: AsyncMechanism> AnyAsync for M {
+    fn start(&self) -> Exchange {
+        Exchange::Idle(Box::new(self.clone()))
+    }
+
+    fn step(mut self: Box<Self>, token: Bytes) -> BoxFuture<'static, Exchange> {
+        Box::pin(async move {
+            let result = AsyncMechanism::step(&mut *self, &token).await;
+            Exchange::Stepped(self, result)
+        })
+    }
+}
+
+impl Exchange {
+    /// Begins a step if the mechanism waits. The future's output takes the place of this exchange.
+    pub(super) fn begin_step(&mut self, token: Bytes) -> Option<BoxFuture<'static, Self>> {
+        match std::mem::replace(self, Self::Stepping) {
+            Self::Idle(mechanism) => return Some(mechanism.step(token)),
+            other => *self = other,
+        }
+        None
+    }
+}
+
+impl ServerMechanism for Exchange {
+    fn step(&mut self, token: &[u8]) -> Result<ServerStep, Rejected> {
+        if let Self::Immediate(mechanism) = self {
+            return mechanism.step(token);
+        }
+        let Self::Stepped(mechanism, result) = std::mem::replace(self, Self::Stepping) else {
+            return Err(Rejected::new("the exchange was interrupted"));
+        };
+        *self = Self::Idle(mechanism);
+        result
+    }
+}

@@ -1,0 +1,155 @@
+//! Tests SASL mechanisms that wait.
+
+use std::future::pending;
+use std::time::Duration;
+
+use bytes::Bytes;
+use kafka_wire::ErrorCode;
+use kafka_wire::messages::{
+    SaslAuthenticateRequest, SaslAuthenticateResponse, SaslHandshakeRequest, SaslHandshakeResponse,
+};
+use kafka_wire::sasl::{Passwords, Rejected, ServerStep, Users};
+use kafka_wire::server::{AsyncMechanism, Call, Context, Hook, Limit, Outcome, Server};
+use tokio::io::DuplexStream;
+use tokio::time::{Instant, sleep, timeout};
+
+use crate::support::{Raw, WorkResponse, connect, frame, server, work};
+
+const SECOND: Duration = Duration::from_secs(1);
+
+/// Takes a second for each token, and joins the tokens up to `.` into the principal.
+#[derive(Clone, Default)]
+struct Remote(String);
+
+impl AsyncMechanism for Remote {
+    async fn step(&mut self, token: &[u8]) -> Result<ServerStep, Rejected> {
+        sleep(SECOND).await;
+        match token {
+            b"hang" => pending().await,
+            b"wrong" => Err(Rejected::new("invalid token")),
+            b"." => Ok(ServerStep::done(self.0.clone()).with_lifetime_ms(100_000)),
+            _ => {
+                self.0 += str::from_utf8(token).unwrap();
+                Ok(ServerStep::next("more"))
+            }
+        }
+    }
+}
+
+fn secured() -> Server {
+    server().0.with_sasl_mechanism("REMOTE", Remote::default())
+}
+
+fn handshake(mechanism: &str, version: i16) -> Vec<u8> {
+    frame(0, &SaslHandshakeRequest { mechanism: mechanism.into() }, version)
+}
+
+/// Sends a handshake, the tokens and a request at once, and reads the answer to the handshake.
+async fn log_in(
+    client: &mut Raw<DuplexStream>,
+    mechanism: &str,
+    tokens: &[&'static str],
+) -> SaslHandshakeResponse {
+    client.write(&handshake(mechanism, 1)).await;
+    for token in tokens {
+        let auth_bytes = Bytes::from_static(token.as_bytes()).into();
+        client
+            .write(&frame(1, &SaslAuthenticateRequest { auth_bytes, ..Default::default() }, 2))
+            .await;
+    }
+    client.write(&frame(2, &work("", 0), 1)).await;
+    client.read(1).await.unwrap().1
+}
+
+async fn verdict(client: &mut Raw<DuplexStream>) -> ErrorCode {
+    client.read::<SaslAuthenticateResponse>(2).await.unwrap().1.error_code
+}
+
+async fn assert_is(client: &mut Raw<DuplexStream>, principal: &str) {
+    let context = client.read::<WorkResponse>(1).await.unwrap().1.context;
+    assert!(context.ends_with(&format!("Some({principal:?})")), "{context}");
+}
+
+#[tokio::test(start_paused = true)]
+async fn requests_wait_for_the_login_and_for_its_renewal() {
+    let (mut client, _) = connect(&secured());
+    for _ in 0..2 {
+        let start = Instant::now();
+        log_in(&mut client, "REMOTE", &["al", "ice", "."]).await;
+        for _ in 0..3 {
+            assert_eq!(verdict(&mut client).await, ErrorCode::NONE);
+        }
+        assert_is(&mut client, "alice").await;
+        assert_eq!(start.elapsed(), 3 * SECOND);
+        sleep(99 * SECOND).await;
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn raw_tokens_wait_too() {
+    let (mut client, _) = connect(&secured());
+    let tokens = b"\0\0\0\x03bob\0\0\0\x01.".to_vec();
+    client.write(&[handshake("REMOTE", 0), tokens, frame(2, &work("", 0), 1)].concat()).await;
+    client.read::<SaslHandshakeResponse>(0).await.unwrap();
+    assert_eq!(client.frame().await.unwrap(), &b"\0\0\0\x04more"[..]);
+    assert_eq!(client.frame().await.unwrap(), &[0; 4][..]);
+    assert_is(&mut client, "bob").await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_rejected_client_is_told_and_not_served() {
+    let (mut client, _) = connect(&secured());
+    log_in(&mut client, "REMOTE", &["wrong", "."]).await;
+    assert_eq!(verdict(&mut client).await, ErrorCode::SASL_AUTHENTICATION_FAILED);
+    assert!(client.ids().await.is_empty());
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_step_that_hangs_ends_its_connection_without_an_answer() {
+    for is_renewal in [false, true] {
+        let (mut client, served) = connect(&secured());
+        if is_renewal {
+            log_in(&mut client, "REMOTE", &["."]).await;
+            verdict(&mut client).await;
+            assert_is(&mut client, "").await;
+        }
+        let start = Instant::now();
+        log_in(&mut client, "REMOTE", &["hang"]).await;
+        assert!(client.ids().await.is_empty());
+        assert_eq!(start.elapsed(), 30 * SECOND);
+        assert_eq!(served.limit().await, Some(Limit::AuthenticationTimeout));
+    }
+}
+
+struct Impatient;
+
+impl Hook for Impatient {
+    async fn around(&self, call: Call<'_>, _: &Context) -> Outcome {
+        let outcome = timeout(2 * SECOND, call.run()).await;
+        outcome.unwrap_or_else(|_| Outcome::refuse(ErrorCode::REQUEST_TIMED_OUT))
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_exchange_fails_after_a_hook_has_dropped_its_step() {
+    let (mut client, _) = connect(&secured().with_hook(Impatient));
+    log_in(&mut client, "REMOTE", &["hang", "."]).await;
+    assert_eq!(verdict(&mut client).await, ErrorCode::REQUEST_TIMED_OUT);
+    assert_eq!(verdict(&mut client).await, ErrorCode::SASL_AUTHENTICATION_FAILED);
+    assert!(client.ids().await.is_empty());
+}
+
+#[tokio::test(start_paused = true)]
+async fn passwords_are_offered_beside_it() {
+    let server = secured().with_sasl(Passwords::new(Users::new().with("alice", "secret")));
+    let server = server.with_sasl_mechanism("SCRAM-SHA-256", Remote::default());
+    for (mechanism, token, principal) in
+        [("PLAIN", "\0alice\0secret", "alice"), ("REMOTE", ".", ""), ("SCRAM-SHA-256", ".", "")]
+    {
+        let (mut client, _) = connect(&server);
+        let offered = log_in(&mut client, mechanism, &[token]).await.mechanisms;
+        assert_eq!(offered, ["PLAIN", "SCRAM-SHA-512", "REMOTE", "SCRAM-SHA-256"]);
+        assert_eq!(verdict(&mut client).await, ErrorCode::NONE);
+        assert_is(&mut client, principal).await;
+    }
+}
