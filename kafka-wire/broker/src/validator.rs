@@ -121,6 +121,7 @@ impl BatchError {
     /// sends it again, and no later batch of an idempotent producer overtakes it.
     ///
     /// The code is `NOT_ENOUGH_REPLICAS`, which clients retry, and which says that nothing was written.
+    /// If librdkafka has later batches of a transaction in flight, it must abort that transaction.
     #[must_use]
     pub fn retriable(message: impl fmt::Display) -> Self {
         Self::new(ErrorCode::NOT_ENOUGH_REPLICAS, message)

@@ -3,6 +3,14 @@
 use std::fs;
 use std::path::Path;
 
+#[allow(unreachable_pub)]
+mod audit;
+#[allow(unreachable_pub)]
+mod bearer;
+#[allow(unreachable_pub)]
+mod formats;
+#[allow(unreachable_pub)]
+mod listeners;
 mod on_broker;
 mod on_server;
 #[allow(unreachable_pub)]
@@ -35,9 +43,13 @@ fn the_blocks_of_the_brokers_guide_are_whole_files() {
     let files = [
         "examples/sqlite_broker/tests/all/guide/store.rs",
         "examples/sqlite_broker/tests/all/guide/program.rs",
+        "tests/server/tests/server/guide/formats.rs",
         "tests/server/tests/server/guide/private_api.rs",
+        "tests/server/tests/server/guide/audit.rs",
         "tests/server/tests/server/guide/sasl.rs",
+        "tests/server/tests/server/guide/bearer.rs",
         "tests/server/tests/server/guide/tls.rs",
+        "tests/server/tests/server/guide/listeners.rs",
     ];
     assert_eq!(others[1..], files.map(read));
 }

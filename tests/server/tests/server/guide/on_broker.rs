@@ -1,23 +1,32 @@
 //! Runs the modules of `docs/brokers.md` that add to a `Broker`.
 
 use std::future::pending;
+use std::io;
 
 use kafka_broker::{Broker, Config, MemoryStore, Record};
 use kafka_wire::ErrorCode;
-use kafka_wire::messages::MetadataRequest;
+use kafka_wire::messages::*;
+use kafka_wire::records::{RecordBatchBuilder, RecordHeader};
 use kafka_wire::sasl::{Login, PasswordMechanism};
+use kafka_wire::server::Server;
 use kafka_wire::tokio::Client;
-use tokio::io::{AsyncRead, AsyncWrite};
+use tokio::io::{AsyncRead, AsyncWrite, DuplexStream};
 use tokio::net::{TcpListener, TcpStream};
+use tokio::sync::watch;
 
 use super::private_api::{self, LengthRequest};
-use super::sasl;
+use super::{audit, bearer, formats, listeners, sasl};
+use crate::support::stream;
 
 /// A broker with two records in the topic `a`, its listener, and a connection that waits there.
 async fn start() -> (Broker, TcpListener, TcpStream) {
+    start_with(Config::new("localhost:9092")).await
+}
+
+async fn start_with(config: Config) -> (Broker, TcpListener, TcpStream) {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let address = listener.local_addr().unwrap();
-    let broker = Broker::open(MemoryStore::new(), Config::new(address.to_string())).await.unwrap();
+    let broker = Broker::open(MemoryStore::new(), config).await.unwrap();
     broker.create_topic("a", 1, &[]).await.unwrap();
     broker.append("a", 0, &[Record::new(None, None), Record::new(None, None)]).await.unwrap();
     (broker, listener, TcpStream::connect(address).await.unwrap())
@@ -58,27 +67,173 @@ async fn a_stored_user_logs_in() {
     assert_sees_topic(&mut client).await;
 }
 
+/// A client of `server` that needs no socket.
+fn client_of(server: Server) -> Client<DuplexStream> {
+    Client::new(stream(&server).0, None)
+}
+
+#[derive(Clone)]
+struct Remote;
+
+impl formats::Registry for Remote {
+    async fn knows(&self, schema: &[u8]) -> io::Result<bool> {
+        if schema == b"down" {
+            Err(io::Error::other("no registry"))
+        } else {
+            Ok(schema == b"known")
+        }
+    }
+}
+
+impl bearer::Provider for Remote {
+    async fn user_of(&self, token: &str) -> Option<(String, u64)> {
+        tokio::task::yield_now().await;
+        Some((token.strip_prefix("for-")?.into(), 60_000))
+    }
+}
+
+#[tokio::test]
+async fn a_topics_own_config_decides_what_it_takes() {
+    let config = formats::configure(Config::new("localhost:9092"), Remote);
+    let broker = Broker::open(MemoryStore::new(), config).await.unwrap();
+    broker.create_topic("xml", 1, &[("acme.format", "xml")]).await.unwrap_err();
+    for format in ["any", "text", "registered"] {
+        broker.create_topic(format, 1, &[("acme.format", format)]).await.unwrap();
+    }
+
+    let mut client = client_of(broker.server());
+    for (topic, value, code) in [
+        ("any", &b"\xff"[..], ErrorCode::NONE),
+        ("text", b"\xff", ErrorCode::INVALID_RECORD),
+        ("text", b"a", ErrorCode::NONE),
+        ("registered", b"known", ErrorCode::NONE),
+        ("registered", b"other", ErrorCode::INVALID_RECORD),
+        ("registered", b"down", ErrorCode::NOT_ENOUGH_REPLICAS),
+    ] {
+        let mut builder = RecordBatchBuilder::default();
+        builder
+            .append(0, None, Some(value), &[RecordHeader::new("schema", Some(value))][..])
+            .unwrap();
+        let records = Some(builder.build().unwrap().into());
+        let partition_data = vec![produce::PartitionProduceData { records, ..Default::default() }];
+        let topic =
+            produce::TopicProduceData { name: topic.into(), partition_data, ..Default::default() };
+        let request = ProduceRequest { acks: -1, topic_data: vec![topic], ..Default::default() };
+
+        let answer =
+            &client.send_at(&request, 12).await.unwrap().responses[0].partition_responses[0];
+        let named = usize::from(code == ErrorCode::INVALID_RECORD);
+        assert_eq!((answer.error_code, answer.record_errors.len()), (code, named));
+    }
+}
+
+#[tokio::test]
+async fn a_bearer_token_logs_in() {
+    let (broker, ..) = start().await;
+    let server = broker.server().with_sasl_mechanism("OAUTHBEARER", bearer::Bearer(Remote));
+    for (token, is_valid) in [("for-alice", true), ("forged", false)] {
+        let mut client = client_of(server.clone());
+        client.send_at(&SaslHandshakeRequest { mechanism: "OAUTHBEARER".into() }, 1).await.unwrap();
+        let auth_bytes = bytes::Bytes::from(format!("n,,\x01auth=Bearer {token}\x01\x01")).into();
+        let login = SaslAuthenticateRequest { auth_bytes, ..Default::default() };
+        let lifetime = client.send_at(&login, 2).await.unwrap().session_lifetime_ms;
+        assert_eq!(lifetime == 60_000, is_valid);
+        assert_eq!(client.send_at(&MetadataRequest::default(), 9).await.is_ok(), is_valid);
+    }
+}
+
+#[tokio::test]
+async fn handlers_and_hooks_change_what_clients_get() {
+    let (broker, ..) = start().await;
+    broker.create_topic("audit", 1, &[]).await.unwrap();
+    let mut client = client_of(audit::server(&broker));
+
+    let topics = ["a", "b"].map(|name| create_topics::CreatableTopic {
+        name: name.into(),
+        num_partitions: 1,
+        replication_factor: 1,
+        ..Default::default()
+    });
+    client
+        .send_at(&CreateTopicsRequest { topics: topics.into(), ..Default::default() }, 7)
+        .await
+        .unwrap();
+    let noted = broker.read("audit", 0, 0, 1000).await.unwrap();
+    assert_eq!(Vec::from_iter(noted.into_iter().filter_map(|it| it.value)), ["b"]);
+
+    let delete = DeleteTopicsRequest { topic_names: vec!["b".into()], ..Default::default() };
+    let refused = client.send_at(&delete, 5).await.unwrap().responses[0].error_code;
+    assert_eq!(refused, ErrorCode::TOPIC_DELETION_DISABLED);
+    let all = MetadataRequest { topics: None, ..Default::default() };
+    let listed = client.send_at(&all, 9).await.unwrap().topics.into_iter().filter_map(|it| it.name);
+    assert_eq!(Vec::from_iter(listed), ["a", "b"]);
+}
+
+#[tokio::test]
+async fn each_listener_advertises_its_address() {
+    let bind = async || TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let (sockets, (stop, stopped)) = ([bind().await, bind().await], watch::channel(()));
+    let addresses = sockets.each_ref().map(|it| it.local_addr().unwrap());
+    let clients = async move {
+        for (address, host) in addresses.into_iter().zip(["localhost", "kafka"]) {
+            let mut client = Client::new(TcpStream::connect(address).await.unwrap(), None);
+            let nodes = client.send_at(&MetadataRequest::default(), 9).await.unwrap().brokers;
+            assert_eq!(nodes[0].host, host);
+        }
+        drop(stop);
+    };
+    tokio::join!(listeners::serve(MemoryStore::new(), sockets, stopped), clients).0.unwrap();
+}
+
 #[cfg(feature = "tls")]
 #[allow(deprecated, reason = "ring builds much faster than the default provider")]
 #[tokio::test]
-async fn a_client_connects_with_tls() {
+async fn a_client_connects_with_tls_and_is_named_by_its_certificate() {
+    use std::sync::Arc;
+
     use tokio_rustls::TlsConnector;
     use tokio_rustls::rustls::crypto::ring::default_provider;
+    use tokio_rustls::rustls::pki_types::PrivateKeyDer;
     use tokio_rustls::rustls::{ClientConfig, RootCertStore};
 
-    let made = rcgen::generate_simple_self_signed(["localhost".to_owned()]).unwrap();
-    let pem = made.cert.pem() + &made.signing_key.serialize_pem();
+    let made = ["localhost", "alice", "bob"]
+        .map(|name| rcgen::generate_simple_self_signed([name.into()]).unwrap());
     let mut roots = RootCertStore::empty();
-    roots.add(made.cert.der().clone()).unwrap();
-    let config = ClientConfig::builder_with_provider(default_provider().into());
-    let config = config.with_safe_default_protocol_versions().unwrap();
-    let config = config.with_root_certificates(roots).with_no_client_auth();
-    let connector = TlsConnector::from(std::sync::Arc::new(config));
+    roots.add_parsable_certificates(made.iter().map(|it| it.cert.der().clone()));
+    let (roots, provider) = (Arc::new(roots), Arc::new(default_provider()));
+    let [own, alice, bob] = &made;
+    let pem = own.cert.pem() + &own.signing_key.serialize_pem();
 
-    let (broker, listener, stream) = start().await;
-    let client = async {
-        let stream = connector.connect("localhost".try_into().unwrap(), stream).await.unwrap();
-        assert_sees_topic(&mut Client::new(stream, None)).await;
-    };
-    super::tls::serve(broker, listener, client, pem.as_bytes(), default_provider()).await.unwrap();
+    // Only alice may see topics. `None` stands for a connection that is closed.
+    for (is_mutual, identity, expected) in [
+        (false, None, Some(0)),
+        (true, Some(alice), Some(1)),
+        (true, Some(bob), Some(0)),
+        (true, None, None),
+    ] {
+        let config = ClientConfig::builder_with_provider(provider.clone());
+        let config = config.with_safe_default_protocol_versions().unwrap();
+        let config = config.with_root_certificates(roots.clone());
+        let config = match identity {
+            None => config.with_no_client_auth(),
+            Some(made) => {
+                let key = PrivateKeyDer::Pkcs8(made.signing_key.serialize_der().into());
+                config.with_client_auth_cert(vec![made.cert.der().clone()], key).unwrap()
+            }
+        };
+
+        let acls = Config::new("localhost:9092").set("authorizer.class.name", "on");
+        let (broker, listener, stream) = start_with(acls.set("super.users", "User:alice")).await;
+        let client = async {
+            let stream = TlsConnector::from(Arc::new(config))
+                .connect("localhost".try_into().unwrap(), stream);
+            let all = MetadataRequest { topics: None, ..Default::default() };
+            let answer = Client::new(stream.await.unwrap(), None).send_at(&all, 9).await;
+            assert_eq!(answer.ok().map(|it| it.topics.len()), expected);
+        };
+        let authorities = is_mutual.then(|| roots.clone());
+        super::tls::serve(broker, listener, client, pem.as_bytes(), provider.clone(), authorities)
+            .await
+            .unwrap();
+    }
 }

@@ -4,28 +4,49 @@ use std::sync::Arc;
 use kafka_broker::Broker;
 use tokio::net::TcpListener;
 use tokio_rustls::TlsAcceptor;
-use tokio_rustls::rustls::ServerConfig;
 use tokio_rustls::rustls::crypto::CryptoProvider;
 use tokio_rustls::rustls::pki_types::pem::PemObject;
 use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer};
+use tokio_rustls::rustls::server::WebPkiClientVerifier;
+use tokio_rustls::rustls::{RootCertStore, ServerConfig, ServerConnection};
 
-/// `pem` has the certificates and their private key.
+/// `pem` has the certificates and their private key. With `authorities`, each client needs a
+/// certificate that one of them has signed.
 pub async fn serve(
     broker: Broker,
     listener: TcpListener,
     shutdown: impl Future<Output = ()>,
     pem: &[u8],
-    provider: CryptoProvider,
+    provider: Arc<CryptoProvider>,
+    authorities: Option<Arc<RootCertStore>>,
 ) -> Result<(), Box<dyn Error>> {
+    let verifier = match authorities {
+        Some(all) => WebPkiClientVerifier::builder_with_provider(all, provider.clone()).build()?,
+        None => WebPkiClientVerifier::no_client_auth(),
+    };
     let chain = CertificateDer::pem_slice_iter(pem).collect::<Result<_, _>>()?;
-    let key = PrivateKeyDer::from_pem_slice(pem)?;
-    let config = ServerConfig::builder_with_provider(Arc::new(provider))
+    let config = ServerConfig::builder_with_provider(provider)
         .with_safe_default_protocol_versions()?
-        .with_no_client_auth()
-        .with_single_cert(chain, key)?;
+        .with_client_cert_verifier(verifier)
+        .with_single_cert(chain, PrivateKeyDer::from_pem_slice(pem)?)?;
     let acceptor = TlsAcceptor::from(Arc::new(config));
 
     let server = broker.server();
-    broker.run(server.serve_with(listener, shutdown, |stream| acceptor.accept(stream))).await?;
-    Ok(())
+    let serving = server.serve_with_peer(listener, shutdown, |stream, mut peer| {
+        let handshake = acceptor.accept(stream);
+        async move {
+            let stream = handshake.await?;
+            if let Some(name) = client_name(stream.get_ref().1) {
+                peer = peer.with_principal(name);
+            }
+            Ok((stream, peer))
+        }
+    });
+    Ok(broker.run(serving).await?)
+}
+
+/// The first DNS name in the client's certificate.
+fn client_name(connection: &ServerConnection) -> Option<String> {
+    let certificate = connection.peer_certificates()?.first()?;
+    webpki::EndEntityCert::try_from(certificate).ok()?.valid_dns_names().next().map(String::from)
 }
