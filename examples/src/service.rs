@@ -9,6 +9,8 @@ use std::{mem, thread};
 #[cfg(unix)]
 use tokio::signal::unix::{Signal, SignalKind, signal};
 use tracing::Level;
+use tracing_subscriber::filter::Targets;
+use tracing_subscriber::prelude::*;
 
 /// The most bytes that wait for a log's reader.
 const BACKLOG: usize = 1 << 20;
@@ -140,14 +142,21 @@ impl Write for Log {
 
 /// Writes the events of `tracing` up to `level` to standard error, through a [`Log`].
 pub fn trace_to_stderr(level: Level) -> Log {
+    trace_to_stderr_except(level, &[])
+}
+
+/// The same with only the warnings and errors of the crates in `quiet`.
+pub fn trace_to_stderr_except(level: Level, quiet: &[&str]) -> Log {
     let log = Log::new(io::stderr());
     let writer = log.clone();
     let subscriber = tracing_subscriber::fmt()
         .with_max_level(level)
         .with_writer(move || writer.clone())
         .with_ansi(io::stderr().is_terminal());
+    let quiet = quiet.iter().map(|name| (*name, Level::WARN));
+    let targets = Targets::new().with_default(level).with_targets(quiet);
     // A program that embeds this one keeps its own subscriber.
-    let _ = subscriber.try_init();
+    let _ = subscriber.finish().with(targets).try_init();
     log
 }
 

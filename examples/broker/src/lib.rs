@@ -11,7 +11,7 @@ use std::process::ExitCode;
 use clap::Parser;
 use clap::builder::RangedU64ValueParser;
 use examples::program::exit_code;
-use examples::service::{Log, Signals, trace_to_stderr};
+use examples::service::{Log, Signals, trace_to_stderr, trace_to_stderr_except};
 use kafka_test_cluster::{Builder, Cluster};
 use tokio::runtime;
 use tracing::{Level, info};
@@ -55,7 +55,7 @@ pub struct Args {
     /// connection closed.
     #[arg(long)]
     log: bool,
-    /// Log each connection.
+    /// Log each connection, and changes of topics and groups.
     #[arg(long, short)]
     verbose: bool,
     /// The number of partitions of a new topic if the client does not give one [default: 1].
@@ -97,7 +97,11 @@ impl fmt::Debug for Args {
 /// code is 2 if it cannot start.
 #[must_use]
 pub fn run(args: Args) -> ExitCode {
-    let log = trace_to_stderr(if args.verbose { Level::DEBUG } else { Level::INFO });
+    let log = match args.verbose {
+        true => trace_to_stderr(Level::DEBUG),
+        // Scripts take the address from the first line.
+        false => trace_to_stderr_except(Level::INFO, &["kafka_broker", "kafka_coordinator"]),
+    };
     let runtime = runtime::Builder::new_current_thread().enable_io().build();
     let runtime = runtime.map_err(|error| format!("cannot start: {error}"));
     let result = runtime.and_then(|runtime| runtime.block_on(serve(args, &log)));

@@ -8,7 +8,6 @@ use std::sync::atomic::{AtomicI64, Ordering::Relaxed};
 use kafka_wire::ErrorCode;
 use kafka_wire::server::Refused;
 use tokio::time::sleep;
-use tracing::warn;
 use uuid::Uuid;
 
 use crate::configs::Configs;
@@ -165,7 +164,7 @@ impl Cleaner {
                 continue;
             }
             if let Err(error) = self.compact_if_due(&task).await {
-                report("compact", &task, &error);
+                report("cannot compact", &task, &error);
                 if error.kind() == ErrorKind::Damaged {
                     self.note(task.key, |it| it.paused_until = clock.steady() + DAMAGE_PAUSE);
                 }
@@ -199,7 +198,7 @@ impl Cleaner {
         };
         for task in self.tasks(of_journal) {
             if let Err(error) = self.compact_journal(&task).await {
-                report("compact", &task, &error);
+                report("cannot compact", &task, &error);
             }
         }
     }
@@ -257,7 +256,7 @@ impl Cleaner {
                     let is_later = oldest.start().offset > task.log.state().start.offset;
                     starts.extend(is_later.then_some((task.key, oldest.start())));
                 }
-                Err(error) => report("check the retention of", task, &error),
+                Err(error) => report("cannot check the retention", task, &error),
             }
         }
 
@@ -326,8 +325,8 @@ impl Cleaner {
 }
 
 /// It is no failure if the records, the topic or the broker have gone meanwhile.
-fn report<S>(what: &str, task: &Task<S>, error: &Error) {
+fn report<S>(message: &'static str, task: &Task<S>, error: &Error) {
     if !matches!(error.kind(), ErrorKind::Refused(_) | ErrorKind::Closed) {
-        warn!("cannot {what} {}: {error}", task.name);
+        task.log.storage.monitor.warn(message, &task.name, error);
     }
 }

@@ -5,7 +5,7 @@ use std::panic::AssertUnwindSafe;
 use std::sync::Arc;
 
 use kafka_wire::server::Refused;
-use kafka_wire::{ErrorCode, KafkaString};
+use kafka_wire::{DecodeError, DecodeErrorKind, ErrorCode, KafkaString};
 
 use crate::store::{LogName, StoreError};
 
@@ -108,13 +108,24 @@ impl Error {
         Self::new(ErrorKind::WentBack, text)
     }
 
-    /// For a record that has the right checksum, and yet cannot be decoded.
-    pub(crate) fn newer(log: &LogName, offset: i64, cause: impl Display) -> Self {
-        let text = format!(
-            "a newer version of kafka-broker has written offset {offset} of the log {log}; run \
-             that version ({cause})"
-        );
-        Self::new(ErrorKind::NewerFormat, text)
+    /// For a record that has the right checksum, and yet cannot be decoded. Only an unknown type or
+    /// version in the metadata proves a newer format.
+    pub(crate) fn undecodable(log: &LogName, offset: i64, cause: impl Into<Unreadable>) -> Self {
+        use DecodeErrorKind::{UnexpectedApiKey, UnsupportedVersion};
+        let cause = cause.into();
+        let kind = cause.downcast_ref().map(DecodeError::kind);
+        let is_unknown = matches!(kind, Some(UnsupportedVersion { .. } | UnexpectedApiKey { .. }));
+
+        if is_unknown && log.is_of_metadata() {
+            let text = format!(
+                "a newer version of kafka-broker has written offset {offset} of the log {log}; run \
+                 that version ({cause})"
+            );
+            return Self::new(ErrorKind::NewerFormat, text);
+        }
+        let hint = "its checksum is right, so check that the store returns only this log's blocks, \
+                    and that only this version of kafka-broker writes there";
+        Self::damaged(log, offset, format_args!("{cause}; {hint}"))
     }
 
     /// The code for a client that has asked about a partition.

@@ -55,7 +55,7 @@ impl Record {
         filter: &mut ReadCommitted,
         decompressor: &mut Decompressor,
     ) -> Result<Vec<Self>, DecodeError> {
-        let (batch, mut records) = (batch.clone().without_crc_check(), Vec::new());
+        let (batch, mut records) = (batch.without_crc_check(), Vec::new());
         if !filter.reads(&batch, decompressor)? {
             return Ok(records);
         }

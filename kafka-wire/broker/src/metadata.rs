@@ -24,6 +24,7 @@ use crate::runtime::locks::{Lock, Rank, Shared, SharedLock};
 use crate::runtime::sync::{AsyncLock, caught};
 use crate::store::{LogName, METADATA};
 
+mod announce;
 pub(crate) mod draft;
 pub(crate) mod info;
 pub(crate) mod nodes;
@@ -226,6 +227,11 @@ impl Metadata {
 
     /// Applies a durable batch to the visible state, and tells the logs and the listener.
     fn publish(&self, batch: &RecordBatch<'_>) -> Result<(), Unreadable> {
+        // The listener is set after the load, which repeats old changes.
+        if self.listener.get().is_some() && tracing::enabled!(tracing::Level::INFO) {
+            announce::announce(&self.state(), batch);
+        }
+
         let mut events = Vec::new();
         let mut state = self.visible.write();
         for record in batch.records(&mut Decompressor::default())? {
@@ -262,9 +268,8 @@ fn take_effect(state: &State, change: &Change, events: &mut Vec<TopicEvent>) {
                 log.begin_epoch(record.leader_epoch);
             }
 
-            let none = Default::default();
-            let topic =
-                state.topics.name(&none, record.topic_id).and_then(|name| state.topics.get(name));
+            let name = state.topics.name_of(record.topic_id);
+            let topic = name.and_then(|name| state.topics.get(name).ok());
             // One event stands for all partitions of a topic.
             events
                 .pop_if(|last| matches!(last, TopicEvent::Put(last) if last.id == record.topic_id));

@@ -8,6 +8,7 @@ use kafka_wire::messages::api_versions::{FinalizedFeatureKey, SupportedFeatureKe
 use kafka_wire::sasl::{Credentials, ScramCredential, ScramHash};
 use kafka_wire::server::Server;
 use tokio::net::TcpListener;
+use tracing::{error, info};
 
 use crate::api::Api;
 use crate::broker::Broker;
@@ -84,6 +85,10 @@ impl Broker {
             // All that was acknowledged is durable already, so a failure here loses nothing.
             within(storage.limits.server.shutdown_grace, self.hand_over()).await;
             storage.stop(Error::new(ErrorKind::Closed, "the broker has shut down"));
+        }
+        match &result {
+            Ok(_) => info!("has shut down"),
+            Err(error) => error!(%error, "has stopped"),
         }
         storage.close().await;
         result

@@ -21,7 +21,7 @@ use crate::log::handle::Handle;
 use crate::log::storage::Storage;
 use crate::metadata::producer_ids::ProducerIds;
 use crate::metadata::state::State;
-use crate::metadata::topics::TRANSACTIONS_TOPIC;
+use crate::metadata::topics::{TRANSACTIONS_TOPIC, is_internal};
 use crate::metadata::{Metadata, TopicEvent};
 use crate::runtime::clock::Clock;
 use crate::runtime::sync::{start, within};
@@ -68,7 +68,10 @@ impl Broker {
             let had_fenced = fenced.is_ok();
             let started = async { Self::start(running, fenced?, checked.clone(), &config).await };
             let error = match started.await {
-                Ok(broker) => return Ok(broker),
+                Ok(broker) => {
+                    broker.announce_start(began);
+                    return Ok(broker);
+                }
                 Err(error) => error,
             };
 
@@ -129,6 +132,20 @@ impl Broker {
         storage.spawn("housekeeping", Arc::clone(&parts.housekeeping).run(producer_ids));
         storage.spawn("the cleaner", Arc::clone(&parts.cleaner).run());
         Ok(broker)
+    }
+
+    fn announce_start(&self, began: Instant) {
+        let state = self.state();
+        info!(
+            cluster_id = state.start.cluster_id.as_str(),
+            epoch = state.start.epoch,
+            starts = state.start.starts,
+            topics = state.topics.by_name.keys().filter(|name| !is_internal(name)).count(),
+            partitions = state.topics.partitions,
+            groups = self.0.groups.kind.usage.groups(),
+            took = ?began.elapsed(),
+            "has started"
+        );
     }
 
     fn assemble(
@@ -215,7 +232,7 @@ async fn persist<T, F: Future<Output = Result<T, Error>>>(
 /// Waits until no earlier broker answers. The margin is for clocks that run at different rates.
 async fn outwait(metadata: &Metadata, fenced: Instant, lease: Duration) {
     if !lease.is_zero() {
-        info!("waits for the lease of the broker before this one, which is {lease:?}");
+        info!(?lease, "takes over from a broker that has not shut down, and waits for its lease");
         sleep_until(fenced + lease + lease / 16).await;
     }
     let own = metadata.storage.lease.length;

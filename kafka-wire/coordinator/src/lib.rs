@@ -4,6 +4,7 @@
 mod config;
 #[cfg(feature = "server")]
 mod driver;
+mod events;
 pub mod groups;
 mod outbox;
 mod pattern;

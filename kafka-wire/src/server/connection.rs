@@ -18,7 +18,7 @@ use super::config::Config;
 use super::context::Session;
 use super::dispatch::{InFlight, OwnWaker, Progress};
 use super::frames::{Frames, api_key_of};
-use super::lease::LeaseWatch;
+use super::lease::{LeaseLost, LeaseWatch};
 use super::limits::{Limit, Limits};
 use super::output::{Output, Writing};
 use super::peer::Peer;
@@ -207,7 +207,7 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
     fn has_lost_its_lease(&mut self, cx: &mut Context<'_>) -> bool {
         let is_lost = self.lease.as_mut().is_some_and(|lease| lease.poll_lost(cx).is_ready());
         if is_lost {
-            self.stop_writing(io::Error::other("the server has lost its lease"));
+            self.stop_writing(io::Error::other(LeaseLost));
         }
         is_lost
     }

@@ -15,6 +15,7 @@ use ::tokio::time::{Instant, timeout};
 use tracing::{debug, info, warn};
 
 use super::budget::{Budget, Charge, Share};
+use super::lease::LeaseLost;
 use super::limits::{Limit, Limits};
 use super::peer::{Peer, network_of};
 use super::responses::Pool;
@@ -158,7 +159,9 @@ impl Gate {
         // Boxed, because an async block would have room for it twice.
         let served = Box::pin(serve(stream, peer));
         tasks.spawn(async move {
-            if let Err(error) = served.await {
+            if let Err(error) = served.await
+                && !error.get_ref().is_some_and(|cause| cause.is::<LeaseLost>())
+            {
                 info!(peer = %address, %error, "closed");
             }
             drop(counted);

@@ -1,5 +1,6 @@
 //! Ties a connection to a lease: its answers leave only while the lease is valid.
 
+use std::fmt;
 use std::pin::Pin;
 use std::sync::Arc;
 use std::task::{Context, Poll, ready};
@@ -17,6 +18,18 @@ pub trait Lease: Send + Sync {
     /// Resolves when no renewal is in sight, so that clients should go elsewhere.
     fn until_lost(&self) -> Waiting<'_>;
 }
+
+/// Why a connection has ended. The lease's holder logs that once, so the connections need not.
+#[derive(Debug)]
+pub(super) struct LeaseLost;
+
+impl fmt::Display for LeaseLost {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("the server has lost its lease")
+    }
+}
+
+impl std::error::Error for LeaseLost {}
 
 /// What a connection waits for of its lease.
 pub(super) struct LeaseWatch<'a> {

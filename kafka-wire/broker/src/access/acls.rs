@@ -65,6 +65,20 @@ impl Acl {
     }
 }
 
+impl From<&AccessControlEntryRecord> for Acl {
+    fn from(record: &AccessControlEntryRecord) -> Self {
+        Self {
+            resource_type: record.resource_type,
+            name: record.resource_name.as_str().into(),
+            pattern: record.pattern_type,
+            principal: record.principal.as_str().into(),
+            host: record.host.as_str().into(),
+            operation: record.operation,
+            permission: record.permission_type,
+        }
+    }
+}
+
 impl AclRule {
     /// Whoever may use a resource may describe it too. A denial implies nothing.
     fn is_about(&self, operation: Operation) -> bool {
@@ -104,15 +118,7 @@ impl Filter<'_> {
 
 impl Acls {
     pub(crate) fn insert(&mut self, record: &AccessControlEntryRecord) {
-        let acl: Acl = Acl {
-            resource_type: record.resource_type,
-            name: record.resource_name.as_str().into(),
-            pattern: record.pattern_type,
-            principal: record.principal.as_str().into(),
-            host: record.host.as_str().into(),
-            operation: record.operation,
-            permission: record.permission_type,
-        };
+        let acl = Acl::from(record);
         let rule = AclRule {
             hosts: Hosts::parse(&acl.host).unwrap_or(Hosts::Nobody),
             operation: acl.operation,

@@ -5,7 +5,6 @@ use std::sync::atomic::{AtomicI64, Ordering::Relaxed};
 use std::time::Duration;
 
 use tokio::time::sleep;
-use tracing::warn;
 
 use crate::log::PartitionLog;
 use crate::metadata::Metadata;
@@ -60,9 +59,10 @@ impl Housekeeping {
     /// Starts to remove the logs of deleted topics. After a failure, the next round goes on.
     pub(crate) fn delete_logs(&self) {
         let deleted = Arc::clone(&self.metadata).delete_logs();
-        self.metadata.storage.start("the deletion of logs", async {
+        let storage = Arc::clone(&self.metadata.storage);
+        self.metadata.storage.start("the deletion of logs", async move {
             if let Err(error) = deleted.await {
-                warn!("cannot delete a topic's logs: {error}");
+                storage.monitor.warn("cannot delete logs", "a deleted topic", error);
             }
         });
     }

@@ -4,7 +4,7 @@ use kafka_wire::ErrorCode;
 use kafka_wire::server::Refused;
 
 use super::kafka;
-use super::kind::Kind::{Boolean, Int, List, Long, Text};
+use super::kind::Kind::{Boolean, Int, List, Long, Password, Text};
 use super::kind::MAX;
 use super::kind::Rule::{self, Any, In, OneOf, SetOf};
 use super::row::Mode::{Dynamic, ReadOnly};
@@ -74,6 +74,11 @@ impl Resource {
     pub(super) fn find(self, name: &str) -> Option<&'static Definition> {
         let (own, of_kafka) = self.tables();
         search(own, name).or_else(|| search(of_kafka, name))
+    }
+
+    /// Whether a config's value is known to be no secret. That of a plugin or of the host may be one.
+    pub(crate) fn may_log(self, name: &str) -> bool {
+        self.find(name).is_some_and(|config| config.kind != Password)
     }
 
     /// The text for a name that such a resource does not have, with the nearest one that it has.

@@ -23,7 +23,7 @@ pub(crate) type GroupCoordinators = Coordinators<GroupKind>;
 
 pub(crate) struct GroupKind {
     config: GroupConfig,
-    usage: Usage,
+    pub(crate) usage: Usage,
 }
 
 struct HostOfGroups(Arc<StateLog>);

@@ -10,7 +10,6 @@ use kafka_coordinator::{Producer, Record, Write};
 use kafka_wire::ErrorCode;
 use kafka_wire::records::RecordBatch;
 use tokio::time::sleep;
-use tracing::warn;
 
 use crate::error::{Error, Unreadable};
 use crate::log::journal::Journal;
@@ -241,16 +240,16 @@ impl<K: CoordinatorKind> Slot<K> {
     /// Runs the timers and writes, and loads the coordinator again after each failure. Nobody may ask
     /// for it, and yet it must complete its transactions.
     async fn supervise(self: Arc<Self>) {
-        let mut failures = 0;
+        let (monitor, mut failures) = (&self.state_log.metadata.storage.monitor, 0);
         while !self.state_log.journal.log.is_closed() {
             match Arc::clone(&self).load().await {
                 Ok(()) => {
                     failures = 0;
                     let error = K::run(&self.service).await;
-                    warn!("a coordinator of {} has resigned: {error}", K::TOPIC);
+                    monitor.warn("a coordinator has resigned", K::TOPIC, error);
                     self.loading.run(async { *self.epoch.lock() = None }).await;
                 }
-                Err(error) => warn!("cannot load a coordinator of {}: {error}", K::TOPIC),
+                Err(error) => monitor.warn("cannot load a coordinator", K::TOPIC, error),
             }
             failures += 1;
             sleep(back_off(failures)).await;

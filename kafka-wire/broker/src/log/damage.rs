@@ -133,7 +133,7 @@ impl PartitionLog {
         let batches = blocks.iter().flat_map(|block| Batches::new(&block.bytes));
         for batch in batches.flatten().filter(|batch| offsets.contains(&batch.last_offset())) {
             let replayed = producers.replay(&batch);
-            replayed.map_err(|error| Error::newer(&self.name, batch.base_offset(), error))?;
+            replayed.map_err(|error| Error::undecodable(&self.name, batch.base_offset(), error))?;
         }
         Ok(())
     }

@@ -10,7 +10,7 @@ use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 
 use kafka_coordinator::{Producer, Record};
 use kafka_wire::records::{Batches, RecordBatch};
-use tracing::{error, warn};
+use tracing::error;
 
 use super::batches::of_records;
 use super::handle::Damage;
@@ -84,7 +84,11 @@ impl Journal {
         let journal = Arc::clone(self);
         self.log.storage.start("the snapshot of a journal", async move {
             if let Err(error) = journal.snapshotting.run(journal.compact(offset)).await {
-                warn!("cannot take a snapshot: {error}");
+                journal.log.storage.monitor.warn(
+                    "cannot take a snapshot",
+                    journal.log.name.as_str(),
+                    error,
+                );
                 // The next try waits until the log has grown again.
                 journal.snapshot_bytes.store(journal.uncovered_bytes() + span_bytes, Relaxed);
             }
@@ -100,7 +104,7 @@ impl Journal {
         let failure = self.log.scan(offsets, |batch| match apply(batch) {
             Ok(()) => ControlFlow::Continue(()),
             Err(error) => {
-                ControlFlow::Break(Error::newer(&self.log.name, batch.base_offset(), error))
+                ControlFlow::Break(Error::undecodable(&self.log.name, batch.base_offset(), error))
             }
         });
         failure.await?.map_or(Ok(()), Err)
@@ -153,7 +157,7 @@ impl Journal {
         }
         for batch in snapshot.blocks.iter().flat_map(|it| Batches::shared(&it.bytes)).flatten() {
             let offset = batch.base_offset();
-            apply(&batch).map_err(|error| Error::newer(snapshots.name(), offset, error))?;
+            apply(&batch).map_err(|error| Error::undecodable(snapshots.name(), offset, error))?;
         }
         self.read(snapshot.covered.offset..end, apply).await
     }

@@ -104,7 +104,10 @@ impl Monitor {
         let is_mended = |failure: &Failure| failure.method == method || method == "delete";
         if let Some(error) = error {
             drop(seen);
-            self.fail(method, log, error);
+            // The broker may have fenced that handle itself. Otherwise it stops, and says why.
+            if error.kind() != ErrorKind::Fenced {
+                self.fail(method, log, error);
+            }
         } else if seen.failing.get(log).is_some_and(is_mended) {
             let was_logged = seen.failing.remove(log).is_some_and(|it| it.logged_at.is_some());
             drop(seen);
@@ -121,11 +124,11 @@ impl Monitor {
         }
     }
 
-    /// Logs a failure of the broker's own work that may repeat.
-    pub(crate) fn warn(&self, message: &'static str, error: impl Display) {
+    /// Logs a failure that may repeat, in the broker's own work on a topic or a log.
+    pub(crate) fn warn(&self, message: &'static str, of: &str, error: impl Display) {
         let admitted = self.0.lock().admit(message);
         if let Some(suppressed) = admitted {
-            warn!(error = %one_line(error), suppressed, "{message}");
+            warn!(of, error = %one_line(error), suppressed, "{message}");
         }
     }
 

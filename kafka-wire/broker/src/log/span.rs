@@ -79,7 +79,7 @@ impl Span {
         let offset = blocks.first().map_or(0, |block| block.offsets.start);
         match blocks.first().map(message_of) {
             Some(Ok(Some(span))) => Ok(span),
-            Some(Err(error)) => Err(Error::newer(index, offset, error)),
+            Some(Err(error)) => Err(Error::undecodable(index, offset, error)),
             _ => Err(Error::damaged(index, offset, "it is not an entry of an index")),
         }
     }
@@ -147,7 +147,8 @@ impl Span {
         epochs: &mut Epochs,
     ) -> Result<(), Error> {
         let snapshot = producer_snapshot::decode(&self.producers);
-        let snapshot = snapshot.map_err(|error| Error::newer(index, self.start_offset, error))?;
+        let snapshot =
+            snapshot.map_err(|error| Error::undecodable(index, self.start_offset, error))?;
         producers.restore(&snapshot);
         epochs.restore(&self.epochs);
         Ok(())

@@ -45,6 +45,10 @@ impl Topics {
         if id.is_nil() { Ok(name) } else { self.by_id.get(&id).ok_or(ErrorCode::UNKNOWN_TOPIC_ID) }
     }
 
+    pub(crate) fn name_of(&self, id: Uuid) -> Option<&KafkaString> {
+        self.by_id.get(&id)
+    }
+
     pub(crate) fn get(&self, name: &str) -> Result<&Topic, ErrorCode> {
         self.by_name.get(name).ok_or(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION)
     }

@@ -241,18 +241,7 @@ pub(crate) fn metadata(topic: &str) -> MetadataRequest {
 
 /// Makes a share group read the records that are older than the group.
 pub(crate) fn share_from_the_start(group: &str) -> IncrementalAlterConfigsRequest {
-    let earliest = AlterableConfig {
-        name: "share.auto.offset.reset".into(),
-        value: Some("earliest".into()),
-        ..Default::default()
-    };
-    let group = AlterConfigsResource {
-        resource_type: 32,
-        resource_name: group.into(),
-        configs: vec![earliest],
-        ..Default::default()
-    };
-    IncrementalAlterConfigsRequest { resources: vec![group], ..Default::default() }
+    set_config((32, group), "share.auto.offset.reset", "earliest")
 }
 
 pub(crate) fn share_join(group: &str, member: &str, topic: &str) -> ShareGroupHeartbeatRequest {
@@ -388,4 +377,58 @@ pub(crate) fn fetched_offset(response: &OffsetFetchResponse) -> Result<i64, Erro
 
 pub(crate) fn result<T>(code: ErrorCode, value: T) -> Result<T, ErrorCode> {
     if code.is_error() { Err(code) } else { Ok(value) }
+}
+
+/// The producer of a transactional id, in a new epoch.
+pub(crate) async fn transactional(client: &mut Client, id: &str) -> Writer {
+    let answer = client.send(&init(Some(id)), 5).await;
+    assert_eq!(answer.error_code, ErrorCode::NONE);
+    Writer { id: answer.producer_id, epoch: answer.producer_epoch, sequence: 0 }
+}
+
+/// Sets a config of a resource, which has Kafka's number for its type and a name.
+pub(crate) fn set_config(
+    (resource_type, resource): (i8, &str),
+    name: &str,
+    value: &str,
+) -> IncrementalAlterConfigsRequest {
+    let config =
+        AlterableConfig { name: name.into(), value: Some(value.into()), ..Default::default() };
+    let resource = AlterConfigsResource {
+        resource_type,
+        resource_name: resource.into(),
+        configs: vec![config],
+        ..Default::default()
+    };
+    IncrementalAlterConfigsRequest { resources: vec![resource], ..Default::default() }
+}
+
+pub(crate) fn add_partitions(topic: &str, count: i32) -> CreatePartitionsRequest {
+    let topic = create_partitions::CreatePartitionsTopic {
+        name: topic.into(),
+        count,
+        assignments: None,
+        ..Default::default()
+    };
+    CreatePartitionsRequest { topics: vec![topic], ..Default::default() }
+}
+
+/// A DeleteTopics request for versions up to 5.
+pub(crate) fn delete_topic(topic: &str) -> DeleteTopicsRequest {
+    DeleteTopicsRequest { topic_names: vec![topic.into()], ..Default::default() }
+}
+
+pub(crate) fn consumer_join(
+    group: &str,
+    member: &str,
+    topic: &str,
+) -> ConsumerGroupHeartbeatRequest {
+    ConsumerGroupHeartbeatRequest {
+        group_id: group.into(),
+        member_id: member.into(),
+        rebalance_timeout_ms: 60_000,
+        subscribed_topic_names: Some(vec![topic.into()]),
+        topic_partitions: Some(Vec::new()),
+        ..Default::default()
+    }
 }

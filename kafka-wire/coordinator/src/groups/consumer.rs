@@ -7,6 +7,7 @@ use kafka_wire::messages::consumer_group_describe as describe;
 use kafka_wire::{ErrorCode, KafkaString};
 
 use crate::Timestamp;
+use crate::events::info;
 
 use super::assignor::Partition;
 use super::classic::Classic;
@@ -268,6 +269,7 @@ impl Consumer {
     pub(super) fn time_out(&mut self, cx: &mut Context, wait: Wait) -> Option<Classic> {
         match wait {
             Wait::Session(id) | Wait::Revocation(id) | Wait::JoinOf(id) | Wait::SyncOf(id) => {
+                info!(group = self.id.as_str(), member = id.as_str(), "a member has timed out");
                 self.fence(cx, &[id].into())
             }
             // Only classic groups wait for these.

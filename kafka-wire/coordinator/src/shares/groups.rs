@@ -10,6 +10,7 @@ use uuid::Uuid;
 use super::assignor::Assignment;
 use super::settings::ShareSettings;
 use super::state::ShareState;
+use crate::events::info;
 use crate::record::read;
 use crate::timers::Timers;
 use crate::usage::{Account, Lease};
@@ -249,6 +250,7 @@ impl ShareState for ShareGroups {
 
     fn advance(&mut self, now: Timestamp) {
         while let Some((_, (group, member))) = self.sessions.pop(now) {
+            info!(group = group.as_str(), member = member.as_str(), "a member has timed out");
             self.remove_member(&group, &member);
         }
     }

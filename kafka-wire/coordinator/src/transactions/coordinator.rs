@@ -10,6 +10,7 @@ use super::config::TransactionConfig;
 use super::marker::Marker;
 use super::requests::{TransactionRequest, TransactionResponse};
 use super::state::{Status, Transaction, owned};
+use crate::events::info;
 use crate::outbox::Outbox;
 use crate::timers::Timers;
 use crate::usage::{Account, Lease};
@@ -243,7 +244,12 @@ impl<T> Transactions<T> {
     pub fn advance(&mut self, now: Timestamp) {
         while let Some((_, id)) = self.timers.pop(now) {
             let done = match self.by_id.get(&id).map(|state| state.status) {
-                Some(Status::Ongoing) => self.fence(now, &id),
+                Some(Status::Ongoing) => self.fence(now, &id).inspect(|()| {
+                    info!(
+                        transactional_id = id.as_str(),
+                        "aborts a transaction that has timed out"
+                    );
+                }),
                 _ => self.store(&id, None),
             };
             if done.is_err() {

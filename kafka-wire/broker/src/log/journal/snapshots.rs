@@ -75,7 +75,7 @@ impl Snapshots {
 
             for block in blocks {
                 let end = message_of::<SnapshotEnd>(&block);
-                let end = end.map_err(|error| Error::newer(self.name(), next, error))?;
+                let end = end.map_err(|error| Error::undecodable(self.name(), next, error))?;
                 next = block.offsets.end;
                 match end {
                     None => since.blocks.push(block),

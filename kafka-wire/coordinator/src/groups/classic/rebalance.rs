@@ -4,6 +4,7 @@ use std::collections::HashMap;
 
 use kafka_wire::{ErrorCode, KafkaString};
 
+use crate::events::info;
 use crate::groups::context::{Context, Wait};
 use crate::groups::summary::GroupState;
 
@@ -36,6 +37,7 @@ impl Classic {
         cx.cancel(&self.id, Wait::Sync);
         self.from_empty = self.state == GroupState::Empty;
         self.enter(cx, GroupState::PreparingRebalance);
+        info!(group = self.id.as_str(), generation = self.generation, "a group rebalances");
 
         let (timeout, delay) =
             (self.members.rebalance_timeout_ms(), cx.config.group_initial_rebalance_delay_ms);
@@ -57,6 +59,7 @@ impl Classic {
         self.delay_left_ms = 0;
         let late = |member: &&Member| !member.is_joining() && member.profile.instance_id.is_none();
         for id in Vec::from_iter(self.members.iter().filter(late).map(|member| member.id.clone())) {
+            info!(group = self.id.as_str(), member = id.as_str(), "a member has timed out");
             self.members.remove(cx, &self.id, &id, ErrorCode::UNKNOWN_MEMBER_ID);
         }
 
@@ -74,6 +77,13 @@ impl Classic {
         self.generation = self.generation.wrapping_add(1);
         self.protocol = self.vote(cx);
         self.read_subscriptions(cx);
+        info!(
+            group = self.id.as_str(),
+            generation = self.generation,
+            members = self.members.len(),
+            protocol = self.protocol.as_deref(),
+            "a group has a new generation"
+        );
         if self.members.len() == 0 {
             self.enter(cx, GroupState::Empty);
             return self.store(cx);
@@ -119,6 +129,7 @@ impl Classic {
             // Members that did not ask for their assignment are removed.
             Wait::Sync => {
                 for id in std::mem::take(&mut self.unsynced) {
+                    info!(group = self.id.as_str(), member = id.as_str(), "a member has timed out");
                     self.members.remove(cx, &self.id, &id, ErrorCode::UNKNOWN_MEMBER_ID);
                 }
                 self.start_rebalance(cx);
@@ -133,6 +144,7 @@ impl Classic {
                     let timeout = member.profile.session_timeout_ms.max(1);
                     return cx.wait(&self.id, Wait::Session(id), timeout);
                 }
+                info!(group = self.id.as_str(), member = id.as_str(), "a member has timed out");
                 self.members.remove(cx, &self.id, &id, ErrorCode::UNKNOWN_MEMBER_ID);
                 self.rebalance(cx);
             }

@@ -3,6 +3,7 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
+use crate::events::info;
 use crate::groups::assignor::{Assignor, GroupSpec, Subscriber, Uniform};
 use crate::groups::context::Context;
 
@@ -44,6 +45,12 @@ impl Consumer {
         self.target_time = cx.now;
         self.store_target_epoch(cx);
         self.lease_assignments(cx);
+        info!(
+            group = self.id.as_str(),
+            epoch = self.epoch,
+            members = self.members.len(),
+            "a group has a new assignment"
+        );
     }
 
     pub(super) fn lease_assignments(&mut self, cx: &Context) {

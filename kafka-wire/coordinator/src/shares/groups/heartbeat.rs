@@ -9,6 +9,7 @@ use kafka_wire::{ErrorCode, KafkaString};
 use twox_hash::XxHash3_64;
 
 use super::{Member, ShareGroups, group_size, is_storable, member_keys, member_size};
+use crate::events::info;
 use crate::groups::Topic;
 use crate::shares::assignor::{Assignment, assign};
 use crate::shares::settings::ShareSettings;
@@ -169,6 +170,11 @@ impl ShareGroups {
         }
         if let Some(group) = self.groups.get_mut(id) {
             group.target = Some(target);
+            info!(
+                group = id.as_str(),
+                members = group.members.len(),
+                "a group has a new assignment"
+            );
         }
     }
 
