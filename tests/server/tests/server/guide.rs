@@ -50,6 +50,8 @@ fn the_blocks_of_the_brokers_guide_are_whole_files() {
         "tests/server/tests/server/guide/bearer.rs",
         "tests/server/tests/server/guide/tls.rs",
         "tests/server/tests/server/guide/listeners.rs",
+        "kafka-wire/broker/tests/broker/guide/copier.rs",
+        "kafka-wire/broker/tests/broker/guide/status.rs",
     ];
     assert_eq!(others[1..], files.map(read));
 }
