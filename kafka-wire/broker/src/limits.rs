@@ -30,9 +30,11 @@ pub struct Limits {
     /// The same for all logs together: 256 MiB. As many decompressed bytes may wait for a
     /// [`Validator`](crate::Validator).
     pub max_waiting_bytes: usize,
-    /// The memory for the newest records of all logs, which consumers get without a read of the
-    /// store: 64 MiB. One log keeps at most 4 MiB, or its last append.
+    /// The memory for the blocks that were last written or read, of all logs together: 64 MiB. A read
+    /// that a fetch has given up ends there, so a slow store needs room for some.
     pub max_cached_bytes: usize,
+    /// The reads of the store in flight, apart from those of the metadata: 64.
+    pub max_store_reads: usize,
     /// How long a call of the store may take: 30 seconds.
     pub store_timeout: Duration,
     /// How long a start repeats a step in which the store fails: 60 seconds.
@@ -56,6 +58,7 @@ impl Default for Limits {
             max_waiting_bytes_per_log: 16 << 20,
             max_waiting_bytes: 256 << 20,
             max_cached_bytes: 64 << 20,
+            max_store_reads: 64,
             store_timeout: Duration::from_secs(30),
             start_timeout: Duration::from_secs(60),
             max_fetch_bytes: i32::MAX,

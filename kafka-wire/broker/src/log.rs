@@ -1,14 +1,15 @@
 //! A partition's log: the one owner of its records and of its index in the store.
 //!
 //! Writes wait in a queue. Whoever finds the log idle drives it, and gathers all that has arrived
-//! into the next append (`write`). Readers see only what is durable (`read`). After about each MiB,
-//! the index gets an entry with all that a restart or a search needs (`span`). After any failure, the
+//! into the next append (`write`). Readers see only what is durable (`read`), through the `cache`. After
+//! about each MiB, the index gets an entry with all that a restart or a search needs (`span`). After any failure, the
 //! log opens both again and looks at what has landed (`recover`). A damaged block of records is an error
 //! until it is given up (`damage`), and a damaged entry is made again from the records (`rebuild`).
 
 use std::collections::VecDeque;
-use std::sync::atomic::Ordering::Relaxed;
+use std::sync::atomic::{AtomicI64, Ordering::Relaxed};
 use std::sync::{Arc, Weak};
+use std::time::Duration;
 
 use kafka_coordinator::Timestamp;
 use kafka_coordinator::transactions::PartitionProducers;
@@ -24,6 +25,7 @@ use crate::runtime::sync::start;
 use crate::store::{Block, LogName};
 
 pub(crate) mod batches;
+mod cache;
 mod damage;
 mod epochs;
 pub(crate) mod handle;
@@ -37,7 +39,6 @@ mod search;
 mod segment;
 mod span;
 pub(crate) mod storage;
-mod tail;
 mod trim;
 mod unclean;
 mod waiting;
@@ -49,10 +50,12 @@ pub(crate) use read::ReadBatches;
 pub(crate) use rewrite::{Original, Replacement};
 pub(crate) use segment::{Roll, Segment};
 use span::Spans;
-use tail::Tail;
 pub(crate) use waiting::AppendedBytes;
 use waiting::WaitingFetches;
 pub(crate) use write::{Appended, Job, Receipt};
+
+/// How long a fetch waits for a read or an `open` before it answers without that partition.
+pub(crate) const PATIENCE: Duration = Duration::from_millis(500);
 
 /// The number of a log's failures. State that was loaded in an earlier generation may be wrong.
 pub(crate) type Generation = u64;
@@ -72,6 +75,8 @@ pub(crate) struct PartitionLog {
     /// A permit for each byte that may wait in the queue.
     room: Arc<Semaphore>,
     state: Lock<LogState>,
+    /// The offset at which a fetch has last given up; -1 at first.
+    overdue: AtomicI64,
     this: Weak<Self>,
 }
 
@@ -104,7 +109,6 @@ pub(crate) struct LogState {
     is_driven: bool,
     is_writing: bool,
     spans: Spans,
-    tail: Tail,
     /// This log's part of [`Storage::producers`].
     counted_producers: usize,
 }
@@ -152,7 +156,6 @@ impl PartitionLog {
             is_driven: false,
             is_writing: false,
             spans: Spans::default(),
-            tail: Tail::default(),
             counted_producers: 0,
         };
         Arc::new_cyclic(|this| Self {
@@ -160,6 +163,7 @@ impl PartitionLog {
             name,
             room: Arc::new(Semaphore::new(room)),
             state: Lock::new(Rank::Log, state),
+            overdue: AtomicI64::new(-1),
             this: Weak::clone(this),
         })
     }
@@ -175,9 +179,36 @@ impl PartitionLog {
         self.state.lock()
     }
 
-    /// Waits until the log has been read from the store once.
+    /// Waits until the log has been read from the store once. Logs that a write needs open first.
     pub(crate) async fn load(self: &Arc<Self>) -> Result<(), Error> {
-        if self.state().handles.is_none() {
+        let mut turn = None;
+        loop {
+            {
+                let state = self.state();
+                if state.handles.is_some() {
+                    return Ok(());
+                } else if state.is_driven {
+                    // It is opening already. So a log that hangs takes one turn, however many wait.
+                    turn = None;
+                    break;
+                } else if turn.is_some() {
+                    break;
+                }
+            }
+            turn = Arc::clone(&self.storage.loads).acquire_owned().await.ok();
+        }
+
+        // The queue keeps the turn, because the log goes on opening if the caller gives up.
+        let end_turn = async move {
+            drop(turn);
+            Ok(())
+        };
+        self.work(Box::new(|_, _| Box::pin(end_turn))).await.map(drop)
+    }
+
+    /// Same as `load`, without waiting for the logs that readers open.
+    pub(crate) async fn load_for_write(self: &Arc<Self>) -> Result<(), Error> {
+        if self.loaded().is_err() {
             self.settle().await?;
         }
         Ok(())
@@ -221,17 +252,34 @@ impl PartitionLog {
         self.with_producers(|producers| producers.expire(timestamp));
     }
 
-    /// Gives up the tail if nothing was appended since the last call, to make room for other logs.
-    pub(crate) fn release_idle_tail(&self) {
-        self.state().tail.release_if_idle(&self.storage);
+    /// Notes that a fetch at `offset` has run out of [`PATIENCE`].
+    pub(crate) fn set_overdue(&self, offset: i64) {
+        self.overdue.store(offset, Relaxed);
+    }
+
+    /// Whether that has happened at `offset`. The records of other partitions do not wait for it again.
+    pub(crate) fn is_overdue(&self, offset: i64) -> bool {
+        self.overdue.load(Relaxed) == offset
     }
 }
 
 /// Opens logs at the same time, so that a request with many of them waits about as long as for one.
 /// [`PartitionLog::loaded`] then tells which have opened.
 pub(crate) async fn load_all(logs: impl IntoIterator<Item = Arc<PartitionLog>>) {
+    load_with(logs, |log| async move { log.load().await }).await;
+}
+
+/// The same for logs that a write waits for.
+pub(crate) async fn load_all_for_write(logs: impl IntoIterator<Item = Arc<PartitionLog>>) {
+    load_with(logs, |log| async move { log.load_for_write().await }).await;
+}
+
+async fn load_with<F: Future<Output = Result<(), Error>> + Send + 'static>(
+    logs: impl IntoIterator<Item = Arc<PartitionLog>>,
+    load: impl Fn(Arc<PartitionLog>) -> F,
+) {
     let unloaded = logs.into_iter().filter(|log| log.loaded().is_err());
-    let loads: Vec<_> = unloaded.map(|log| start(async move { log.load().await })).collect();
+    let loads: Vec<_> = unloaded.map(|log| start(load(log))).collect();
     for load in loads {
         load.finish().await;
     }
@@ -278,10 +326,10 @@ impl LogState {
     }
 
     /// Makes durable blocks visible, whose producers are known already.
-    fn extend(&mut self, storage: &Storage, blocks: Vec<Block>) -> Result<(), Error> {
+    fn extend(&mut self, storage: &Storage, blocks: &[Block]) -> Result<(), Error> {
         let mut has_marker = false;
         let mut size = 0;
-        for block in &blocks {
+        for block in blocks {
             for batch in Batches::new(&block.bytes).flatten() {
                 self.spans.open.note(&batch);
                 self.epochs.note(&batch);
@@ -291,7 +339,6 @@ impl LogState {
             self.end.offset = block.offsets.end;
         }
         self.end.position += bytes(size);
-        self.tail.push(storage, blocks);
         self.count_producers(storage);
 
         // A marker can release records of any size to `read_committed`.
@@ -318,9 +365,7 @@ impl LogState {
 
 impl Drop for PartitionLog {
     fn drop(&mut self) {
-        let state = self.state.get_mut();
-        state.tail.drop_before(&self.storage, i64::MAX);
-        self.storage.producers.fetch_sub(state.counted_producers, Relaxed);
+        self.storage.producers.fetch_sub(self.state.get_mut().counted_producers, Relaxed);
     }
 }
 

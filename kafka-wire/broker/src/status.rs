@@ -103,7 +103,7 @@ impl Broker {
             bytes_out: meter.bytes_out.load(Relaxed),
             store: storage.monitor.calls(),
             waiting_bytes: storage.waiting_bytes(),
-            cached_bytes: storage.cached.load(Relaxed),
+            cached_bytes: storage.cache.lock().bytes(),
             request_bytes: self.0.gate.queued_request_bytes(),
             response_bytes: self.0.gate.queued_response_bytes(),
             partitions: self.partitions(),

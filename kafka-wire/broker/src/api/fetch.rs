@@ -7,7 +7,7 @@ use kafka_wire::messages::fetch::*;
 use kafka_wire::server::{Answer, Context, Handle, Reply};
 use kafka_wire::{ApiVersion, ErrorCode, KafkaMessage, Records};
 use tokio::select;
-use tokio::task::{JoinHandle, consume_budget};
+use tokio::task::consume_budget;
 use tokio::time::{Instant, sleep_until, timeout_at};
 
 use super::room::Room;
@@ -15,16 +15,17 @@ use super::{READ_COMMITTED, for_version};
 use crate::access::authorizer::{Operation, Target};
 use crate::access::quotas::{CONSUMED, Quota};
 use crate::broker::Broker;
-use crate::log::{AppendedBytes, PartitionLog};
+use crate::log::{AppendedBytes, PATIENCE, PartitionLog};
 use crate::metadata::state::State;
 use crate::runtime::clock::duration;
 use crate::runtime::distinct::keep_last;
-use crate::runtime::sync::{Started, start};
 
 mod nearest;
 mod partition;
+mod running;
 
 use partition::{FetchedPartition, Wanted};
+use running::{ResponseIndex, Running};
 
 /// The first versions that know `KAFKA_STORAGE_ERROR`, Zstandard, and the new leader (KIP-951).
 const STORAGE_ERROR: ApiVersion = 6;
@@ -33,8 +34,6 @@ const NEW_LEADER: ApiVersion = 16;
 
 /// The longest wait, whatever a client requests.
 const LONGEST: Duration = Duration::from_secs(60);
-/// How long the records of some partitions wait for a store that is slow with others.
-const PATIENCE: Duration = Duration::from_secs(2);
 
 impl Handle<FetchRequest> for Broker {
     async fn handle(&self, mut request: FetchRequest, context: &Context) -> Reply<FetchResponse> {
@@ -81,7 +80,8 @@ async fn wait_for_records(
     request: &mut FetchRequest,
     context: &Context,
 ) -> (FetchResponse, usize, Room) {
-    let end = Instant::now() + duration(request.max_wait_ms).min(LONGEST);
+    let began = Instant::now();
+    let end = began + duration(request.max_wait_ms).min(LONGEST);
     let (max_bytes, most_bytes) = (request.max_bytes, most_bytes(request));
     loop {
         let room = Room::reserve(context, most_bytes, end).await;
@@ -91,7 +91,10 @@ async fn wait_for_records(
         // Counts appended bytes from now on, so that nothing is missed between reading and waiting.
         let fetch = Arc::new(AppendedBytes::new(0));
         let mut read = Attempt::start(broker, request, context, &fetch, room.has_any());
-        read.finish().await;
+        if !read.running.is_empty() {
+            // Boxed, so that other fetches have a small future.
+            Box::pin(read.finish(end.max(began + PATIENCE), &fetch)).await;
+        }
 
         let missing = u32::try_from(min_bytes.saturating_sub(read.available)).unwrap_or(u32::MAX);
         if missing == 0 || read.is_final || context.is_closed() || Instant::now() >= end {
@@ -135,9 +138,6 @@ fn most_bytes(request: &FetchRequest) -> usize {
     limits.fold(0, usize::saturating_add).min(size(request.max_bytes))
 }
 
-/// The numbers of a topic and of a partition in the response.
-type ResponseIndex = (usize, usize);
-
 /// What the partitions have now.
 struct Attempt<'a> {
     broker: &'a Broker,
@@ -147,7 +147,7 @@ struct Attempt<'a> {
     has_room: bool,
     response: FetchResponse,
     /// The partitions that wait for the store, and the most bytes that they may bring.
-    running: Vec<(ResponseIndex, JoinHandle<Result<FetchedPartition, ErrorCode>>)>,
+    running: Running,
     reserved: usize,
     /// The number of record bytes.
     bytes: usize,
@@ -171,7 +171,7 @@ impl<'a> Attempt<'a> {
             context,
             has_room,
             response: FetchResponse::default(),
-            running: Vec::new(),
+            running: Running::default(),
             reserved: 0,
             bytes: 0,
             available: 0,
@@ -229,34 +229,40 @@ impl<'a> Attempt<'a> {
                 asked.partition,
             ),
         };
-        match start(partition::read(log, wanted, Arc::clone(fetch))) {
-            Started::Done(found) => self.put(place, found),
-            Started::Running(task) => {
-                self.reserved += wanted.max_bytes.max(1);
-                self.running.push((place, task));
-            }
+        match self.running.start(place, log, wanted, fetch) {
+            Some(found) => self.put(place, found),
+            None => self.reserved += wanted.max_bytes.max(1),
         }
     }
 
-    /// Waits for the store. Once there are records, a partition that takes too long gets an error.
-    async fn finish(&mut self) {
-        while !self.running.is_empty() {
-            let deadline = Instant::now() + PATIENCE;
-            for (place, mut task) in std::mem::take(&mut self.running) {
-                match Box::pin(timeout_at(deadline, &mut task)).await {
-                    Ok(found) => {
-                        self.put(place, found.unwrap_or(Err(ErrorCode::UNKNOWN_SERVER_ERROR)))
-                    }
-                    Err(_) => self.running.push((place, task)),
-                }
-            }
+    /// Waits for the store. A partition that is slow holds up the others once, and after that only a
+    /// fetch that has nothing else to answer, until its `end`.
+    async fn finish(&mut self, mut end: Instant, fetch: &AppendedBytes) {
+        let patience = Instant::now() + PATIENCE;
+        while self.running.has_fresh()
+            && let Ok(Some((place, found))) = timeout_at(patience, self.running.next()).await
+        {
+            self.put(place, found);
+        }
 
-            if self.bytes > 0 || self.context.is_closed() {
-                for (place, task) in std::mem::take(&mut self.running) {
-                    task.abort();
-                    self.put(place, Err(ErrorCode::KAFKA_STORAGE_ERROR));
+        while self.bytes == 0 && !self.is_final {
+            let next = select! {
+                biased;
+                next = self.running.next() => next,
+                // Only a fetch with a minimum starts another attempt for the new records.
+                _ = fetch.acquire(), if min_bytes(self.request) > 0 => None,
+                () = sleep_until(end) => {
+                    end = Instant::now() + PATIENCE;
+                    if self.running.has_advanced() { continue } else { None }
                 }
-            }
+                () = self.context.closed() => None,
+            };
+            let Some((place, found)) = next else { break };
+            self.put(place, found);
+        }
+
+        for (place, found) in std::mem::take(&mut self.running).give_up() {
+            self.put(place, Ok(found));
         }
     }
 

@@ -20,7 +20,7 @@ use crate::access::authorizer::{Operation, Target};
 use crate::access::quotas::PRODUCED;
 use crate::broker::Broker;
 use crate::error::Error;
-use crate::log::{Appended, Job, PartitionLog, Receipt, load_all};
+use crate::log::{Appended, Job, PartitionLog, Receipt, load_all_for_write};
 use crate::metadata::info::TopicInfo;
 use crate::metadata::state::State;
 use crate::metadata::topics::is_internal;
@@ -258,7 +258,8 @@ impl Broker {
     async fn verify_all(&self, transactional_id: &str, all: &mut [Valid], context: &Context) {
         let mut all: Vec<_> =
             all.iter_mut().filter(|valid| valid.batch.is_transactional()).collect();
-        load_all(all.iter().map(|valid| Arc::clone(&valid.log)).collect::<Vec<_>>()).await;
+        load_all_for_write(all.iter().map(|valid| Arc::clone(&valid.log)).collect::<Vec<_>>())
+            .await;
 
         let (protocol, now) =
             (Protocol::of_produce(context.version()), self.storage().clock.wall());

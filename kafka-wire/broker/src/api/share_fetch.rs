@@ -276,7 +276,13 @@ async fn acquire(
         };
         match found {
             Err(code) => answers.entry(id).or_default().error_code = code,
-            Ok(found) if found.acquired.is_empty() => ends.push((id, found.end)),
+            Ok(found) if found.acquired.is_empty() => {
+                ends.push((id, found.end));
+                // The other partitions wait for the next round, because each could take as long.
+                if found.is_late {
+                    break;
+                }
+            }
             Ok(found) => {
                 let count: i64 =
                     found.acquired.iter().map(|it| it.last_offset - it.first_offset + 1).sum();

@@ -30,9 +30,6 @@ impl Housekeeping {
         loop {
             self.delete_logs();
             self.fire_timers();
-            if storage.cached.load(Relaxed) > storage.limits.max_cached_bytes / 2 {
-                self.logs().iter().for_each(|log| log.release_idle_tail());
-            }
 
             let until_expiry = duration(self.next_expiry.load(Relaxed) - storage.clock.steady());
             sleep(ROUND.min(until_expiry)).await;

@@ -1,24 +1,37 @@
 //! An open log of the store, whose reads are checked.
 
-use std::ops::Range;
+use std::ops::{Deref, Range};
 use std::sync::Arc;
 
 use kafka_wire::records::Batches;
 
+use super::cache::LogId;
 use super::storage::Storage;
 use crate::error::Error;
+use crate::runtime::locks::Lock;
 use crate::store::erased::AnyLog;
 use crate::store::{Block, LogName};
 
+mod reads;
+
 #[derive(Clone)]
 pub(crate) struct Handle {
+    open: Arc<OpenLog>,
+    /// Whether its reads let those go first that a write waits for.
+    pub(super) yields: bool,
+}
+
+/// What the clones of a handle share.
+pub(crate) struct OpenLog {
     storage: Arc<Storage>,
     pub(crate) name: LogName,
     log: Arc<dyn AnyLog>,
+    id: LogId,
+    reads: Lock<reads::Reads>,
 }
 
 /// What the store has at an offset.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub(crate) enum Stored {
     /// At least one block. They end before any damage.
     Blocks(Vec<Block>),
@@ -39,22 +52,31 @@ impl Handle {
         storage: &Arc<Storage>,
         name: LogName,
     ) -> Result<(Self, Range<i64>), Error> {
-        let handle = Self { log: storage.open(&name).await?, storage: Arc::clone(storage), name };
+        let (log, storage) = (storage.open(&name).await?, Arc::clone(storage));
+        let id = storage.cache.lock().new_number();
+        let open = Arc::new(OpenLog { storage, name, log, id, reads: Lock::default() });
+        let handle = Self { open, yields: false };
         let offsets = handle.offsets().await?;
         Ok((handle, offsets))
     }
 
     /// Whether both come from the same `open`.
     pub(super) fn is(&self, other: &Self) -> bool {
-        Arc::ptr_eq(&self.log, &other.log)
+        self.id == other.id
     }
 
     pub(crate) async fn offsets(&self) -> Result<Range<i64>, Error> {
         self.storage.call("offsets", &self.name, self.log.offsets()).await
     }
 
-    /// Without blocks, this is a no-op.
+    /// Stores blocks, and caches them. Without blocks, this is a no-op.
     pub(crate) async fn append(&self, blocks: &[Block]) -> Result<(), Error> {
+        self.append_uncached(blocks).await?;
+        self.storage.cache.lock().insert(self.id, blocks);
+        Ok(())
+    }
+
+    pub(crate) async fn append_uncached(&self, blocks: &[Block]) -> Result<(), Error> {
         if blocks.is_empty() {
             return Ok(());
         }
@@ -63,21 +85,23 @@ impl Handle {
     }
 
     pub(crate) async fn trim(&self, offset: i64) -> Result<(), Error> {
+        self.storage.cache.lock().remove(self.id, offset);
         self.storage.call("trim", &self.name, self.log.trim(offset)).await
     }
 
     /// Returns whether the store has this method.
     pub(crate) async fn replace(&self, blocks: &[Block]) -> Result<bool, Error> {
         assert_consecutive(blocks);
-        self.storage.call("replace", &self.name, self.log.replace(blocks)).await
+        let replaced = self.storage.call("replace", &self.name, self.log.replace(blocks)).await;
+        // One that has failed can still land, but only until the log has a new handle.
+        if let Some(last) = blocks.last() {
+            self.forget_replaced(last.offsets.end);
+        }
+        replaced
     }
 
-    /// Reads at least the first block of `offsets`, which must be durable, and none after them.
-    pub(crate) async fn read(
-        &self,
-        offsets: Range<i64>,
-        max_bytes: usize,
-    ) -> Result<Stored, Error> {
+    async fn read_store(&self, offsets: Range<i64>, max_bytes: usize) -> Result<Stored, Error> {
+        let _turn = self.storage.turn_to_read(&self.name, self.yields).await;
         let read = self.log.read(offsets.start, max_bytes);
         let mut blocks = self.storage.call("read", &self.name, read).await?;
         blocks.retain(|block| block.offsets.end > offsets.start);
@@ -124,6 +148,20 @@ impl Handle {
 
     fn damage(&self, offsets: Range<i64>, cause: String) -> Damage {
         Damage { log: self.name.clone(), offsets, cause }
+    }
+}
+
+impl Deref for Handle {
+    type Target = OpenLog;
+
+    fn deref(&self) -> &OpenLog {
+        &self.open
+    }
+}
+
+impl Drop for OpenLog {
+    fn drop(&mut self) {
+        self.storage.cache.lock().remove(self.id, i64::MAX);
     }
 }
 

@@ -1,4 +1,4 @@
-//! Reads the batches of a log, from its tail or from the store.
+//! Reads the batches of a log, from the cache or from the store.
 
 use std::ops::{ControlFlow, Range};
 
@@ -156,15 +156,7 @@ impl PartitionLog {
     }
 
     async fn stored(&self, offset: i64, max_bytes: usize) -> Result<Stored, Error> {
-        let end = {
-            let state = self.state();
-            match state.tail.read(offset, max_bytes) {
-                Some(blocks) if !blocks.is_empty() => return Ok(Stored::Blocks(blocks)),
-                _ => state.end.offset,
-            }
-        };
-
-        let records = self.handles()?.records;
+        let (end, records) = (self.end_offset(), self.handles()?.records);
         let stored = self.read_stored(&records, offset..end, max_bytes).await;
         let stored = stored.map_err(|error| self.failed_read(&records, offset, error))?;
         if let Stored::Damaged(damage) = &stored {
@@ -177,8 +169,11 @@ impl PartitionLog {
         Ok(stored)
     }
 
+    /// The handles for readers.
     pub(super) fn handles(&self) -> Result<Handles, Error> {
-        self.state().handles.clone().ok_or_else(|| ErrorCode::NOT_LEADER_OR_FOLLOWER.into())
+        let mut handles = self.state().handles.clone().ok_or(ErrorCode::NOT_LEADER_OR_FOLLOWER)?;
+        (handles.records.yields, handles.index.yields) = (true, true);
+        Ok(handles)
     }
 
     /// Reports a read that has failed, and opens the log again if the store is at fault.

@@ -143,7 +143,7 @@ impl PartitionLog {
         }
 
         let lost = Block { offsets: stored..known, bytes: Bytes::from_static(b"lost") };
-        records.append(&[lost]).await?;
+        records.append_uncached(&[lost]).await?;
         Ok(known)
     }
 
@@ -159,11 +159,9 @@ impl PartitionLog {
 
         let state = &mut *self.state();
         let skipped = state.next_skipped(offsets.start);
-        let mut is_placeholder = skipped.as_ref().is_some_and(|it| it.contains(&offsets.start));
         let blocks = match stored {
             Stored::Blocks(blocks) => blocks,
             Stored::Damaged(damage) => {
-                is_placeholder = true;
                 let blocks = vec![placeholder(damage.offsets.clone())?];
                 state.note_unindexed(damage);
                 blocks
@@ -171,11 +169,7 @@ impl PartitionLog {
         };
 
         self.replay_producers(&mut state.producers, &blocks, skipped, offsets)?;
-        state.extend(&self.storage, blocks)?;
-        if is_placeholder {
-            state.tail.drop_before(&self.storage, i64::MAX);
-        }
-        Ok(())
+        state.extend(&self.storage, &blocks)
     }
 
     pub(crate) fn end_offset(&self) -> i64 {

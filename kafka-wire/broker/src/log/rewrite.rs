@@ -81,13 +81,11 @@ impl PartitionLog {
 
         let replace = move |log: Arc<Self>, handles: Handles| async move {
             {
-                let mut state = log.state();
+                let state = log.state();
                 let is_trimmed = state.start.offset > offsets.start.max(original.start.offset);
                 if is_trimmed || state.truncations != original.truncations {
                     return Ok(false);
                 }
-                // First, because a replacement that fails may land all the same.
-                state.tail.drop_before(&log.storage, offsets.end);
             }
             log.forget_aborted(&markers, &handles).await?;
             handles.records.replace(&blocks).await

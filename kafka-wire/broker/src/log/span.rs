@@ -58,7 +58,7 @@ pub(crate) struct AbortedTransaction {
 pub(super) struct Spans {
     /// The span that grows. Only its start and its timestamps are set.
     pub(super) open: Span,
-    /// The spans before it that are not stored yet, or that reach into the tail.
+    /// The spans before it whose entries are not stored yet.
     recent: VecDeque<Span>,
     /// The entries that are not stored yet.
     pub(super) unwritten: Vec<Block>,
@@ -176,6 +176,7 @@ impl Spans {
     /// Notes that the store has the entries up to `offset`.
     pub(super) fn stored(&mut self, offset: i64) {
         self.unwritten.retain(|entry| entry.offsets.end > offset);
+        self.recent.retain(|span| span.end_offset > offset);
     }
 }
 
@@ -191,9 +192,6 @@ impl LogState {
         spans.unwritten.push(block_of(span.start_offset..span.end_offset, &span)?);
         spans.open = span.successor();
         spans.recent.push_back(Span { producers: Bytes::new(), ..span });
-
-        let needed = spans.stored_end().min(self.tail.start().unwrap_or(i64::MAX));
-        spans.recent.retain(|span| span.end_offset > needed);
         Ok(())
     }
 

@@ -5,22 +5,25 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
-use tokio::sync::{Notify, Semaphore};
+use tokio::sync::{Notify, Semaphore, SemaphorePermit};
 use tokio::time::{Instant, sleep};
 use tracing::error;
 
+use super::cache::Cache;
 use super::monitor::Monitor;
 use crate::error::{Error, ErrorKind};
 use crate::limits::Limits;
 use crate::runtime::clock::Clock;
 use crate::runtime::lease::Lease;
-use crate::runtime::locks::Lock;
+use crate::runtime::locks::{Lock, Rank};
 use crate::runtime::sync::{back_off, catching, start, within};
 use crate::store::erased::{AnyLog, AnyStore, Call};
 use crate::store::{LogName, StoreError};
 
-/// How many logs open at a time. One fetch can name thousands.
-const OPENINGS: usize = 128;
+/// How many of the store's logs open at a time. One request can name thousands.
+const OPENINGS: usize = 256;
+/// How many partitions open for readers at a time. Each has two logs, so this leaves room for writers.
+const LOADS: usize = 96;
 /// How often a step of a long job is tried, which takes about two seconds.
 const TRIES: u32 = 8;
 /// A call that has failed, or whose process has ended, is assumed to land within this time or never.
@@ -39,14 +42,18 @@ pub(crate) struct Storage {
     pub(crate) monitor: Monitor,
     /// A permit for each byte that may wait to be stored.
     pub(crate) room: Arc<Semaphore>,
-    /// The bytes in the tails of all logs, and the number of producers that they remember.
-    pub(crate) cached: AtomicUsize,
+    pub(crate) cache: Lock<Cache>,
+    /// The number of producers that all logs remember.
     pub(crate) producers: AtomicUsize,
     /// Whether the store can replace blocks, once that is known.
     pub(super) can_replace: OnceLock<bool>,
     /// Wakes the cleaner when a journal has more records that it may compact.
     pub(crate) snapshot_taken: Notify,
     openings: Semaphore,
+    pub(super) loads: Arc<Semaphore>,
+    reads: Semaphore,
+    /// Reads that yield wait here first, so the queue of `reads` is short for the others.
+    yielding_reads: Semaphore,
     /// When an `open` last ended with an unknown outcome.
     open_in_doubt: Lock<Option<Instant>>,
     stopped: OnceLock<Error>,
@@ -94,6 +101,7 @@ impl Storage {
         settings: StorageSettings,
     ) -> Self {
         let StorageSettings { limits, tuning, lease, skips_damage } = settings;
+        let reads = limits.max_store_reads.clamp(1, Semaphore::MAX_PERMITS);
         Self {
             store,
             epoch,
@@ -103,12 +111,15 @@ impl Storage {
             tuning,
             skips_damage,
             room: Arc::new(Semaphore::new(limits.max_waiting_bytes.min(Semaphore::MAX_PERMITS))),
+            cache: Lock::new(Rank::Cache, Cache::new(limits.max_cached_bytes)),
             limits,
-            cached: AtomicUsize::new(0),
             producers: AtomicUsize::new(0),
             can_replace: OnceLock::new(),
             snapshot_taken: Notify::new(),
             openings: Semaphore::new(OPENINGS),
+            loads: Arc::new(Semaphore::new(LOADS)),
+            reads: Semaphore::new(reads),
+            yielding_reads: Semaphore::new(reads),
             open_in_doubt: Lock::default(),
             stopped: OnceLock::new(),
             on_stop: Notify::new(),
@@ -136,6 +147,19 @@ impl Storage {
             _ => {}
         }
         log
+    }
+
+    /// Waits until one more read may be in flight. The metadata waits for no other log.
+    pub(super) async fn turn_to_read(
+        &self,
+        name: &LogName,
+        yields: bool,
+    ) -> [Option<SemaphorePermit<'_>>; 2] {
+        if name.is_of_metadata() {
+            return [None, None];
+        }
+        let first = if yields { self.yielding_reads.acquire().await.ok() } else { None };
+        [first, self.reads.acquire().await.ok()]
     }
 
     pub(crate) async fn delete(&self, name: &LogName) -> Result<(), Error> {

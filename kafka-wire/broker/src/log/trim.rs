@@ -13,7 +13,6 @@ impl PartitionLog {
             state.start = start;
             state.damages.heal(start.offset);
             state.producers.set_log_start(start.offset);
-            state.tail.drop_before(&self.storage, start.offset);
             state.fetches.end();
         } else if start.offset == state.start.offset {
             // Compaction has made the log smaller.

@@ -32,7 +32,6 @@ impl PartitionLog {
                 state.end = LogOffset::default();
                 state.producers = PartitionProducers::new(log.storage.limits.max_producers);
                 state.spans = Spans::default();
-                state.tail.drop_before(&log.storage, i64::MAX);
             }
             log.reload().await?;
 

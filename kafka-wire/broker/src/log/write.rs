@@ -339,7 +339,7 @@ impl PartitionLog {
                 let _ = state.producers.replay(&batch);
             }
             state.producers.commit(i64::MAX);
-            state.extend(&self.storage, blocks)
+            state.extend(&self.storage, &blocks)
         });
         if let (Ok(()), Some(last)) = (&indexed, entries.last()) {
             state.spans.stored(last.offsets.end);

@@ -23,8 +23,10 @@ pub enum Rank {
     Visible,
     /// The state of one log.
     Log,
-    /// Any lock under which no other is taken.
+    /// Any lock under which no other is taken, apart from the cache's.
     Leaf,
+    /// The cache of blocks. Whoever drops an open log takes it, under any lock.
+    Cache,
 }
 
 /// A mutex with a rank. A panic under it does not poison it.

@@ -24,11 +24,18 @@ pub(crate) fn start<T: Send + 'static>(
     future: impl Future<Output = T> + Send + 'static,
 ) -> Started<T> {
     let mut future = Box::pin(future);
+    match poll_once(future.as_mut()) {
+        Some(output) => Started::Done(output),
+        None => Started::Running(tokio::spawn(future)),
+    }
+}
+
+/// Runs a future until it first waits. Nothing wakes it until it is polled again.
+pub(crate) fn poll_once<F: Future>(future: Pin<&mut F>) -> Option<F::Output> {
     // Without tokio's budget, which would make it wait although everything is ready.
-    let polled = pin!(unconstrained(&mut future)).poll(&mut Context::from_waker(Waker::noop()));
-    match polled {
-        Poll::Ready(output) => Started::Done(output),
-        Poll::Pending => Started::Running(tokio::spawn(future)),
+    match pin!(unconstrained(future)).poll(&mut Context::from_waker(Waker::noop())) {
+        Poll::Ready(output) => Some(output),
+        Poll::Pending => None,
     }
 }
 

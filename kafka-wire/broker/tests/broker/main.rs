@@ -15,6 +15,8 @@ mod invariants;
 mod lease;
 mod memory;
 mod probe;
+mod reading;
+mod remote;
 #[path = "../../../../tests/support/seeded.rs"]
 mod seeded;
 mod simulation;

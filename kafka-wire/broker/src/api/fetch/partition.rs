@@ -49,14 +49,7 @@ pub(super) async fn read(
 
     let (mut data, end) = {
         let mut state = log.state();
-        let data = PartitionData {
-            high_watermark: state.end.offset,
-            last_stable_offset: state.last_stable_offset(),
-            log_start_offset: state.start.offset,
-            aborted_transactions: wanted.only_committed.then(Vec::new),
-            records: Some(Default::default()),
-            ..Default::default()
-        };
+        let data = empty_answer(Some(&state), &wanted);
         if let Some(diverging_epoch) = divergence(&state, &wanted)? {
             let data = PartitionData { diverging_epoch, ..data };
             return Ok(FetchedPartition { data, available: 0, is_final: true });
@@ -96,6 +89,24 @@ pub(super) async fn read(
         read.bytes.len().max(if read.next < end { wanted.partition_max_bytes } else { 0 });
     data.records = Some(read.bytes.into());
     Ok(FetchedPartition { data, available, is_final: false })
+}
+
+/// The answer for a partition whose read is given up.
+pub(super) fn without_records(log: &PartitionLog, wanted: &Wanted) -> FetchedPartition {
+    let data = empty_answer(log.loaded().ok().as_deref(), wanted);
+    FetchedPartition { data, available: 0, is_final: false }
+}
+
+/// The offsets of a log that is still opening are -1, which clients ignore.
+fn empty_answer(log: Option<&LogState>, wanted: &Wanted) -> PartitionData {
+    PartitionData {
+        high_watermark: log.map_or(-1, |log| log.end.offset),
+        last_stable_offset: log.map_or(-1, LogState::last_stable_offset),
+        log_start_offset: log.map_or(-1, |log| log.start.offset),
+        aborted_transactions: wanted.only_committed.then(Vec::new),
+        records: Some(Default::default()),
+        ..Default::default()
+    }
 }
 
 /// A store may return less than it has. This reads on until the fetch has its minimum, or nothing fits.

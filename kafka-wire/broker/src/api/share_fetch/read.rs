@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 use std::sync::Arc;
+use std::time::Duration;
 
 use bytes::Bytes;
 use kafka_coordinator::shares::{Offer, Wish};
@@ -13,10 +14,13 @@ use kafka_wire::records::Batches;
 use super::member::{Led, Member, NOT_STORED};
 use crate::coordinators::share_settings;
 use crate::error::Error;
-use crate::log::{AppendedBytes, PartitionLog, ReadBatches};
+use crate::log::{AppendedBytes, PATIENCE, PartitionLog, ReadBatches};
+use crate::runtime::sync::within;
 
 /// The most bytes to read from a partition at once, since a member may get only a few of them.
 pub(super) const READ: usize = 1 << 20;
+/// How long a round waits for a read that an earlier one has given up.
+const RECHECK: Duration = Duration::from_millis(20);
 
 #[derive(Default)]
 pub(super) struct Found {
@@ -25,6 +29,8 @@ pub(super) struct Found {
     pub(super) acquired: Vec<AcquiredRecords>,
     /// The offset up to which the partition has records for this group.
     pub(super) end: i64,
+    /// Whether the store has just been found too slow, which has taken all of the fetch's patience.
+    pub(super) is_late: bool,
 }
 
 /// Acquires what the partition has now, and lets `appended` count what comes afterwards.
@@ -54,7 +60,14 @@ pub(super) async fn acquire(
         return Ok(Found { end, ..Found::default() });
     };
 
-    let (offer, bytes) = match offer(&led.log, from..end, max_bytes, member.only_committed).await {
+    // A read that is given up goes on, and a later round joins it or finds it in the cache.
+    let is_fresh = !led.log.is_overdue(from);
+    let read = offer(&led.log, from..end, max_bytes, member.only_committed);
+    let Some(read) = within(if is_fresh { PATIENCE } else { RECHECK }, read).await else {
+        led.log.set_overdue(from);
+        return Ok(Found { end, is_late: is_fresh, ..Found::default() });
+    };
+    let (offer, bytes) = match read {
         Ok(read) => read,
         // The records have just been deleted. The next round starts after them.
         Err(error) if error.code() == ErrorCode::OFFSET_OUT_OF_RANGE => {
@@ -72,7 +85,7 @@ pub(super) async fn acquire(
         locks.acquire(group, led.id, wish, &offer, &settings)
     });
     let acquired = acquired.await.map_err(|_| NOT_STORED)?;
-    Ok(Found { bytes: batches_of(&bytes, &acquired), acquired, end })
+    Ok(Found { bytes: batches_of(&bytes, &acquired), acquired, end, is_late: false })
 }
 
 async fn offer(

@@ -102,7 +102,7 @@ impl Snapshots {
         for (producer, records) in latest.runs(max_block) {
             let bytes = of_records(next, 0, producer, records.iter().copied())?;
             if waiting + bytes.len() > max_append {
-                self.handle.append(&std::mem::take(&mut blocks)).await?;
+                self.handle.append_uncached(&std::mem::take(&mut blocks)).await?;
                 waiting = 0;
             }
             waiting += bytes.len();
@@ -111,7 +111,7 @@ impl Snapshots {
             next = offsets.end;
             blocks.push(Block { offsets, bytes: bytes.into() });
         }
-        self.handle.append(&blocks).await?;
+        self.handle.append_uncached(&blocks).await?;
 
         let LogOffset { offset: end_offset, position: end_position } = covered;
         let last = SnapshotEnd {
@@ -121,7 +121,7 @@ impl Snapshots {
             start_offset: log_start.map_or(-1, |start| start.offset),
             start_position: log_start.map_or(0, |start| start.position),
         };
-        self.handle.append(&[block_of(next..next + 1, &last)?]).await?;
+        self.handle.append_uncached(&[block_of(next..next + 1, &last)?]).await?;
         Ok(total)
     }
 

@@ -174,11 +174,16 @@ async fn read_all(link: &mut Link, place: Place) -> BTreeMap<i64, Keyed> {
     let mut end = None;
     while end.is_none_or(|end| next < end) {
         let read = |it| Some(fetched(it)).map(|it| result(it.error_code, it)).unwrap();
+        let asked = link.world.now();
         let data = match link.insist(&fetch(place, next, true), 12, read).await {
             Ok(data) => data,
             Err(ErrorCode::OFFSET_OUT_OF_RANGE) if offset(link, place, -2).await > next => break,
             Err(code) => panic!("{place:?} at {next}: {code}"),
         };
+        // After half a second, a fetch stops waiting for the store.
+        if data.records.as_ref().unwrap().is_empty() && link.world.now() - asked >= 500 {
+            continue;
+        }
         end.get_or_insert(data.last_stable_offset);
 
         let aborted = data.aborted_transactions.iter().flatten();

@@ -1,0 +1,108 @@
+//! The blocks that were last written or read, of all logs.
+//!
+//! Logs are read in order, so a block is wanted soon after it arrives or not at all. The block that
+//! arrived first therefore goes first, whichever log it is in and however often it was used.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+use crate::store::Block;
+
+/// The memory of a block besides its bytes: its two entries, and its reference count.
+const OVERHEAD: usize = 256;
+
+/// The number of an open log. A log that is opened again has a new one, and so starts without blocks.
+pub(super) type LogId = u64;
+
+/// A log, and the end of a block in it.
+type Key = (LogId, i64);
+
+#[derive(Debug)]
+pub(crate) struct Cache {
+    /// Each block with its number in `arrivals`.
+    blocks: BTreeMap<Key, (u64, Block)>,
+    arrivals: BTreeMap<u64, Key>,
+    next_number: u64,
+    bytes: usize,
+    max_bytes: usize,
+}
+
+impl Cache {
+    pub(super) fn new(max_bytes: usize) -> Self {
+        let (blocks, arrivals) = Default::default();
+        Self { blocks, arrivals, next_number: 0, bytes: 0, max_bytes }
+    }
+
+    /// The memory that the blocks take.
+    pub(crate) fn bytes(&self) -> usize {
+        self.bytes
+    }
+
+    /// A number that no block and no log has.
+    pub(super) fn new_number(&mut self) -> u64 {
+        self.next_number += 1;
+        self.next_number
+    }
+
+    /// Consecutive blocks from the first of `offsets`, up to the one that reaches `max_bytes`. They
+    /// share their bytes with the cache.
+    pub(super) fn get(&self, log: LogId, offsets: &Range<i64>, max_bytes: usize) -> Vec<Block> {
+        let mut found: Vec<Block> = Vec::new();
+        let mut bytes = 0;
+        for (_, (_, block)) in self.blocks.range((log, offsets.start + 1)..=(log, i64::MAX)) {
+            let start = block.offsets.start;
+            match found.last() {
+                // The first block does not count, because only its last offset may be wanted.
+                None if start <= offsets.start => {}
+                Some(last) if start == last.offsets.end && start < offsets.end => {
+                    bytes += block.bytes.len();
+                }
+                _ => break,
+            }
+            found.push(block.clone());
+            if bytes >= max_bytes {
+                break;
+            }
+        }
+        found
+    }
+
+    pub(super) fn insert(&mut self, log: LogId, blocks: &[Block]) {
+        for block in blocks {
+            if size(block) > self.max_bytes {
+                continue;
+            }
+            let (key, number) = ((log, block.offsets.end), self.new_number());
+            let same = self.blocks.insert(key, (number, block.clone()));
+            self.release(same);
+            self.arrivals.insert(number, key);
+            self.bytes += size(block);
+
+            while self.bytes > self.max_bytes
+                && let Some((_, oldest)) = self.arrivals.pop_first()
+            {
+                let oldest = self.blocks.remove(&oldest);
+                self.release(oldest);
+            }
+        }
+    }
+
+    /// Drops the blocks that end at `offset` or before.
+    pub(super) fn remove(&mut self, log: LogId, offset: i64) {
+        while let Some((&key, _)) = self.blocks.range((log, i64::MIN)..=(log, offset)).next() {
+            let removed = self.blocks.remove(&key);
+            self.release(removed);
+        }
+    }
+
+    fn release(&mut self, removed: Option<(u64, Block)>) {
+        if let Some((number, block)) = removed {
+            self.arrivals.remove(&number);
+            self.bytes -= size(&block);
+        }
+    }
+}
+
+fn size(block: &Block) -> usize {
+    block.bytes.len() + OVERHEAD
+}

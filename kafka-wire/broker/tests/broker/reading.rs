@@ -1,0 +1,406 @@
+//! What consumers cost and see on a store that takes time: the cache, and slow partitions.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use bytes::Bytes;
+use kafka_broker::{Broker, Config, Limits, Record};
+use kafka_wire::ErrorCode as E;
+use kafka_wire::messages::fetch::{FetchPartition, PartitionData};
+use kafka_wire::messages::share_fetch::AcknowledgementBatch;
+use kafka_wire::messages::*;
+use tokio::task::JoinSet;
+use tokio::time::{Instant, sleep};
+
+use crate::remote::{Remote, TRIP, trips};
+use crate::support::*;
+
+const FIRST: (&str, i32) = ("orders", 0);
+const MAX_WAIT: Duration = Duration::from_millis(500);
+
+/// Spans, blocks, appends and fetches have this fraction of their real sizes.
+const SCALE: usize = 64;
+const MIB: usize = (1 << 20) / SCALE;
+
+/// A default consumer of one topic.
+pub(crate) struct Consumer {
+    client: Client,
+    request: FetchRequest,
+    pub(crate) records: i64,
+    bytes: usize,
+}
+
+impl Consumer {
+    pub(crate) fn new(broker: &Broker, topic: &str, partitions: i32) -> Self {
+        let partition_max_bytes = MIB.try_into().unwrap();
+        let mut request = fetch((topic, 0), 0, false);
+        (request.max_wait_ms, request.min_bytes) = (500, 1);
+        request.max_bytes = 50 * partition_max_bytes;
+        request.topics[0].partitions = (0..partitions)
+            .map(|partition| FetchPartition {
+                partition,
+                partition_max_bytes,
+                ..Default::default()
+            })
+            .collect();
+        Self { client: Client::of(&broker.server()), request, records: 0, bytes: 0 }
+    }
+
+    /// Fetches once. As in Java's client, the partitions that have had records move to the end.
+    async fn try_poll(&mut self) -> Vec<PartitionData> {
+        let answers = self.client.send(&self.request, 12).await.responses.remove(0).partitions;
+        let asked = std::mem::take(&mut self.request.topics[0].partitions);
+        let mut served = Vec::new();
+        for (mut asked, data) in asked.into_iter().zip(&answers) {
+            let records = data.records.as_ref().unwrap();
+            for batch in records.batches().flatten() {
+                assert_eq!(batch.base_offset(), asked.fetch_offset);
+                self.records += batch.last_offset() + 1 - asked.fetch_offset;
+                asked.fetch_offset = batch.last_offset() + 1;
+            }
+            self.bytes += records.len();
+            match records.is_empty() {
+                true => self.request.topics[0].partitions.push(asked),
+                false => served.push(asked),
+            }
+        }
+        self.request.topics[0].partitions.extend(served);
+        answers
+    }
+
+    async fn poll(&mut self) {
+        assert!(self.try_poll().await.iter().all(|data| data.error_code == E::NONE));
+    }
+
+    /// Returns the bytes that it has read.
+    pub(crate) async fn read(mut self, records: i64) -> usize {
+        let began = Instant::now();
+        while self.records < records {
+            self.poll().await;
+            assert!(began.elapsed() < MINUTE, "it has got only {} records", self.records);
+        }
+        self.bytes
+    }
+}
+
+fn scaled(seed: u64) -> Config {
+    let mut limits = Limits::default();
+    limits.max_cached_bytes /= SCALE;
+    Clock::new().config(seed, MIB).with_limits(limits).set("log.retention.ms", -1)
+}
+
+/// Appends batches of one record to each partition, all at once, so that they share large appends.
+pub(crate) async fn fill(broker: &Broker, topic: &'static str, shape: (i32, usize), size: usize) {
+    let (mut all, (partitions, batches)) = (JoinSet::new(), shape);
+    for partition in (0..partitions).flat_map(|it| std::iter::repeat_n(it, batches)) {
+        let (broker, record) = (broker.clone(), Record::new(None, Some(vec![0; size].into())));
+        all.spawn(async move { broker.append(topic, partition, &[record]).await.unwrap() });
+    }
+    all.join_all().await;
+}
+
+/// A broker that has just started, on a topic `orders` with so many partitions and batches in each.
+async fn restarted(shape: (i32, usize), size: usize) -> (Remote, Broker) {
+    let remote = Remote::default();
+    let first = Broker::open(remote.clone(), scaled(1)).await.unwrap();
+    first.create_topic("orders", shape.0.try_into().unwrap(), &[]).await.unwrap();
+    fill(&first, "orders", shape, size).await;
+    shut_down(first).await;
+
+    let broker = Broker::open(remote.clone(), scaled(2)).await.unwrap();
+    remote.take_counts();
+    (remote, broker)
+}
+
+#[allow(clippy::cast_precision_loss, reason = "a ratio")]
+fn amplification(what: &str, remote: &Remote, bytes: usize) -> f64 {
+    let ratio = remote.counts().read_bytes as f64 / bytes as f64;
+    println!("{what}: the store reads {ratio:.2} times the bytes");
+    ratio
+}
+
+#[tokio::test(start_paused = true)]
+async fn fifty_consumers_of_large_appends_read_them_once() {
+    let (remote, broker) = restarted((1, 40), MIB - 200).await;
+    let mut all = JoinSet::new();
+    for _ in 0..50 {
+        all.spawn(Consumer::new(&broker, "orders", 1).read(40));
+        sleep(TRIP / 10).await;
+    }
+    let bytes = all.join_all().await[0];
+    assert!(amplification("50 consumers of large appends", &remote, bytes) < 1.1);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_consumer_of_more_than_the_cache_holds_reads_hardly_more_than_it_gets() {
+    let remote = Remote::default();
+    let first = Broker::open(remote.clone(), scaled(1)).await.unwrap();
+    first.create_topic("orders", 150, &[]).await.unwrap();
+    for _ in 0..24 {
+        fill(&first, "orders", (150, 1), MIB / 5).await;
+    }
+    shut_down(first).await;
+
+    let broker = Broker::open(remote.clone(), scaled(2)).await.unwrap();
+    remote.take_counts();
+    let bytes = Consumer::new(&broker, "orders", 150).read(150 * 24).await;
+    assert!(amplification("a consumer of 150 partitions", &remote, bytes) < 1.3);
+}
+
+#[tokio::test(start_paused = true)]
+async fn reads_in_flight_have_one_limit() {
+    let (remote, broker) = restarted((300, 1), 10).await;
+    let mut consumer = Consumer::new(&broker, "orders", 300);
+    consumer.request.max_bytes = i32::MAX;
+    consumer.read(300).await;
+    assert_eq!(remote.counts().most_reading, Limits::default().max_store_reads);
+}
+
+/// Members of a share group, each with its first request.
+async fn share_members(broker: &Broker, count: usize) -> Vec<(Client, ShareFetchRequest)> {
+    let mut client = Client::of(&broker.server());
+    client.send(&share_from_the_start("queue"), 1).await;
+    let topic = client.send(&metadata("orders"), 12).await.topics.remove(0);
+    let partitions = topic.partitions.iter().map(|it| share_fetch::FetchPartition {
+        partition_index: it.partition_index,
+        ..Default::default()
+    });
+    let topic = share_fetch::FetchTopic {
+        topic_id: topic.topic_id,
+        partitions: partitions.collect(),
+        ..Default::default()
+    };
+
+    let mut members = Vec::new();
+    for member in (0..count).map(|number| number.to_string()) {
+        let joined = client.send(&share_join("queue", &member, "orders"), 1).await;
+        assert_eq!(joined.error_code, E::NONE);
+        let request = ShareFetchRequest {
+            group_id: Some("queue".into()),
+            member_id: Some(member.into()),
+            max_wait_ms: 500,
+            max_bytes: MIB.try_into().unwrap(),
+            max_records: 4,
+            batch_size: 4,
+            topics: vec![topic.clone()],
+            ..Default::default()
+        };
+        members.push((Client::of(&broker.server()), request));
+    }
+    members
+}
+
+/// Accepts the records of the last call, and returns how many are acquired now in each partition.
+async fn share_poll((client, request): &mut (Client, ShareFetchRequest)) -> BTreeMap<i32, i64> {
+    let response = client.send(&*request, 2).await;
+    request.share_session_epoch += 1;
+    let mut counts = BTreeMap::new();
+    for asked in &mut request.topics[0].partitions {
+        asked.acknowledgement_batches.clear();
+        let answers = response.responses.iter().flat_map(|topic| &topic.partitions);
+        for data in answers.filter(|it| it.partition_index == asked.partition_index) {
+            assert_eq!(data.error_code, E::NONE);
+            for range in &data.acquired_records {
+                let (first_offset, last_offset) = (range.first_offset, range.last_offset);
+                *counts.entry(data.partition_index).or_default() += last_offset + 1 - first_offset;
+                asked.acknowledgement_batches.push(AcknowledgementBatch {
+                    first_offset,
+                    last_offset,
+                    acknowledge_types: vec![1],
+                    ..Default::default()
+                });
+            }
+        }
+    }
+    counts
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_share_group_of_fifty_reads_its_records_once() {
+    let (remote, broker) = restarted((1, 400), 1000).await;
+    let mut all = JoinSet::new();
+    for mut member in share_members(&broker, 50).await {
+        all.spawn(async move {
+            let mut total = 0;
+            while let Some(count) = share_poll(&mut member).await.get(&0) {
+                total += count;
+            }
+            total
+        });
+    }
+    assert_eq!(all.join_all().await.iter().sum::<i64>(), 400);
+    assert!(amplification("a share group of 50", &remote, 400 * 1070) < 1.1);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_slow_partition_holds_up_no_share_fetch() {
+    let (remote, broker) = restarted((2, 4), 10).await;
+    let mut member = share_members(&broker, 1).await.remove(0);
+    let is_slow = |method: &str, log: &str| method == "read" && log.ends_with("-0");
+    remote.set_delay(move |method, log| if is_slow(method, log) { 3 * SECOND } else { TRIP });
+
+    let mut order = Vec::new();
+    while order.len() < 2 {
+        let began = Instant::now();
+        order.extend(share_poll(&mut member).await);
+        assert!(began.elapsed() < 2 * MAX_WAIT);
+    }
+    assert_eq!(order, [(1, 4), (0, 4)]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn old_partitions_make_room_for_a_new_one() {
+    let remote = Remote::default();
+    let broker = Broker::open(remote.clone(), scaled(1)).await.unwrap();
+    broker.create_topic("old", 20, &[]).await.unwrap();
+    broker.create_topic("new", 1, &[]).await.unwrap();
+    fill(&broker, "old", (20, 4), MIB).await;
+
+    remote.take_counts();
+    let mut consumer = Consumer::new(&broker, "new", 1);
+    for count in 1..=5 {
+        fill(&broker, "new", (1, 1), MIB / 2).await;
+        fill(&broker, "old", (20, 1), MIB / 8).await;
+        consumer.poll().await;
+        assert_eq!(consumer.records, count);
+    }
+    assert_eq!(remote.counts().of("read"), 0);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_slow_partition_gets_its_turn_beside_a_busy_one() {
+    let remote = Remote::default();
+    let first = with_orders(remote.clone(), scaled(1)).await;
+    let mut client = Client::of(&first.server());
+    let ids = client.send(&init(Some("copy")), 5).await;
+    let writer = Writer { id: ids.producer_id, epoch: ids.producer_epoch, sequence: 0 };
+    client.produce(&produce(FIRST, writer, Some("copy"), 1, &["a"])).await;
+    client.send(&end("copy", writer, false), 5).await;
+    sleep(SECOND).await;
+    fill(&first, "orders", (1, 1), MIB).await;
+    fill(&first, "orders", (1, 1), 10).await;
+    shut_down(first).await;
+
+    // The consumer needs two reads in a row: one of the records, and one of the index.
+    let broker = Broker::open(remote.clone(), scaled(2)).await.unwrap();
+    let is_slow = |method: &str, log: &str| method == "read" && !log.contains("-1-index");
+    remote.set_delay(move |method, log| if is_slow(method, log) { 3 * SECOND } else { TRIP });
+    let (mut consumer, began) = (Consumer::new(&broker, "orders", 2), Instant::now());
+    consumer.request.isolation_level = 1;
+    let aborted = loop {
+        broker.append("orders", 1, &[value("b")]).await.unwrap();
+        let answers = consumer.try_poll().await;
+        let [slow, busy] = [0, 1].map(|at| answers.iter().find(|it| it.partition_index == at));
+        assert!(!busy.unwrap().records.as_ref().unwrap().is_empty());
+        assert_eq!(slow.unwrap().error_code, E::NONE);
+        if let Some(aborted) = slow.unwrap().aborted_transactions.as_ref().unwrap().first() {
+            break aborted.producer_id;
+        }
+        assert!(began.elapsed() < 10 * SECOND);
+    };
+    assert_eq!(aborted, writer.id);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_read_of_many_steps_ends_without_a_cache() {
+    let mut limits = Limits::default();
+    limits.max_cached_bytes = 0;
+    let broker = with_orders(Remote::default(), scaled(1).with_limits(limits)).await;
+    let mut client = Client::of(&broker.server());
+    let ids = client.send(&init(Some("copy")), 5).await;
+    let writer = Writer { id: ids.producer_id, epoch: ids.producer_epoch, sequence: 0 };
+    client.produce(&produce(FIRST, writer, Some("copy"), 1, &["a"])).await;
+    for _ in 0..50 {
+        fill(&broker, "orders", (1, 1), MIB).await;
+    }
+    client.send(&end("copy", writer, true), 5).await;
+    sleep(SECOND).await;
+
+    // Each span up to the transaction's end takes a read of the index.
+    let mut consumer = Consumer::new(&broker, "orders", 1);
+    consumer.request.isolation_level = 1;
+    consumer.read(1).await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_hung_partition_holds_a_fetch_no_longer_than_its_wait() {
+    for (hung, high_watermark) in [("open", -1), ("read", 1)] {
+        let (remote, broker) = restarted((2, 1), 10).await;
+        let hangs = move |method: &str, log: &str| method == hung && log.ends_with("-1");
+        remote.set_delay(move |method, log| if hangs(method, log) { HOUR } else { TRIP });
+
+        // With the other partition's record, and then without any.
+        let mut consumer = Consumer::new(&broker, "orders", 2);
+        for _ in 0..2 {
+            let began = Instant::now();
+            let answers = consumer.try_poll().await;
+            assert_eq!((began.elapsed(), consumer.records), (MAX_WAIT, 1));
+            let data = answers.iter().find(|it| it.partition_index == 1).unwrap();
+            assert_eq!((data.error_code, data.high_watermark), (E::NONE, high_watermark));
+        }
+
+        // From then on, the other partition's records do not wait for it.
+        let began = Instant::now();
+        tokio::join!(consumer.poll(), fill(&broker, "orders", (1, 1), 10));
+        assert_eq!((trips(began), consumer.records), (1, 2));
+
+        // When the call times out, the client is told, and the log opens again.
+        remote.set_delay(|_, _| TRIP);
+        while consumer.try_poll().await.iter().all(|data| data.error_code == E::NONE) {
+            assert!(began.elapsed() < MINUTE);
+        }
+        consumer.read(3).await;
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_read_that_fails_after_its_fetch_has_gone_is_reported_to_the_next() {
+    let (remote, broker) = restarted((1, 1), 10).await;
+    broker.offsets("orders", 0).await.unwrap();
+    remote.set_delay(|method, _| if method == "read" { HOUR } else { TRIP });
+    let mut consumer = Consumer::new(&broker, "orders", 1);
+    consumer.poll().await;
+
+    remote.set_delay(|_, _| TRIP);
+    sleep(MINUTE).await;
+    assert_eq!(consumer.try_poll().await[0].error_code, E::KAFKA_STORAGE_ERROR);
+    consumer.read(1).await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_read_that_a_compaction_overtakes_leaves_no_old_record_in_the_cache() {
+    let (remote, clock) = (Remote::default(), Clock::new());
+    let first = Broker::open(remote.clone(), clock.config(1, MIB)).await.unwrap();
+    let configs = [("cleanup.policy", "compact"), ("segment.ms", "1000")];
+    first.create_topic("orders", 1, &configs).await.unwrap();
+    for (text, pause) in [("oldest", TRIP), ("old", TRIP), ("new", 2 * SECOND), ("last", TRIP)] {
+        let record = Record::new(Some(Bytes::from_static(b"key")), value(text).value);
+        first.append("orders", 0, &[record]).await.unwrap();
+        sleep(pause).await;
+    }
+    shut_down(first).await;
+
+    // The compaction comes after 15 seconds. It reads from offset 0, and so does not join this read.
+    let broker = Broker::open(remote.clone(), clock.config(2, MIB)).await.unwrap();
+    broker.offsets("orders", 0).await.unwrap();
+    remote.set_delay(|method, _| if method == "read" { 20 * SECOND } else { TRIP });
+    Client::of(&broker.server()).fetch(&fetch(FIRST, 1, false)).await;
+    remote.set_delay(|_, _| TRIP);
+
+    sleep(MINUTE).await;
+    assert_eq!(texts(&broker.read("orders", 0, 1, usize::MAX).await.unwrap()), ["new", "last"]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_write_opens_its_log_before_the_thousand_of_a_consumer() {
+    let (_, broker) = restarted((1000, 1), 10).await;
+    let consumer = tokio::spawn(Consumer::new(&broker, "orders", 1000).read(1000));
+    sleep(TRIP).await;
+
+    // Its log opens, tells its offsets, and reads its last entry. Then comes the append.
+    let (began, request) = (Instant::now(), produce(("orders", 999), ANYBODY, None, 1, &["a"]));
+    assert_eq!(Client::of(&broker.server()).produce(&request).await.error_code, E::NONE);
+    println!("a first write beside 1,000 opens takes {} round trips", trips(began));
+    assert!(trips(began) <= 6);
+    consumer.await.unwrap();
+}
