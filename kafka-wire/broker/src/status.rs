@@ -95,6 +95,7 @@ impl Broker {
     #[must_use]
     pub fn status(&self) -> Status {
         let (storage, meter) = (self.storage(), &self.0.meter);
+        let cached_bytes = storage.cache.lock().bytes();
         Status {
             has_lease: self.has_lease(),
             failing_logs: storage.monitor.failing_logs(),
@@ -103,7 +104,7 @@ impl Broker {
             bytes_out: meter.bytes_out.load(Relaxed),
             store: storage.monitor.calls(),
             waiting_bytes: storage.waiting_bytes(),
-            cached_bytes: storage.cache.lock().bytes(),
+            cached_bytes,
             request_bytes: self.0.gate.queued_request_bytes(),
             response_bytes: self.0.gate.queued_response_bytes(),
             partitions: self.partitions(),
