@@ -1,10 +1,10 @@
 //! The SASL mechanisms of a server: those that answer at once, and those that wait.
 
+use std::pin::Pin;
 use std::sync::Arc;
 
 use bytes::Bytes;
 
-use super::handle::BoxFuture;
 use crate::codec::KafkaString;
 use crate::sasl::{Mechanisms, Rejected, ServerMechanism, ServerStep};
 
@@ -42,10 +42,13 @@ pub(super) enum Exchange {
     Stepped(Box<dyn AnyAsync>, Result<ServerStep, Rejected>),
 }
 
+/// A running step, which gives its exchange back.
+type Step = Pin<Box<dyn Future<Output = Exchange> + Send>>;
+
 /// A type-erased [`AsyncMechanism`].
 pub(super) trait AnyAsync: Send + Sync {
     fn start(&self) -> Exchange;
-    fn step(self: Box<Self>, token: Bytes) -> BoxFuture<'static, Exchange>;
+    fn step(self: Box<Self>, token: Bytes) -> Step;
 }
 
 /// Boxes each exchange of `M`.
@@ -101,7 +104,7 @@ impl<M: AsyncMechanism> AnyAsync for M {
         Exchange::Idle(Box::new(self.clone()))
     }
 
-    fn step(mut self: Box<Self>, token: Bytes) -> BoxFuture<'static, Exchange> {
+    fn step(mut self: Box<Self>, token: Bytes) -> Step {
         Box::pin(async move {
             let result = AsyncMechanism::step(&mut *self, &token).await;
             Exchange::Stepped(self, result)
@@ -111,7 +114,7 @@ impl<M: AsyncMechanism> AnyAsync for M {
 
 impl Exchange {
     /// Begins a step if the mechanism waits. The future's output takes the place of this exchange.
-    pub(super) fn begin_step(&mut self, token: Bytes) -> Option<BoxFuture<'static, Self>> {
+    pub(super) fn begin_step(&mut self, token: Bytes) -> Option<Step> {
         match std::mem::replace(self, Self::Stepping) {
             Self::Idle(mechanism) => return Some(mechanism.step(token)),
             other => *self = other,
