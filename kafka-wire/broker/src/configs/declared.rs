@@ -12,6 +12,7 @@ use super::given::{Entry, invalid};
 use super::kind::trim;
 use super::table::Resource;
 use super::{Configs, check};
+use crate::runtime::sync::caught;
 
 /// The most names in the warning about stored values.
 const MOST_NAMES: usize = 200;
@@ -31,7 +32,10 @@ impl Declared {
     }
 
     fn check(&self, value: &str) -> Result<(), Refused> {
-        (self.check)(value).map_err(|why| invalid(format!("invalid {}: {why:.1000}", self.name)))
+        // Any client can choose the value, so a panic must not stop the broker.
+        let result =
+            caught(|| (self.check)(value)).unwrap_or_else(|_| Err("the check has failed".into()));
+        result.map_err(|why| invalid(format!("invalid {}: {why:.1000}", self.name)))
     }
 }
 

@@ -71,6 +71,14 @@ async fn a_declared_config_is_checked_altered_and_described() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_check_that_panics_refuses_the_value() {
+    let config = config().with_topic_config(DEPTH, "8", |value| value[..1].parse::<u8>());
+    let broker = with_orders(MemoryStore::new(), config).await;
+    assert_eq!(alter(&broker, DEPTH, Some("")).await.0, E::INVALID_CONFIG);
+    assert_eq!(alter(&broker, DEPTH, Some("3")).await.0, E::NONE);
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_new_topic_gets_a_declared_config() {
     let broker = Broker::open(MemoryStore::new(), with_depth()).await.unwrap();
     let refused = broker.create_topic("orders", 1, &[(DEPTH, "deep")]).await.unwrap_err();
