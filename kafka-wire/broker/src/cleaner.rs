@@ -1,5 +1,5 @@
-//! Removes old records, by retention and by compaction. It takes one partition at a time, and opens
-//! those that no client has used since the start.
+//! Removes old records, by retention and by compaction. It looks at several partitions at a time, and
+//! opens those that no client has used since the start.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -17,7 +17,7 @@ use crate::metadata::Metadata;
 use crate::metadata::topics::is_internal;
 use crate::runtime::clock::duration;
 use crate::runtime::locks::Lock;
-use crate::runtime::sync::AsyncLock;
+use crate::runtime::sync::{AsyncLock, side_by_side};
 use crate::settings::Cleaning;
 
 mod compaction;
@@ -55,6 +55,8 @@ pub(crate) struct Cleaner {
     /// This only saves work, so a restart loses nothing with it.
     progress: Lock<BTreeMap<PartitionKey, Progress>>,
     cleaning: AsyncLock,
+    /// One pass of compaction runs at a time, because its keys take much memory.
+    compacting: AsyncLock,
 }
 
 /// What earlier rounds have learned of a partition.
@@ -86,6 +88,7 @@ impl Cleaner {
             next_compaction: first(COMPACTION_INTERVAL).into(),
             progress: Lock::default(),
             cleaning: AsyncLock::default(),
+            compacting: AsyncLock::default(),
         }
     }
 
@@ -159,17 +162,17 @@ impl Cleaner {
 
     async fn compact_all(&self) {
         let clock = &self.metadata.storage.clock;
-        for task in self.tasks(Compaction::of) {
-            if self.progress(task.key).paused_until > clock.steady() {
-                continue;
-            }
+        let mut tasks = self.tasks(Compaction::of);
+        tasks.retain(|task| self.progress(task.key).paused_until <= clock.steady());
+        let compact = |task: Task<Compaction>| async move {
             if let Err(error) = self.compact_if_due(&task).await {
                 report("cannot compact", &task, &error);
                 if error.kind() == ErrorKind::Damaged {
                     self.note(task.key, |it| it.paused_until = clock.steady() + DAMAGE_PAUSE);
                 }
             }
-        }
+        };
+        self.for_each(tasks, compact).await;
     }
 
     async fn compact_if_due(&self, task: &Task<Compaction>) -> Result<(), Error> {
@@ -180,15 +183,27 @@ impl Cleaner {
         task.log.load().await?;
         let half_compacted = task.log.state().half_compacted();
         if let Some(end) = half_compacted {
-            return self.compact(task, end).await.map(drop);
+            return self.compact_alone(task, end).await;
         }
 
         let dirty = Dirty::find(&task.log, &task.settings, self.progress(task.key).dirty).await?;
         self.note(task.key, |it| it.dirty = Some(dirty));
         if dirty.is_due(&task.log) {
-            self.compact(task, dirty.end()).await?;
+            self.compact_alone(task, dirty.end()).await?;
         }
         Ok(())
+    }
+
+    async fn compact_alone(&self, task: &Task<Compaction>, end: LogOffset) -> Result<(), Error> {
+        let pass = async {
+            // The records may have been deleted during the passes of other partitions.
+            if task.log.state().start.offset < end.offset {
+                self.compact(task, end).await?;
+            }
+            Ok(())
+        };
+        // Boxed, so that a partition that is not due has a small future.
+        Box::pin(self.compacting.run(pass)).await
     }
 
     /// Compacts the internal topics as far as their snapshots reach, so a start replays no compacted record.
@@ -248,34 +263,36 @@ impl Cleaner {
     }
 
     async fn retain_all(&self, cleaning: Cleaning) {
-        let mut starts = Vec::new();
-        for task in &self.tasks(|configs, topic| Retention::of(configs, topic, cleaning)) {
-            match Oldest::find(&task.log, task.settings, self.progress(task.key).oldest).await {
-                Ok(oldest) => {
-                    self.note(task.key, |it| it.oldest = Some(oldest));
-                    let is_later = oldest.start().offset > task.log.state().start.offset;
-                    starts.extend(is_later.then_some((task.key, oldest.start())));
-                }
-                Err(error) => report("cannot check the retention", task, &error),
+        // The logs that are in use come first, because the others must be opened.
+        let mut tasks = self.tasks(|configs, topic| Retention::of(configs, topic, cleaning));
+        tasks.sort_by_cached_key(|task| task.log.loaded().is_err());
+        let retain = |task: Task<Retention>| async move {
+            if let Err(error) = self.retain(&task).await {
+                report("cannot check the retention", &task, &error);
             }
-        }
-
-        if !starts.is_empty() {
-            let stored = self.metadata.change(|draft| {
-                for ((topic_id, index), start) in starts {
-                    draft.set_log_start(topic_id, index, start);
-                }
-            });
-            // The log reports its own failures, and the next round tries again.
-            let _ = stored.await;
-        }
-
+        };
+        self.for_each(tasks, retain).await;
         self.trim_all().await;
 
         let state = self.metadata.state();
         self.progress
             .lock()
             .retain(|(id, index), _| state.topics.partition_by_id(*id, *index).is_ok());
+    }
+
+    async fn retain(&self, task: &Task<Retention>) -> Result<(), Error> {
+        let oldest = Oldest::find(&task.log, task.settings, self.progress(task.key).oldest).await?;
+        self.note(task.key, |it| it.oldest = Some(oldest));
+
+        let ((topic_id, index), start) = (task.key, oldest.start());
+        if start.offset > task.log.state().start.offset {
+            // The logs report their own failures, and the next round tries again.
+            let stored = self.metadata.change(|draft| draft.set_log_start(topic_id, index, start));
+            if stored.await.is_ok() {
+                self.trim(task.key, start.offset, Arc::clone(&task.log)).await;
+            }
+        }
+        Ok(())
     }
 
     /// Frees the space before each start, whatever has moved it. A start is durable, so a trim that has
@@ -292,11 +309,25 @@ impl Cleaner {
             }
         }
 
-        for (key, start, log) in due {
-            if log.trim().await.is_ok() {
-                self.note(key, |it| it.trimmed = start);
-            }
+        self.for_each(due, |(key, start, log)| self.trim(key, start, log)).await;
+    }
+
+    async fn trim(&self, key: PartitionKey, start: i64, log: Arc<PartitionLog>) {
+        if log.trim().await.is_ok() {
+            self.note(key, |it| it.trimmed = start);
         }
+    }
+
+    /// Works on several partitions at a time, until all are done or the broker stops.
+    async fn for_each<T, F: Future<Output = ()>>(&self, items: Vec<T>, job: impl Fn(T) -> F) {
+        let job = |item| {
+            let job = job(item);
+            async move {
+                job.await;
+                self.metadata.storage.check_running()
+            }
+        };
+        let _ = side_by_side(items, job).await;
     }
 
     /// The partitions of each topic for which there are `settings`.

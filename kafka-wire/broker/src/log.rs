@@ -84,12 +84,16 @@ pub(crate) struct PartitionLog {
 pub(crate) struct LogState {
     /// The oldest record that clients may read.
     pub(crate) start: LogOffset,
+    /// The offset up to which the store was told to trim.
+    trimmed: i64,
     /// The end of the part that has been compacted.
     clean: LogOffset,
     /// The end of the part that a compaction has begun to rewrite.
     rewritten: LogOffset,
     /// In a journal, the end of the part that its snapshot covers.
     pub(crate) covered: LogOffset,
+    /// In a journal, about how many blocks follow that part.
+    uncovered_blocks: usize,
     /// The next record. It is the high watermark too.
     pub(crate) end: LogOffset,
     pub(crate) producers: PartitionProducers,
@@ -139,9 +143,11 @@ impl PartitionLog {
         let room = storage.limits.max_waiting_bytes_per_log.min(Semaphore::MAX_PERMITS);
         let state = LogState {
             start,
+            trimmed: 0,
             clean: LogOffset::default(),
             rewritten: LogOffset::default(),
             covered: LogOffset::default(),
+            uncovered_blocks: 0,
             end: LogOffset::default(),
             producers: PartitionProducers::new(storage.limits.max_producers),
             epochs: Epochs::new(epoch),
@@ -339,6 +345,8 @@ impl LogState {
             self.end.offset = block.offsets.end;
         }
         self.end.position += bytes(size);
+        self.spans.open_blocks += blocks.len();
+        self.uncovered_blocks = self.uncovered_blocks.saturating_add(blocks.len());
         self.count_producers(storage);
 
         // A marker can release records of any size to `read_committed`.
@@ -348,7 +356,7 @@ impl LogState {
             self.fetches.add(size)
         }
 
-        if self.spans.is_due(self.end, storage.tuning.span_bytes, self.producers.len()) {
+        if self.spans.is_due(self.end, &storage.tuning, self.producers.len()) {
             self.close_span()?;
         }
         Ok(())

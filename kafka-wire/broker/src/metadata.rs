@@ -13,6 +13,7 @@ use tokio::sync::Notify;
 use uuid::Uuid;
 
 use self::draft::Draft;
+use self::partition::Partition;
 use self::records::{Change, Key};
 use self::state::State;
 use self::topics::{Topic, is_internal};
@@ -21,7 +22,7 @@ use crate::log::journal::Journal;
 use crate::log::storage::Storage;
 use crate::log::{Generation, LogOffset, PartitionLog};
 use crate::runtime::locks::{Lock, Rank, Shared, SharedLock};
-use crate::runtime::sync::{AsyncLock, caught};
+use crate::runtime::sync::{AsyncLock, caught, side_by_side};
 use crate::store::{LogName, METADATA};
 
 mod announce;
@@ -34,6 +35,9 @@ pub(crate) mod producer_ids;
 pub(crate) mod records;
 pub(crate) mod state;
 pub(crate) mod topics;
+
+/// The most topics whose logs are deleted side by side, and which one change then forgets.
+const DELETED_TOGETHER: usize = 256;
 
 /// Hears of the topics that were created, grown or deleted, in the order of the log.
 type Listener = Box<dyn Fn(&[TopicEvent]) + Send + Sync>;
@@ -164,15 +168,22 @@ impl Metadata {
             return Ok(());
         }
         let delete = async {
-            while let Some(topic) = self.next_to_delete() {
+            while let Some(topics) = self.next_to_delete() {
                 let was_sure = !self.storage.may_open_late();
-                self.delete_logs_of(&topic).await?;
+                let (mut ids, mut partitions) = (Vec::new(), Vec::new());
+                for topic in topics {
+                    let is_journal = is_internal(&topic.name);
+                    ids.push(topic.id);
+                    partitions.extend(topic.partitions.into_iter().map(|it| (it, is_journal)));
+                }
+                side_by_side(partitions, |(it, is_journal)| self.delete_logs_of(it, is_journal))
+                    .await?;
 
                 if was_sure && !self.storage.may_open_late() {
-                    self.change(|draft| draft.forget_topic(topic.id)).await?;
-                    self.deleted_once.lock().remove(&topic.id);
+                    self.change(|draft| ids.iter().for_each(|id| draft.forget_topic(*id))).await?;
+                    self.deleted_once.lock().retain(|id| !ids.contains(id));
                 } else {
-                    self.deleted_once.lock().insert(topic.id);
+                    self.deleted_once.lock().extend(ids);
                 }
             }
             Ok(())
@@ -181,23 +192,23 @@ impl Metadata {
     }
 
     /// While an `open` may land late, a topic's logs are deleted once. Afterwards they are deleted again.
-    fn next_to_delete(&self) -> Option<Topic> {
+    fn next_to_delete(&self) -> Option<Vec<Topic>> {
         let is_sure = !self.storage.may_open_late();
         let is_due = |topic: &&Topic| is_sure || !self.deleted_once.lock().contains(&topic.id);
-        self.state().topics.removed.values().find(is_due).cloned()
+        let state = self.state();
+        let due = state.topics.removed.values().filter(is_due).take(DELETED_TOGETHER);
+        Some(due.cloned().collect::<Vec<_>>()).filter(|due| !due.is_empty())
     }
 
-    async fn delete_logs_of(&self, topic: &Topic) -> Result<(), Error> {
-        for partition in &topic.partitions {
-            if let Some(log) = partition.log_in_use() {
-                // A closed log refuses this when its last write has ended.
-                let _ = log.settle().await;
-            }
-            let name = partition.log_name();
-            let snapshots = is_internal(&topic.name).then(|| Journal::snapshots(&name));
-            for name in PartitionLog::parts(&name).into_iter().chain(snapshots) {
-                self.storage.delete(&name).await?;
-            }
+    async fn delete_logs_of(&self, partition: Partition, is_journal: bool) -> Result<(), Error> {
+        if let Some(log) = partition.log_in_use() {
+            // A closed log refuses this when its last write has ended.
+            let _ = log.settle().await;
+        }
+        let name = partition.log_name();
+        let snapshots = is_journal.then(|| Journal::snapshots(&name));
+        for name in PartitionLog::parts(&name).into_iter().chain(snapshots) {
+            self.storage.retry(|| self.storage.delete(&name)).await?;
         }
         Ok(())
     }

@@ -114,10 +114,12 @@ impl Broker {
         let producer_ids = Arc::new(ProducerIds::new(claim.producer_ids));
         let broker = Self::assemble(running, metadata, groups, transactions, &producer_ids, config);
         let parts = &*broker.0;
-        persist(storage, || parts.groups.load_all()).await?;
-        persist(storage, || parts.transactions.load_all()).await?;
+        tokio::try_join!(
+            persist(storage, || parts.groups.load_all()),
+            persist(storage, || parts.transactions.load_all()),
+            persist(storage, || parts.shares.load_all()),
+        )?;
         parts.housekeeping.fire_timers();
-        persist(storage, || parts.shares.load_all()).await?;
 
         outwait(&parts.metadata, fenced, claim.earlier_lease).await;
         if storage.skips_damage {

@@ -113,7 +113,7 @@ pub fn simulate(
     span_bytes: usize,
 ) {
     config.testing.simulated = Some((Arc::new(now), seed));
-    config.testing.tuning.span_bytes = span_bytes;
+    config.testing.tuning.set_span(span_bytes);
 }
 
 /// A broker in memory, with the controls of a test. No call waits, unless another thread is in the
@@ -151,6 +151,8 @@ impl Controls {
         config.testing.may_append_to_internal_topics = true;
         config.testing.tuning.verifies_checksums = false;
         config.testing.tuning.compacts_inline = true;
+        // Calls of this store cost nothing, and tests read the internal topics.
+        config.testing.tuning.span_blocks = usize::MAX;
         Ok(Self { broker: Broker::open(store.clone(), config).await?, store, max_bytes })
     }
 

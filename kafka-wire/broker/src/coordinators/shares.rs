@@ -62,10 +62,9 @@ impl Shares {
     }
 
     pub(crate) async fn load_all(&self) -> Result<(), Error> {
-        if self.are_in_use() {
-            self.groups.load_all().await?;
-        }
-        self.partitions.load_all().await
+        let groups =
+            async { if self.are_in_use() { self.groups.load_all().await } else { Ok(()) } };
+        tokio::try_join!(groups, self.partitions.load_all()).map(drop)
     }
 
     /// The number of members of a share group, if there is one with this id.

@@ -80,7 +80,7 @@ impl PartitionLog {
         let mut found = Vec::new();
         let mut next = offsets.start;
         while next < offsets.end {
-            match self.next_stored(next).await? {
+            match self.next_stored(next..offsets.end).await? {
                 Stored::Blocks(blocks) => {
                     next = blocks.last().map_or(offsets.end, |it| it.offsets.end)
                 }

@@ -55,7 +55,9 @@ impl Journal {
             }
 
             let (snapshots, last) = self.last_snapshot().await?;
-            self.replay(&snapshots, last, end.offset, apply).await?;
+            // The batches stand for their blocks, which are no more than they.
+            let batches = self.replay(&snapshots, last, end.offset, apply).await?;
+            self.log.state().uncovered_blocks = batches;
             Ok(end)
         };
         self.snapshotting.run(load).await
@@ -77,11 +79,12 @@ impl Journal {
     pub(crate) fn compact_if_due(self: &Arc<Self>, offset: i64) {
         let span_bytes = self.log.storage.tuning.span_bytes;
         let due = self.snapshot_bytes.load(Relaxed).max(span_bytes);
-        if self.uncovered_bytes() < due || self.snapshotting.is_taken() {
+        if self.uncovered_weight() < due || self.snapshotting.is_taken() {
             return;
         }
 
         let journal = Arc::clone(self);
+        self.log.state().uncovered_blocks = 0;
         self.log.storage.start("the snapshot of a journal", async move {
             if let Err(error) = journal.snapshotting.run(journal.compact(offset)).await {
                 journal.log.storage.monitor.warn(
@@ -90,7 +93,7 @@ impl Journal {
                     error,
                 );
                 // The next try waits until the log has grown again.
-                journal.snapshot_bytes.store(journal.uncovered_bytes() + span_bytes, Relaxed);
+                journal.snapshot_bytes.store(journal.uncovered_weight() + span_bytes, Relaxed);
             }
         });
     }
@@ -110,9 +113,12 @@ impl Journal {
         failure.await?.map_or(Ok(()), Err)
     }
 
-    fn uncovered_bytes(&self) -> usize {
-        let state = self.log.state();
-        (state.end.position - state.covered.position).try_into().unwrap_or(0)
+    /// What a start would read after the snapshot, in bytes. A span's number of blocks weighs at least
+    /// as much as its bytes.
+    fn uncovered_weight(&self) -> usize {
+        let (state, tuning) = (self.log.state(), self.log.storage.tuning);
+        let bytes = usize::try_from(state.end.position - state.covered.position).unwrap_or(0);
+        bytes.max(state.uncovered_blocks.saturating_mul(tuning.span_bytes / tuning.span_blocks))
     }
 
     /// Tells the log of a durable snapshot.
@@ -144,14 +150,14 @@ impl Journal {
         Ok((snapshots, last))
     }
 
-    /// Applies a snapshot, and the log's batches from there up to `end`.
+    /// Applies a snapshot, and the log's batches from there up to `end`. Returns their number.
     async fn replay(
         &self,
         snapshots: &Snapshots,
         snapshot: Snapshot,
         end: i64,
         mut apply: impl FnMut(&RecordBatch<'_>) -> Result<(), Unreadable>,
-    ) -> Result<(), Error> {
+    ) -> Result<usize, Error> {
         if let Some(damage) = snapshot.damage.first() {
             return Err(damage.error());
         }
@@ -159,7 +165,14 @@ impl Journal {
             let offset = batch.base_offset();
             apply(&batch).map_err(|error| Error::undecodable(snapshots.name(), offset, error))?;
         }
-        self.read(snapshot.covered.offset..end, apply).await
+
+        let mut batches = 0;
+        let count_and_apply = |batch: &RecordBatch<'_>| {
+            batches += 1;
+            apply(batch)
+        };
+        self.read(snapshot.covered.offset..end, count_and_apply).await?;
+        Ok(batches)
     }
 
     async fn compact(&self, offset: i64) -> Result<(), Error> {
@@ -194,7 +207,7 @@ impl Journal {
             storage.retry(|| self.log.checkpoint()).await?;
             storage.snapshot_taken.notify_one();
         } else {
-            storage.retry(|| self.log.trim()).await?;
+            self.log.trim().await?;
         }
         snapshots.trim().await
     }

@@ -93,7 +93,7 @@ impl PartitionLog {
     ) -> Result<Option<T>, Error> {
         let mut next = offsets.start;
         while next < offsets.end {
-            for block in blocks(self.next_stored(next).await?)? {
+            for block in blocks(self.next_stored(next..offsets.end).await?)? {
                 let batches = Batches::shared(&block.bytes).flatten();
                 let batches = batches.skip_while(|batch| batch.last_offset() < next);
                 for batch in batches.take_while(|batch| batch.base_offset() < offsets.end) {
@@ -151,8 +151,10 @@ impl PartitionLog {
     }
 
     /// The next step of a long read, which outlasts a few failures.
-    pub(super) async fn next_stored(&self, offset: i64) -> Result<Stored, Error> {
-        self.storage.retry(|| self.stored(offset, self.storage.tuning.span_bytes)).await
+    pub(super) async fn next_stored(&self, offsets: Range<i64>) -> Result<Stored, Error> {
+        let is_last = offsets.end - offsets.start == 1;
+        let max_bytes = if is_last { 1 } else { self.storage.tuning.span_bytes };
+        self.storage.retry(|| self.stored(offsets.start, max_bytes)).await
     }
 
     async fn stored(&self, offset: i64, max_bytes: usize) -> Result<Stored, Error> {

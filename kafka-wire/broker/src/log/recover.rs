@@ -118,6 +118,8 @@ impl PartitionLog {
 
         let state = &mut *self.state();
         state.producers.set_log_start(state.start.offset);
+        // The index is trimmed after the records.
+        state.trimmed = state.trimmed.max(opened.indexed.start);
         state.handles = Some(opened.handles);
         if state.health == Health::Unopened {
             state.health = Health::Writable;

@@ -1,7 +1,7 @@
 //! Finds where Kafka would end each segment of a log. Retention and compaction take whole segments.
 //!
-//! Nothing about segments is stored: they follow from the batches and the topic's configs. The index
-//! lets the search skip each span that cannot end one.
+//! Nothing about segments is stored: they follow from the batches and the topic's configs. A search
+//! of the index skips the spans that cannot end one.
 
 use std::ops::ControlFlow::{self, Break, Continue};
 
@@ -97,6 +97,7 @@ impl PartitionLog {
             (state.clean, state.end)
         };
 
+        let mut has_searched = false;
         while !segment.is_rolled && segment.end.offset < end.offset {
             let from = segment.end.offset;
             segment.modified = self.storage.clock.wall();
@@ -107,6 +108,11 @@ impl PartitionLog {
                     segment.end = clean;
                     segment.is_rolled = true;
                 }
+                continue;
+            }
+
+            if !std::mem::replace(&mut has_searched, true) {
+                self.skip_spans(segment, end.offset).await?;
                 continue;
             }
 
@@ -121,6 +127,45 @@ impl PartitionLog {
                 break;
             }
             segment.end = span.end();
+        }
+        Ok(())
+    }
+
+    /// Extends a segment by all whole spans that it takes, in a logarithmic number of reads.
+    async fn skip_spans(&self, segment: &mut Segment, end: i64) -> Result<(), Error> {
+        let from = segment.end.offset;
+        if segment.is_empty() {
+            let first = self.measure(from..from + 1, |batch| Break(batch.max_timestamp())).await?;
+            segment.first_timestamp = first.filter(|timestamp| *timestamp >= 0);
+            segment.max_timestamp = first.unwrap_or(-1);
+        }
+        if segment.first_timestamp.is_none() {
+            return Ok(());
+        }
+
+        // The log's end comes first, because memory has its span. Then the strides grow from the
+        // segment's start, so that a short segment in a long log takes few reads.
+        let (mut low, mut high, mut probe, mut stride) = (from, end, end, 0_i64);
+        let mut last = None;
+        while low < high {
+            let span = self.storage.retry(|| self.span_at(probe)).await?;
+            if segment.has_room(span.end_position, span.newest_timestamp) {
+                stride = stride.saturating_mul(4).max(span.end_offset - span.start_offset);
+                low = span.end_offset.max(probe + 1);
+                last = Some(span);
+            } else {
+                high = span.start_offset.min(probe);
+            }
+            probe = low.saturating_add(stride).min(low.midpoint(high));
+        }
+
+        // If the newest record so far is in an earlier segment, only a walk finds that of this one.
+        if let Some(last) = last
+            && (last.newest_offset >= segment.start.offset
+                || last.newest_timestamp <= segment.max_timestamp)
+        {
+            segment.max_timestamp = segment.max_timestamp.max(last.newest_timestamp);
+            segment.end = last.end();
         }
         Ok(())
     }

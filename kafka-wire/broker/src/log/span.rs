@@ -1,4 +1,4 @@
-//! The index of a log: one entry for each span of about a MiB.
+//! The index of a log: one entry for each span of about a MiB, or of 256 small appends.
 //!
 //! The index is a log of the store whose blocks have the offsets of their spans. So the store finds the
 //! entry for an offset, both logs are trimmed at the same offset, and memory holds only the last entries.
@@ -11,6 +11,7 @@ use kafka_wire::records::RecordBatch;
 use kafka_wire::{KafkaMessage, producer_snapshot};
 
 use super::epochs::{EpochStart, Epochs};
+use super::storage::Tuning;
 use super::{LogOffset, LogState, PartitionLog, bytes};
 use crate::error::Error;
 use crate::log::batches::{block_of, message_of, unwritable};
@@ -19,6 +20,8 @@ use crate::store::{Block, LogName};
 /// A span has at least this many bytes for each producer, so that the index stays below a tenth of
 /// the records: a producer takes up to 276 bytes in an entry.
 const BYTES_PER_PRODUCER: usize = 3 << 10;
+/// Small appends get less room: for each so many producers, a span takes its number of blocks again.
+const PRODUCERS_PER_SPAN: usize = 16;
 
 /// Whole appends of a log, and what was true at their end. This is a stored format.
 #[derive(Debug, Clone, KafkaMessage)]
@@ -58,6 +61,7 @@ pub(crate) struct AbortedTransaction {
 pub(super) struct Spans {
     /// The span that grows. Only its start and its timestamps are set.
     pub(super) open: Span,
+    pub(super) open_blocks: usize,
     /// The spans before it whose entries are not stored yet.
     recent: VecDeque<Span>,
     /// The entries that are not stored yet.
@@ -156,10 +160,12 @@ impl Span {
 }
 
 impl Spans {
-    pub(super) fn is_due(&self, end: LogOffset, span_bytes: usize, producers: usize) -> bool {
-        // A simulation's small spans scale the other bound too.
+    pub(super) fn is_due(&self, end: LogOffset, tuning: &Tuning, producers: usize) -> bool {
+        let Tuning { span_bytes, span_blocks, .. } = *tuning;
+        // A simulation's small spans scale the other bounds too.
         let per_producer = BYTES_PER_PRODUCER.min(span_bytes / 256);
         end.position - self.open.start_position >= bytes(span_bytes.max(producers * per_producer))
+            || self.open_blocks >= span_blocks.saturating_mul(1 + producers / PRODUCERS_PER_SPAN)
     }
 
     pub(super) fn forget_aborted(&mut self, markers: &[i64]) {
@@ -190,7 +196,7 @@ impl LogState {
 
         let spans = &mut self.spans;
         spans.unwritten.push(block_of(span.start_offset..span.end_offset, &span)?);
-        spans.open = span.successor();
+        (spans.open, spans.open_blocks) = (span.successor(), 0);
         spans.recent.push_back(Span { producers: Bytes::new(), ..span });
         Ok(())
     }

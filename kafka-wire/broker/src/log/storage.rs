@@ -29,6 +29,7 @@ const TRIES: u32 = 8;
 /// A call that has failed, or whose process has ended, is assumed to land within this time or never.
 const LATEST_ARRIVAL: Duration = Duration::from_secs(60);
 const SPAN: usize = 1 << 20;
+const SPAN_BLOCKS: usize = 256;
 
 /// The store in one epoch, and what all its logs share.
 pub(crate) struct Storage {
@@ -74,6 +75,8 @@ pub(crate) struct StorageSettings {
 pub(crate) struct Tuning {
     /// The bytes of a log after which it gets an entry in its index, or a journal a snapshot.
     pub(crate) span_bytes: usize,
+    /// The same in blocks. A small append is one block, and can take a store one request to read.
+    pub(crate) span_blocks: usize,
     /// Whether a read computes the checksums. That is most of a fetch's work in a debug build.
     pub(crate) verifies_checksums: bool,
     /// Whether compaction stays on its caller's thread, for a caller that blocks the runtime.
@@ -82,11 +85,21 @@ pub(crate) struct Tuning {
 
 impl Default for Tuning {
     fn default() -> Self {
-        Self { span_bytes: SPAN, verifies_checksums: true, compacts_inline: false }
+        Self {
+            span_bytes: SPAN,
+            span_blocks: SPAN_BLOCKS,
+            verifies_checksums: true,
+            compacts_inline: false,
+        }
     }
 }
 
 impl Tuning {
+    /// Makes the spans smaller, in bytes and in blocks.
+    pub(crate) fn set_span(&mut self, bytes: usize) {
+        (self.span_bytes, self.span_blocks) = (bytes, (bytes / 256).clamp(4, SPAN_BLOCKS));
+    }
+
     /// A bound on bytes, made as much smaller as the spans are. So a simulation reaches all bounds.
     pub(crate) fn scale(&self, bytes: usize) -> usize {
         (bytes / 1024).saturating_mul(self.span_bytes) / (SPAN / 1024)

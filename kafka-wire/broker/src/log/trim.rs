@@ -1,9 +1,16 @@
 //! Moves a log's start, and frees the space before it.
 
+use std::ops::Range;
 use std::sync::Arc;
 
+use super::handle::{Handle, Stored};
 use super::{Handles, LogOffset, PartitionLog};
 use crate::error::Error;
+
+/// The most spans in one step of a trim, which bounds both its bytes and its appends.
+const STEP: usize = 16;
+/// The bytes of the index to read for a step.
+const ENTRIES: usize = STEP << 10;
 
 impl PartitionLog {
     /// Hides the records before `start`. The caller has stored that.
@@ -20,19 +27,35 @@ impl PartitionLog {
         }
     }
 
-    /// Lets the store remove what lies before the start.
+    /// Lets the store remove what lies before the start. Writes go on between the steps.
     pub(crate) async fn trim(self: &Arc<Self>) -> Result<(), Error> {
-        let trim = async |log: Arc<Self>, handles: Handles| {
-            // A restart replays the records after the last entry, so they can go only after another.
-            let start = log.state().start.offset;
-            let indexed = log.index_up_to(start, &handles).await?;
+        // On a full disk, the appends that wait can succeed only after a step.
+        let step = || self.work_first(Box::new(|log, handles| Box::pin(log.trim_some(handles))));
+        loop {
+            let before = self.state().trimmed;
+            self.storage.retry(step).await?;
 
-            handles.records.trim(start.min(indexed)).await?;
-            // The last entry stays, because it has the producers.
-            handles.index.trim(start.min(indexed - 1).max(0)).await
+            let state = self.state();
+            if state.trimmed >= state.start.offset || state.trimmed == before {
+                return Ok(());
+            }
+        }
+    }
+
+    async fn trim_some(self: Arc<Self>, handles: Handles) -> Result<(), Error> {
+        let (trimmed, start) = {
+            let state = self.state();
+            (state.trimmed, state.start.offset)
         };
-        // On a full disk, the appends that wait can succeed only after this.
-        self.work_first(Box::new(move |log, handles| Box::pin(trim(log, handles)))).await.map(drop)
+        // A restart replays the records after the last entry, so they can go only after another.
+        let indexed = self.index_up_to(start, &handles).await?;
+        let end = end_of_step(&handles.index, trimmed..start.min(indexed)).await?;
+
+        handles.records.trim(end).await?;
+        // The last entry stays, because it has the producers.
+        handles.index.trim(end.min(indexed - 1).max(0)).await?;
+        self.state().trimmed = end.max(trimmed);
+        Ok(())
     }
 
     /// Gives all records an entry in the index, so that the next start reads none of them.
@@ -61,4 +84,18 @@ impl PartitionLog {
         self.state().spans.stored(end);
         Ok(end)
     }
+}
+
+/// Where the first step of a trim of `offsets` ends.
+async fn end_of_step(index: &Handle, offsets: Range<i64>) -> Result<i64, Error> {
+    if offsets.is_empty() {
+        return Ok(offsets.end);
+    }
+    let end = match index.read(offsets.clone(), ENTRIES).await? {
+        Stored::Blocks(entries) => {
+            entries.get(STEP - 1).or(entries.last()).map(|it| it.offsets.end)
+        }
+        Stored::Damaged(damage) => Some(damage.offsets.end),
+    };
+    Ok(end.unwrap_or(i64::MAX).min(offsets.end))
 }

@@ -11,6 +11,9 @@ use tokio::sync::Notify;
 use tokio::task::{JoinHandle, unconstrained};
 use tokio::time::timeout;
 
+/// How many partitions one job of housekeeping works on at a time. Clients keep half of the reads.
+const SIDE_BY_SIDE: usize = 32;
+
 pub(crate) type Boxed<'a, T> = Pin<Box<dyn Future<Output = T> + Send + 'a>>;
 
 /// A future that has been started. Dropping this does not stop it.
@@ -56,6 +59,38 @@ pub(crate) async fn within<T>(limit: Duration, future: impl Future<Output = T>) 
         Poll::Ready(output) => Some(output),
         Poll::Pending => Box::pin(timeout(limit, future)).await.ok(),
     }
+}
+
+/// Runs a job for each item in this task, several at a time. After a failure it starts no more, lets
+/// the others end, and returns the first error.
+pub(crate) async fn side_by_side<T, E, F: Future<Output = Result<(), E>>>(
+    items: Vec<T>,
+    job: impl Fn(T) -> F,
+) -> Result<(), E> {
+    let (mut items, mut running, mut error) = (items.into_iter(), Vec::<Pin<Box<F>>>::new(), None);
+    poll_fn(|task| {
+        let mut goes_on = |job: &mut Pin<Box<F>>, error: &mut Option<E>| {
+            let Poll::Ready(result) = job.as_mut().poll(task) else { return true };
+            *error = error.take().or(result.err());
+            false
+        };
+        running.retain_mut(|job| goes_on(job, &mut error));
+        while running.len() < SIDE_BY_SIDE
+            && error.is_none()
+            && let Some(item) = items.next()
+        {
+            let mut job = Box::pin(job(item));
+            if goes_on(&mut job, &mut error) {
+                running.push(job);
+            }
+        }
+        if running.is_empty() {
+            Poll::Ready(error.take().map_or(Ok(()), Err))
+        } else {
+            Poll::Pending
+        }
+    })
+    .await
 }
 
 /// Turns a panic of a future into its message.

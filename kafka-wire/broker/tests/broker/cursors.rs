@@ -107,6 +107,8 @@ async fn a_cursor_outlasts_a_failing_store_and_calls_that_are_dropped() {
 
     probe.dials().read_delays = [2 * SECOND].into();
     assert!(timeout(SECOND, cursor.next(1)).await.is_err());
+    // Until that read has ended, the next call would join it.
+    sleep(2 * SECOND).await;
     probe.fail(|_, _| true);
     assert_eq!(next(&mut cursor, 1).await, None);
     assert!(!broker.status().has_lease);

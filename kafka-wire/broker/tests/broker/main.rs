@@ -10,6 +10,7 @@ mod embedding;
 mod events;
 mod failures;
 mod format;
+mod growth;
 mod guide;
 mod invariants;
 mod lease;

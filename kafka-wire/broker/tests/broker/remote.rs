@@ -68,6 +68,10 @@ impl Remote {
 }
 
 impl Counts {
+    pub(crate) fn all(&self) -> usize {
+        self.calls.values().sum()
+    }
+
     pub(crate) fn of(&self, method: &str) -> usize {
         self.calls.get(method).copied().unwrap_or(0)
     }
