@@ -19,7 +19,7 @@ import standby
 from broker import free_ports
 from crashes import ask, create, values
 from database import Postgres, install_postgres
-from durable import QUICK, report
+from durable import report
 from hosts import MANUAL, Host, block, recipe, serving
 from programs import CACHE, JAVA, cargo, check, ending, results, run
 from stores import S3_BROKER, install_seaweedfs, s3_tests, seaweedfs
@@ -202,11 +202,7 @@ def restores(
 
 
 def failover(command: standby.Command, port: int, faults: list[str], is_full: bool) -> Part:
-    def with_flags(relay: int) -> tuple[list[str], dict[str, str]]:
-        words, variables = command(relay)
-        return [*words, QUICK, *([] if is_full else ["--lease-ms=3000"])], variables
-
-    return lambda folder: standby.fails_over(folder, with_flags, port, faults, is_timed=is_full)
+    return lambda folder: standby.fails_over(folder, command, port, faults, is_timed=is_full)
 
 
 def sqlite_parts(program: str, is_full: bool) -> dict[str, Part]:
@@ -262,7 +258,7 @@ def in_new_folder(part: Part) -> str:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument(
-        "--full", action="store_true", help="each fault on each store, with the default lease and timed"
+        "--full", action="store_true", help="each fault on each store, and a limit on the pause of writes"
     )
     parser.add_argument("--stores", nargs="+", default=["sqlite", "postgres", "s3"])
     parser.add_argument("--only", default="", help="the parts whose name contains this, such as standby")

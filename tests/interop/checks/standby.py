@@ -13,7 +13,8 @@ import time
 from collections.abc import Callable, Iterator, Sequence
 from typing import Any
 
-from crashes import PARTITIONS, create, values
+from crashes import PARTITIONS, PATIENCE_S, create, values
+from durable import QUICK
 from hosts import MANUAL, Host
 from programs import HERE, JAVA, PYTHON, check, settled, tail
 
@@ -92,21 +93,18 @@ class Load:
         """Waits until each partition has a new write, and the consumer has read all that was written by then."""
         before = len(self.events("producer_send_success"))
 
-        def written() -> set[int]:
+        def has_written() -> bool:
             time.sleep(0.5)
-            return {event["partition"] for event in self.events("producer_send_success")[before:]}
+            return {event["partition"] for event in self.events("producer_send_success")[before:]} == set(PARTITIONS)
 
-        check(
-            len(settled(written, lambda found: len(found) == len(PARTITIONS))) == len(PARTITIONS),
-            self.says("writes nothing"),
-        )
+        check(settled(has_written, bool, PATIENCE_S), self.says("writes nothing"))
         wanted = {event["value"] for event in self.events("producer_send_success")}
 
         def unread() -> set[str]:
             time.sleep(0.5)
             return wanted - {event["value"] for event in self.events("record_data")}
 
-        check(not settled(unread, lambda left: not left, 90), self.says("does not read on"))
+        check(not settled(unread, lambda left: not left, PATIENCE_S), self.says("does not read on"))
 
     def longest_pause(self, since: float) -> float:
         """The most seconds between two acknowledgements of one partition."""
@@ -147,7 +145,10 @@ def fails_over(folder: pathlib.Path, command: Command, port: int, faults: Sequen
     starts = {}
     for host, other in (hosts, hosts[::-1]):
         words, variables = command(relays[host].port)
-        starts[host] = [*words, f"--listen={host.address}", f"--standby=http://127.0.0.1:{other.http}"], variables
+        starts[host] = (
+            [*words, QUICK, f"--listen={host.address}", f"--standby=http://127.0.0.1:{other.http}"],
+            variables,
+        )
 
     with contextlib.ExitStack() as stack:
         for host in hosts:
