@@ -19,7 +19,7 @@ from hosts import MANUAL, Host
 from programs import HERE, JAVA, PYTHON, check, settled, tail
 
 FAULTS = ("kill", "stop", "freeze", "cut")
-RATE = "50"
+RATE = "30"
 LONGEST_PAUSE_S = 30
 # The command and the variables of a broker that reaches its store's server at this port.
 Command = Callable[[int], tuple[list[str], dict[str, str]]]
@@ -175,7 +175,7 @@ def fails_over(folder: pathlib.Path, command: Command, port: int, faults: Sequen
                     "cut": relays[owner].is_whole.clear,
                 }[fault]()
                 standby.becomes("serving")
-                has_waited = "waits for the lease" in standby.output.read_text()[said:]
+                has_waited = "waits for its lease" in standby.output.read_text()[said:]
                 check(
                     has_waited == (fault != "stop"), f"after a {fault}, the standby waits for the lease: {has_waited}"
                 )
