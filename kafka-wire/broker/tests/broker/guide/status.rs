@@ -7,6 +7,7 @@ pub fn report(broker: &Broker) -> Vec<String> {
         format!("lease {}", status.has_lease),
         format!("bytes in {} out {}", status.bytes_in, status.bytes_out),
         format!("bytes waiting {} cached {}", status.waiting_bytes, status.cached_bytes),
+        format!("bytes of requests {} responses {}", status.request_bytes, status.response_bytes),
     ];
 
     for (key, api) in &status.apis {
