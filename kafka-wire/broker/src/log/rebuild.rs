@@ -2,7 +2,6 @@
 
 use kafka_coordinator::transactions::PartitionProducers;
 use kafka_wire::records::Batches;
-use tracing::warn;
 
 use super::epochs::Epochs;
 use super::handle::{Damage, Stored};
@@ -21,7 +20,8 @@ impl PartitionLog {
 
     async fn rebuild(&self, handles: &Handles, damage: Damage) -> Result<Span, Error> {
         let (log, cause) = (&damage.log, &damage.cause);
-        warn!("the log {log} is damaged at {:?}, so its records are read: {cause}", damage.offsets);
+        let error = Error::damaged(log, damage.offsets.start, cause);
+        self.storage.monitor.warn("reads the records of a damaged index", log.as_str(), error);
         let mut producers = PartitionProducers::new(self.storage.limits.max_producers);
         let mut epochs = Epochs::new(i32::MAX);
 
