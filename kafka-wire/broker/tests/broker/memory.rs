@@ -47,14 +47,15 @@ fn limited(change: impl FnOnce(&mut Limits)) -> Config {
     config().with_limits(limits)
 }
 
-/// A broker with a MiB in each partition, in batches of `batch` bytes, and its server.
-async fn with_backlog(batch: usize, config: Config) -> (Server, Broker) {
+/// A broker with a MiB in each of the first partitions, in batches of `batch` bytes, and its server.
+async fn with_backlog(partitions: i32, batch: usize, config: Config) -> (Server, Broker) {
     let probe = Probe::default();
-    let broker = Broker::open(probe.clone(), config).await.unwrap();
+    // A lease also follows the real clock, which goes on while a busy machine copies records.
+    let broker = Broker::open(probe.clone(), config.with_lease(Duration::ZERO)).await.unwrap();
     broker.create_topic("wide", PARTITIONS.try_into().unwrap(), &[]).await.unwrap();
 
     let record = [Record::new(None, Some(vec![7; batch - 100].into()))];
-    for partition in 0..PARTITIONS {
+    for partition in 0..partitions {
         for _ in 0..MIB / batch {
             broker.append("wide", partition, &record).await.unwrap();
         }
@@ -102,7 +103,7 @@ async fn stalled(server: &Server, count: usize) -> Vec<DuplexStream> {
 
 #[tokio::test(start_paused = true)]
 async fn consumers_that_do_not_read_leave_room_for_one_that_does() {
-    let (server, broker) = with_backlog(32 << 10, config()).await;
+    let (server, broker) = with_backlog(PARTITIONS, 32 << 10, config()).await;
     let mut reader = Client::of(&server);
     assert!(bytes_of(&reader.send(&fetch_all(), 12).await) > 49 * MIB);
 
@@ -125,7 +126,7 @@ async fn consumers_that_do_not_read_leave_room_for_one_that_does() {
 #[tokio::test(start_paused = true)]
 async fn a_full_budget_gives_empty_answers_until_stalled_consumers_are_closed() {
     let (server, broker) =
-        with_backlog(MIB, limited(|it| it.server.queued_max_response_bytes = 8 * MIB)).await;
+        with_backlog(3, MIB, limited(|it| it.server.queued_max_response_bytes = 8 * MIB)).await;
     let _streams = stalled(&server, 50).await;
     assert!((8 * MIB..9 * MIB).contains(&broker.status().response_bytes));
 
@@ -140,7 +141,7 @@ async fn a_full_budget_gives_empty_answers_until_stalled_consumers_are_closed() 
 #[tokio::test(start_paused = true)]
 async fn consumers_take_turns_with_a_budget_for_one_batch() {
     let (server, broker) =
-        with_backlog(MIB, limited(|it| it.server.queued_max_response_bytes = 1)).await;
+        with_backlog(3, MIB, limited(|it| it.server.queued_max_response_bytes = 1)).await;
     let mut all = JoinSet::new();
     for _ in 0..20 {
         let ((mut near, far), server) = (Client::pair_of(4096), server.clone());
@@ -179,7 +180,7 @@ async fn answers_count_while_they_wait_for_a_write_and_polls_count_nothing() {
 #[tokio::test(start_paused = true)]
 async fn a_share_fetch_gets_less_beside_consumers_that_do_not_read() {
     let config = limited(|it| it.server.queued_max_response_bytes = 8 * MIB);
-    let (server, broker) = with_backlog(256 << 10, config).await;
+    let (server, broker) = with_backlog(5, 256 << 10, config).await;
     let mut client = Client::of(&server);
     client.send(&share_from_the_start("queue"), 1).await;
     let joined = client.send(&share_join("queue", "member", "wide"), 1).await;
