@@ -46,7 +46,7 @@ mod write;
 
 use damage::Damages;
 use epochs::Epochs;
-pub(crate) use read::ReadBatches;
+pub(crate) use read::{ReadBatches, part_of};
 pub(crate) use rewrite::{Original, Replacement};
 pub(crate) use segment::{Roll, Segment};
 use span::Spans;

@@ -25,7 +25,7 @@ impl PartitionLog {
     /// Returns whole batches of `offsets`, up to `max_bytes`, with at most one call of the store. With
     /// `at_least_one`, the first batch is returned whatever its size (KIP-74).
     ///
-    /// Batches of a single block are not copied.
+    /// Batches that are most of a single block are not copied.
     pub(crate) async fn read(
         &self,
         offsets: Range<i64>,
@@ -54,7 +54,7 @@ impl PartitionLog {
                 to += batch.size();
             }
 
-            parts.extend((from < to).then(|| block.bytes.slice(from..to)));
+            parts.extend((from < to).then(|| part_of(&block.bytes, from..to)));
             if to < block.bytes.len() {
                 break;
             }
@@ -201,4 +201,10 @@ impl PartitionLog {
             Ok(())
         }
     }
+}
+
+/// Copies a part that is less than half, so that an answer keeps at most twice what it counts.
+pub(crate) fn part_of(bytes: &Bytes, range: Range<usize>) -> Bytes {
+    let part = bytes.slice(range);
+    if part.len() < bytes.len() / 2 { Bytes::copy_from_slice(&part) } else { part }
 }

@@ -1,7 +1,9 @@
 //! The memory for requests and answers, and what waits for it, on a store that takes 30 ms a call.
 
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use bytes::Bytes;
 use kafka_broker::{Broker, Config, Limits, Record};
 use kafka_wire::ErrorCode as E;
 use kafka_wire::frame::encode_request;
@@ -12,7 +14,7 @@ use kafka_wire::server::Server;
 use kafka_wire::{ApiKey, Records, RequestHeader};
 use tokio::io::{AsyncWriteExt, DuplexStream, duplex};
 use tokio::task::JoinSet;
-use tokio::time::{Instant, sleep};
+use tokio::time::{Instant, sleep, timeout};
 
 use crate::probe::Probe;
 use crate::support::*;
@@ -175,6 +177,41 @@ async fn answers_count_while_they_wait_for_a_write_and_polls_count_nothing() {
     };
     let (_, counted) = tokio::join!(client.receive::<ProduceRequest>(12), counted);
     assert_eq!((counted / 1000, broker.status().response_bytes), (300, 0));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_small_answer_does_not_keep_its_large_block() {
+    let probe = Probe::default();
+    let broker = with_orders(probe.clone(), limited(|it| it.max_cached_bytes = 0)).await;
+    probe.dials().delay = CALL;
+    // The batches that arrive during the first write share a block.
+    let mut client = Client::of(&broker.server());
+    (0..11)
+        .for_each(|_| client.queue(&produce(("orders", 0), ANYBODY, None, 1, &[[0; 20_000]]), 12));
+    for _ in 0..11 {
+        client.receive::<ProduceRequest>(12).await.unwrap();
+    }
+
+    let blocks = Arc::new(Mutex::new(Vec::new()));
+    let read = Arc::clone(&blocks);
+    probe.dials().damage = Some(Box::new(move |_, blocks| {
+        for block in blocks {
+            block.bytes = Bytes::copy_from_slice(&block.bytes);
+            read.lock().unwrap().push(block.bytes.clone());
+        }
+    }));
+
+    // The answer waits for a write.
+    probe.dials().delay = 2 * SECOND;
+    client.queue(&produce(("orders", 1), ANYBODY, None, 1, &["a"]), 12);
+    client.queue(&FetchRequest { max_bytes: 1, ..fetch(("orders", 0), 5, false) }, 12);
+    assert!(timeout(SECOND, client.receive::<ProduceRequest>(12)).await.is_err());
+
+    assert_eq!(broker.status().response_bytes / 1000, 20);
+    let blocks = blocks.lock().unwrap();
+    assert!(
+        blocks.iter().any(|block| block.len() > 200_000) && blocks.iter().all(Bytes::is_unique)
+    );
 }
 
 #[tokio::test(start_paused = true)]

@@ -14,7 +14,7 @@ use kafka_wire::records::Batches;
 use super::member::{Led, Member, NOT_STORED};
 use crate::coordinators::share_settings;
 use crate::error::Error;
-use crate::log::{AppendedBytes, PATIENCE, PartitionLog, ReadBatches};
+use crate::log::{AppendedBytes, PATIENCE, PartitionLog, ReadBatches, part_of};
 use crate::runtime::sync::within;
 
 /// The most bytes to read from a partition at once, since a member may get only a few of them.
@@ -145,5 +145,5 @@ fn batches_of(bytes: &Bytes, acquired: &[AcquiredRecords]) -> Bytes {
             from = to;
         }
     }
-    bytes.slice(from..to)
+    part_of(bytes, from..to)
 }
