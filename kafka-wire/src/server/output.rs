@@ -17,7 +17,7 @@ use crate::tokio::poll_send;
 /// A send buffer that has held more than this is freed when it is empty.
 const KEPT: usize = 512;
 /// The time in seconds over which a peer's rate of reading is measured.
-const PERIOD: u64 = 5;
+const PERIOD: u8 = 5;
 
 #[derive(Default)]
 pub(super) struct Output {
@@ -105,7 +105,7 @@ impl Output {
         let unsent = self.buffer.remaining();
         if unsent > UNCOUNTED {
             let backlog = self.backlog.get_or_insert_with(|| {
-                let period_end = Instant::now() + Duration::from_secs(PERIOD);
+                let period_end = Instant::now() + Duration::from_secs(PERIOD.into());
                 Box::new(Backlog { reservation: pool.count(unsent), written: 0, period_end })
             });
             backlog.reservation.resize(unsent.max(backlog.reservation.bytes()));
@@ -116,8 +116,8 @@ impl Output {
     /// Whether the peer has read less than `rate` bytes a second in this period. Starts the next one.
     pub(super) fn is_slower_than(&mut self, rate: usize) -> bool {
         self.backlog.as_mut().is_some_and(|backlog| {
-            backlog.period_end = Instant::now() + Duration::from_secs(PERIOD);
-            std::mem::take(&mut backlog.written) / (PERIOD as usize) < rate.max(1)
+            backlog.period_end = Instant::now() + Duration::from_secs(PERIOD.into());
+            std::mem::take(&mut backlog.written) / usize::from(PERIOD) < rate.max(1)
         })
     }
 

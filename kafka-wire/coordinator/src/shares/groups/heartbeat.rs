@@ -108,7 +108,7 @@ impl ShareGroups {
         let topics = request.subscribed_topic_names.as_ref().or(old_topics);
         let topics: BTreeSet<&str> =
             topics.into_iter().flatten().map(KafkaString::as_str).collect();
-        let rack = request.rack_id.as_deref().or(old.and_then(|old| old.rack_id.as_deref()));
+        let rack = request.rack_id.as_deref().or_else(|| old?.rack_id.as_deref());
         let new = ShareGroupMemberMetadataValue {
             rack_id: rack.filter(|rack| !rack.is_empty()).map(Into::into),
             client_id: client_id.into(),
