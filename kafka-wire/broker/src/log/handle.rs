@@ -52,12 +52,10 @@ impl Handle {
         storage: &Arc<Storage>,
         name: LogName,
     ) -> Result<(Self, Range<i64>), Error> {
-        let (log, storage) = (storage.open(&name).await?, Arc::clone(storage));
-        let id = storage.cache.lock().new_number();
+        let (log, offsets) = storage.open(&name).await?;
+        let (id, storage) = (storage.cache.lock().new_number(), Arc::clone(storage));
         let open = Arc::new(OpenLog { storage, name, log, id, reads: Lock::default() });
-        let handle = Self { open, yields: false };
-        let offsets = handle.offsets().await?;
-        Ok((handle, offsets))
+        Ok((Self { open, yields: false }, offsets))
     }
 
     /// Whether both come from the same `open`.

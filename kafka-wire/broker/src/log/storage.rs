@@ -1,6 +1,7 @@
 //! The user's store in one epoch: its calls with their timeouts and retries, and the end of the broker.
 
 use std::fmt::Display;
+use std::ops::Range;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
@@ -140,11 +141,14 @@ impl Storage {
         }
     }
 
-    /// Opens a log in this epoch.
+    /// Opens a log in this epoch, and returns it with its offsets.
     ///
     /// Only here does `Fenced` stop the broker. Any other call may get it from a handle that the
     /// broker has superseded itself, so that call leads here first.
-    pub(super) async fn open(&self, name: &LogName) -> Result<Arc<dyn AnyLog>, Error> {
+    pub(super) async fn open(
+        &self,
+        name: &LogName,
+    ) -> Result<(Arc<dyn AnyLog>, Range<i64>), Error> {
         // The metadata waits for no other log, because the lease depends on it. The others need the
         // lease: without it, this could create a log that a successor has deleted.
         let mut _opening = None;
@@ -159,7 +163,11 @@ impl Storage {
             Err(_) if !name.is_of_metadata() => self.doubt_opens(),
             _ => {}
         }
-        log
+
+        // Still in the turn, or thousands of these calls could queue up before the lease's.
+        let log = log?;
+        let offsets = self.call("offsets", name, log.offsets()).await?;
+        Ok((log, offsets))
     }
 
     /// Waits until one more read may be in flight. The metadata waits for no other log.

@@ -92,9 +92,7 @@ async fn end_of_step(index: &Handle, offsets: Range<i64>) -> Result<i64, Error> 
         return Ok(offsets.end);
     }
     let end = match index.read(offsets.clone(), ENTRIES).await? {
-        Stored::Blocks(entries) => {
-            entries.get(STEP - 1).or(entries.last()).map(|it| it.offsets.end)
-        }
+        Stored::Blocks(entries) => entries.iter().take(STEP).next_back().map(|it| it.offsets.end),
         Stored::Damaged(damage) => Some(damage.offsets.end),
     };
     Ok(end.unwrap_or(i64::MAX).min(offsets.end))

@@ -71,7 +71,7 @@ pub(crate) async fn side_by_side<T, E, F: Future<Output = Result<(), E>>>(
     poll_fn(|task| {
         let mut goes_on = |job: &mut Pin<Box<F>>, error: &mut Option<E>| {
             let Poll::Ready(result) = job.as_mut().poll(task) else { return true };
-            *error = error.take().or(result.err());
+            *error = error.take().or_else(|| result.err());
             false
         };
         running.retain_mut(|job| goes_on(job, &mut error));

@@ -1,5 +1,6 @@
 //! What starts and housekeeping cost on a store that takes time, with many partitions and long logs.
 
+use std::sync::Mutex;
 use std::time::Duration;
 
 use kafka_broker::{Broker, Config};
@@ -90,6 +91,31 @@ async fn live_with(partitions: usize) {
 async fn ten_thousand_partitions_start_at_once_and_are_cleaned_within_a_check() {
     live_with(1000).await;
     live_with(10_000).await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_write_to_many_closed_partitions_leaves_the_lease_its_turn() {
+    let remote = Remote::default();
+    let broker = open(&remote, Clock::new().config(1, SPAN)).await;
+    broker.create_topic("orders", 2000, &[]).await.unwrap();
+
+    // One connection answers all calls for offsets, one after another.
+    let free = Mutex::new(Instant::now());
+    remote.set_delay(move |method, _| {
+        let mut free = free.lock().unwrap();
+        if method != "offsets" {
+            return TRIP;
+        }
+        *free = Instant::now().max(*free) + TRIP / 10;
+        *free - Instant::now()
+    });
+    let watch = async {
+        for _ in 0..15 {
+            sleep(SECOND).await;
+            assert!(broker.has_lease());
+        }
+    };
+    tokio::join!(fill(&broker, "orders", (2000, 1), 1), watch);
 }
 
 #[tokio::test(start_paused = true)]
