@@ -19,6 +19,7 @@ from database import Postgres, install_postgres
 from durable import QUICK, Part, behaves_like_kafka, report
 from programs import HERE, JAVA, PYTHON, ROOT, cargo, check, ending, results, run, settled
 from stores import Brokers
+from tools import Tools
 
 PRODUCERS = {"java": [*JAVA, "Verdicts"], "librdkafka": [PYTHON, str(HERE / "clients/confluent_verdicts.py")]}
 # The table's type takes both of these, which jsonb does not.
@@ -59,12 +60,6 @@ def expect_rows(postgres: Postgres, database: str, where: str, expected: list[st
 
     found = settled(read, lambda rows: rows == expected or rows != expected[: len(rows)])
     check(found == expected, f"where {where}, the table has {found}, not {expected}")
-
-
-def set_json(address: str, topic: str, value: str) -> int:
-    configs = [{"Name": "sql.json", "ConfigOperation": 0, "Value": value}]
-    resources = [{"ResourceType": 2, "ResourceName": topic, "Configs": configs}]
-    return int(ask(address, "IncrementalAlterConfigs", 1, Resources=resources)["Responses"][0]["ErrorCode"])
 
 
 def produce(client: str, address: str, topic: str, *batches: list[str]) -> list[str]:
@@ -109,8 +104,10 @@ def refuses_all_but_objects(postgres: Postgres, client: str, address: str) -> No
 def follows_changes_of_a_topic(postgres: Postgres, address: str) -> None:
     create(address, "late", 1)
     check(produce("librdkafka", address, "late", ["text", "{}"]) == ["0", "1"], "a plain topic refuses records")
-    check(set_json(address, "late", "yes") == 40, "sql.json takes any value")
-    check(set_json(address, "late", "true") == 0, "sql.json cannot be set")
+    with Tools(address) as tools:
+        alter = partial(tools, "ConfigCommand", "--alter", "--topic", "late", "--add-config")
+        check("InvalidConfigurationException" in alter("sql.json=yes", fails=True), "sql.json takes any value")
+        alter("sql.json=true")
     expect_rows(postgres, "json", "topic = 'late'", ["other text", "{}"])
     lag = settled(lambda: committed(address, "sql-copier", "late", [0]), lambda offsets: offsets == [2])
     check(lag == [2], f"the copier's group has committed {lag}")
