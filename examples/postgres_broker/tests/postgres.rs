@@ -1,4 +1,5 @@
 //! The store on a running PostgreSQL. `tests/interop/run postgres` starts one, and runs these tests.
+#![allow(clippy::unwrap_used, reason = "tests fail by panicking")]
 
 use kafka_broker::{CheckOptions, check_store_with};
 use postgres_broker::{Database, PostgresStore};
