@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 use examples::settings::{self, Setting, Source, pair};
-use kafka_broker::__testing::unknown_config;
+use kafka_broker::Config;
 use kafka_test_cluster::Builder;
 
 use crate::listeners::{Offered, served};
@@ -47,7 +47,8 @@ impl Settings {
         options: impl FnOnce(Builder) -> Builder,
     ) -> Result<Builder, String> {
         let file = self.properties.as_deref();
-        let all = settings::Settings::read(file, self.from_env, &self.config, unknown_config)?;
+        let all =
+            settings::Settings::read(file, self.from_env, &self.config, Config::explain_unknown)?;
         let listeners = all.listeners(self.listen.as_deref(), self.advertise.as_deref())?;
         let listeners = served(listeners, offered, self.advertise.is_some())?;
 

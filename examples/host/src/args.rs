@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use examples::address::HostPort;
 use examples::settings::{Settings, pair};
-use kafka_broker::__testing::unknown_config;
+use kafka_broker::Config;
 
 // A doc comment would replace the description of the program in its help.
 #[expect(missing_docs, missing_debug_implementations, reason = "a setting may be secret")]
@@ -58,7 +58,7 @@ impl Args {
         // An error of clap would repeat the text, which may be a password.
         let flags = self.set.iter().map(|text| pair(text).map_err(|_| "--set takes KEY=VALUE"));
         let flags = flags.collect::<Result<Vec<_>, _>>()?;
-        Settings::read(self.properties.as_deref(), self.from_env, &flags, unknown_config)
+        Settings::read(self.properties.as_deref(), self.from_env, &flags, Config::explain_unknown)
     }
 }
 

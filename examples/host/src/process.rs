@@ -5,7 +5,6 @@ use std::{fmt, io};
 
 use futures_util::FutureExt;
 use futures_util::future::{LocalBoxFuture, join_all};
-use kafka_broker::__testing::check_config;
 use kafka_broker::{Broker, Config, ErrorKind};
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
@@ -79,7 +78,7 @@ impl Process {
             config = config.set(&setting.name, &setting.value);
         }
         // The broker logs the warnings when it opens.
-        with_default(NoSubscriber::new(), || check_config(&config))?;
+        with_default(NoSubscriber::new(), || config.check())?;
 
         Ok(Self { state: State::new(), config, listeners, first_user, stop })
     }

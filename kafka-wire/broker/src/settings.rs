@@ -16,7 +16,7 @@ use crate::access::acls::Acls;
 use crate::access::authorizer::Authorizer;
 use crate::access::rights::Rights;
 use crate::access::users::Users;
-use crate::configs::{Configs, Declared, has_effect, set_limit};
+use crate::configs::{self, Configs, Declared, has_effect, set_limit};
 use crate::error::{Error, ErrorKind};
 use crate::limits::Limits;
 use crate::log::storage::{StorageSettings, Tuning};
@@ -106,9 +106,9 @@ pub(crate) struct Checked {
 impl Config {
     /// Starts from Kafka's defaults. `address` is the `HOST:PORT` at which clients reach the broker.
     ///
-    /// Only `offsets.topic.num.partitions`, `transaction.state.log.num.partitions` and
-    /// `share.coordinator.state.topic.num.partitions` differ from Kafka's: each is 1. They count when
-    /// the internal topics are created.
+    /// `offsets.topic.num.partitions`, `transaction.state.log.num.partitions` and
+    /// `share.coordinator.state.topic.num.partitions` are 1, unlike in Kafka. They count when the
+    /// internal topics are created.
     pub fn new(address: impl Into<String>) -> Self {
         Self {
             address: address.into(),
@@ -203,7 +203,22 @@ impl Config {
         Self { skips_damage, ..self }
     }
 
-    pub(crate) fn check(&self) -> Result<Checked, Error> {
+    /// Finds the mistakes for which [`Broker::open`](crate::Broker::open) would refuse this config, without a store.
+    ///
+    /// # Errors
+    /// [`ErrorKind::Config`] if a setting is invalid.
+    pub fn check(&self) -> Result<(), Error> {
+        self.checked().map(drop)
+    }
+
+    /// Says why [`set`](Self::set) cannot take a config of this name, with the nearest known name. It is
+    /// `None` for a known name.
+    #[must_use]
+    pub fn explain_unknown(name: &str) -> Option<String> {
+        configs::unknown(name)
+    }
+
+    pub(crate) fn checked(&self) -> Result<Checked, Error> {
         if !self.lease.is_zero() && !LEASES.contains(&self.lease) {
             return Err(invalid(format!(
                 "expected a lease in {LEASES:?} or zero, found {:?}",

@@ -51,7 +51,7 @@ impl Broker {
     }
 
     async fn open_any(store: Arc<dyn AnyStore>, config: Config) -> Result<Self, Error> {
-        let checked = config.check()?;
+        let checked = config.checked()?;
         let clock = Arc::new(Clock::new(config.testing.simulated.clone()));
         let in_epoch = |epoch| {
             let (store, clock) = (Arc::clone(&store), Arc::clone(&clock));

@@ -51,20 +51,6 @@ pub fn add_listener(config: &mut Config, name: &str, host: &str, port: u16) {
     }
 }
 
-/// Why a broker cannot start with a config of this name, if it cannot.
-#[must_use]
-pub fn unknown_config(name: &str) -> Option<String> {
-    configs::unknown(name)
-}
-
-/// Finds the mistakes in `config` without a store.
-///
-/// # Errors
-/// If a setting is invalid.
-pub fn check_config(config: &Config) -> Result<(), Error> {
-    config.check().map(drop)
-}
-
 /// Whether DescribeConfigs hides the value of a broker's config.
 #[must_use]
 pub fn is_sensitive(name: &str) -> bool {
