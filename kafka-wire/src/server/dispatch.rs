@@ -106,7 +106,7 @@ impl<'a> InFlight<'a> {
             future = within_login_time(config, future);
         }
         let progress = Progress::Running(future);
-        Ok(Self { asked, progress, charge: None, decoded_bytes, extra: None })
+        Ok(Self::new(asked, progress, decoded_bytes))
     }
 
     /// Creates the future for a raw token of SASL, which counts as a part of its handshake.
@@ -125,7 +125,7 @@ impl<'a> InFlight<'a> {
         session.begin_request();
         let future = async move { Outcome::token(authentication.exchange_raw(&token).await) };
         let progress = Progress::Running(within_login_time(config, Box::pin(future)));
-        Ok(Self { asked, progress, charge: None, decoded_bytes: 0, extra: None })
+        Ok(Self::new(asked, progress, 0))
     }
 
     /// Only ApiVersions has an answer for a version that the server lacks: in version 0, its own
@@ -152,10 +152,14 @@ impl<'a> InFlight<'a> {
                     ..ApiVersionsResponse::default()
                 });
                 let progress = Progress::Done(outcome);
-                Ok(Self { asked, progress, charge: None, decoded_bytes: 0, extra: None })
+                Ok(Self::new(asked, progress, 0))
             }
             api => Err(RequestError::not_served(header, api, &[]).into()),
         }
+    }
+
+    fn new(asked: Asked<'a>, progress: Progress<'a>, decoded_bytes: usize) -> Self {
+        Self { asked, progress, charge: None, decoded_bytes, extra: None }
     }
 
     pub(super) fn is_done(&self) -> bool {
