@@ -30,7 +30,7 @@ Examples:
   kafka-wire broker --nodes 3 --config num.partitions=6 --sasl-scram alice:secret
   kafka-wire broker --listen 127.0.0.1:0 --topic orders:3 --control 127.0.0.1:0 --exit-with-stdin
 
-When it is ready, it prints one line of JSON with bootstrap_servers and control.
+When it is ready, it prints one line of JSON with bootstrap_servers, control and certificate.
 
 Exit status: 0 after a signal or the end of its input; 2 wrong usage, or the broker cannot start.";
 
