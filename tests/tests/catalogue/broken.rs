@@ -24,6 +24,7 @@ fn mutations() -> usize {
 const OF_ONE: usize = 40;
 
 #[test]
+#[ignore = "`.ci/run long-tests` runs it"]
 fn rejects_every_truncation_of_vectors() {
     let mut truncations = 0;
     for vector in lines("vectors.jsonl") {
@@ -62,6 +63,7 @@ fn refused(message: &Derived, bytes: &Bytes, version: i16) -> usize {
 }
 
 #[test]
+#[ignore = "`.ci/run long-tests` runs it"]
 fn mutations_of_every_message_never_panic() {
     let mutations = mutations();
     let mut random = Random(0xb0);

@@ -9,6 +9,7 @@ use serde_json::Value;
 use crate::support::project::{Project, root};
 
 #[test]
+#[ignore = "`.ci/run long-tests` runs it"]
 fn every_message_can_borrow_from_a_runtime_that_is_re_exported() {
     let project = Project::new("borrowed");
     import(&project, &[], Some("crate::protocol::wire"));
@@ -36,6 +37,7 @@ fn the_runtime_can_be_the_crate_itself_or_above_the_messages() {
 }
 
 #[test]
+#[ignore = "`.ci/run long-tests` runs it"]
 fn an_imported_crate_reads_kafkas_bytes() {
     let project = Project::new("some_borrowed");
     import(&project, &["EndQuorumEpoch", "fetchrequest", "FetchResponse", "Metadata"], None);

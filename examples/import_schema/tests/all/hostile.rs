@@ -63,6 +63,7 @@ const TAKEN: &[&str] = &[
 ];
 
 #[test]
+#[ignore = "`.ci/run long-tests` runs it"]
 fn names_taken_in_rust_compile() {
     let fields = json!([
         {"name": "Text", "type": "string", "versions": "0+"},
