@@ -8,7 +8,6 @@ use futures_util::future::{LocalBoxFuture, join_all};
 use kafka_broker::{Broker, Config, ErrorKind};
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
-use tracing::subscriber::{NoSubscriber, with_default};
 use tracing::{error, info, warn};
 
 use crate::Failure;
@@ -77,8 +76,7 @@ impl Process {
         for setting in security.rest()? {
             config = config.set(&setting.name, &setting.value);
         }
-        // The broker logs the warnings when it opens.
-        with_default(NoSubscriber::new(), || config.check())?;
+        config.check()?;
 
         Ok(Self { state: State::new(), config, listeners, first_user, stop })
     }

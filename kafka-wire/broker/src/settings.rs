@@ -10,7 +10,6 @@ use std::time::Duration;
 use kafka_coordinator::groups::GroupConfig;
 use kafka_coordinator::transactions::TransactionConfig;
 use kafka_wire::server::Refused;
-use tracing::warn;
 
 use crate::access::acls::Acls;
 use crate::access::authorizer::Authorizer;
@@ -101,6 +100,8 @@ pub(crate) struct Checked {
     pub(crate) rights: Rights,
     pub(crate) groups: GroupConfig,
     pub(crate) transactions: TransactionConfig,
+    /// The names of the settings that have no effect, sorted.
+    pub(crate) idle: Vec<String>,
 }
 
 impl Config {
@@ -204,6 +205,7 @@ impl Config {
     }
 
     /// Finds the mistakes for which [`Broker::open`](crate::Broker::open) would refuse this config, without a store.
+    /// It logs nothing.
     ///
     /// # Errors
     /// [`ErrorKind::Config`] if a setting is invalid.
@@ -267,9 +269,6 @@ impl Config {
             node.rack = configs.set_on(&id, "broker.rack").filter(|rack| !rack.is_empty());
         }
         configs.start(if let [(only, _)] = &nodes[..] { Some(only.id) } else { None });
-        if !idle.is_empty() {
-            warn!("these settings have no effect: {}", Vec::from_iter(idle).join(", "));
-        }
 
         let acls = Acls {
             is_enforced: !configs.text("authorizer.class.name").is_empty(),
@@ -286,7 +285,8 @@ impl Config {
         let nodes = Nodes::new(nodes, selects_by_rack(&configs)?);
         let (tuning, lease, skips_damage) = (self.testing.tuning, self.lease, self.skips_damage);
         let storage = StorageSettings { limits, tuning, lease, skips_damage };
-        Ok(Checked { nodes, configs, storage, rights, groups, transactions })
+        let idle = idle.into_iter().map(String::from).collect();
+        Ok(Checked { nodes, configs, storage, rights, groups, transactions, idle })
     }
 
     fn only_node(&self, id: i32) -> Result<(Node, Pairs), Error> {

@@ -8,7 +8,7 @@ use kafka_coordinator::groups::GroupConfig;
 use kafka_coordinator::transactions::{OFFSETS_TOPIC, TransactionConfig};
 use kafka_wire::server::Gate;
 use tokio::time::{Instant, sleep_until};
-use tracing::info;
+use tracing::{info, warn};
 
 use crate::access::quotas::Meters;
 use crate::broker::{Broker, Parts, Running};
@@ -52,6 +52,10 @@ impl Broker {
 
     async fn open_any(store: Arc<dyn AnyStore>, config: Config) -> Result<Self, Error> {
         let checked = config.checked()?;
+        if !checked.idle.is_empty() {
+            warn!("these settings have no effect: {}", checked.idle.join(", "));
+        }
+
         let clock = Arc::new(Clock::new(config.testing.simulated.clone()));
         let in_epoch = |epoch| {
             let (store, clock) = (Arc::clone(&store), Arc::clone(&clock));

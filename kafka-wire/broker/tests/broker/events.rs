@@ -98,6 +98,21 @@ async fn a_start_says_what_it_has_loaded_and_repeats_no_old_change() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_start_names_the_settings_without_effect_and_a_check_does_not() {
+    let config = config().set("num.network.threads", "5").set("num.io.threads", "5");
+    lines();
+    config.check().unwrap();
+    assert_logged(&[]);
+
+    let _broker = Broker::open(MemoryStore::new(), config).await.unwrap();
+    assert_logged(&[
+        "WARN these settings have no effect: num.io.threads, num.network.threads",
+        "INFO holds the lease",
+        "INFO has started…",
+    ]);
+}
+
+#[tokio::test(start_paused = true)]
 async fn changes_are_logged_without_secrets_and_requests_are_not() {
     let config = config().set("authorizer.class.name", "any").set("super.users", "User:ANONYMOUS");
     let broker = Broker::open(MemoryStore::new(), config).await.unwrap();
