@@ -25,7 +25,7 @@ const OF_ONE: usize = 40;
 
 #[test]
 #[ignore = "`.ci/run long-tests` runs it"]
-fn rejects_every_truncation_of_vectors() {
+fn long_test_rejects_every_truncation_of_vectors() {
     let mut truncations = 0;
     for vector in lines("vectors.jsonl") {
         let message = derived(text(&vector["message"]));
@@ -64,7 +64,7 @@ fn refused(message: &Derived, bytes: &Bytes, version: i16) -> usize {
 
 #[test]
 #[ignore = "`.ci/run long-tests` runs it"]
-fn mutations_of_every_message_never_panic() {
+fn long_test_mutations_of_every_message_never_panic() {
     let mutations = mutations();
     let mut random = Random(0xb0);
     let mut good = 0;

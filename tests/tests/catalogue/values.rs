@@ -61,7 +61,7 @@ fn names_are_unique_in_a_message() {
 
 #[test]
 #[ignore = "`.ci/run long-tests` runs it"]
-fn a_hundred_random_values_of_every_version_round_trip() {
+fn long_test_a_hundred_random_values_of_every_version_round_trip() {
     let mut random = Random(0xca7a);
     for message in CATALOGUE {
         let schema = message.schema;

@@ -132,7 +132,7 @@ fn mutate(bytes: &mut Vec<u8>, random: &mut Random) {
 
 #[test]
 #[ignore = "`.ci/run long-tests` runs it"]
-fn a_hundred_thousand_mutations_neither_panic_nor_take_more_memory_than_the_limit() {
+fn long_test_a_hundred_thousand_mutations_neither_panic_nor_take_more_memory_than_the_limit() {
     let mut random = Random(0x0bad_5eed);
     let vectors = vectors();
     let mut legal = 0;

@@ -211,7 +211,7 @@ fn mutated(random: &mut Random, bytes: &[u8]) -> Vec<u8> {
 
 #[test]
 #[ignore = "`.ci/run long-tests` runs it"]
-fn the_same_verdict_under_every_limit() {
+fn long_test_the_same_verdict_under_every_limit() {
     let mut random = Random(0x5a4e);
     let mut counts = [0; 3];
     let mut add = |more: [usize; 3]| {

@@ -127,7 +127,7 @@ fn values_in_other_versions() {
 
 #[test]
 #[ignore = "`.ci/run long-tests` runs it"]
-fn rejects_every_truncation() {
+fn long_test_rejects_every_truncation() {
     for (version, bytes) in random_bytes::<EverythingRequest>(10) {
         for length in 0..bytes.len() {
             assert!(!agree::<EverythingRequest>(&bytes[..length], version));
@@ -149,7 +149,7 @@ fn rejects_every_truncation() {
 
 #[test]
 #[ignore = "`.ci/run long-tests` runs it"]
-fn random_mutations_never_panic() {
+fn long_test_random_mutations_never_panic() {
     let mut random = Random(0xbad);
     let mut mutated = |bytes: &[u8]| {
         let mut bytes = bytes.to_vec();

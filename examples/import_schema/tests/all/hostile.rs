@@ -64,7 +64,7 @@ const TAKEN: &[&str] = &[
 
 #[test]
 #[ignore = "`.ci/run long-tests` runs it"]
-fn names_taken_in_rust_compile() {
+fn long_test_names_taken_in_rust_compile() {
     let fields = json!([
         {"name": "Text", "type": "string", "versions": "0+"},
         {"name": "Blob", "type": "bytes", "versions": "0+", "nullableVersions": "0+"},

@@ -43,7 +43,7 @@ fn the_importer_gives_the_expected_verdicts() {
 
 #[test]
 #[ignore = "`.ci/run long-tests` runs it"]
-fn the_derive_agrees() {
+fn long_test_the_derive_agrees() {
     let project = Project::new("verdicts");
     let mut expected = BTreeMap::new();
     for verdict in verdicts() {
