@@ -102,10 +102,11 @@ impl Step<'_> {
         let current = &self.member.current;
         let (assigned, mut revoking) = self.split(|_| true);
         let subscription = &self.member.profile.subscription;
-        // Like Kafka, a member that is left without any topic counts as changed.
+        // Like Kafka, a member that is left without any topic counts as changed, unless it is new.
         let has_topics = !subscription.names.is_empty()
             || !self.group.patterns.matches(&subscription.pattern).is_empty();
-        if revoking.is_empty() && (has_topics || !current.revoking.is_empty()) {
+        let is_new = *current == Member::joining().current;
+        if revoking.is_empty() && (has_topics || is_new || !current.revoking.is_empty()) {
             return None;
         }
 
