@@ -23,9 +23,6 @@ const INTERRUPTED: &str =
 /// Only the requests of the new protocol and JoinGroup start Kafka's assignor.
 const IDLE: &str =
     "listed: Kafka does not assign in a consumer group of classic members (ends the history)";
-/// Kafka keeps the timers of a consumer group when it downgrades the group.
-const OLD_TIMER: &str =
-    "listed: Kafka removes a member for a timer from before a downgrade (ends the history)";
 /// The order follows a hash, and those that come after the downgrade get a new session.
 const SAME_DEADLINE: &str =
     "listed: loaded members expire in another order around a downgrade (ends the history)";
@@ -116,12 +113,8 @@ pub fn explain_target(
     (all_classic && !records.is_empty() && records.iter().all(is_our_target)).then_some(IDLE)
 }
 
-/// Accepts what Kafka's timers do in the last of `steps`. `earlier` is Kafka's log before it.
-pub fn explain_timers(
-    steps: &[Value],
-    difference: &Difference,
-    earlier: &[Entry],
-) -> Option<&'static str> {
+/// Accepts another order of the sessions that end in the last of `steps`.
+pub fn explain_timers(steps: &[Value], difference: &Difference) -> Option<&'static str> {
     let ms = steps.last()?["advance_ms"].as_i64()?;
     let group = group_of(difference.records.keys().next()?);
     let group = group.as_str()?;
@@ -136,18 +129,8 @@ pub fn explain_timers(
         .records
         .iter()
         .any(|(key, sides)| is(key, CLASSIC, group) && sides.iter().flatten().any(has_members));
-    if downgrades && since_reload.is_some_and(|end| (end - ms + 1..=end).contains(&SESSION_MS)) {
-        return Some(SAME_DEADLINE);
-    }
-
-    // A classic member has no way to lose its profile and keep its id but a downgrade.
-    let was_downgraded = |key: &str| {
-        earlier.iter().map(record).any(|(earlier, value)| earlier == key && value[0].is_null())
-    };
-    let is_removed = |(key, [theirs, ours]): (&String, &[Vec<Value>; 2])| {
-        is(key, PROFILE, group) && theirs.len() > ours.len() && was_downgraded(key)
-    };
-    difference.records.iter().any(is_removed).then_some(OLD_TIMER)
+    let sessions_end = since_reload.is_some_and(|end| (end - ms + 1..=end).contains(&SESSION_MS));
+    (downgrades && sessions_end).then_some(SAME_DEADLINE)
 }
 
 /// Whether a target has a partition that the topic lacks.
