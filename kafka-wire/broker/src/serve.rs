@@ -14,7 +14,7 @@ use crate::api::Api;
 use crate::broker::Broker;
 use crate::configs::features::features;
 use crate::error::{Error, ErrorKind};
-use crate::runtime::sync::{start, within};
+use crate::runtime::sync::{Boxed, start, within};
 
 impl Broker {
     /// Serves clients until `shutdown` resolves, and then waits for their requests in flight.
@@ -95,19 +95,21 @@ impl Broker {
     }
 
     /// Makes the next start quick.
-    async fn hand_over(&self) {
-        let metadata = &self.0.metadata;
-        metadata.storage.lease.end();
+    fn hand_over(&self) -> Boxed<'_, ()> {
+        Box::pin(async move {
+            let metadata = &self.0.metadata;
+            metadata.storage.lease.end();
 
-        let logs = self.0.housekeeping.logs().into_iter();
-        let checkpoints: Vec<_> =
-            logs.map(|log| start(async move { log.checkpoint().await })).collect();
-        if metadata.record_lease(Duration::ZERO).await.is_ok() {
-            let _ = metadata.journal.log.checkpoint().await;
-        }
-        for checkpoint in checkpoints {
-            checkpoint.finish().await;
-        }
+            let logs = self.0.housekeeping.logs().into_iter();
+            let checkpoints: Vec<_> =
+                logs.map(|log| start(async move { log.checkpoint().await })).collect();
+            if metadata.record_lease(Duration::ZERO).await.is_ok() {
+                let _ = metadata.journal.log.checkpoint().await;
+            }
+            for checkpoint in checkpoints {
+                checkpoint.finish().await;
+            }
+        })
     }
 }
 

@@ -24,7 +24,7 @@ use crate::metadata::state::State;
 use crate::metadata::topics::{TRANSACTIONS_TOPIC, is_internal};
 use crate::metadata::{Metadata, TopicEvent};
 use crate::runtime::clock::Clock;
-use crate::runtime::sync::{start, within};
+use crate::runtime::sync::{Boxed, start, within};
 use crate::runtime::work::Work;
 use crate::settings::{Checked, Config};
 use crate::store::erased::AnyStore;
@@ -50,7 +50,11 @@ impl Broker {
         Self::open_any(Arc::new(store), config).await
     }
 
-    async fn open_any(store: Arc<dyn AnyStore>, config: Config) -> Result<Self, Error> {
+    fn open_any(store: Arc<dyn AnyStore>, config: Config) -> Boxed<'static, Result<Self, Error>> {
+        Box::pin(Self::take_over(store, config))
+    }
+
+    async fn take_over(store: Arc<dyn AnyStore>, config: Config) -> Result<Self, Error> {
         let checked = config.checked()?;
         if !checked.idle.is_empty() {
             warn!("these settings have no effect: {}", checked.idle.join(", "));

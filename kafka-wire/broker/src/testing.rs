@@ -23,6 +23,7 @@ use crate::metadata::nodes::{Endpoint, Node};
 use crate::metadata::partition::NO_LEADER;
 use crate::metadata::records::Change;
 use crate::metadata::topics::is_internal;
+use crate::runtime::sync::Boxed;
 use crate::settings::Config;
 use crate::store::memory::MemoryStore;
 
@@ -128,18 +129,24 @@ impl Controls {
     ///
     /// # Errors
     /// If a setting is invalid.
-    pub async fn open(config: Config, cluster_id: &str, max_bytes: usize) -> Result<Self, Error> {
-        // No other broker can have this store.
-        let (store, mut config) = (MemoryStore::new(), config.with_lease(Duration::ZERO));
-        config.testing.cluster_id = Some(cluster_id.into());
-        config.testing.memory = Some((store.clone(), max_bytes));
-        config.testing.has_small_producer_ids = true;
-        config.testing.may_append_to_internal_topics = true;
-        config.testing.tuning.verifies_checksums = false;
-        config.testing.tuning.compacts_inline = true;
-        // Calls of this store cost nothing, and tests read the internal topics.
-        config.testing.tuning.span_blocks = usize::MAX;
-        Ok(Self { broker: Broker::open(store.clone(), config).await?, store, max_bytes })
+    pub fn open(
+        config: Config,
+        cluster_id: &str,
+        max_bytes: usize,
+    ) -> Boxed<'_, Result<Self, Error>> {
+        Box::pin(async move {
+            // No other broker can have this store.
+            let (store, mut config) = (MemoryStore::new(), config.with_lease(Duration::ZERO));
+            config.testing.cluster_id = Some(cluster_id.into());
+            config.testing.memory = Some((store.clone(), max_bytes));
+            config.testing.has_small_producer_ids = true;
+            config.testing.may_append_to_internal_topics = true;
+            config.testing.tuning.verifies_checksums = false;
+            config.testing.tuning.compacts_inline = true;
+            // Calls of this store cost nothing, and tests read the internal topics.
+            config.testing.tuning.span_blocks = usize::MAX;
+            Ok(Self { broker: Broker::open(store.clone(), config).await?, store, max_bytes })
+        })
     }
 
     /// The gate of the broker's servers.
@@ -271,42 +278,46 @@ impl Controls {
     }
 
     /// Moves the clock forward, and fires the timers that are due by then.
-    pub async fn advance(&self, time: Duration) {
-        let parts = &self.broker.0;
-        self.load_coordinators().await;
-        parts.shares.fire_timers().await;
-        self.broker.storage().clock.advance(time);
+    pub fn advance(&self, time: Duration) -> Boxed<'_, ()> {
+        Box::pin(async move {
+            let parts = &self.broker.0;
+            self.load_coordinators().await;
+            parts.shares.fire_timers().await;
+            self.broker.storage().clock.advance(time);
 
-        for groups in parts.groups.services() {
-            groups.with(|_, _| ());
-            groups.flush();
-        }
-        for transactions in parts.transactions.services() {
-            transactions.with(|_, _| ());
-            transactions.flush();
-        }
-        parts.shares.fire_timers().await;
-        parts.housekeeping.fire_timers();
-        parts.cleaner.fire_timers().await;
+            for groups in parts.groups.services() {
+                groups.with(|_, _| ());
+                groups.flush();
+            }
+            for transactions in parts.transactions.services() {
+                transactions.with(|_, _| ());
+                transactions.flush();
+            }
+            parts.shares.fire_timers().await;
+            parts.housekeeping.fire_timers();
+            parts.cleaner.fire_timers().await;
+        })
     }
 
     /// Runs a round of compaction and of retention.
-    pub async fn clean_logs(&self) {
-        self.broker.0.cleaner.clean().await;
+    pub fn clean_logs(&self) -> Boxed<'_, ()> {
+        Box::pin(self.broker.0.cleaner.clean())
     }
 
     /// Compacts a topic with its active segments.
     ///
     /// # Errors
     /// If there is no such compacted topic, or its records cannot be read.
-    pub async fn compact(&self, topic: &str) -> Result<(), Error> {
-        self.broker.0.cleaner.compact_topic(topic).await
+    pub fn compact<'a>(&'a self, topic: &'a str) -> Boxed<'a, Result<(), Error>> {
+        Box::pin(self.broker.0.cleaner.compact_topic(topic))
     }
 
     /// The coordinator of a group; `None` as long as nobody has needed `__consumer_offsets`.
-    pub async fn groups_of(&self, group: &str) -> Option<GroupService> {
-        self.broker.state().topics.get(OFFSETS_TOPIC).ok()?;
-        self.broker.0.groups.of(group).await.ok()
+    pub fn groups_of<'a>(&'a self, group: &'a str) -> Boxed<'a, Option<GroupService>> {
+        Box::pin(async move {
+            self.broker.state().topics.get(OFFSETS_TOPIC).ok()?;
+            self.broker.0.groups.of(group).await.ok()
+        })
     }
 
     /// Same as [`groups_of`](Self::groups_of), as soon as there is a coordinator.
@@ -365,29 +376,38 @@ impl Controls {
     }
 
     /// The id of each share group with the number of its members, sorted.
-    pub async fn share_groups(&self) -> Vec<(KafkaString, usize)> {
-        let coordinators = &self.broker.0.shares.groups;
-        let mut all = Vec::new();
-        for index in coordinators.indexes() {
-            let Ok(service) = coordinators.get(index).await else { continue };
-            let _ =
-                service.with(|groups, _| all.extend(groups.list().map(|(id, n)| (id.clone(), n))));
-        }
-        all.sort();
-        all
+    pub fn share_groups(&self) -> Boxed<'_, Vec<(KafkaString, usize)>> {
+        Box::pin(async move {
+            let coordinators = &self.broker.0.shares.groups;
+            let mut all = Vec::new();
+            for index in coordinators.indexes() {
+                let Ok(service) = coordinators.get(index).await else { continue };
+                let _ = service
+                    .with(|groups, _| all.extend(groups.list().map(|(id, n)| (id.clone(), n))));
+            }
+            all.sort();
+            all
+        })
     }
 
     /// The number of a share group's members, if it exists.
-    pub async fn share_members(&self, group: &str) -> Option<usize> {
-        self.broker.0.shares.members(group).await.ok()?
+    pub fn share_members<'a>(&'a self, group: &'a str) -> Boxed<'a, Option<usize>> {
+        Box::pin(async move { self.broker.0.shares.members(group).await.ok()? })
     }
 
     /// How far a share group is in a partition, if it has started there.
-    pub async fn share_progress(&self, group: &str, topic: &str, index: i32) -> Option<Progress> {
-        self.share_members(group).await?;
-        let id = (self.broker.state().topics.get(topic).ok()?.id, index);
-        let partitions = self.broker.0.shares.partitions.of(group).await.ok()?;
-        partitions.with(|partitions, _| partitions.progress(group, id)).ok()?
+    pub fn share_progress<'a>(
+        &'a self,
+        group: &'a str,
+        topic: &'a str,
+        index: i32,
+    ) -> Boxed<'a, Option<Progress>> {
+        Box::pin(async move {
+            self.share_members(group).await?;
+            let id = (self.broker.state().topics.get(topic).ok()?.id, index);
+            let partitions = self.broker.0.shares.partitions.of(group).await.ok()?;
+            partitions.with(|partitions, _| partitions.progress(group, id)).ok()?
+        })
     }
 
     /// The memory of all records, and of what the partitions know of their producers.
@@ -430,31 +450,36 @@ impl Controls {
         dropped
     }
 
-    async fn drop_oldest(
-        &self,
-        (topic, id, partition, log): &(KafkaString, Uuid, i32, Arc<PartitionLog>),
+    fn drop_oldest<'a>(
+        &'a self,
+        (topic, id, partition, log): &'a (KafkaString, Uuid, i32, Arc<PartitionLog>),
         size: usize,
-    ) -> Option<Dropped> {
-        let old = log.state().start;
-        let start = log.place_after(size).await.ok().filter(|start| start.offset > old.offset)?;
-        self.broker
-            .0
-            .metadata
-            .change(|draft| draft.set_log_start(*id, *partition, start))
-            .await
-            .ok()?;
-        log.trim().await.ok()?;
-        Some(Dropped { topic: topic.clone(), partition: *partition, start: start.offset })
+    ) -> Boxed<'a, Option<Dropped>> {
+        Box::pin(async move {
+            let old = log.state().start;
+            let start =
+                log.place_after(size).await.ok().filter(|start| start.offset > old.offset)?;
+            self.broker
+                .0
+                .metadata
+                .change(|draft| draft.set_log_start(*id, *partition, start))
+                .await
+                .ok()?;
+            log.trim().await.ok()?;
+            Some(Dropped { topic: topic.clone(), partition: *partition, start: start.offset })
+        })
     }
 
     /// Loads the coordinators that have moved.
-    async fn load_coordinators(&self) {
-        let parts = &self.broker.0;
-        for index in parts.groups.indexes() {
-            let _ = parts.groups.get(index).await;
-        }
-        for index in parts.transactions.indexes() {
-            let _ = parts.transactions.get(index).await;
-        }
+    fn load_coordinators(&self) -> Boxed<'_, ()> {
+        Box::pin(async move {
+            let parts = &self.broker.0;
+            for index in parts.groups.indexes() {
+                let _ = parts.groups.get(index).await;
+            }
+            for index in parts.transactions.indexes() {
+                let _ = parts.transactions.get(index).await;
+            }
+        })
     }
 }

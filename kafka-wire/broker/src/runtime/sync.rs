@@ -14,6 +14,8 @@ use tokio::time::timeout;
 /// How many partitions one job of housekeeping works on at a time. Clients keep half of the reads.
 const SIDE_BY_SIDE: usize = 32;
 
+/// Each crate that awaits an `async fn` compiles it again, with all that it awaits or spawns. A function
+/// that returns this type is compiled once, here.
 pub(crate) type Boxed<'a, T> = Pin<Box<dyn Future<Output = T> + Send + 'a>>;
 
 /// A future that has been started. Dropping this does not stop it.
