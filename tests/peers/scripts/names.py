@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """The newest samples with every string replaced by a different one of LENGTH ASCII bytes; base64 bytes
-change too, and ids do not. CONVERT is the program of examples/convert.
+change too, and ids do not. CONVERT is the program of examples/cli/convert.
 
 usage: names.py CONVERT LENGTH > SAMPLES
 """

@@ -1,0 +1,197 @@
+//! Writes a site that explains all of Kafka's messages.
+//!
+//! `cargo run -p site -- OUT`; see `--help`.
+
+use std::path::{Path, PathBuf};
+use std::process::ExitCode;
+use std::{fs, io};
+
+use examples::files::{self, Changes};
+use examples::nearest::unknown;
+use examples::program::{complain, say};
+use examples::{escape, progress};
+use kafka_wire::MessageSchema;
+use kafka_wire::messages::SCHEMAS;
+use pages::{Progress, Site};
+
+const DETAILS: &str = "\
+OUT/index.html lists the messages. Each API and record has a page with its bytes, nodes, fields and
+schema in every version. Open the files in a browser; they need no server.
+
+Examples:
+  kafka-wire site pages
+  kafka-wire site pages FetchRequest FetchResponse --title Fetch --no-box
+
+Limits: the messages are those of Kafka 4.4. cargo builds the box that explains your own bytes, which
+needs the source folder of this program and `rustup target add wasm32-unknown-unknown`; without
+them, the pages have no box. Other files in OUT stay, and nothing changes unless all can be written.
+
+Exit status: 0 success; 1 a file cannot be written; 2 wrong usage";
+
+/// The sources of the box, where they were when this program was built.
+const BOX_SOURCES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../pages/explainer");
+
+/// Writes a site that explains Kafka's messages
+#[derive(Debug, clap::Parser)]
+#[command(name = "site", version, after_help = DETAILS, args_override_self = true)]
+pub struct Args {
+    /// The folder to write to; it is created if it does not exist
+    out: PathBuf,
+    /// Only these messages, such as FetchRequest FetchResponse
+    #[arg(value_name = "NAME")]
+    names: Vec<String>,
+    /// The title of the site
+    #[arg(
+        long,
+        value_name = "TEXT",
+        default_value = "Kafka's messages",
+        allow_hyphen_values = true
+    )]
+    title: String,
+    /// Leave out the box that explains your own bytes
+    #[arg(long)]
+    no_box: bool,
+    /// Replace files that this program did not write
+    #[arg(long)]
+    force: bool,
+}
+
+/// Writes the site.
+pub fn run(args: Args) -> ExitCode {
+    let (error, code) = match messages(&args.names).map(|messages| write(&args, messages)) {
+        Ok(Ok(())) => return ExitCode::SUCCESS,
+        Ok(Err(error)) => (error.to_string(), 1),
+        Err(error) => (error, 2),
+    };
+    complain(&format!("site: {error}"));
+    ExitCode::from(code)
+}
+
+/// Finds the messages with these names; all messages if there are none.
+fn messages(names: &[String]) -> Result<Vec<&'static MessageSchema>, String> {
+    if names.is_empty() {
+        return Ok(SCHEMAS.to_vec());
+    }
+    let find = |name: &String| {
+        let found = SCHEMAS.iter().copied().find(|schema| schema.name() == name);
+        let known = || SCHEMAS.iter().map(|schema| schema.name());
+        found.ok_or_else(|| unknown("message", name, known()))
+    };
+    names.iter().map(find).collect()
+}
+
+fn write(args: &Args, messages: Vec<&'static MessageSchema>) -> io::Result<()> {
+    let mut changes = Changes::new(args.force);
+    let index = args.out.join("index.html");
+    // Refuses the likeliest collision before the long work.
+    changes.check(&index, files::is_page)?;
+    let mut site = Site::new(escape::line(&args.title)).messages(messages);
+    if !args.no_box {
+        match build_box(BOX_SOURCES.as_ref()) {
+            Ok(wasm) => site = site.explainer(wasm),
+            Err(advice) => complain(&format!("site: {advice}, or pass --no-box")),
+        }
+    }
+    // `Site` replaces files without asking whose they are, so it gets a folder of its own.
+    let draft = tempfile::tempdir()?;
+    let bar = progress::steps(0);
+    let (mut bytes, mut largest) = (0, (String::new(), 0));
+    site.write(draft.path(), |Progress { file, size, pages, .. }| {
+        bytes += size;
+        if size > largest.1 {
+            largest = (file.into(), size);
+        }
+        bar.set_length(pages as u64);
+        bar.set_message(file.to_owned());
+        bar.inc(1);
+    })?;
+    for entry in fs::read_dir(draft.path())? {
+        let entry = entry?;
+        let (path, content) = (args.out.join(entry.file_name()), fs::read(entry.path())?);
+        changes.write(&path, &content, |head| head == content || is_ours(&path, head))?;
+    }
+    changes.commit()?;
+    drop(bar);
+    let kib = |bytes: usize| bytes.div_ceil(1024);
+    say(&format!(
+        "{}: {} KiB of pages, the largest {} with {} KiB",
+        index.display(),
+        kib(bytes),
+        largest.0,
+        kib(largest.1)
+    ))
+}
+
+/// Builds the WebAssembly of the box. The error says how to get it.
+fn build_box(sources: &Path) -> Result<Vec<u8>, String> {
+    const TARGET: &str = "`rustup target add wasm32-unknown-unknown`";
+    const NO_BOX: &str = "the pages have no box for your own bytes";
+    if !sources.is_dir() {
+        return Err(format!(
+            "{NO_BOX}, because it is built from the source folder; run {TARGET} and \
+             `cargo run -p site -- OUT` in a checkout of kafka-wire"
+        ));
+    }
+    pages::build_explainer().map_err(|error| format!("{NO_BOX}: {error}; run {TARGET}"))
+}
+
+/// Whether any release of this program wrote a file that starts with `head`.
+fn is_ours(path: &Path, head: &[u8]) -> bool {
+    match path.extension().and_then(|extension| extension.to_str()) {
+        Some("css") => files::is_style(head),
+        Some("js") => {
+            let script = String::from_utf8_lossy(head);
+            script.starts_with("window.kafkaExplainer=") || script.contains("view.linked")
+        }
+        _ => files::is_page(head),
+    }
+}
+
+#[cfg(test)]
+#[allow(clippy::unwrap_used, reason = "what is missing fails the test")]
+mod tests {
+    use clap::Parser as _;
+
+    use super::*;
+
+    fn site(out: &Path, more: &[&str]) -> ExitCode {
+        let arguments = ["site", out.to_str().unwrap(), "HeartbeatRequest", "--no-box"];
+        run(Args::parse_from(arguments.iter().chain(more)))
+    }
+
+    #[test]
+    fn its_own_files_are_recognized_and_replaced() {
+        let out = tempfile::tempdir().unwrap();
+        assert_eq!(site(out.path(), &[]), ExitCode::SUCCESS);
+        for entry in fs::read_dir(out.path()).unwrap() {
+            let path = entry.unwrap().path();
+            assert!(is_ours(&path, &fs::read(&path).unwrap()), "{path:?}");
+        }
+        assert_eq!(site(out.path(), &["--title", "<b>\u{202e}"]), ExitCode::SUCCESS);
+        let index = fs::read_to_string(out.path().join("index.html")).unwrap();
+        assert!(index.contains(r"<title>&lt;b&gt;\u202e</title>"), "{index}");
+        let single = pages::document("A frame", &pages::Markup::default()).into_string();
+        assert!(files::is_page(single.as_bytes()));
+    }
+
+    #[test]
+    fn a_foreign_file_stops_all_until_it_is_forced() {
+        for name in ["index.html", "pages.css", "pages.js"] {
+            let out = tempfile::tempdir().unwrap();
+            let (path, mine) = (out.path().join(name), "<!DOCTYPE html><title>Mine</title>");
+            fs::write(&path, mine).unwrap();
+            assert_eq!(site(out.path(), &[]), ExitCode::FAILURE);
+            assert_eq!(fs::read_to_string(&path).unwrap(), mine);
+            assert_eq!(fs::read_dir(out.path()).unwrap().count(), 1);
+            assert_eq!(site(out.path(), &["--force"]), ExitCode::SUCCESS);
+            assert_ne!(fs::read_to_string(&path).unwrap(), mine);
+        }
+    }
+
+    #[test]
+    fn without_the_sources_one_line_says_how_to_get_the_box() {
+        assert!(Path::new(BOX_SOURCES).is_dir());
+        let advice = build_box("no/such/folder".as_ref()).unwrap_err();
+        assert!(advice.contains("cargo run -p site") && !advice.contains('\n'), "{advice}");
+    }
+}
