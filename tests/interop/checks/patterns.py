@@ -61,7 +61,7 @@ def main() -> None:
     names = [*letters, *map("".join, itertools.product("abA1.\né", repeat=2))]
     names += ["".join(r.choices(letters, k=r.randint(2, 5))) for _ in range(40)]
     jars = ":".join(str(jar) for name in ("re2j", "jackson") for jar in CACHE.glob(f"lib/{name}-*.jar"))
-    kafka = answers([*JAVA, "-cp", jars, str(HERE / "groups/Patterns.java")], names, patterns)
+    kafka = answers([*JAVA, "-cp", jars, str(HERE / "src/bin/groups/Patterns.java")], names, patterns)
 
     # We compile a smaller automaton if all names are ASCII.
     program, differences = given.program or cargo("groups"), 0

@@ -158,7 +158,7 @@ fn control(random: &mut Random, kind: u64) -> Result<Vec<u8>, EncodeError> {
     builder.build()
 }
 
-#[path = "../../../support/seeded.rs"]
+#[path = "../../../../support/seeded.rs"]
 mod seeded;
 
 /// Random numbers in the types that batches have.

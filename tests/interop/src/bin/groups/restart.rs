@@ -90,7 +90,7 @@ fn the_records_of_a_real_broker_load() {
     use kafka_coordinator::groups::GroupConfig;
 
     let mut groups = Groups::<()>::new(GroupConfig::default(), 0);
-    for line in include_str!("../../../data/logs.jsonl").lines() {
+    for line in include_str!("../../../../data/logs.jsonl").lines() {
         let line: serde_json::Value = serde_json::from_str(line).unwrap();
         if line["log"] == "__consumer_offsets" {
             let bytes = |name: &str| Some(hex::decode(line[name].as_str()?).unwrap().into());

@@ -15,9 +15,9 @@ mod produced;
 mod random;
 mod sizes;
 
-#[path = "../../../support/batch_json.rs"]
+#[path = "../../../../support/batch_json.rs"]
 mod batch_json;
-#[path = "../../../support/committed.rs"]
+#[path = "../../../../support/committed.rs"]
 mod committed;
 
 use std::io::{self, BufRead, Write};

@@ -10,7 +10,7 @@ mod frames;
 mod listener;
 mod peers;
 mod scripts;
-#[path = "../../../support/seeded.rs"]
+#[path = "../../../../support/seeded.rs"]
 mod seeded;
 
 use std::error::Error;

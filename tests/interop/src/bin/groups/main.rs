@@ -14,7 +14,7 @@ use std::process::ExitCode;
 mod allocations;
 mod compare;
 #[cfg(test)]
-#[path = "../../../support/counting.rs"]
+#[path = "../../../../support/counting.rs"]
 mod counting;
 mod follow;
 mod history;
@@ -52,7 +52,7 @@ fn main() -> ExitCode {
 #[test]
 fn recorded_histories_are_answered_as_kafka_did_and_survive_restarts() {
     let mut counts = Counts::new();
-    for line in include_str!("../../../data/groups.jsonl").lines() {
+    for line in include_str!("../../../../data/groups.jsonl").lines() {
         history::play(line, true, &mut counts).unwrap_or_else(|difference| panic!("{difference}"));
     }
     assert!(counts["steps"] > 500, "{counts:?}");
