@@ -4,8 +4,7 @@ from results import has, lines, read
 
 OURS = {"ours": "hand/bytes", "ours/shared": "hand/bytes", "ours/view": "hand/view",
         "ours/borrowed": "hand/borrowed", "ours/owned": "hand/owned"}
-LIBRARIES = ["kafka-protocol", "kafka-wire", "kafka-wire/1pass", "tansu-sans-io", "rskafka",
-             "krabka", "krabka-borrowed"]
+LIBRARIES = ["kafka-protocol", "kafka-wire", "kafka-wire/1pass"]
 # Peers whose decoder is that of another row.
 ENCODE_ONLY = ["kafka-wire/1pass", "hand/vec"]
 OPS = ["decode", "encode"]

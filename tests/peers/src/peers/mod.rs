@@ -5,14 +5,8 @@ pub mod hand;
 mod kafka_protocol;
 #[cfg(feature = "kafkars")]
 mod kafka_wire;
-#[cfg(feature = "krabka")]
-mod krabka;
 mod memcpy;
 mod ours;
-#[cfg(feature = "rskafka")]
-mod rskafka;
-#[cfg(feature = "tansu")]
-mod tansu;
 
 use crate::harness::Registry;
 
@@ -24,10 +18,4 @@ pub fn register(registry: &mut Registry) {
     kafka_protocol::register(registry);
     #[cfg(feature = "kafkars")]
     kafka_wire::register(registry);
-    #[cfg(feature = "krabka")]
-    krabka::register(registry);
-    #[cfg(feature = "tansu")]
-    tansu::register(registry);
-    #[cfg(feature = "rskafka")]
-    rskafka::register(registry);
 }
