@@ -63,7 +63,8 @@ fn main() -> ExitCode {
 }
 
 fn run(arguments: &Arguments, page: &mut Page<impl Write>) -> io::Result<ExitCode> {
-    let (request, response) = (EndQuorumEpochRequest::SCHEMA, EndQuorumEpochResponse::SCHEMA);
+    let request = EndQuorumEpochRequest::SCHEMA;
+    let response = EndQuorumEpochResponse::SCHEMA;
     let options = DecodeOptions::default();
     let version = arguments.version.unwrap_or(1);
     match arguments {
@@ -121,7 +122,8 @@ impl<W: Write> Page<W> {
 
     /// Prints a frame of a message that has a page above.
     fn print_captured(&mut self, tree: &Tree<'_>) -> io::Result<()> {
-        let (heading, name) = (self.colors.heading(), tree.schema().name());
+        let heading = self.colors.heading();
+        let name = tree.schema().name();
         writeln!(self.out, "\n{heading}{name}, as a real controller sent it{heading:#}")?;
         self.print_frame(tree)
     }

@@ -54,7 +54,8 @@ fn is_request(bytes: &[u8]) -> bool {
 
 /// The newest version in which the bytes are a response.
 fn response_version(bytes: &[u8]) -> Option<ApiVersion> {
-    let (schema, options) = (EndQuorumEpochResponse::SCHEMA, DecodeOptions::default());
+    let schema = EndQuorumEpochResponse::SCHEMA;
+    let options = DecodeOptions::default();
     let is_response = |version: &ApiVersion| {
         Tree::response_frame(schema, bytes, *version, &options).error().is_none()
     };

@@ -260,7 +260,8 @@ mod tests {
     fn links_and_permissions_stay() {
         use std::os::unix::fs::{PermissionsExt as _, symlink};
         let folder = folder();
-        let (file, link) = (folder.path().join("ours"), folder.path().join("link"));
+        let file = folder.path().join("ours");
+        let link = folder.path().join("link");
         fs::set_permissions(&file, fs::Permissions::from_mode(0o640)).unwrap();
         symlink(&file, &link).unwrap();
         let mut changes = Changes::new(false);

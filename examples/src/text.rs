@@ -81,7 +81,8 @@ impl<R: BufRead> Lines<R> {
         if let Some(encoding) = self.encoding {
             return Ok(encoding);
         }
-        let (first, second) = (self.byte()?, self.byte()?);
+        let first = self.byte()?;
+        let second = self.byte()?;
         self.ahead.extend(second.into_iter().chain(first));
         Ok(*self.encoding.insert(match first.zip(second) {
             Some((0xff, 0xfe) | (1..=0x7f, 0)) => Encoding::Utf16Le,
@@ -105,7 +106,8 @@ impl<R: BufRead> Lines<R> {
         const LF: u16 = 0x0a;
         const CR: u16 = 0x0d;
         let encoding = self.encoding()?;
-        let (mut bytes, mut units) = (Vec::new(), Vec::new());
+        let mut bytes = Vec::new();
+        let mut units = Vec::new();
         while let Some(unit) = self.unit(encoding)? {
             if std::mem::replace(&mut self.after_cr, unit == CR) && unit == LF {
                 continue;

@@ -66,7 +66,8 @@ fn impls(model: &Model) -> TokenStream {
 
 /// Generates impls that do nothing next to the errors, so that no other error follows.
 fn stubs(input: &DeriveInput, stubs: &Stubs) -> TokenStream {
-    let (ident, generics) = (&input.ident, &input.generics);
+    let ident = &input.ident;
+    let generics = &input.generics;
     let codec = || fallback::expand(input, stubs);
     let requests = || requests::fallback(ident, generics);
     let records = || records::fallback(ident, generics);
@@ -75,7 +76,8 @@ fn stubs(input: &DeriveInput, stubs: &Stubs) -> TokenStream {
         Role::Records => records(),
         // Each list has a block of its own, because both define the same helpers.
         Role::AnyEnum => {
-            let (codec, lists) = (codec(), [requests(), records()]);
+            let codec = codec();
+            let lists = [requests(), records()];
             quote!(#codec #(const _: () = { #lists };)*)
         }
         Role::Field | Role::Integer(_) | Role::Message(_) | Role::AnyMessage => codec(),

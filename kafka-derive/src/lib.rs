@@ -68,6 +68,7 @@ fn derive(input: &DeriveInput, default_goal: Goal) -> TokenStream {
     let mut errors = Diagnostics::default();
     let item = parse::item(input, &mut errors);
     let analysis = validate::item(&item, default_goal, &mut errors);
-    let (impls, errors) = (expand::item(input, &analysis), errors.into_compile_errors());
+    let impls = expand::item(input, &analysis);
+    let errors = errors.into_compile_errors();
     quote!(#impls #errors)
 }

@@ -58,7 +58,8 @@ pub(crate) fn is_known(ty: &Type) -> bool {
 fn is_behind_a_path(ty: &Type) -> bool {
     let Type::Path(ty) = bare(ty) else { return false };
     let mut segments = ty.path.segments.iter();
-    let (first, second) = (segments.next(), segments.next());
+    let first = segments.next();
+    let second = segments.next();
     let crates = ["std", "core", "alloc", "bytes", "uuid", "kafka_wire"];
     second.is_some() && first.is_some_and(|first| !crates.iter().any(|name| first.ident == name))
 }

@@ -232,7 +232,8 @@ impl Client {
         request: &M,
         least: ApiVersion,
     ) -> Result<ApiVersion, ClientError> {
-        let (api_key, server) = (M::API_KEY, self.supported.get(M::API_KEY));
+        let api_key = M::API_KEY;
+        let server = self.supported.get(M::API_KEY);
         let client = M::SCHEMA.versions.intersect(VersionRange::new(least, ApiVersion::MAX));
         let newest = self.supported.newest_from::<M>(least);
         let version = newest.ok_or(ClientError::NotSupported { api_key, server, client })?;

@@ -269,7 +269,8 @@ fn write_sized(
     writer: &mut Writer,
     write: impl FnOnce(&mut Writer) -> Result<(), EncodeError>,
 ) -> Result<(), EncodeError> {
-    let (at, before) = (writer.encoded(), writer.written());
+    let at = writer.encoded();
+    let before = writer.written();
     writer.put_array([0; SIZE_LENGTH]);
     write(writer)?;
     let size = writer.written() - before - SIZE_LENGTH;

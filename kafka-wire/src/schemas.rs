@@ -104,7 +104,8 @@ impl Schemas {
         together: Together,
     ) -> Self {
         let errors = Errors::new(strict);
-        let (mut files, mut broken) = (Vec::new(), Vec::new());
+        let mut files = Vec::new();
+        let mut broken = Vec::new();
         for (path, text) in texts {
             let file: Rc<Path> = path.into();
             match file::read::message(&file, text, &errors) {

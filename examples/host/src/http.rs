@@ -88,7 +88,8 @@ async fn answer<B>(request: Request<B>, state: &State) -> Result<Response<String
 /// Many partitions take long, so this runs on a thread where it delays no client and no probe.
 async fn scrape(role: Role, state: &State) -> io::Result<String> {
     static ONE_AT_A_TIME: Mutex<()> = Mutex::const_new(());
-    let (turn, broker) = (ONE_AT_A_TIME.lock().await, state.broker());
+    let turn = ONE_AT_A_TIME.lock().await;
+    let broker = state.broker();
     let text = spawn_blocking(move || {
         let _turn = turn;
         metrics::text(role, broker.map(|it| it.status()))

@@ -65,7 +65,8 @@ async fn until_signal(
     args: &Args,
     open: impl AsyncFn(Config) -> Result<Opened, Failure>,
 ) -> Result<(), Failure> {
-    let (mut signals, stop) = (Signals::new()?, CancellationToken::new());
+    let mut signals = Signals::new()?;
+    let stop = CancellationToken::new();
     let on_signal = stop.clone();
     tokio::spawn(async move {
         signals.next().await;

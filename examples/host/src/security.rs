@@ -67,7 +67,8 @@ impl<'a> Security<'a> {
     }
 
     pub(crate) fn of_listener(&mut self, listener: &Listener) -> Result<Guard, String> {
-        let (name, demands) = (listener.name.as_str(), listener.security);
+        let name = listener.name.as_str();
+        let demands = listener.security;
         let prefix = format!("listener.name.{}.", name.to_lowercase());
         let mut get = |setting: &str| {
             // With SASL, only a listener's own setting counts (KIP-684).

@@ -37,7 +37,8 @@ pub(crate) fn subject(certificate: &CertificateDer<'_>) -> io::Result<String> {
 
 fn attribute(reader: BERReader<'_, '_>) -> ASN1Result<String> {
     reader.read_sequence(|pair| {
-        let (oid, der) = (pair.next().read_oid()?.to_string(), pair.next().read_der()?);
+        let oid = pair.next().read_oid()?.to_string();
+        let der = pair.next().read_der()?;
         let keyword = KEYWORDS.iter().find(|(known, _)| *known == oid).map(|(_, word)| *word);
         let text = keyword.and(text(&parse_der(&der, |it| it.read_tagged_der())?));
         let hex = || der.iter().map(|byte| format!("{byte:02x}")).collect::<String>();

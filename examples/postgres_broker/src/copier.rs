@@ -24,7 +24,8 @@ const PAUSE: Duration = Duration::from_secs(1);
 pub async fn copy_json_topics(broker: Broker, database: Database) {
     // A backlog of copies must not delay the writes of producers.
     let database = database.separate(4);
-    let (mut topics, mut tasks) = (Vec::new(), HashMap::new());
+    let mut topics = Vec::new();
+    let mut tasks = HashMap::new();
 
     while let Ok(changed) = broker.topics_changed(&topics).await {
         topics = changed;
@@ -33,8 +34,9 @@ pub async fn copy_json_topics(broker: Broker, database: Database) {
         for topic in topics.iter().filter(|topic| is_json(topic)) {
             for partition in 0..topic.partitions {
                 let task = earlier.remove(&(topic.id, partition)).unwrap_or_else(|| {
-                    let (broker, database, topic) =
-                        (broker.clone(), database.clone(), topic.clone());
+                    let broker = broker.clone();
+                    let database = database.clone();
+                    let topic = topic.clone();
                     let copier = Copier { broker, database, topic, partition };
                     AbortOnDropHandle::new(tokio::spawn(copier.run()))
                 });
@@ -103,7 +105,8 @@ impl Copier {
         });
         let (objects, others): (Vec<_>, Vec<_>) = values.unzip();
 
-        let (name, id) = (self.topic.name.as_str(), self.topic.id.to_string());
+        let name = self.topic.name.as_str();
+        let id = self.topic.id.to_string();
         let partition = self.partition;
         self.database
             .query(sql, &[&name, &id, &partition, &offsets, &timestamps, &keys, &objects, &others])

@@ -81,7 +81,8 @@ impl Log for PostgresLog {
         if row.get::<_, i64>(0) > self.epoch {
             return Err(StoreError::Fenced);
         }
-        let (end, start): (i64, Option<i64>) = (row.get(1), row.get(2));
+        let end: i64 = row.get(1);
+        let start: Option<i64> = row.get(2);
         Ok(start.unwrap_or(end)..end)
     }
 

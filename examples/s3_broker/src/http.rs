@@ -41,7 +41,8 @@ impl HttpConnector for Connector {
 #[async_trait::async_trait]
 impl HttpService for Client {
     async fn call(&self, request: HttpRequest) -> Result<HttpResponse, HttpError> {
-        let (method, uri) = (request.method().clone(), request.uri().clone());
+        let method = request.method().clone();
+        let uri = request.uri().clone();
         let mut response = if method == Method::HEAD || request.headers().contains_key(RANGE) {
             let _permit = self.range_reads.acquire().await;
             let (head, body) = self.inner.execute(request).await?.into_parts();

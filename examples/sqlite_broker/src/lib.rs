@@ -74,7 +74,8 @@ impl SqliteStore {
         let space = Arc::new(Space::new(&path));
         space.release_if_full();
         let (writer, reader) = spawn_blocking(move || (connect(&path), connect(&path))).await?;
-        let (writer, reader) = (writer?, Arc::new(Mutex::new(reader?)));
+        let writer = writer?;
+        let reader = Arc::new(Mutex::new(reader?));
 
         let (writes, queue) = mpsc::unbounded_channel();
         tokio::spawn(write_together(writer, Arc::clone(&space), queue));
@@ -160,7 +161,8 @@ impl Log for SqliteLog {
     }
 
     async fn append(&self, blocks: &[Block]) -> Result<(), StoreError> {
-        let (handle, space) = (self.handle, Arc::clone(&self.store.space));
+        let handle = self.handle;
+        let space = Arc::clone(&self.store.space);
         // This copies no bytes: clones of a block share them.
         let blocks = blocks.to_vec();
         self.store.write(move |db| handle.append(db, &space, &blocks)).await?

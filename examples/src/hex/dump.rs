@@ -32,7 +32,8 @@ pub(super) fn is_dump(text: &str) -> bool {
 
 /// Reads the dumps in a text, one after the other.
 pub(super) fn read(text: &str) -> Result<Pasted, Error> {
-    let (mut dump, mut all) = (Dump::default(), Pasted::default());
+    let mut dump = Dump::default();
+    let mut all = Pasted::default();
     for line in text.lines().map(Some).chain([None]) {
         let block = match line {
             Some(line) => dump.push(line)?,
@@ -166,7 +167,8 @@ impl Block {
         let orders: &[bool] = if row.may_be_swapped() { &[false, true] } else { &[false] };
         let readings = BASES.iter().flat_map(|&base| {
             orders.iter().filter_map(move |&is_swapped| {
-                let (start, bytes) = (number(row, base.0)?, row.bytes(is_swapped));
+                let start = number(row, base.0)?;
+                let bytes = row.bytes(is_swapped);
                 Some(Reading { base, is_swapped, start, bytes })
             })
         });
@@ -192,7 +194,8 @@ impl Block {
 
     fn push(&mut self, row: &Row<'_>) -> Result<(), &'static str> {
         let mut problem = "this offset does not follow the bytes above; a row is missing or broken";
-        let (repeats, length) = (mem::take(&mut self.repeats), self.row);
+        let repeats = mem::take(&mut self.repeats);
+        let length = self.row;
         self.readings.retain_mut(|reading| {
             let Some(position) = reading.position(row) else { return false };
             if position > LARGEST && repeats {

@@ -54,7 +54,8 @@ fn bytes(text: &str, literals: &[Literal<'_>]) -> Result<Pasted, Error> {
             ("a string of Rust", Dialect { has_octal: false, is_utf8: true }),
         ];
     }
-    let (mut readings, mut mistake) = (Vec::new(), None);
+    let mut readings = Vec::new();
+    let mut mistake = None;
     for (name, dialect) in dialects {
         let mut bytes = Vec::new();
         match literals.iter().try_for_each(|it| unescape(it.content, dialect, &mut bytes)) {
@@ -100,7 +101,8 @@ fn literals(line: &str) -> Vec<Literal<'_>> {
             }
             (Some(_), '\\') => _ = chars.next(),
             (Some((start, quote)), _) if char == quote => {
-                let (before, after) = (line.split_at(start).0, line.split_at(at + 1).1);
+                let before = line.split_at(start).0;
+                let after = line.split_at(at + 1).1;
                 found.extend(line.get(start + 1..at).map(|content| Literal {
                     content,
                     before,
@@ -132,7 +134,8 @@ fn next<'t>(text: &'t str, dialect: Dialect, bytes: &mut Vec<u8>) -> Option<&'t 
     let mut chars = text.chars();
     let (number, rest, is_char) = match (chars.next()?, chars.as_str()) {
         ('\\', escape) => {
-            let (letter, after) = (chars.next()?, chars.as_str());
+            let letter = chars.next()?;
+            let after = chars.as_str();
             let octal = escape.bytes().take(3).take_while(|it| (b'0'..=b'7').contains(it)).count();
             let (number, rest) = match letter {
                 'x' => number(after, 2, 16)?,

@@ -116,7 +116,8 @@ impl Settings {
             && self.get("listeners").is_none()
         {
             let all = advertised.iter().map(|it| format!("{}://:{}", it.name, it.address.port));
-            let (name, value) = ("listeners".into(), Vec::from_iter(all).join(","));
+            let name = "listeners".into();
+            let value = Vec::from_iter(all).join(",");
             self.0.insert(0, Setting { name, value, source: Source::Environment });
         }
 

@@ -82,7 +82,8 @@ impl Handle<EndQuorumEpochRequest> for Voter {
         let (leader_epoch, leader_id) = *known;
         let partition =
             ResponsePartitionData { error_code, leader_id, leader_epoch, ..Default::default() };
-        let (topic_name, partitions) = (TOPIC.into(), vec![partition]);
+        let topic_name = TOPIC.into();
+        let partitions = vec![partition];
         let topics = vec![ResponseTopicData { topic_name, partitions, ..Default::default() }];
         Ok(Answer::now(EndQuorumEpochResponse { topics, ..Default::default() }))
     }
@@ -91,7 +92,8 @@ impl Handle<EndQuorumEpochRequest> for Voter {
 #[tokio::main(flavor = "current_thread")]
 async fn main() -> std::io::Result<()> {
     let args: Args = examples::program::parse();
-    let (log, mut signals) = (trace_to_stderr(Level::INFO), Signals::new()?);
+    let log = trace_to_stderr(Level::INFO);
+    let mut signals = Signals::new()?;
     let listener = TcpListener::bind(&args.listen).await?;
     info!("listens on {}", listener.local_addr()?);
     let voter = Voter { args, known: Mutex::new((0, -1)) };

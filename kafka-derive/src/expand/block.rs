@@ -101,7 +101,8 @@ pub(super) fn width(planned: &FieldPlan<'_>) -> TokenStream {
 
 /// The statement that writes a field to `__block`.
 pub(super) fn to_block(planned: &FieldPlan<'_>) -> TokenStream {
-    let (to_block, ident) = (planned.item("to_block"), &planned.field.ident);
+    let to_block = planned.item("to_block");
+    let ident = &planned.field.ident;
     quote!(#to_block(&self.#ident, __block);)
 }
 

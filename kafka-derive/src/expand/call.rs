@@ -16,7 +16,9 @@ impl FieldPlan<'_> {
         tag: TokenStream,
         form: Form,
     ) -> TokenStream {
-        let (function, arguments, index) = (self.item(method), self.arguments(form), self.number());
+        let function = self.item(method);
+        let arguments = self.arguments(form);
+        let index = self.number();
         let call = |place| match self.own_lengths.map(Presence::test) {
             None => quote!(#function(#place, #tag #arguments)),
             Some(own) => {
@@ -27,15 +29,16 @@ impl FieldPlan<'_> {
             let call = call(place);
             return quote!(#call;);
         };
-        let (method, call) =
-            (if method == "read" { quote!(read) } else { quote!(write) }, call(quote!(__wire)));
+        let method = if method == "read" { quote!(read) } else { quote!(write) };
+        let call = call(quote!(__wire));
         quote!(#conversion.#method(#place, __cursor, #index, |__wire, __cursor| #call);)
     }
 
     /// The `Result` of decoding the field in straight-line code.
     pub(super) fn decode(&self) -> TokenStream {
-        let (decode, arguments, index) =
-            (self.item("decode"), self.arguments(Form::Straight), self.number());
+        let decode = self.item("decode");
+        let arguments = self.arguments(Form::Straight);
+        let index = self.number();
         match conversion(self) {
             None => quote!(#decode(#arguments)),
             Some(conversion) => {
@@ -46,8 +49,9 @@ impl FieldPlan<'_> {
 
     /// The `Result` of encoding the field in straight-line code.
     pub(super) fn encode(&self) -> TokenStream {
-        let (encode, arguments, index) =
-            (self.item("encode"), self.arguments(Form::Straight), self.number());
+        let encode = self.item("encode");
+        let arguments = self.arguments(Form::Straight);
+        let index = self.number();
         let ident = &self.field.ident;
         match conversion(self) {
             None => quote!(#encode(&self.#ident, #arguments)),

@@ -97,7 +97,8 @@ pub(super) fn box_check(ty: &Type, schema: &TokenStream) -> Option<TokenStream> 
     };
     // rustc shows the call from its first to its last token.
     let last = boxed.to_token_stream().into_iter().last()?.span();
-    let (check, arguments) = (at(check, boxed.span()), at(arguments, last));
+    let check = at(check, boxed.span());
+    let arguments = at(arguments, last);
     Some(quote!(#check #arguments))
 }
 

@@ -63,7 +63,8 @@ impl<'m> Context<'m> {
     pub(super) fn new(model: &'m Model, shape: &'m Struct) -> Self {
         let impls =
             Impl::new(&model.ident, &model.generics, shape.fields.iter().map(|field| &field.inner));
-        let (plain, optional) = (quote!(__kafka::Field<'_>), quote!(__kafka::OptionalField<'_>));
+        let plain = quote!(__kafka::Field<'_>);
+        let optional = quote!(__kafka::OptionalField<'_>);
         let plan = |(index, field): (usize, &'m Field)| FieldPlan {
             index,
             field,

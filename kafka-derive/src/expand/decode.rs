@@ -10,11 +10,14 @@ use super::presence::Presence;
 
 /// The walk: a call for each field or run, guarded by the versions that have it. It decodes in place.
 pub(super) fn walk(context: &Context<'_>) -> TokenStream {
-    let (de, inline, locals) = (&context.impls.de, context.inline(), context.locals(Form::Walk));
+    let de = &context.impls.de;
+    let inline = context.inline();
+    let locals = context.locals(Form::Walk);
     let reference = quote!(&mut);
     let runs = Run::all(context, Form::Walk).into_iter();
     let runs = runs.map(|run| run.together.if_else(run.walk("read", &reference), quote!()));
-    let (read, kept) = (context.section("read"), context.kept_place());
+    let read = context.section("read");
+    let kept = context.kept_place();
     let tags = match context.knows_tags() {
         true => quote!(__cursor.tagged_fields(self);),
         false => quote!(#read(&mut #kept, __cursor);),
@@ -29,7 +32,8 @@ pub(super) fn walk(context: &Context<'_>) -> TokenStream {
 
 /// Straight-line code for flexible versions. It decodes by value, with few calls to out-of-line code.
 pub(super) fn straight(context: &Context<'_>) -> TokenStream {
-    let (de, locals) = (&context.impls.de, context.locals(Form::Straight));
+    let de = &context.impls.de;
+    let locals = context.locals(Form::Straight);
     let fields = context.fields.iter().map(FieldPlan::local);
     let tagged = context.fields.iter().filter(|planned| planned.positional == Presence::Never);
     let tagged = tagged.map(absent);
@@ -59,8 +63,8 @@ fn end(context: &Context<'_>) -> TokenStream {
             if __cursor.no_tagged_fields() { __kafka::Ok(#built) } else { __cursor.tagged_fields(#built) }
         };
     }
-    let (decode, built) =
-        (context.section("decode"), context.construct(local, Some(quote!(__kept))));
+    let decode = context.section("decode");
+    let built = context.construct(local, Some(quote!(__kept)));
     quote!(let __kept = #decode(__cursor)?; __kafka::Ok(#built))
 }
 
@@ -105,6 +109,7 @@ fn single(planned: &FieldPlan<'_>) -> TokenStream {
 
 /// In versions without the field, its value is the default.
 fn absent(planned: &FieldPlan<'_>) -> TokenStream {
-    let (local, value) = (planned.local(), default::value(planned));
+    let local = planned.local();
+    let value = default::value(planned);
     quote!(#local = #value;)
 }

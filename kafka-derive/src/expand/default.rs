@@ -26,8 +26,8 @@ fn bounds(context: &Context<'_>) -> Vec<TokenStream> {
         match planned.field.is_nullable && !is_some(planned) {
             _ if planned.field.optional => None,
             _ if planned.adapter.is_some() => {
-                let (adapter, codec) =
-                    (planned.adapter_bound(), impls.any_bound(inner, planned.field.is_nullable));
+                let adapter = planned.adapter_bound();
+                let codec = impls.any_bound(inner, planned.field.is_nullable);
                 Some(quote!(#adapter, #codec))
             }
             _ if planned.has_default_value() => Some(impls.any_bound(inner, false)),
@@ -63,9 +63,11 @@ fn literal(planned: &FieldPlan<'_>) -> Option<TokenStream> {
 
 /// The runtime's `Conversion` for a field with `optional` or `with`.
 pub(super) fn conversion(planned: &FieldPlan<'_>) -> Option<TokenStream> {
-    let (field, wire) = (planned.field, &planned.wire);
+    let field = planned.field;
+    let wire = &planned.wire;
     field.is_converted().then(|| {
-        let (make, test) = (wire_value(planned), wire_test(planned, &quote!((*__wire))));
+        let make = wire_value(planned);
+        let test = wire_test(planned, &quote!((*__wire)));
         let adapter = planned.adapter.as_ref().map(|(by, of)| match field.is_nullable {
             true => quote!(.with_nullable::<#by, #of>()),
             false => quote!(.with::<#by, #of>()),
@@ -86,7 +88,8 @@ pub(super) fn value(planned: &FieldPlan<'_>) -> TokenStream {
 
 /// The schema's default of a field.
 fn wire_value(planned: &FieldPlan<'_>) -> TokenStream {
-    let (ty, is_nullable) = (&planned.field.inner, planned.field.is_nullable);
+    let ty = &planned.field.inner;
+    let is_nullable = planned.field.is_nullable;
     if is_nullable && !is_some(planned) {
         return quote!(__kafka::None);
     }
@@ -141,14 +144,16 @@ fn wire_test(planned: &FieldPlan<'_>, place: &TokenStream) -> TokenStream {
     if let Some(literal) = literal(planned) {
         return quote!((#place == #literal));
     }
-    let (is_default, default) = (planned.item("is_default"), in_schema(planned.field));
+    let is_default = planned.item("is_default");
+    let default = in_schema(planned.field);
     quote!(#is_default(&#place, #default))
 }
 
 /// Whether `fields` hold their defaults, and there are no unknown tagged fields.
 pub(super) fn test_all(context: &Context<'_>, fields: Vec<&FieldPlan<'_>>) -> TokenStream {
     let tests = fields.into_iter().map(test);
-    let (is_default, kept) = (context.section("is_default"), context.kept_place());
+    let is_default = context.section("is_default");
+    let kept = context.kept_place();
     quote!(#(#tests &&)* #is_default(&#kept))
 }
 
@@ -202,6 +207,7 @@ fn number_of_named(ty: &Type, path: &Path) -> TokenStream {
     };
 
     // With these spans, rustc reports a constant of another type at the constant.
-    let (ty, value) = (quote_spanned!(ty.span()=> &#ty), quote_spanned!(path.span()=> &#path));
+    let ty = quote_spanned!(ty.span()=> &#ty);
+    let value = quote_spanned!(path.span()=> &#path);
     quote!(const { let __value: #ty = #value; #number })
 }

@@ -10,7 +10,8 @@ use super::presence::Presence;
 
 /// The walk: a call for each field or run, guarded by the versions that have it.
 pub(super) fn walk(context: &Context<'_>) -> TokenStream {
-    let (inline, body) = (context.inline(), body(context, Form::Walk, "write"));
+    let inline = context.inline();
+    let body = body(context, Form::Walk, "write");
     quote! {
         #inline
         fn write(&self, __cursor: &mut __kafka::FieldWriter) { #body }
@@ -35,7 +36,8 @@ fn body(context: &Context<'_>, form: Form, method: &str) -> TokenStream {
     let tagged = context.fields.iter().filter(|planned| planned.positional == Presence::Never);
     let tagged = tagged.map(|planned| absent(planned, form));
     let runs = Run::all(context, form).into_iter().map(|run| run_of(&run, form));
-    let (method, kept) = (context.section(method), context.kept_place());
+    let method = context.section(method);
+    let kept = context.kept_place();
     let tags = match context.knows_tags() {
         true => quote!(__cursor.tagged_fields(self)),
         false => quote!(#method(&#kept, __cursor)),
@@ -80,7 +82,8 @@ fn absent(planned: &FieldPlan<'_>, form: Form) -> TokenStream {
     if planned.field.ignorable || planned.existing == Presence::Always {
         return TokenStream::new();
     }
-    let (test, index) = (default::test_on_the_wire(planned), planned.number());
+    let test = default::test_on_the_wire(planned);
+    let index = planned.number();
     let absent = match form {
         Form::Straight => quote!(__cursor.absent(#test, __schema, #index)?;),
         Form::Walk | Form::Tagged => quote!(__cursor.absent(#test, #index);),

@@ -40,7 +40,8 @@ pub(super) fn expand(input: &DeriveInput, stubs: &Stubs) -> TokenStream {
         ),
     };
     let never = quote!(::core::unimplemented!());
-    let (default, decode) = (codec::default(impls, &[], &never), quote!(#asserted #never));
+    let default = codec::default(impls, &[], &never);
+    let decode = quote!(#asserted #never);
     let named_defaults = codec::named_defaults(impls, &quote!(0));
     let conversions = match (stubs.role, &input.data) {
         (Role::Integer(int), Data::Enum(_)) => {
@@ -58,7 +59,8 @@ pub(super) fn expand(input: &DeriveInput, stubs: &Stubs) -> TokenStream {
     };
     let codec = codec.expand(impls, &[], quote!());
     let message = message(stubs, known, &root).map(|traits| traits.expand(impls, &[]));
-    let (schema, checks) = (known.and_then(schema::item), known.map(between_types));
+    let schema = known.and_then(schema::item);
+    let checks = known.map(between_types);
     quote!(#schema #default #codec #nullable #message #std_traits #named_defaults #conversions #checks)
 }
 
@@ -95,7 +97,8 @@ fn asserted(context: &Context<'_>) -> TokenStream {
 
 fn between_types(context: &Context<'_>) -> TokenStream {
     let is_message = context.shape.message.is_some();
-    let (defaults, checks) = (default_checks(context), is_message.then(|| checks(context)));
+    let defaults = default_checks(context);
+    let checks = is_message.then(|| checks(context));
     let types = context.fields.iter().map(|planned| &planned.field.inner);
     let acyclic = acyclic::expand(&context.impls, is_message, types);
     quote!(#defaults #checks #acyclic)

@@ -191,7 +191,8 @@ pub(super) struct Qualified {
 impl Qualified {
     /// The path of an item of the trait. It has the span of the whole type.
     pub(super) fn item(&self, name: &str) -> TokenStream {
-        let (path, name) = (&self.path, Ident::new(name, self.end));
+        let path = &self.path;
+        let name = Ident::new(name, self.end);
         quote!(#path #name)
     }
 }

@@ -11,7 +11,8 @@ use crate::types::{self, Kind, classify};
 /// The constant by which the runtime chooses the code for a struct with straight-line code. If each field
 /// may have a fixed width, also the functions that read and write the whole struct as one block.
 pub(super) fn expand(context: &Context<'_>) -> TokenStream {
-    let (cfg, nested) = (context.straight_cfg(), nested(context));
+    let cfg = context.straight_cfg();
+    let nested = nested(context);
     let layout =
         quote!(#cfg const LAYOUT: __kafka::WireLayout = __kafka::WireLayout::straight(#nested));
     if !context.may_be_fixed() {
@@ -20,7 +21,8 @@ pub(super) fn expand(context: &Context<'_>) -> TokenStream {
     let in_block = || context.fields.iter().filter(|p| p.positional != Presence::Never);
     let from =
         in_block().filter_map(|planned| planned.positional.start()).max().unwrap_or(i16::MIN);
-    let (widths, puts) = (in_block().map(block::width), in_block().map(block::to_block));
+    let widths = in_block().map(block::width);
+    let puts = in_block().map(block::to_block);
     let value = |planned: &FieldPlan<'_>| match planned.positional {
         Presence::Never => default::value(planned),
         _ => block::from_block(planned),

@@ -14,13 +14,14 @@ use crate::model::Kind;
 
 /// The impls of a message, and the checks of any struct.
 pub(super) fn expand(context: &Context<'_>) -> TokenStream {
-    let (impls, defaults) = (&context.impls, default_checks(context));
+    let impls = &context.impls;
+    let defaults = default_checks(context);
     let Some(message) = &context.shape.message else { return defaults };
     let mut schema = schema::of_message(context, message);
     let mut api_key = message.api_key.unwrap_or_default().into_token_stream();
     if !impls.is_one_type() {
-        let (fields, pair) =
-            (field_checks(context, &quote!(&__schema)), pair_check(context, &quote!(Self)));
+        let fields = field_checks(context, &quote!(&__schema));
+        let pair = pair_check(context, &quote!(Self));
         schema = quote!({ let __schema = #schema; #(#fields;)* __schema });
         api_key = quote!({ #pair; #api_key });
     }
@@ -43,7 +44,8 @@ pub(super) struct Traits<'m> {
 
 impl Traits<'_> {
     pub(super) fn expand(self, impls: &Impl, bounds: &[TokenStream]) -> TokenStream {
-        let (Self { kinds, schema, api_key, response }, de) = (self, &impls.de);
+        let Self { kinds, schema, api_key, response } = self;
+        let de = &impls.de;
         let schema = quote!(const SCHEMA: &'static __kafka::MessageSchema = &#schema;);
         let api_key = quote!(const API_KEY: __kafka::ApiKey = __kafka::ApiKey(#api_key););
         let in_variants = |codec, message, items| {

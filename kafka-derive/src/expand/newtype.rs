@@ -19,14 +19,17 @@ pub(super) fn expand(model: &Model, Newtype { ty }: &Newtype) -> TokenStream {
     };
     let schema = impls.through(ty, &quote!(__kafka::Field<'_>)).item("TYPE");
     let boxed = const_checks::box_check(ty, &schema).filter(|_| model.generics.params.is_empty());
-    let (boxed, acyclic) = (const_checks::evaluated(boxed), acyclic::expand(impls, false, [ty]));
+    let boxed = const_checks::evaluated(boxed);
+    let acyclic = acyclic::expand(impls, false, [ty]);
     let is_integer = is_number(ty) && matches!(classify(ty), types::Kind::Int(_));
     let named_defaults = codec::named_defaults(impls, &quote!(self.0)).filter(|_| is_integer);
     quote!(#codec #nullable #boxed #acyclic #named_defaults)
 }
 
 fn nullable(impls: &Impl, ty: &Type) -> TokenStream {
-    let (de, inner, any) = (&impls.de, impls.ty(ty), impls.with_lifetime(ty, "'__any"));
+    let de = &impls.de;
+    let inner = impls.ty(ty);
+    let any = impls.with_lifetime(ty, "'__any");
     // rustc rejects an unmet bound at the definition, unless it is over a lifetime of its own.
     let bound = match impls.is_generic(ty) {
         true => impls.bound(ty, de, true),
@@ -58,7 +61,8 @@ fn is_number(ty: &Type) -> bool {
 
 /// `decode_nullable` and `encode_nullable`, or their tagged counterparts.
 fn null_or_inner(de: &Lifetime, own: &TokenStream, of: &str) -> TokenStream {
-    let (decode, encode) = (format_ident!("decode_{of}"), format_ident!("encode_{of}"));
+    let decode = format_ident!("decode_{of}");
+    let encode = format_ident!("encode_{of}");
     quote! {
         #[inline(always)]
         fn #decode(

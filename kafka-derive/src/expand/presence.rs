@@ -88,7 +88,8 @@ impl Presence {
             let always = self == Self::Always;
             return quote!(#always);
         };
-        let (min, max) = (versions.min(), versions.max());
+        let min = versions.min();
+        let max = versions.max();
         match (min > of.min(), max < of.max()) {
             (true, true) if min == max => quote!(__version == #min),
             (true, true) => quote!(#min <= __version && __version <= #max),

@@ -17,7 +17,8 @@ pub(super) fn expand(ident: &Ident, generics: &Generics, shape: &Records) -> Tok
         |path| table(shape, path),
         |rows| checks(rows, shape),
     );
-    let (de, index) = (&variants.impls.de, 0..shape.variants.len());
+    let de = &variants.impls.de;
+    let index = 0..shape.variants.len();
     let reads = shape.variants.iter().map(|variant| read(&variants, variant));
     let writes = shape.variants.iter().map(|variant| write(&variants, variant));
     let (framing, frame, keep) = match shape.framing {
@@ -82,7 +83,8 @@ fn types(variant: &RecordVariant) -> impl Iterator<Item = &Type> {
 
 /// Decodes the variant from the parts of a record.
 fn read(variants: &Variants, variant: &RecordVariant) -> TokenStream {
-    let (ident, value) = (&variant.ident, variants.message(&variant.value));
+    let ident = &variant.ident;
+    let value = variants.message(&variant.value);
     let from = quote!(::core::convert::From::from);
     match variant.key.as_ref().map(|key| variants.message(key)) {
         Some(key) => quote! {
@@ -97,7 +99,8 @@ fn read(variants: &Variants, variant: &RecordVariant) -> TokenStream {
 
 /// The match arm that encodes the variant.
 fn write(variants: &Variants, variant: &RecordVariant) -> TokenStream {
-    let (ident, value) = (&variant.ident, variants.message(&variant.value));
+    let ident = &variant.ident;
+    let value = variants.message(&variant.value);
     match variant.key.as_ref().map(|key| variants.message(key)) {
         Some(key) => quote! {
             Self::#ident(__key, __value) => __kafka::Ok(__kafka::RecordBytes {
@@ -135,6 +138,7 @@ fn checks(rows: &TokenStream, shape: &Records) -> Vec<TokenStream> {
 
 /// An empty impl next to errors, so that code that uses the enum does not fail too.
 pub(super) fn fallback(ident: &Ident, generics: &Generics) -> TokenStream {
-    let (framing, variants) = (Framing::Metadata, Vec::new());
+    let framing = Framing::Metadata;
+    let variants = Vec::new();
     expand(ident, generics, &Records { framing, variants, fallback: None, is_partial: true })
 }

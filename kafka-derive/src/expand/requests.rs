@@ -14,7 +14,8 @@ use crate::model::{RequestVariant, Requests};
 pub(super) fn expand(ident: &Ident, generics: &Generics, shape: &Requests) -> TokenStream {
     let types: Vec<_> = shape.variants.iter().map(|variant| &variant.request).collect();
     let variants = Variants::new(ident, generics, &types, quote!(__kafka::Variant));
-    let (impls, bounds) = (&variants.impls, &variants.bounds);
+    let impls = &variants.impls;
+    let bounds = &variants.bounds;
     let (own, checks) = variants.table(
         quote!(__kafka::RequestApi),
         |path| table(shape, path),
@@ -51,13 +52,15 @@ pub(super) fn expand(ident: &Ident, generics: &Generics, shape: &Requests) -> To
     };
     let requests = impls.with_de(quote!(__kafka::Requests), bounds, items);
     let variant = impls.with_de(quote!(__kafka::Variant), bounds, as_variant(&variants, shape));
-    let (included, visit) = (included(impls, shape), visit(ident, impls, shape));
+    let included = included(impls, shape);
+    let visit = visit(ident, impls, shape);
     quote!(#included #requests #variant #visit #checks)
 }
 
 /// `APIS`, and the function that finds an API in it. `own` has the API of each variant's request.
 fn lookup(variants: &Variants, shape: &Requests, own: &TokenStream) -> TokenStream {
-    let (de, count) = (&variants.impls.de, shape.variants.len());
+    let de = &variants.impls.de;
+    let count = shape.variants.len();
     let mut apis = quote!(&__INCLUDED.flatten::<{ __INCLUDED.count(#count) }>(#own));
 
     let position = if shape.variants.iter().any(|variant| variant.replaces) {
@@ -91,8 +94,8 @@ fn as_variant(variants: &Variants, shape: &Requests) -> TokenStream {
     let read = shape.variants.iter().filter(|variant| !variant.expects_dead_code);
     let (idents, held): (Vec<_>, Vec<_>) =
         read.map(|variant| (&variant.ident, variants.message(&variant.request))).unzip();
-    let (de, fallback) =
-        (&variants.impls.de, shape.fallback.iter().filter(|_| !shape.fallback_expects_dead_code));
+    let de = &variants.impls.de;
+    let fallback = shape.fallback.iter().filter(|_| !shape.fallback_expects_dead_code);
     let requests = quote!(<Self as __kafka::Requests<#de>>);
     quote! {
         const INCLUDED: &'static [__kafka::RequestApi] = #requests::APIS;
@@ -152,7 +155,8 @@ fn visit(ident: &Ident, impls: &Impl, shape: &Requests) -> TokenStream {
     });
 
     let requests = shape.variants.iter().map(|variant| {
-        let (ty, span) = (impls.ty(&variant.request), variant.ident.span());
+        let ty = impls.ty(&variant.request);
+        let span = variant.ident.span();
         let method = if variant.replaces { quote!(visit_replacing) } else { quote!(visit) };
         (quote_spanned!(span=> __kafka::Visitor<#ty>), method)
     });

@@ -130,7 +130,8 @@ pub(super) fn of_message(context: &Context<'_>, message: &Message) -> TokenStrea
     });
     let headers = (!message.header_versions.is_empty()).then(|| {
         let headers = message.header_versions.iter().map(|entry| {
-            let (versions, header) = (range(entry.versions), entry.header);
+            let versions = range(entry.versions);
+            let header = entry.header;
             quote!(__kafka::HeaderVersion::new(#versions, #header))
         });
         quote!(.header_versions(&[#(#headers),*]))
@@ -155,7 +156,8 @@ fn with_range(function: TokenStream, versions: Versions) -> TokenStream {
 
 /// `VersionRange::new(…)`
 pub(super) fn range(versions: Versions) -> TokenStream {
-    let (min, max) = (versions.min(), versions.max());
+    let min = versions.min();
+    let max = versions.max();
     match versions {
         Versions::ALL => quote!(__kafka::VersionRange::ALL),
         Versions::NONE => quote!(__kafka::VersionRange::NONE),

@@ -13,7 +13,8 @@ pub(super) fn expand(model: &Model, shape: &Struct) -> TokenStream {
     let impls = &context.impls;
     let bounds = &context.bounds(&impls.de);
 
-    let (default, codec) = (default::expand(context), codec(context, bounds));
+    let default = default::expand(context);
+    let codec = codec(context, bounds);
     let nullable = impls.with_de(quote!(__kafka::Nullable), bounds, quote!());
     let mut fields = vec![decode::walk(context), encode::walk(context), tags::expand(context)];
     if context.is_straight() {
@@ -26,7 +27,8 @@ pub(super) fn expand(model: &Model, shape: &Struct) -> TokenStream {
     fields.extend(model.std_traits.then(|| std_traits::pair(context)));
     let fields = impls.with_de(quote!(__kafka::Struct), bounds, fields.into_iter().collect());
     let std_traits = model.std_traits.then(|| std_traits::expand(context));
-    let (message, docs) = (message::expand(context), docs::expand(model, shape));
+    let message = message::expand(context);
+    let docs = docs::expand(model, shape);
     let types = shape.fields.iter().map(|field| &field.inner);
     let acyclic = acyclic::expand(impls, shape.message.is_some(), types);
     let schema = schema::item(context);
@@ -34,7 +36,8 @@ pub(super) fn expand(model: &Model, shape: &Struct) -> TokenStream {
 }
 
 fn codec(context: &Context<'_>, bounds: &[TokenStream]) -> TokenStream {
-    let (de, schema) = (&context.impls.de, schema::of_struct(context));
+    let de = &context.impls.de;
+    let schema = schema::of_struct(context);
     let codec = Codec {
         ty: quote!(__kafka::FieldType::Struct(#schema)),
         inline: quote!(#[inline]),

@@ -21,16 +21,21 @@ fn has_tagged_fields(context: &Context<'_>) -> TokenStream {
 }
 
 fn read_tags(context: &Context<'_>) -> TokenStream {
-    let (de, inline, locals) = (&context.impls.de, context.inline(), context.locals(Form::Tagged));
-    let (read_tags, kept) = (context.section("read_tags"), context.kept_place());
+    let de = &context.impls.de;
+    let inline = context.inline();
+    let locals = context.locals(Form::Tagged);
+    let read_tags = context.section("read_tags");
+    let kept = context.kept_place();
     let tagged = context.tagged();
     // Borrows each field by itself: before edition 2021, a closure captures all of `self`.
     let places = tagged.iter().map(|planned| {
-        let (ident, local) = (&planned.field.ident, planned.local());
+        let ident = &planned.field.ident;
+        let local = planned.local();
         quote!(let #local = &mut self.#ident;)
     });
     let arms = tagged.iter().map(|planned| {
-        let (number, local) = (planned.number(), planned.local());
+        let number = planned.number();
+        let local = planned.local();
         let read = planned.walk("read", quote!(#local), quote!(), Form::Tagged);
         quote!(#number => { #read })
     });
@@ -47,10 +52,14 @@ fn read_tags(context: &Context<'_>) -> TokenStream {
 }
 
 fn write_tags(context: &Context<'_>) -> TokenStream {
-    let (inline, locals) = (context.inline(), context.locals(Form::Tagged));
-    let (write_tags, kept) = (context.section("write_tags"), context.kept_place());
+    let inline = context.inline();
+    let locals = context.locals(Form::Tagged);
+    let write_tags = context.section("write_tags");
+    let kept = context.kept_place();
     let fields = context.tagged().into_iter().map(|planned| {
-        let (ident, tag, test) = (&planned.field.ident, planned.field.tag, default::test(planned));
+        let ident = &planned.field.ident;
+        let tag = planned.field.tag;
+        let test = default::test(planned);
         let write =
             planned.walk("write_tag", quote!(&self.#ident), quote!(__section, #tag,), Form::Tagged);
         planned.tagged.if_else(quote!(if !#test { #write }), quote!())

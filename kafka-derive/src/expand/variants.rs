@@ -32,7 +32,8 @@ impl Variants {
 
     /// `<Message as Trait>`
     pub(super) fn message(&self, ty: &Type) -> TokenStream {
-        let (ty, codec) = (self.impls.ty(ty), &self.codec);
+        let ty = self.impls.ty(ty);
+        let codec = &self.codec;
         quote!(<#ty as #codec>)
     }
 

@@ -18,7 +18,8 @@ pub(super) fn expand(
     unwrap: impl Fn(TokenStream) -> TokenStream,
     more: impl FnOnce(&TokenStream) -> TokenStream,
 ) -> TokenStream {
-    let (de, is_generic) = (&impls.de, impls.is_generic(inner));
+    let de = &impls.de;
+    let is_generic = impls.is_generic(inner);
     let field = impls.through(inner, &quote!(__kafka::Field<'_>));
     let asserted = if is_generic { impls.ty(inner) } else { field.item("Type") };
 
@@ -27,7 +28,8 @@ pub(super) fn expand(
     let default = codec::default(impls, bound.as_slice(), &value);
 
     let own = quote!(<#asserted as __kafka::Codec<#de>>);
-    let (of_self, of_value) = (unwrap(quote!(self)), unwrap(quote!(__value)));
+    let of_self = unwrap(quote!(self));
+    let of_value = unwrap(quote!(__value));
     let codec = Codec {
         ty: schema::if_known(impls, inner).unwrap_or_else(|| quote!(#own::TYPE)),
         inline: quote!(#[inline(always)]),

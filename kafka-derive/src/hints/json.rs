@@ -19,7 +19,8 @@ pub(crate) fn pasted_json(entries: &[(String, String)]) -> [Fix; 2] {
 
 /// An entry in our form; `None` if the attribute does not need it.
 fn entry(name: &str, value: &str) -> Option<String> {
-    let (word, text) = (normalize(name), value.trim_matches('"'));
+    let word = normalize(name);
+    let text = value.trim_matches('"');
     if word == "type" {
         return Kind::named(text).map(|kind| Key::Kind(kind).to_string());
     }

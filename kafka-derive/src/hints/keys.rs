@@ -57,7 +57,8 @@ const FIRST_FLEXIBLE: &[&str] = &[
 
 /// The problem of the unknown key `name`, and its fixes. `value` is its value without quotes.
 pub(crate) fn unknown_key(name: &str, value: Option<&str>, place: Place) -> (String, Vec<Fix>) {
-    let (problem, word) = (format!("unknown key `{name}`"), normalize(name));
+    let problem = format!("unknown key `{name}`");
+    let word = normalize(name);
     if let Some(fix) = rewritten_entry(&word, value, place) {
         return (problem, vec![fix]);
     }

@@ -95,7 +95,8 @@ fn library_type(path: &Path) -> Option<&PathSegment> {
 }
 
 fn by_name(segment: &PathSegment) -> Option<(&'static str, Vec<Fix>)> {
-    let (name, (_, types)) = (segment.ident.to_string(), arguments(segment));
+    let name = segment.ident.to_string();
+    let (_, types) = arguments(segment);
     let change = |ty: &str| Fix::ChangeType(ty.to_owned());
     let is_row =
         |(names, count, ..): &&Row| names.contains(&&*name) && count.contains(&types.len());

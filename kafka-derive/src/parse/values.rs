@@ -33,7 +33,8 @@ impl Value<'_> {
 
     /// An API key or a tag. The rules check its range.
     pub(super) fn integer(self) -> Option<i64> {
-        let (hint, key) = (literal::unquoted(self.tokens).parse::<i64>().ok(), self.key);
+        let hint = literal::unquoted(self.tokens).parse::<i64>().ok();
+        let key = self.key;
         let hint = match literal::in_tokens(self.tokens) {
             Some((negative, Lit::Int(digits))) => {
                 match literal::integer(negative, &digits).and_then(|it| i64::try_from(it).ok()) {
@@ -65,7 +66,8 @@ impl Value<'_> {
     /// A schema name or a topic. The rules check its letters.
     pub(super) fn text(self) -> Option<String> {
         literal::string(self.tokens).or_else(|| {
-            let (key, word) = (self.key, syn::parse2::<Ident>(self.tokens.clone()).ok());
+            let key = self.key;
+            let word = syn::parse2::<Ident>(self.tokens.clone()).ok();
             // The name of a constant is not its text.
             let word = word.filter(|word| word.to_string().contains(char::is_lowercase));
             let problem =
@@ -92,7 +94,8 @@ impl Value<'_> {
                     && word.chars().all(|c| c == '_' || c.is_alphanumeric())
             })
         };
-        let (key, unquoted) = (self.key, literal::string(self.tokens).filter(is_path));
+        let key = self.key;
+        let unquoted = literal::string(self.tokens).filter(is_path);
         let problem = format!("`{key}` takes {expected}, without quotes");
         self.reject(&problem, unquoted.map(|path| Fix::Set(key, path)))
     }

@@ -28,7 +28,8 @@ pub(super) fn check(
     assertions: &mut Vec<Assertion>,
     errors: &mut Diagnostics,
 ) -> Option<model::Field> {
-    let (attrs, before) = (&field.attrs, errors.all().len());
+    let attrs = &field.attrs;
+    let before = errors.all().len();
     let Layers { present, is_nullable, wire: inner, adapter } = layers(field, errors);
     let has_layers = errors.all().len() == before;
     let mut facts = facts(attrs, &inner, is_nullable);

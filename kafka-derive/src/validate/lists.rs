@@ -34,7 +34,8 @@ impl List {
                 .fix(Fix::manual(format!("add a variant for each {what}")));
         }
         let first_fallback = item.variants.iter().find(|variant| variant.is_fallback());
-        let (mut variants, mut fallback) = (Vec::new(), None);
+        let mut variants = Vec::new();
+        let mut fallback = None;
         for variant in &item.variants {
             let ident = &variant.syntax.ident;
             check_variant_places(variant, *place, errors);
@@ -70,7 +71,8 @@ impl List {
     }
 
     fn check_fallback(&self, variant: &Variant<'_>, errors: &mut Diagnostics) {
-        let (Self { what, place, frame }, ident) = (self, &variant.syntax.ident);
+        let Self { what, place, frame } = self;
+        let ident = &variant.syntax.ident;
         if let Some(versions) =
             variant.attrs.entry(Key::Versions).filter(|it| it.key.belongs_on(*place))
         {

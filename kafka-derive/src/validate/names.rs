@@ -13,7 +13,8 @@ use crate::parse::{Attrs, Entry, Item};
 
 /// Returns the schema name of a struct, if it is known and valid.
 pub(super) fn check_struct_name(item: &Item<'_>, errors: &mut Diagnostics) -> Option<String> {
-    let (ident, attrs) = (&item.syntax.ident, &item.attrs);
+    let ident = &item.syntax.ident;
+    let attrs = &item.attrs;
     let name = check_name(ident, attrs, ident.unraw().to_string(), errors)?;
     let is_nested = attrs.kinds().next().is_none() && attrs.is_complete;
     let Some(verdict) = not_a_struct_name(&name, Syntax::Attribute).filter(|_| is_nested) else {

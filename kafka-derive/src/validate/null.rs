@@ -30,7 +30,8 @@ pub(super) fn check_null(
     else {
         return;
     };
-    let (nullable, default) = (attrs.entry(Key::Nullable), attrs.entry(Key::Default));
+    let nullable = attrs.entry(Key::Nullable);
+    let default = attrs.entry(Key::Default);
     let optional = attrs.has(Key::Optional);
     let change_type =
         |ty: String| Fix::ChangeType(if optional { format!("Option<{ty}>") } else { ty });

@@ -73,7 +73,8 @@ fn check_fallback<'i>(
     errors: &mut Diagnostics,
 ) -> Option<&'i Ident> {
     let mut fallbacks = item.variants.iter().filter(|variant| variant.is_fallback());
-    let (first, name) = (fallbacks.next(), int.map_or("…", Int::rust));
+    let first = fallbacks.next();
+    let name = int.map_or("…", Int::rust);
     // A key that the parser has reported may be `fallback`.
     let unmarked = item.variants.iter().filter(|it| !it.is_fallback() && it.attrs.is_complete);
     let with_value: Vec<_> =
@@ -130,10 +131,12 @@ fn check_discriminants(
     int: Option<Int>,
     errors: &mut Diagnostics,
 ) -> Option<Vec<i128>> {
-    let (mut numbers, mut previous) = (Vec::new(), None::<&Variant<'_>>);
+    let mut numbers = Vec::new();
+    let mut previous = None::<&Variant<'_>>;
     let mut next = Some(0);
     for variant in &item.variants {
-        let (ident, written) = (&variant.syntax.ident, variant.syntax.discriminant.as_ref());
+        let ident = &variant.syntax.ident;
+        let written = variant.syntax.discriminant.as_ref();
         let number = match (variant.discriminant, written) {
             // `check_fallback` reports a number on the fallback, and `check_fallback_number` a wrong one.
             (_, Some(_)) if variant.is_fallback() => None,

@@ -32,7 +32,8 @@ fn check_variant(
     variant: &Variant<'_>,
     errors: &mut Diagnostics,
 ) -> Option<RequestVariant> {
-    let (ident, attrs) = (&variant.syntax.ident, &variant.attrs);
+    let ident = &variant.syntax.ident;
+    let attrs = &variant.attrs;
     let written = attrs.entry(Key::Versions).map(|entry| &entry.value);
     if attrs.versions == Some(Versions::NONE) {
         errors

@@ -244,7 +244,8 @@ impl Cleaner {
 
     /// Compacts up to `end`, or as far as memory allows. Returns the offset that it has reached.
     async fn compact(&self, task: &Task<Compaction>, end: LogOffset) -> Result<i64, Error> {
-        let (metadata, (topic_id, index)) = (&self.metadata, task.key);
+        let metadata = &self.metadata;
+        let (topic_id, index) = task.key;
         let pass = Pass::plan(&task.log, &task.settings, end).await?;
         let clean = pass.end;
 
@@ -284,7 +285,8 @@ impl Cleaner {
         let oldest = Oldest::find(&task.log, task.settings, self.progress(task.key).oldest).await?;
         self.note(task.key, |it| it.oldest = Some(oldest));
 
-        let ((topic_id, index), start) = (task.key, oldest.start());
+        let (topic_id, index) = task.key;
+        let start = oldest.start();
         if start.offset > task.log.state().start.offset {
             // The logs report their own failures, and the next round tries again.
             let stored = self.metadata.change(|draft| draft.set_log_start(topic_id, index, start));
@@ -302,7 +304,8 @@ impl Cleaner {
         {
             let state = self.metadata.state();
             for partition in state.topics.all_partitions() {
-                let (key, start) = ((partition.topic_id, partition.index), partition.start.offset);
+                let key = (partition.topic_id, partition.index);
+                let start = partition.start.offset;
                 if start > self.progress(key).trimmed {
                     due.push((key, start, Arc::clone(partition.log(&state.storage))));
                 }

@@ -129,7 +129,9 @@ impl Cursor {
     }
 
     fn take(&mut self, log: &PartitionLog, max_bytes: usize) -> Result<Chunk, Error> {
-        let (mut records, mut bytes, first) = (Vec::new(), 0, self.position());
+        let mut records = Vec::new();
+        let mut bytes = 0;
+        let first = self.position();
         loop {
             if let Some(record) = self.decoded.front() {
                 bytes += size(record);
@@ -152,7 +154,8 @@ impl Cursor {
 
     /// Decodes the next batch. After an error, the cursor has not moved.
     fn decode_batch(&mut self, log: &PartitionLog) -> Result<(), DecodeError> {
-        let (offset, batches) = (self.position(), self.unread.batches.clone());
+        let offset = self.position();
+        let batches = self.unread.batches.clone();
         let Some(batch) = Batches::new(&batches).next().transpose()? else {
             self.unread = Unread::default();
             return Ok(());

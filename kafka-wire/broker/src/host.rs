@@ -55,12 +55,14 @@ impl Record {
         filter: &mut ReadCommitted,
         decompressor: &mut Decompressor,
     ) -> Result<Vec<Self>, DecodeError> {
-        let (batch, mut records) = (batch.without_crc_check(), Vec::new());
+        let batch = batch.without_crc_check();
+        let mut records = Vec::new();
         if !filter.reads(&batch, decompressor)? {
             return Ok(records);
         }
         for record in &batch.records(decompressor)? {
-            let (record, copy) = (record?, Bytes::copy_from_slice);
+            let record = record?;
+            let copy = Bytes::copy_from_slice;
             let headers =
                 record.headers.iter().map(|header| (copy(header.key), header.value.map(copy)));
             records.extend((record.offset >= offset).then(|| Self {
@@ -285,7 +287,8 @@ async fn read(
     };
 
     let mut records = Vec::new();
-    let (mut next, mut size) = (offset, 0);
+    let mut next = offset;
+    let mut size = 0;
     while next < end && (size < max_bytes || records.is_empty()) {
         let read = log.read(next..end, max_bytes.saturating_sub(size).min(READ), true).await?;
         let aborted = if only_committed { log.aborted(next..read.next).await? } else { Vec::new() };

@@ -170,7 +170,8 @@ impl Metadata {
         let delete = async {
             while let Some(topics) = self.next_to_delete() {
                 let was_sure = !self.storage.may_open_late();
-                let (mut ids, mut partitions) = (Vec::new(), Vec::new());
+                let mut ids = Vec::new();
+                let mut partitions = Vec::new();
                 for topic in topics {
                     let is_journal = is_internal(&topic.name);
                     ids.push(topic.id);

@@ -240,7 +240,8 @@ impl Config {
         let mut limits = self.limits.clone();
         let mut idle = BTreeSet::new();
         for (name, value) in defaults.chain(settings) {
-            let (name, value) = (name.trim(), value.trim());
+            let name = name.trim();
+            let value = value.trim();
             let of_groups = groups.set(name, value).map_err(invalid)?;
             let of_transactions = transactions.set(name, value).map_err(invalid)?;
             configs.fix("", name, value).map_err(refused)?;
@@ -283,7 +284,9 @@ impl Config {
         let rights = Rights { acls, custom: self.authorizer.clone() };
         let nodes = nodes.into_iter().map(|(node, _)| node).collect();
         let nodes = Nodes::new(nodes, selects_by_rack(&configs)?);
-        let (tuning, lease, skips_damage) = (self.testing.tuning, self.lease, self.skips_damage);
+        let tuning = self.testing.tuning;
+        let lease = self.lease;
+        let skips_damage = self.skips_damage;
         let storage = StorageSettings { limits, tuning, lease, skips_damage };
         let idle = idle.into_iter().map(String::from).collect();
         Ok(Checked { nodes, configs, storage, rights, groups, transactions, idle })

@@ -62,12 +62,14 @@ impl Broker {
 
         let clock = Arc::new(Clock::new(config.testing.simulated.clone()));
         let in_epoch = |epoch| {
-            let (store, clock) = (Arc::clone(&store), Arc::clone(&clock));
+            let store = Arc::clone(&store);
+            let clock = Arc::clone(&clock);
             Running(Arc::new(Storage::new(store, epoch, clock, checked.storage.clone())))
         };
 
         // No log can be read before it is opened in some epoch. The time is a good guess.
-        let (mut epoch, mut step) = (clock.wall().max(1).unsigned_abs(), 1);
+        let mut epoch = clock.wall().max(1).unsigned_abs();
+        let mut step = 1;
         let began = Instant::now();
         loop {
             let running = in_epoch(epoch);
@@ -103,7 +105,8 @@ impl Broker {
         config: &Config,
     ) -> Result<Self, Error> {
         let Checked { nodes, configs, rights, groups, transactions, .. } = checked;
-        let (storage, testing) = (&Arc::clone(&running.0), &config.testing);
+        let storage = &Arc::clone(&running.0);
+        let testing = &config.testing;
         let empty = State::new(Arc::clone(storage), nodes, configs, rights, testing.users.clone());
         let metadata = Metadata::new(empty.clone());
         persist(storage, || metadata.load(empty.clone())).await?;
@@ -166,7 +169,8 @@ impl Broker {
         producer_ids: &Arc<ProducerIds>,
         config: &Config,
     ) -> Self {
-        let (usage, gate) = (Usage::default(), Gate::new(metadata.storage.limits.server.clone()));
+        let usage = Usage::default();
+        let gate = Gate::new(metadata.storage.limits.server.clone());
         let groups = Arc::new(groups_of(&metadata, groups, usage.clone()));
         let transactions =
             Arc::new(transactions_of(&metadata, transactions, producer_ids, &groups));
@@ -174,7 +178,8 @@ impl Broker {
         let share_sessions = Arc::new(ShareSessions::new(&metadata));
         let housekeeping = Arc::new(Housekeeping::new(&metadata));
         let cleaner = Arc::new(Cleaner::new(&metadata, config.testing.cleaning));
-        let (work, memory) = (Work::new(), config.testing.memory.clone());
+        let work = Work::new();
+        let memory = config.testing.memory.clone();
         let max_bytes = config.limits.max_waiting_bytes;
         let validator = config.validator.clone().map(|it| Calls::new(it, max_bytes));
         let broker = Self(Arc::new(Parts {
@@ -201,8 +206,8 @@ impl Broker {
 
     fn tell_coordinators_of_topics(&self) {
         // Weak, because the coordinators own the metadata.
-        let (groups, transactions) =
-            (Arc::downgrade(&self.0.groups), Arc::downgrade(&self.0.transactions));
+        let groups = Arc::downgrade(&self.0.groups);
+        let transactions = Arc::downgrade(&self.0.transactions);
         let shares = Arc::downgrade(&self.0.shares);
         let listener = move |events: &[TopicEvent]| {
             let (Some(groups), Some(transactions)) = (groups.upgrade(), transactions.upgrade())

@@ -94,7 +94,8 @@ impl Broker {
     /// of partitions and committed offsets.
     #[must_use]
     pub fn status(&self) -> Status {
-        let (storage, meter) = (self.storage(), &self.0.meter);
+        let storage = self.storage();
+        let meter = &self.0.meter;
         let cached_bytes = storage.cache.lock().bytes();
         Status {
             has_lease: self.has_lease(),
@@ -145,7 +146,8 @@ impl Broker {
         for service in self.0.groups.services() {
             service.with(|groups, _| {
                 all.extend(groups.all_committed().map(|(group, topic, partition, offset)| {
-                    let (group, topic) = (group.clone(), topic.clone());
+                    let group = group.clone();
+                    let topic = topic.clone();
                     GroupOffset { group, topic, partition, offset, lag: None }
                 }));
             });

@@ -136,7 +136,8 @@ impl Controls {
     ) -> Boxed<'_, Result<Self, Error>> {
         Box::pin(async move {
             // No other broker can have this store.
-            let (store, mut config) = (MemoryStore::new(), config.with_lease(Duration::ZERO));
+            let store = MemoryStore::new();
+            let mut config = config.with_lease(Duration::ZERO);
             config.testing.cluster_id = Some(cluster_id.into());
             config.testing.memory = Some((store.clone(), max_bytes));
             config.testing.has_small_producer_ids = true;

@@ -137,7 +137,8 @@ impl Connection {
     /// Reads the next response, which must answer `call`.
     pub(crate) fn finish(&mut self, call: Call) -> Field {
         let Call { api, version, correlation_id, allowed } = call;
-        let (about, limit) = (format!("{} v{version}", name(api)), allowed + self.timeout);
+        let about = format!("{} v{version}", name(api));
+        let limit = allowed + self.timeout;
         let frame = self
             .read(limit)
             .unwrap_or_else(|error| broken(&format!("no answer to {about}"), &error, limit));

@@ -225,7 +225,9 @@ impl Field {
     fn count_is(&self, key: &str, value: &dyn ToValue, expected: usize) -> Vec<Self> {
         let found = self.filter(key, value);
         if found.len() != expected {
-            let (path, value, count) = (&self.path, value.to_value(), found.len());
+            let path = &self.path;
+            let value = value.to_value();
+            let count = found.len();
             fail(format!("{path}: expected {expected} with {key} {value}, got {count}"));
         }
         found

@@ -47,7 +47,10 @@ pub fn run_with(
     thread::scope(|scope| {
         let (sender, ended) = mpsc::channel();
         for _ in 0..options.jobs.min(rules.len()) {
-            let (sender, rules, next, target) = (sender.clone(), &rules, &next, &target);
+            let sender = sender.clone();
+            let rules = &rules;
+            let next = &next;
+            let target = &target;
             scope.spawn(move || {
                 while !interrupted.load(Ordering::Relaxed) {
                     let index = next.fetch_add(1, Ordering::Relaxed);
@@ -156,7 +159,8 @@ fn check(target: &Target<'_>, rule: &'static Rule) -> Option<Outcome> {
         let (result, exchange, setup) = loop {
             let session = Session::new(target, rule.api, version);
             let result = stop::catch(&mut || (rule.check)(&session));
-            let (exchange, setup) = (session.exchange.take(), session.step.take());
+            let exchange = session.exchange.take();
+            let setup = session.step.take();
             leftovers.extend(clean_up(&session));
 
             if setup.is_none() || !makes_clients_start_again(&result) || attempts == ATTEMPTS {

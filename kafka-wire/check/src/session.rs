@@ -220,7 +220,8 @@ impl<'a> Session<'a> {
     /// Repeats `part` until its expectations hold. Use it for a state that Kafka reaches after its
     /// answer, and judge the contents outside.
     pub(crate) fn eventually(&self, part: &dyn Fn() -> Field) -> Field {
-        let (mut patience, step) = (self.patience(), self.step.get());
+        let mut patience = self.patience();
+        let step = self.step.get();
         loop {
             let mut result = None;
             match stop::catch(&mut || result = Some(part())) {
@@ -338,7 +339,8 @@ fn permitted(response: Field, provoked: Option<ErrorCode>) -> Field {
 }
 
 pub(crate) fn address_of(node: &Field) -> String {
-    let (host, port) = (node.text("host"), node.int("port"));
+    let host = node.text("host");
+    let port = node.int("port");
     let is_bare_ipv6 = host.contains(':') && !host.starts_with('[');
     if is_bare_ipv6 { format!("[{host}]:{port}") } else { format!("{host}:{port}") }
 }

@@ -369,7 +369,8 @@ impl<T> Groups<T> {
             return self.resign();
         }
 
-        let (records, producer) = (std::mem::take(&mut cx.records), cx.producer.take());
+        let records = std::mem::take(&mut cx.records);
+        let producer = cx.producer.take();
         if !records.is_empty() && !self.resigned {
             self.outbox.store(|mark| Output::Store { records, producer, mark });
         }

@@ -247,7 +247,8 @@ pub const fn tagged_versions_are_flexible(
     if flexible.contains_range(tagged) {
         return None;
     }
-    let (key, syntax) = (decisive(field), parent.syntax);
+    let key = decisive(field);
+    let syntax = parent.syntax;
     let whose = whose(field, parent);
     let text = Text::new("only flexible versions have tags, and ").push(whose);
     if reached(flexible, tagged, parent).is_empty() {

@@ -70,7 +70,8 @@ impl Text {
     #[inline]
     pub fn fixes(&self) -> Vec<Fix<'_>> {
         let mut ends = self.separators().skip(1).map(|next| next.start);
-        let (mut fixes, mut is_elsewhere) = (Vec::<Fix<'_>>::new(), false);
+        let mut fixes = Vec::<Fix<'_>>::new();
+        let mut is_elsewhere = false;
         for &Mark { part, start, end } in self.marks.iter().flatten() {
             let edit = match part {
                 Part::Fix => {

@@ -41,7 +41,8 @@ const fn with(text: Text, digits: &[u8; LENGTH], syntax: Syntax) -> Text {
 #[inline]
 const fn is_base64(text: &str, other: bool) -> bool {
     let mut rest = text.as_bytes();
-    let (mut digits, mut padding) = (0, 0);
+    let mut digits = 0;
+    let mut padding = 0;
     while let [byte, others @ ..] = rest {
         match byte {
             b'A'..=b'Z' | b'a'..=b'z' | b'0'..=b'9' | b'-' | b'_' if padding == 0 => digits += 1,
@@ -74,7 +75,8 @@ const fn in_urls(text: &str) -> [u8; LENGTH] {
 #[inline]
 const fn from_hex(text: &str) -> Option<u128> {
     let mut rest = text.as_bytes();
-    let (mut digits, mut value) = (0, 0_u128);
+    let mut digits = 0;
+    let mut value = 0_u128;
     while let [byte, others @ ..] = rest {
         let digit = match byte {
             b'0'..=b'9' => *byte - b'0',

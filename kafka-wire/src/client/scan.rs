@@ -45,7 +45,8 @@ impl Scan<'_> {
         }
         if self.flexible {
             for _ in 0..self.uvarint()? {
-                let (_tag, size) = (self.uvarint()?, self.uvarint()?);
+                let _tag = self.uvarint()?;
+                let size = self.uvarint()?;
                 self.skip(size)?;
             }
         }

@@ -32,7 +32,8 @@ impl IdentityReceiver {
         received: &Received<R>,
     ) -> Result<ClientIdentity, IdentityError> {
         let header = &received.header;
-        let (api_key, version) = (header.request_api_key, header.request_api_version);
+        let api_key = header.request_api_key;
+        let version = header.request_api_version;
         let header_version = match R::position(api_key).and_then(|at| R::APIS.get(at)) {
             Some(api) => api.schema.header_version(version),
             None => api_key.request_header_version(version),

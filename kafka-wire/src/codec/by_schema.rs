@@ -45,7 +45,8 @@ impl<'de> Reader<'de> {
         field: &FieldSchema,
         read: impl FnOnce(&mut Self) -> Result<T, E>,
     ) -> Result<T, E> {
-        let (version, flexible) = (self.version(), self.is_flexible());
+        let version = self.version();
+        let flexible = self.is_flexible();
         self.set_version(version, field.is_compact(version, flexible));
         let value = read(self)?;
         self.set_version(version, flexible);

@@ -75,7 +75,8 @@ impl<W, S: Step<W>> Conversion<W, S> {
         index: u16,
         read: impl FnOnce(&mut W, &mut FieldReader<'de>),
     ) {
-        let (offset, mut wire) = (fields.reader.offset(), (self.default.make)());
+        let offset = fields.reader.offset();
+        let mut wire = (self.default.make)();
         read(&mut wire, fields);
         if fields.has_failed() {
             return;

@@ -112,7 +112,8 @@ impl<'de> FieldReader<'de> {
 
     /// Reads a field with its own flexible versions. `compact` says if this version is one of them.
     pub fn in_own_lengths(&mut self, compact: bool, read: impl FnOnce(&mut Self)) {
-        let (version, flexible) = (self.reader.version(), self.reader.is_flexible());
+        let version = self.reader.version();
+        let flexible = self.reader.is_flexible();
         self.reader.set_version(version, compact);
         read(self);
         self.reader.set_version(version, flexible);

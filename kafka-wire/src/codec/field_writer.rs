@@ -138,7 +138,8 @@ impl FieldWriter {
 
     /// Writes a field with its own flexible versions. `compact` says if this version is one of them.
     pub fn in_own_lengths(&mut self, compact: bool, write: impl FnOnce(&mut Self)) {
-        let (version, flexible) = (self.writer.version(), self.writer.is_flexible());
+        let version = self.writer.version();
+        let flexible = self.writer.is_flexible();
         self.writer.set_version(version, compact);
         write(self);
         self.writer.set_version(version, flexible);

@@ -302,7 +302,8 @@ impl<'de> Reader<'de> {
     /// field leaves the cursor in the version of that message.
     #[inline(always)]
     pub(super) fn keeping_version<R>(&mut self, read: impl FnOnce(&mut Self) -> R) -> R {
-        let (version, flexible) = (self.version, self.flexible);
+        let version = self.version;
+        let flexible = self.flexible;
         let result = read(self);
         self.set_version(version, flexible);
         result

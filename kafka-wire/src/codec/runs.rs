@@ -114,7 +114,8 @@ fn put_structs<'de, T: Codec<'de>>(elements: &[T], writer: &mut Writer) -> bool 
 /// which LLVM would vectorize.
 #[inline(always)]
 pub(super) fn put_numbers<'de, T: Codec<'de>>(elements: &[T], writer: &mut Writer) -> bool {
-    let (mut rest, mut put) = (elements, true);
+    let mut rest = elements;
+    let mut put = true;
     while let Some((four, others)) = rest.split_first_chunk::<4>() {
         if !put_some(four, writer) {
             return false;

@@ -208,7 +208,8 @@ macro_rules! string {
 
             #[inline(always)]
             fn encode(&self, writer: &mut Writer) -> Result<(), EncodeError> {
-                let ($text, flexible) = (self, writer.is_flexible());
+                let $text = self;
+                let flexible = writer.is_flexible();
                 writer.$put($inner, flexible)
             }
 

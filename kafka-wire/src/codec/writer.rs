@@ -243,7 +243,8 @@ impl Writer {
     /// its field leaves the cursor in the version of that message.
     #[inline(always)]
     pub(super) fn keeping_version<R>(&mut self, write: impl FnOnce(&mut Self) -> R) -> R {
-        let (version, flexible) = (self.version, self.flexible);
+        let version = self.version;
+        let flexible = self.flexible;
         let result = write(self);
         self.set_version(version, flexible);
         result

@@ -119,7 +119,8 @@ impl Committed<'_> {
     }
 
     fn violations(&self, open: &[&Difference]) -> String {
-        let (folder, accepted) = (self.folder.display(), self.folder.join(ACCEPTED));
+        let folder = self.folder.display();
+        let accepted = self.folder.join(ACCEPTED);
         let accepted = accepted.display();
         let count = match open.len() {
             1 => String::from("1 change breaks"),

@@ -18,7 +18,8 @@ impl Comparison<'_> {
     ) {
         let versions = within.both;
         self.name(old, new, versions, place);
-        let (was, is) = (old.versions.intersect(versions), new.versions.intersect(versions));
+        let was = old.versions.intersect(versions);
+        let is = new.versions.intersect(versions);
         let both = was.intersect(is);
         self.presence(old, new, within, place);
         self.tag(old, new, both, place);
@@ -54,7 +55,8 @@ impl Comparison<'_> {
     fn presence(&mut self, old: &OwnedField, new: &OwnedField, within: Within, place: &str) {
         let versions = within.both;
         let text = || format!("versions were {}, are {}", old.versions, new.versions);
-        let (was, is) = (old.versions.intersect(versions), new.versions.intersect(versions));
+        let was = old.versions.intersect(versions);
+        let is = new.versions.intersect(versions);
         let mut is_broken = false;
         for gone in without(was, is) {
             is_broken = true;
@@ -83,7 +85,8 @@ impl Comparison<'_> {
     }
 
     fn tag(&mut self, old: &OwnedField, new: &OwnedField, both: VersionRange, place: &str) {
-        let (was, is) = (old.tagged_versions.intersect(both), new.tagged_versions.intersect(both));
+        let was = old.tagged_versions.intersect(both);
+        let is = new.tagged_versions.intersect(both);
         for run in apart(was, is) {
             let text = match is.contains_range(run) {
                 true => "is tagged now, was positional",
@@ -102,8 +105,10 @@ impl Comparison<'_> {
     }
 
     fn nullability(&mut self, old: &OwnedField, new: &OwnedField, both: VersionRange, place: &str) {
-        let (was, is) = (old.nullable_versions, new.nullable_versions);
-        let (here, there) = (was.intersect(both), is.intersect(both));
+        let was = old.nullable_versions;
+        let is = new.nullable_versions;
+        let here = was.intersect(both);
+        let there = is.intersect(both);
         let has_marker = matches!(new.ty, OwnedType::Struct(_));
         let mut is_found = false;
         for run in without(here, there) {
@@ -159,7 +164,8 @@ impl Comparison<'_> {
     }
 
     fn default(&mut self, old: &OwnedField, new: &OwnedField, versions: VersionRange, place: &str) {
-        let (was, is) = (Meaning::of(old), Meaning::of(new));
+        let was = Meaning::of(old);
+        let is = Meaning::of(new);
         if was == is || versions.is_empty() {
             return;
         }

@@ -95,7 +95,8 @@ pub fn differences_from_kafka(own: &MessageSchema) -> Vec<Mismatch> {
     };
     let shared = own.versions.intersect(kafka.versions);
     if shared.is_empty() {
-        let (name, known) = (kafka.name(), kafka.versions);
+        let name = kafka.name();
+        let known = kafka.versions;
         return vec![of_message(format!(
             "Kafka's {name} has none of these versions; write `versions = \"{known}\"` or a part of that"
         ))];

@@ -45,7 +45,8 @@ pub(super) fn compare(old: &OwnedMessage, new: &OwnedMessage, unstable: bool) ->
 
 impl Comparison<'_> {
     fn message(&mut self) {
-        let (old, new) = (self.old, self.new);
+        let old = self.old;
+        let new = self.new;
         if old.versions.is_empty() && new.versions.is_empty() {
             return;
         }
@@ -106,7 +107,8 @@ impl Comparison<'_> {
 
     /// Compares header versions, unless flexibility changed: that difference is reported already.
     fn headers(&mut self, common: VersionRange) {
-        let (old, new) = (self.old, self.new);
+        let old = self.old;
+        let new = self.new;
         let mut changed: Option<(VersionRange, [Option<ApiVersion>; 2])> = None;
         for version in common.iter() {
             let headers = [old.header_version(version), new.header_version(version)];
@@ -135,7 +137,8 @@ impl Comparison<'_> {
 
     /// Compares the version ranges and returns the common versions.
     fn versions(&mut self) -> VersionRange {
-        let (old, new) = (self.old.versions, self.new.versions);
+        let old = self.old.versions;
+        let new = self.new.versions;
         let common = old.intersect(new);
         for gone in without(old, new) {
             if common.is_empty() {

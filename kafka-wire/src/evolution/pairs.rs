@@ -30,11 +30,14 @@ pub(super) fn pairs<'m>(
     let mut pairs = Pairs { old, new, found: Vec::new() };
     let by_name = |_, _, field: &OwnedField| Some(json_name(&field.schema_name));
     pairs.add(by_name, |pair| {
-        let (was, is) = (pair.old.versions, pair.new.versions);
-        let (was, is) = (was.intersect(versions), is.intersect(versions));
+        let was = pair.old.versions;
+        let is = pair.new.versions;
+        let was = was.intersect(versions);
+        let is = is.intersect(versions);
         was.is_empty() && is.is_empty() || !was.intersect(is).is_empty()
     });
-    let (mut old_places, mut new_places) = (Places::new(old), Places::new(new));
+    let mut old_places = Places::new(old);
+    let mut new_places = Places::new(new);
     let by_place = |side, number, field: &OwnedField| {
         let places = if side == Side::Old { &mut old_places } else { &mut new_places };
         let here = positional(field, versions);

@@ -28,7 +28,8 @@ impl Comparison<'_> {
         let old_paired: HashSet<usize> = pairs.iter().map(|pair| pair.numbers.0).collect();
         let partners: HashMap<usize, &OwnedField> =
             pairs.iter().map(|pair| (pair.numbers.1, pair.old)).collect();
-        let (old_tags, new_tags) = (by_tag(old), by_tag(new));
+        let old_tags = by_tag(old);
+        let new_tags = by_tag(new);
         let at = |name: &str| match place.is_empty() {
             true => name.to_owned(),
             false => format!("{place}.{name}"),
@@ -125,7 +126,8 @@ impl Comparison<'_> {
         let inversions = Inversions::new(&numbers);
         for place in order::moved(&numbers) {
             let Some((pair, versions)) = in_line.get(place) else { continue };
-            let (mut names, mut runs) = (Vec::new(), Vec::new());
+            let mut names = Vec::new();
+            let mut runs = Vec::new();
             for (other, others) in inversions.of(place).filter_map(|other| in_line.get(other)) {
                 let both = others.intersect(*versions);
                 if both.is_empty() {

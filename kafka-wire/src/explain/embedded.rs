@@ -73,7 +73,8 @@ impl<'a> Embedded<'a> {
     /// A request with its header. An Envelope in an Envelope is an error in Kafka's protocol.
     fn request(bytes: &'a [u8]) -> Option<Self> {
         let int16 = |at| bytes.get(at..)?.first_chunk().copied().map(i16::from_be_bytes);
-        let (key, version) = (ApiKey(int16(0)?), int16(2)?);
+        let key = ApiKey(int16(0)?);
+        let version = int16(2)?;
         let schema = request_schema(key).filter(|_| key != ApiKey::ENVELOPE)?;
         Some(Self::new(schema, version, Form::WithoutSize, bytes))
     }

@@ -155,7 +155,8 @@ fn layout(tree: &Tree<'_>) -> Vec<(usize, usize, usize)> {
 }
 
 fn new(tree: &Tree<'_>, form: Form, version: ApiVersion) -> Guess {
-    let (schema, evidence) = (tree.schema(), Evidence::of(tree));
+    let schema = tree.schema();
+    let evidence = Evidence::of(tree);
     let mut reasons = Vec::new();
     let mut points = evidence.points;
     if form == Form::Frame {

@@ -182,7 +182,8 @@ impl<'t, 'a> Search<'t, 'a> {
                     return Some(What::Secret);
                 }
                 let message = self.tree.schema().name();
-                let (options, enveloped) = (&self.context.options, self.context.enveloped);
+                let options = &self.context.options;
+                let enveloped = self.context.enveloped;
                 embedded(message, field.schema_name, bytes, self.protocol_type, enveloped, options)
                     .map(What::Message)
             }

@@ -148,7 +148,8 @@ impl RequestFrame {
         options: &DecodeOptions,
     ) -> Result<M, DecodeError> {
         check_message::<M>(&self.header, self.offset)?;
-        let (key, version) = (self.header.request_api_key, self.header.request_api_version);
+        let key = self.header.request_api_key;
+        let version = self.header.request_api_version;
         let mut reader = Reader::shared(&self.body, options);
         // For an unknown API, the body starts with the rest of the header.
         let read = header_version(key, version);
@@ -161,7 +162,8 @@ impl RequestFrame {
     /// rest of the header.
     #[cfg(feature = "gateway")]
     pub(crate) fn message_bytes(&self, schema: &MessageSchema) -> Result<Bytes, DecodeError> {
-        let (key, version) = (self.header.request_api_key, self.header.request_api_version);
+        let key = self.header.request_api_key;
+        let version = self.header.request_api_version;
         let options = DecodeOptions::new();
         let mut reader = Reader::shared(&self.body, &options);
         let header_version = header_version(key, version);

@@ -177,7 +177,8 @@ impl SendBuffer {
 
     /// Advances by `count` bytes in the chunk.
     fn skip(&mut self, count: usize) {
-        let (written, next) = (self.written, self.next);
+        let written = self.written;
+        let next = self.next;
         if let Some(segments) = self.writer.shared_mut()
             && let Some((at, bytes)) = segments.shared.get_mut(next)
             && *at == written

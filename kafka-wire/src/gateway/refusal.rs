@@ -117,7 +117,8 @@ impl<'a> Refusal<'a> {
         response_schema: &'static MessageSchema,
     ) -> Result<Option<ResponseFrame>, GatewayError> {
         let header = &request.header;
-        let (key, mut version) = (header.request_api_key, header.request_api_version);
+        let key = header.request_api_key;
+        let mut version = header.request_api_version;
         if key == ApiKey::API_VERSIONS && self.code == ErrorCode::UNSUPPORTED_VERSION {
             version = 0;
         }
@@ -155,7 +156,8 @@ impl<'a> Refusal<'a> {
         let mut buf = Vec::new();
         let mut broken = None;
         let written = Writer::append(&mut buf, |writer| {
-            let (limit, versions) = (options.frame_limit(), request.versions);
+            let limit = options.frame_limit();
+            let versions = request.versions;
             let rules = rules::rules(key, self.code);
             let mut answer = Answer { refusal: *self, rules, writer, version, versions, limit };
             match answer.message(response, request, body) {

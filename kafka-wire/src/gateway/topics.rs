@@ -218,7 +218,9 @@ impl Observed<'_> {
         around: Option<Uuid>,
     ) -> Result<(), DecodeError> {
         let fields = Fields::read(reader, structure)?;
-        let (mut id, mut name, mut code) = (None, None, ErrorCode::NONE);
+        let mut id = None;
+        let mut name = None;
+        let mut code = ErrorCode::NONE;
         for (field, mut value) in fields.iter() {
             let reader = &mut value.reader;
             match (entity(self.schema, self.has_table, structure, field), value.ty) {

@@ -48,7 +48,8 @@ impl<'a> Fields<'a> {
     pub(super) fn iter(&self) -> impl Iterator<Item = (&'static FieldSchema, Encoded<'a>)> {
         self.schema.fields.iter().zip(&self.starts).filter_map(|(field, start)| {
             let mut reader = start.clone()?;
-            let (version, flexible) = (reader.version(), reader.is_flexible());
+            let version = reader.version();
+            let flexible = reader.is_flexible();
             reader.set_version(version, field.is_compact(version, flexible));
             Some((field, Encoded { ty: field.ty, null: field.null(version), reader }))
         })

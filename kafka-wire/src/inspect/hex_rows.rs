@@ -47,7 +47,8 @@ impl<'a> Tree<'a> {
         let rows = self.bytes().chunks(WIDTH).enumerate();
         rows.map(|(row, mut bytes)| {
             let offset = row * WIDTH;
-            let (mut at, mut spans) = (offset, Vec::new());
+            let mut at = offset;
+            let mut spans = Vec::new();
             while let Some(&(part, end)) = ends.peek()
                 && !bytes.is_empty()
             {

@@ -41,8 +41,11 @@ impl<'a> Walker<'a> {
         while !batches.rest().is_empty() {
             match batches.next() {
                 Some(Ok(batch)) => {
-                    let (rows, depth, read) = (self.nodes.len(), self.depth(), self.read);
-                    let (capacity, before) = (self.nodes.capacity(), reader.clone());
+                    let rows = self.nodes.len();
+                    let depth = self.depth();
+                    let read = self.read;
+                    let capacity = self.nodes.capacity();
+                    let before = reader.clone();
                     let Err(error) = self.batch(reader, &batch) else { continue };
                     // If there is no room for all rows, there are none.
                     self.take_back(rows, depth, read);

@@ -184,7 +184,8 @@ impl<'a> Walker<'a> {
     ) -> Result<(), DecodeError> {
         let is_tree = self.is_tree();
         self.group(reader, role, Content::Rows, |walker, reader| {
-            let (mut count, mut cut) = (None, None);
+            let mut count = None;
+            let mut cut = None;
             walker.leaf(reader, Role::Length, |reader| {
                 count = match reader.count_of(element, null) {
                     Err(error) if is_tree => {

@@ -43,7 +43,8 @@ pub enum ErrorKind {
 impl Error {
     #[cold]
     pub(super) fn unexpected(expected: impl Into<String>, found: impl Into<String>) -> Self {
-        let (expected, found) = (expected.into(), found.into());
+        let expected = expected.into();
+        let found = found.into();
         let kind = ErrorKind::Unexpected { expected, found };
         Self(Box::new(Inner { kind, path: Path::default(), version: None }))
     }
@@ -98,14 +99,16 @@ impl Error {
 
 impl From<EncodeError> for Error {
     fn from(error: EncodeError) -> Self {
-        let (path, version) = (error.path().clone(), error.version());
+        let path = error.path().clone();
+        let version = error.version();
         Self(Box::new(Inner { kind: ErrorKind::Encode(error.kind()), path, version }))
     }
 }
 
 impl From<DecodeError> for Error {
     fn from(error: DecodeError) -> Self {
-        let (path, version) = (error.path().clone(), error.version());
+        let path = error.path().clone();
+        let version = error.version();
         Self(Box::new(Inner { kind: ErrorKind::Decode(error), path, version }))
     }
 }

@@ -39,7 +39,8 @@ pub(super) fn response(
     let data = body.slice_ref(data);
     let mut reader = Reader::shared(&data, &options);
     let response = ResponseFrame::read(&mut reader, request.api_key, request.version)?;
-    let (expected, received) = (request.correlation_id, response.header.correlation_id);
+    let expected = request.correlation_id;
+    let received = response.header.correlation_id;
     match received == expected {
         true => Ok(Some(response)),
         false => Err(PairingError::UnknownCorrelationId { expected, received }),

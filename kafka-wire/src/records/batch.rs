@@ -246,7 +246,8 @@ impl<'a> RecordBatch<'a> {
     /// # Errors
     /// If it does not match the bytes.
     pub fn verify_crc(&self) -> Result<(), DecodeError> {
-        let (stored, computed) = (self.crc(), self.computed_crc());
+        let stored = self.crc();
+        let computed = self.computed_crc();
         if computed == stored {
             return Ok(());
         }

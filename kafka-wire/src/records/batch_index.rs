@@ -66,14 +66,16 @@ impl BatchIndex {
 
     /// Adds a batch after the others, with its assigned offsets.
     pub fn push(&mut self, batch: &ValidatedBatch) {
-        let (last_offset, max_timestamp) = (batch.last_offset(), batch.max_timestamp());
+        let last_offset = batch.last_offset();
+        let max_timestamp = batch.max_timestamp();
         self.add(Entry { last_offset, max_timestamp, end: self.size() + batch.size() });
     }
 
     /// Same as [`push`](Self::push), for a batch that is in a log already or that the broker built,
     /// such as a transaction's marker. It trusts the timestamp in the batch's header.
     pub fn push_stored(&mut self, batch: &RecordBatch<'_>) {
-        let (last_offset, max_timestamp) = (batch.last_offset(), batch.max_timestamp());
+        let last_offset = batch.last_offset();
+        let max_timestamp = batch.max_timestamp();
         self.add(Entry { last_offset, max_timestamp, end: self.size() + batch.size() });
     }
 

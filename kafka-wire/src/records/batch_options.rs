@@ -183,7 +183,8 @@ impl BatchOptions {
     ) -> Result<[u8; 61], EncodeError> {
         self.check()?;
         if self.magic < 2 {
-            let (what, magic) = ("batches without records", self.magic);
+            let what = "batches without records";
+            let magic = self.magic;
             return Err(BuildErrorKind::NotInMagic { what, magic }.into());
         }
         let last_offset_delta = self.offset_delta(last_offset)?;

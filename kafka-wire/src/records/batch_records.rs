@@ -140,7 +140,8 @@ impl<'a> BatchRecords<'a> {
 
     /// Checks that the bytes can contain as many records as a batch of magic 2 claims.
     fn check_count(&mut self) -> Result<(), DecodeError> {
-        let (count, remaining) = (self.batch.header.records_count, self.bytes.len());
+        let count = self.batch.header.records_count;
+        let remaining = self.bytes.len();
         let offset = self.batch.offset + at::RECORDS_COUNT;
         match usize::try_from(count) {
             Ok(count) if count <= remaining / SMALLEST_RECORD => self.count = count,
@@ -197,7 +198,8 @@ impl<'a> BatchRecords<'a> {
             true => self.bytes.len(),
             false => self.batch.offset + self.batch.size(),
         };
-        let (batch, decompressed) = (self.batch.index, self.decompressed);
+        let batch = self.batch.index;
+        let decompressed = self.decompressed;
         let place = Place { end, batch, count: self.count, decompressed };
         RecordIter::new(self.bytes, self.layout, place)
     }
@@ -229,7 +231,8 @@ impl<'a> BatchRecords<'a> {
     /// If an offset is wrong, or if reading the records fails.
     pub fn verify_offsets(&self) -> Result<(), DecodeError> {
         let mut records = self.iter();
-        let (mut least, most) = (self.base_offset(), self.batch.last_offset());
+        let mut least = self.base_offset();
+        let most = self.batch.last_offset();
         loop {
             let start = records.byte_offset();
             let Some(record) = records.next() else { return Ok(()) };
@@ -271,7 +274,8 @@ impl<'a> BatchRecords<'a> {
 }
 
 fn contains(whole: &[u8], part: &[u8]) -> bool {
-    let (whole, part) = (whole.as_ptr_range(), part.as_ptr_range());
+    let whole = whole.as_ptr_range();
+    let part = part.as_ptr_range();
     whole.start <= part.start && part.end <= whole.end
 }
 

@@ -153,7 +153,8 @@ impl RecordBatchBuilder {
         let offset = self.next_offset();
         let [high, low] = kind.0.to_be_bytes();
         let key = [0, 0, high, low];
-        let (key, value) = (Some(&key[..]), Some(value));
+        let key = Some(&key[..]);
+        let value = Some(value);
         let headers = RecordHeaders::default();
         self.put(&Record { offset, timestamp, key, value, headers }, true)?;
         Ok(offset)
@@ -194,7 +195,8 @@ impl RecordBatchBuilder {
     #[inline]
     fn deltas(&self, record: &Record<'_>) -> Result<Deltas, BuildErrorKind> {
         let offset = self.checked_offset_delta(record)?;
-        let (timestamp, base_timestamp) = (record.timestamp, self.base_timestamp);
+        let timestamp = record.timestamp;
+        let base_timestamp = self.base_timestamp;
         match timestamp.checked_sub(base_timestamp) {
             Some(timestamp) => Ok(Deltas { offset, timestamp }),
             None => Err(BuildErrorKind::TimestampRange { timestamp, base_timestamp }),
@@ -333,7 +335,8 @@ impl RecordBatchBuilder {
     /// # Errors
     /// If `offset` is below the last record's, or impossible in this batch.
     pub fn set_last_offset(&mut self, offset: i64) -> Result<(), EncodeError> {
-        let (magic, what) = (self.options.magic, "a last offset of their own");
+        let magic = self.options.magic;
+        let what = "a last offset of their own";
         let delta = self.options.offset_delta(offset)?;
         if magic < 2 {
             return Err(BuildErrorKind::NotInMagic { what, magic }.into());

@@ -56,7 +56,8 @@ impl Base {
         };
         let sum = self.timestamp.checked_add(deltas.timestamp);
         let Some(timestamp) = self.append_time.or(sum) else {
-            let (base_timestamp, timestamp_delta) = (self.timestamp, deltas.timestamp);
+            let base_timestamp = self.timestamp;
+            let timestamp_delta = deltas.timestamp;
             return Err(RecordsErrorKind::TimestampOverflow { base_timestamp, timestamp_delta });
         };
         let Deltas { key, value, headers, .. } = deltas;
@@ -68,7 +69,8 @@ impl Inner {
     fn record<'r>(&self, message: Message<'r>) -> Result<Record<'r>, RecordsErrorKind> {
         let Message { offset, magic, timestamp, key, value } = message;
         let Some(offset) = self.base.checked_add(offset) else {
-            let (base_offset, offset_delta) = (self.base, offset);
+            let base_offset = self.base;
+            let offset_delta = offset;
             return Err(RecordsErrorKind::OffsetOverflow { base_offset, offset_delta });
         };
         let timestamp = self.append_time.filter(|_| magic > 0).unwrap_or(timestamp);

@@ -40,7 +40,8 @@ pub(crate) fn message<'a>(
     let offset = i64::from_be_bytes(cursor.array()?);
     trace.at(Part::Size, cursor.remaining());
     let size = size(&mut cursor)?;
-    let (body, rest) = (cursor.take(size)?, cursor);
+    let body = cursor.take(size)?;
+    let rest = cursor;
     let mut cursor = Cursor::new(body);
     let mut at = |part, cursor: Cursor<'_>| trace.at(part, cursor.remaining() + rest.remaining());
     at(Part::Crc, cursor);
@@ -82,7 +83,8 @@ pub(crate) fn message<'a>(
 
 /// A message's size, which counts the bytes after it.
 fn size(cursor: &mut Cursor<'_>) -> Result<usize, DecodeErrorKind> {
-    let (length, least) = (i32::from_be_bytes(cursor.array()?), LEAST_LENGTH);
+    let length = i32::from_be_bytes(cursor.array()?);
+    let least = LEAST_LENGTH;
     match usize::try_from(length) {
         Ok(size) if length >= least => Ok(size),
         _ => Err(RecordsErrorKind::BatchLength { length, least }.into()),

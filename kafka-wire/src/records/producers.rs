@@ -102,11 +102,13 @@ impl ProducerSequences {
         batch: &ValidatedBatch,
         base_offset: i64,
     ) -> Result<Sequence, ErrorCode> {
-        let (id, epoch) = (batch.producer_id(), batch.producer_epoch());
+        let id = batch.producer_id();
+        let epoch = batch.producer_epoch();
         if id < 0 {
             return Ok(Sequence::Next);
         }
-        let (base_sequence, last_sequence) = (batch.base_sequence(), batch.last_sequence());
+        let base_sequence = batch.base_sequence();
+        let last_sequence = batch.last_sequence();
         let is_new = !self.by_id.contains_key(&id);
         let producer = self.by_id.entry(id);
         let producer =

@@ -28,7 +28,8 @@ impl Included {
     /// The number of APIs in the variants before `end`, including those that are replaced.
     #[inline]
     pub const fn count(self, end: usize) -> usize {
-        let (mut count, mut index) = (0, 0);
+        let mut count = 0;
+        let mut index = 0;
         while index < end {
             count += if self.is_enum(index) { self.apis[index].len() } else { 1 };
             index += 1;
@@ -40,7 +41,8 @@ impl Included {
     #[inline]
     pub const fn flatten<const COUNT: usize>(self, own: &[RequestApi]) -> [RequestApi; COUNT] {
         let mut all = [RequestApi::new((NAMELESS, NAMELESS), None); COUNT];
-        let (mut filled, mut index) = (0, 0);
+        let mut filled = 0;
+        let mut index = 0;
         while index < own.len() {
             assert!(
                 self.is_enum(index) || !own[index].schema.versions.is_empty(),

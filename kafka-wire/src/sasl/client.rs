@@ -194,7 +194,8 @@ impl<M: ClientMechanism> Client<M> {
             State::Token(call) => {
                 let response = call.decode(&requests.handle_frame(frame)?)?;
                 if response.error_code.is_error() {
-                    let (error_code, message) = (response.error_code, response.error_message);
+                    let error_code = response.error_code;
+                    let message = response.error_message;
                     return Err(SaslError::Refused { error_code, message });
                 }
                 let lifetime = u64::try_from(response.session_lifetime_ms).unwrap_or(0);

@@ -252,7 +252,8 @@ const fn kafka_type(ty: FieldType) -> Type {
 /// `R::Response` is not a response, rustc already reports it at the attribute.
 #[track_caller]
 pub const fn check_pair<R: Request>() {
-    let (request, response) = (R::SCHEMA, R::Response::SCHEMA);
+    let request = R::SCHEMA;
+    let response = R::Response::SCHEMA;
     if !matches!(response.kind, MessageKind::Response) {
         return;
     }
@@ -283,7 +284,8 @@ pub const fn check_pair<R: Request>() {
         }
         panic(&text.push(" if that struct is yours, or name the response of the same API"));
     }
-    let (asked, answered) = (request.versions, response.versions);
+    let asked = request.versions;
+    let answered = response.versions;
     if let Some(text) =
         no_common_version((request.root.name, asked), (response.root.name, answered))
     {
@@ -360,7 +362,8 @@ const fn is_told_before(message: &MessageSchema, walk: &Walk<'_>, mistake: &Mist
 
 #[inline]
 const fn is_same_name(one: &str, other: &str) -> bool {
-    let (mut one, mut other) = (one.as_bytes(), other.as_bytes());
+    let mut one = one.as_bytes();
+    let mut other = other.as_bytes();
     loop {
         match (one, other) {
             ([a, one_rest @ ..], [b, other_rest @ ..]) if *a == *b => {

@@ -25,7 +25,9 @@ pub(crate) const fn min_size(schema: &StructSchema, version: i16, flexible: bool
 #[inline]
 pub(crate) const fn largest_min_size(schema: &StructSchema, flexible: bool) -> (u32, bool) {
     // The byte for the number of tagged fields.
-    let (mut size, mut exact, mut has_bytes) = (flexible as u32, true, flexible);
+    let mut size = flexible as u32;
+    let mut exact = true;
+    let mut has_bytes = flexible;
     let mut rest = schema.fields;
     while let [field, others @ ..] = rest {
         rest = others;

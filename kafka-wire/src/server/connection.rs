@@ -296,7 +296,8 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
     /// decoded again.
     #[cold]
     fn charge_decoded(&mut self, request: &mut InFlight<'a>, cx: &Context<'_>) -> bool {
-        let (frame, bytes) = (&request.asked.frame, request.bytes());
+        let frame = &request.asked.frame;
+        let bytes = request.bytes();
         let mut charge = request.charge.take().unwrap_or_else(|| {
             let share = match self.authentication_deadline {
                 Some(_) => Share::Login,

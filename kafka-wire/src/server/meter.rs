@@ -56,7 +56,8 @@ fn error_of(asked: &Asked<'_>, outcome: &Outcome) -> Option<ErrorCode> {
     } else if outcome.is_token() {
         None
     } else {
-        let (schema, version) = (asked.api.response, asked.version);
+        let schema = asked.api.response;
+        let version = asked.version;
         // Without a body, the connection closes.
         let Some(body) = outcome.body(version) else {
             return Some(ErrorCode::UNKNOWN_SERVER_ERROR);

@@ -69,7 +69,8 @@ impl Pool {
     /// A quarter of an empty pool, and a 64th if half is free. It falls so steeply that a thousand
     /// responses that nobody reads leave room for the next.
     fn grant(&self) -> usize {
-        let (size, free) = (self.size as u128, self.size.saturating_sub(self.used()) as u128);
+        let size = self.size as u128;
+        let free = self.size.saturating_sub(self.used()) as u128;
         let grant = (0..4).fold(size / 4, |bytes, _| bytes * free / size);
         usize::try_from(grant).unwrap_or(usize::MAX).max(LEAST_GRANTED)
     }

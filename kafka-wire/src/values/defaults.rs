@@ -17,8 +17,8 @@ pub(super) fn check(
     place: &str,
 ) -> Result<(), String> {
     for field in schema.fields {
-        let (place, versions) =
-            (format!("{place}.{}", field.name), versions.intersect(field.versions));
+        let place = format!("{place}.{}", field.name);
+        let versions = versions.intersect(field.versions);
         if versions.is_empty() {
             continue;
         }

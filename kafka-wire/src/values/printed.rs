@@ -23,8 +23,8 @@ pub(super) fn change(
     schema: &StructSchema,
     version: ApiVersion,
 ) -> Option<String> {
-    let (before, after) =
-        (nodes(&before.lines().collect::<Vec<_>>()), nodes(&after.lines().collect::<Vec<_>>()));
+    let before = nodes(&before.lines().collect::<Vec<_>>());
+    let after = nodes(&after.lines().collect::<Vec<_>>());
     change_in(&before, &after, schema, version, schema.name)
 }
 

@@ -109,7 +109,8 @@ pub fn assert_round_trip_keeps<M: KafkaMessage + Codec<'static> + PartialEq + De
         if before == after {
             return Ok(());
         }
-        let (old, new) = (format!("{before:#?}"), format!("{after:#?}"));
+        let old = format!("{before:#?}");
+        let new = format!("{after:#?}");
         // A value with NaN does not equal itself.
         if old == new && before.eq(before) {
             return Err("it changes in a part that `Debug` does not show".into());
@@ -132,7 +133,8 @@ fn assert_each<M: KafkaMessage + Codec<'static>>(
     compare: impl Fn(&M, &M, ApiVersion) -> Result<(), String>,
 ) {
     assert_defaults(M::SCHEMA);
-    let (name, versions) = (M::SCHEMA.name(), M::SCHEMA.versions);
+    let name = M::SCHEMA.name();
+    let versions = M::SCHEMA.versions;
     let mut values = values.into_iter().enumerate().peekable();
     assert!(values.peek().is_some(), "there is no {name} to test");
 
@@ -157,7 +159,8 @@ fn generated_round_trips<M: KafkaMessage + Codec<'static>>(
     values: &mut Values,
     version: ApiVersion,
 ) -> Result<(), String> {
-    let (mut passed, mut refusal) = (0, String::new());
+    let mut passed = 0;
+    let mut refusal = String::new();
     for _ in 0..ATTEMPTS {
         let bytes = values.bytes(M::SCHEMA, version);
         let bytes = bytes.map_err(|error| format!("the schema cannot write it: {error}"))?;
@@ -208,7 +211,8 @@ fn round_trip<M: KafkaMessage + Codec<'static>>(
 
     let offset = bytes.iter().zip(&again).take_while(|(before, after)| before == after).count();
     let excerpt = |bytes: &[u8]| bytes.iter().skip(offset).take(8).copied().collect::<Vec<_>>();
-    let (before, after) = (excerpt(bytes), excerpt(&again));
+    let before = excerpt(bytes);
+    let after = excerpt(&again);
     Err(Failure::Wrong(format!(
         "its bytes change at offset {offset}, from {before:02x?} to {after:02x?}"
     )))

@@ -80,7 +80,8 @@ where
     type Strategy = BoxedStrategy<Self>;
 
     fn arbitrary_with((): ()) -> Self::Strategy {
-        let (oldest, newest) = (M::SCHEMA.versions.min(), M::SCHEMA.versions.max());
+        let oldest = M::SCHEMA.versions.min();
+        let newest = M::SCHEMA.versions.max();
         // Integers shrink towards the first end of their range.
         let versions = (0..=newest.saturating_sub(oldest)).prop_map(move |back| newest - back);
         (versions, data())

@@ -236,7 +236,8 @@ impl Fault {
 
     /// Waits until it has fired this many times.
     pub fn wait(&self, times: usize) -> Wait<()> {
-        let (mut fired, fault) = (self.state.fired.subscribe(), self.clone());
+        let mut fired = self.state.fired.subscribe();
+        let fault = self.clone();
         // The handle in `describe` keeps the sender alive, so this does not fail.
         let until = async move { drop(fired.wait_for(|fired| *fired >= times).await) };
         let describe = move || match fault.fired() {
@@ -287,7 +288,8 @@ impl Fault {
 
     /// Its name, its warning, and the latest requests of its API, or else of any API.
     fn explain(&self) -> String {
-        let (summary, choice) = (self.summary(), &self.state.choice);
+        let summary = self.summary();
+        let choice = &self.state.choice;
         let warning = self.warning().map(|text| format!("warning: {text}\n")).unwrap_or_default();
 
         let is_of_api =

@@ -28,7 +28,8 @@ impl RefUnwindSafe for Scene {}
 impl Scene {
     /// If there is no such node, the error says which there are.
     pub(crate) fn check_node(&self, node: i32) -> Result<i32, String> {
-        let (first, last) = (self.nodes.start(), self.nodes.end());
+        let first = self.nodes.start();
+        let last = self.nodes.end();
         match self.nodes.contains(&node) {
             true => Ok(node),
             false => Err(format!("there is no node {node}; the ids are {first} to {last}")),

@@ -47,7 +47,8 @@ pub(crate) struct Port {
 impl Runtime {
     pub(crate) fn start() -> io::Result<Self> {
         let runtime = runtime::Builder::new_current_thread().enable_io().enable_time().build()?;
-        let (handle, (stop, stopped)) = (runtime.handle().clone(), oneshot::channel());
+        let handle = runtime.handle().clone();
+        let (stop, stopped) = oneshot::channel();
         let thread = thread::Builder::new().name("kafka-test-cluster".into());
         let thread = thread.spawn(move || drop(runtime.block_on(stopped)))?;
         Ok(Self { handle, running: Some((stop, thread)) })

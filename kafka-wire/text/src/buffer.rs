@@ -166,7 +166,9 @@ pub fn lend<R, E>(
     vec: &mut Vec<u8>,
     write: impl FnOnce(Buffer) -> (Buffer, Result<R, E>),
 ) -> Result<R, E> {
-    let (start, capacity, length) = (vec.as_mut_ptr(), vec.capacity(), vec.len());
+    let start = vec.as_mut_ptr();
+    let capacity = vec.capacity();
+    let length = vec.len();
     let place: *mut Vec<u8> = vec;
     let lent = Lent(place);
     let (buffer, result) = write(Buffer { start, capacity, length });

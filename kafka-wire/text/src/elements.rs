@@ -42,7 +42,8 @@ pub fn fill_defaults<T: Default>(
 /// If the vector is full. The element is then leaked, so that its destructor is not compiled here.
 #[inline(always)]
 pub fn push_in_capacity<T>(elements: &mut Vec<T>, element: T) {
-    let (element, length) = (ManuallyDrop::new(element), elements.len());
+    let element = ManuallyDrop::new(element);
+    let length = elements.len();
     assert!(length < elements.capacity());
     // SAFETY: the capacity exceeds the length.
     let place = unsafe { elements.as_mut_ptr().add(length) };

@@ -127,7 +127,8 @@ impl Text {
         let Some(room) = buf.first_room(SIZE + BLOCK) else { return false };
         // SAFETY: the room has at least as many bytes, and nothing else refers to it.
         unsafe { room.copy_from_nonoverlapping(size(tag - 1).as_ptr(), SIZE) };
-        let (text, room) = (from_ref(self).cast::<u8>(), room.wrapping_add(SIZE));
+        let text = from_ref(self).cast::<u8>();
+        let room = room.wrapping_add(SIZE);
         // SAFETY: the room has as many bytes left, and inline text initializes all of its bytes.
         unsafe { room.copy_from_nonoverlapping(text, BLOCK) };
         // SAFETY: the room suffices for `SIZE` and at most `INLINE` bytes, which are initialized.

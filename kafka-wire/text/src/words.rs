@@ -59,7 +59,8 @@ pub(crate) fn all(bytes: &[u8]) -> [u64; 3] {
 fn below_word(bytes: &[u8]) -> u64 {
     match (bytes.first_chunk(), bytes.last_chunk()) {
         (Some(first), Some(last)) => {
-            let (first, last) = (u32::from_le_bytes(*first), u32::from_le_bytes(*last));
+            let first = u32::from_le_bytes(*first);
+            let last = u32::from_le_bytes(*last);
             u64::from(first) | u64::from(last) << (8 * (bytes.len() - 4))
         }
         _ => 0,

@@ -49,7 +49,8 @@ fn problem(outcome: &Outcome) -> Option<(&'static str, String)> {
 fn case(outcome: &Outcome, verbose: bool) -> String {
     let mut content = String::new();
     if let Some((element, message)) = problem(outcome) {
-        let (message, details) = (escaped(&message), escaped(&details(outcome, verbose)));
+        let message = escaped(&message);
+        let details = escaped(&details(outcome, verbose));
         content += &format!(r#"<{element} message="{message}">{details}</{element}>"#);
     }
     if !outcome.leftovers.is_empty() {
@@ -57,7 +58,8 @@ fn case(outcome: &Outcome, verbose: bool) -> String {
         content += &format!("<system-err>could not remove {names}</system-err>");
     }
 
-    let (area, name) = (area(outcome), outcome.rule.name());
+    let area = area(outcome);
+    let name = outcome.rule.name();
     format!(r#"    <testcase classname="{area}" name="{name}">{content}</testcase>"#)
 }
 

@@ -154,7 +154,9 @@ fn options(args: &Args) -> io::Result<Options> {
 
 fn list(args: &Args, options: &Options) -> io::Result<bool> {
     for rule in kafka_check::rules(options)? {
-        let (name, sentence, since) = (rule.name(), rule.sentence(), since(rule));
+        let name = rule.name();
+        let sentence = rule.sentence();
+        let since = since(rule);
         program::say(&if args.json {
             json!({ "check": name, "api": rule.api(), "rule": sentence, "since": since })
                 .to_string()

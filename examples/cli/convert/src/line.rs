@@ -115,7 +115,8 @@ fn agree(by_schema: &[u8], derived: &[u8]) -> Result<()> {
     if by_schema == derived {
         return Ok(());
     }
-    let (by_schema, derived) = (hex::encode(by_schema), hex::encode(derived));
+    let by_schema = hex::encode(by_schema);
+    let derived = hex::encode(derived);
     Err(format!("by the schema: {by_schema}; in the derived codec: {derived}").into())
 }
 

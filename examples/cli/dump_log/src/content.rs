@@ -50,7 +50,8 @@ impl Content {
     /// Decodes `record` if its batch or its topic tells its type.
     pub(crate) fn read(record: &Record<'_>, origin: Origin<'_>) -> Self {
         let Origin { topic, is_control, is_damaged, show_secrets } = origin;
-        let (key, value) = (record.key, record.value.unwrap_or_default());
+        let key = record.key;
+        let value = record.value.unwrap_or_default();
         let is_secret = !show_secrets
             && match is_damaged {
                 true => !Secrets::in_damaged_record(topic, key, value).is_empty(),

@@ -71,7 +71,8 @@ pub(crate) fn batches(
                 continue;
             }
         }
-        let (is_control, is_damaged) = (batch.is_control(), checked.is_err());
+        let is_control = batch.is_control();
+        let is_damaged = checked.is_err();
         let origin = Origin { topic, is_control, is_damaged, show_secrets: args.show_secrets };
         out.batch(position, &batch, is_damaged).map_err(Stopped::Write)?;
         let read = records(&batch, origin, &mut decompressor, &mut counts, out);

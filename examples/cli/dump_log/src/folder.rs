@@ -12,14 +12,16 @@ pub(crate) fn files(
     given: &[PathBuf],
     only: Option<Kind>,
 ) -> (Vec<PathBuf>, Vec<(PathBuf, io::Error)>) {
-    let (mut files, mut errors) = (Vec::new(), Vec::new());
+    let mut files = Vec::new();
+    let mut errors = Vec::new();
     for path in given {
         if !path.is_dir() {
             files.push(path.clone());
             continue;
         }
         let before = files.len() + errors.len();
-        let (mut left, mut seen) = (vec![path.clone()], HashSet::new());
+        let mut left = vec![path.clone()];
+        let mut seen = HashSet::new();
         while let Some(path) = left.pop() {
             if path.is_dir() {
                 match entries(&path, &mut seen) {

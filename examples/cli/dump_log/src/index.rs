@@ -107,7 +107,8 @@ pub(crate) fn entries(
         _ => 34,
     };
     let mut log = Log::beside(path).map_err(Stopped::Read)?;
-    let (mut count, mut before) = (0, None);
+    let mut count = 0;
+    let mut before = None;
     while !out.is_full() {
         let at = count * size;
         let located = |text| format!("{text} (the entry begins at byte {at})");

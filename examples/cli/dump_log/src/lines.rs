@@ -35,7 +35,8 @@ pub(crate) fn batch_text(position: u64, batch: &RecordBatch<'_>) -> String {
         text += &format!(", epoch {}", batch.partition_leader_epoch());
     }
     if batch.producer_id() >= 0 {
-        let (id, epoch) = (batch.producer_id(), batch.producer_epoch());
+        let id = batch.producer_id();
+        let epoch = batch.producer_epoch();
         text += &format!(", producer {id} epoch {epoch} sequence {}", batch.base_sequence());
     }
     for (is_set, word) in

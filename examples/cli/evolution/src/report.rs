@@ -49,7 +49,8 @@ impl Report<'_> {
         section("Different:", self.fine().map(ToString::to_string).collect());
         let keys = self.open().map(|it| format!("{}: the reason", it.key()));
         section("To accept intended changes, add to the file of --accepted:", keys.collect());
-        let (open, all) = (self.open().count(), self.violations().count());
+        let open = self.open().count();
+        let all = self.violations().count();
         out + &format!(
             "{open} broken, {} accepted, {} other differences (level {})",
             all - open,

@@ -71,7 +71,8 @@ fn described(guess: &Guess) -> String {
 
 /// The command-line options for a guess.
 pub(crate) fn options(guess: &Guess) -> String {
-    let (schema, version) = (guess.schema, guess.versions.max());
+    let schema = guess.schema;
+    let version = guess.versions.max();
     let api = |suffix: &str| schema.name().trim_end_matches(suffix).to_owned();
     let form = match guess.form {
         Form::Frame | Form::Body if guess.form == default_form(guess) => String::new(),

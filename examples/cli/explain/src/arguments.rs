@@ -178,7 +178,8 @@ impl Args {
         };
         match (self.version, says_version) {
             (Some(version), _) if !schema.versions.contains(version) => {
-                let (name, versions) = (schema.name(), schema.versions);
+                let name = schema.name();
+                let versions = schema.versions;
                 Err(format!("{name} has no version {version}; it has {versions}"))
             }
             (None, false) => Err(format!(

@@ -49,7 +49,8 @@ pub(crate) fn show(
 ) -> io::Result<bool> {
     let connections = BTreeMap::new();
     let mut report = Report { wanted, scope, out, connections, has_frames: false, is_whole: true };
-    let (mut capture, mut unread_links) = (Capture::default(), BTreeSet::new());
+    let mut capture = Capture::default();
+    let mut unread_links = BTreeSet::new();
     loop {
         let packet = match packets.receiver.try_recv() {
             Ok(packet) => Ok(packet),

@@ -31,7 +31,8 @@ pub(crate) fn show(
     {
         out.line(&format!("a PROXY protocol header of {length} bytes"))?;
     }
-    let (mut is_whole, mut start) = (true, 0);
+    let mut is_whole = true;
+    let mut start = 0;
     while ahead.fill(1)? {
         let end = match stated {
             Stated::Batches => ahead.batches()?,
@@ -65,7 +66,8 @@ fn is_framed(stated: Stated) -> bool {
 /// Finds the message and version of a request frame.
 fn request(frame: &[u8]) -> Option<(&'static MessageSchema, ApiVersion)> {
     let int16 = |at| frame.get(at..)?.first_chunk().copied().map(i16::from_be_bytes);
-    let (key, version) = (int16(4)?, int16(6)?);
+    let key = int16(4)?;
+    let version = int16(6)?;
     let schema = request_schema(ApiKey(key))?;
     let is_known = schema.versions.contains(version) || (0..100).contains(&version);
     is_known.then_some((schema, version))

@@ -92,7 +92,8 @@ impl Document {
         for row in view.rows() {
             let (heading, inner) = match view.enter(row) {
                 Some(Inner::Message(message, inner)) => {
-                    let (schema, version) = (message.schema.name(), message.version);
+                    let schema = message.schema.name();
+                    let version = message.version;
                     (format!("{schema} v{version} in {} of {around}", row.node.name()), inner)
                 }
                 Some(Inner::Records(inner)) => (format!("decompressed records of {around}"), inner),

@@ -148,7 +148,8 @@ fn unzipped(reader: Reader) -> io::Result<(Vec<u8>, Reader)> {
 
 /// Reads the bytes that are at hand, without waiting for more than a few.
 fn peek(mut reader: Reader) -> io::Result<(Vec<u8>, Reader)> {
-    let (mut head, mut buffer) = (Vec::new(), [0; 4096]);
+    let mut head = Vec::new();
+    let mut buffer = [0; 4096];
     while head.len() < SNIFFED {
         match reader.read(&mut buffer) {
             // A terminal would wait for input again.

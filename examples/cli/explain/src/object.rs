@@ -91,7 +91,8 @@ fn with_tree(out: &mut impl Write, object: Value, view: &View<'_>) -> io::Result
     }
     out.write_all(b"]")?;
     if let Some(error) = view.tree.error() {
-        let (path, offset) = (error.path().to_string(), view.start + error.offset());
+        let path = error.path().to_string();
+        let offset = view.start + error.offset();
         key(out, "error", &json!({ "text": error_text(error), "path": path, "offset": offset }))?;
     }
     out.write_all(b"}")
@@ -121,7 +122,8 @@ fn row(out: &mut impl Write, row: Row<'_>, view: &View<'_>) -> io::Result<()> {
         out.write_all(b",\"inside\":")?;
         match inner {
             Inner::Message(message, view) => {
-                let (name, form) = (message.schema.name(), form_name(message.form));
+                let name = message.schema.name();
+                let form = form_name(message.form);
                 let object = json!({ "message": name, "version": message.version, "form": form });
                 with_tree(out, object, &view)?;
             }

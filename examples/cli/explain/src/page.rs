@@ -75,7 +75,8 @@ impl<W: Write> Page<W> {
     /// Prints the bytes, sixteen per row, each in the color of its part, with the byte of an error
     /// in brackets.
     fn bytes(&mut self, subject: &Subject<'_>) -> io::Result<()> {
-        let (prefix, length) = (subject.prefix(), subject.bytes.len());
+        let prefix = subject.prefix();
+        let length = subject.bytes.len();
         let tree = subject.view().map(|view| &view.tree);
         let offending = tree.and_then(|tree| tree.error()).map(|error| prefix + error.offset());
         // The end of each part; the bytes before the tree belong to no message.
@@ -116,7 +117,8 @@ impl<W: Write> Page<W> {
         if end < length {
             writeln!(self.out, "… {} bytes more; --all-bytes shows them", length - end)?;
         }
-        let (read, style) = (prefix + tree.map_or(0, |tree| tree.read()), self.colors.error());
+        let read = prefix + tree.map_or(0, |tree| tree.read());
+        let style = self.colors.error();
         if offending.is_some() && read < length {
             let rest = length - read;
             writeln!(self.out, "{style}not read: {rest} bytes from 0x{read:04x} on{style:#}")?;
@@ -130,7 +132,8 @@ impl<W: Write> Page<W> {
     /// Adds the lines of a tree and of the trees inside it, indented by `base`.
     fn tree(&mut self, view: &View<'_>, base: usize) -> io::Result<()> {
         for row in view.rows() {
-            let (node, depth) = (row.node, base + row.depth);
+            let node = row.node;
+            let depth = base + row.depth;
             let (text, note) = match row.is_secret {
                 true => {
                     let ty = node.type_name().unwrap_or_default();

@@ -52,7 +52,8 @@ impl Shape {
 
 impl<'a> Subject<'a> {
     pub(crate) fn new(heading: String, bytes: &'a [u8], content: Content<'a>) -> Self {
-        let (notes, keys) = (Vec::new(), Map::new());
+        let notes = Vec::new();
+        let keys = Map::new();
         Self { heading, notes, keys, bytes, start: 0, unknown: usize::MAX, content }
     }
 

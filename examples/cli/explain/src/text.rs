@@ -60,7 +60,8 @@ fn without_colors(line: String) -> String {
 /// Reads a text to its end, or until it turns out to be a dump of packets.
 pub(crate) fn read(reader: Reader) -> io::Result<Text> {
     let mut lines = Lines::new(BufReader::new(ShortLines { reader, length: 0 }));
-    let (mut text, mut dump) = (String::new(), Some(Dump::default()));
+    let mut text = String::new();
+    let mut dump = Some(Dump::default());
     while let Some(line) = lines.next().transpose()?.map(without_colors) {
         text += &line;
         if text.len() > LARGEST {

@@ -123,7 +123,8 @@ impl<'a> View<'a> {
 
     /// Reads what the bytes of a row contain.
     pub(crate) fn enter<'v>(&self, row: Row<'v>) -> Option<Inner<'v>> {
-        let (what, level) = (row.inside?, self.level + 1);
+        let what = row.inside?;
+        let level = self.level + 1;
         let inner = match what {
             What::Message(message) => {
                 let end = self.start + row.node.offset() + row.node.size();

@@ -34,7 +34,8 @@ impl Base {
         groups: &mut Vec<Group<'m>>,
         style: &Style,
     ) -> Inherited<'m> {
-        let (old, new) = (resolved(&self.schemas), resolved(newer));
+        let old = resolved(&self.schemas);
+        let new = resolved(newer);
         let is_unchanged = |(before, now): (&&Message, &&Message)| {
             let pair = old.get(&before.name).zip(new.get(&now.name));
             logs::of(before) == logs::of(now)

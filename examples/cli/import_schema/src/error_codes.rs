@@ -49,7 +49,8 @@ impl ErrorCodes {
 
 fn code(object: &json::Object<'_>) -> Option<ErrorCode> {
     let _ = object.only(&["code", "name", "retriable"]);
-    let (code, name) = (object.number("code"), object.text("name"));
+    let code = object.number("code");
+    let name = object.text("name");
     if code.is_none() || name.is_none() {
         object.errors().at(&object.here(), "an error has a `code` and a `name`");
     }

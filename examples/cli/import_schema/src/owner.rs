@@ -116,7 +116,8 @@ fn has_only_messages(text: &str) -> bool {
 /// Whether a module has the name of the message `first`, apart from suffixes for its kind.
 fn is_named_after(module: &str, first: &str) -> bool {
     let letters = |name: &str| name.replace('_', "").to_ascii_lowercase();
-    let (module, first) = (letters(module), letters(first));
+    let module = letters(module);
+    let first = letters(first);
     let mut bases = ["", "record", "message"].iter().filter_map(|end| module.strip_suffix(end));
     bases.any(|base| {
         let suffix = first.strip_prefix(base);

@@ -76,8 +76,8 @@ fn row(name: &str, request: &Message, response: &Message) -> String {
 /// `, headers(0: 1, 1: 3; 0: 0)`: where each header version starts, if the flexible versions do not
 /// determine it.
 fn headers(request: &Message, response: &Message) -> String {
-    let (of_request, of_response) =
-        (steps(request, header::request_version), steps(response, header::response_version));
+    let of_request = steps(request, header::request_version);
+    let of_response = steps(response, header::response_version);
     if !of_request.1 && !of_response.1 {
         return String::new();
     }
@@ -89,7 +89,8 @@ fn steps(message: &Message, follows: fn(i16, i16, VersionRange) -> i16) -> (Stri
     let key = message.api_key.and_then(|key| key.try_into().ok()).unwrap_or(-1);
     let flexible = message.flexible().unwrap_or(VersionRange::NONE);
     let listed = message.header_versions.as_ref().and_then(|headers| headers.value.as_deref());
-    let (mut steps, mut differs): (Vec<(i16, i16)>, bool) = (Vec::new(), false);
+    let mut steps: Vec<(i16, i16)> = Vec::new();
+    let mut differs: bool = false;
     for version in 0..=message.valid().map_or(0, VersionRange::max) {
         let usual = follows(key, version, flexible);
         let header = listed.and_then(|headers| header::listed(headers, version)).unwrap_or(usual);

@@ -41,7 +41,8 @@ impl Target {
             (Self::Catalogue(_), _) => (true, "crate"),
             (Self::Crate, path) => (false, path.unwrap_or("kafka_wire")),
         };
-        let (about, borrowed) = (!options.no_about, options.borrowed);
+        let about = !options.no_about;
+        let borrowed = options.borrowed;
         Style { runtime: runtime.to_owned(), borrowed, catalogue, about, private_tags: !strict }
     }
 

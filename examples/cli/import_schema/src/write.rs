@@ -152,7 +152,8 @@ fn write_field(
     let versions = item.versions.versions();
     let keys = attribute::of_field(field, name, versions);
     attribute::lines(out, "    ", &keys);
-    let (name, ty) = (names::ident(name), types.of(field, item));
+    let name = names::ident(name);
+    let ty = types.of(field, item);
     let line = format!("    pub {name}: {ty},\n");
     match line.len() > attribute::COLUMNS + 1 {
         true => out.push_str(&format!("    pub {name}:\n        {ty},\n")),
@@ -166,8 +167,10 @@ fn field_docs(out: &mut String, docs: &Docs, item: &Item<'_>, name: &str) {
 
 /// The blocks of `use`, in rustfmt's order.
 fn imports(names: &BTreeSet<&'static str>, style: &Style, docs: &Docs) -> Vec<String> {
-    let (mut std, mut others, mut own, mut runtime) =
-        (Vec::new(), Vec::new(), Vec::new(), Vec::new());
+    let mut std = Vec::new();
+    let mut others = Vec::new();
+    let mut own = Vec::new();
+    let mut runtime = Vec::new();
     for &name in names {
         match name {
             // In a crate with std, it is in the prelude.

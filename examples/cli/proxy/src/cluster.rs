@@ -69,7 +69,8 @@ impl Upstream {
 
 impl Cluster {
     pub(crate) fn new(listen: SocketAddr, host: String, rules: Rules, limits: Limits) -> Self {
-        let (clients, brokers) = (Gate::new(limits.clone()), Gate::new(limits));
+        let clients = Gate::new(limits.clone());
+        let brokers = Gate::new(limits);
         let (stop, tasks, known) = Default::default();
         Self { listen, host, rules, clients, brokers, stop, tasks, known }
     }
@@ -135,8 +136,10 @@ impl Cluster {
         let cluster = Arc::clone(self);
         self.tasks.spawn(async move {
             let serve = |mut client: TcpStream, peer: Peer| {
-                let (cluster, is_controller) = (Arc::clone(&cluster), upstream.is_controller);
-                let (address, peer) = (upstream.address(), peer.address());
+                let cluster = Arc::clone(&cluster);
+                let is_controller = upstream.is_controller;
+                let address = upstream.address();
+                let peer = peer.address();
                 async move {
                     let rewriter = Rewriter { cluster, is_controller };
                     if let Err(error) = serve_client(&rewriter, &mut client, peer, &address).await {

@@ -213,7 +213,8 @@ async fn serve(args: Args) -> Result<bool> {
     };
     say(format_args!("listens on {listen}, upstream {}", args.upstream));
 
-    let (out, show_secrets) = (Log::new(io::stdout()), args.show_secrets);
+    let out = Log::new(io::stdout());
+    let show_secrets = args.show_secrets;
     let rules = Rules {
         pass_unknown: args.pass_unknown,
         no_controllers: args.no_controllers,

@@ -71,7 +71,8 @@ pub(crate) fn is_known(key: ApiKey, version: ApiVersion) -> bool {
 impl Rewriter {
     pub(crate) fn request(&self, frame: &mut RequestFrame) -> Result<Passed> {
         let rules = &self.cluster.rules;
-        let (key, version) = (frame.header.request_api_key, frame.header.request_api_version);
+        let key = frame.header.request_api_key;
+        let version = frame.header.request_api_version;
         if let Some(error) = rules.refusal(key) {
             return Ok(Passed::Refused(frame.refuse(error, None)?));
         }
@@ -122,7 +123,8 @@ impl Rewriter {
 
     pub(crate) fn response(&self, paired: &mut Paired<Logged>) -> Result<()> {
         let response = &mut paired.response;
-        let (key, version) = (response.api_key, response.version);
+        let key = response.api_key;
+        let version = response.version;
         if !is_known(key, version) {
             return Ok(());
         }
@@ -147,7 +149,8 @@ impl Rewriter {
 
     fn rewrite(&self, response: &mut ResponseFrame) -> Result<()> {
         let rules = &self.cluster.rules;
-        let (key, version) = (response.api_key, response.version);
+        let key = response.api_key;
+        let version = response.version;
         let controllers = match key {
             ApiKey::API_VERSIONS if rules.pass_unknown => return Ok(()),
             ApiKey::API_VERSIONS => {

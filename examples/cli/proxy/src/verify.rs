@@ -119,7 +119,9 @@ impl Verified {
         let passed = self.lock();
         let mut text =
             format!("{:>9} {:>9} {:>9} {:>9}\n", "requests", "responses", "batches", "addresses");
-        let (mut messages, mut batches, mut apis) = (0, 0, BTreeSet::new());
+        let mut messages = 0;
+        let mut batches = 0;
+        let mut apis = BTreeSet::new();
         for ((key, version), counts) in passed.iter() {
             let Counts { requests, responses, batches: in_them, addresses } = counts;
             _ = writeln!(

@@ -237,7 +237,8 @@ async fn observe(common: &Common, before: &Quorum, wait: Duration) -> Result<Quo
 }
 
 fn outcome(before: &Quorum, after: &Quorum) -> String {
-    let (old, new) = (&before.state, &after.state);
+    let old = &before.state;
+    let new = &after.state;
     match old.leader_id == new.leader_id {
         true => format!(
             "node {} leads again, in epoch {} instead of {}: the voters choose, not the sender",

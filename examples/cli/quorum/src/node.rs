@@ -39,7 +39,8 @@ pub(crate) async fn find_quorum(
     addresses: impl Iterator<Item = String>,
     timeout: Duration,
 ) -> Result<(Node, Quorum), Failure> {
-    let (mut errors, mut reached) = (Vec::new(), false);
+    let mut errors = Vec::new();
+    let mut reached = false;
     for address in addresses {
         let node = Node::connect(&address, timeout).await;
         reached |= node.is_ok();

@@ -24,8 +24,9 @@ pub(crate) struct Entry {
 impl Entry {
     /// Decodes `record`. A record that cannot be decoded is kept as hex, with the reason.
     pub(crate) fn read(record: &Record<'_>, batch: &RecordBatch<'_>, show_secrets: bool) -> Self {
-        let (log, key, value) =
-            (Some(CLUSTER_METADATA), record.key, record.value.unwrap_or_default());
+        let log = Some(CLUSTER_METADATA);
+        let key = record.key;
+        let value = record.value.unwrap_or_default();
         let mut read = match batch.is_control() {
             true => json::control_record(record),
             false => json::log_record(CLUSTER_METADATA, key, record.value),

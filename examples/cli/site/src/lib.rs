@@ -95,7 +95,8 @@ fn write(args: &Args, messages: Vec<&'static MessageSchema>) -> io::Result<()> {
     // `Site` replaces files without asking whose they are, so it gets a folder of its own.
     let draft = tempfile::tempdir()?;
     let bar = progress::steps(0);
-    let (mut bytes, mut largest) = (0, (String::new(), 0));
+    let mut bytes = 0;
+    let mut largest = (String::new(), 0);
     site.write(draft.path(), |Progress { file, size, pages, .. }| {
         bytes += size;
         if size > largest.1 {
@@ -107,7 +108,8 @@ fn write(args: &Args, messages: Vec<&'static MessageSchema>) -> io::Result<()> {
     })?;
     for entry in fs::read_dir(draft.path())? {
         let entry = entry?;
-        let (path, content) = (args.out.join(entry.file_name()), fs::read(entry.path())?);
+        let path = args.out.join(entry.file_name());
+        let content = fs::read(entry.path())?;
         changes.write(&path, &content, |head| head == content || is_ours(&path, head))?;
     }
     changes.commit()?;
@@ -178,7 +180,8 @@ mod tests {
     fn a_foreign_file_stops_all_until_it_is_forced() {
         for name in ["index.html", "pages.css", "pages.js"] {
             let out = tempfile::tempdir().unwrap();
-            let (path, mine) = (out.path().join(name), "<!DOCTYPE html><title>Mine</title>");
+            let path = out.path().join(name);
+            let mine = "<!DOCTYPE html><title>Mine</title>";
             fs::write(&path, mine).unwrap();
             assert_eq!(site(out.path(), &[]), ExitCode::FAILURE);
             assert_eq!(fs::read_to_string(&path).unwrap(), mine);

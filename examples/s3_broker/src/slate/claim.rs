@@ -37,7 +37,8 @@ impl Claim {
 
     /// Asks the bucket, in one round trip. Returns why this claim is no longer the last, if so.
     pub async fn loss(&self) -> Result<Option<StoreError>, StoreError> {
-        let (own, next) = (name(self.number), name(self.number + 1));
+        let own = name(self.number);
+        let next = name(self.number + 1);
         Ok(match try_join(self.bucket.get(&own), self.bucket.get(&next)).await? {
             (_, Some(_)) => Some(StoreError::Fenced),
             (None, None) => Some(StoreError::failed("the prefix was deleted or restored")),

@@ -102,7 +102,8 @@ impl Database {
         clock: &Arc<Clock>,
         scheduler: &Scheduler,
     ) -> Result<Db, slatedb::Error> {
-        let (path, objects) = (self.bucket.key(FOLDER), &self.bucket.objects);
+        let path = self.bucket.key(FOLDER);
+        let objects = &self.bucket.objects;
         let compactor = CompactorBuilder::new(path.clone(), Arc::clone(objects))
             .with_options(compactor_options())
             .with_scheduler_supplier(Arc::new(scheduler.clone()));

@@ -171,7 +171,8 @@ impl Parts {
     /// Stores blocks as a new part, and cuts their offsets out of the other parts.
     pub async fn replace(&self, turn: Turn, blocks: &[Block]) -> Result<(), StoreError> {
         let Some(offsets) = span(blocks) else { return Ok(()) };
-        let (log, mut head) = (self.entry.number, self.entry.head());
+        let log = self.entry.number;
+        let mut head = self.entry.head();
         if offsets.start < head.offsets.start || offsets.end > head.offsets.end {
             let text = format!("cannot replace {offsets:?} in a log with {:?}", head.offsets);
             return Err(StoreError::failed(text));
@@ -223,7 +224,8 @@ impl Parts {
         let ahead = usize::try_from(2 * wanted.min(8 << 20))?;
 
         let _permit = self.session.reads.acquire().await?;
-        let (mut blocks, mut bytes) = (Vec::new(), 0);
+        let mut blocks = Vec::new();
+        let mut bytes = 0;
         for (end, ahead, wanted) in [(near, ahead, wanted), (end, 0, 1)] {
             let mut rows = self.session.scan(part.block_keys(start, end), ahead).await?;
             while bytes < wanted

@@ -117,7 +117,8 @@ impl Head {
 
 pub fn block_from_row(row: KeyValue) -> Result<Block, StoreError> {
     let mut offsets = row.key.get(BLOCKS.len() + 16..).unwrap_or_default();
-    let (end, start) = (offsets.try_get_i64()?, offsets.try_get_i64()?);
+    let end = offsets.try_get_i64()?;
+    let start = offsets.try_get_i64()?;
     Ok(Block { offsets: start..end, bytes: row.value })
 }
 

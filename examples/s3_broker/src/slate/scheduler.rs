@@ -43,7 +43,8 @@ impl CompactionScheduler for Scheduler {
         let mut free_runs = (first_free..).take(MERGES.saturating_sub(active.len()));
 
         // The newest segments come first, because writes wait if those have too many tables.
-        let (mut merges, mut drops) = (Vec::new(), Vec::new());
+        let mut merges = Vec::new();
+        let mut drops = Vec::new();
         let is_idle =
             |segment: &&Segment| active.iter().all(|job| job.segment() != segment.prefix());
         for segment in segments.iter().rev().filter(is_idle) {

@@ -61,7 +61,8 @@ pub type Turn = OwnedMutexGuard<Option<u64>>;
 
 impl Session {
     pub async fn start(database: &Database, epoch: u64) -> Result<Arc<Self>, StoreError> {
-        let (clock, scheduler) = (Arc::<Clock>::default(), Scheduler::default());
+        let clock = Arc::<Clock>::default();
+        let scheduler = Scheduler::default();
         let (db, claim) = database.open(epoch, &clock, &scheduler).await?;
         let first = db.manifest().writer_epoch() << 32;
         let table =
@@ -117,7 +118,8 @@ impl Session {
         if self.ended.set(why).is_ok()
             && let Ok(runtime) = Handle::try_current()
         {
-            let (db, options) = (self.db.clone(), CloseOptions::default().with_flush_type(None));
+            let db = self.db.clone();
+            let options = CloseOptions::default().with_flush_type(None);
             runtime.spawn(async move { db.close_with_options(options).await });
         }
     }

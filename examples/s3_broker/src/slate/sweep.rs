@@ -89,7 +89,8 @@ fn emptiest(sizes: &HashMap<u64, u64>, live: &HashMap<u64, u64>) -> HashSet<u64>
     sparse.sort_by_key(|generation| live_in(generation) * 1000 / sizes[generation]);
 
     // Moves compete with producers, so one sweep moves only a share of a large store.
-    let (most, mut moved) = ((all_live / 32).max(1 << 30), 0);
+    let most = (all_live / 32).max(1 << 30);
+    let mut moved = 0;
     let fits = |generation: &u64| {
         let has_room = moved < most;
         moved += live_in(generation);
@@ -126,7 +127,8 @@ impl<'a> Logs<'a> {
 
     /// Calls `live` with the parts that logs still have, in each log's order. Deletes other rows.
     async fn visit(&self, mut live: impl FnMut(u64, Part)) -> Result<(), StoreError> {
-        let (mut batch, mut deletions) = (marked(), 0);
+        let mut batch = marked();
+        let mut deletions = 0;
         let mut rows = self.session.scan(rows::all_parts(), 1 << 20).await?;
         while let Some(row) = rows.next().await? {
             let (log, part) = Part::from_row(row)?;

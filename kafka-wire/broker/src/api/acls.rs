@@ -65,7 +65,9 @@ fn create(
 }
 
 fn create_one(state: &mut Draft<'_>, creation: &AclCreation) -> Result<(), Refused> {
-    let (name, principal, host) = (&*creation.resource_name, &*creation.principal, &*creation.host);
+    let name = &*creation.resource_name;
+    let principal = &*creation.principal;
+    let host = &*creation.host;
     let is_specific = (ANY + 1..=LAST_RESOURCE).contains(&creation.resource_type)
         && matches!(creation.resource_pattern_type, LITERAL | PREFIXED)
         && (ANY + 1..=LAST_OPERATION).contains(&creation.operation)

@@ -102,8 +102,8 @@ fn layout(state: &Draft<'_>, topic: &CreatableTopic) -> Result<Layout, Refused> 
             if number == -1 { default } else { number.try_into().unwrap_or(0) }
         };
         let (partitions, replicas) = state.default_layout().size();
-        let (partitions, replicas) =
-            (or(topic.num_partitions, partitions), or(topic.replication_factor.into(), replicas));
+        let partitions = or(topic.num_partitions, partitions);
+        let replicas = or(topic.replication_factor.into(), replicas);
         return Ok(Layout::Count { partitions, replicas });
     }
     if (topic.num_partitions, topic.replication_factor) != (-1, -1) {

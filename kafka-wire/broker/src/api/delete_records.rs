@@ -90,7 +90,8 @@ async fn check(
     let (topic_id, log) = {
         let state = broker.state();
         state.rights.check(context, Operation::Delete, Target::Topic(name))?;
-        let (topic, log) = (state.topics.get(name)?, state.led_log(context, name, index, -1)?);
+        let topic = state.topics.get(name)?;
+        let log = state.led_log(context, name, index, -1)?;
         if is_internal(name) {
             return Err(ErrorCode::INVALID_TOPIC_EXCEPTION);
         } else if !topic.rules.allows_deletion {

@@ -26,7 +26,8 @@ fn answer(
     let mut room = context.memory_limit();
     let mut seen = HashSet::new();
     let results = request.resources.iter().map(|asked| {
-        let (number, name) = (asked.resource_type, &asked.resource_name);
+        let number = asked.resource_type;
+        let name = &asked.resource_name;
         let is_bounded = matches!(Resource::of(number), Ok(Resource::Topic | Resource::Broker))
             && seen.insert((number, name));
         let mut configs = match is_bounded || room > 0 {

@@ -82,7 +82,8 @@ async fn wait_for_records(
 ) -> (FetchResponse, usize, Room) {
     let began = Instant::now();
     let end = began + duration(request.max_wait_ms).min(LONGEST);
-    let (max_bytes, most_bytes) = (request.max_bytes, most_bytes(request));
+    let max_bytes = request.max_bytes;
+    let most_bytes = most_bytes(request);
     loop {
         let room = Room::reserve(context, most_bytes, end).await;
         request.max_bytes = room.limit(max_bytes);
@@ -305,7 +306,8 @@ impl<'a> Attempt<'a> {
             data.current_leader.leader_epoch = partition.epoch;
             if node_endpoints.iter().all(|known| known.node_id != leader.id) {
                 let endpoint = leader.endpoint(self.context);
-                let (host, port) = (endpoint.host.clone(), endpoint.port.into());
+                let host = endpoint.host.clone();
+                let port = endpoint.port.into();
                 node_endpoints.push(NodeEndpoint {
                     node_id: leader.id,
                     host,

@@ -120,7 +120,8 @@ impl Handle<TxnOffsetCommitRequest> for Broker {
 
         refuse_share_group(self, context, &request.group_id, ErrorCode::GROUP_ID_NOT_FOUND).await?;
         let groups = self.0.groups.of(&request.group_id).await?;
-        let (id, group) = (request.transactional_id.clone(), request.group_id.clone());
+        let id = request.transactional_id.clone();
+        let group = request.group_id.clone();
         let producer = Producer { id: request.producer_id, epoch: request.producer_epoch };
         groups
             .commit_offsets(request, context, verify_offsets(self, context, &id, &group, producer))

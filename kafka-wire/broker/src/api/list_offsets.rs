@@ -99,7 +99,8 @@ impl Broker {
         asked: &ListOffsetsPartition,
         isolation_level: i8,
     ) -> Result<OffsetAndTimestamp, ErrorCode> {
-        let (index, epoch) = (asked.partition_index, asked.current_leader_epoch);
+        let index = asked.partition_index;
+        let epoch = asked.current_leader_epoch;
         let log = {
             let state = self.state();
             if first_version(asked.timestamp).is_none_or(|first| context.version() < first) {
@@ -131,8 +132,8 @@ impl Broker {
         loop {
             let found = log.batch_since(timestamp, from..end).await.map_err(code)?;
             let Some((batch, next)) = found else { return Ok(NOTHING) };
-            let (light, mut decompressor) =
-                (is_light(&batch), self.storage().limits.decompressor());
+            let light = is_light(&batch);
+            let mut decompressor = self.storage().limits.decompressor();
             let search = move || {
                 let batch = RecordBatch::from_bytes(&batch)?.without_crc_check();
                 batch.offset_since(timestamp, start, &mut decompressor)

@@ -102,7 +102,8 @@ impl Handle<ProduceRequest> for Broker {
 
         let patience = patience(&request);
         let version = context.version();
-        let (mut waiting, mut deadline) = (Vec::new(), None);
+        let mut waiting = Vec::new();
+        let mut deadline = None;
         for valid in valid {
             let place = valid.place;
             match enqueue(valid, patience, &mut deadline).await {
@@ -191,7 +192,8 @@ impl Broker {
                 };
                 partition_responses.push(answer);
             }
-            let (name, topic_id) = (topic.name.clone(), topic.topic_id);
+            let name = topic.name.clone();
+            let topic_id = topic.topic_id;
             response.responses.push(TopicProduceResponse {
                 name,
                 topic_id,
@@ -229,12 +231,14 @@ impl Broker {
             Err(code) => return Verdict::Failed(code),
         };
 
-        let (records, version) = (data.records.clone().unwrap_or_default(), context.version());
-        let (now, mut decompressor) =
-            (self.storage().clock.wall(), self.storage().limits.decompressor());
+        let records = data.records.clone().unwrap_or_default();
+        let version = context.version();
+        let now = self.storage().clock.wall();
+        let mut decompressor = self.storage().limits.decompressor();
         // The topic's own codec is expensive even for uncompressed records.
         let light = !rules.has_codec && is_light(records.as_bytes());
-        let (options, reads) = (rules.validation, validator.is_some());
+        let options = rules.validation;
+        let reads = validator.is_some();
         let validate = move || match reads {
             true => PlainRecords::validate(&options, &records, version, now, &mut decompressor)
                 .map(|(batch, plain)| (batch, Some(plain))),
@@ -261,8 +265,8 @@ impl Broker {
         load_all_for_write(all.iter().map(|valid| Arc::clone(&valid.log)).collect::<Vec<_>>())
             .await;
 
-        let (protocol, now) =
-            (Protocol::of_produce(context.version()), self.storage().clock.wall());
+        let protocol = Protocol::of_produce(context.version());
+        let now = self.storage().clock.wall();
         for valid in &mut all {
             let is_loaded = valid.log.loaded().map(drop);
             valid.verified = valid.log.with_producers(|producers| {
@@ -461,7 +465,8 @@ fn failed(
         answer.current_leader.leader_epoch = partition.epoch;
         if response.node_endpoints.iter().all(|known| known.node_id != leader.id) {
             let endpoint = leader.endpoint(context);
-            let (host, port) = (endpoint.host.clone(), endpoint.port.into());
+            let host = endpoint.host.clone();
+            let port = endpoint.port.into();
             response.node_endpoints.push(NodeEndpoint {
                 node_id: leader.id,
                 host,

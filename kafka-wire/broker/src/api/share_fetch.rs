@@ -84,7 +84,8 @@ async fn fetch(
     let partitions = enter_session(&member, &request, &mut answers, !acknowledgements.is_empty())?;
 
     for (id, code) in member.acknowledge(acknowledgements, request.is_renew_ack).await {
-        let (answer, error) = (answers.entry(id).or_default(), explained(code));
+        let answer = answers.entry(id).or_default();
+        let error = explained(code);
         answer.acknowledge_error_code = error.code;
         answer.acknowledge_error_message = error.message;
     }
@@ -170,7 +171,8 @@ fn enter_session(
     answers: &mut Answers,
     acknowledges: bool,
 ) -> Result<Vec<PartitionId>, Refused> {
-    let (broker, key) = (member.broker, member.session());
+    let broker = member.broker;
+    let key = member.session();
     let sessions = &broker.0.share_sessions;
     let entered = match request.share_session_epoch {
         OPEN if acknowledges => {

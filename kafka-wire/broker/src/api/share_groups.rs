@@ -92,7 +92,8 @@ async fn heartbeat(
 
     // From now on, a partition that one of these topics gains is new to the group.
     if let Some(assignment) = &response.assignment {
-        let (group, topics) = (&request.group_id, assignment.topic_partitions.iter());
+        let group = &request.group_id;
+        let topics = assignment.topic_partitions.iter();
         let topics = topics.map(|topic| topic.topic_id).collect();
         let partitions = broker.0.shares.partitions.of(group).await?;
         partitions

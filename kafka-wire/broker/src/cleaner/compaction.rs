@@ -51,7 +51,8 @@ impl<'a> Pass<'a> {
             let state = log.state();
             (state.dirty_start().offset, state.producers.snapshot())
         };
-        let (now, decompressor) = (log.storage.clock.wall(), log.storage.limits.decompressor());
+        let now = log.storage.clock.wall();
+        let decompressor = log.storage.limits.decompressor();
         let mut filter = RecordFilter::new(settings, now, &producers, decompressor);
 
         while next < end.offset && !filter.is_full() {
@@ -115,7 +116,8 @@ async fn visit<T: Send + 'static>(
     mut filter: RecordFilter,
     work: impl FnOnce(&mut RecordFilter, Chunk) -> Result<T, Unreadable> + Send + 'static,
 ) -> Result<(RecordFilter, T), Error> {
-    let (storage, start) = (&log.storage, offsets.start);
+    let storage = &log.storage;
+    let start = offsets.start;
     let mut blocks = storage.retry(|| log.blocks(start, storage.tuning.scale(READ))).await?;
     blocks.retain(|block| block.offsets.start < offsets.end);
     let offsets = start..blocks.last().map_or(start, |last| last.offsets.end).min(offsets.end);

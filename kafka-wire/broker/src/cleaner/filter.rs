@@ -167,7 +167,8 @@ impl RecordFilter {
             |it: &Record<'_>| self.keys.is_latest(it) && (it.value.is_some() || !is_expired);
         let records = batch.records(&mut self.decompressor)?;
 
-        let (mut count, mut has_tombstone) = (0, false);
+        let mut count = 0;
+        let mut has_tombstone = false;
         for record in &records {
             let record = record?;
             if stays(&record) {

@@ -42,7 +42,8 @@ impl Retention {
         }
         let topic = TopicConfigs(configs, topic);
         let limit = |name| Some(topic.number(name)).filter(|limit: &i64| *limit >= 0);
-        let (bytes, time) = (limit("retention.bytes"), limit("retention.ms").filter(|_| by_time));
+        let bytes = limit("retention.bytes");
+        let time = limit("retention.ms").filter(|_| by_time);
         let deletes = topic.has_policy("delete") && bytes.or(time).is_some();
         deletes.then(|| Self { roll: topic.roll(), bytes, time })
     }

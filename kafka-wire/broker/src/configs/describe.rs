@@ -95,7 +95,8 @@ impl Configs {
             layers.map(|(value, source)| (name.into(), Some(value.clone()), source)).collect();
 
         let value = synonyms.first().and_then(|(_, value, _)| value.clone());
-        let (source, kind) = (first_source(&synonyms), Kind::Text as i8);
+        let source = first_source(&synonyms);
+        let kind = Kind::Text as i8;
         Described { name: name.into(), value, source, synonyms, kind, ..Described::default() }
     }
 
@@ -160,7 +161,8 @@ impl Configs {
             synonyms.insert(0, (name.into(), value.clone(), source(resource)));
         }
 
-        let (source, kind) = (first_source(&synonyms), config.kind as i8);
+        let source = first_source(&synonyms);
+        let kind = config.kind as i8;
         Described { name: name.into(), value, source, synonyms, kind, ..Described::default() }
     }
 

@@ -240,7 +240,8 @@ impl<K: CoordinatorKind> Slot<K> {
     /// Runs the timers and writes, and loads the coordinator again after each failure. Nobody may ask
     /// for it, and yet it must complete its transactions.
     async fn supervise(self: Arc<Self>) {
-        let (monitor, mut failures) = (&self.state_log.metadata.storage.monitor, 0);
+        let monitor = &self.state_log.metadata.storage.monitor;
+        let mut failures = 0;
         while !self.state_log.journal.log.is_closed() {
             match Arc::clone(&self).load().await {
                 Ok(()) => {

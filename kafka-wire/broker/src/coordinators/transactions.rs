@@ -44,7 +44,8 @@ pub(crate) fn transactions_of(
     producer_ids: &Arc<ProducerIds>,
     groups: &Arc<GroupCoordinators>,
 ) -> TransactionCoordinators {
-    let (producer_ids, groups) = (Arc::clone(producer_ids), Arc::clone(groups));
+    let producer_ids = Arc::clone(producer_ids);
+    let groups = Arc::clone(groups);
     Coordinators::new(
         metadata,
         TransactionKind { config, producer_ids, usage: Usage::default(), groups },

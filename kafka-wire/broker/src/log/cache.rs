@@ -72,7 +72,8 @@ impl Cache {
             if size(block) > self.max_bytes {
                 continue;
             }
-            let (key, number) = ((log, block.offsets.end), self.new_number());
+            let key = (log, block.offsets.end);
+            let number = self.new_number();
             let same = self.blocks.insert(key, (number, block.clone()));
             self.release(same);
             self.arrivals.insert(number, key);

@@ -38,7 +38,8 @@ impl Epochs {
 
     /// Learns from the log's next batch. No checksum covers its epoch, so one from the future is ignored.
     pub(super) fn note(&mut self, batch: &RecordBatch<'_>) {
-        let (epoch, last) = (batch.partition_leader_epoch(), self.starts.last());
+        let epoch = batch.partition_leader_epoch();
+        let last = self.starts.last();
         if epoch > last.map_or(-1, |last| last.epoch) && epoch <= self.present {
             self.starts.push(EpochStart { epoch, offset: batch.base_offset() });
             self.starts.drain(..self.starts.len().saturating_sub(REMEMBERED));

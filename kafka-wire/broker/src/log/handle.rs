@@ -53,7 +53,8 @@ impl Handle {
         name: LogName,
     ) -> Result<(Self, Range<i64>), Error> {
         let (log, offsets) = storage.open(&name).await?;
-        let (id, storage) = (storage.cache.lock().new_number(), Arc::clone(storage));
+        let id = storage.cache.lock().new_number();
+        let storage = Arc::clone(storage);
         let open = Arc::new(OpenLog { storage, name, log, id, reads: Lock::default() });
         Ok((Self { open, yields: false }, offsets))
     }

@@ -116,7 +116,8 @@ impl Journal {
     /// What a start would read after the snapshot, in bytes. A span's number of blocks weighs at least
     /// as much as its bytes.
     fn uncovered_weight(&self) -> usize {
-        let (state, tuning) = (self.log.state(), self.log.storage.tuning);
+        let state = self.log.state();
+        let tuning = self.log.storage.tuning;
         let bytes = usize::try_from(state.end.position - state.covered.position).unwrap_or(0);
         bytes.max(state.uncovered_blocks.saturating_mul(tuning.span_bytes / tuning.span_blocks))
     }

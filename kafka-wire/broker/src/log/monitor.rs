@@ -135,7 +135,8 @@ impl Monitor {
     /// Logs the failures of one log once a minute.
     fn fail(&self, method: &'static str, log: &LogName, error: &Error) {
         const MESSAGE: &str = "a log fails";
-        let (mut seen, at) = (self.0.lock(), Instant::now());
+        let mut seen = self.0.lock();
+        let at = Instant::now();
         let last = seen.failing.get(log).and_then(|failure| failure.logged_at);
         let is_due = last.is_none_or(|last| at - last >= MINUTE);
         let admitted = if is_due { seen.admit(MESSAGE) } else { None };

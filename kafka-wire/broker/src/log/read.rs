@@ -38,9 +38,11 @@ impl PartitionLog {
         }
 
         let blocks = self.blocks(offsets.start, max_bytes).await?;
-        let (mut parts, mut size) = (Vec::with_capacity(blocks.len()), 0);
+        let mut parts = Vec::with_capacity(blocks.len());
+        let mut size = 0;
         for block in blocks {
-            let (mut from, mut to) = (0, 0);
+            let mut from = 0;
+            let mut to = 0;
             for batch in Batches::new(&block.bytes).flatten() {
                 let fits = size + batch.size() <= max_bytes || (size == 0 && at_least_one);
                 if batch.last_offset() < offsets.start {
@@ -131,7 +133,8 @@ impl PartitionLog {
             let span = self.span_at(next).await?;
             let ended = span.aborted.iter().filter(|it| it.marker_offset >= offsets.start);
             aborted.extend(ended.filter(|it| it.first_offset < offsets.end).map(|it| {
-                let (producer_id, first_offset) = (it.producer_id, it.first_offset);
+                let producer_id = it.producer_id;
+                let first_offset = it.first_offset;
                 AbortedTransaction { producer_id, first_offset, ..Default::default() }
             }));
             if span.stable_offset >= offsets.end {
@@ -158,7 +161,8 @@ impl PartitionLog {
     }
 
     async fn stored(&self, offset: i64, max_bytes: usize) -> Result<Stored, Error> {
-        let (end, records) = (self.end_offset(), self.handles()?.records);
+        let end = self.end_offset();
+        let records = self.handles()?.records;
         let stored = self.read_stored(&records, offset..end, max_bytes).await;
         let stored = stored.map_err(|error| self.failed_read(&records, offset, error))?;
         if let Stored::Damaged(damage) = &stored {

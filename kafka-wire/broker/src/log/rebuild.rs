@@ -19,7 +19,8 @@ impl PartitionLog {
     }
 
     async fn rebuild(&self, handles: &Handles, damage: Damage) -> Result<Span, Error> {
-        let (log, cause) = (&damage.log, &damage.cause);
+        let log = &damage.log;
+        let cause = &damage.cause;
         let error = Error::damaged(log, damage.offsets.start, cause);
         self.storage.monitor.warn("reads the records of a damaged index", log.as_str(), error);
         let mut producers = PartitionProducers::new(self.storage.limits.max_producers);
@@ -40,7 +41,8 @@ impl PartitionLog {
 
         let mut end = span.start();
         while end.offset < damage.offsets.end {
-            let (offsets, size) = (end.offset..damage.offsets.end, self.storage.tuning.span_bytes);
+            let offsets = end.offset..damage.offsets.end;
+            let size = self.storage.tuning.span_bytes;
             let blocks =
                 self.read_stored(&handles.records, offsets.clone(), size).await?.blocks()?;
             let skipped = self.state().next_skipped(end.offset);

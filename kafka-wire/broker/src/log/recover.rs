@@ -22,7 +22,8 @@ pub(super) struct Opened {
 impl PartitionLog {
     /// Asks the storage whether this log has a newer owner, or has lost records. This waits for no write.
     pub(crate) async fn check_owner(&self, limit: Duration) -> Result<(), Error> {
-        let (records, known) = (self.handles()?.records, self.end_offset());
+        let records = self.handles()?.records;
+        let known = self.end_offset();
         let late = || Err(Error::new(ErrorKind::Store, format!("no answer within {limit:?}")));
         match within(limit, records.offsets()).await.unwrap_or_else(late) {
             Ok(stored) => self.check_end(&records, known, stored.end),
@@ -72,7 +73,8 @@ impl PartitionLog {
             self.open_part(records, |handles| &mut handles.records),
             self.open_part(index, |handles| &mut handles.index),
         );
-        let ((records, stored), (index, indexed)) = (records?, index?);
+        let (records, stored) = records?;
+        let (index, indexed) = index?;
         Ok(Opened { handles: Handles { records, index }, stored, indexed })
     }
 

@@ -74,8 +74,8 @@ impl Segment {
     }
 
     fn add(&mut self, batch: &RecordBatch<'_>) -> ControlFlow<()> {
-        let (position, timestamp) =
-            (self.end.position + bytes(batch.size()), batch.max_timestamp());
+        let position = self.end.position + bytes(batch.size());
+        let timestamp = batch.max_timestamp();
         if !self.is_empty() && !self.has_room(position, timestamp) {
             self.is_rolled = true;
             return Break(());
@@ -145,7 +145,10 @@ impl PartitionLog {
 
         // The log's end comes first, because memory has its span. Then the strides grow from the
         // segment's start, so that a short segment in a long log takes few reads.
-        let (mut low, mut high, mut probe, mut stride) = (from, end, end, 0_i64);
+        let mut low = from;
+        let mut high = end;
+        let mut probe = end;
+        let mut stride = 0_i64;
         let mut last = None;
         while low < high {
             let span = self.storage.retry(|| self.span_at(probe)).await?;

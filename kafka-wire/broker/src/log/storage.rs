@@ -227,7 +227,8 @@ impl Storage {
         time: Duration,
         mut step: impl FnMut() -> F,
     ) -> Result<T, Error> {
-        let (began, mut failures) = (Instant::now(), 0);
+        let began = Instant::now();
+        let mut failures = 0;
         loop {
             match step().await {
                 Err(error) if matches!(error.kind(), ErrorKind::Store | ErrorKind::Fenced) => {
@@ -330,7 +331,8 @@ impl Storage {
         call: Call<'_, T>,
     ) -> Result<T, Error> {
         self.check_running()?;
-        let (limit, began) = (self.limits.store_timeout, Instant::now());
+        let limit = self.limits.store_timeout;
+        let began = Instant::now();
         let result = match within(limit, catching(call)).await {
             Some(Ok(result)) => result,
             Some(Err(_)) => Err(StoreError::failed("it has panicked")),

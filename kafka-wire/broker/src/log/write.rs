@@ -262,7 +262,8 @@ impl PartitionLog {
             return (Err(error), None);
         }
 
-        let (offset, epoch) = (block.offsets.end, state.epochs.present());
+        let offset = block.offsets.end;
+        let epoch = state.epochs.present();
         match job {
             Job::Produce { mut batch, verification, room } => {
                 let checked = state.producers.check(&batch, offset, verification);

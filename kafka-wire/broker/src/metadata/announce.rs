@@ -27,7 +27,8 @@ pub(super) fn announce(state: &State, batch: &RecordBatch<'_>) {
     let changes = values.filter_map(|value| Change::from_slices(None, Some(value)).ok());
 
     // A topic's partitions follow its record, and get no lines of their own.
-    let (mut counts, mut others) = (BTreeMap::new(), Vec::new());
+    let mut counts = BTreeMap::new();
+    let mut others = Vec::new();
     for change in changes {
         match change.record {
             Change::Partition(it) => drop(counts.insert(it.topic_id, it.partition_id + 1)),
@@ -47,7 +48,8 @@ pub(super) fn announce(state: &State, batch: &RecordBatch<'_>) {
 fn announce_one(state: &State, change: &Change, counts: &BTreeMap<Uuid, i32>) {
     match change {
         Change::Topic(TopicRecord { name, topic_id, .. }) => {
-            let (id, partitions) = (Base64Uuid(*topic_id), counts.get(topic_id));
+            let id = Base64Uuid(*topic_id);
+            let partitions = counts.get(topic_id);
             info!(topic = name.as_str(), %id, partitions, "created a topic");
         }
         Change::RemoveTopic(it) => {
@@ -56,12 +58,14 @@ fn announce_one(state: &State, change: &Change, counts: &BTreeMap<Uuid, i32>) {
         Change::LogStart(it) => {
             let old = state.topics.partition_by_id(it.topic_id, it.partition_id);
             if old.is_ok_and(|old| old.start.offset < it.offset) {
-                let (topic, partition) = (name(state, it.topic_id), it.partition_id);
+                let topic = name(state, it.topic_id);
+                let partition = it.partition_id;
                 info!(topic, partition, start = it.offset, "deleted old records");
             }
         }
         Change::Compacted(it) => {
-            let (topic, partition) = (name(state, it.topic_id), it.partition_id);
+            let topic = name(state, it.topic_id);
+            let partition = it.partition_id;
             info!(topic, partition, end = it.offset, "compacted a partition");
         }
 
@@ -85,7 +89,8 @@ fn announce_one(state: &State, change: &Change, counts: &BTreeMap<Uuid, i32>) {
 
 fn announce_config(record: &ConfigRecord) {
     let Ok(resource) = Resource::of(record.resource_type) else { return };
-    let (name, config) = (record.resource_name.as_str(), record.name.as_str());
+    let name = record.resource_name.as_str();
+    let config = record.name.as_str();
     match record.value.as_deref() {
         Some(value) => {
             let value = resource.may_log(config).then_some(value);
@@ -97,7 +102,8 @@ fn announce_config(record: &ConfigRecord) {
 
 fn announce_quota(record: &ClientQuotaRecord) {
     let parts = record.entity.iter().map(|it| (&*it.entity_type, it.entity_name.as_deref()));
-    let (entity, quota) = (BTreeMap::from_iter(parts), record.key.as_str());
+    let entity = BTreeMap::from_iter(parts);
+    let quota = record.key.as_str();
     match record.remove {
         true => info!(?entity, quota, "deleted a quota"),
         false => info!(?entity, quota, value = record.value, "set a quota"),

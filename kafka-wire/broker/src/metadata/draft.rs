@@ -156,7 +156,8 @@ impl<'a> Draft<'a> {
     }
 
     pub(crate) fn check_layout(&self, name: &str, layout: &Layout) -> Result<(), Refused> {
-        let ((partitions, replicas), nodes) = (layout.size(), self.nodes.all.len());
+        let (partitions, replicas) = layout.size();
+        let nodes = self.nodes.all.len();
         if let Layout::Assigned(all) = layout {
             all.iter().try_for_each(|replicas| self.nodes.check_replicas(replicas))?;
             if all.iter().any(|other| other.len() != replicas) {

@@ -125,7 +125,8 @@ impl Mark {
     #[track_caller]
     fn new(rank: Rank) -> Self {
         if cfg!(debug_assertions) {
-            let (held, bit) = (RANKS.get(), 1 << rank as u32);
+            let held = RANKS.get();
+            let bit = 1 << rank as u32;
             assert!(held < bit, "a lock of the rank {rank:?} is taken out of order");
             RANKS.set(held | bit);
         }

@@ -69,7 +69,9 @@ pub(crate) async fn side_by_side<T, E, F: Future<Output = Result<(), E>>>(
     items: Vec<T>,
     job: impl Fn(T) -> F,
 ) -> Result<(), E> {
-    let (mut items, mut running, mut error) = (items.into_iter(), Vec::<Pin<Box<F>>>::new(), None);
+    let mut items = items.into_iter();
+    let mut running = Vec::<Pin<Box<F>>>::new();
+    let mut error = None;
     poll_fn(|task| {
         let mut goes_on = |job: &mut Pin<Box<F>>, error: &mut Option<E>| {
             let Poll::Ready(result) = job.as_mut().poll(task) else { return true };

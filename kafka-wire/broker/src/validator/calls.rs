@@ -60,7 +60,8 @@ impl Calls {
         let bytes = (batch.records.size() + CALL).min(self.max_bytes);
         let room =
             Arc::clone(&self.room).try_acquire_many_owned(bytes.try_into().unwrap_or(u32::MAX));
-        let (validator, context) = (Arc::clone(&self.validator), context.clone());
+        let validator = Arc::clone(&self.validator);
+        let context = context.clone();
 
         Call(start(async move {
             let _room = room.map_err(|_| BatchError::retriable("the validator is busy"))?;
@@ -68,7 +69,8 @@ impl Calls {
             match within(patience, verdict).await {
                 Some(Ok(verdict)) => verdict,
                 Some(Err(message)) => {
-                    let (topic, partition) = (batch.topic.name.as_str(), batch.partition);
+                    let topic = batch.topic.name.as_str();
+                    let partition = batch.partition;
                     error!(topic, partition, panic = ?message, "the validator has panicked");
                     Err(failed())
                 }

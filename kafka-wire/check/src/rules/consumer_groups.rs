@@ -170,7 +170,8 @@ rules!(
     /// OffsetDelete removes an offset unless a member subscribes to its topic.
     #[api(OFFSET_DELETE)]
     fn only_unsubscribed_offsets_are_deleted(t: &Session) {
-        let (other, (member, subscribed)) = (t.partition(), consumer(t));
+        let other = t.partition();
+        let (member, subscribed) = consumer(t);
         for (partition, code, left) in
             [(subscribed, E::GROUP_SUBSCRIBED_TO_TOPIC, 5), (other, E::NONE, -1)]
         {

@@ -42,7 +42,8 @@ rules!(
     /// A fetch gets each whole batch that fits its limits, to the byte.
     #[api(FETCH)]
     fn batches_fill_the_limits(t: &Session) {
-        let (partition, size) = (t.partition(), batch(2).len());
+        let partition = t.partition();
+        let size = batch(2).len();
         for _ in 0..3 {
             t.append(&partition, batch(2));
         }
@@ -145,7 +146,8 @@ rules!(
     /// A search by time goes by the records of a compressed batch, whatever its header claims.
     #[api(LIST_OFFSETS)]
     fn search_ignores_a_false_max_timestamp(t: &Session) {
-        let (partition, time) = (t.partition_with(&[CREATE_TIME]), now());
+        let partition = t.partition_with(&[CREATE_TIME]);
+        let time = now();
         let options = BatchOptions::new().with_compression(Compression::GZIP);
         for claimed in [-1, i64::MAX, 0, time - 10] {
             let batch = batch_with(options, &[time - 9, time]);

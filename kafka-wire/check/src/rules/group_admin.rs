@@ -109,7 +109,8 @@ rules!(
     #[api(DELETE_GROUPS)]
     fn abandoned_group_is_deleted_once(t: &Session) {
         // Kafka may drop a group without offsets by itself.
-        let (partition, member) = (t.partition(), t.member());
+        let partition = t.partition();
+        let member = t.member();
         t.result(member.commit(&partition, 3)).ok();
         t.left(member.leave()).ok();
 

@@ -84,7 +84,8 @@ rules!(
     /// After the largest int32, the sequence goes on at 0.
     #[api(PRODUCE)]
     fn sequence_wraps_around(t: &Session) {
-        let (partition, producer) = (t.filled(1), t.idempotent());
+        let partition = t.filled(1);
+        let producer = t.idempotent();
         t.append(&partition, producer.batch(i32::MAX - 1, 2));
         t.append(&partition, producer.batch(0, 1)).is("base_offset", 3);
     }

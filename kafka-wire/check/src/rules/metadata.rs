@@ -137,7 +137,8 @@ rules!(
     /// An unknown topic does not spoil the answer for a known topic.
     #[api(METADATA, "4+")]
     fn errors_are_for_each_topic(t: &Session) {
-        let (known, unknown) = (t.partition().topic, t.name(Kind::Topic));
+        let known = t.partition().topic;
+        let unknown = t.name(Kind::Topic);
         let ask =
             metadata(&known).with("topics", [fields! { name: unknown }, fields! { name: known }]);
         let topics = t.send(ask).ok().get("topics");
@@ -148,7 +149,8 @@ rules!(
     /// Each topic has an id of its own, which is not zero (KIP-516).
     #[api(METADATA, "10+")]
     fn topics_have_distinct_ids(t: &Session) {
-        let (first, second) = (t.partition(), t.partition());
+        let first = t.partition();
+        let second = t.partition();
         let topic = t.send(metadata(&first.topic)).one("topics").is("topic_id", first.topic_id);
         topic.is_not("topic_id", Uuid::nil()).is_not("topic_id", second.topic_id);
     }

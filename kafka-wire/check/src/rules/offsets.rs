@@ -6,7 +6,8 @@ rules!(
     /// A member commits with its id and generation.
     #[api(OFFSET_COMMIT)]
     fn member_can_commit(t: &Session) {
-        let (partition, member) = (t.partition(), t.member());
+        let partition = t.partition();
+        let member = t.member();
         t.result(member.commit(&partition, 1 << 40)).ok().is("partition_index", partition.index);
         t.committed(&member, &partition).is("committed_offset", 1_i64 << 40);
     }
@@ -60,7 +61,8 @@ rules!(
     /// An unknown partition gets UNKNOWN_TOPIC_OR_PARTITION, and the other partitions are committed.
     #[api(OFFSET_COMMIT)]
     fn errors_are_for_each_partition(t: &Session) {
-        let (client, partition) = (t.outsider(), t.partition());
+        let client = t.outsider();
+        let partition = t.partition();
         let both = [9999, 0].map(|index| fields! { partition_index: index, committed_offset: 4 });
         let results = t
             .send(client.commit(&partition, 4).with("partitions", both))
@@ -72,7 +74,8 @@ rules!(
     /// A commit of another generation gets ILLEGAL_GENERATION, and is not stored.
     #[api(OFFSET_COMMIT)]
     fn commit_needs_the_generation(t: &Session) {
-        let (partition, member) = (t.partition(), t.member());
+        let partition = t.partition();
+        let member = t.member();
         let commit = member
             .commit(&partition, 1)
             .with("generation_id_or_member_epoch", member.generation + 1);
@@ -96,7 +99,8 @@ rules!(
     /// A member can still commit after a rebalance has begun, before it joins again.
     #[api(OFFSET_COMMIT)]
     fn member_can_commit_before_it_rejoins(t: &Session) {
-        let (partition, (first, _second)) = (t.partition(), t.rebalancing());
+        let partition = t.partition();
+        let (first, _second) = t.rebalancing();
         t.result(first.commit(&partition, 1)).ok();
     }
 
@@ -110,7 +114,8 @@ rules!(
     /// Offsets stay when the last member leaves.
     #[api(OFFSET_FETCH)]
     fn offsets_outlive_the_members(t: &Session) {
-        let (partition, member) = (t.partition(), t.member());
+        let partition = t.partition();
+        let member = t.member();
         t.result(member.commit(&partition, 3)).ok();
         t.left(member.leave()).ok();
         t.committed(&member, &partition).is("committed_offset", 3);
@@ -154,7 +159,8 @@ rules!(
     /// Each group of a batched request gets a result (KIP-709).
     #[api(OFFSET_FETCH, "8+")]
     fn each_group_gets_a_result(t: &Session) {
-        let ((client, partition), other) = (t.group_with_offset(), t.outsider());
+        let (client, partition) = t.group_with_offset();
+        let other = t.outsider();
         let groups =
             [&other.group, &client.group].map(|group| fields! { group_id: group, topics: NULL });
         // The other group may have another coordinator, which is no reason to ask again.
@@ -197,7 +203,8 @@ rules!(
     /// A group with members lets go of the offsets of a topic that no member subscribes to.
     #[api(OFFSET_DELETE)]
     fn unsubscribed_offset_can_be_deleted(t: &Session) {
-        let (partition, member) = (t.partition(), t.member());
+        let partition = t.partition();
+        let member = t.member();
         t.result(member.commit(&partition, 3)).ok();
         t.send(member.delete_offset(&partition)).ok().one("topics.partitions").ok();
     }
@@ -227,7 +234,8 @@ rules!(
 
 /// Commits with one changed field, and returns what the group then has.
 fn commit_with(t: &Session<'_>, name: &'static str, value: impl ToValue) -> Field {
-    let (client, partition) = (t.outsider(), t.partition());
+    let client = t.outsider();
+    let partition = t.partition();
     t.result(client.commit(&partition, 1).with(name, value)).ok();
     t.committed(&client, &partition)
 }

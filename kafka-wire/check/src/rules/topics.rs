@@ -113,7 +113,8 @@ rules!(
     /// One topic's error does not keep another topic from being created.
     #[api(CREATE_TOPICS)]
     fn errors_are_for_each_topic(t: &Session) {
-        let (bad, good) = (t.partition().topic, t.name(Kind::Topic));
+        let bad = t.partition().topic;
+        let good = t.name(Kind::Topic);
         let results = t
             .send(create_topic(&good, 1).with("topics", [new_topic(&bad, 1), new_topic(&good, 1)]))
             .get("topics");
@@ -124,7 +125,8 @@ rules!(
     /// A topic can be created from an assignment of replicas.
     #[api(CREATE_TOPICS)]
     fn assignment_is_followed(t: &Session) {
-        let (name, node) = (t.name(Kind::Topic), t.cluster().get("brokers").at(0).int("node_id"));
+        let name = t.name(Kind::Topic);
+        let node = t.cluster().get("brokers").at(0).int("node_id");
         created(t, assigned(&name, &[node])).ok();
         partitions(t, &name).has_len(1).at(0).is("replica_nodes", [node]);
     }

@@ -149,7 +149,8 @@ rules!(
     /// A commit reaches every partition of the transaction.
     #[api(END_TXN, "0-4")]
     fn commit_reaches_every_partition(t: &Session) {
-        let ((first, producer), second) = (t.open_transaction(), t.partition());
+        let (first, producer) = t.open_transaction();
+        let second = t.partition();
         t.write(&producer, &second, 0);
         t.send(producer.end(COMMIT)).ok();
         t.stable_at(&first, 3);
@@ -241,7 +242,8 @@ rules!(
     /// The last stable offset is the start of the oldest open transaction.
     #[api(LIST_OFFSETS, "2+")]
     fn oldest_open_transaction_holds_the_stable_offset(t: &Session) {
-        let ((partition, first), second) = (t.open_transaction(), t.transactional());
+        let (partition, first) = t.open_transaction();
+        let second = t.transactional();
         t.write(&second, &partition, 0);
         let stable = partition.list_offsets(LATEST).with("isolation_level", READ_COMMITTED);
         t.result(stable).ok().is("offset", 0);
@@ -286,7 +288,9 @@ rules!(
     /// A transaction's offset from another generation gets ILLEGAL_GENERATION (KIP-447).
     #[api(TXN_OFFSET_COMMIT, "3-4")]
     fn offset_needs_the_generation(t: &Session) {
-        let (partition, producer, member) = (t.partition(), t.transactional(), t.member());
+        let partition = t.partition();
+        let producer = t.transactional();
+        let member = t.member();
         t.send(producer.add_offsets(&member.group)).ok();
         let zombie = Member { generation: member.generation + 1, ..member };
         t.result(producer.commit_offset(&zombie, &partition, 1)).error(E::ILLEGAL_GENERATION);
@@ -352,7 +356,8 @@ fn ended(t: &Session<'_>, committed: bool) -> (Partition, Producer) {
 /// A group at offset 7, and a producer whose open transaction has offset 9 for it.
 fn pending_offset(t: &Session<'_>) -> (Member, Partition, Producer) {
     let _step = t.step("adding an offset to a transaction");
-    let (producer, (client, partition)) = (t.transactional(), t.group_with_offset());
+    let producer = t.transactional();
+    let (client, partition) = t.group_with_offset();
     t.send(producer.add_offsets(&client.group)).ok();
     t.result(producer.commit_offset(&client, &partition, 9).up_to(4)).ok();
     (client, partition, producer)

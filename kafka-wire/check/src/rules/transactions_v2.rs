@@ -15,7 +15,9 @@ rules!(
     /// An offset adds its group to the transaction.
     #[api(TXN_OFFSET_COMMIT, "5+")]
     fn offset_adds_its_group(t: &Session) {
-        let (producer, client, partition) = (producer(t), t.outsider(), t.partition());
+        let producer = producer(t);
+        let client = t.outsider();
+        let partition = t.partition();
         t.result(producer.commit_offset(&client, &partition, 9)).ok();
         t.send(end(&producer, COMMIT)).ok();
         t.stable_offset(&client, &partition).is("committed_offset", 9);
@@ -103,7 +105,8 @@ fn end(producer: &Producer, committed: bool) -> Request {
 /// A new partition, and a producer whose open transaction has its offsets 0 and 1.
 fn opened(t: &Session<'_>) -> (Partition, Producer) {
     let _step = t.step("opening a transaction");
-    let (producer, partition) = (producer(t), t.partition());
+    let producer = producer(t);
+    let partition = t.partition();
     t.produced(producer.produce(&partition, 0).since(12)).ok();
     (partition, producer)
 }

@@ -273,7 +273,8 @@ impl Session<'_> {
     /// A new group without members that has committed offset 7 of a new partition.
     pub(crate) fn group_with_offset(&self) -> (Member, Partition) {
         let _step = self.step("committing an offset");
-        let (client, partition) = (self.outsider(), self.partition());
+        let client = self.outsider();
+        let partition = self.partition();
         self.result(client.commit(&partition, 7)).ok();
         (client, partition)
     }

@@ -134,7 +134,8 @@ impl Session<'_> {
             })
         };
         let response = known(Route::Bootstrap);
-        let (topic, brokers) = (response.one("topics"), response.get("brokers"));
+        let topic = response.one("topics");
+        let brokers = response.get("brokers");
         if brokers.elements().len() > 1 {
             for broker in brokers.elements() {
                 known(Route::Address(address_of(&broker)));
@@ -143,12 +144,14 @@ impl Session<'_> {
 
         let mut partitions = Vec::new();
         for each in topic.get("partitions").elements() {
-            let (index, leader) = (each.int("partition_index"), each.int("leader_id"));
+            let index = each.int("partition_index");
+            let leader = each.int("leader_id");
             let route = Route::Leader(name.to_owned(), index);
             let address = address_of(&brokers.find("node_id", leader));
             self.target.addresses().insert(route.clone(), address);
 
-            let (topic_id, epoch) = (topic.get("topic_id").value, each.int("leader_epoch"));
+            let topic_id = topic.get("topic_id").value;
+            let epoch = each.int("leader_epoch");
             partitions.push(Partition {
                 topic: name.to_owned(),
                 topic_id,

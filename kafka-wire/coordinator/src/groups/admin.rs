@@ -37,7 +37,8 @@ impl Coordinator {
         let lowercase = |filter: &[KafkaString]| -> HashSet<_> {
             filter.iter().map(|one| one.trim().to_ascii_lowercase()).collect()
         };
-        let (states, types) = (lowercase(&request.states_filter), lowercase(&request.types_filter));
+        let states = lowercase(&request.states_filter);
+        let types = lowercase(&request.types_filter);
         let passes = |filter: &HashSet<String>, value: &str| {
             filter.is_empty() || filter.contains(&value.to_ascii_lowercase())
         };

@@ -289,7 +289,8 @@ impl Consumer {
         }
 
         let member = self.members.get(who.member_id).ok_or(ErrorCode::UNKNOWN_MEMBER_ID)?;
-        let (current, is_classic) = (&member.current, member.profile.legacy.is_some());
+        let current = &member.current;
+        let is_classic = member.profile.legacy.is_some();
         if who.producer.is_none() && !who.knows_epochs && !is_classic {
             return Err(ErrorCode::UNSUPPORTED_VERSION);
         }

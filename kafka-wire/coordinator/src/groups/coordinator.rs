@@ -184,7 +184,8 @@ impl Coordinator {
         version: ApiVersion,
         request: &JoinGroupRequest,
     ) -> Result<(), ErrorCode> {
-        let (id, config) = (&request.group_id, &self.cx.config);
+        let id = &request.group_id;
+        let config = &self.cx.config;
         client.admit_named(id)?;
         let sessions = config.group_min_session_timeout_ms..=config.group_max_session_timeout_ms;
         if !sessions.contains(&request.session_timeout_ms) {
@@ -302,7 +303,8 @@ impl Coordinator {
         request: &ConsumerGroupHeartbeatRequest,
     ) -> Result<ConsumerGroupHeartbeatResponse, Refusal> {
         consumer::validate(&self.cx, client, version, request)?;
-        let (cx, member_epoch) = (&mut self.cx, request.member_epoch);
+        let cx = &mut self.cx;
+        let member_epoch = request.member_epoch;
         match self.groups.get_mut(&request.group_id).map(|group| &mut group.kind) {
             Some(Kind::Consumer(group)) if member_epoch < JOIN => {
                 let successor = group.leave(cx, request)?;

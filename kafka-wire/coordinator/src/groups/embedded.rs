@@ -71,7 +71,8 @@ pub(super) fn write_assignment(
         ConsumerProtocolAssignment { assigned_partitions: named.collect(), user_data: None };
 
     // Only a name that no subscription can hold is too long. The bytes then stay empty.
-    let (version, mut bytes) = (version::<ConsumerProtocolAssignment>(metadata), Vec::new());
+    let version = version::<ConsumerProtocolAssignment>(metadata);
+    let mut bytes = Vec::new();
     _ = version_prefixed::encode(&assignment, version.unwrap_or(0), &mut bytes);
     bytes.into()
 }

@@ -79,7 +79,8 @@ impl<'a> Parser<'a> {
 
     /// Parses up to the `)` of the group at `level`, or to the end.
     fn alternatives(&mut self, level: usize) -> Option<Node> {
-        let (mut branches, mut depth) = (Vec::new(), 0);
+        let mut branches = Vec::new();
+        let mut depth = 0;
         loop {
             let (items, depths): (Vec<_>, Vec<_>) = self.sequence(level)?.into_iter().unzip();
             branches.push(Hir::concat(items));

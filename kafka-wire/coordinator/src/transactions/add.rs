@@ -144,10 +144,10 @@ impl<T> Transactions<T> {
 
         let mut response = AddPartitionsToTxnResponse::default();
         if version < BATCHED {
-            let (id, epoch) =
-                (request.v3_and_below_producer_id, request.v3_and_below_producer_epoch);
-            let (name, topics) =
-                (&request.v3_and_below_transactional_id, &request.v3_and_below_topics);
+            let id = request.v3_and_below_producer_id;
+            let epoch = request.v3_and_below_producer_epoch;
+            let name = &request.v3_and_below_transactional_id;
+            let topics = &request.v3_and_below_topics;
             response.results_by_topic_v3_and_below =
                 answer(name, Producer { id, epoch }, false, topics);
             return response;

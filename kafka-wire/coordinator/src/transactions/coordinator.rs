@@ -309,7 +309,8 @@ impl<T> Transactions<T> {
             coordinator_epoch: self.coordinator_epoch,
             protocol: state.protocol,
         };
-        let (transactional_id, partitions) = (owned(id), partitions.collect());
+        let transactional_id = owned(id);
+        let partitions = partitions.collect();
         let markers = Markers { transactional_id, marker, partitions, serial: self.serial };
 
         if markers.partitions.is_empty() {

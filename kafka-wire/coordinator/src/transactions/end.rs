@@ -57,7 +57,8 @@ impl<T> Transactions<T> {
         protocol: Protocol,
         request: &EndTxnRequest,
     ) -> Result<Producer, ErrorCode> {
-        let (id, committed) = (&request.transactional_id, request.committed);
+        let id = &request.transactional_id;
+        let committed = request.committed;
         let producer = Producer { id: request.producer_id, epoch: request.producer_epoch };
         let state = self.find(id)?;
         let meaning = match protocol {

@@ -56,7 +56,8 @@ impl<T> Transactions<T> {
             None => Transaction::new(self.new_producer()?, timeout_ms),
             Some(old) => {
                 let (producer, last_epoch) = self.take_over(now, id, &old, claimed)?;
-                let (previous_id, protocol) = (old.producer.id, old.protocol);
+                let previous_id = old.producer.id;
+                let protocol = old.protocol;
                 let new = Transaction::new(producer, timeout_ms);
                 Transaction { previous_id, last_epoch, protocol, ..new }
             }

@@ -139,7 +139,8 @@ impl PartitionProducers {
         if !batch.is_transactional() {
             return Ok(None);
         }
-        let (id, epoch) = (batch.producer_id(), batch.producer_epoch());
+        let id = batch.producer_id();
+        let epoch = batch.producer_epoch();
         let ahead = self.ahead(id);
         if ahead.is_some_and(|known| epoch < known.epoch) {
             return Err(ErrorCode::INVALID_PRODUCER_EPOCH);
@@ -197,8 +198,10 @@ impl PartitionProducers {
     /// # Errors
     /// If the record of a control batch cannot be read.
     pub fn replay(&mut self, batch: &RecordBatch<'_>) -> Result<(), DecodeError> {
-        let (producer_id, producer_epoch) = (batch.producer_id(), batch.producer_epoch());
-        let (base_offset, timestamp) = (batch.base_offset(), batch.max_timestamp());
+        let producer_id = batch.producer_id();
+        let producer_epoch = batch.producer_epoch();
+        let base_offset = batch.base_offset();
+        let timestamp = batch.max_timestamp();
         if producer_id < 0 {
             return Ok(());
         }

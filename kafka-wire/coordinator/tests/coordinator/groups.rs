@@ -1,4 +1,4 @@
-//! The group coordinator. The check `groups` in `tests/interop` compares it with Kafka's and restarts it after
+//! The group coordinator. The interop check `groups` compares it with Kafka's and restarts it after
 //! every step; these tests cover what Kafka's cannot judge.
 
 mod assignors;

@@ -180,7 +180,8 @@ fn mended(message: &Message<'_>, given: &[HeaderVersion]) -> Vec<HeaderVersion> 
             .iter()
             .any(|it| it.header == entry.header && it.versions.min() == entry.versions.min())
     };
-    let (least, newest) = (least_flexible(message.kind), newest(message.kind));
+    let least = least_flexible(message.kind);
+    let newest = newest(message.kind);
     let flexible = meant_flexible(message);
     let mut mended: Vec<HeaderVersion> = Vec::new();
     let mut push = |first: ApiVersion, header: ApiVersion| {

@@ -80,7 +80,8 @@ pub(super) const fn inline_before(
     };
     match versions {
         Some(versions) => {
-            let (versions, tagged) = ((Key::Versions, versions), (Key::TaggedVersions, meant));
+            let versions = (Key::Versions, versions);
+            let tagged = (Key::TaggedVersions, meant);
             text.settings(parent.syntax, versions, tagged)
         }
         None => text.setting(parent.syntax, Key::TaggedVersions, meant),

@@ -54,7 +54,8 @@ pub(in crate::codec) fn read_nullable<'de, T: Nullable<'de>>(
     null: Null,
 ) {
     let offset = fields.reader.offset();
-    let (version, flexible) = (fields.reader.version(), fields.reader.is_flexible());
+    let version = fields.reader.version();
+    let flexible = fields.reader.is_flexible();
     let result = match (const { T::TYPE }, null) {
         (FieldType::Struct(_), Null::Never) => T::decode(&mut fields.reader).map(Some),
         (FieldType::Struct(_), Null::Tagged) => T::decode_tagged_nullable(&mut fields.reader),

@@ -83,7 +83,8 @@ impl FieldWriter {
         tag: u32,
         value: &T,
     ) -> bool {
-        let ([low, ..], [size, ..]) = (tag.to_le_bytes(), T::WIDTH.to_le_bytes());
+        let [low, ..] = tag.to_le_bytes();
+        let [size, ..] = T::WIDTH.to_le_bytes();
         let is_put = tag < 0x80
             && section.unknown.is_empty()
             && self.writer.put_block(2 + T::WIDTH, |block| {

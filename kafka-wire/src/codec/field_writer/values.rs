@@ -104,7 +104,8 @@ fn write_any_nullable<'de, T: Nullable<'de>>(
     index: u16,
     null: Null,
 ) {
-    let (version, flexible) = (fields.writer.version(), fields.writer.is_flexible());
+    let version = fields.writer.version();
+    let flexible = fields.writer.is_flexible();
     let result = match (value, const { T::TYPE }, null) {
         (None, _, Null::Never) => return fields.fail_null(index),
         (None, FieldType::Struct(_), Null::Tagged) => {

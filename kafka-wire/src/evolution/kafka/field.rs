@@ -16,7 +16,8 @@ pub(super) fn extra(own: &FieldSchema, within: VersionRange) -> Option<String> {
 }
 
 pub(super) fn other_type(own: &FieldSchema, kafka: &FieldSchema) -> String {
-    let (name, rust) = (kafka.schema_name, words::rust(&kafka.ty));
+    let name = kafka.schema_name;
+    let rust = words::rust(&kafka.ty);
     format!(
         "is {}, but Kafka's {name} is {}; write `{rust}` as the type on the wire",
         own.ty, kafka.ty
@@ -39,7 +40,8 @@ pub(super) fn placement(
         Spot::Inline => "inline".to_owned(),
         Spot::Tagged(tag) => format!("tag {tag}"),
     };
-    let (name, keys) = (kafka.schema_name, words::placement(kafka));
+    let name = kafka.schema_name;
+    let keys = words::placement(kafka);
     let also = if own.tag.is_some() && kafka.tag.is_none() { ", without `tagged`" } else { "" };
     Some(format!(
         "is {} in {wrong}, but Kafka's {name} is {}; write `{keys}`{also}",
@@ -49,8 +51,8 @@ pub(super) fn placement(
 }
 
 pub(super) fn null(own: &FieldSchema, kafka: &FieldSchema, within: VersionRange) -> Option<String> {
-    let (ours, theirs) =
-        (own.nullable_versions.intersect(within), kafka.nullable_versions.intersect(within));
+    let ours = own.nullable_versions.intersect(within);
+    let theirs = kafka.nullable_versions.intersect(within);
     let name = kafka.schema_name;
     let problem = match versions(without(theirs, ours)) {
         Some(wrong) => format!("cannot hold the null that Kafka may send for {name} in {wrong}"),
@@ -116,7 +118,8 @@ pub(super) fn default_counts(
 }
 
 pub(super) fn default(own: &FieldSchema, kafka: &FieldSchema) -> Option<String> {
-    let (ours, theirs) = (words::default(own), words::default(kafka));
+    let ours = words::default(own);
+    let theirs = words::default(kafka);
     // Kafka ignores the default of a records field.
     (ours != theirs && kafka.ty != FieldType::Records).then(|| {
         format!(

@@ -67,8 +67,8 @@ impl Comparison {
 
         for (partner, kafkas) in kafka.fields.iter().enumerate() {
             if is_inline(kafkas) && all.iter().all(|pair| pair.1 != partner) {
-                let (name, declaration) =
-                    (kafkas.schema_name, words::declaration(kafkas, scope.versions));
+                let name = kafkas.schema_name;
+                let declaration = words::declaration(kafkas, scope.versions);
                 let text = format!(
                     "lacks Kafka's {name}; add `{declaration}` {}",
                     position(own, &in_order, partner)

@@ -102,8 +102,11 @@ impl Search {
 
     /// Searches the record batches in a tree.
     fn records(&mut self, tree: &Tree<'_>, start: usize, given: Option<&str>) {
-        let (mut log, mut batch, mut key) = (given, 0..0, None);
-        let (mut has_data, mut is_damaged) = (false, false);
+        let mut log = given;
+        let mut batch = 0..0;
+        let mut key = None;
+        let mut has_data = false;
+        let mut is_damaged = false;
         for node in tree.nodes() {
             match (node.role(), node.content()) {
                 (Role::Field(field), content) if given.is_none() => match (field.name, content) {

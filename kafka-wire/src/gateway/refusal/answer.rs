@@ -128,7 +128,8 @@ impl Answer<'_> {
         self.writer.put_uvarint(tagged.len().try_into().unwrap_or(u32::MAX));
         for field in tagged {
             self.writer.put_uvarint(field.tag.unwrap_or_default());
-            let (code, message) = (self.refusal.code, self.refusal.message);
+            let code = self.refusal.code;
+            let message = self.refusal.message;
             self.writer.put_sized(|writer| match is_error_code(field) {
                 true => {
                     writer.put_array(code.0.to_be_bytes());

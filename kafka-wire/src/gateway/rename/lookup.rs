@@ -29,7 +29,8 @@ impl Lookup<'_> {
         options: &DecodeOptions,
         visitor: &mut dyn FnMut(&mut Named<'_>),
     ) -> Result<bool, GatewayError> {
-        let (key, version) = (frame.header.request_api_key, frame.header.request_api_version);
+        let key = frame.header.request_api_key;
+        let version = frame.header.request_api_version;
         let schema = self.schema(MessageKind::Request, key)?;
         let message = frame.message_bytes(schema)?;
         let renamed = rename_body(schema, version, &message, options, self, visitor)?;
@@ -43,7 +44,8 @@ impl Lookup<'_> {
         options: &DecodeOptions,
         visitor: &mut dyn FnMut(&mut Named<'_>),
     ) -> Result<bool, GatewayError> {
-        let (key, version) = (frame.api_key, frame.version);
+        let key = frame.api_key;
+        let version = frame.version;
         let schema = self.schema(MessageKind::Response, key)?;
         let mut reader = Reader::new(&frame.body, options);
         if key.response_header_version(version).unwrap_or(0)

@@ -15,7 +15,8 @@ use crate::records::record::Record;
 
 impl RecordBatchBuilder {
     pub(super) fn put_message(&mut self, record: &Record<'_>) -> Result<i32, EncodeError> {
-        let (magic, what) = (self.options.magic, "headers");
+        let magic = self.options.magic;
+        let what = "headers";
         if !record.headers.is_empty() {
             return Err(BuildErrorKind::NotInMagic { what, magic }.into());
         }

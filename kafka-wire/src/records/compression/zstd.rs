@@ -136,7 +136,8 @@ pub(super) fn compress(input: &[u8], out: &mut Vec<u8>, level: i32) -> Result<()
         // An error may have left the last frame unfinished.
         context.reset(ResetDirective::SessionOnly)?;
         context.set_parameter(CParameter::CompressionLevel(level))?;
-        let (mut input, mut out) = (InBuffer::around(input), OutBuffer::around_pos(out, start));
+        let mut input = InBuffer::around(input);
+        let mut out = OutBuffer::around_pos(out, start);
         context.compress_stream2(&mut out, &mut input, ZSTD_EndDirective::ZSTD_e_end)
     });
     match unwritten.map_err(get_error_name)? {

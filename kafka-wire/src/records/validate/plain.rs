@@ -81,7 +81,9 @@ impl PlainRecords {
             (fields, rest) = record(rest, &mut ()).ok()?;
             let created = self.base_timestamp.wrapping_add(fields.timestamp);
             let timestamp = self.append_time.unwrap_or(created);
-            let (key, value, headers) = (fields.key, fields.value, fields.headers);
+            let key = fields.key;
+            let value = fields.value;
+            let headers = fields.headers;
             Some(Record { offset, timestamp, key, value, headers })
         })
     }

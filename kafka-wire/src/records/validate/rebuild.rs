@@ -91,7 +91,9 @@ impl Rebuild {
         let deltas =
             Deltas { offset: self.count, timestamp: timestamp.wrapping_sub(self.base_timestamp) };
         let headers = Repr::Wire { bytes: &self.headers, count: fields.headers_count };
-        let (key, value, headers) = (fields.key, fields.value, RecordHeaders(headers));
+        let key = fields.key;
+        let value = fields.value;
+        let headers = RecordHeaders(headers);
         let record = Record { offset: 0, timestamp, key, value, headers };
         let start = self.batch.len();
         let size = record_size(&deltas, &record).ok();

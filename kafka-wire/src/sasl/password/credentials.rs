@@ -54,7 +54,8 @@ impl ScramCredential {
     /// If the operating system has no random numbers.
     #[must_use]
     pub fn new(hash: ScramHash, password: &str) -> Self {
-        let (salt, iterations) = (random_text().into_bytes(), Self::DEFAULT_ITERATIONS);
+        let salt = random_text().into_bytes();
+        let iterations = Self::DEFAULT_ITERATIONS;
         let salted_password = hash.salted_password(password, &salt, iterations);
         Self::from_salted_password(hash, &salted_password, &salt, iterations)
     }

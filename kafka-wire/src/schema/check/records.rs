@@ -235,7 +235,8 @@ const fn log_of_key(
 /// record is taken in the log of the first one, the record is of another log.
 #[inline]
 const fn log_of(first: &MessageSchema, schema: &MessageSchema, is_taken: bool) -> Option<Text> {
-    let (name, other) = (schema.root.name, first.root.name);
+    let name = schema.root.name;
+    let other = first.root.name;
     if name.is_empty() || other.is_empty() {
         // The record's own derive has failed, perhaps because of its log.
         return None;

@@ -18,7 +18,8 @@ pub const fn check_api_key(apis: &[RequestApi], variants: &[&str], index: usize,
         // Its own derive has reported this, or rustc reports that it is not a request.
         return;
     }
-    let (mut before, mut names) = (apis.split_at(index).0, variants);
+    let mut before = apis.split_at(index).0;
+    let mut names = variants;
     while let ([other, others @ ..], [other_name, other_names @ ..]) = (before, names) {
         if other.api_key.0 == api.api_key.0 {
             let text = variant(name).push(" has api key ").number(api.api_key.0 as i128);

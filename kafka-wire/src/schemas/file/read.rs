@@ -148,7 +148,8 @@ fn field(object: &Object<'_>) -> Option<Field> {
         tagged_versions.clone()
     });
     let default = object.text("default").filter(|text| !text.is_empty());
-    let (name, ty) = (name?, ty?);
+    let name = name?;
+    let ty = ty?;
     let default = default.map(|text| Written::new(text, &ty));
     Some(Field {
         name,

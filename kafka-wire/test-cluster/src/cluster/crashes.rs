@@ -49,7 +49,8 @@ impl Crashes {
         for deadline in lock(&self.deadlines).values_mut() {
             *deadline = now + deadline.saturating_duration_since(now).saturating_sub(time);
 
-            let (crashes, deadline) = (self.clone(), *deadline);
+            let crashes = self.clone();
+            let deadline = *deadline;
             self.runtime.spawn(async move {
                 sleep_until(deadline.into()).await;
                 crashes.fence();

@@ -67,8 +67,8 @@ impl Cluster {
     /// Waits until a group has this many members, and each has its assignment. With 0 members, it
     /// waits until the group is empty or gone.
     pub fn wait_until_stable(&self, group: &str, members: usize) -> Wait<()> {
-        let (what, group) =
-            (format!("group {group} to be stable with {members} members"), group.to_owned());
+        let what = format!("group {group} to be stable with {members} members");
+        let group = group.to_owned();
         self.wait(what, group.clone(), move |groups| {
             match groups.and_then(|it| it.summary(&group)) {
                 Some(is)
@@ -96,7 +96,8 @@ impl Cluster {
         offset: i64,
     ) -> Wait<i64> {
         let what = format!("group {group} to commit offset {offset} of {topic}-{partition}");
-        let (group, topic) = (group.to_owned(), topic.to_owned());
+        let group = group.to_owned();
+        let topic = topic.to_owned();
         self.wait(what, group.clone(), move |groups| {
             match groups.and_then(|it| it.committed(&group, &topic, partition)) {
                 Some(committed) if committed >= offset => Ok(committed),
@@ -163,8 +164,10 @@ impl Cluster {
         look: impl Fn(Option<&Groups<Waiter>>) -> Result<T, String> + Clone + Send + Sync + 'static,
     ) -> Wait<T> {
         let describe = {
-            let (controls, runtime) = (self.controls.clone(), self.runtime.handle.clone());
-            let (group, look) = (group.clone(), look.clone());
+            let controls = self.controls.clone();
+            let runtime = self.runtime.handle.clone();
+            let group = group.clone();
+            let look = look.clone();
             move || {
                 let state = call(&runtime, look_now(&controls, &group, look)).err();
                 format!("{what}; {}", state.unwrap_or_default())

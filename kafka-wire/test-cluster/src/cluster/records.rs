@@ -164,15 +164,17 @@ impl Cluster {
     pub fn wait_for_records(&self, topic: &str, count: usize) -> Wait<Vec<Record>> {
         let seen = Arc::new(AtomicUsize::new(0));
         let describe = {
-            let (controls, topic, seen) =
-                (self.controls.clone(), topic.to_owned(), Arc::clone(&seen));
+            let controls = self.controls.clone();
+            let topic = topic.to_owned();
+            let seen = Arc::clone(&seen);
             move || match controls.leader(&topic, 0) {
                 Ok(_) => format!("{count} records in {topic}; it has {}", seen.load(Relaxed)),
                 Err(_) => format!("{count} records in {topic}; it does not exist"),
             }
         };
 
-        let (controls, topic) = (self.controls.clone(), topic.to_owned());
+        let controls = self.controls.clone();
+        let topic = topic.to_owned();
         let until = async move {
             let mut read_at = None;
             loop {

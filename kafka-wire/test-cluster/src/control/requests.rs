@@ -60,7 +60,8 @@ fn without_hidden_configs(mut pair: Pair) -> Pair {
         return pair;
     }
     let mut request = pair.request.to_vec();
-    let (mut is_of_broker, mut is_hidden) = (false, false);
+    let mut is_of_broker = false;
+    let mut is_hidden = false;
     for node in Tree::request_frame(pair.api.schema, &pair.request, &DecodeOptions::new()).nodes() {
         match (node.field().map(|field| field.name), node.content()) {
             (Some("resource_type"), Content::Int(number)) => is_of_broker = number == BROKER,

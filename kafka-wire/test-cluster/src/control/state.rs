@@ -32,7 +32,8 @@ impl State {
     pub(super) fn node(&self, name: &str) -> Result<i32, Problem> {
         let nodes = &self.cluster.scene().nodes;
         name.parse().ok().filter(|node| nodes.contains(node)).ok_or_else(|| {
-            let (first, last) = (nodes.start(), nodes.end());
+            let first = nodes.start();
+            let last = nodes.end();
             Problem::bad(format!("unknown node `{name}`; the ids are {first} to {last}"))
         })
     }

@@ -140,7 +140,8 @@ where
     R: kafka_wire::Response + KafkaMessage + for<'de> Codec<'de> + Send + 'static,
 {
     let api = Some(call.api()).filter(|api| api.api_key == R::API_KEY)?;
-    let (body, options) = (call.body(), DecodeOptions::new());
+    let body = call.body();
+    let options = DecodeOptions::new();
     let answer =
         Refusal::new(code, None).answer(api.schema, api.response, version, &body, &options);
 

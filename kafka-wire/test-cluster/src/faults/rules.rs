@@ -106,7 +106,8 @@ impl Rules {
                 && rule.conditions.iter().all(|holds| holds(call, context))
                 && left.fetch_update(Relaxed, Relaxed, |left| left.checked_sub(1)).is_ok()
             {
-                let (action, state) = ((rule.action)(call), Arc::clone(&rule.state));
+                let action = (rule.action)(call);
+                let state = Arc::clone(&rule.state);
                 firings.push(Firing { is_after: rule.is_after, action, state });
                 if !rule.passes_on {
                     break;

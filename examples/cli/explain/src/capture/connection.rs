@@ -67,7 +67,8 @@ impl Connection {
 
     /// Whether a segment opens a new connection on the same ports.
     pub(super) fn is_restarted_by(&self, side: usize, segment: &Segment<'_>) -> bool {
-        let (own, other) = (&self.side(side).stream, &self.side(side ^ 1).stream);
+        let own = &self.side(side).stream;
+        let other = &self.side(side ^ 1).stream;
         let is_old = own.is_restarted_by(segment) || other.is_entered() && !own.has_start;
         segment.syn && !segment.ack && is_old
     }
@@ -207,7 +208,8 @@ impl Connection {
     }
 
     fn emit(&self, side: usize, kind: EventKind, sink: &mut Sink) {
-        let (from, to) = (self.side(side).address, self.side(side ^ 1).address);
+        let from = self.side(side).address;
+        let to = self.side(side ^ 1).address;
         sink.events.push_back(Event { from, to, kind });
     }
 

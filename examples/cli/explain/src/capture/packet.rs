@@ -132,12 +132,14 @@ impl<'a> Segment<'a> {
         let (from, to, start, length): (IpAddr, IpAddr, _, _) = match packet.net.as_ref()? {
             LaxNetSlice::Ipv4(ip) => {
                 let ip = ip.header();
-                let (start, length) = (ip.slice().as_ptr(), ip.total_len());
+                let start = ip.slice().as_ptr();
+                let length = ip.total_len();
                 (ip.source_addr().into(), ip.destination_addr().into(), start, length)
             }
             LaxNetSlice::Ipv6(ip) => {
                 let ip = ip.header();
-                let (start, length) = (ip.slice().as_ptr_range().end, ip.payload_length());
+                let start = ip.slice().as_ptr_range().end;
+                let length = ip.payload_length();
                 (ip.source_addr().into(), ip.destination_addr().into(), start, length)
             }
             _ => return None,

@@ -21,7 +21,8 @@ impl Request {
     /// this Kafka or a later one. So the letters of a SASL token are never shown as a header.
     pub(super) fn read(frame: &[u8]) -> Option<Self> {
         let correlation_id = frame.get(8..)?.first_chunk().copied().map(i32::from_be_bytes)?;
-        let (api_key, version) = (ApiKey(int16(frame, 4)?), int16(frame, 6)?);
+        let api_key = ApiKey(int16(frame, 4)?);
+        let version = int16(frame, 6)?;
         let schema = request_schema(api_key);
         let is_known = schema.is_some_and(|schema| (0..=schema.versions.max()).contains(&version));
         let is_possible = (0..1000).contains(&api_key.0) && (0..100).contains(&version);

@@ -36,7 +36,8 @@ impl Shown<'_> {
 
     /// Shows the frame, or only its heading in a `list`. Returns whether it is whole and decodes.
     pub(super) fn show(&self, list: bool, out: &mut Output) -> io::Result<bool> {
-        let (shape, cut) = (self.shape(), &self.frame.cut);
+        let shape = self.shape();
+        let cut = &self.frame.cut;
         let error = if list {
             out.line(&self.heading())?;
             let tree = shape.map(|shape| shape.tree(&cut.bytes, &self.scope.options));
@@ -134,7 +135,9 @@ impl Shown<'_> {
     /// The heading, such as
     /// `packet 12, 2026-12-01T05:00:00.123456Z, 127.0.0.1:50012 → 127.0.0.1:9092: FetchRequest v17`.
     fn heading(&self) -> String {
-        let (stamp, from, to) = (self.frame.cut.stamp, self.from, self.to);
+        let stamp = self.frame.cut.stamp;
+        let from = self.from;
+        let to = self.to;
         let time = stamp.time.map(|time| time_text(time) + ", ").unwrap_or_default();
         format!("packet {}, {time}{from} → {to}: {}", stamp.packet, self.text())
     }
@@ -175,7 +178,8 @@ impl Shown<'_> {
     }
 
     fn keys(&self) -> Map<String, Value> {
-        let (frame, stamp) = (self.frame, self.frame.cut.stamp);
+        let frame = self.frame;
+        let stamp = self.frame.cut.stamp;
         let mut keys = Map::new();
         keys.insert("packet".into(), stamp.packet.into());
         keys.extend(stamp.time.map(|time| ("time".into(), time_text(time).into())));

@@ -133,7 +133,8 @@ impl<'a> Member<'a> {
     }
 
     fn led(&self, id: PartitionId) -> Result<Led, ErrorCode> {
-        let (state, no_name) = (self.broker.state(), KafkaString::new());
+        let state = self.broker.state();
+        let no_name = KafkaString::new();
         let name = state.topics.name(&no_name, id.0)?;
         state.rights.check(self.context, Operation::Read, Target::Topic(name))?;
 

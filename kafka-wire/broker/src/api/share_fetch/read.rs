@@ -41,7 +41,8 @@ pub(super) async fn acquire(
     max_bytes: usize,
     appended: &Arc<AppendedBytes>,
 ) -> Result<Found, ErrorCode> {
-    let (group, settings) = (member.group(), &member.settings);
+    let group = member.group();
+    let settings = &member.settings;
     let end = {
         // If the leader has moved or the topic has gone since the check, the fetch must not sleep.
         let mut state = led.log.state();
@@ -137,7 +138,8 @@ fn batches_of(bytes: &Bytes, acquired: &[AcquiredRecords]) -> Bytes {
     let (Some(first), Some(last)) = (acquired.first(), acquired.last()) else {
         return Bytes::new();
     };
-    let (mut from, mut to) = (0, 0);
+    let mut from = 0;
+    let mut to = 0;
     for batch in Batches::new(bytes).flatten().take_while(|it| it.base_offset() <= last.last_offset)
     {
         to += batch.size();

@@ -41,7 +41,8 @@ pub(super) async fn start(
 
 /// Stores all starts in one write.
 async fn store(member: &Member<'_>, offsets: &BTreeMap<PartitionId, i64>) -> Result<(), ErrorCode> {
-    let (broker, group) = (member.broker, member.group());
+    let broker = member.broker;
+    let group = member.group();
     // Kafka has no better code for a partition that no heartbeat has prepared.
     let members = broker.0.shares.members(group).await.map_err(|_| NOT_STORED)?;
     members.ok_or(ErrorCode::UNKNOWN_SERVER_ERROR)?;
@@ -60,7 +61,8 @@ async fn store(member: &Member<'_>, offsets: &BTreeMap<PartitionId, i64>) -> Res
 
 /// The offset that the group's `share.auto.offset.reset` gives.
 async fn reset_offset(member: &Member<'_>, led: &Led) -> Result<i64, ErrorCode> {
-    let (broker, group) = (member.broker, member.group());
+    let broker = member.broker;
+    let group = member.group();
     let reset =
         OffsetReset::parse(broker.state().configs.of_group(group, "share.auto.offset.reset"));
     let (first, end) = {
@@ -90,8 +92,8 @@ async fn offset_since(
         return Ok(None);
     };
 
-    let (light, mut decompressor) =
-        (is_light(&batch), member.broker.storage().limits.decompressor());
+    let light = is_light(&batch);
+    let mut decompressor = member.broker.storage().limits.decompressor();
     let search = move || {
         let batch = RecordBatch::from_bytes(&batch)?.without_crc_check();
         batch.offset_since(timestamp, first, &mut decompressor)

@@ -26,7 +26,8 @@ impl Configs {
     /// Checks the values that would count if `owner`, a node or all (""), had `new`.
     pub(super) fn check_broker(&self, owner: &str, new: &Given) -> Result<(), Refused> {
         let old = self.given(Resource::Broker, owner);
-        let (before, after) = (self.with(owner, old), self.with(owner, new));
+        let before = self.with(owner, old);
+        let after = self.with(owner, new);
         for (name, written) in old.changes_to(new) {
             written.map_or(Ok(()), |written| check_written(owner, name, written))?;
             after.check_step(&before, name)?;

@@ -61,7 +61,8 @@ impl Snapshots {
 
     /// The last complete snapshot. Damage in another one does not matter, and neither does a late trim.
     pub(super) async fn last(&mut self) -> Result<Snapshot, Error> {
-        let (mut last, mut since) = (None, Snapshot::default());
+        let mut last = None;
+        let mut since = Snapshot::default();
         let mut next = self.offsets.start;
         while next < self.offsets.end {
             let blocks = match self.read(next).await? {
@@ -98,7 +99,9 @@ impl Snapshots {
     ) -> Result<usize, Error> {
         let [max_block, max_append] = [BLOCK, APPEND].map(|it| self.storage.tuning.scale(it));
         let mut next = self.offsets.end;
-        let (mut blocks, mut waiting, mut total) = (Vec::new(), 0, 0);
+        let mut blocks = Vec::new();
+        let mut waiting = 0;
+        let mut total = 0;
         for (producer, records) in latest.runs(max_block) {
             let bytes = of_records(next, 0, producer, records.iter().copied())?;
             if waiting + bytes.len() > max_append {
@@ -132,7 +135,8 @@ impl Snapshots {
 
     /// Reads from `offset` on. After a failure, it opens the log again and goes on where it was.
     async fn read(&mut self, offset: i64) -> Result<Stored, Error> {
-        let (offsets, size) = (offset..self.offsets.end, self.storage.tuning.scale(APPEND));
+        let offsets = offset..self.offsets.end;
+        let size = self.storage.tuning.scale(APPEND);
         if let Ok(stored) = self.handle.read(offsets.clone(), size).await {
             return Ok(stored);
         }

@@ -125,7 +125,8 @@ pub(super) fn equal<T: PartialEq + Debug>(
     if expected == found {
         return Ok(());
     }
-    let (expected, found) = (format!("{expected:?}"), format!("{found:?}"));
+    let expected = format!("{expected:?}");
+    let found = format!("{found:?}");
     let found = if expected == found { "other bytes" } else { &found };
     Err(Finding(format!("{what}: expected {expected}, found {found}")))
 }

@@ -51,7 +51,8 @@ impl<S: Store> Case<'_, S> {
         let began = Instant::now();
         self.open().await?;
         for (round, moment) in moments(self.rounds, began.elapsed()).enumerate() {
-            let (loser, epoch) = (self.other(), self.epoch() + 1);
+            let loser = self.other();
+            let epoch = self.epoch() + 1;
             self.hand_over(1);
             let lower = loser.open(&self.name, epoch);
             let (higher, lower) = match round % 4 < 2 {
@@ -125,7 +126,8 @@ impl<S: Store> Case<'_, S> {
 
     /// Opens the log with large blocks in it, and returns how long their append has taken.
     async fn timed(&self) -> Result<(S::Log, Duration), Finding> {
-        let (log, blocks) = (self.open().await?, large(0..BLOCKS, 0));
+        let log = self.open().await?;
+        let blocks = large(0..BLOCKS, 0);
         let began = Instant::now();
         log.append(&blocks).await?;
         Ok((log, began.elapsed()))

@@ -115,7 +115,8 @@ impl<'a> Table<'a> {
             topics.iter().for_each(|&topic| by_topic[topic].push(subscription));
         }
 
-        let (mut pools, mut readers) = (HashMap::new(), Vec::new());
+        let mut pools = HashMap::new();
+        let mut readers = Vec::new();
         let pool_of = Vec::from_iter(by_topic.iter().map(|subscriptions| {
             *pools.entry(subscriptions).or_insert_with(|| {
                 readers.push(subscriptions.clone());

@@ -34,7 +34,9 @@ impl Classic {
             let protocols = &member.profile.protocols;
             let chosen = protocols.iter().find(|(name, _)| Some(name) == self.protocol.as_ref());
             let (protocol, metadata) = chosen.or_else(|| protocols.first())?;
-            let (id, profile, assignment) = (&member.id, &member.profile, &member.assignment);
+            let id = &member.id;
+            let profile = &member.profile;
+            let assignment = &member.assignment;
             Some(Upgraded { id, profile, protocol, metadata, assignment })
         })
     }

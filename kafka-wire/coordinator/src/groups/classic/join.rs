@@ -86,7 +86,8 @@ impl Classic {
         request: &JoinGroupRequest,
         version: ApiVersion,
     ) -> Result<(Joiner, Option<&Lease>), ErrorCode> {
-        let (id, instance_id) = (&request.member_id, request.group_instance_id.as_deref());
+        let id = &request.member_id;
+        let instance_id = request.group_instance_id.as_deref();
         if id.is_empty() {
             return Ok(match instance_id.map(|instance| self.members.with_instance(instance)) {
                 Some(Some(old)) => {
@@ -125,7 +126,8 @@ impl Classic {
     }
 
     fn has_room(&self, cx: &Context, id: &str) -> bool {
-        let (member, max) = (self.members.get(id), cx.config.group_max_size);
+        let member = self.members.get(id);
+        let max = cx.config.group_max_size;
         match self.state {
             GroupState::Empty => true,
             // The first to return keep their places.

@@ -39,8 +39,8 @@ impl Classic {
         self.enter(cx, GroupState::PreparingRebalance);
         info!(group = self.id.as_str(), generation = self.generation, "a group rebalances");
 
-        let (timeout, delay) =
-            (self.members.rebalance_timeout_ms(), cx.config.group_initial_rebalance_delay_ms);
+        let timeout = self.members.rebalance_timeout_ms();
+        let delay = cx.config.group_initial_rebalance_delay_ms;
         self.delay_left_ms = if self.from_empty { timeout.saturating_sub(delay).max(0) } else { 0 };
         cx.wait(&self.id, Wait::Join, if self.from_empty { delay } else { timeout });
         self.rebalance(cx);

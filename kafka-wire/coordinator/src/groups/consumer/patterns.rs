@@ -40,7 +40,8 @@ impl Consumer {
     /// restart need not be comparable with today's.
     pub(super) fn index_loaded_patterns(&mut self, cx: &Context) {
         let patterns = &mut self.patterns;
-        let (mut is_current, mut work) = (true, 0);
+        let mut is_current = true;
+        let mut work = 0;
         for (text, pattern) in &patterns.by_text {
             let Some(resolved) = &pattern.resolved else { continue };
             self.subscribed.add(&resolved.topics);
@@ -83,7 +84,8 @@ impl Consumer {
             self.patterns.version = cx.topics.version();
         }
 
-        let (mut changed, mut work) = (false, 0);
+        let mut changed = false;
+        let mut work = 0;
         while work < STEPS_PER_HEARTBEAT
             && let Some(text) = self.patterns.due.pop()
         {

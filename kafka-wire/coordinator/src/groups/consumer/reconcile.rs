@@ -80,13 +80,15 @@ impl Step<'_> {
     }
 
     fn approach_target(&self) -> Current {
-        let (current, target) = (&self.member.current, self.member.target());
+        let current = &self.member.current;
+        let target = self.member.target();
         let (mut assigned, revoking) = self.split(|one| target.binary_search(one).is_ok());
         if self.still_owns(&revoking) {
             return self.next(current.epoch, Progress::Revoking, assigned, revoking);
         }
 
-        let (epoch, mut progress) = (self.group.target_epoch, Progress::Stable);
+        let epoch = self.group.target_epoch;
+        let mut progress = Progress::Stable;
         for partition in target.iter().filter(|one| self.is_subscribed(one)) {
             if self.group.owned.contains(partition) && current.since(partition).is_none() {
                 progress = Progress::Waiting;

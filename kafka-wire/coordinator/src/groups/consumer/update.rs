@@ -146,7 +146,8 @@ impl Consumer {
         self.index(id, &mut profile);
         self.store_profile(cx, id, &profile);
         member.lease = Some(cx.memory.take(profile.size(&self.id, id)));
-        let (old, new) = (member.profile.subscription.clone(), profile.subscription.clone());
+        let old = member.profile.subscription.clone();
+        let new = profile.subscription.clone();
         member.profile = profile;
         self.members.insert(id.clone(), member);
 

@@ -30,7 +30,8 @@ impl From<ErrorCode> for Refusal {
 
 impl Refusal {
     pub(in crate::groups) fn into_response(self) -> ConsumerGroupHeartbeatResponse {
-        let (error_code, error_message) = (self.0, self.1.map(KafkaString::from));
+        let error_code = self.0;
+        let error_message = self.1.map(KafkaString::from);
         ConsumerGroupHeartbeatResponse { error_code, error_message, ..Default::default() }
     }
 }
@@ -47,7 +48,8 @@ pub(in crate::groups) fn validate(
     }
 
     let blank = |text: &KafkaString| text.chars().all(|c| c <= ' ');
-    let (epoch, joins) = (request.member_epoch, request.member_epoch == JOIN);
+    let epoch = request.member_epoch;
+    let joins = request.member_epoch == JOIN;
     let needs_id = version >= CLIENT_MAKES_ID || epoch > JOIN || epoch == LEAVE;
     let owns_nothing = request.topic_partitions.as_ref().is_some_and(Vec::is_empty);
     let subscribes =

@@ -18,7 +18,8 @@ impl Coordinator {
         value: Option<OffsetCommitValue>,
         producer_id: Option<i64>,
     ) {
-        let (id, place) = (key.group, (key.topic, key.partition));
+        let id = key.group;
+        let place = (key.topic, key.partition);
         let Some(value) = value else { return self.remove_offset(&id, &place) };
 
         self.readers.entry(place.0.clone()).or_default().insert(id.clone());

@@ -84,7 +84,9 @@ macro_rules! commit {
                     error_code,
                     ..Default::default()
                 });
-            let (name, topic_id, partitions) = (asked.name, asked.topic_id, partitions.collect());
+            let name = asked.name;
+            let topic_id = asked.topic_id;
+            let partitions = partitions.collect();
             topics.push($topic { name, topic_id, partitions, ..Default::default() });
         }
         topics
@@ -124,7 +126,8 @@ impl Coordinator {
         version: ApiVersion,
         request: TxnOffsetCommitRequest,
     ) -> TxnOffsetCommitResponse {
-        let (id, group) = (&request.transactional_id, &request.group_id);
+        let id = &request.transactional_id;
+        let group = &request.group_id;
         let producer = Producer { id: request.producer_id, epoch: request.producer_epoch };
         let verified = client
             .admit(Resource::Group(group))

@@ -35,7 +35,8 @@ impl Coordinator {
     fn expire_group(&mut self, id: &KafkaString) {
         let Some(group) = self.groups.get(id) else { return };
         let retention = i64::from(self.cx.config.offsets_retention_minutes) * 60_000;
-        let (mut expired, mut next) = (BTreeSet::new(), None);
+        let mut expired = BTreeSet::new();
+        let mut next = None;
         for (place, offset) in &group.offsets.committed {
             let since = match &group.kind {
                 Kind::Classic(group) => group.retained_since(offset.value.commit_timestamp),

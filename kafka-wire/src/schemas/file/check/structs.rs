@@ -162,6 +162,7 @@ fn with_few_repeats<T, K: Eq + Hash>(
     items: impl Iterator<Item = T>,
     key: impl Fn(&T) -> K,
 ) -> impl Iterator<Item = T> {
-    let (mut seen, mut repeats) = (HashSet::new(), 0..20);
+    let mut seen = HashSet::new();
+    let mut repeats = 0..20;
     items.filter(move |item| seen.insert(key(item)) || repeats.next().is_some())
 }
