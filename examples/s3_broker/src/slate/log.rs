@@ -10,7 +10,7 @@ use kafka_broker::{Block, Log, LogName, StoreError};
 use slatedb::WriteBatch;
 
 use super::rows::{self, Head, Part, stored_size};
-use super::session::{Entry, Session, Turn};
+use super::session::{Entry, Session, Turn, Writer};
 
 /// The most parts in one read. A quiet log has a small part in many generations.
 const PARTS_PER_READ: usize = 32;
@@ -38,7 +38,7 @@ impl SlateLog {
             session.check()?;
 
             // Otherwise the log was deleted while this waited.
-            if let Some(newest) = turn.as_mut() {
+            if let Writer::Newest(newest) = &mut *turn {
                 *newest += 1;
                 let parts = Parts { session, entry };
                 return Ok(Self { parts, handle: *newest, is_unused: AtomicBool::new(true) });
@@ -50,7 +50,7 @@ impl SlateLog {
         self.is_unused.store(false, SeqCst);
         let turn = self.parts.entry.turn().await;
         self.parts.session.check()?;
-        if *turn != Some(self.handle) {
+        if *turn != Writer::Newest(self.handle) {
             return Err(StoreError::failed("the log was opened again, or deleted"));
         }
         Ok((turn, self.parts.entry.head()))

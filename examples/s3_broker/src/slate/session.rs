@@ -31,8 +31,14 @@ pub struct Session {
     claim: Claim,
     generation_bytes: u64,
     table: Mutex<Table>,
-    /// Once the session has ended: the error's text, or `None` for `Fenced`.
-    ended: OnceLock<Option<String>>,
+    ended: OnceLock<Ended>,
+}
+
+/// Why a session has ended.
+enum Ended {
+    Fenced,
+    /// With the error's text.
+    Failed(String),
 }
 
 struct Table {
@@ -52,12 +58,20 @@ pub struct Entry {
     pub number: u64,
     /// What is durable.
     head: Mutex<Head>,
-    turn: Arc<tokio::sync::Mutex<Option<u64>>>,
+    turn: Arc<tokio::sync::Mutex<Writer>>,
 }
 
-/// The right to write to a log, until that write is durable or the session has ended. It has the
-/// number of the log's newest handle, or `None` if the log was deleted.
-pub type Turn = OwnedMutexGuard<Option<u64>>;
+/// The right to write to a log, until that write is durable or the session has ended.
+pub type Turn = OwnedMutexGuard<Writer>;
+
+/// Who may write to a log.
+#[derive(PartialEq)]
+pub enum Writer {
+    /// The handle with this number, which the log's last `open` has made.
+    Newest(u64),
+    /// Nobody, because the log was deleted.
+    Deleted,
+}
 
 impl Session {
     pub async fn start(database: &Database, epoch: u64) -> Result<Arc<Self>, StoreError> {
@@ -100,7 +114,8 @@ impl Session {
         }
         match self.ended.get() {
             None => Ok(()),
-            Some(why) => Err(why.as_deref().map_or(StoreError::Fenced, StoreError::failed)),
+            Some(Ended::Fenced) => Err(StoreError::Fenced),
+            Some(Ended::Failed(why)) => Err(StoreError::failed(why.as_str())),
         }
     }
 
@@ -114,7 +129,10 @@ impl Session {
 
     /// Makes all later calls fail, and stops SlateDB's tasks.
     pub fn end(&self, why: &StoreError) {
-        let why = (!matches!(why, StoreError::Fenced)).then(|| why.to_string());
+        let why = match why {
+            StoreError::Fenced => Ended::Fenced,
+            other => Ended::Failed(other.to_string()),
+        };
         if self.ended.set(why).is_ok()
             && let Ok(runtime) = Handle::try_current()
         {
@@ -142,14 +160,14 @@ impl Session {
         let entry = self.entry(name);
         let mut turn = entry.turn().await;
         self.check()?;
-        if turn.is_none() {
+        if *turn == Writer::Deleted {
             return Ok(());
         }
 
         let is_stored = entry.head().offsets.end > 0;
         let forget = move |session: &Self, turn: &mut Turn| {
             lock(&session.table).logs.remove(&entry.name);
-            **turn = None;
+            **turn = Writer::Deleted;
         };
         if !is_stored {
             forget(self, &mut turn);
@@ -247,7 +265,8 @@ impl Table {
 
 impl Entry {
     fn new(name: String, number: u64, head: Head) -> Arc<Self> {
-        Arc::new(Self { name, number, head: Mutex::new(head), turn: Arc::new(Some(0).into()) })
+        let turn = Arc::new(Writer::Newest(0).into());
+        Arc::new(Self { name, number, head: Mutex::new(head), turn })
     }
 
     pub fn head(&self) -> Head {

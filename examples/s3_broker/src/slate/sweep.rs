@@ -17,7 +17,7 @@ use tokio::time::Instant;
 use super::log::Parts;
 use super::rows::{self, Head, MARK, Part, generation_of};
 use super::scheduler::size;
-use super::session::{Entry, Session};
+use super::session::{Entry, Session, Writer};
 
 /// The pause between sweeps is at least this, and this many times as long as reading the parts took.
 const PAUSE: Duration = Duration::from_secs(60);
@@ -196,7 +196,7 @@ async fn move_blocks(parts: &Parts, ranges: Vec<Range<i64>>) -> Result<(), Store
     for mut offsets in ranges {
         loop {
             let turn = parts.entry.turn().await;
-            if turn.is_none() {
+            if *turn == Writer::Deleted {
                 return Ok(());
             }
             let blocks = parts.read(offsets.clone(), STEP_BYTES).await?;
