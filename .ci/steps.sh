@@ -4,7 +4,7 @@
 
 lanes=()
 
-# run_steps FUNCTION [--full] [--list | NAME…]: calls FUNCTION, which calls `step` and `full_step`.
+# run_steps FUNCTION [--full | --soak MINUTES] [--list | NAME…]: calls FUNCTION, which calls `step` and `full_step`.
 run_steps() {
     local steps=$1
     shift
@@ -17,6 +17,11 @@ run_steps() {
     if [[ ${1-} == --full ]]; then
         STEPS_FULL=--full
         shift
+    elif [[ ${1-} == --soak ]]; then
+        [[ ${2-} =~ ^[1-9][0-9]*$ ]] || { echo '--soak takes a number of minutes, such as 30' >&2; exit 2; }
+        # Each lane has three campaigns.
+        export STEPS_SOAK_SECONDS=$(($2 * 60 / 3))
+        shift 2
     fi
     STEPS_WANTED=$*
     STEPS_FOLDER=$(mktemp -d)
@@ -95,6 +100,16 @@ step() {
     printf '[%2d:%02d] %s\n' $(((EPOCHSECONDS - STEPS_START) / 60)) $(((EPOCHSECONDS - STEPS_START) % 60)) "$line"
 }
 
+# rounds COMMAND…: repeats the command for a campaign's share of --soak, with a fresh seed as its last argument.
+rounds() {
+    local end=$((SECONDS + STEPS_SOAK_SECONDS)) seed
+    while ((SECONDS < end)); do
+        seed=$((SRANDOM >> 2))
+        echo "fresh seed: $seed"
+        "$@" "$seed"
+    done
+}
+
 # The output of a named step is shown too.
 logged() {
     if [[ $STEPS_WANTED ]]; then
@@ -121,7 +136,7 @@ sum_up() {
     awk -v seconds=$((EPOCHSECONDS - STEPS_START)) \
         '{ cpu += $4 } END { printf "in all %5d s, %5d s of CPU\n", seconds, cpu }' "$STEPS_FOLDER/ended"
     while read -r _ _ _ _ _ _ _ name; do
-        sed -n "s|^skipped: |&$name: |p" "$(log_of "$name")"
+        sed -n -e "s|^skipped: |&$name: |p" -e "s|^fresh seed: |&$name: |p" "$(log_of "$name")"
     done <"$STEPS_FOLDER/ended"
 
     while read -r name; do
