@@ -65,7 +65,7 @@ def observe(folder, case):
     with tempfile.TemporaryDirectory() as scratch, contextlib.ExitStack() as stack:
         work = shutil.copytree(FILES, Path(scratch) / "files")
         command, _, stdin = case.partition(" < ")
-        places = {name: stack.enter_context(nodes.held_port()) for name in ("port", "closed", "broker", "control")}
+        places = {name: stack.enter_context(nodes.held_port()) for name in ("port", "closed", "broker", "control", "http")}
         places["scratch"] = scratch
         os.environ.update({name: value.format(**places) for name, value in NO_AWS.items()})
         if "{quorum}" in command:
@@ -80,7 +80,11 @@ def observe(folder, case):
         with started([folder / name, *arguments], work) as program:
             if "{port}" in command:
                 wait_until_served(program, places["port"])
-                answers = list(answers_of_routes(places["control"])) if "{control}" in command else []
+                if "{control}" in command:
+                    answers = list(answers_of_routes(places["control"]))
+                if "{http}" in command:
+                    nodes.commit_an_offset(places["port"])
+                    answers = list(answers_of_host(places["http"]))
                 program.send_signal(signal.SIGINT)
             output, _ = program.communicate((work / stdin).read_bytes() if stdin else b"", PATIENCE_SECONDS)
         text = output.decode()
@@ -104,6 +108,18 @@ def answers_of_routes(port):
         status, text = nodes.ask_control(port, route)
         yield f"{route}: {status}"
         yield from sorted({f"{route}: {path}" for value in json_values(text) for path in key_paths(value)})
+
+
+def answers_of_host(port):
+    """The status of each route of `--http`, the role that it reports, and each metric's type and labels."""
+    for route in ("GET /health", "HEAD /health", "GET /ready", "GET /metrics", "POST /metrics", "GET /no-such-route"):
+        yield f"{route}: {nodes.ask_control(port, route)[0]}"
+    yield f"role: {nodes.ask_control(port, 'GET /health')[1].split()[0]}"
+
+    metrics = nodes.ask_control(port, "GET /metrics")[1]
+    yield from sorted(re.findall(r"^# TYPE .*", metrics, re.MULTILINE))
+    series = re.findall(r"^(\w+)(\S*)", metrics, re.MULTILINE)
+    yield from sorted({" ".join([name, *sorted(re.findall(r'(\w+)="', labels))]) for name, labels in series})
 
 
 def lines_of(name):

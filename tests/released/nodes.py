@@ -43,8 +43,30 @@ def ask_for_metadata(port):
         connection.recv(4, socket.MSG_WAITALL)
 
 
+def commit_an_offset(port):
+    """Gives a broker something for each metric: a topic, an open partition, a commit and an error."""
+
+    def text(value):
+        return struct.pack(">h", len(value)) + value
+
+    def ask(key, version, body):
+        connection.sendall(sized(struct.pack(">hhi", key, version, 5) + text(b"c") + body))
+        return read_frame(answers)
+
+    one = struct.pack(">i", 1)
+    partition = one + text(b"orders") + one + struct.pack(">i", 0)
+    member = text(b"billing") + struct.pack(">i", -1) + text(b"")
+    with socket.create_connection(("127.0.0.1", port), timeout=60) as connection, connection.makefile("rb") as answers:
+        ask(3, 1, one + text(b"orders"))  # Metadata creates the topic.
+        ask(3, 1, one + text(b"no name"))
+        ask(2, 1, struct.pack(">i", -1) + partition + struct.pack(">q", -1))  # ListOffsets
+        ask(10, 0, text(b"billing"))  # FindCoordinator
+        committed = ask(8, 2, member + struct.pack(">q", -1) + partition + struct.pack(">q", 0) + text(b""))
+    assert committed.endswith(b"\0\0"), f"OffsetCommit has failed: {committed.hex()}"
+
+
 def ask_control(port, route):
-    """Sends `METHOD PATH [BODY]` to a control server, and returns the status and the text of its answer."""
+    """Sends `METHOD PATH [BODY]` to an HTTP server, and returns the status and the text of its answer."""
     method, path, *body = route.split(" ", 2)
     request = urllib.request.Request(f"http://127.0.0.1:{port}{path}", "".join(body).encode() or None, method=method)
     try:

@@ -86,6 +86,13 @@ class Postgres:
         self.query("postgres", f'CREATE DATABASE "{database}"')
         return f"{self.url}/{database}"
 
+    def dump(self, database: str, file: pathlib.Path) -> None:
+        run([str(self.programs / "pg_dump"), "--no-owner", f"--dbname={self.url}/{database}", f"--file={file}"])
+
+    def load(self, database: str, file: pathlib.Path) -> None:
+        psql = [str(self.programs / "psql"), "--no-psqlrc", "--quiet", "--set=ON_ERROR_STOP=1"]
+        run([*psql, f"--dbname={self.url}/{database}", f"--file={file}"])
+
     def query(self, database: str, sql: str) -> list[str]:
         """Returns a line for each row, with `|` between the columns."""
         psql = [str(self.programs / "psql"), "--no-psqlrc", "--no-align", "--tuples-only", "--quiet"]

@@ -1,5 +1,5 @@
-"""The broker on PostgreSQL: the store's contract, `kafka-wire check`, JSON topics through two listeners, and their copy in
-a table while broker and database are killed.
+"""The broker on PostgreSQL: the store's contract, `kafka-wire check`, stored fixtures, JSON topics through two listeners, and
+their copy in a table while broker and database are killed.
 """
 
 import argparse
@@ -13,6 +13,7 @@ from collections.abc import Iterator
 from functools import partial
 
 import crashes
+import stored
 from broker import free_ports, wait_for
 from crashes import ask, committed, create, kill, take_over_from_frozen
 from database import Postgres, install_postgres
@@ -49,6 +50,27 @@ def contract(postgres: Postgres) -> str:
 def like_kafka(postgres: Postgres, versions: str) -> str:
     with started(postgres, "rules") as brokers:
         return behaves_like_kafka(cargo("kafka-wire"), versions, brokers)
+
+
+def fixtures(postgres: Postgres, given: argparse.Namespace) -> str:
+    def command(database: str) -> list[str]:
+        return [cargo("postgres_broker"), f"--url={postgres.create(database)}", *stored.OPTIONS]
+
+    if given.write_fixtures:
+        writer = stored.released(command("written")) if given.released else command("written")
+        with Brokers(*writer) as brokers:
+            fixture = stored.FIXTURES / f"postgres-{given.write_fixtures}.tar.xz"
+            stored.write(brokers, fixture, partial(postgres.dump, "written"))
+
+    lines = []
+    for fixture in sorted(stored.FIXTURES.glob("postgres-*.tar.xz")):
+        with Brokers(*command(fixture.name)) as brokers:
+            lines.append(stored.opens_whole(brokers, fixture, partial(postgres.load, fixture.name)))
+    check(lines, "no fixture of PostgreSQL")
+
+    with Brokers(*command("new")) as brokers:
+        lines.append(stored.of_a_new_store(brokers))
+    return "; ".join(lines)
 
 
 def expect_rows(postgres: Postgres, database: str, where: str, expected: list[str]) -> None:
@@ -139,8 +161,8 @@ def copy_through_kills(programs: pathlib.Path, client: str, kills: int, seed: in
         summary = crashes.copy_exactly_once(brokers, client, faults, seed, sql_json="true")
         for topic in ("in", "out"):
             for partition in crashes.PARTITIONS:
-                stored = crashes.values(brokers.newest.address, topic, partition)
-                expect_rows(postgres, "copy", f"topic = '{topic}' AND partition = {partition}", stored)
+                values = crashes.values(brokers.newest.address, topic, partition)
+                expect_rows(postgres, "copy", f"topic = '{topic}' AND partition = {partition}", values)
     return f"{summary}; the table has each record once"
 
 
@@ -150,6 +172,8 @@ def main() -> None:
     parser.add_argument("--kills", type=int, default=1, help="rounds of a killed broker, database, and a takeover")
     parser.add_argument("--versions", default="newest", help="for `kafka-wire check`: newest, ends or all")
     parser.add_argument("--only", default="", help="the parts whose name contains this")
+    parser.add_argument("--write-fixtures", metavar="NUMBER", help="writes the fixture with this number first")
+    parser.add_argument("--released", action="store_true", help="the newest release's program writes that fixture")
     given = parser.parse_args()
     print(f"seed {given.seed}", flush=True)
 
@@ -162,6 +186,7 @@ def main() -> None:
             for client in crashes.COPIES
         }
         parts["check"] = partial(like_kafka, postgres, given.versions)
+        parts["fixtures"] = partial(fixtures, postgres, given)
         parts["json"] = partial(json_topics, postgres)
         parts["contract"] = partial(contract, postgres)
         results([pool.submit(report, name, part) for name, part in parts.items() if given.only in name])

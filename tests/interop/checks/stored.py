@@ -1,7 +1,8 @@
-"""What the brokers on SQLite and on a folder of objects have stored in each format. Every later commit must open it whole."""
+"""What the durable brokers have stored in each format. Every later commit must open it whole."""
 
 import pathlib
 import shutil
+from collections.abc import Callable
 
 from crashes import ask, committed, create, values
 from programs import PYTHON, ROOT, Failed, check, run, settled
@@ -27,6 +28,13 @@ for offset, value in enumerate(("committed", "aborted", "committed too", "aborte
 """
 
 
+Transfer = Callable[[pathlib.Path], None]
+
+
+def in_place(_: pathlib.Path) -> None:
+    """A store in files needs no dump: the fixture's `data` is the store."""
+
+
 def produce(address: str, topic: str, *texts: str) -> int:
     """Returns the offset of a batch from the year 2023."""
     records = batch(-1, -1, -1, False, 1_700_000_000_000, [text.encode() for text in texts])
@@ -40,7 +48,7 @@ def filler(number: int) -> str:
     return str(number) * 300_000
 
 
-def write(brokers: Brokers, fixture: pathlib.Path) -> None:
+def write(brokers: Brokers, fixture: pathlib.Path, dump: Transfer = in_place) -> None:
     address = brokers.start().address
     create(address, "deleted", 1)
     produce(address, "deleted", "gone")
@@ -62,6 +70,9 @@ def write(brokers: Brokers, fixture: pathlib.Path) -> None:
     for offset in range(300):
         partitions = [{"PartitionIndex": 0, "CommittedOffset": offset, "CommittedMetadata": "m" * 4000}]
         ask(address, "OffsetCommit", 8, GroupId="busy", Topics=[{"Name": "large", "Partitions": partitions}])
+    brokers.newest.stop()
+
+    address = brokers.start().address
     user = {"Name": "alice", "Mechanism": 1, "Iterations": 4096, "Salt": b"salt", "SaltedPassword": bytes(32)}
     ask(address, "AlterUserScramCredentials", 0, Upsertions=[user])
     for feature in FEATURES:
@@ -70,12 +81,14 @@ def write(brokers: Brokers, fixture: pathlib.Path) -> None:
 
     # Otherwise the database alone would lack the newest writes.
     check(not (brokers.folder / "data-wal").exists(), "a clean stop has left SQLite's write-ahead log")
+    dump(brokers.folder / "data")
     fixture.parent.mkdir(exist_ok=True)
     shutil.make_archive(str(fixture).removesuffix(".tar.xz"), "xztar", brokers.folder, "data")
 
 
-def opens_whole(brokers: Brokers, fixture: pathlib.Path) -> str:
+def opens_whole(brokers: Brokers, fixture: pathlib.Path, load: Transfer = in_place) -> str:
     shutil.unpack_archive(fixture, brokers.folder)
+    load(brokers.folder / "data")
     address = brokers.start().address
     has_features = not fixture.name.endswith("-1.tar.xz")
 
