@@ -1,8 +1,8 @@
 //! The store of format 2: all logs in one SlateDB, whose write-ahead log gathers their appends.
 //!
-//! SlateDB cannot delete a range of keys. So blocks are kept in [generations](rows), which are
+//! SlateDB cannot delete a range of keys. So blocks are kept in [extents](rows), which are
 //! dropped whole. A trim, a replacement or a deletion changes only the rows that point to blocks,
-//! and the [sweep] finds the generations that nothing points to.
+//! and the [sweep] finds the extents that nothing points to.
 
 mod claim;
 mod clock;

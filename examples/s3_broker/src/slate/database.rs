@@ -32,7 +32,8 @@ const RETRIES: Option<u32> = Some(2);
 pub struct Options {
     /// How long writes are gathered for one put. Default: 50 ms.
     pub flush_interval: Duration,
-    /// How many bytes of all logs are merged together, and dropped together. Default: 512 MiB.
+    /// The size of an extent: the bytes of all logs that are merged together, and dropped together.
+    /// Default: 512 MiB.
     pub generation_bytes: u64,
 }
 
@@ -168,7 +169,7 @@ fn compactor_options() -> CompactorOptions {
         bytes_to_fetch: 1 << 20,
         ..CompactionWorkerOptions::default()
     };
-    // Dropped generations count here too, and are no work.
+    // Dropped extents count here too, and are no work.
     let max_concurrent_compactions = 256;
     CompactorOptions { max_concurrent_compactions, worker: Some(worker), ..Default::default() }
 }

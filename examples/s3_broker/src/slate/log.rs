@@ -12,7 +12,7 @@ use slatedb::WriteBatch;
 use super::rows::{self, Head, Part, stored_size};
 use super::session::{Entry, Session, Turn, Writer};
 
-/// The most parts in one read. A quiet log has a small part in many generations.
+/// The most parts in one read. A quiet log has a small part in many extents.
 const PARTS_PER_READ: usize = 32;
 
 /// An open log of a [`SlateStore`](crate::SlateStore).
@@ -79,7 +79,7 @@ impl Log for SlateLog {
         let mut batch = WriteBatch::new();
         let mut part = session.new_part(offsets, stored_size(blocks));
         match head.tail {
-            Some(tail) if tail.generation == part.generation => {
+            Some(tail) if tail.extent == part.extent => {
                 let offsets = tail.offsets.start..part.offsets.end;
                 part = Part { offsets, bytes: tail.bytes + part.bytes, ..tail };
             }
@@ -216,7 +216,7 @@ impl Parts {
     }
 
     async fn read_part(&self, part: Part, wanted: u64) -> Result<Vec<Block>, StoreError> {
-        // A scan reads ahead in each table of the generation, so it gets the end that we expect.
+        // A scan reads ahead in each table of the extent, so it gets the end that we expect.
         // If the first block is longer than that, a second scan finds it without reading ahead.
         let Range { start, end } = part.offsets;
         let expected = (wanted as f64 / part.bytes_per_offset()).ceil() as i64;

@@ -2,12 +2,12 @@
 //!
 //! | key | value |
 //! |---|---|
-//! | `b` generation, part, end, start | a block |
+//! | `b` extent, part, end, start | a block |
 //! | `mp` log, end | a [`Part`] of that log |
 //! | `ml` name | the log's number and its [`Head`]. A start loads only these rows |
 //! | `ml` | nothing: the [`MARK`] |
 //!
-//! A *generation* is the blocks that all logs wrote in some time. Each generation is a segment of
+//! An *extent* is the blocks that all logs wrote in some time. Each extent is a segment of
 //! SlateDB, which is merged alone and dropped whole. The other rows have one segment together.
 
 use std::ops::Range;
@@ -25,12 +25,12 @@ pub const MARK: &[u8] = HEADS;
 /// About what SlateDB stores for a block beside its bytes.
 const BLOCK_OVERHEAD: u64 = 48;
 
-/// Consecutive blocks of one log in one generation. Stored blocks never change, and those outside
+/// Consecutive blocks of one log in one extent. Stored blocks never change, and those outside
 /// all parts are garbage.
 #[derive(Debug, Clone)]
 pub struct Part {
-    pub generation: u64,
-    /// Unique in the generation. The pieces of a part that was cut have the same number.
+    pub extent: u64,
+    /// Unique in the extent. The pieces of a part that was cut have the same number.
     pub number: u64,
     pub offsets: Range<i64>,
     /// An estimate, once the part was cut.
@@ -63,7 +63,7 @@ impl Part {
 
     pub fn value(&self) -> Bytes {
         let [start, end] = bounds(&self.offsets);
-        encode(&[], &[self.generation, self.number, start, end, self.bytes])
+        encode(&[], &[self.extent, self.number, start, end, self.bytes])
     }
 
     /// Returns the number of the log too.
@@ -73,7 +73,7 @@ impl Part {
 
     fn decode(value: &mut Bytes) -> Result<Self, StoreError> {
         Ok(Self {
-            generation: value.try_get_u64()?,
+            extent: value.try_get_u64()?,
             number: value.try_get_u64()?,
             offsets: value.try_get_i64()?..value.try_get_i64()?,
             bytes: value.try_get_u64()?,
@@ -82,13 +82,12 @@ impl Part {
 
     pub fn block_key(&self, block: &Block) -> Bytes {
         let [start, end] = bounds(&block.offsets);
-        encode(BLOCKS, &[self.generation, self.number, end, start])
+        encode(BLOCKS, &[self.extent, self.number, end, start])
     }
 
     /// The keys of the blocks that end after `start`, and at `end` or before.
     pub fn block_keys(&self, start: i64, end: i64) -> Range<Bytes> {
-        let after =
-            |end: i64| encode(BLOCKS, &[self.generation, self.number, end.cast_unsigned() + 1]);
+        let after = |end: i64| encode(BLOCKS, &[self.extent, self.number, end.cast_unsigned() + 1]);
         after(start)..after(end)
     }
 }
@@ -139,8 +138,8 @@ pub fn parts_after(log: u64, offset: i64) -> Range<Bytes> {
     encode(PARTS, &[log, offset.cast_unsigned() + 1])..encode(PARTS, &[log + 1])
 }
 
-/// The generation of the segment with this prefix, if it has blocks.
-pub fn generation_of(segment: &[u8]) -> Option<u64> {
+/// The extent of the segment with this prefix, if it has blocks.
+pub fn extent_of(segment: &[u8]) -> Option<u64> {
     segment.strip_prefix(BLOCKS)?.try_get_u64().ok()
 }
 
@@ -149,6 +148,7 @@ pub struct Segments;
 
 impl PrefixExtractor for Segments {
     fn name(&self) -> &str {
+        // SlateDB stores this name, and refuses a database that has another.
         "generations"
     }
 

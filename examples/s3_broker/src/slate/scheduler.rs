@@ -1,4 +1,4 @@
-//! Tells SlateDB's compactor which tables to merge, and which generations to drop.
+//! Tells SlateDB's compactor which tables to merge, and which extents to drop.
 
 use std::collections::HashSet;
 use std::sync::Arc;
@@ -10,14 +10,14 @@ use slatedb::config::CompactorOptions;
 use slatedb::manifest::Segment;
 use tokio::sync::watch;
 
-use super::rows::generation_of;
+use super::rows::extent_of;
 
 /// How many merges run at a time.
 pub const MERGES: usize = 2;
 
 #[derive(Clone, Default)]
 pub struct Scheduler {
-    /// The generations that a sweep has found to be garbage. Nothing else is ever dropped.
+    /// The extents that a sweep has found to be garbage. Nothing else is ever dropped.
     pub dead: Arc<watch::Sender<HashSet<u64>>>,
 }
 
@@ -35,7 +35,7 @@ impl CompactionScheduler for Scheduler {
         let jobs = state.compactions().into_iter().flat_map(|all| all.recent_compactions());
         let active: Vec<_> = jobs.filter(|job| job.active()).map(|job| job.spec()).collect();
         let segments = state.manifest().segments();
-        let newest = segments.iter().filter_map(|segment| generation_of(segment.prefix())).max();
+        let newest = segments.iter().filter_map(|segment| extent_of(segment.prefix())).max();
 
         let runs = segments.iter().flat_map(Segment::compacted).map(|run| run.id);
         let last_run = runs.chain(active.iter().filter_map(|job| job.destination())).max();
@@ -48,14 +48,14 @@ impl CompactionScheduler for Scheduler {
         let is_idle =
             |segment: &&Segment| active.iter().all(|job| job.segment() != segment.prefix());
         for segment in segments.iter().rev().filter(is_idle) {
-            let generation = generation_of(segment.prefix());
-            let due_at = match generation {
+            let extent = extent_of(segment.prefix());
+            let due_at = match extent {
                 None => 4,
-                // A generation that fills quickly is merged once, when it is full.
-                Some(_) if generation == newest => 32,
+                // An extent that fills quickly is merged once, when it is full.
+                Some(_) if extent == newest => 32,
                 Some(_) => 2,
             };
-            if generation.is_some_and(|generation| self.dead.borrow().contains(&generation)) {
+            if extent.is_some_and(|extent| self.dead.borrow().contains(&extent)) {
                 drops.extend(drop_all(segment));
             } else if segment.l0().len() >= due_at {
                 merges.extend(free_runs.next().map(|run| merge(segment, run)));

@@ -18,7 +18,7 @@ use super::database::{Database, store_error};
 use super::rows::{self, Head, MARK, Part};
 use super::scheduler::Scheduler;
 
-/// How many parts are read at a time. Each read buffers blocks of all tables of its generation.
+/// How many parts are read at a time. Each read buffers blocks of all tables of its extent.
 const READS: usize = 64;
 
 pub struct Session {
@@ -29,7 +29,7 @@ pub struct Session {
     pub has_garbage: AtomicBool,
     pub reads: Semaphore,
     claim: Claim,
-    generation_bytes: u64,
+    extent_bytes: u64,
     table: Mutex<Table>,
     ended: OnceLock<Ended>,
 }
@@ -43,11 +43,11 @@ enum Ended {
 
 struct Table {
     logs: HashMap<String, Arc<Entry>>,
-    /// The last number of a log or a generation. Its upper half is SlateDB's epoch, so the numbers
+    /// The last number of a log or an extent. Its upper half is SlateDB's epoch, so the numbers
     /// of a session are above those of all earlier ones.
     last_number: u64,
-    /// The generation that takes new blocks, and its bytes.
-    generation: u64,
+    /// The extent that takes new blocks, and its bytes.
+    extent: u64,
     filled: u64,
 }
 
@@ -79,8 +79,7 @@ impl Session {
         let scheduler = Scheduler::default();
         let (db, claim) = database.open(epoch, &clock, &scheduler).await?;
         let first = db.manifest().writer_epoch() << 32;
-        let table =
-            Table { logs: HashMap::new(), last_number: first, generation: first, filled: 0 };
+        let table = Table { logs: HashMap::new(), last_number: first, extent: first, filled: 0 };
         let session = Self {
             db,
             epoch,
@@ -88,7 +87,7 @@ impl Session {
             has_garbage: AtomicBool::new(true),
             reads: Semaphore::new(READS),
             claim,
-            generation_bytes: database.options.generation_bytes,
+            extent_bytes: database.options.generation_bytes,
             table: Mutex::new(table),
             ended: OnceLock::new(),
         };
@@ -231,21 +230,21 @@ impl Session {
     /// Makes a part for new blocks. The caller has its log's turn.
     pub fn new_part(&self, offsets: Range<i64>, bytes: u64) -> Part {
         let mut table = lock(&self.table);
-        if table.filled >= self.generation_bytes {
-            table.begin_generation();
+        if table.filled >= self.extent_bytes {
+            table.begin_extent();
         }
         let number = table.filled;
         table.filled += bytes;
-        Part { generation: table.generation, number, offsets, bytes }
+        Part { extent: table.extent, number, offsets, bytes }
     }
 
-    /// The generation that takes new blocks.
-    pub fn generation(&self) -> u64 {
-        lock(&self.table).generation
+    /// The extent that takes new blocks.
+    pub fn extent(&self) -> u64 {
+        lock(&self.table).extent
     }
 
-    pub fn begin_generation(&self) {
-        lock(&self.table).begin_generation();
+    pub fn begin_extent(&self) {
+        lock(&self.table).begin_extent();
     }
 }
 
@@ -256,9 +255,9 @@ impl Drop for Session {
 }
 
 impl Table {
-    fn begin_generation(&mut self) {
+    fn begin_extent(&mut self) {
         self.last_number += 1;
-        self.generation = self.last_number;
+        self.extent = self.last_number;
         self.filled = 0;
     }
 }

@@ -1,5 +1,5 @@
-//! Frees space. A sweep reads all parts, and has each generation without a part dropped. If much
-//! garbage is left, it moves the parts out of the emptiest generations, for the next sweep to drop.
+//! Frees space. A sweep reads all parts, and has each extent without a part dropped. If much
+//! garbage is left, it moves the parts out of the emptiest extents, for the next sweep to drop.
 
 use std::collections::{HashMap, HashSet};
 use std::ops::Range;
@@ -15,7 +15,7 @@ use slatedb::config::{FlushOptions, FlushType};
 use tokio::time::Instant;
 
 use super::log::Parts;
-use super::rows::{self, Head, MARK, Part, generation_of};
+use super::rows::{self, Head, MARK, Part, extent_of};
 use super::scheduler::size;
 use super::session::{Entry, Session, Writer};
 
@@ -53,18 +53,18 @@ async fn sweep(session: &Arc<Session>) -> Result<Duration, StoreError> {
     session.db.flush_with_options(FlushOptions { flush_type: FlushType::MemTable }).await?;
     let manifest = session.db.manifest();
     let sizes = manifest.segments().iter();
-    let sizes = sizes.filter_map(|segment| Some((generation_of(segment.prefix())?, size(segment))));
+    let sizes = sizes.filter_map(|segment| Some((extent_of(segment.prefix())?, size(segment))));
     let mut sizes: HashMap<u64, u64> = sizes.filter(|(_, size)| *size > 0).collect();
 
     let logs = Logs::settle(session).await?;
     let began = Instant::now();
     let mut live = HashMap::<u64, u64>::new();
-    logs.visit(|_, part| *live.entry(part.generation).or_default() += part.bytes).await?;
+    logs.visit(|_, part| *live.entry(part.extent).or_default() += part.bytes).await?;
     let reading = began.elapsed();
 
-    let is_dead = |generation: &u64| *generation < logs.open && !live.contains_key(generation);
+    let is_dead = |extent: &u64| *extent < logs.open && !live.contains_key(extent);
     let dead: HashSet<u64> = sizes.keys().copied().filter(is_dead).collect();
-    sizes.retain(|generation, _| !dead.contains(generation));
+    sizes.retain(|extent, _| !dead.contains(extent));
     let sparse = emptiest(&sizes, &live);
     session.has_garbage.fetch_or(!dead.is_empty() || !sparse.is_empty(), SeqCst);
     session.scheduler.dead.send_replace(dead);
@@ -75,33 +75,33 @@ async fn sweep(session: &Arc<Session>) -> Result<Duration, StoreError> {
     Ok(reading)
 }
 
-/// Chooses generations to empty, if there is more than one byte of garbage for two live bytes.
+/// Chooses extents to empty, if there is more than one byte of garbage for two live bytes.
 fn emptiest(sizes: &HashMap<u64, u64>, live: &HashMap<u64, u64>) -> HashSet<u64> {
     let is_sparse = |size: u64, live: u64| size > live + live / 2;
-    let live_in = |generation: &u64| live.get(generation).copied().unwrap_or(0);
+    let live_in = |extent: &u64| live.get(extent).copied().unwrap_or(0);
     let all_live: u64 = sizes.keys().map(live_in).sum();
     if !is_sparse(sizes.values().sum::<u64>().saturating_sub(SLACK), all_live) {
         return HashSet::new();
     }
 
     let mut sparse: Vec<u64> = sizes.keys().copied().collect();
-    sparse.retain(|generation| is_sparse(sizes[generation], live_in(generation)));
-    sparse.sort_by_key(|generation| live_in(generation) * 1000 / sizes[generation]);
+    sparse.retain(|extent| is_sparse(sizes[extent], live_in(extent)));
+    sparse.sort_by_key(|extent| live_in(extent) * 1000 / sizes[extent]);
 
     // Moves compete with producers, so one sweep moves only a share of a large store.
     let most = (all_live / 32).max(1 << 30);
     let mut moved = 0;
-    let fits = |generation: &u64| {
+    let fits = |extent: &u64| {
         let has_room = moved < most;
-        moved += live_in(generation);
+        moved += live_in(extent);
         has_room
     };
     sparse.into_iter().take_while(fits).collect()
 }
 
-/// All logs, at a moment after which no write goes to a generation before `open`.
+/// All logs, at a moment after which no write goes to an extent before `open`.
 ///
-/// Only for those generations does an unknown log mean a deleted one. A log that is created later,
+/// Only for those extents does an unknown log mean a deleted one. A log that is created later,
 /// here or by a newer owner, has all its blocks in `open` or after it.
 struct Logs<'a> {
     session: &'a Arc<Session>,
@@ -111,8 +111,8 @@ struct Logs<'a> {
 
 impl<'a> Logs<'a> {
     async fn settle(session: &'a Arc<Session>) -> Result<Self, StoreError> {
-        // A write chooses its generation during its turn.
-        let open = session.generation();
+        // A write chooses its extent during its turn.
+        let open = session.extent();
         let settled = session.entries().into_iter().map(async |entry| {
             let _turn = entry.turn().await;
             let head = entry.head();
@@ -135,7 +135,7 @@ impl<'a> Logs<'a> {
             let start = self.by_number.get(&log).map(|(_, head)| head.offsets.start);
             match start.and_then(|start| part.within(start..i64::MAX)) {
                 Some(part) => live(log, part),
-                None if part.generation < self.open => {
+                None if part.extent < self.open => {
                     batch.delete(part.key(log));
                     deletions += 1;
                 }
@@ -157,15 +157,15 @@ impl<'a> Logs<'a> {
         Ok(())
     }
 
-    async fn move_out_of(&self, generations: &HashSet<u64>) -> Result<(), StoreError> {
-        if generations.contains(&self.session.generation()) {
-            self.session.begin_generation();
+    async fn move_out_of(&self, extents: &HashSet<u64>) -> Result<(), StoreError> {
+        if extents.contains(&self.session.extent()) {
+            self.session.begin_extent();
         }
 
         // Adjacent parts move together, so that a quiet log does not keep its many small parts.
         let mut ranges = HashMap::<u64, Vec<Range<i64>>>::new();
         let gather = |log, part: Part| {
-            if generations.contains(&part.generation) {
+            if extents.contains(&part.extent) {
                 let ranges = ranges.entry(log).or_default();
                 match ranges.last_mut().filter(|last| last.end == part.offsets.start) {
                     Some(last) => last.end = part.offsets.end,
@@ -191,7 +191,7 @@ impl<'a> Logs<'a> {
     }
 }
 
-/// Replaces blocks by themselves, which puts them into the newest generation.
+/// Replaces blocks by themselves, which puts them into the newest extent.
 async fn move_blocks(parts: &Parts, ranges: Vec<Range<i64>>) -> Result<(), StoreError> {
     for mut offsets in ranges {
         loop {

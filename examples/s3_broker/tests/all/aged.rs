@@ -5,7 +5,7 @@ use kafka_broker::{Broker, Config, Record};
 use s3_broker::{Options, SlateStore};
 
 const PARTITIONS: i32 = 1000;
-/// Each round fills 20 generations, and each generation becomes a table.
+/// Each round fills 20 extents, and each extent becomes a table.
 const ROUNDS: i64 = 250;
 
 #[tokio::test(flavor = "multi_thread")]

@@ -120,7 +120,7 @@ impl Network {
     }
 }
 
-/// Small generations, and few ticks in a simulated hour.
+/// Small extents, and few ticks in a simulated hour.
 pub fn scaled_down() -> Options {
     let mut options = Options::default();
     options.flush_interval = Duration::from_secs(1);

@@ -82,7 +82,7 @@ async fn stored(network: &Network) -> u64 {
     network.objects("slatedb").await.iter().map(|object| object.size).sum()
 }
 
-/// Writes 20 MB to one log and a few bytes to another, so that all 20 generations have both.
+/// Writes 20 MB to one log and a few bytes to another, so that all 20 extents have both.
 async fn busy_and_quiet(store: &SlateStore) -> (Tracked, Tracked) {
     let mut busy = Tracked::open(store, "busy", 1).await;
     let mut quiet = Tracked::open(store, "quiet", 1).await;
