@@ -3,7 +3,7 @@
 //!
 //! ```text
 //! run='cargo run -p examples --example end_quorum_epoch --'
-//! $run                                     # the smallest of both, then what a controller sent
+//! $run                                     # what a controller sent, then the smallest of both
 //! $run --version 0
 //! $run --frame '0000000e 0036 0000…'       # a request in hex
 //! $run --frame - --response --version 1 < response.bin
@@ -70,17 +70,19 @@ fn run(arguments: &Arguments, page: &mut Page<impl Write>) -> io::Result<ExitCod
     match arguments {
         Arguments { help: true, .. } => writeln!(page.out, "{USAGE}\n\n{OPTIONS}")?,
         Arguments { frame: None, .. } => {
-            let bytes = sample_frame(request, version).map_err(io::Error::other)?;
-            page.print(&Tree::request_frame(request, &bytes, &options))?;
-            writeln!(page.out)?;
-            let bytes = sample_frame(response, version).map_err(io::Error::other)?;
-            page.print(&Tree::response_frame(response, &bytes, version, &options))?;
+            // The README's picture shows the first of these frames.
             if version == 1 {
                 let bytes = hex::read(CAPTURED_REQUEST).map_err(io::Error::other)?;
                 page.print_captured(&Tree::request_frame(request, &bytes, &options))?;
                 let bytes = hex::read(CAPTURED_RESPONSE).map_err(io::Error::other)?;
                 page.print_captured(&Tree::response_frame(response, &bytes, 1, &options))?;
             }
+
+            let bytes = sample_frame(request, version).map_err(io::Error::other)?;
+            page.print(&Tree::request_frame(request, &bytes, &options))?;
+            writeln!(page.out)?;
+            let bytes = sample_frame(response, version).map_err(io::Error::other)?;
+            page.print(&Tree::response_frame(response, &bytes, version, &options))?;
         }
         Arguments { frame: Some(bytes), response: is_response, .. } => {
             let tree = match is_response {
@@ -120,12 +122,13 @@ impl<W: Write> Page<W> {
         Ok(if tree.error().is_some() { ExitCode::FAILURE } else { ExitCode::SUCCESS })
     }
 
-    /// Prints a frame of a message that has a page above.
+    /// Prints a frame of a message that has a page below.
     fn print_captured(&mut self, tree: &Tree<'_>) -> io::Result<()> {
         let heading = self.colors.heading();
         let name = tree.schema().name();
-        writeln!(self.out, "\n{heading}{name}, as a real controller sent it{heading:#}")?;
-        self.print_frame(tree)
+        writeln!(self.out, "{heading}{name}, as a real controller sent it{heading:#}")?;
+        self.print_frame(tree)?;
+        writeln!(self.out)
     }
 
     fn print_frame(&mut self, tree: &Tree<'_>) -> io::Result<()> {

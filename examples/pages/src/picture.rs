@@ -111,7 +111,13 @@ fn style() -> String {
 fn grid(tree: &Tree<'_>, classes: &Classes) -> Markup {
     let bytes = tree.bytes();
     let runs = hex::runs(tree, classes);
-    let legend = NAMES.iter().filter(|(class, _)| runs.iter().any(|run| run.class == *class));
+    let parts = NAMES.iter().filter(|(class, _)| runs.iter().any(|run| run.class == *class));
+    // Each entry has its own place, because renderers differ in the spaces that they keep.
+    let legend = parts.scan(LEFT, |next, (class, name)| {
+        let column = *next;
+        *next += name.len() + 4;
+        Some(text(column, legend_line(tree), class, &format!("■ {name}")))
+    });
 
     html! {
         @for column in 0..WIDTH { (text(BYTES + 3 * column + 1, TOP, "quiet", &format!("{column:X}"))) }
@@ -125,10 +131,7 @@ fn grid(tree: &Tree<'_>, classes: &Classes) -> Markup {
             }
         }
 
-        text x=(LETTER * LEFT) y=(y(legend_line(tree))) {
-            // librsvg drops a plain space at the end.
-            @for (class, name) in legend { tspan class=(class) { "■ " (name) "\u{a0}" } }
-        }
+        @for entry in legend { (entry) }
     }
 }
 
