@@ -1,5 +1,6 @@
-//! Tests the code of the repository's front page. That page is outside of the library's packages,
-//! so none of them can include it.
+//! Tests the code of the repository's front page and of the first tutorial. These pages are outside
+//! of the library's packages, so none of those can include them.
 
 #![cfg(doctest)]
 #![doc = include_str!("../README.md")]
+#![doc = include_str!("../docs/structs.md")]

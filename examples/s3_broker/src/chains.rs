@@ -10,6 +10,24 @@
 //!   leaves the fences, because an earlier writer may wake up at any time.
 //!
 //! Objects never change, so there is no `replace`, and compacted topics keep all their records.
+//!
+//! | What happens | Why no record is lost |
+//! |---|---|
+//! | A put arrives after the broker has given up on it | The next `open` either sees that put, or takes its name |
+//! | The client repeats a put, and meets its first attempt | The store reads the object, and finds its own bytes |
+//! | An old writer wakes up after the log was trimmed | A trim leaves all fences |
+//! | A slow `open` puts its fence under a name that a trim has freed | A fence counts only if a listing then shows it as the last object |
+//! | A trim stops halfway | The log's start is stored before anything is deleted |
+//!
+//! | Call | Requests, whatever the log's length |
+//! |---|---|
+//! | `append` | 1 put; every 500th also moves a hint to the log's end |
+//! | `open` | 1 put, 2 listings, and 2 gets of 44 bytes in all |
+//! | `read` | 1 listing, and a get for each append, 32 at a time. A start inside an append adds a listing and a get |
+//!
+//! A bucket's policy may enforce conditional writes. The hint cannot move then, so an `open` lists
+//! more. Each fence has 36 bytes and stays until its log is deleted; a trim lists them, 1,000 in a
+//! request. A folder does not list in order, so there each listing goes through all names of its log.
 
 mod folder;
 mod log;

@@ -1,4 +1,8 @@
 //! A store for `kafka-broker` in one SQLite database.
+//!
+//! One table has a row for each log, and another a row for each block. A handle remembers how often
+//! its log had been opened, which is all that fencing takes. SQLite blocks, so each call runs in a
+//! transaction on a thread of tokio's blocking pool.
 
 use std::ops::Range;
 use std::path::Path;

@@ -1,6 +1,6 @@
 //! A durable broker in one file: `cargo run -p sqlite_broker -- --data broker.db`.
 //!
-//! `lib.rs` has the store, which `docs/brokers.md` explains. `examples/host` is the program around it.
+//! `lib.rs` has the store, and `examples/host` is the program around it.
 
 use std::path::PathBuf;
 use std::process::ExitCode;

@@ -1,13 +1,21 @@
-//! What `check_store` does not see: long logs, shared commits, and files that the store refuses.
+//! The contract, and what its checks do not see: long logs, shared commits, and files that the store refuses.
 
 use std::fs;
 use std::path::Path;
 
-use kafka_broker::{Block, Log, LogName, Store, StoreError};
+use kafka_broker::{Block, CheckOptions, Log, LogName, Store, StoreError, check_store_with};
 use rusqlite::Connection;
 use sqlite_broker::SqliteStore;
 use tempfile::tempdir;
 use tokio::task::JoinSet;
+
+#[tokio::test]
+async fn the_store_keeps_the_contract() {
+    let folder = tempdir().unwrap();
+    let first = SqliteStore::new(folder.path().join("broker.db")).await.unwrap();
+    let second = SqliteStore::new(folder.path().join("broker.db")).await.unwrap();
+    assert_eq!(check_store_with(&first, &second, &CheckOptions::default()).await, []);
+}
 
 #[tokio::test]
 async fn a_long_log_is_trimmed_and_deleted_whole() {

@@ -1,4 +1,4 @@
-//! Runs the code of `docs/brokers.md` that watches a broker and copies its records.
+//! Runs the code of `docs/broker-recipes.md` that watches a broker and copies its records.
 
 use kafka_broker::{Broker, MemoryStore};
 use tokio::sync::mpsc;

@@ -32,17 +32,15 @@ fn blocks(page: &str) -> Vec<String> {
 }
 
 #[test]
-fn the_blocks_of_the_brokers_guide_are_whole_files() {
-    let blocks = blocks("docs/brokers.md");
-    let (store, others) = blocks.split_at(4);
-    let source = read("examples/sqlite_broker/src/lib.rs");
-    assert_eq!(store.join("\n"), source.split_once("\n\n").unwrap().1);
-    let space = read("examples/sqlite_broker/src/space.rs");
-    assert_eq!(others[0], space.split_once("\n\n").unwrap().1);
+fn the_blocks_of_the_brokers_tutorial_are_its_two_files() {
+    let mut blocks = blocks("docs/brokers.md");
+    assert_eq!(blocks.remove(3), read("examples/sqlite_broker/tests/all/guide/program.rs"));
+    assert_eq!(blocks.join("\n"), read("examples/sqlite_broker/tests/all/guide/program/store.rs"));
+}
 
+#[test]
+fn the_blocks_of_the_brokers_recipes_are_whole_files() {
     let files = [
-        "examples/sqlite_broker/tests/all/guide/store.rs",
-        "examples/sqlite_broker/tests/all/guide/program.rs",
         "tests/server/tests/server/guide/formats.rs",
         "tests/server/tests/server/guide/private_api.rs",
         "tests/server/tests/server/guide/audit.rs",
@@ -53,7 +51,7 @@ fn the_blocks_of_the_brokers_guide_are_whole_files() {
         "kafka-wire/broker/tests/broker/guide/copier.rs",
         "kafka-wire/broker/tests/broker/guide/status.rs",
     ];
-    assert_eq!(others[1..], files.map(read));
+    assert_eq!(blocks("docs/broker-recipes.md"), files.map(read));
 }
 
 #[test]

@@ -1,7 +1,8 @@
+mod store;
+
 use std::error::Error;
 
 use kafka_broker::{Broker, Config};
-use my_broker::SqliteStore;
 use tokio::net::TcpListener;
 
 #[tokio::main]
@@ -9,7 +10,7 @@ async fn main() -> Result<(), Box<dyn Error>> {
     tracing_subscriber::fmt::init();
     let listener = TcpListener::bind("127.0.0.1:9092").await?;
 
-    let store = SqliteStore::new("broker.db").await?;
+    let store = store::MyStore::new("broker.db")?;
     let config = Config::new("127.0.0.1:9092").set("num.partitions", 3);
     let broker = Broker::open(store, config).await?;
 

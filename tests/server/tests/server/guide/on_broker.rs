@@ -1,4 +1,4 @@
-//! Runs the modules of `docs/brokers.md` that add to a `Broker`.
+//! Runs the modules of `docs/broker-recipes.md` that add to a `Broker`.
 
 use std::future::pending;
 use std::io;
