@@ -50,6 +50,7 @@ use std::{fmt, io};
 use ::tokio::io::{AsyncRead, AsyncWrite};
 use ::tokio::net::{TcpListener, TcpStream};
 use ::tokio::time::timeout;
+use tracing::debug;
 
 use crate::codec::KafkaString;
 use crate::messages::ApiVersionsRequest;
@@ -72,6 +73,7 @@ mod handle;
 mod hook;
 mod lease;
 mod limits;
+mod log_limit;
 mod mechanisms;
 mod meter;
 mod outcome;
@@ -96,8 +98,8 @@ pub use routes::ServedBy;
 // For the crates of this workspace, which require exactly this version.
 #[doc(hidden)]
 pub use {
-    lease::Lease as __Lease, meter::Meter as __Meter, responses::Reservation as __Reservation,
-    sync::lock as __lock,
+    lease::Lease as __Lease, log_limit::LogLimit as __LogLimit, meter::Meter as __Meter,
+    responses::Reservation as __Reservation, sync::lock as __lock,
 };
 
 /// Serves the requests of an enum with a value that [handles](Handle) them.
@@ -266,7 +268,8 @@ impl Server {
     }
 
     /// Same as [`serve`](Self::serve), over the stream that `wrap` makes of each connection, such as
-    /// TLS. `wrap` has [`Limits::authentication_timeout`] for its handshake.
+    /// TLS. `wrap` has [`Limits::authentication_timeout`] for its handshake. A peer that hangs up
+    /// during the handshake, as a TCP probe does, is not logged as an error.
     pub async fn serve_with<S, F>(
         &self,
         listener: TcpListener,
@@ -300,12 +303,19 @@ impl Server {
         let serve = |stream, peer: Peer| {
             let config = Arc::clone(&self.config);
             let stop = Arc::clone(&peer.stop);
+            let address = peer.address();
             // Boxed, so that the connection does not keep the memory of its handshake.
             let wrapped =
                 Box::pin(timeout(config.gate.limits().authentication_timeout, wrap(stream, peer)));
             async move {
                 let (stream, mut peer) =
-                    wrapped.await.map_err(|_| Limit::AuthenticationTimeout)??;
+                    match wrapped.await.map_err(|_| Limit::AuthenticationTimeout)? {
+                        Err(error) if is_hangup(&error) => {
+                            debug!(peer = %address, %error, "left during the handshake");
+                            return Ok(());
+                        }
+                        wrapped => wrapped?,
+                    };
                 // A peer from `Peer::new` does not know of the listener's shutdown.
                 peer.stop = stop;
                 connection::serve(config, stream, peer).await
@@ -327,6 +337,10 @@ impl Server {
     {
         connection::serve(Arc::clone(&self.config), stream, peer).await
     }
+}
+
+fn is_hangup(error: &io::Error) -> bool {
+    matches!(error.kind(), io::ErrorKind::UnexpectedEof | io::ErrorKind::ConnectionReset)
 }
 
 impl fmt::Debug for Server {

@@ -76,7 +76,7 @@ impl fmt::Display for SaslError {
                 super::UNAUTHENTICATED_FRAME_LIMIT
             ),
             Self::UnsupportedMechanism(name) => write!(f, "unsupported SASL mechanism {name:?}"),
-            Self::Rejected(rejected) => write!(f, "authentication failed: {:?}", rejected.0),
+            Self::Rejected(rejected) => write!(f, "authentication failed: {:?}", rejected.text),
             Self::Refused { error_code, message: Some(message) } => {
                 write!(f, "the server refused authentication: {error_code}: {message:?}")
             }

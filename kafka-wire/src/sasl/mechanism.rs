@@ -105,20 +105,44 @@ impl fmt::Debug for ServerStep {
 
 /// The mechanism rejects the peer. The text goes to the client in the SaslAuthenticate response: it
 /// must not contain a secret, and must not say whether the user or the password was wrong.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Rejected(pub(super) String);
+#[derive(Debug, Clone, Eq)]
+pub struct Rejected {
+    pub(super) text: String,
+    user: Option<String>,
+}
 
 impl Rejected {
     /// Creates a rejection with a text for the client.
     #[must_use]
     pub fn new(text: impl Into<String>) -> Self {
-        Self(text.into())
+        Self { text: text.into(), user: None }
+    }
+
+    /// Names the user that the client has claimed to be, for the server's log. The client does not
+    /// get it.
+    #[must_use]
+    pub fn with_user(self, user: impl Into<String>) -> Self {
+        Self { user: Some(user.into()), ..self }
+    }
+
+    /// The user that the client has claimed to be, if the exchange got that far. It is whatever the
+    /// peer sent.
+    #[must_use]
+    pub fn user(&self) -> Option<&str> {
+        self.user.as_deref()
+    }
+}
+
+/// Compares what the client gets.
+impl PartialEq for Rejected {
+    fn eq(&self, other: &Self) -> bool {
+        self.text == other.text
     }
 }
 
 impl fmt::Display for Rejected {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.0)
+        f.write_str(&self.text)
     }
 }
 

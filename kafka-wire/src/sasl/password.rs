@@ -76,14 +76,14 @@ impl fmt::Display for UnknownMechanism {
 impl std::error::Error for UnknownMechanism {}
 
 /// The one rejection for an unknown user and for a wrong password.
-fn wrong_credentials() -> Rejected {
-    Rejected::new("wrong user or password")
+fn wrong_credentials(user: &str) -> Rejected {
+    Rejected::new("wrong user or password").with_user(user)
 }
 
 /// Checks the identity that a client asks to act as. As in Kafka, it can only be the user.
 fn check_identity(identity: &str, user: &str) -> Result<(), Rejected> {
     match identity.is_empty() || identity == user {
         true => Ok(()),
-        false => Err(Rejected::new("the authorization identity must be the user")),
+        false => Err(Rejected::new("the authorization identity must be the user").with_user(user)),
     }
 }

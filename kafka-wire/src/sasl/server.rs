@@ -256,7 +256,7 @@ impl<M: Mechanisms> Server<M> {
 
         // The client learns why it is rejected. Other errors only close the connection.
         let text = match &result {
-            Err(SaslError::Rejected(rejected)) => KafkaString::from(rejected.0.as_str()),
+            Err(SaslError::Rejected(rejected)) => KafkaString::from(rejected.text.as_str()),
             Err(error @ (SaslError::MechanismChanged | SaslError::PrincipalChanged)) => {
                 KafkaString::from(alloc::format!("{error}"))
             }

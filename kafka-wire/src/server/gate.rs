@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 use std::future::poll_fn;
 use std::io;
-use std::net::IpAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::pin::pin;
 use std::sync::{Arc, Mutex};
 use std::task::{Poll, ready};
@@ -17,10 +17,12 @@ use tracing::{debug, info, warn};
 use super::budget::{Budget, Charge, Share};
 use super::lease::LeaseLost;
 use super::limits::{Limit, Limits};
+use super::log_limit::LogLimit;
 use super::peer::{Peer, network_of};
 use super::responses::Pool;
 use super::sync::{Signal, lock};
 use super::timer::Timer;
+use crate::sasl::SaslError;
 
 /// The pause after a failed `accept`. It doubles with each further failure.
 const FIRST_PAUSE: Duration = Duration::from_millis(5);
@@ -39,6 +41,9 @@ struct Usage {
     connections: Mutex<Connections>,
     budget: Arc<Budget>,
     responses: Arc<Pool>,
+    /// Failed logins have their own limit, so that other errors cannot crowd them out.
+    login_lines: LogLimit,
+    closing_lines: LogLimit,
 }
 
 #[derive(Debug, Default)]
@@ -59,7 +64,14 @@ impl Gate {
     pub fn new(limits: Limits) -> Self {
         let budget = Arc::new(Budget::new(limits.queued_max_request_bytes));
         let responses = Arc::new(Pool::new(limits.queued_max_response_bytes));
-        Self(Arc::new(Usage { limits, connections: Mutex::default(), budget, responses }))
+        Self(Arc::new(Usage {
+            limits,
+            connections: Mutex::default(),
+            budget,
+            responses,
+            login_lines: LogLimit::default(),
+            closing_lines: LogLimit::default(),
+        }))
     }
 
     /// The limits.
@@ -83,6 +95,9 @@ impl Gate {
     /// Runs the future that `serve` returns in a task for each connection, and logs its error. It
     /// sets `TCP_NODELAY`, closes connections beyond the limits at once, and backs off if accepting
     /// fails, for example for lack of file descriptors.
+    ///
+    /// In a minute, it logs at most 10 equal errors of one address, 100 errors of one address, and
+    /// 1,000 in all. The next line says how many were `skipped`. Failed logins count separately.
     ///
     /// When `shutdown` resolves, it closes the listener and [tells the tasks](Peer::stopping). It
     /// aborts those that remain after [`Limits::shutdown_grace`], and returns. Dropping the future
@@ -147,9 +162,14 @@ impl Gate {
         F: Future<Output = io::Result<()>> + Send + 'static,
     {
         let address = peer.address();
-        let counted = match self.count(network_of(address.ip())) {
+        let counted = match self.count(address.ip()) {
             Ok(counted) => counted,
-            Err(error) => return warn!(peer = %address, %error, "closed"),
+            Err(error) => {
+                if let Some(line) = self.0.closing_lines.admit(address.ip(), error.to_string()) {
+                    warn!(peer = %address, %error, skipped = line.skipped, "closed");
+                }
+                return;
+            }
         };
 
         debug!(peer = %address, "connected");
@@ -162,19 +182,39 @@ impl Gate {
             if let Err(error) = served.await
                 && !error.get_ref().is_some_and(|cause| cause.is::<LeaseLost>())
             {
-                info!(peer = %address, %error, "closed");
+                counted.gate.log_error(address, &error);
             }
             drop(counted);
         });
     }
 
-    fn count(&self, network: IpAddr) -> Result<Counted, Limit> {
+    fn log_error(&self, peer: SocketAddr, error: &io::Error) {
+        if let Some(SaslError::Rejected(rejected)) =
+            error.get_ref().and_then(|it| it.downcast_ref())
+        {
+            let user = rejected.user().map(|user| format!("{user:.200}"));
+            if let Some(line) = self.0.login_lines.admit(peer.ip(), &user) {
+                info!(%peer, user, %error, skipped = line.skipped, "closed");
+            }
+        } else if let Some(line) = self.0.closing_lines.admit(peer.ip(), error.to_string()) {
+            // An error may quote the peer.
+            let error = format!("{:.1000}", error.to_string()).replace(char::is_control, " ");
+            info!(%peer, %error, skipped = line.skipped, "closed");
+        }
+    }
+
+    fn count(&self, address: IpAddr) -> Result<Counted, Limit> {
+        let (network, most) = match self.limits().max_connections_per_ip_overrides.get(&address) {
+            Some(most) => (address, *most),
+            None => (network_of(address), self.limits().max_connections_per_ip),
+        };
+
         let mut connections = lock(&self.0.connections);
         let from_network = connections.by_network.get(&network).copied().unwrap_or(0);
         if connections.all >= self.limits().max_connections {
             return Err(Limit::MaxConnections);
         }
-        if from_network >= self.limits().max_connections_per_ip {
+        if from_network >= most {
             return Err(Limit::MaxConnectionsPerIp);
         }
 

@@ -1,5 +1,7 @@
 //! The limits of a server, and the errors that name them.
 
+use std::collections::BTreeMap;
+use std::net::IpAddr;
 use std::time::Duration;
 use std::{fmt, io};
 
@@ -21,6 +23,9 @@ pub struct Limits {
     pub max_connections: usize,
     /// Connections at a time from one address; for IPv6, from one /64 network. Default: 1,000.
     pub max_connections_per_ip: usize,
+    /// The addresses that have their own limit in place of `max_connections_per_ip`. An IPv6 address
+    /// here stands for itself, not for its network. Default: none.
+    pub max_connections_per_ip_overrides: BTreeMap<IpAddr, usize>,
     /// How long a connection may go without progress, also while a handler runs or the peer does not
     /// read. Progress is a byte of a frame in either direction, or a request that starts or ends.
     /// Default: 10 minutes.
@@ -80,6 +85,7 @@ impl Default for Limits {
         Self {
             max_connections: 10_000,
             max_connections_per_ip: 1_000,
+            max_connections_per_ip_overrides: BTreeMap::new(),
             connections_max_idle: Duration::from_secs(10 * 60),
             socket_request_max_bytes: 100 << 20,
             sasl_server_max_receive_size: UNAUTHENTICATED_FRAME_LIMIT,

@@ -35,5 +35,5 @@ pub(super) fn verify<'t>(
     let stored = credentials.password(user).unwrap_or_default();
     let [stored, given] =
         [stored.expose(), password.as_bytes()].map(|bytes| ScramHash::Sha256.digest(bytes));
-    bool::from(stored.ct_eq(&given)).then_some(user).ok_or_else(wrong_credentials)
+    bool::from(stored.ct_eq(&given)).then_some(user).ok_or_else(|| wrong_credentials(user))
 }

@@ -130,7 +130,7 @@ impl Challenged {
         let client_key = xor(&proof, &signature);
         let is_right = hash.digest(&client_key).ct_eq(stored_key) & self.is_known;
         if proof.len() != signature.len() || !bool::from(is_right) {
-            return Err(wrong_credentials());
+            return Err(wrong_credentials(&self.user));
         }
 
         let signature = hash.hmac(self.credential.server_key.expose(), transcript.as_bytes());

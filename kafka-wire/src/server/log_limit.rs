@@ -1,0 +1,67 @@
+//! Bounds the lines that clients can cause in the log.
+
+use std::collections::HashMap;
+use std::hash::{BuildHasher, Hash};
+use std::mem;
+use std::net::IpAddr;
+use std::sync::Mutex;
+use std::time::Duration;
+
+use ::tokio::time::Instant;
+
+use super::peer::network_of;
+use super::sync::lock;
+
+const WINDOW: Duration = Duration::from_secs(60);
+/// The most lines in a window. A client that repeats itself leaves room for the others at its
+/// address, and one address leaves room for other addresses.
+const EQUAL_LINES: u32 = 10;
+const LINES_OF_ADDRESS: u32 = 100;
+const ALL_LINES: u32 = 1000;
+
+/// Counts the lines of one kind.
+#[derive(Debug, Default)]
+pub struct LogLimit(Mutex<Window>);
+
+/// The permission to write one line.
+#[derive(Debug)]
+pub struct Line {
+    /// How many lines were refused since the last one, if any.
+    pub skipped: Option<u64>,
+}
+
+#[derive(Debug, Default)]
+struct Window {
+    start: Option<Instant>,
+    /// By the hash of what is counted. Only a line that is written adds entries.
+    counts: HashMap<u64, u32>,
+    skipped: u64,
+}
+
+impl LogLimit {
+    /// Whether a line about the client at `address` may be written. Equal lines have an equal `subject`.
+    pub fn admit(&self, address: IpAddr, subject: impl Hash) -> Option<Line> {
+        let mut window = lock(&self.0);
+        if window.start.is_none_or(|start| start.elapsed() >= WINDOW) {
+            window.start = Some(Instant::now());
+            window.counts.clear();
+        }
+
+        let network = network_of(address);
+        let hasher = window.counts.hasher();
+        let limits = [
+            (hasher.hash_one((0, network, subject)), EQUAL_LINES),
+            (hasher.hash_one((1, network)), LINES_OF_ADDRESS),
+            (hasher.hash_one(2), ALL_LINES),
+        ];
+        if limits.iter().any(|(key, most)| window.counts.get(key) >= Some(most)) {
+            window.skipped += 1;
+            return None;
+        }
+
+        for (key, _) in limits {
+            *window.counts.entry(key).or_default() += 1;
+        }
+        Some(Line { skipped: Some(mem::take(&mut window.skipped)).filter(|count| *count > 0) })
+    }
+}
