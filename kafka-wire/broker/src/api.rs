@@ -35,7 +35,7 @@ macro_rules! reads {
 macro_rules! changes {
     ($request:ty => $answer:expr) => {
         answers!($request => async |broker: &crate::broker::Broker, request, context| {
-            let answer = broker.0.metadata.change(|draft| $answer(draft, request, context));
+            let answer = broker.0.metadata.change_for(context, |draft| $answer(draft, request, context));
             answer.await.map_err(crate::api::not_stored)?
         });
     };

@@ -79,7 +79,7 @@ impl Broker {
     ) {
         let logs: Vec<_> = {
             let state = self.state();
-            let may = |topic| state.rights.check(context, operation, Target::Topic(topic)).is_ok();
+            let may = |topic| state.rights.allows(context, operation, Target::Topic(topic));
             let allowed = partitions.into_iter().filter(|(topic, _)| may(topic));
             allowed
                 .filter_map(|(topic, index)| state.led_log(context, topic, index, -1).ok().cloned())

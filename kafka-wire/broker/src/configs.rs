@@ -20,6 +20,7 @@ mod kind;
 mod limits;
 pub(crate) mod offset_reset;
 mod row;
+mod security;
 mod table;
 mod values;
 
@@ -57,6 +58,9 @@ pub(crate) struct Configs {
     bytes: usize,
     /// The name of the node whose own configs take effect. With several nodes, it is empty.
     only_node: KafkaString,
+    /// Whether clients cannot change the settings about security. The test cluster takes them, as
+    /// Kafka does.
+    pub(crate) locks_security: bool,
     /// The host's own configs of topics.
     declared: Vec<Declared>,
     /// What a topic has unless it sets something else.
@@ -77,8 +81,12 @@ impl Configs {
         if !table::is_foreign(name) {
             check::value(Resource::Broker, name, value)?;
         }
-        self.fixed.entry(node.into()).or_default().set(Resource::Broker, name, value);
+        self.fix_unchecked(node, name, value);
         Ok(())
+    }
+
+    pub(crate) fn fix_unchecked(&mut self, node: &str, name: &str, value: &str) {
+        self.fixed.entry(node.into()).or_default().set(Resource::Broker, name, value);
     }
 
     /// Ends the start. Like Kafka's, a new cluster has `min.insync.replicas` as a cluster-wide default.
@@ -142,6 +150,7 @@ impl Configs {
     ) -> impl Iterator<Item = (&'a str, &'a Entry, i8)> + use<'a, 'n> {
         self.layers(node).into_iter().flat_map(move |(given, source)| {
             let found = names.iter().filter_map(|name| given.0.get_key_value(*name));
+            let found = found.filter(move |(name, _)| source == STATIC || !self.is_locked(name));
             found.map(move |(name, entry)| (name.as_str(), entry, source))
         })
     }

@@ -9,9 +9,11 @@ use std::sync::{Arc, OnceLock};
 use bytes::Bytes;
 use kafka_wire::logs::LogRecords;
 use kafka_wire::records::{Decompressor, RecordBatch};
+use kafka_wire::server::Context;
 use tokio::sync::Notify;
 use uuid::Uuid;
 
+use self::announce::Authors;
 use self::draft::Draft;
 use self::partition::Partition;
 use self::records::{Change, Key};
@@ -55,6 +57,7 @@ pub(crate) struct Metadata {
     published: Lock<i64>,
     /// With the generation of the log from which it was copied; `None` if it must be copied again.
     ahead: Lock<Option<(State, Generation)>>,
+    authors: Authors,
     copying: AsyncLock,
     deleting: AsyncLock,
     /// The deleted topics whose logs are gone, unless a late `open` creates one again.
@@ -75,6 +78,7 @@ impl Metadata {
             visible: SharedLock::new(Rank::Visible, empty),
             published: Lock::new(Rank::Published, 0),
             ahead: Lock::new(Rank::Ahead, None),
+            authors: Authors::default(),
             copying: AsyncLock::default(),
             deleting: AsyncLock::default(),
             deleted_once: Lock::default(),
@@ -105,8 +109,25 @@ impl Metadata {
 
     /// Stores what `decide` writes, all or none, and returns its result when clients can see that.
     /// A result without a write waits too, because it may rest on changes that are not durable yet.
-    pub(crate) async fn change<R>(
+    pub(crate) fn change<R>(
         &self,
+        decide: impl FnOnce(&mut Draft<'_>) -> R,
+    ) -> impl Future<Output = Result<R, Error>> {
+        self.store_change(None, decide)
+    }
+
+    /// Same as [`change`](Self::change), and the log names the sender of this request.
+    pub(crate) fn change_for<R>(
+        &self,
+        context: &Context,
+        decide: impl FnOnce(&mut Draft<'_>) -> R,
+    ) -> impl Future<Output = Result<R, Error>> {
+        self.store_change(Some(context), decide)
+    }
+
+    async fn store_change<R>(
+        &self,
+        context: Option<&Context>,
         decide: impl FnOnce(&mut Draft<'_>) -> R,
     ) -> Result<R, Error> {
         self.refresh().await?;
@@ -118,7 +139,11 @@ impl Metadata {
 
             let mut draft = Draft::new(&mut state);
             let result = decide(&mut draft);
-            let receipt = self.journal.push(&draft.finish()?, None, generation)?;
+            let records = draft.finish()?;
+            if let Some(context) = context {
+                self.authors.note(&records, context);
+            }
+            let receipt = self.journal.push(&records, None, generation)?;
             *ahead = Some((state, generation));
             (result, receipt)
         };
@@ -228,6 +253,7 @@ impl Metadata {
             if !is_fresh() {
                 let generation = self.journal.log.settle().await?.generation;
                 self.catch_up().await?;
+                self.authors.forget_lost();
                 let state = self.state().clone();
                 *self.ahead.lock() = Some((state, generation));
             }
@@ -240,8 +266,8 @@ impl Metadata {
     /// Applies a durable batch to the visible state, and tells the logs and the listener.
     fn publish(&self, batch: &RecordBatch<'_>) -> Result<(), Unreadable> {
         // The listener is set after the load, which repeats old changes.
-        if self.listener.get().is_some() && tracing::enabled!(tracing::Level::INFO) {
-            announce::announce(&self.state(), batch);
+        if self.listener.get().is_some() {
+            announce::announce(&self.state(), batch, &self.authors);
         }
 
         let mut events = Vec::new();

@@ -94,6 +94,12 @@ impl Broker {
         result
     }
 
+    /// Whether the store has a user for SCRAM.
+    #[must_use]
+    pub fn has_users(&self) -> bool {
+        !self.state().users.scram.is_empty()
+    }
+
     /// Makes the next start quick.
     fn hand_over(&self) -> Boxed<'_, ()> {
         Box::pin(async move {

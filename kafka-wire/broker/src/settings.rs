@@ -50,6 +50,7 @@ pub struct Config {
     /// The name and the address of each listener that has its own.
     listeners: Pairs,
     settings: Pairs,
+    described: Pairs,
     pub(crate) limits: Limits,
     authorizer: Option<Arc<dyn Authorizer>>,
     pub(crate) validator: Option<Arc<dyn AnyValidator>>,
@@ -115,6 +116,7 @@ impl Config {
             address: address.into(),
             listeners: Vec::new(),
             settings: Vec::new(),
+            described: Vec::new(),
             limits: Limits::default(),
             authorizer: None,
             validator: None,
@@ -132,6 +134,16 @@ impl Config {
     /// one warning.
     pub fn set(mut self, name: &str, value: impl fmt::Display) -> Self {
         self.settings.push((name.into(), value.to_string()));
+        self
+    }
+
+    /// Lets DescribeConfigs show a setting that your program applies itself, such as `listeners`,
+    /// `ssl.client.auth` or `log.dirs`. It replaces a value from [`set`](Self::set), and gets no check
+    /// and no warning. Passwords and unknown names are described without their values.
+    ///
+    /// A config that the broker applies, such as `super.users`, is an error here.
+    pub fn with_described(mut self, name: &str, value: impl fmt::Display) -> Self {
+        self.described.push((name.into(), value.to_string()));
         self
     }
 
@@ -229,6 +241,7 @@ impl Config {
         }
 
         let mut configs = Configs::default();
+        configs.locks_security = self.testing.nodes.is_empty();
         let mut groups = GroupConfig::default();
         let mut transactions = TransactionConfig::default();
         groups.max_groups = self.limits.max_groups;
@@ -251,6 +264,12 @@ impl Config {
             if !(of_groups || of_transactions || is_id || is_limit || has_effect(name)) {
                 idle.insert(name);
             }
+        }
+        for (name, value) in &self.described {
+            if is_applied(name, value) {
+                return Err(invalid(format!("the broker applies {name} itself; give it to `set`")));
+            }
+            configs.fix_unchecked("", name, value);
         }
         configs.agree_with(&mut limits).map_err(refused)?;
         configs.check_times().map_err(refused)?;
@@ -281,7 +300,7 @@ impl Config {
             is_open: configs.is_on("allow.everyone.if.no.acl.found"),
             ..Acls::default()
         };
-        let rights = Rights { acls, custom: self.authorizer.clone() };
+        let rights = Rights::new(acls, self.authorizer.clone());
         let nodes = nodes.into_iter().map(|(node, _)| node).collect();
         let nodes = Nodes::new(nodes, selects_by_rack(&configs)?);
         let tuning = self.testing.tuning;
@@ -312,6 +331,15 @@ impl Config {
         let settings = vec![("advertised.listeners".into(), node.advertised())];
         Ok((node, settings))
     }
+}
+
+/// Whether the broker does something with a setting.
+fn is_applied(name: &str, value: &str) -> bool {
+    name == "node.id"
+        || has_effect(name)
+        || set_limit(&mut Limits::default().server, name, value)
+        || GroupConfig::default().set(name, value).unwrap_or(true)
+        || TransactionConfig::default().set(name, value).unwrap_or(true)
 }
 
 fn host_and_port(address: &str) -> Result<(String, u16), Error> {

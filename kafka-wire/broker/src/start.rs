@@ -59,6 +59,14 @@ impl Broker {
         if !checked.idle.is_empty() {
             warn!("these settings have no effect: {}", checked.idle.join(", "));
         }
+        let replicas: usize = checked.configs.number("default.replication.factor");
+        let nodes = checked.nodes.all.len();
+        if replicas > nodes {
+            warn!(
+                "default.replication.factor is {replicas}, so no topic can be created with it; \
+                 write at most {nodes}, the number of nodes"
+            );
+        }
 
         let clock = Arc::new(Clock::new(config.testing.simulated.clone()));
         let in_epoch = |epoch| {
@@ -111,6 +119,7 @@ impl Broker {
         let metadata = Metadata::new(empty.clone());
         persist(storage, || metadata.load(empty.clone())).await?;
         metadata.state().configs.name_undeclared();
+        metadata.state().configs.name_locked();
         if metadata.state().start.starts > 0 {
             storage.doubt_opens();
         }

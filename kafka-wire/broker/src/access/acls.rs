@@ -204,6 +204,6 @@ impl Authorizer for Acls {
     }
 }
 
-fn principal(context: &Context) -> String {
+pub(crate) fn principal(context: &Context) -> String {
     format!("User:{}", context.principal().unwrap_or("ANONYMOUS"))
 }

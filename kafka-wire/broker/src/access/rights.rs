@@ -1,11 +1,12 @@
-//! Asks the host's authorizer, or else the ACLs, and turns the answers into Kafka's codes.
+//! Asks the host's authorizer, or else the ACLs, turns the answers into Kafka's codes, and logs denials.
 
 use std::sync::Arc;
 
 use kafka_wire::ErrorCode;
-use kafka_wire::server::Context;
+use kafka_wire::server::{__LogLimit, Context};
+use tracing::info;
 
-use crate::access::acls::Acls;
+use crate::access::acls::{Acls, principal};
 use crate::access::authorizer::{Authorizer, Operation, Target};
 
 #[derive(Clone, Default)]
@@ -13,30 +14,50 @@ pub(crate) struct Rights {
     pub(crate) acls: Acls,
     /// With this, ACLs are stored and have no effect.
     pub(crate) custom: Option<Arc<dyn Authorizer>>,
+    denials: Arc<__LogLimit>,
 }
 
 impl Rights {
-    /// Checks that the sender of a request may do `operation` to `target`.
+    pub(crate) fn new(acls: Acls, custom: Option<Arc<dyn Authorizer>>) -> Self {
+        Self { acls, custom, denials: Arc::default() }
+    }
+
+    /// Checks that the sender of a request may do `operation` to `target`, and logs a denial.
     pub(crate) fn check(
         &self,
         context: &Context,
         operation: Operation,
         target: Target<'_>,
     ) -> Result<(), ErrorCode> {
+        if self.allows(context, operation, target) {
+            return Ok(());
+        }
+        self.log_denial(context, operation, target);
         let (.., error) = target.parts();
-        if self.authorizer().allows(context, operation, target) { Ok(()) } else { Err(error) }
+        Err(error)
+    }
+
+    /// The same without a line in the log: to filter a list, or where another right does as well.
+    pub(crate) fn allows(
+        &self,
+        context: &Context,
+        operation: Operation,
+        target: Target<'_>,
+    ) -> bool {
+        self.authorizer().allows(context, operation, target)
     }
 
     /// Checks that the sender may be an idempotent producer: it needs that right, or the right to
     /// write to some topic (KIP-679).
     pub(crate) fn check_idempotent(&self, context: &Context) -> Result<(), ErrorCode> {
-        self.check(context, Operation::IdempotentWrite, Target::Cluster).or_else(|error| {
-            if self.authorizer().allows_some_topic(context, Operation::Write) {
-                Ok(())
-            } else {
-                Err(error)
-            }
-        })
+        let operation = Operation::IdempotentWrite;
+        if self.allows(context, operation, Target::Cluster)
+            || self.authorizer().allows_some_topic(context, Operation::Write)
+        {
+            return Ok(());
+        }
+        self.log_denial(context, operation, Target::Cluster);
+        Err(ErrorCode::CLUSTER_AUTHORIZATION_FAILED)
     }
 
     /// The bit field of the operations that the sender may do, if it `is_asked` for (KIP-430).
@@ -45,13 +66,37 @@ impl Rights {
             return i32::MIN;
         }
         // Whoever may not describe the cluster learns nothing of it.
-        if target == Target::Cluster && self.check(context, Operation::Describe, target).is_err() {
+        if target == Target::Cluster && !self.allows(context, Operation::Describe, target) {
             return 0;
         }
 
-        let allowed =
-            target.operations().iter().filter(|it| self.check(context, **it, target).is_ok());
+        let allowed = target.operations().iter().filter(|it| self.allows(context, **it, target));
         allowed.map(|operation| 1 << *operation as i8).sum()
+    }
+
+    #[cold]
+    fn log_denial(&self, context: &Context, operation: Operation, target: Target<'_>) {
+        let (kind, name, _) = target.parts();
+        let peer = context.peer();
+        let subject = (context.principal(), operation as i8, kind, name);
+        let Some(line) = self.denials.admit(peer.ip(), subject) else { return };
+
+        let resource = match target {
+            Target::Topic(_) => "Topic",
+            Target::Group(_) => "Group",
+            Target::Cluster => "Cluster",
+            Target::Transaction(_) => "TransactionalId",
+        };
+        info!(
+            principal = format!("{:.250}", principal(context)),
+            %peer,
+            ?operation,
+            resource,
+            name = format!("{name:.250}"),
+            api = %context.header().request_api_key,
+            skipped = line.skipped,
+            "denied a request"
+        );
     }
 
     fn authorizer(&self) -> &dyn Authorizer {

@@ -20,7 +20,7 @@ type Alteration<'a> = (&'a KafkaString, i8, Option<&'a str>);
 macro_rules! alters {
     ($api:ident, $request:ident, $response:ident, replaces: $replaces:literal, $operation:expr) => {
         answers!($api::$request => async |broker: &Broker, request: $api::$request, context| {
-            let changed = broker.0.metadata.change(|state| {
+            let changed = broker.0.metadata.change_for(context, |state| {
                 let repeated = repeated(request.resources.iter().map(|r| (r.resource_type, &r.resource_name)));
                 let resources = distinct(&request.resources, |r| (r.resource_type, &r.resource_name));
                 let responses = resources.map(|resource| {

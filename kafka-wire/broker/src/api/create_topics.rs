@@ -50,8 +50,10 @@ fn answer(
 }
 
 pub(super) fn authorize(state: &State, context: &Context, name: &str) -> Result<(), ErrorCode> {
-    let may_create = |target| state.rights.check(context, Operation::Create, target);
-    may_create(Target::Cluster).or_else(|_| may_create(Target::Topic(name)))
+    if state.rights.allows(context, Operation::Create, Target::Cluster) {
+        return Ok(());
+    }
+    state.rights.check(context, Operation::Create, Target::Topic(name))
 }
 
 fn create(
@@ -76,10 +78,9 @@ fn create(
     let (partitions, replicas) = layout.size();
     let topic_id = state.create_topic(&topic.name, layout, &given, validate_only)?;
     let result = CreatableTopicResult { topic_id, error_message: None, ..Default::default() };
-    if let Err(code) =
-        state.rights.check(context, Operation::DescribeConfigs, Target::Topic(&topic.name))
-    {
-        return Ok(CreatableTopicResult { topic_config_error_code: code, ..result });
+    if !state.rights.allows(context, Operation::DescribeConfigs, Target::Topic(&topic.name)) {
+        let topic_config_error_code = ErrorCode::TOPIC_AUTHORIZATION_FAILED;
+        return Ok(CreatableTopicResult { topic_config_error_code, ..result });
     }
     let configs = state.configs.describe_new(&given).map(|config| CreatableTopicConfigs {
         name: config.name,

@@ -49,7 +49,7 @@ async fn answer(
             deletions.push(check(broker, context, &topic.name, asked).await);
         }
     }
-    let stored = broker.0.metadata.change(|draft| {
+    let stored = broker.0.metadata.change_for(context, |draft| {
         for deletion in deletions.iter().flatten() {
             draft.set_log_start(deletion.topic_id, deletion.index, deletion.start);
         }

@@ -23,7 +23,8 @@ async fn delete_all(
     request: DeleteTopicsRequest,
     context: &Context,
 ) -> Result<DeleteTopicsResponse, Refused> {
-    let response = broker.0.metadata.change(|draft| answer(draft, request, context)).await;
+    let response =
+        broker.0.metadata.change_for(context, |draft| answer(draft, request, context)).await;
     broker.0.housekeeping.delete_logs();
     response.map_err(not_stored)?
 }
@@ -89,9 +90,9 @@ fn find(
     let name = state.topics.name(&name, result.topic_id)?.clone();
 
     // The right to delete on the cluster stands for both rights on every topic.
-    let may = |operation| {
-        let on_cluster = state.rights.check(context, Operation::Delete, Target::Cluster);
-        on_cluster.or_else(|_| state.rights.check(context, operation, Target::Topic(&name)))
+    let may = |operation| match state.rights.allows(context, Operation::Delete, Target::Cluster) {
+        true => Ok(()),
+        false => state.rights.check(context, operation, Target::Topic(&name)),
     };
     match may(Operation::Describe) {
         Ok(()) => result.name = Some(name.clone()),

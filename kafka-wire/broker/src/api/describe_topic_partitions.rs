@@ -21,8 +21,6 @@ fn answer(
     request: DescribeTopicPartitionsRequest,
     context: &Context,
 ) -> Result<DescribeTopicPartitionsResponse, Refused> {
-    let may_see =
-        |name: &str| state.rights.check(context, Operation::Describe, Target::Topic(name));
     let mut names: BTreeSet<&KafkaString> =
         request.topics.iter().map(|topic| &topic.name).collect();
     let cursor = request.cursor.clone().unwrap_or_default();
@@ -32,14 +30,17 @@ fn answer(
         return Err(invalid_request("the cursor is not at a partition of the requested topics"));
     }
     if names.is_empty() {
-        names.extend(state.topics.by_name.keys().filter(|name| may_see(name).is_ok()));
+        let may_see =
+            |name: &str| state.rights.allows(context, Operation::Describe, Target::Topic(name));
+        names.extend(state.topics.by_name.keys().filter(|name| may_see(name)));
     }
     let mut room = usize::try_from(request.response_partition_limit).unwrap_or(0).clamp(1, PAGE);
     let mut response = DescribeTopicPartitionsResponse::default();
     for name in names.into_iter().filter(|name| **name >= cursor.topic_name) {
         let mut first = if *name == cursor.topic_name { cursor.partition_index } else { 0 };
         if room > 0 {
-            let topic = may_see(name).and_then(|()| {
+            let allowed = state.rights.check(context, Operation::Describe, Target::Topic(name));
+            let topic = allowed.and_then(|()| {
                 check_name(name).map_err(|refused| refused.code)?;
                 state.topics.get(name)
             });
@@ -55,7 +56,7 @@ fn answer(
                 topic_authorized_operations: state.rights.operations(
                     context,
                     Target::Topic(name),
-                    may_see(name).is_ok(),
+                    allowed.is_ok(),
                 ),
                 ..Default::default()
             });

@@ -46,7 +46,7 @@ async fn answer(
     let missing = missing(&broker.state(), &request, context);
     let mut refusals = HashMap::new();
     if !missing.is_empty() {
-        let create = broker.0.metadata.change(|draft| {
+        let create = broker.0.metadata.change_for(context, |draft| {
             let results = missing.into_iter().map(|name| (name, draft.create_by_default(name)));
             let refusals = results.filter_map(|(name, result)| match result {
                 Ok(()) if !broker.0.has_late_topics => None,
@@ -73,7 +73,7 @@ fn missing<'a>(
         .filter_map(|asked| asked.name.as_ref())
         .filter(|name| state.topics.get(name).is_err());
     let is_allowed = |name: &&KafkaString| {
-        state.rights.check(context, Operation::Describe, Target::Topic(name)).is_ok()
+        state.rights.allows(context, Operation::Describe, Target::Topic(name))
             && is_creating(state, request)
             && authorize(state, context, name).is_ok()
             && check_name(name).is_ok()
@@ -100,7 +100,7 @@ fn describe(
     let topics = match named {
         None => {
             let is_visible = |topic: &&Topic| {
-                state.rights.check(context, Operation::Describe, Target::Topic(&topic.name)).is_ok()
+                state.rights.allows(context, Operation::Describe, Target::Topic(&topic.name))
             };
             let visible = state.topics.by_name.values().filter(is_visible);
             visible.map(|topic| described(state, topic, request, context)).collect()

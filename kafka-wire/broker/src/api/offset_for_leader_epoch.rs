@@ -16,12 +16,14 @@ async fn answer(
     context: &Context,
 ) -> Result<OffsetForLeaderEpochResponse, Refused> {
     // A broker needs no rights on the topics.
-    let may = |operation, target| broker.state().rights.check(context, operation, target);
-    let as_broker = may(Operation::ClusterAction, Target::Cluster);
-    let allowed = request
-        .topics
-        .iter()
-        .map(|topic| as_broker.or_else(|_| may(Operation::Describe, Target::Topic(&topic.topic))));
+    let is_broker =
+        broker.state().rights.allows(context, Operation::ClusterAction, Target::Cluster);
+    let allowed = request.topics.iter().map(|of| match is_broker {
+        true => Ok(()),
+        false => {
+            broker.state().rights.check(context, Operation::Describe, Target::Topic(&of.topic))
+        }
+    });
     let allowed: Vec<_> = allowed.collect();
 
     let logs: Vec<_> = {

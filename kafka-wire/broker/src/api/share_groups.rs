@@ -59,7 +59,7 @@ pub(super) async fn refuse_share_group(
     code: ErrorCode,
 ) -> Result<(), ErrorCode> {
     // The other coordinator refuses a client that must not learn of the group.
-    let may_know = || broker.state().rights.check(context, Describe, Target::Group(id)).is_ok();
+    let may_know = || broker.state().rights.allows(context, Describe, Target::Group(id));
     let shares = &broker.0.shares;
     if shares.are_in_use() && may_know() && Box::pin(shares.members(id)).await?.is_some() {
         return Err(code);
@@ -184,9 +184,9 @@ pub(super) async fn list(
 
     // Whoever may describe the cluster sees all groups.
     let state = broker.state();
-    let may_see = |target| state.rights.check(context, Describe, target).is_ok();
+    let may_see = |target| state.rights.allows(context, Describe, target);
     let is_listed = |id: &str| {
-        let may_see_group = state.rights.check(context, Describe, Target::Group(id)).is_ok();
+        let may_see_group = state.rights.allows(context, Describe, Target::Group(id));
         (may_see_group || may_see(Target::Cluster))
             && state.check_coordinator(context, OFFSETS_TOPIC, id).is_ok()
     };

@@ -216,9 +216,8 @@ async fn describe(
         if let Err(error_code) = may_see(&state, context, &transactional_id) {
             *described = TransactionState { error_code, transactional_id, ..Default::default() };
         }
-        let is_visible = |topic: &str| {
-            state.rights.check(context, Operation::Describe, Target::Topic(topic)).is_ok()
-        };
+        let is_visible =
+            |topic: &str| state.rights.allows(context, Operation::Describe, Target::Topic(topic));
         described.topics.retain(|of| is_visible(&of.topic));
     }
     Ok(response)
@@ -248,9 +247,11 @@ async fn list(
     }
 
     let state = broker.state();
-    response
-        .transaction_states
-        .retain(|listed| may_see(&state, context, &listed.transactional_id).is_ok());
+    response.transaction_states.retain(|listed| {
+        let id = &listed.transactional_id;
+        state.rights.allows(context, Operation::Describe, Target::Transaction(id))
+            && check_node(&state, context, id).is_ok()
+    });
     response
         .transaction_states
         .sort_unstable_by(|a, b| a.transactional_id.cmp(&b.transactional_id));

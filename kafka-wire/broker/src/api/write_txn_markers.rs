@@ -17,8 +17,9 @@ async fn answer(
     mut request: WriteTxnMarkersRequest,
     context: &Context,
 ) -> Result<WriteTxnMarkersResponse, Refused> {
-    let may = |operation| broker.state().rights.check(context, operation, Target::Cluster);
-    may(Operation::Alter).or_else(|_| may(Operation::ClusterAction))?;
+    if !broker.state().rights.allows(context, Operation::Alter, Target::Cluster) {
+        broker.state().rights.check(context, Operation::ClusterAction, Target::Cluster)?;
+    }
 
     let mut markers = Vec::new();
     for asked in &mut request.markers {

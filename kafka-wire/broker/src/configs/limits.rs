@@ -1,16 +1,20 @@
 //! The limits that Kafka has as configs. A config sets its limit at the start, and each limit is
 //! described as it is in force.
 
+use std::collections::BTreeMap;
+use std::net::IpAddr;
 use std::time::Duration;
 
 use kafka_wire::sasl::UNAUTHENTICATED_FRAME_LIMIT;
 use kafka_wire::server::{self, Refused};
 
 use super::Configs;
+use super::given::invalid;
 use crate::limits::Limits;
 
 const CONNECTIONS: &str = "max.connections";
 const PER_IP: &str = "max.connections.per.ip";
+const OVERRIDES: &str = "max.connections.per.ip.overrides";
 const IDLE: &str = "connections.max.idle.ms";
 const REQUEST: &str = "socket.request.max.bytes";
 const QUEUED: &str = "queued.max.request.bytes";
@@ -30,6 +34,8 @@ pub(crate) fn set_limit(server: &mut server::Limits, name: &str, value: &str) ->
     match name {
         CONNECTIONS => server.max_connections = number,
         PER_IP => server.max_connections_per_ip = number,
+        // `agree_with` reads this one, because that can fail.
+        OVERRIDES => {}
         IDLE => server.connections_max_idle = time,
         REQUEST => server.socket_request_max_bytes = number,
         // Kafka's default, -1, is in many files and must not lift the bound on memory.
@@ -47,6 +53,14 @@ impl Configs {
     pub(crate) fn agree_with(&mut self, limits: &mut Limits) -> Result<(), Refused> {
         limits.max_fetch_bytes = self.number("fetch.max.bytes");
         self.fit_requests(&mut limits.server);
+
+        let overrides = &mut limits.server.max_connections_per_ip_overrides;
+        if let Some(list) = self.if_set::<String>(OVERRIDES) {
+            *overrides = parse_overrides(&list)?;
+        } else if !overrides.is_empty() {
+            let items = overrides.iter().map(|(address, most)| format!("{address}:{most}"));
+            self.fix("", OVERRIDES, &Vec::from_iter(items).join(","))?;
+        }
 
         let server = &limits.server;
         let int = |number: usize| i32::try_from(number).unwrap_or(i32::MAX).into();
@@ -80,4 +94,17 @@ impl Configs {
                 server.queued_max_request_bytes.max(request.saturating_add(SIZE));
         }
     }
+}
+
+/// Kafka also takes the names of hosts, which the broker would have to look up.
+fn parse_overrides(list: &str) -> Result<BTreeMap<IpAddr, usize>, Refused> {
+    let parse = |item: &str| {
+        let (host, most) = item.rsplit_once(':')?;
+        let address: IpAddr = host.trim().trim_matches(['[', ']']).parse().ok()?;
+        Some((address.to_canonical(), most.trim().parse().ok()?))
+    };
+    let items = list.split(',').filter(|item| !item.trim().is_empty());
+    items.map(parse).collect::<Option<_>>().ok_or_else(|| {
+        invalid(format!("invalid {OVERRIDES}; write IP addresses with counts, as in 10.0.0.1:100"))
+    })
 }

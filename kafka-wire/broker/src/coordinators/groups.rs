@@ -139,9 +139,11 @@ impl GroupHost for HostOfGroups {
         match resource {
             Resource::Group(id) => {
                 // Whoever may describe the cluster sees all groups in the list.
-                let may = |operation, target| state.rights.check(context, operation, target);
-                if api != ApiKey::LIST_GROUPS || may(Describe, Target::Cluster).is_err() {
-                    may(on_group, Target::Group(id))?;
+                let may_see = |target| state.rights.allows(context, Describe, target);
+                if api != ApiKey::LIST_GROUPS {
+                    state.rights.check(context, on_group, Target::Group(id))?;
+                } else if !may_see(Target::Cluster) && !may_see(Target::Group(id)) {
+                    return Err(ErrorCode::GROUP_AUTHORIZATION_FAILED);
                 }
                 state.check_coordinator(context, OFFSETS_TOPIC, id)
             }

@@ -1,29 +1,82 @@
 //! Logs the changes of the metadata. A client's text is always a field, and a secret never is.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, VecDeque};
+use std::net::SocketAddr;
 
+use bytes::Bytes;
+use kafka_coordinator::Record;
 use kafka_wire::Base64Uuid;
 use kafka_wire::logs::LogRecords;
 use kafka_wire::messages::{ClientQuotaRecord, ConfigRecord, TopicRecord};
 use kafka_wire::records::{Decompressor, RecordBatch};
-use tracing::info;
+use kafka_wire::server::Context;
+use tracing::{Level, enabled, info};
 use uuid::Uuid;
 
 use super::records::Change;
 use super::state::State;
-use crate::access::acls::{ALLOW, Acl, PREFIXED};
+use crate::access::acls::{ALLOW, Acl, PREFIXED, principal};
 use crate::configs::Resource;
+use crate::runtime::locks::Lock;
 
 /// Kafka's names for the numbers in an ACL.
 const RESOURCES: &str = "Unknown Any Topic Group Cluster TransactionalId DelegationToken User";
 const OPERATIONS: &str = "Unknown Any All Read Write Create Delete Alter Describe ClusterAction \
     DescribeConfigs AlterConfigs IdempotentWrite CreateTokens DescribeTokens TwoPhaseCommit";
 
+/// The clients whose changes are on their way to the log, in its order. A batch is known by the value
+/// of its first record, because it gets its offset only when it is written.
+#[derive(Default)]
+pub(super) struct Authors(Lock<VecDeque<(Bytes, Author)>>);
+
+struct Author {
+    principal: String,
+    peer: SocketAddr,
+}
+
+/// Same as `info!`, with the fields `by` and `peer` if a client has made the change.
+macro_rules! changed {
+    ($author:expr, $message:expr, $($field:tt)*) => {
+        info!(
+            $($field)*,
+            by = $author.map(|it| it.principal.as_str()),
+            peer = $author.map(|it| tracing::field::display(it.peer)),
+            "{}",
+            $message
+        )
+    };
+}
+
+impl Authors {
+    pub(super) fn note(&self, records: &[Record], context: &Context) {
+        if let Some(first) = records.first().and_then(|record| record.value.clone()) {
+            let author = Author { principal: principal(context), peer: context.peer() };
+            self.0.lock().push_back((first, author));
+        }
+    }
+
+    /// Call it when all that has reached the log has been announced.
+    pub(super) fn forget_lost(&self) {
+        self.0.lock().clear();
+    }
+
+    fn take(&self, first: &[u8]) -> Option<Author> {
+        let mut waiting = self.0.lock();
+        let place = waiting.iter().position(|(value, _)| *value == first)?;
+        waiting.drain(..=place).next_back().map(|(_, author)| author)
+    }
+}
+
 /// Logs what a durable batch is about to change in `state`.
-pub(super) fn announce(state: &State, batch: &RecordBatch<'_>) {
+pub(super) fn announce(state: &State, batch: &RecordBatch<'_>, authors: &Authors) {
     let mut decompressor = Decompressor::default();
     let Ok(records) = batch.records(&mut decompressor) else { return };
-    let values = records.iter().filter_map(|record| record.ok()?.value);
+    let mut values = records.iter().filter_map(|record| record.ok()?.value).peekable();
+    let author = values.peek().and_then(|first| authors.take(first));
+    let author = author.as_ref();
+    if !enabled!(Level::INFO) {
+        return;
+    }
     let changes = values.filter_map(|value| Change::from_slices(None, Some(value)).ok());
 
     // A topic's partitions follow its record, and get no lines of their own.
@@ -39,28 +92,34 @@ pub(super) fn announce(state: &State, batch: &RecordBatch<'_>) {
         let grown =
             name(state, *id).filter(|it| state.topics.partition(it, partitions - 1).is_err());
         if let Some(topic) = grown {
-            info!(topic, partitions, "added partitions to a topic");
+            changed!(author, "added partitions to a topic", topic, partitions);
         }
     }
-    others.iter().for_each(|change| announce_one(state, change, &counts));
+    others.iter().for_each(|change| announce_one(state, change, &counts, author));
 }
 
-fn announce_one(state: &State, change: &Change, counts: &BTreeMap<Uuid, i32>) {
+fn announce_one(
+    state: &State,
+    change: &Change,
+    counts: &BTreeMap<Uuid, i32>,
+    author: Option<&Author>,
+) {
     match change {
         Change::Topic(TopicRecord { name, topic_id, .. }) => {
             let id = Base64Uuid(*topic_id);
             let partitions = counts.get(topic_id);
-            info!(topic = name.as_str(), %id, partitions, "created a topic");
+            changed!(author, "created a topic", topic = name.as_str(), %id, partitions);
         }
         Change::RemoveTopic(it) => {
-            info!(topic = name(state, it.topic_id), id = %Base64Uuid(it.topic_id), "deleted a topic");
+            let id = Base64Uuid(it.topic_id);
+            changed!(author, "deleted a topic", topic = name(state, it.topic_id), %id);
         }
         Change::LogStart(it) => {
             let old = state.topics.partition_by_id(it.topic_id, it.partition_id);
             if old.is_ok_and(|old| old.start.offset < it.offset) {
                 let topic = name(state, it.topic_id);
                 let partition = it.partition_id;
-                info!(topic, partition, start = it.offset, "deleted old records");
+                changed!(author, "deleted old records", topic, partition, start = it.offset);
             }
         }
         Change::Compacted(it) => {
@@ -69,58 +128,61 @@ fn announce_one(state: &State, change: &Change, counts: &BTreeMap<Uuid, i32>) {
             info!(topic, partition, end = it.offset, "compacted a partition");
         }
 
-        Change::Config(config) => announce_config(config),
-        Change::Quota(quota) => announce_quota(quota),
-        Change::Acl(acl) => announce_acl(&acl.into(), "created an ACL"),
+        Change::Config(config) => announce_config(config, author),
+        Change::Quota(quota) => announce_quota(quota, author),
+        Change::Acl(acl) => announce_acl(&acl.into(), "created an ACL", author),
         Change::RemoveAcl(removed) => {
             if let Some(acl) = state.rights.acls.by_id.get(&removed.id) {
-                announce_acl(acl, "deleted an ACL");
+                announce_acl(acl, "deleted an ACL", author);
             }
         }
         Change::Scram(it) => {
-            info!(user = it.name.as_str(), mechanism = scram(it.mechanism), "set a password");
+            let mechanism = scram(it.mechanism);
+            changed!(author, "set a password", user = it.name.as_str(), mechanism);
         }
         Change::RemoveScram(it) => {
-            info!(user = it.name.as_str(), mechanism = scram(it.mechanism), "deleted a password");
+            let mechanism = scram(it.mechanism);
+            changed!(author, "deleted a password", user = it.name.as_str(), mechanism);
         }
         _ => {}
     }
 }
 
-fn announce_config(record: &ConfigRecord) {
+fn announce_config(record: &ConfigRecord, author: Option<&Author>) {
     let Ok(resource) = Resource::of(record.resource_type) else { return };
     let name = record.resource_name.as_str();
     let config = record.name.as_str();
     match record.value.as_deref() {
         Some(value) => {
             let value = resource.may_log(config).then_some(value);
-            info!(?resource, name, config, value, "set a config");
+            changed!(author, "set a config", ?resource, name, config, value);
         }
-        None => info!(?resource, name, config, "deleted a config"),
+        None => changed!(author, "deleted a config", ?resource, name, config),
     }
 }
 
-fn announce_quota(record: &ClientQuotaRecord) {
+fn announce_quota(record: &ClientQuotaRecord, author: Option<&Author>) {
     let parts = record.entity.iter().map(|it| (&*it.entity_type, it.entity_name.as_deref()));
     let entity = BTreeMap::from_iter(parts);
     let quota = record.key.as_str();
     match record.remove {
-        true => info!(?entity, quota, "deleted a quota"),
-        false => info!(?entity, quota, value = record.value, "set a quota"),
+        true => changed!(author, "deleted a quota", ?entity, quota),
+        false => changed!(author, "set a quota", ?entity, quota, value = record.value),
     }
 }
 
-fn announce_acl(acl: &Acl, message: &str) {
+fn announce_acl(acl: &Acl, message: &str, author: Option<&Author>) {
     let word = |words: &'static str, number| words.split(' ').nth(usize::try_from(number).ok()?);
-    info!(
+    changed!(
+        author,
+        message,
         principal = acl.principal.as_str(),
         host = acl.host.as_str(),
         allow = acl.permission == ALLOW,
         operation = word(OPERATIONS, acl.operation),
         resource = word(RESOURCES, acl.resource_type),
         name = acl.name.as_str(),
-        prefixed = acl.pattern == PREFIXED,
-        "{message}"
+        prefixed = acl.pattern == PREFIXED
     );
 }
 

@@ -19,6 +19,9 @@ use crate::probe::{Broken, Probe};
 use crate::status::Constrained;
 use crate::support::*;
 
+mod security;
+
+const BY: &str = r#"by="User:ANONYMOUS" peer=127.0.0.1:1"#;
 const FIRST: (&str, i32) = ("orders", 0);
 
 thread_local! {
@@ -138,17 +141,17 @@ async fn changes_are_logged_without_secrets_and_requests_are_not() {
     assert_logged(&[
         r#"INFO created a topic topic="orders" id=… partitions=2"#,
         r#"INFO set a config resource=Topic name="orders" config="retention.ms" value="-1""#,
-        r#"INFO added partitions to a topic topic="orders" partitions=5"#,
-        &format!("INFO created an ACL {acl}"),
-        &format!("INFO deleted an ACL {acl}"),
+        &format!(r#"INFO added partitions to a topic topic="orders" partitions=5 {BY}"#),
+        &format!("INFO created an ACL {acl} {BY}"),
+        &format!("INFO deleted an ACL {acl} {BY}"),
         r#"INFO set a password user="b\r\u{1b}[2J" mechanism="SCRAM-SHA-256""#,
         r#"INFO set a password user="b\r\u{1b}[2J" mechanism="SCRAM-SHA-512""#,
     ]);
 
-    for name in ["listener.name.a.ssl.key.password", "plugin.token\n"] {
+    for name in ["listener.name.a.plugin.password", "plugin.token\n"] {
         let answer = client.send(&set_config((4, "1"), name, "secret"), 1).await;
         assert_eq!(answer.responses[0].error_code, E::NONE);
-        let set = format!(r#"INFO set a config resource=Broker name="1" config={name:?}"#);
+        let set = format!(r#"INFO set a config resource=Broker name="1" config={name:?} {BY}"#);
         let lines = lines();
         assert!(lines.contains(&set) && !lines.concat().contains("secret"), "{lines:#?}");
     }
@@ -169,8 +172,10 @@ async fn changes_are_logged_without_secrets_and_requests_are_not() {
     }
     client.send(&delete_topic("orders"), 5).await;
     assert_logged(&[
-        r#"INFO deleted a topic topic="orders" id=…"#,
-        r#"INFO deleted a config resource=Topic name="orders" config="retention.ms""#,
+        &format!(r#"INFO deleted a topic topic="orders" id=… {BY}"#),
+        &format!(
+            r#"INFO deleted a config resource=Topic name="orders" config="retention.ms" {BY}"#
+        ),
     ]);
 }
 

@@ -25,6 +25,8 @@ const WHOLE: i64 = -2;
 impl Configs {
     /// Checks the values that would count if `owner`, a node or all (""), had `new`.
     pub(super) fn check_broker(&self, owner: &str, new: &Given) -> Result<(), Refused> {
+        self.check_locked(owner, new)?;
+
         let old = self.given(Resource::Broker, owner);
         let before = self.with(owner, old);
         let after = self.with(owner, new);

@@ -1,0 +1,60 @@
+//! The settings about security. The program around the broker applies them at its start, so clients
+//! cannot change them.
+
+use kafka_wire::server::Refused;
+use tracing::warn;
+
+use super::Configs;
+use super::given::{Given, invalid};
+use super::table::{LISTENER, Resource};
+
+/// Besides the names with the word `ssl` or `sasl`.
+const NAMES: [&str; 6] = [
+    "connections.max.reauth.ms",
+    "listener.security.protocol.map",
+    "listeners",
+    "max.connections.per.ip",
+    "max.connections.per.ip.overrides",
+    "principal.builder.class",
+];
+
+impl Configs {
+    /// Whether only the value from the start counts for this config of a broker.
+    pub(super) fn is_locked(&self, name: &str) -> bool {
+        self.locks_security && is_about_security(name)
+    }
+
+    /// Refuses a new value for a locked config. A stored one can be deleted.
+    pub(super) fn check_locked(&self, owner: &str, new: &Given) -> Result<(), Refused> {
+        let mut changes = self.given(Resource::Broker, owner).changes_to(new);
+        match changes.find(|(name, value)| value.is_some() && self.is_locked(name)) {
+            Some((name, _)) => Err(invalid(format!(
+                "{name:.100} cannot change while the broker runs; change its settings and restart it"
+            ))),
+            None => Ok(()),
+        }
+    }
+
+    /// Logs the locked configs that an earlier version has stored.
+    pub(crate) fn name_locked(&self) {
+        for node in self.names(Resource::Broker) {
+            let names = self.given(Resource::Broker, node).0.keys();
+            for config in names.filter(|name| self.is_locked(name)) {
+                warn!(
+                    node = node.as_str(),
+                    config = config.as_str(),
+                    "a stored setting about security has no effect; give it at the start, and delete \
+                     the stored one"
+                );
+            }
+        }
+    }
+}
+
+fn is_about_security(name: &str) -> bool {
+    let of_listener = name.strip_prefix(LISTENER).and_then(|rest| rest.split_once('.'));
+    let name = of_listener.map_or(name, |(_, name)| name);
+    // A listener's setting may start with a mechanism, as `plain.sasl.jaas.config` does.
+    NAMES.iter().any(|known| name.ends_with(known))
+        || name.split('.').any(|word| matches!(word, "ssl" | "sasl"))
+}
