@@ -17,11 +17,14 @@ const BACKLOG: usize = 1 << 20;
 /// How long the end of a program waits for a log's reader.
 const PATIENCE: Duration = Duration::from_secs(1);
 
-/// The signals that end a program: SIGINT and SIGTERM, or ctrl-c on Windows.
+/// The signals that end a program: SIGINT and SIGTERM, or ctrl-c on Windows. On Linux, SIGHUP is one
+/// too, unless it was ignored at the start, as under `nohup`.
 #[derive(Debug)]
 pub struct Signals {
     #[cfg(unix)]
     signals: (Signal, Signal),
+    #[cfg(unix)]
+    hangup: Option<Signal>,
     #[cfg(windows)]
     ctrl_c: tokio::signal::windows::CtrlC,
 }
@@ -35,6 +38,8 @@ impl Signals {
         Ok(Self {
             #[cfg(unix)]
             signals: (signal(SignalKind::interrupt())?, signal(SignalKind::terminate())?),
+            #[cfg(unix)]
+            hangup: may_catch_hangup().then(|| signal(SignalKind::hangup())).transpose()?,
             #[cfg(windows)]
             ctrl_c: tokio::signal::windows::ctrl_c()?,
         })
@@ -46,10 +51,20 @@ impl Signals {
         tokio::select! {
             _ = self.signals.0.recv() => {}
             _ = self.signals.1.recv() => {}
+            Some(()) = async { self.hangup.as_mut()?.recv().await } => {}
         }
         #[cfg(windows)]
         self.ctrl_c.recv().await;
     }
+}
+
+/// A handler would undo `nohup`. Without `unsafe`, only Linux tells which signals are ignored.
+#[cfg(unix)]
+fn may_catch_hangup() -> bool {
+    let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
+    let mask = status.lines().find_map(|line| line.strip_prefix("SigIgn:"));
+    // SIGHUP is the lowest bit.
+    mask.and_then(|mask| u128::from_str_radix(mask.trim(), 16).ok()).is_some_and(|it| it & 1 == 0)
 }
 
 /// Lines that a thread of their own writes, so that a full pipe delays no request. While 1 MiB waits,

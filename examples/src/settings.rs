@@ -1,33 +1,21 @@
 //! A broker's settings as Kafka takes them: from a `server.properties`, from variables and from flags.
 
-use std::env;
+use std::fmt::Display;
 use std::fs::File;
 use std::io::Read;
 use std::path::Path;
 
 use tracing::warn;
 
+use crate::{escape, text};
+
 mod listeners;
 mod properties;
+mod variables;
 
 pub use listeners::{Listener, Security};
 
 const LARGEST_FILE: u64 = 1 << 20;
-
-/// The variables that Kafka's container image has for other purposes, without `KAFKA_`.
-const OTHER_VARIABLES: [&str; 11] = [
-    "GC_LOG_OPTS",
-    "HEAP_OPTS",
-    "JMX_HOSTNAME",
-    "JMX_OPTS",
-    "JVM_PERFORMANCE_OPTS",
-    "LOG4J_LOGGERS",
-    "LOG4J_OPTS",
-    "LOG4J_ROOT_LOGLEVEL",
-    "OPTS",
-    "TOOLS_LOG4J_LOGLEVEL",
-    "VERSION",
-];
 
 /// How the words begin that show a name to be about security.
 const SECURITY_WORDS: [&str; 20] = [
@@ -94,7 +82,7 @@ impl Settings {
     ) -> Result<Self, String> {
         let sources = [
             (Source::File, file.map(of_file).transpose()?.unwrap_or_default()),
-            (Source::Environment, if from_env { of_environment() } else { Vec::new() }),
+            (Source::Environment, if from_env { variables::read()? } else { Vec::new() }),
             (Source::Flag, flags.to_vec()),
         ];
 
@@ -102,12 +90,13 @@ impl Settings {
         for (source, pairs) in sources {
             for (name, value) in pairs {
                 let setting = Setting { name, value, source };
-                match unknown(&setting.name).map(|text| text.escape_debug().to_string()) {
+                let text = explain_foreign(&setting).or_else(|| unknown(&setting.name));
+                match text.map(|text| escape::line(&text).into_owned()) {
                     None => known.push(setting),
                     Some(text) if source == Source::Flag => return Err(text),
                     Some(text) if setting.is_about_security() => {
                         return Err(format!(
-                            "{text}; it is about security, so correct or remove it"
+                            "cannot ignore the {text}; it is about security, so correct or remove it"
                         ));
                     }
                     Some(text) => warn!("ignores the {text}"),
@@ -151,28 +140,56 @@ pub fn pair(text: &str) -> Result<(String, String), &'static str> {
     Ok((key.trim().into(), value.trim().into()))
 }
 
-fn of_file(path: &Path) -> Result<Vec<(String, String)>, String> {
+/// Reads a file that a setting names: keys, users or more settings.
+///
+/// # Errors
+/// If the file cannot be read, or has 1 MiB or more. The error names the file.
+pub fn read_file(path: &Path) -> Result<Vec<u8>, String> {
     let mut bytes = Vec::new();
-    let read = File::open(path).and_then(|file| file.take(LARGEST_FILE).read_to_end(&mut bytes));
-    let pairs = match read {
+    match File::open(path).and_then(|file| file.take(LARGEST_FILE).read_to_end(&mut bytes)) {
         Ok(length) if u64::try_from(length) == Ok(LARGEST_FILE) => {
-            Err("it has 1 MiB or more".into())
+            Err(cannot_read(path, "it has 1 MiB or more"))
         }
-        Ok(_) => properties::read(&bytes),
-        Err(error) => Err(error.to_string()),
-    };
-    pairs.map_err(|error| format!("cannot read {}: {error}", path.display()))
+        Ok(_) => Ok(bytes),
+        Err(error) => Err(cannot_read(path, error)),
+    }
 }
 
-/// As in Kafka's image, `_` stands for `.`, `__` for `_`, and `___` for `-`.
-fn of_environment() -> Vec<(String, String)> {
-    let pairs = env::vars_os().filter_map(|(name, value)| {
-        let name = name.to_str()?.strip_prefix("KAFKA_")?;
-        if OTHER_VARIABLES.contains(&name) || name.starts_with("WIRE_") {
-            return None;
-        }
-        let name = name.to_lowercase().replace('_', ".").replace("...", "-").replace("..", "_");
-        Some((name, value.to_string_lossy().trim().to_owned()))
-    });
-    pairs.collect()
+/// Reads a file whose only line is a password. Blank lines may follow it.
+///
+/// # Errors
+/// If the file cannot be read, or has no line or several.
+pub fn read_password(path: &Path) -> Result<String, String> {
+    let text = text::decode(&read_file(path)?).map_err(|error| cannot_read(path, error))?;
+    let (password, rest) = text.split_once('\n').unwrap_or((&text, ""));
+    if password.is_empty() || !rest.trim().is_empty() {
+        return Err(format!("{}: expected a password as the only line", path.display()));
+    }
+    if password.trim() != password {
+        warn!(
+            "the password in {} starts or ends with a blank, which is ambiguous: the blank counts as \
+             part of the password",
+            path.display()
+        );
+    }
+    Ok(password.into())
+}
+
+fn of_file(path: &Path) -> Result<Vec<(String, String)>, String> {
+    let text = text::decode_or_latin1(&read_file(path)?);
+    properties::read(&text).map_err(|error| cannot_read(path, error))
+}
+
+fn cannot_read(path: &Path, why: impl Display) -> String {
+    format!("cannot read {}: {why}", path.display())
+}
+
+/// The advice for a name that belongs to another product than Kafka's broker.
+fn explain_foreign(Setting { name, source, .. }: &Setting) -> Option<String> {
+    if name.starts_with("confluent.") {
+        return Some(format!("setting {name}, which belongs to Confluent Platform"));
+    }
+    let own = name.strip_prefix("cfg.").filter(|_| *source == Source::Environment)?;
+    let own = variables::name_of(own);
+    Some(format!("variable KAFKA_CFG_{own}, which belongs to Bitnami's image; write KAFKA_{own}"))
 }

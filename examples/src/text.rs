@@ -23,6 +23,19 @@ pub fn decode(bytes: &[u8]) -> io::Result<String> {
     Lines::new(bytes).collect()
 }
 
+/// Same as [`decode`], but never fails: what is not UTF-8 is Latin-1, as in Java's properties.
+pub fn decode_or_latin1(bytes: &[u8]) -> String {
+    decode(bytes).unwrap_or_else(|_| {
+        // Only UTF-16 has zeros.
+        if bytes.contains(&0) {
+            return Lines::new(bytes).lossy().flatten().collect();
+        }
+        let bytes = bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(bytes);
+        let text: String = bytes.iter().copied().map(char::from).collect();
+        Lines::new(text.as_bytes()).flatten().collect()
+    })
+}
+
 /// Decodes bytes that may be text or binary data; `None` for binary data.
 pub fn sniff(bytes: &[u8]) -> Option<String> {
     // Pasted terminal output can contain ESC.
@@ -151,7 +164,7 @@ impl<R: BufRead> Iterator for Lines<R> {
 
 #[cfg(test)]
 mod tests {
-    use super::{Lines, decode, sniff};
+    use super::{Lines, decode, decode_or_latin1, sniff};
 
     #[test]
     fn every_encoding_and_line_end_gives_the_same_text() {
@@ -179,6 +192,8 @@ mod tests {
         let lossy: Vec<_> = Lines::new(&b"M\xfcll"[..]).lossy().flatten().collect();
         assert_eq!(lossy, ["M\u{fffd}ll"]);
         assert!(decode(b"\xff\xfea\0b").is_err());
+        assert_eq!(decode_or_latin1(b"\xef\xbb\xbfM\xfcll\r\n"), "Müll\n");
+        assert_eq!(decode_or_latin1(b"\xff\xfea\0b"), "a\u{fffd}");
     }
 
     #[test]

@@ -146,6 +146,13 @@ impl Settings {
         }
     }
 
+    /// Whether a listener of this name is a controller's, and so is not served.
+    #[must_use]
+    pub fn is_controller(&self, listener: &str) -> bool {
+        listener.eq_ignore_ascii_case("CONTROLLER")
+            || self.lists("controller.listener.names", listener)
+    }
+
     /// What a listener advertises. If a flag has moved it away from the address that the file or a
     /// variable gives, that address would send clients to another broker.
     fn advertised(
@@ -219,16 +226,15 @@ impl Settings {
 
     /// The entries of a list that are for clients, the best first.
     fn entries(&self, list: Option<&Setting>, verb: &str) -> Result<Vec<Entry>, String> {
-        let is_in = |setting, entry: &Entry| {
-            items(self.get(setting)).any(|name| name.eq_ignore_ascii_case(&entry.name))
-        };
         let mut entries =
             items(list).map(|text| Entry::new(text, verb)).collect::<Result<Vec<_>, _>>()?;
-        entries.retain(|entry| {
-            entry.name != "CONTROLLER" && !is_in("controller.listener.names", entry)
-        });
-        entries.sort_by_key(|entry| is_in("inter.broker.listener.name", entry));
+        entries.retain(|entry| !self.is_controller(&entry.name));
+        entries.sort_by_key(|entry| self.lists("inter.broker.listener.name", &entry.name));
         Ok(entries)
+    }
+
+    fn lists(&self, setting: &str, listener: &str) -> bool {
+        items(self.get(setting)).any(|name| name.eq_ignore_ascii_case(listener))
     }
 }
 
@@ -243,7 +249,16 @@ impl Entry {
             return Err(format!("cannot {verb} {}: write HOST:PORT", text.escape_debug()));
         };
 
-        let address = HostPort { host: host.trim_matches(['[', ']']).into(), port };
+        let host = host.trim_matches(['[', ']']);
+        if !host.chars().all(|char| char.is_alphanumeric() || "-._:%".contains(char)) {
+            return Err(format!(
+                "cannot {verb} {}: {host:?} is no host, and variables are not expanded here; write a \
+                 name or an IP address",
+                text.escape_debug()
+            ));
+        }
+
+        let address = HostPort { host: host.into(), port };
         Ok(Self { name: name.to_ascii_uppercase(), address })
     }
 }

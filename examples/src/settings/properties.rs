@@ -1,14 +1,12 @@
-//! Reads a `.properties` file as Java does, and also as editors on Windows save it.
+//! Reads a `.properties` file as Java does.
 
 use std::str::Chars;
 
 const BLANK: [char; 3] = [' ', '\t', '\x0c'];
 
 /// The names and values in their order. The error names the line.
-pub(super) fn read(bytes: &[u8]) -> Result<Vec<(String, String)>, String> {
-    let text = decode(bytes).replace("\r\n", "\n");
-    let mut lines =
-        (1_usize..).zip(text.split(['\n', '\r']).map(|it| it.trim_start_matches(BLANK)));
+pub(super) fn read(text: &str) -> Result<Vec<(String, String)>, String> {
+    let mut lines = (1_usize..).zip(text.lines().map(|it| it.trim_start_matches(BLANK)));
     let mut pairs = Vec::new();
 
     while let Some((number, mut line)) = lines.next() {
@@ -27,22 +25,6 @@ pub(super) fn read(bytes: &[u8]) -> Result<Vec<(String, String)>, String> {
         pairs.push(pair(&whole).ok_or_else(malformed)?);
     }
     Ok(pairs)
-}
-
-/// UTF-16 after its byte order mark, else UTF-8, else Latin-1.
-fn decode(bytes: &[u8]) -> String {
-    let wide = |bytes: &[u8], unit: fn([u8; 2]) -> u16| {
-        let units: Vec<_> = bytes.as_chunks().0.iter().copied().map(unit).collect();
-        String::from_utf16_lossy(&units)
-    };
-    match bytes {
-        [0xff, 0xfe, rest @ ..] => wide(rest, u16::from_le_bytes),
-        [0xfe, 0xff, rest @ ..] => wide(rest, u16::from_be_bytes),
-        _ => match str::from_utf8(bytes) {
-            Ok(text) => text.trim_start_matches('\u{feff}').into(),
-            Err(_) => bytes.iter().copied().map(char::from).collect(),
-        },
-    }
 }
 
 /// The name ends at the first `=`, `:` or blank that is not escaped.

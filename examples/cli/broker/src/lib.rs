@@ -93,7 +93,7 @@ impl fmt::Debug for Args {
     }
 }
 
-/// Runs the broker until SIGINT or SIGTERM, or with `--exit-with-stdin` until its input ends. The exit
+/// Runs the broker until a signal ends it, or with `--exit-with-stdin` until its input ends. The exit
 /// code is 2 if it cannot start.
 #[must_use]
 pub fn run(args: Args) -> ExitCode {

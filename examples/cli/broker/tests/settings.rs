@@ -149,6 +149,9 @@ fn an_unknown_name_is_a_warning_in_a_file_unless_it_is_about_security() {
         ("authoriser.class.name=x", "", "it is about security"),
         ("listners=SASL_SSL://:9092", "", "it is about security"),
         ("", "--from-env KAFKA_SUPER_USER=User:admin", "it is about security"),
+        ("", "--from-env KAFKA_CFG_SSL_CLIENT_AUTH=required", "write KAFKA_SSL_CLIENT_AUTH;"),
+        ("", "--from-env KAFKA_SERVICE_PORT_TLS=required", "it is about security"),
+        ("", "--from-env KAFKA_SSL_KEY_CREDENTIALS=none", "/etc/kafka/secrets"),
         ("listeners=SASL_PLAINTEXT://:9092", "", "needs users"),
         ("listeners=A://:1\nlistener.security.protocol.map=A:SLL", "", "unknown protocol"),
     ] {
@@ -175,6 +178,17 @@ fn variables_win_over_the_file_and_flags_over_both() {
     }
     let mut broker = Broker::start(file, "--from-env KAFKA_A_B__C___D=1");
     assert!(broker.said().contains("unknown config a.b_c-d"));
+}
+
+#[test]
+fn the_variables_of_kubernetes_services_are_ignored_silently() {
+    let links = "KAFKA_SERVICE_HOST=10.0.0.1 KAFKA_SERVICE_PORT=9092 KAFKA_SERVICE_PORT_SASL_SSL=9093 \
+        KAFKA_PORT=tcp://10.0.0.1:9092 KAFKA_AUTH_SERVICE_HOST=fd00::1 \
+        KAFKA_AUTH_PORT_80_TCP=tcp://[fd00::1]:80 KAFKA_AUTH_PORT_80_TCP_PROTO=tcp \
+        KAFKA_AUTH_PORT_80_TCP_PORT=80 KAFKA_AUTH_PORT_80_TCP_ADDR=fd00::1";
+    let mut broker = Broker::start("listeners=PLAINTEXT://:0", &format!("--from-env {links}"));
+    assert_eq!(broker.said(), "");
+    assert!(broker.ready.is_object());
 }
 
 #[test]

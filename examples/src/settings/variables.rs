@@ -1,0 +1,98 @@
+//! The `KAFKA_*` variables, as Kafka's container image reads them.
+
+use std::env;
+use std::net::{IpAddr, SocketAddr};
+use std::path::Path;
+
+use super::read_password;
+
+/// The variables that the image has for other purposes, without `KAFKA_`.
+const OTHERS: [&str; 11] = [
+    "GC_LOG_OPTS",
+    "HEAP_OPTS",
+    "JMX_HOSTNAME",
+    "JMX_OPTS",
+    "JVM_PERFORMANCE_OPTS",
+    "LOG4J_LOGGERS",
+    "LOG4J_OPTS",
+    "LOG4J_ROOT_LOGLEVEL",
+    "OPTS",
+    "TOOLS_LOG4J_LOGLEVEL",
+    "VERSION",
+];
+
+const SECRETS: &str = "/etc/kafka/secrets";
+/// The variables that name a file in [`SECRETS`], and the settings that follow from them.
+const FILES: [(&str, &str); 5] = [
+    ("SSL_KEYSTORE_CREDENTIALS", "ssl.keystore.password"),
+    ("SSL_KEYSTORE_FILENAME", "ssl.keystore.location"),
+    ("SSL_KEY_CREDENTIALS", "ssl.key.password"),
+    ("SSL_TRUSTSTORE_CREDENTIALS", "ssl.truststore.password"),
+    ("SSL_TRUSTSTORE_FILENAME", "ssl.truststore.location"),
+];
+
+/// The settings in the variables of the process. `_` stands for `.`, `__` for `_`, and `___` for `-`.
+pub(super) fn read() -> Result<Vec<(String, String)>, String> {
+    let mut pairs = Vec::new();
+    let mut of_files = Vec::new();
+    for (name, value) in env::vars_os() {
+        let Some(name) = name.to_str().and_then(|it| it.strip_prefix("KAFKA_")) else { continue };
+        let value = value.to_string_lossy().trim().to_owned();
+        if OTHERS.contains(&name) || name.starts_with("WIRE_") || is_service_link(name, &value) {
+            continue;
+        }
+
+        match FILES.iter().find(|(variable, _)| *variable == name) {
+            Some(_) if value.is_empty() => {}
+            Some(&(_, setting)) => {
+                let path = Path::new(SECRETS).join(value);
+                let value = match setting.ends_with(".password") {
+                    true => read_password(&path).map_err(|why| format!("KAFKA_{name}: {why}"))?,
+                    false => path.display().to_string(),
+                };
+                of_files.push((setting.into(), value));
+            }
+            None => {
+                let dotted = name.to_lowercase().replace('_', ".");
+                pairs.push((dotted.replace("...", "-").replace("..", "_"), value));
+            }
+        }
+    }
+
+    // In the image, these replace the variables of the settings themselves.
+    pairs.append(&mut of_files);
+    Ok(pairs)
+}
+
+/// The variable for a setting, without `KAFKA_`.
+pub(super) fn name_of(setting: &str) -> String {
+    setting.replace('_', "__").replace('-', "___").replace('.', "_").to_uppercase()
+}
+
+/// Whether Kubernetes has made this variable for a service called `kafka` or `kafka-…`.
+fn is_service_link(name: &str, value: &str) -> bool {
+    let is_host = value.parse::<IpAddr>().is_ok();
+    let is_port = |text: &str| text.parse::<u16>().is_ok();
+    let is_protocol = |text: &str| matches!(&*text.to_lowercase(), "tcp" | "udp" | "sctp");
+    let is_url = value.split_once("://").is_some_and(|(protocol, address)| {
+        is_protocol(protocol) && address.parse::<SocketAddr>().is_ok()
+    });
+
+    let words: Vec<_> = name.split('_').collect();
+    let has_form = match words[..] {
+        [.., "SERVICE", "HOST"] => is_host,
+        [.., "PORT"] if is_url => true,
+        [.., "PORT", port, protocol] if is_port(port) && is_protocol(protocol) => is_url,
+        [.., "PORT", port, protocol, part] if is_port(port) && is_protocol(protocol) => {
+            match part {
+                "ADDR" => is_host,
+                "PORT" => is_port(value),
+                "PROTO" => is_protocol(value),
+                _ => false,
+            }
+        }
+        _ => false,
+    };
+    // The name of a port may follow these two words.
+    has_form || is_port(value) && words.windows(2).any(|pair| pair == ["SERVICE", "PORT"])
+}
