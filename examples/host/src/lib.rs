@@ -12,13 +12,14 @@ use tokio_util::sync::CancellationToken;
 
 mod args;
 mod election;
+mod first_user;
 mod http;
 mod listener;
 mod metrics;
 mod process;
+mod sasl;
 mod security;
 mod state;
-mod subject;
 #[cfg(test)]
 mod tests;
 mod tls;

@@ -1,18 +1,18 @@
 //! One port for clients. A standby holds it, but refuses connections.
 
 use std::io;
-use std::net::SocketAddr;
+use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr};
 
 use examples::address::HostPort;
 use examples::settings;
-use kafka_broker::Broker;
 use kafka_broker::kafka_wire::server::Server;
+use kafka_broker::{Broker, Config};
+use socket2::SockRef;
 use tokio::net::{TcpListener, TcpSocket, lookup_host};
 use tokio_util::sync::CancellationToken;
 use tracing::{info, warn};
 
 use crate::security::Guard;
-use crate::tls;
 
 const BACKLOG: u32 = 1024;
 
@@ -74,7 +74,13 @@ impl Listener {
     ) {
         let mut server = server.clone().with_listener_name(self.name.as_str());
         if let Some(sasl) = &self.guard.sasl {
-            server = server.with_sasl(sasl.passwords(broker));
+            server = sasl.require(server, broker);
+            if !sasl.has_users(broker) {
+                warn!(
+                    "nobody can log in on the listener {}, because it has no user; give --first-user",
+                    self.name
+                );
+            }
         }
 
         match self.name.as_str() {
@@ -83,9 +89,12 @@ impl Listener {
         }
         match &self.guard.tls {
             None => server.serve(socket, stop.cancelled()).await,
-            Some(acceptor) => {
-                let wrap = |stream, peer| tls::accept(acceptor.clone(), stream, peer);
-                server.serve_with_peer(socket, stop.cancelled(), wrap).await;
+            Some(tls) => {
+                // The files may have changed while this process stood by.
+                tls.refresh().await;
+                let wrap = |stream, peer| tls.accept(stream, peer);
+                let serving = server.serve_with_peer(socket, stop.cancelled(), wrap);
+                tokio::join!(serving, stop.run_until_cancelled(tls.follow_files()));
             }
         }
     }
@@ -95,11 +104,33 @@ impl Listener {
     }
 }
 
-/// As in Kafka, an empty host stands for all interfaces.
+/// Lets DescribeConfigs show the listeners that are served.
+pub(crate) fn describe(listeners: &[Listener], config: Config) -> Config {
+    let mut addresses = Vec::new();
+    let mut protocols = Vec::new();
+    for Listener { name, address, guard, .. } in listeners {
+        let name = if name.is_empty() { "PLAINTEXT" } else { name };
+        addresses.push(format!("{name}://{address}"));
+        protocols.push(format!("{name}:{}", guard.protocol()));
+    }
+    config
+        .with_described("listeners", addresses.join(","))
+        .with_described("listener.security.protocol.map", protocols.join(","))
+}
+
+/// As in Kafka, an empty host stands for all interfaces, with IPv6 if the machine has it.
 async fn first_free(HostPort { host, port }: &HostPort) -> io::Result<TcpSocket> {
-    let host = if host.is_empty() { "0.0.0.0" } else { host };
+    if host.is_empty() {
+        return match bind((Ipv6Addr::UNSPECIFIED, *port).into()) {
+            Err(error) if error.kind() != io::ErrorKind::AddrInUse => {
+                bind((Ipv4Addr::UNSPECIFIED, *port).into())
+            }
+            bound => bound,
+        };
+    }
+
     let mut result = Err(io::ErrorKind::AddrNotAvailable.into());
-    for address in lookup_host((host, *port)).await? {
+    for address in lookup_host((host.as_str(), *port)).await? {
         result = result.or_else(|_| bind(address));
     }
     result
@@ -109,6 +140,10 @@ fn bind(address: SocketAddr) -> io::Result<TcpSocket> {
     let socket = if address.is_ipv4() { TcpSocket::new_v4() } else { TcpSocket::new_v6() }?;
     // The connections of an earlier start may linger. On Windows, the option would share the port.
     socket.set_reuseaddr(cfg!(unix))?;
+    if address.ip() == Ipv6Addr::UNSPECIFIED {
+        // Systems differ in whether such a socket takes IPv4 too.
+        SockRef::from(&socket).set_only_v6(false)?;
+    }
     socket.bind(address)?;
     Ok(socket)
 }

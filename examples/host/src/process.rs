@@ -13,8 +13,9 @@ use tracing::{error, info, warn};
 use crate::Failure;
 use crate::args::Args;
 use crate::election::{Election, PAUSE};
-use crate::listener::Listener;
-use crate::security::{FirstUser, Security};
+use crate::first_user::FirstUser;
+use crate::listener::{self, Listener};
+use crate::security::Security;
 use crate::state::{Report, Role, State};
 
 /// A broker that is ready to serve, with a task to run beside it.
@@ -73,9 +74,9 @@ impl Process {
         for listener in listeners.iter().filter(|it| !it.name.is_empty()) {
             config = config.with_listener(&listener.name, listener.advertised.to_string());
         }
-        for setting in security.rest()? {
-            config = config.set(&setting.name, &setting.value);
-        }
+        // `open` knows the store, and may describe it better.
+        config = config.with_described("log.dirs", "/store");
+        config = security.configure(listener::describe(&listeners, config))?;
         config.check()?;
 
         Ok(Self { state: State::new(), config, listeners, first_user, stop })

@@ -1,4 +1,4 @@
-//! The host on a store in memory. `tests/interop/checks/running.py` has TLS, and Kafka's clients.
+//! The host on a store in memory. `tests/interop/checks/security.py` has TLS, and Kafka's clients.
 
 #![allow(clippy::indexing_slicing, clippy::unwrap_used, reason = "a panic fails the test")]
 
@@ -8,6 +8,7 @@ use tokio_util::sync::CancellationToken;
 use crate::process::Process;
 use crate::{Args, Failure};
 
+mod jaas;
 mod settings;
 mod standby;
 

@@ -1,100 +1,185 @@
-//! TLS from PEM files, by Kafka's settings.
+//! TLS by Kafka's settings, with files that may be replaced while the broker runs.
 
-use std::fmt::Display;
 use std::io;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Duration;
 
 use kafka_broker::kafka_wire::server::Peer;
 use tokio::net::TcpStream;
+use tokio::sync::watch;
+use tokio::task::spawn_blocking;
+use tokio::time::sleep;
 use tokio_rustls::TlsAcceptor;
 use tokio_rustls::rustls::crypto::{CryptoProvider, ring};
-use tokio_rustls::rustls::pki_types::pem::PemObject;
-use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer};
-use tokio_rustls::rustls::server::WebPkiClientVerifier;
-use tokio_rustls::rustls::server::danger::ClientCertVerifier;
+use tokio_rustls::rustls::sign::{CertifiedKey, SingleCertAndKey};
 use tokio_rustls::rustls::version::{TLS12, TLS13};
-use tokio_rustls::rustls::{RootCertStore, ServerConfig};
+use tokio_rustls::rustls::{ServerConfig, SupportedProtocolVersion};
 use tokio_rustls::server::TlsStream;
+use tracing::{error, warn};
 
-use crate::subject::subject;
+mod explain;
+mod store;
+mod subject;
+mod trust;
 
-/// `get` returns the value of a setting for one listener.
-pub(crate) fn acceptor<'a>(
-    get: &mut impl FnMut(&str) -> Option<&'a str>,
-) -> Result<TlsAcceptor, String> {
-    let versions = get("ssl.enabled.protocols").unwrap_or("TLSv1.2,TLSv1.3").split(',');
-    let versions = versions.map(|name| match name.trim() {
-        "TLSv1.2" => Ok(&TLS12),
-        "TLSv1.3" => Ok(&TLS13),
-        _ => Err(format!("unsupported {name:?} in ssl.enabled.protocols; write TLSv1.2,TLSv1.3")),
-    });
-    let versions = versions.collect::<Result<Vec<_>, _>>()?;
+use store::{Contents, Store};
+use subject::subject;
+use trust::Trust;
 
-    let (file, chain) = certificates(get, "ssl.keystore")?;
-    let key = PrivateKeyDer::from_pem_file(file);
-    let key =
-        key.map_err(|error| format!("{file}: expected an unencrypted private key: {error}"))?;
+/// How often the files are read. Their times would miss a swapped link, and events a network's disk.
+const PAUSE: Duration = Duration::from_secs(1);
 
+/// The TLS of one listener.
+pub(crate) struct Tls {
+    files: Arc<Mutex<Files>>,
+    /// What the next handshake uses.
+    acceptor: watch::Sender<TlsAcceptor>,
+}
+
+/// Each store has the last good contents of its file, so a bad key does not hold up a new trust store.
+struct Files {
+    versions: Vec<&'static SupportedProtocolVersion>,
+    keys: Store<Arc<CertifiedKey>>,
+    trust: Option<Store<Arc<Trust>>>,
+    /// Whether the log has said that the present certificate is out of date.
+    has_warned: bool,
+}
+
+impl Tls {
+    /// `get` returns the value of a setting for one listener.
+    pub(crate) fn new<'a>(get: &mut impl FnMut(&str) -> Option<&'a str>) -> Result<Self, String> {
+        let versions = get("ssl.enabled.protocols").unwrap_or("TLSv1.2,TLSv1.3").split(',');
+        let versions = versions.map(|name| match name.trim() {
+            "TLSv1.2" => Ok(&TLS12),
+            "TLSv1.3" => Ok(&TLS13),
+            _ => {
+                Err(format!("unsupported {name:?} in ssl.enabled.protocols; write TLSv1.2,TLSv1.3"))
+            }
+        });
+        let versions = versions.collect::<Result<_, _>>()?;
+
+        // In PKCS#12 from keytool, the key has the password of its store.
+        get("ssl.key.password");
+        let keys = Store::open("ssl.keystore", get, identity)?;
+
+        let trust = match get("ssl.client.auth").map(str::to_lowercase).as_deref() {
+            None | Some("none") => None,
+            Some(mode @ ("required" | "requested")) => {
+                let is_required = mode == "required";
+                let trust = move |it: Contents| Trust::new(it.trusted, is_required).map(Arc::new);
+                Some(Store::open("ssl.truststore", get, trust)?)
+            }
+            Some(_) => {
+                return Err("invalid ssl.client.auth; write required, requested or none".into());
+            }
+        };
+
+        let mut files = Files { versions, keys, trust, has_warned: false };
+        files.check_dates();
+        let acceptor = watch::Sender::new(files.acceptor()?);
+        Ok(Self { files: Arc::new(Mutex::new(files)), acceptor })
+    }
+
+    /// The settings for the types of the stores, with the formats that their files have.
+    pub(crate) fn types(&self) -> Vec<(&'static str, &'static str)> {
+        let files = self.files.lock().unwrap_or_else(PoisonError::into_inner);
+        let trust = files.trust.as_ref().map(|it| ("ssl.truststore.type", it.format()));
+        [("ssl.keystore.type", files.keys.format())].into_iter().chain(trust).collect()
+    }
+
+    /// Shakes hands, and names the client after its certificate.
+    pub(crate) fn accept(
+        &self,
+        stream: TcpStream,
+        peer: Peer,
+    ) -> impl Future<Output = io::Result<(TlsStream<TcpStream>, Peer)>> + use<> {
+        let handshake = self.acceptor.borrow().accept(stream);
+        async move {
+            let stream = handshake.await.map_err(explain::handshake)?;
+            let peer = match stream.get_ref().1.peer_certificates() {
+                Some([certificate, ..]) => peer.with_principal(subject(certificate)?),
+                _ => peer,
+            };
+            Ok((stream, peer))
+        }
+    }
+
+    /// Never returns.
+    pub(crate) async fn follow_files(&self) {
+        loop {
+            sleep(PAUSE).await;
+            self.refresh().await;
+        }
+    }
+
+    /// Takes the files that have changed.
+    pub(crate) async fn refresh(&self) {
+        let files = Arc::clone(&self.files);
+        let acceptor = self.acceptor.clone();
+        let refreshed = spawn_blocking(move || {
+            let mut files = files.lock().unwrap_or_else(PoisonError::into_inner);
+            // A new acceptor has no sessions to resume, so it checks each client again.
+            if files.reload() {
+                acceptor.send_replace(files.acceptor()?);
+            }
+            files.check_dates();
+            Ok(())
+        });
+        if let Err(error) = refreshed.await.unwrap_or_else(|error| Err(error.to_string())) {
+            error!("cannot renew TLS: {error}");
+        }
+    }
+}
+
+impl Files {
+    /// Returns whether a store has new contents.
+    fn reload(&mut self) -> bool {
+        let has_new_keys = self.keys.reload();
+        let has_new_trust = self.trust.as_mut().is_some_and(Store::reload);
+        self.has_warned &= !has_new_keys;
+        has_new_keys || has_new_trust
+    }
+
+    fn check_dates(&mut self) {
+        let own = self.keys.value.cert.first();
+        if !self.has_warned
+            && let Some(why) = own.and_then(|it| explain::out_of_date(it))
+        {
+            warn!(
+                "the certificate in {} {why}, so clients will refuse it",
+                self.keys.path.display()
+            );
+            self.has_warned = true;
+        }
+    }
+
+    fn acceptor(&self) -> Result<TlsAcceptor, String> {
+        let builder = ServerConfig::builder_with_provider(provider());
+        let builder =
+            builder.with_protocol_versions(&self.versions).map_err(|it| it.to_string())?;
+        let builder = match &self.trust {
+            Some(trust) => builder.with_client_cert_verifier(trust.value.clone()),
+            None => builder.with_no_client_auth(),
+        };
+        let keys = SingleCertAndKey::from(Arc::clone(&self.keys.value));
+        Ok(Arc::new(builder.with_cert_resolver(Arc::new(keys))).into())
+    }
+}
+
+/// The broker's own certificate with its key.
+fn identity(Contents { chain, key, .. }: Contents) -> Result<Arc<CertifiedKey>, String> {
+    let own = chain.first().ok_or("expected a certificate with its private key")?;
+    if let Some(flaw) = explain::flaw(own) {
+        return Err(format!("the certificate {flaw}"));
+    }
+    let key = key.ok_or(
+        "expected an unencrypted private key beside the certificate; decrypt one with `openssl pkey \
+         -in old.key -out new.key`",
+    )?;
+    CertifiedKey::from_der(chain, key, &provider()).map(Arc::new).map_err(explain::own_key)
+}
+
+fn provider() -> Arc<CryptoProvider> {
     #[allow(deprecated, reason = "AWS-LC has post-quantum TLS, but builds slowly")]
-    let provider = Arc::new(ring::default_provider());
-    let verifier = verifier(get, Arc::clone(&provider))?;
-    let config = ServerConfig::builder_with_provider(provider)
-        .with_protocol_versions(&versions)
-        .and_then(|it| it.with_client_cert_verifier(verifier).with_single_cert(chain, key));
-    Ok(TlsAcceptor::from(Arc::new(config.map_err(about(file))?)))
-}
-
-/// Shakes hands, and names the client after its certificate.
-pub(crate) async fn accept(
-    acceptor: TlsAcceptor,
-    stream: TcpStream,
-    peer: Peer,
-) -> io::Result<(TlsStream<TcpStream>, Peer)> {
-    let stream = acceptor.accept(stream).await?;
-    let peer = match stream.get_ref().1.peer_certificates() {
-        Some([certificate, ..]) => peer.with_principal(subject(certificate)?),
-        _ => peer,
-    };
-    Ok((stream, peer))
-}
-
-fn verifier<'a>(
-    get: &mut impl FnMut(&str) -> Option<&'a str>,
-    provider: Arc<CryptoProvider>,
-) -> Result<Arc<dyn ClientCertVerifier>, String> {
-    let is_required = match get("ssl.client.auth").map(str::to_lowercase).as_deref() {
-        None | Some("none") => return Ok(WebPkiClientVerifier::no_client_auth()),
-        Some("requested") => false,
-        Some("required") => true,
-        Some(_) => return Err("invalid ssl.client.auth; write required, requested or none".into()),
-    };
-
-    let (file, authorities) = certificates(get, "ssl.truststore")?;
-    let mut roots = RootCertStore::empty();
-    authorities.into_iter().try_for_each(|it| roots.add(it)).map_err(about(file))?;
-    let builder = WebPkiClientVerifier::builder_with_provider(Arc::new(roots), provider);
-    let builder = if is_required { builder } else { builder.allow_unauthenticated() };
-    builder.build().map_err(about(file))
-}
-
-/// The file of a key store or a trust store, and the certificates in it.
-fn certificates<'a>(
-    get: &mut impl FnMut(&str) -> Option<&'a str>,
-    store: &str,
-) -> Result<(&'a str, Vec<CertificateDer<'static>>), String> {
-    if get(&format!("{store}.type")).is_some_and(|kind| !kind.eq_ignore_ascii_case("PEM")) {
-        return Err(format!("unsupported {store}.type; convert the file, and write PEM"));
-    }
-    let file = get(&format!("{store}.location"));
-    let file = file.ok_or_else(|| format!("{store}.location is missing; name a PEM file"))?;
-
-    let all = CertificateDer::pem_file_iter(file).and_then(Iterator::collect::<Result<Vec<_>, _>>);
-    match all.map_err(about(file))? {
-        all if all.is_empty() => Err(format!("{file}: expected a certificate as PEM")),
-        all => Ok((file, all)),
-    }
-}
-
-fn about<E: Display>(file: &str) -> impl Fn(E) -> String {
-    move |error| format!("{file}: {error}")
+    Arc::new(ring::default_provider())
 }

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use examples::program;
-use kafka_broker::Broker;
+use kafka_broker::{Broker, Config};
 use sqlite_broker::SqliteStore;
 
 /// A Kafka broker that keeps everything in one SQLite database.
@@ -26,9 +26,10 @@ async fn main() -> ExitCode {
     #[cfg(unix)]
     let _caught = tokio::signal::unix::signal(libc::SIGXFSZ.into());
 
-    let open = async |config| {
+    let open = async |config: Config| {
         let store = SqliteStore::new(&args.data).await;
         let store = store.map_err(|error| format!("{}: {error}", args.data.display()))?;
+        let config = config.with_described("log.dirs", std::path::absolute(&args.data)?.display());
         Ok(Broker::open(store, config).await?)
     };
     host::run("sqlite_broker", &args.host, open).await

@@ -10,18 +10,28 @@ import subprocess
 from collections.abc import Iterator, Sequence
 
 from broker import free_ports
-from programs import ROOT, check, settled, tail
+from programs import ROOT, check, run, settled, tail
 
 MANUAL = (ROOT / "docs/running.md").read_text()
 
 
-def block(language: str) -> str:
-    return re.findall(rf"(?s)```{language}\n(.*?)```", MANUAL)[0]
+def block(language: str, page: str = MANUAL, number: int = 0) -> str:
+    return re.findall(rf"(?s)```{language}\n(.*?)```", page)[number]
 
 
-def recipe(start: str) -> str:
+def recipe(start: str, page: str = MANUAL) -> str:
     """The manual's first command that starts with these words."""
-    return next(line for line in MANUAL.splitlines() if line.startswith(start))
+    return next(line for line in page.splitlines() if line.startswith(start))
+
+
+def shell(line: str, folder: pathlib.Path, *variables: str) -> None:
+    run(["env", *variables, "sh", "-ec", line], folder=folder)
+
+
+def write(address: str, value: str, *settings: str) -> bool:
+    """Whether kcat can write to the topic `t`. It ends at once if its connection fails."""
+    command = ["kcat", "-b", address, "-t", "t", "-p", "0", "-P", *(f"-X{setting}" for setting in settings)]
+    return subprocess.run(command, input=value.encode(), capture_output=True, timeout=120, check=False).returncode == 0
 
 
 class Host:

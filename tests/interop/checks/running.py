@@ -1,5 +1,5 @@
-"""The durable brokers as docs/running.md runs them: a compose file's variables, TLS and logins, metrics, backups, and a
-standby under load.
+"""The durable brokers as docs/running.md runs them: a compose file's variables, metrics, backups, and a standby under
+load. security.py has the parts on docs/security.md.
 """
 
 import argparse
@@ -8,34 +8,26 @@ import contextlib
 import os
 import pathlib
 import re
-import shlex
 import shutil
+import signal
+import socket
 import subprocess
 import tempfile
 from collections.abc import Callable
 from functools import partial
 
+import security
 import standby
 from broker import free_ports
 from crashes import ask, create, values
 from database import Postgres, install_postgres
 from durable import report
-from hosts import MANUAL, Host, block, recipe, serving
-from programs import CACHE, JAVA, cargo, check, ending, results, run
+from hosts import MANUAL, Host, block, recipe, serving, shell, write
+from programs import CACHE, cargo, check, ending, results, run
 from stores import S3_BROKER, install_seaweedfs, s3_tests, seaweedfs
 
 PROMTOOL = CACHE / "prometheus/usr/bin/promtool"
 Part = Callable[[pathlib.Path], str]
-
-
-def shell(line: str, folder: pathlib.Path, *variables: str) -> None:
-    run(["env", *variables, "sh", "-ec", line], folder=folder)
-
-
-def write(address: str, value: str, *settings: str) -> bool:
-    """Whether kcat can write to the topic `t`. It ends at once if its connection fails."""
-    command = ["kcat", "-b", address, "-t", "t", "-p", "0", "-P", *(f"-X{setting}" for setting in settings)]
-    return subprocess.run(command, input=value.encode(), capture_output=True, timeout=120, check=False).returncode == 0
 
 
 def compose(command: list[str], folder: pathlib.Path) -> str:
@@ -60,8 +52,14 @@ def compose(command: list[str], folder: pathlib.Path) -> str:
     return "both listeners serve"
 
 
+def has_ipv6() -> bool:
+    with contextlib.suppress(OSError), socket.create_server(("::1", 0), family=socket.AF_INET6):
+        return True
+    return False
+
+
 def wildcard(command: list[str], folder: pathlib.Path) -> str:
-    # As in Kafka's image, the variable alone makes the broker listen on all interfaces.
+    # As in Kafka's image, the variable alone makes the broker listen on all interfaces, also with IPv6.
     for is_flag in (True, False):
         host = Host(folder)
         address = f"0.0.0.0:{host.port}"
@@ -69,82 +67,27 @@ def wildcard(command: list[str], folder: pathlib.Path) -> str:
         with host.running([*command, option], {"KAFKA_ADVERTISED_LISTENERS": f"PLAINTEXT://{address}"}):
             host.becomes("serving")
             node = ask(host.address, "Metadata", 4, Topics=[])["Brokers"][0]
+            if not is_flag and has_ipv6():
+                socket.create_connection(("::1", host.port), 60).close()
             host.stop()
         log = host.output.read_text()
         check((node["Host"], node["Port"]) == ("localhost", host.port), f"it advertises {node}")
-        check("advertises localhost" in log and f"listens on {address}" in log, f"its log is:\n{log}")
+        check("advertises localhost" in log and (f"listens on {address}" in log or not is_flag), f"its log is:\n{log}")
     return "is not advertised"
 
 
-def certificate(folder: pathlib.Path, name: str, subject: str, is_signed: bool = True) -> None:
-    """Writes NAME.pem with a certificate and its key. The first one is the authority `ca`."""
-    command = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -utf8 -days 2"
-    command += f" -subj {shlex.quote(subject)} -keyout {name}.key -out {name}.crt"
-    if name != "ca":
-        command += " -addext basicConstraints=CA:false -addext subjectAltName=DNS:localhost"
-        command += " -CA ca.crt -CAkey ca.key" * is_signed
-    shell(f"{command}; cat {name}.crt {name}.key >{name}.pem", folder)
-
-
-def logins(program: str, folder: pathlib.Path) -> str:
-    certificate(folder, "ca", "/CN=authority")
-    certificate(folder, "broker", "/CN=broker")
-    host = Host(folder)
-    (folder / "server.properties").write_text(block("properties").replace("9093", str(host.port)))
-    address, tls = f"localhost:{host.port}", [f"ssl.ca.location={folder}/ca.crt", "broker.address.family=v4"]
-
-    def logs_in(password: str, mechanism: str = "SCRAM-SHA-512") -> bool:
-        sasl = ["security.protocol=sasl_ssl", f"sasl.mechanism={mechanism}", "sasl.username=admin"]
-        return write(address, "a", *tls, *sasl, f"sasl.password={password}")
-
-    # The second start keeps the first password.
-    for password in ("first secret", "second secret"):
-        (folder / "password.txt").write_text(f"{password}\n")
-        with host.running([program, *recipe("sqlite_broker").split()[1:]]):
+def hangup(command: list[str], folder: pathlib.Path) -> str:
+    for wrapper, ends in ((["env", "--default-signal=HUP"], True), (["nohup"], False)):
+        host = Host(folder)
+        with host.running([*wrapper, *command, f"--listen={host.address}"]):
             host.becomes("serving")
-            check(logs_in("first secret") and logs_in("first secret", "SCRAM-SHA-256"), "the first user cannot write")
-            check(not logs_in("second secret") and not logs_in("first secret", "PLAIN"), "a wrong login has written")
-            for protocol in ("plaintext", "ssl"):
-                has_written = write(address, "a", *tls, f"security.protocol={protocol}", "message.timeout.ms=1000")
-                check(not has_written, f"an anonymous client has written with {protocol}")
-            host.stop()
-    check("secret" not in host.output.read_text(), "the log has a password")
-    return "only the first user writes"
-
-
-def client_certificates(command: list[str], folder: pathlib.Path) -> str:
-    subject = "/C=DE/O=Müller, Meier \\+ Co/CN=app/emailAddress=a@b"
-    for name, its in (("ca", "/CN=authority"), ("broker", "/CN=broker"), ("app", subject), ("other", "/CN=other")):
-        certificate(folder, name, its)
-    certificate(folder, "forged", subject, is_signed=False)
-    # Kafka's principal is what Java makes of the subject.
-    (folder / "Name.java").write_text(
-        "class Name { public static void main(String[] file) throws Exception { System.out.print("
-        '((java.security.cert.X509Certificate) java.security.cert.CertificateFactory.getInstance("X.509")'
-        ".generateCertificate(new java.io.FileInputStream(file[0]))).getSubjectX500Principal().getName()); } }"
-    )
-    principal = run([*JAVA[:4], "Name.java", "app.crt"], folder=folder).decode()
-
-    host = Host(folder)
-    settings = [f"listeners=SSL://localhost:{host.port}", "ssl.keystore.location=broker.pem", "ssl.keystore.type=PEM"]
-    settings += ["ssl.truststore.location=ca.crt", "authorizer.class.name=com.example.Mine"]
-
-    def writes(name: str | None) -> bool:
-        own = [f"ssl.certificate.location={folder}/{name}.crt", f"ssl.key.location={folder}/{name}.key"] if name else []
-        tls = ["security.protocol=ssl", f"ssl.ca.location={folder}/ca.crt", "broker.address.family=v4"]
-        return write(f"localhost:{host.port}", "a", *tls, *own)
-
-    for mode, allowed in (("required", ["app"]), ("requested", ["app", None])):
-        more = [f"ssl.client.auth={mode}", f"super.users=User:{principal};User:ANONYMOUS"]
-        with host.running([*command, *(f"--set={setting}" for setting in settings + more)]):
-            host.becomes("serving")
-            # librdkafka does not send a certificate of an authority that the broker has not named.
-            names = ["app", "other", None] + ["forged"] * (mode == "required")
-            found = [name for name in names if writes(name)]
-            check(found == allowed, f"with certificates {mode}, these have written: {found}")
-            host.stop()
-    check("does not load the class" in host.output.read_text(), "no warning names the foreign authorizer")
-    return f"User:{principal} writes"
+            host.process.send_signal(signal.SIGHUP)
+            if ends:
+                check(host.process.wait(60) == 0, f"SIGHUP ended the broker with {host.process.returncode}")
+            else:
+                check(write(host.address, "a") and host.role() == "serving", "SIGHUP has stopped it under nohup")
+                host.stop()
+    return "stops the broker, unless it runs under nohup"
 
 
 def install_promtool() -> bool:
@@ -211,8 +154,8 @@ def sqlite_parts(program: str, is_full: bool) -> dict[str, Part]:
         "sqlite, standby": failover(lambda _: (command, {}), 0, ["kill", "stop"], is_full),
         "sqlite, compose": partial(compose, command),
         "sqlite, wildcard": partial(wildcard, command),
-        "sqlite, logins": partial(logins, program),
-        "sqlite, certificates": partial(client_certificates, command),
+        "sqlite, hangup": partial(hangup, command),
+        **{f"sqlite, security, {part.__name__}": partial(part, command) for part in security.PARTS},
         "sqlite, metrics": partial(metrics, command),
         "sqlite, backup": partial(restores, command, command, recipe("sqlite3 -readonly"), recipe("rm -f"), []),
     }

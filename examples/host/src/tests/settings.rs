@@ -21,16 +21,39 @@ async fn a_security_setting_without_effect_stops_the_start() {
         (PLAIN, "allow.everyone.if.no.acl.found=false"),
         (PLAIN, "principal.builder.class=Mine"),
         (PLAIN, "ssl.principal.mapping.rules=RULE:^CN=(.*)$/$1/"),
-        (SASL, "sasl.enabled.mechanisms=SCRAM-SHA-512,PLAIN"),
+        (SASL, "sasl.enabled.mechanisms=SCRAM-SHA-512,GSSAPI"),
         (SASL, "sasl.server.callback.handler.class=Mine"),
         (SASL, "listener.name.other.sasl.enabled.mechanisms=SCRAM-SHA-512"),
         (SASL, "scram-sha-256.sasl.jaas.config=x"),
-        (TLS, "ssl.keystore.type=JKS"),
+        (TLS, "ssl.keystore.type=PKCS11"),
         (TLS, "ssl.enabled.protocols=TLSv1.1"),
     ];
     for (listener, setting) in cases {
         let error = refusal(&format!("{listener} --set={setting}")).await.expect(setting);
         assert!(error.contains(setting.split('=').next().unwrap()), "{setting}: {error}");
+    }
+}
+
+#[tokio::test]
+async fn a_refused_setting_gets_the_advice_that_fits() {
+    let cases = [
+        (PLAIN, "super.users=User:admin", "unused here; set authorizer.class.name"),
+        (PLAIN, "ssl.keystore.location=a.pem", "unused here; add a listener with the protocol SSL"),
+        (PLAIN, "listener.name.typo.ssl.truststore.location=a", "unused here; name a listener"),
+        (SASL, "sasl.jaas.config=x", "unused here; write listener.name.LISTENER.MECHANISM."),
+        (
+            PLAIN,
+            "principal.builder.class=Mine",
+            "unsupported; remove it, and write a certificate's",
+        ),
+        (SASL, "listener.name.a.plain.sasl.server.callback.handler.class=Mine", "is unsupported"),
+        (PLAIN, "confluent.authorizer.access.rule.providers=x", "belongs to Confluent"),
+        (PLAIN, "max.connections.per.ip.overrides=kafka:5", "write IP addresses"),
+        (PLAIN, "advertised.listeners=PLAINTEXT://${POD_IP}:9092", "variables are not expanded"),
+    ];
+    for (listener, setting, advice) in cases {
+        let error = refusal(&format!("{listener} --set={setting}")).await.expect(setting);
+        assert!(error.contains(advice), "{setting}: {error}");
     }
 }
 
@@ -60,6 +83,10 @@ async fn accepts_security_settings_that_hold() {
         (PLAIN, "authorizer.class.name=any --set=super.users=User:admin"),
         (SASL, "listener.name.sasl_plaintext.sasl.enabled.mechanisms=SCRAM-SHA-512"),
         (SASL, "connections.max.reauth.ms=1000"),
+        (SASL, "sasl.enabled.mechanisms=PLAIN --set=sasl.server.max.receive.size=1000"),
+        (PLAIN, "ssl.truststore.location=ca.crt --set=ssl.truststore.password=secret"),
+        (PLAIN, "listener.name.controller.ssl.client.auth=required"),
+        (PLAIN, "max.connections.per.ip=0 --set=max.connections.per.ip.overrides=::1:5"),
     ];
     for (listener, settings) in cases {
         assert_eq!(refusal(&format!("{listener} --set={settings}")).await, None, "{settings}");

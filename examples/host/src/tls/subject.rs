@@ -3,11 +3,10 @@
 
 use std::io;
 
-use tokio_rustls::rustls::pki_types::CertificateDer;
-use webpki::EndEntityCert;
+use x509_parser::parse_x509_certificate;
 use yasna::models::TaggedDerValue;
 use yasna::tags::{TAG_BMPSTRING, TAG_TELETEXSTRING};
-use yasna::{ASN1Result, BERReader, construct_der, parse_der};
+use yasna::{ASN1Result, BERReader, parse_der};
 
 const KEYWORDS: [(&str, &str); 9] = [
     ("2.5.4.3", "CN"),
@@ -21,13 +20,9 @@ const KEYWORDS: [(&str, &str); 9] = [
     ("0.9.2342.19200300.100.1.25", "DC"),
 ];
 
-pub(crate) fn subject(certificate: &CertificateDer<'_>) -> io::Result<String> {
-    let certificate = EndEntityCert::try_from(certificate).map_err(io::Error::other)?;
-    // webpki leaves out the tag and the length of the sequence.
-    let name = construct_der(|writer| {
-        writer.write_sequence(|sequence| sequence.next().write_der(certificate.subject()));
-    });
-    let parts = parse_der(&name, |name| {
+pub(super) fn subject(certificate: &[u8]) -> io::Result<String> {
+    let (_, certificate) = parse_x509_certificate(certificate).map_err(io::Error::other)?;
+    let parts = parse_der(certificate.subject().as_raw(), |name| {
         name.collect_sequence_of(|part| Ok(part.collect_set_of(attribute)?.join("+")))
     });
     let mut parts = parts.map_err(|it| io::Error::other(format!("malformed subject: {it}")))?;

@@ -1,0 +1,36 @@
+//! `--first-user`, who can then create the others.
+
+use examples::settings::{Listener, read_password};
+use kafka_broker::kafka_wire::sasl::{Credentials, ScramHash};
+use kafka_broker::{Broker, Error};
+
+use crate::args::Args;
+
+pub(crate) struct FirstUser {
+    name: String,
+    password: String,
+}
+
+impl FirstUser {
+    pub(crate) fn new(args: &Args, listeners: &[Listener]) -> Result<Option<Self>, String> {
+        let (Some(name), Some(file)) = (&args.first_user, &args.first_password_file) else {
+            return Ok(None);
+        };
+        if !listeners.iter().any(|it| it.security.sasl) {
+            return Err(
+                "no listener asks --first-user to log in; set listeners=SASL_SSL://HOST:PORT"
+                    .into(),
+            );
+        }
+        Ok(Some(Self { name: name.clone(), password: read_password(file)? }))
+    }
+
+    /// Keeps the password of a user that exists, because an operator may have changed it.
+    pub(crate) async fn create(&self, broker: &Broker) -> Result<(), Error> {
+        let hashes = [ScramHash::Sha256, ScramHash::Sha512];
+        if hashes.into_iter().any(|hash| broker.scram(&self.name, hash).is_some()) {
+            return Ok(());
+        }
+        broker.set_user(&self.name, &self.password).await
+    }
+}

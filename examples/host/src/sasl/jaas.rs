@@ -1,0 +1,215 @@
+//! Reads the users of PLAIN from Java's login configuration, JAAS. No error quotes a value.
+//!
+//! ```text
+//! file     (SECTION { module* } ;)*
+//! module   CLASS FLAG (NAME = VALUE)* ;
+//! ```
+
+use std::env;
+use std::iter::Peekable;
+use std::path::Path;
+use std::vec::IntoIter;
+
+use examples::settings::read_file;
+use examples::text;
+
+use super::PlainUsers;
+
+const PLAIN: &str = "org.apache.kafka.common.security.plain.PlainLoginModule";
+const SCRAM: &str = "org.apache.kafka.common.security.scram.ScramLoginModule";
+const FLAGS: [&str; 4] = ["optional", "required", "requisite", "sufficient"];
+const OPTION: &str = "-Djava.security.auth.login.config=";
+const SIGNS: [char; 4] = ['{', '}', ';', '='];
+
+struct Module {
+    class: String,
+    options: Vec<(String, String)>,
+}
+
+#[derive(PartialEq)]
+enum Token {
+    Sign(char),
+    /// A word, or what stands in quotes.
+    Text(String),
+}
+
+/// The tokens that are left, each with the number of its line.
+struct Parser(Peekable<IntoIter<(usize, Token)>>);
+
+/// The users in a listener's `plain.sasl.jaas.config`.
+pub(crate) fn users_of_setting(text: &str) -> Result<PlainUsers, String> {
+    users(Parser::new(text)?.setting()?)
+}
+
+/// Checks a listener's `sasl.jaas.config` for SCRAM.
+pub(super) fn check_scram(text: &str) -> Result<(), String> {
+    match text.starts_with(SCRAM) {
+        true => Ok(()),
+        false => Err(format!("it has another module than {SCRAM}; remove it")),
+    }
+}
+
+/// The users in the file that `KAFKA_OPTS` names, if it names one. Kafka's scripts read this variable
+/// also outside a container.
+pub(super) fn users_of_process(listener: &str) -> Result<Option<PlainUsers>, String> {
+    let options = env::var_os("KAFKA_OPTS").unwrap_or_default();
+    let options = options.to_string_lossy();
+    let Some((_, rest)) = options.rsplit_once(OPTION) else { return Ok(None) };
+
+    // Java takes a URL too, and a second `=` to exclude its other files.
+    let name = rest.split_whitespace().next().unwrap_or_default();
+    let name = name.trim_start_matches('=').trim_matches(['"', '\'']);
+    let path = Path::new(name.strip_prefix("file:").unwrap_or(name));
+    let bytes = read_file(path).map_err(|error| format!("KAFKA_OPTS: {error}"))?;
+    let users = users_of_file(&text::decode_or_latin1(&bytes), listener);
+    users.map(Some).map_err(|error| format!("{}: {error}", path.display()))
+}
+
+/// As in Kafka, a listener's own section wins over `KafkaServer`.
+pub(crate) fn users_of_file(text: &str, listener: &str) -> Result<PlainUsers, String> {
+    let mut sections = Parser::new(text)?.file()?;
+    let own = format!("{}.KafkaServer", listener.to_lowercase());
+    let place = |wanted: &str| sections.iter().position(|(name, _)| name == wanted);
+    let place = place(&own).or_else(|| place("KafkaServer"));
+    let place = place.ok_or_else(|| format!("expected a section KafkaServer or {own}"))?;
+    users(sections.swap_remove(place).1)
+}
+
+fn users(modules: Vec<Module>) -> Result<PlainUsers, String> {
+    if let Some(other) = modules.iter().find(|it| it.class != PLAIN && it.class != SCRAM) {
+        return Err(format!("unsupported login module {:?}; write {PLAIN}", other.class));
+    }
+    if !modules.iter().any(|it| it.class == PLAIN) {
+        return Err(format!("PLAIN needs the module {PLAIN}"));
+    }
+
+    // The first module wins, and within a module the last option.
+    let mut users = PlainUsers::new();
+    let modules = modules.into_iter().rev().filter(|it| it.class == PLAIN);
+    for (name, password) in modules.flat_map(|it| it.options) {
+        let Some(user) = name.strip_prefix("user_") else { continue };
+        // Kafka may replace it. Here, the name of the variable would become the password.
+        if password.split_once("${").is_some_and(|(_, rest)| rest.contains('}')) {
+            return Err(format!("the password of {user:?} has a variable; write its value"));
+        }
+        users.insert(user.into(), password.into_bytes().into());
+    }
+    Ok(users)
+}
+
+impl Parser {
+    fn new(text: &str) -> Result<Self, String> {
+        let mut tokens = Vec::new();
+        let mut line = 1;
+        let mut rest = text;
+        while !rest.is_empty() {
+            let unfinished = || format!("line {line}: a quote or a comment does not end");
+            let (token, after) = first_token(rest).ok_or_else(unfinished)?;
+            tokens.extend(token.map(|token| (line, token)));
+            line += rest.split_at(rest.len() - after.len()).0.matches('\n').count();
+            rest = after;
+        }
+        Ok(Self(tokens.into_iter().peekable()))
+    }
+
+    fn file(mut self) -> Result<Vec<(String, Vec<Module>)>, String> {
+        let mut sections = Vec::new();
+        while self.0.peek().is_some() {
+            let name = self.text("the name of a section")?;
+            self.sign('{')?;
+            let mut modules = Vec::new();
+            while !self.skips('}') {
+                modules.push(self.module()?);
+            }
+            self.sign(';')?;
+            sections.push((name, modules));
+        }
+        Ok(sections)
+    }
+
+    fn setting(mut self) -> Result<Vec<Module>, String> {
+        let module = self.module()?;
+        match self.0.peek() {
+            None => Ok(vec![module]),
+            Some(_) => Err(self.expected("the end after one module")),
+        }
+    }
+
+    fn module(&mut self) -> Result<Module, String> {
+        let class = self.text("a login module")?;
+        let is_flag = |token: &Token| matches!(token, Token::Text(word) if FLAGS.contains(&&*word.to_lowercase()));
+        if self.0.next_if(|(_, token)| is_flag(token)).is_none() {
+            return Err(self.expected("`required` after the login module"));
+        }
+
+        let mut options = Vec::new();
+        while !self.skips(';') {
+            let name = self.text("an option or `;`")?;
+            self.sign('=')?;
+            options.push((name, self.text("a value in quotes")?));
+        }
+        Ok(Module { class, options })
+    }
+
+    fn text(&mut self, what: &str) -> Result<String, String> {
+        match self.0.next_if(|(_, token)| matches!(token, Token::Text(_))) {
+            Some((_, Token::Text(text))) => Ok(text),
+            _ => Err(self.expected(what)),
+        }
+    }
+
+    fn sign(&mut self, sign: char) -> Result<(), String> {
+        if self.skips(sign) { Ok(()) } else { Err(self.expected(&format!("`{sign}`"))) }
+    }
+
+    fn skips(&mut self, sign: char) -> bool {
+        self.0.next_if(|(_, token)| *token == Token::Sign(sign)).is_some()
+    }
+
+    fn expected(&mut self, what: &str) -> String {
+        match self.0.peek() {
+            Some((line, _)) => format!("line {line}: expected {what}"),
+            None => format!("expected {what} at the end"),
+        }
+    }
+}
+
+/// Splits a token, a blank or a comment off `text`. `None` if it does not end.
+fn first_token(text: &str) -> Option<(Option<Token>, &str)> {
+    if let Some(comment) = text.strip_prefix("/*") {
+        return Some((None, comment.split_once("*/")?.1));
+    }
+    if text.starts_with("//") {
+        return Some((None, text.split_once('\n').map_or("", |(_, rest)| rest)));
+    }
+
+    let mut chars = text.chars();
+    let token = match chars.next()? {
+        blank if blank.is_whitespace() => None,
+        sign if SIGNS.contains(&sign) => Some(Token::Sign(sign)),
+        quote @ ('"' | '\'') => Some(Token::Text(quoted(&mut chars, quote)?)),
+        _ => {
+            let ends = |char: char| char.is_whitespace() || SIGNS.contains(&char);
+            let (word, rest) = text.split_at(text.find(ends).unwrap_or(text.len()));
+            return Some((Some(Token::Text(word.into())), rest));
+        }
+    };
+    Some((token, chars.as_str()))
+}
+
+/// Reads up to the closing quote, which must be on the same line.
+fn quoted(chars: &mut impl Iterator<Item = char>, quote: char) -> Option<String> {
+    let mut text = String::new();
+    loop {
+        text.push(match chars.next().filter(|char| *char != '\n')? {
+            end if end == quote => return Some(text),
+            '\\' => match chars.next()? {
+                'n' => '\n',
+                'r' => '\r',
+                't' => '\t',
+                other => other,
+            },
+            other => other,
+        });
+    }
+}

@@ -1,0 +1,85 @@
+//! PLAIN (RFC 4616) against the SCRAM credentials in the store, which has no passwords.
+
+use std::hint::black_box;
+use std::sync::atomic::{AtomicU32, Ordering};
+use std::time::Duration;
+
+use kafka_broker::Broker;
+use kafka_broker::kafka_wire::sasl::{
+    Credentials, Rejected, ScramCredential, ScramHash, ServerStep,
+};
+use kafka_broker::kafka_wire::server::AsyncMechanism;
+use subtle::ConstantTimeEq;
+use tokio::sync::Semaphore;
+use tokio::task::spawn_blocking;
+
+const HASHES: [ScramHash; 2] = [ScramHash::Sha256, ScramHash::Sha512];
+
+/// Anybody can ask for a hash, so logins get only this many threads. The others wait in turn.
+static THREADS: Semaphore = Semaphore::const_new(2);
+/// The most iterations of a credential that this process has met. Each hash takes that many.
+static ITERATIONS: AtomicU32 = AtomicU32::new(ScramCredential::DEFAULT_ITERATIONS);
+
+#[derive(Clone)]
+pub(super) struct PlainByScram {
+    broker: Broker,
+    session_lifetime: Duration,
+}
+
+impl PlainByScram {
+    pub(super) fn new(broker: &Broker, session_lifetime: Duration) -> Self {
+        Self { broker: broker.clone(), session_lifetime }
+    }
+
+    async fn is_right(&self, user: &str, password: &str) -> bool {
+        let thread = THREADS.acquire().await;
+        let credentials = HASHES.map(|hash| (hash, self.broker.scram(user, hash)));
+        let password = password.to_owned();
+        let checked = spawn_blocking(move || {
+            // The hash goes on if its client leaves, so the permit stays with it.
+            let _thread = thread;
+            let results = credentials.map(|(hash, stored)| compare(hash, stored, &password));
+            // Both must agree, or else a password that was replaced for one hash would stay valid.
+            results.contains(&Some(true)) && !results.contains(&Some(false))
+        });
+        checked.await.unwrap_or(false)
+    }
+}
+
+impl AsyncMechanism for PlainByScram {
+    async fn step(&mut self, token: &[u8]) -> Result<ServerStep, Rejected> {
+        let parts: Vec<_> = str::from_utf8(token).unwrap_or_default().splitn(4, '\0').collect();
+        let [identity, user, password] = parts[..] else {
+            return Err(Rejected::new(
+                "malformed PLAIN token; expected identity, user and password",
+            ));
+        };
+        if !identity.is_empty() && identity != user {
+            return Err(
+                Rejected::new("the authorization identity must be the user").with_user(user)
+            );
+        }
+        if password.is_empty() || !self.is_right(user, password).await {
+            return Err(Rejected::new("wrong user or password").with_user(user));
+        }
+
+        let done = ServerStep::done(user);
+        Ok(match self.session_lifetime.as_millis().try_into() {
+            Ok(0) | Err(_) => done,
+            Ok(lifetime_ms) => done.with_lifetime_ms(lifetime_ms),
+        })
+    }
+}
+
+/// Whether `password` made the credential, if there is one. The work is the same without one, so
+/// that the time does not tell which users exist.
+fn compare(hash: ScramHash, stored: Option<ScramCredential>, password: &str) -> Option<bool> {
+    let own = stored.as_ref().map_or(ScramCredential::DEFAULT_ITERATIONS, |it| it.iterations);
+    let most = ITERATIONS.fetch_max(own, Ordering::Relaxed).max(own);
+    black_box(hash.salted_password(password, b"padding", most - own + 1));
+
+    let salt = stored.as_ref().map_or(&b"decoy"[..], |it| it.salt.expose());
+    let salted = hash.salted_password(password, salt, own);
+    let given = black_box(ScramCredential::from_salted_password(hash, &salted, salt, own));
+    Some(given.stored_key.expose().ct_eq(stored?.stored_key.expose()).into())
+}

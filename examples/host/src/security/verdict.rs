@@ -1,0 +1,133 @@
+//! Judges a setting that no listener has used.
+
+use examples::settings::{Setting, Settings};
+
+pub(super) const AUTHORIZER: &str = "authorizer.class.name";
+
+/// The broker applies these itself.
+const OF_BROKER: [&str; 3] =
+    [AUTHORIZER, "connection.failed.authentication.delay.ms", "sasl.server.max.receive.size"];
+const OF_AUTHORIZER: [&str; 2] = ["allow.everyone.if.no.acl.found", "super.users"];
+
+/// How the names begin whose settings cannot leave the broker more open than its operator thinks.
+const HARMLESS: [&str; 15] = [
+    // They are for the connections that a node makes, and one process makes none.
+    "early.start.listeners",
+    "sasl.kerberos.service.name",
+    "sasl.mechanism.controller.protocol",
+    "sasl.mechanism.inter.broker.protocol",
+    "security.inter.broker.protocol",
+    "ssl.endpoint.identification.algorithm",
+    "zookeeper.",
+    // They choose among Java's implementations and formats.
+    "ssl.keymanager.algorithm",
+    "ssl.keystore.type",
+    "ssl.secure.random.implementation",
+    "ssl.trustmanager.algorithm",
+    "ssl.truststore.type",
+    // They loosen Kafka's checks of a key store that a client sets.
+    "ssl.allow.dn.changes",
+    "ssl.allow.san.changes",
+    // It names Java's context. `ssl.enabled.protocols` chooses the versions.
+    "ssl.protocol",
+];
+
+/// Kafka's brokers have a trust store for each other, even if clients show no certificate.
+const TRUST_STORE: [&str; 2] = ["ssl.truststore.location", "ssl.truststore.password"];
+
+/// Values that ask for what the broker does anyway.
+const GIVEN: [(&str, &str); 5] = [
+    ("allow.everyone.if.no.acl.found", "true"),
+    ("connections.max.reauth.ms", "0"),
+    (
+        "principal.builder.class",
+        "org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder",
+    ),
+    ("ssl.client.auth", "none"),
+    ("ssl.principal.mapping.rules", "DEFAULT"),
+];
+
+#[derive(Debug)]
+pub(super) enum Verdict {
+    /// The broker applies it, or may ignore it.
+    Accepted,
+    /// It would work with other settings. The text is advice.
+    Unused(&'static str),
+    /// Kafka has it, and this broker does not. The text is advice.
+    Unsupported(&'static str),
+}
+
+impl Verdict {
+    /// `served` has the names of the listeners, in lower case.
+    pub(super) fn of(setting: &Setting, all: &Settings, served: &[String]) -> Self {
+        let Setting { name, value, .. } = setting;
+        let has_authorizer = all.get(AUTHORIZER).is_some_and(|it| !it.value.is_empty());
+        let is_applied =
+            OF_BROKER.contains(&&**name) || has_authorizer && OF_AUTHORIZER.contains(&&**name);
+        if is_applied || value.is_empty() || !setting.is_about_security() {
+            return Self::Accepted;
+        }
+
+        let of_listener = name.strip_prefix("listener.name.").and_then(|it| it.split_once('.'));
+        let own = of_listener.map_or(name.as_str(), |(_, own)| own);
+        let listener = of_listener.map(|(listener, _)| listener);
+        // After a misspelt name, a listener would use the common trust store in place of its own.
+        let is_served = listener.is_none_or(|listener| served.iter().any(|it| it == listener));
+        let is_harmless = listener.is_some_and(|listener| all.is_controller(listener))
+            || is_served && TRUST_STORE.contains(&own)
+            || HARMLESS.iter().any(|start| own.starts_with(start))
+            || GIVEN
+                .iter()
+                .any(|(known, given)| own.ends_with(known) && value.eq_ignore_ascii_case(given));
+        if is_harmless { Self::Accepted } else { Self::against(name, listener.is_some()) }
+    }
+
+    fn against(name: &str, is_of_listener: bool) -> Self {
+        let ends = |ends: &[&str]| ends.iter().any(|end| name.ends_with(end));
+        let is_of_tls = ends(&TRUST_STORE)
+            || ends(&[
+                "ssl.client.auth",
+                "ssl.enabled.protocols",
+                "ssl.key.password",
+                "ssl.keystore.location",
+                "ssl.keystore.password",
+            ]);
+        let is_of_sasl = ends(&["connections.max.reauth.ms", "sasl.enabled.mechanisms"]);
+
+        Self::Unused(if ends(&["sasl.jaas.config"]) {
+            "write listener.name.LISTENER.MECHANISM.sasl.jaas.config, in lower case, for a listener with \
+             SASL and a mechanism in sasl.enabled.mechanisms"
+        } else if is_of_listener && (is_of_tls || is_of_sasl) {
+            "name a listener with that protocol, in lower case; in a variable, write `__` for each `_` \
+             of its name"
+        } else if name == "ssl.client.auth" {
+            "add a listener with the protocol SSL; for SASL_SSL, write \
+             listener.name.LISTENER.ssl.client.auth"
+        } else if is_of_tls {
+            "add a listener with the protocol SSL or SASL_SSL, or remove it"
+        } else if is_of_sasl {
+            "add a listener with the protocol SASL_SSL or SASL_PLAINTEXT, or remove it"
+        } else if OF_AUTHORIZER.contains(&name) {
+            "set authorizer.class.name, or remove it"
+        } else {
+            return Self::Unsupported(in_place_of(name));
+        })
+    }
+}
+
+fn in_place_of(unsupported: &str) -> &'static str {
+    let has = |parts: &[&str]| parts.iter().any(|part| unsupported.contains(part));
+    if has(&["kerberos", "oauthbearer", "callback.handler"]) {
+        "remove it, and let clients log in with PLAIN, SCRAM or a certificate"
+    } else if has(&["principal"]) {
+        "remove it, and write a certificate's whole subject in ACLs, as in User:CN=app,O=Shop"
+    } else if has(&["ssl.keystore.key", "ssl.keystore.certificate.chain"]) {
+        "put the key and its certificates into a file, and name that in ssl.keystore.location"
+    } else if has(&["ssl.truststore.certificates"]) {
+        "put the certificates into a file, and name that in ssl.truststore.location"
+    } else if has(&["ssl.cipher.suites"]) {
+        "remove it: all suites of the broker have forward secrecy and authenticated encryption"
+    } else {
+        "remove it if you can do without it"
+    }
+}

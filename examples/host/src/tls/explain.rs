@@ -1,0 +1,119 @@
+//! Says in words why a certificate does not work. Most texts go on after "the certificate".
+
+use std::io;
+use std::sync::Arc;
+
+use tokio_rustls::rustls::{CertificateError, Error, OtherError};
+use x509_parser::oid_registry::{OID_EC_P256, OID_NIST_EC_P384, OID_SIG_ED25519};
+use x509_parser::parse_x509_certificate;
+use x509_parser::public_key::PublicKey;
+use x509_parser::time::ASN1Time;
+use x509_parser::x509::{SubjectPublicKeyInfo, X509Version};
+
+use super::subject::subject;
+
+const KEYS: &str = "RSA with 2048 to 4096 bits, P-256, P-384 or Ed25519";
+const ADVICE: &str = "make a new one with `openssl req -x509 -newkey rsa:2048 -nodes -days 365 \
+    -subj /CN=NAME -addext subjectAltName=DNS:NAME -addext basicConstraints=CA:FALSE -CA ca.crt \
+    -CAkey ca.key -keyout new.key -out new.crt`";
+
+/// Why rustls cannot take a certificate, whoever has signed it.
+pub(super) fn flaw(der: &[u8]) -> Option<String> {
+    let cause = match parse_x509_certificate(der) {
+        Err(_) => "is malformed".into(),
+        Ok((_, it)) if it.version() != X509Version::V3 => {
+            format!(
+                "has X.509 version {}, and only version 3 works",
+                it.version().0.saturating_add(1)
+            )
+        }
+        Ok((_, it)) if !is_supported(it.public_key()) => {
+            format!("has an unsupported key, such as P-521 or DSA, and not {KEYS}")
+        }
+        Ok(_) => return None,
+    };
+    Some(format!("{cause}; {ADVICE}"))
+}
+
+fn is_supported(key: &SubjectPublicKeyInfo<'_>) -> bool {
+    let curve = key.algorithm.parameters.as_ref().and_then(|it| it.as_oid().ok());
+    match key.parsed() {
+        Ok(PublicKey::RSA(rsa)) => rsa.modulus.len() >= 2048 / 8,
+        Ok(PublicKey::EC(_)) => curve.is_some_and(|it| it == OID_EC_P256 || it == OID_NIST_EC_P384),
+        _ => key.algorithm.algorithm == OID_SIG_ED25519,
+    }
+}
+
+pub(super) fn out_of_date(der: &[u8]) -> Option<String> {
+    let (_, certificate) = parse_x509_certificate(der).ok()?;
+    let dates = certificate.validity();
+    match ASN1Time::now() {
+        now if now > dates.not_after => Some(format!("has expired on {}", dates.not_after)),
+        now if now < dates.not_before => Some(format!("is not valid before {}", dates.not_before)),
+        _ => None,
+    }
+}
+
+/// Why the broker cannot serve a certificate that has no [`flaw`].
+pub(super) fn own_key(error: Error) -> String {
+    match error {
+        Error::InconsistentKeys(_) => "the private key is not that of the first certificate".into(),
+        Error::InvalidCertificate(_) => {
+            format!("the certificate has a malformed or unknown critical extension; {ADVICE}")
+        }
+        _ => format!("the private key is malformed, or is not {KEYS}; {ADVICE}"),
+    }
+}
+
+/// Why no chain leads from a client's certificate to an authority.
+pub(super) fn chain(der: &[u8], error: &Error) -> String {
+    use CertificateError::*;
+
+    let Error::InvalidCertificate(error) = error else { return format!("is refused: {error}") };
+    let is_authority = parse_x509_certificate(der).is_ok_and(|(_, it)| it.is_ca());
+    match error {
+        _ if is_authority => {
+            format!("is an authority's (CA:TRUE); add it to the trust store, or {ADVICE}")
+        }
+        UnknownIssuer | BadSignature => {
+            "is not in the trust store, and no authority (CA:TRUE) there has signed it".into()
+        }
+        UnsupportedSignatureAlgorithmContext { .. }
+        | UnsupportedSignatureAlgorithmForPublicKeyContext { .. } => format!(
+            "has an unsupported signature in its chain, such as one with SHA-1 or P-521; with an \
+             authority that has {KEYS}, {ADVICE}"
+        ),
+        // These have no text for people.
+        Other(_) | BadEncoding | UnhandledCriticalExtension => format!(
+            "has a chain with a signer that is no authority (CA:TRUE) of X.509 version 3, or with a \
+             malformed or unknown critical extension; {ADVICE}"
+        ),
+        error => format!("is refused: {error}"),
+    }
+}
+
+/// The error that carries a text through rustls to [`handshake`].
+pub(super) fn refusal(der: &[u8], why: &str) -> Error {
+    let subject = format!("{:.200}", subject(der).unwrap_or_default());
+    let text = io::Error::other(format!("the certificate {subject:?} {why}"));
+    CertificateError::Other(OtherError(Arc::new(text))).into()
+}
+
+/// Rewords the error of a handshake if it is about the client's certificate.
+pub(super) fn handshake(error: io::Error) -> io::Error {
+    let text = match error.get_ref().and_then(|cause| cause.downcast_ref()) {
+        Some(Error::InvalidCertificate(CertificateError::Other(OtherError(cause)))) => {
+            match cause.downcast_ref::<io::Error>() {
+                Some(refusal) => refusal.to_string(),
+                None => format!("the certificate has a malformed or unknown extension; {ADVICE}"),
+            }
+        }
+        // A client sends none if it cannot sign with any algorithm that the broker offers.
+        Some(Error::NoCertificatesPresented) => format!(
+            "the client has sent no certificate: it has none, none from an issuer in the trust store, \
+             or one with a key such as P-521, and not {KEYS}; {ADVICE}"
+        ),
+        _ => return error,
+    };
+    io::Error::new(error.kind(), text)
+}

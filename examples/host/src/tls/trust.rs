@@ -1,0 +1,138 @@
+//! Which certificates of clients are trusted. As in Java, a listed certificate is trusted as itself, and
+//! only an authority signs others. rustls alone would take each listed one for an authority.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use tokio_rustls::rustls::client::danger::HandshakeSignatureValid;
+use tokio_rustls::rustls::crypto::{
+    WebPkiSupportedAlgorithms, verify_tls12_signature, verify_tls13_signature,
+};
+use tokio_rustls::rustls::pki_types::{CertificateDer, UnixTime};
+use tokio_rustls::rustls::server::WebPkiClientVerifier;
+use tokio_rustls::rustls::server::danger::{ClientCertVerified, ClientCertVerifier};
+use tokio_rustls::rustls::{
+    CertificateError, DigitallySignedStruct, DistinguishedName, Error, RootCertStore,
+    SignatureScheme,
+};
+use tracing::warn;
+use x509_parser::certificate::X509Certificate;
+use x509_parser::parse_x509_certificate;
+use x509_parser::x509::X509Version;
+
+use super::{explain, provider};
+
+#[derive(Debug)]
+pub(super) struct Trust {
+    listed: Vec<CertificateDer<'static>>,
+    /// Checks a chain, if an authority is listed.
+    authorities: Option<Arc<dyn ClientCertVerifier>>,
+    /// Clients send only a certificate that one of these has issued.
+    issuers: Vec<DistinguishedName>,
+    algorithms: WebPkiSupportedAlgorithms,
+    is_required: bool,
+}
+
+impl Trust {
+    pub(super) fn new(
+        listed: Vec<CertificateDer<'static>>,
+        is_required: bool,
+    ) -> Result<Self, String> {
+        if listed.is_empty() {
+            return Err("expected a trusted certificate; add one with `keytool -importcert`".into());
+        }
+
+        let mut roots = RootCertStore::empty();
+        let mut issuers = BTreeSet::new();
+        for der in &listed {
+            let (_, certificate) =
+                parse_x509_certificate(der).map_err(|_| "a certificate is malformed")?;
+            if may_sign(&certificate) {
+                let unusable = |error| format!("cannot use {}: {error}", certificate.subject());
+                roots.add(der.clone()).map_err(unusable)?;
+                issuers.insert(certificate.subject().as_raw().to_vec());
+            } else {
+                issuers.insert(certificate.issuer().as_raw().to_vec());
+            }
+        }
+
+        let authorities = (!roots.is_empty())
+            .then(|| WebPkiClientVerifier::builder_with_provider(roots.into(), provider()).build());
+        Ok(Self {
+            listed,
+            authorities: authorities.transpose().map_err(|error| error.to_string())?,
+            issuers: issuers.into_iter().map(DistinguishedName::from).collect(),
+            algorithms: provider().signature_verification_algorithms,
+            is_required,
+        })
+    }
+}
+
+fn may_sign(certificate: &X509Certificate<'_>) -> bool {
+    // Version 1 has no extensions to say so. Java takes it for an authority, as old roots need.
+    if certificate.version() == X509Version::V1 {
+        let is_root = certificate.subject().as_raw() == certificate.issuer().as_raw();
+        if is_root {
+            warn!(
+                subject = certificate.subject().to_string(),
+                "takes a self-signed certificate of X.509 version 1 for an authority; if it is a \
+                 client's, remove it from the trust store"
+            );
+        }
+        return is_root;
+    }
+    let usage = certificate.key_usage();
+    certificate.is_ca() && usage.is_ok_and(|usage| usage.is_none_or(|it| it.value.key_cert_sign()))
+}
+
+impl ClientCertVerifier for Trust {
+    fn verify_client_cert(
+        &self,
+        own: &CertificateDer<'_>,
+        intermediates: &[CertificateDer<'_>],
+        now: UnixTime,
+    ) -> Result<ClientCertVerified, Error> {
+        if let Some(why) = explain::flaw(own).or_else(|| explain::out_of_date(own)) {
+            return Err(explain::refusal(own, &why));
+        }
+        if self.listed.iter().any(|listed| listed == own) {
+            return Ok(ClientCertVerified::assertion());
+        }
+
+        let verified = match &self.authorities {
+            Some(authorities) => authorities.verify_client_cert(own, intermediates, now),
+            None => Err(CertificateError::UnknownIssuer.into()),
+        };
+        verified.map_err(|error| explain::refusal(own, &explain::chain(own, &error)))
+    }
+
+    fn client_auth_mandatory(&self) -> bool {
+        self.is_required
+    }
+
+    fn root_hint_subjects(&self) -> &[DistinguishedName] {
+        &self.issuers
+    }
+
+    fn verify_tls12_signature(
+        &self,
+        message: &[u8],
+        own: &CertificateDer<'_>,
+        signature: &DigitallySignedStruct,
+    ) -> Result<HandshakeSignatureValid, Error> {
+        verify_tls12_signature(message, own, signature, &self.algorithms)
+    }
+
+    fn verify_tls13_signature(
+        &self,
+        message: &[u8],
+        own: &CertificateDer<'_>,
+        signature: &DigitallySignedStruct,
+    ) -> Result<HandshakeSignatureValid, Error> {
+        verify_tls13_signature(message, own, signature, &self.algorithms)
+    }
+
+    fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
+        self.algorithms.supported_schemes()
+    }
+}
