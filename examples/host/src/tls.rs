@@ -18,10 +18,12 @@ use tokio_rustls::server::TlsStream;
 use tracing::{error, warn};
 
 mod explain;
+mod identity;
 mod store;
 mod subject;
 mod trust;
 
+use identity::identity;
 use store::{Contents, Store};
 use subject::subject;
 use trust::Trust;
@@ -164,19 +166,6 @@ impl Files {
         let keys = SingleCertAndKey::from(Arc::clone(&self.keys.value));
         Ok(Arc::new(builder.with_cert_resolver(Arc::new(keys))).into())
     }
-}
-
-/// The broker's own certificate with its key.
-fn identity(Contents { chain, key, .. }: Contents) -> Result<Arc<CertifiedKey>, String> {
-    let own = chain.first().ok_or("expected a certificate with its private key")?;
-    if let Some(flaw) = explain::flaw(own) {
-        return Err(format!("the certificate {flaw}"));
-    }
-    let key = key.ok_or(
-        "expected an unencrypted private key beside the certificate; decrypt one with `openssl pkey \
-         -in old.key -out new.key`",
-    )?;
-    CertifiedKey::from_der(chain, key, &provider()).map(Arc::new).map_err(explain::own_key)
 }
 
 fn provider() -> Arc<CryptoProvider> {

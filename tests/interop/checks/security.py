@@ -41,7 +41,8 @@ def served(host: Host, identity: str | None = None) -> str | None:
     context.verify_mode = ssl.CERT_NONE
     if identity:
         context.load_cert_chain(host.folder / f"{identity}.pem")
-    with contextlib.suppress(OSError), context.wrap_socket(socket.create_connection(("127.0.0.1", host.port), 60)) as tls:
+    stream = socket.create_connection(("127.0.0.1", host.port), 60)
+    with contextlib.suppress(OSError), context.wrap_socket(stream) as tls:
         tls.sendall(PROBE)
         if tls.recv(8):
             return ssl.DER_cert_to_PEM_cert(tls.getpeercert(True))
@@ -167,7 +168,8 @@ def java_writes_and_reads(host: Host, settings: list[str]) -> str:
     own = ("--command-config", str(host.folder / "client.properties"))
     node = ("--entity-type", "brokers", "--entity-name", "1", *own)
     with Tools(f"localhost:{host.port}") as tools:
-        tools("ProducerPerformance", "--topic", "t", "--num-records", "9", "--record-size", "9", "--throughput", "-1", *own)
+        records = ("--num-records", "9", "--record-size", "9", "--throughput", "-1")
+        tools("ProducerPerformance", "--topic", "t", *records, *own)
         read = tools("ConsumerPerformance", "--topic", "t", "--num-records", "10", "--timeout", "60000", *own)
         check(read.splitlines()[-1].split(", ")[4] == "10", f"Java has read:\n{read}")
 
@@ -322,6 +324,7 @@ def renewal(command: list[str], folder: pathlib.Path) -> str:
         certificate(folder, f"{age}_broker", age)
         shell(f"mkdir {age}; cp {age}_broker.pem {age}/keys.pem; cp {age}.crt {age}/trusted.pem", folder)
     shell("mkdir bad; cat old_broker.crt new_broker.key >bad/keys.pem; cp old.crt bad/trusted.pem", folder)
+    # Java's elliptic keys also lack their public half.
     expire = f"""{KEYTOOL} -storepass secret -keystore expired.p12 -genkeypair -keyalg EC -dname CN=a -startdate -2y
         mkdir expired; openssl pkcs12 -in expired.p12 -passin pass:secret -nodes -out expired/keys.pem"""
     shell(f"{expire}; ln -s old data", folder)

@@ -35,7 +35,7 @@ pub(crate) fn set_limit(server: &mut server::Limits, name: &str, value: &str) ->
         CONNECTIONS => server.max_connections = number,
         PER_IP => server.max_connections_per_ip = number,
         // `agree_with` reads this one, because that can fail.
-        OVERRIDES => {}
+        OVERRIDES if !value.is_empty() => {}
         IDLE => server.connections_max_idle = time,
         REQUEST => server.socket_request_max_bytes = number,
         // Kafka's default, -1, is in many files and must not lift the bound on memory.
@@ -55,7 +55,7 @@ impl Configs {
         self.fit_requests(&mut limits.server);
 
         let overrides = &mut limits.server.max_connections_per_ip_overrides;
-        if let Some(list) = self.if_set::<String>(OVERRIDES) {
+        if let Some(list) = self.if_set::<String>(OVERRIDES).filter(|list| !list.is_empty()) {
             *overrides = parse_overrides(&list)?;
         } else if !overrides.is_empty() {
             let items = overrides.iter().map(|(address, most)| format!("{address}:{most}"));
