@@ -98,6 +98,12 @@ FAULTS = [
         "if !ON { log.forget_aborted(&markers, &handles).await?; }",
     ),
     (
+        "a shrunk entry of the index has only the time of its first part",
+        "broker/src/log/span.rs",
+        "self.max_timestamp.max(next.max_timestamp)",
+        "if ON { self.max_timestamp } else { self.max_timestamp.max(next.max_timestamp) }",
+    ),
+    (
         "the offsets of a deleted topic survive a crash",
         "broker/src/coordinators/groups.rs",
         "groups.delete_stale_offsets();",

@@ -40,6 +40,12 @@ pub fn usage<T>(work: impl FnOnce() -> T) -> (T, Usage) {
     (result, usage)
 }
 
+/// The bytes that this thread has allocated and not freed.
+#[allow(dead_code, reason = "most tests measure a piece of work")]
+pub fn held() -> usize {
+    usize::try_from(COUNTS.get().held).unwrap_or_default()
+}
+
 fn count(bytes: isize, calls: usize) {
     // A thread that ends may free memory after its thread-local counts are gone.
     let _ = COUNTS.try_with(|counts| {

@@ -18,6 +18,7 @@ pub(crate) fn text(role: Role, status: Option<Status>) -> Result<String> {
     if let Some(status) = status {
         metrics.of_requests(&status)?;
         metrics.of_store(&status)?;
+        metrics.of_housekeeping(&status)?;
         metrics.of_offsets(&status)?;
     }
     TextEncoder::new().encode_to_string(&metrics.0.gather())
@@ -69,6 +70,15 @@ impl Metrics {
         for (name, help, level) in levels {
             let gauge = self.gauge(name, help, &[])?;
             gauge.with_label_values::<&str>(&[]).set(level.try_into().unwrap_or(i64::MAX));
+        }
+        Ok(())
+    }
+
+    fn of_housekeeping(&self, status: &Status) -> Result<()> {
+        let help = "How late a task's next round is; 0 until it is late by three intervals.";
+        let overdue = self.gauge("overdue_seconds", help, &["task"])?;
+        for (task, late) in &status.overdue {
+            overdue.with_label_values(&[task]).set(late.as_secs().try_into().unwrap_or(i64::MAX));
         }
         Ok(())
     }

@@ -1,13 +1,16 @@
 //! Removes old records, by retention and by compaction. It looks at several partitions at a time, and
 //! opens those that no client has used since the start.
+//!
+//! Retention, the compaction of users' topics and that of the journals are three tasks.
+//! The first two meet only in a partition that has both.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicI64, Ordering::Relaxed};
+use std::time::Duration;
 
-use kafka_wire::ErrorCode;
 use kafka_wire::server::Refused;
-use tokio::time::sleep;
+use kafka_wire::{ErrorCode, KafkaString};
+use tokio::sync::Semaphore;
 use uuid::Uuid;
 
 use crate::configs::Configs;
@@ -15,9 +18,8 @@ use crate::error::{Error, ErrorKind};
 use crate::log::{LogOffset, PartitionLog};
 use crate::metadata::Metadata;
 use crate::metadata::topics::is_internal;
-use crate::runtime::clock::duration;
 use crate::runtime::locks::Lock;
-use crate::runtime::sync::{AsyncLock, side_by_side};
+use crate::runtime::sync::side_by_side;
 use crate::settings::Cleaning;
 
 mod compaction;
@@ -28,19 +30,19 @@ mod merge;
 mod policy;
 pub(crate) mod repair;
 mod retention;
+mod schedule;
 
 use compaction::Pass;
 use dirty::Dirty;
 use policy::{Compaction, Retention};
 use retention::Oldest;
+use schedule::Schedule;
 
 const RETENTION_INTERVAL: &str = "log.retention.check.interval.ms";
 const COMPACTION_INTERVAL: &str = "log.cleaner.backoff.ms";
 
-/// As in Kafka, the first check of retention comes this many milliseconds after the start at the latest.
-const FIRST_CHECK: i64 = 30_000;
-/// The shortest pause between two rounds.
-const PAUSE: i64 = 10;
+/// The memory for keys has this many shares, and a pass of compaction takes at least one.
+const SHARES: u32 = 4;
 /// How long compaction leaves a partition alone whose records it cannot read.
 const DAMAGE_PAUSE: i64 = 3_600_000;
 
@@ -50,13 +52,11 @@ type PartitionKey = (Uuid, i32);
 pub(crate) struct Cleaner {
     metadata: Arc<Metadata>,
     mode: Cleaning,
-    next_retention: AtomicI64,
-    next_compaction: AtomicI64,
+    retention: Schedule,
+    compaction: Schedule,
+    journals: Schedule,
     /// This only saves work, so a restart loses nothing with it.
     progress: Lock<BTreeMap<PartitionKey, Progress>>,
-    cleaning: AsyncLock,
-    /// One pass of compaction runs at a time, because its keys take much memory.
-    compacting: AsyncLock,
 }
 
 /// What earlier rounds have learned of a partition.
@@ -67,67 +67,84 @@ struct Progress {
     /// The start up to which the store was told to trim.
     trimmed: i64,
     paused_until: i64,
+    /// Whether retention has found a compaction at work, and has left the check to it.
+    awaits_retention: bool,
 }
 
 /// A partition, with the settings of its topic.
 struct Task<S> {
     key: PartitionKey,
-    name: String,
+    topic: KafkaString,
     log: Arc<PartitionLog>,
     settings: S,
 }
 
+/// What a compacted partition needs.
+#[derive(Clone, Copy)]
+enum Due {
+    /// A pass up to this place.
+    Pass(LogOffset),
+    /// Only a shorter index, because release 0.1.3 or an earlier one has compacted it.
+    Shrink,
+}
+
 impl Cleaner {
     pub(crate) fn new(metadata: &Arc<Metadata>, mode: Cleaning) -> Self {
-        let now = metadata.storage.clock.steady();
-        let first = |name| now + metadata.state().configs.number::<i64>(name).min(FIRST_CHECK);
         Self {
             metadata: Arc::clone(metadata),
             mode,
-            next_retention: first(RETENTION_INTERVAL).into(),
-            next_compaction: first(COMPACTION_INTERVAL).into(),
+            retention: Schedule::new(metadata, "retention", RETENTION_INTERVAL),
+            compaction: Schedule::new(metadata, "compaction", COMPACTION_INTERVAL),
+            journals: Schedule::new(metadata, "internal_compaction", COMPACTION_INTERVAL),
             progress: Lock::default(),
-            cleaning: AsyncLock::default(),
-            compacting: AsyncLock::default(),
         }
     }
 
     pub(crate) async fn run(self: Arc<Self>) {
-        loop {
-            let next = self.next_retention.load(Relaxed).min(self.next_compaction.load(Relaxed));
-            let storage = &self.metadata.storage;
-            tokio::select! {
-                biased;
-                () = sleep(duration(PAUSE.max(next - storage.clock.steady()))) => self.fire_timers().await,
-                () = storage.snapshot_taken.notified() => self.cleaning.run(self.compact_journals()).await,
-            }
+        let storage = &self.metadata.storage;
+        let this = Arc::clone(&self);
+        storage.spawn("retention", async move {
+            this.retention.repeat(None, || this.retain_all(this.mode)).await;
+        });
+        if self.mode != Cleaning::OnCall {
+            let this = Arc::clone(&self);
+            storage.spawn("compaction", async move {
+                this.compaction.repeat(None, || this.compact_all(Compaction::of)).await;
+            });
         }
+        let compact_journals = || self.compact_all(Compaction::of_journal);
+        self.journals.repeat(Some(&storage.snapshot_taken), compact_journals).await;
     }
 
-    /// Does what is due by the broker's clock.
+    /// How late each task is, if it is overdue; otherwise zero.
+    pub(crate) fn overdue(&self) -> BTreeMap<&'static str, Duration> {
+        [&self.retention, &self.compaction, &self.journals].map(|it| (it.task, it.overdue())).into()
+    }
+
+    /// Does what is due by the broker's clock, after a test has advanced it.
     pub(crate) async fn fire_timers(&self) {
         let round = async {
-            let retains = self.is_due(&self.next_retention, RETENTION_INTERVAL);
-            let compacts = self.is_due(&self.next_compaction, COMPACTION_INTERVAL);
+            let retains = self.retention.is_due();
+            let compacts = self.compaction.is_due();
 
             // Compaction comes first: after one that has stopped halfway, only the next knows the size.
             if self.mode != Cleaning::OnCall && (compacts || retains) {
-                self.compact_all().await;
+                self.compact_all(Compaction::of).await;
             }
             if retains {
                 self.retain_all(self.mode).await;
             }
         };
-        self.cleaning.run(round).await;
+        self.alone(round).await;
     }
 
     /// Runs a round of compaction and of retention now.
     pub(crate) async fn clean(&self) {
         let round = async {
-            self.compact_all().await;
+            self.compact_all(Compaction::of).await;
             self.retain_all(Cleaning::Always).await;
         };
-        self.cleaning.run(round).await;
+        self.alone(round).await;
     }
 
     /// Compacts a topic as if each active segment had just ended, however little is new.
@@ -146,100 +163,123 @@ impl Cleaner {
             }
             Ok(())
         };
-        self.cleaning.run(round).await
+        self.alone(round).await
     }
 
-    /// Whether a timer has run out. If so, it starts again.
-    fn is_due(&self, timer: &AtomicI64, interval: &str) -> bool {
-        let now = self.metadata.storage.clock.steady();
-        let is_due = now >= timer.load(Relaxed);
-        if is_due {
-            timer
-                .store(now.saturating_add(self.metadata.state().configs.number(interval)), Relaxed);
-        }
-        is_due
+    /// Runs a test's round while no other works on users' topics.
+    async fn alone<T>(&self, round: impl Future<Output = T>) -> T {
+        self.compaction.turn.run(self.retention.turn.run(round)).await
     }
 
-    async fn compact_all(&self) {
+    async fn compact_all(&self, settings: fn(&Configs, &str) -> Option<Compaction>) {
         let clock = &self.metadata.storage.clock;
-        let mut tasks = self.tasks(Compaction::of);
+        let mut tasks = self.tasks(settings);
         tasks.retain(|task| self.progress(task.key).paused_until <= clock.steady());
+
+        let memory = &Semaphore::new(SHARES as usize);
         let compact = |task: Task<Compaction>| async move {
-            if let Err(error) = self.compact_if_due(&task).await {
+            if let Err(error) = self.compact_if_due(&task, memory).await {
                 report("cannot compact", &task, &error);
                 if error.kind() == ErrorKind::Damaged {
                     self.note(task.key, |it| it.paused_until = clock.steady() + DAMAGE_PAUSE);
                 }
             }
+            if self.progress(task.key).awaits_retention {
+                Box::pin(self.catch_up_on_retention(task)).await;
+            }
         };
         self.for_each(tasks, compact).await;
     }
 
-    async fn compact_if_due(&self, task: &Task<Compaction>) -> Result<(), Error> {
+    async fn compact_if_due(
+        &self,
+        task: &Task<Compaction>,
+        memory: &Semaphore,
+    ) -> Result<(), Error> {
+        let end = match is_internal(&task.topic) {
+            true => self.due_end_of_journal(task).await?,
+            false => self.due_end(task).await?,
+        };
+        let due = match end {
+            Some(end) => Due::Pass(end),
+            None if self.has_long_index(task) && task.log.can_replace().await? => Due::Shrink,
+            None => return Ok(()),
+        };
+
+        // Each new offset may have another key.
+        let new_offsets = end.map_or(0, |end| end.offset - task.log.state().dirty_start().offset);
+        let _shares = memory.acquire_many(task.settings.shares(new_offsets, SHARES)).await;
+        let work = async {
+            // The records may have been deleted during the passes of other partitions.
+            let start = task.log.state().start;
+            match due {
+                Due::Pass(end) if start.offset < end.offset => {
+                    self.compact(task, end).await.map(drop)
+                }
+                Due::Pass(_) => Ok(()),
+                Due::Shrink => self.shrink_index(task).await,
+            }
+        };
+        // Boxed, so that a partition that is not due has a small future.
+        Box::pin(task.log.cleaning.run(work)).await
+    }
+
+    /// How far a partition of a user's topic is due to be compacted.
+    async fn due_end(&self, task: &Task<Compaction>) -> Result<Option<LogOffset>, Error> {
         if !task.log.can_replace().await? {
-            return Ok(());
+            return Ok(None);
         }
         // A pass that has stopped halfway is finished first, because only its end has a known position.
         task.log.load().await?;
         let half_compacted = task.log.state().half_compacted();
-        if let Some(end) = half_compacted {
-            return self.compact_alone(task, end).await;
+        if half_compacted.is_some() {
+            return Ok(half_compacted);
         }
 
         let dirty = Dirty::find(&task.log, &task.settings, self.progress(task.key).dirty).await?;
         self.note(task.key, |it| it.dirty = Some(dirty));
-        if dirty.is_due(&task.log) {
-            self.compact_alone(task, dirty.end()).await?;
-        }
-        Ok(())
+        Ok(dirty.is_due(&task.log).then(|| dirty.end()))
     }
 
-    async fn compact_alone(&self, task: &Task<Compaction>, end: LogOffset) -> Result<(), Error> {
-        let pass = async {
-            // The records may have been deleted during the passes of other partitions.
-            if task.log.state().start.offset < end.offset {
-                self.compact(task, end).await?;
-            }
-            Ok(())
-        };
-        // Boxed, so that a partition that is not due has a small future.
-        Box::pin(self.compacting.run(pass)).await
+    /// The same for a journal: as far as its snapshot reaches, so a start replays no compacted record.
+    async fn due_end_of_journal(
+        &self,
+        task: &Task<Compaction>,
+    ) -> Result<Option<LogOffset>, Error> {
+        let end = dirty::end_of_journal(&task.log).await?;
+        if end.is_none() || !task.log.can_replace().await? {
+            return Ok(None);
+        }
+
+        // So far, only a snapshot may know where the log starts.
+        let (topic_id, index) = task.key;
+        let start = task.log.state().start;
+        self.metadata.change(|draft| draft.set_log_start(topic_id, index, start)).await?;
+        Ok(end)
     }
 
-    /// Compacts the internal topics as far as their snapshots reach, so a start replays no compacted record.
-    async fn compact_journals(&self) {
-        let of_journal = |configs: &Configs, topic: &str| {
-            is_internal(topic).then(|| Compaction::whatever_policy(configs, topic))
-        };
-        for task in self.tasks(of_journal) {
-            if let Err(error) = self.compact_journal(&task).await {
-                report("cannot compact", &task, &error);
-            }
-        }
+    fn has_long_index(&self, task: &Task<Compaction>) -> bool {
+        let (topic_id, index) = task.key;
+        let start = task.log.state().start;
+        let state = self.metadata.state();
+        let partition = state.topics.partition_by_id(topic_id, index);
+        partition.is_ok_and(|it| it.has_long_index && it.clean.offset > start.offset)
     }
 
-    async fn compact_journal(&self, task: &Task<Compaction>) -> Result<(), Error> {
-        let (start, dirty, begun, end) = {
-            let state = task.log.state();
-            let end = state.covered.offset.min(state.last_stable_offset());
-            (state.start, state.dirty_start(), state.half_compacted(), end)
-        };
-        if begun.is_none() && end <= dirty.offset {
-            return Ok(());
-        }
-        let end = match begun {
-            Some(end) => end,
-            None => task.log.place_of(end).await?,
-        };
+    /// Shrinks the index of the compacted part, and leaves its records as they are.
+    async fn shrink_index(&self, task: &Task<Compaction>) -> Result<(), Error> {
+        let log = &task.log;
+        let clean = log.state().dirty_start();
+        let original = log.storage.retry(|| log.begin_rewrite(clean.offset)).await?;
+        let sizes = log.sizes(original.start.offset..clean.offset).await?;
+        log.shrink_index(original, clean.offset, &sizes).await?;
 
-        // A pass rewrites the compacted part too, so it waits for as many new bytes.
-        if begun.is_some() || end.position - dirty.position >= dirty.position - start.position {
-            // So far, only a snapshot may know where the log starts.
-            let (topic_id, index) = task.key;
-            self.metadata.change(|draft| draft.set_log_start(topic_id, index, start)).await?;
-            self.compact(task, end).await?;
-        }
-        Ok(())
+        let (topic_id, index) = task.key;
+        let done = self.metadata.change(|draft| {
+            draft.set_log_start(topic_id, index, original.start);
+            draft.set_compacted(topic_id, index, original.start, clean);
+        });
+        done.await
     }
 
     /// Compacts up to `end`, or as far as memory allows. Returns the offset that it has reached.
@@ -255,7 +295,10 @@ impl Cleaner {
             let intent = || metadata.change(|draft| draft.set_rewritten(topic_id, index, clean));
             metadata.storage.retry(intent).await?;
         }
-        self.note(task.key, |it| *it = Progress { trimmed: it.trimmed, ..Progress::default() });
+        self.note(task.key, |it| {
+            it.oldest = None;
+            it.dirty = None;
+        });
 
         let start = pass.rewrite().await?;
         let done = || metadata.change(|draft| draft.set_compacted(topic_id, index, start, clean));
@@ -267,12 +310,7 @@ impl Cleaner {
         // The logs that are in use come first, because the others must be opened.
         let mut tasks = self.tasks(|configs, topic| Retention::of(configs, topic, cleaning));
         tasks.sort_by_cached_key(|task| task.log.loaded().is_err());
-        let retain = |task: Task<Retention>| async move {
-            if let Err(error) = self.retain(&task).await {
-                report("cannot check the retention", &task, &error);
-            }
-        };
-        self.for_each(tasks, retain).await;
+        self.for_each(tasks, |task| self.retain(task)).await;
         self.trim_all().await;
 
         let state = self.metadata.state();
@@ -281,20 +319,38 @@ impl Cleaner {
             .retain(|(id, index), _| state.topics.partition_by_id(*id, *index).is_ok());
     }
 
-    async fn retain(&self, task: &Task<Retention>) -> Result<(), Error> {
+    /// Checks a partition that retention has had to leave out, by the configs that it has now.
+    async fn catch_up_on_retention(&self, Task { key, topic, log, .. }: Task<Compaction>) {
+        self.note(key, |it| it.awaits_retention = false);
+        let settings = Retention::of(&self.metadata.state().configs, &topic, self.mode);
+        if let Some(settings) = settings {
+            self.retain(Task { key, topic, log, settings }).await;
+        }
+    }
+
+    async fn retain(&self, task: Task<Retention>) {
+        // A compaction changes the sizes, and would have to begin again if the start moved.
+        match task.log.cleaning.try_run(self.move_start(&task)).await {
+            None => self.note(task.key, |it| it.awaits_retention = true),
+            Some(Ok(Some(start))) => self.trim(task.key, start, task.log).await,
+            Some(Ok(None)) => {}
+            Some(Err(error)) => report("cannot check the retention", &task, &error),
+        }
+    }
+
+    /// Deletes the segments that are due. Returns the log's start if that has moved.
+    async fn move_start(&self, task: &Task<Retention>) -> Result<Option<i64>, Error> {
         let oldest = Oldest::find(&task.log, task.settings, self.progress(task.key).oldest).await?;
         self.note(task.key, |it| it.oldest = Some(oldest));
 
-        let (topic_id, index) = task.key;
         let start = oldest.start();
-        if start.offset > task.log.state().start.offset {
-            // The logs report their own failures, and the next round tries again.
-            let stored = self.metadata.change(|draft| draft.set_log_start(topic_id, index, start));
-            if stored.await.is_ok() {
-                self.trim(task.key, start.offset, Arc::clone(&task.log)).await;
-            }
+        if start.offset <= task.log.state().start.offset {
+            return Ok(None);
         }
-        Ok(())
+        // The logs report their own failures, and the next round tries again.
+        let (topic_id, index) = task.key;
+        let stored = self.metadata.change(|draft| draft.set_log_start(topic_id, index, start));
+        Ok(stored.await.ok().map(|()| start.offset))
     }
 
     /// Frees the space before each start, whatever has moved it. A start is durable, so a trim that has
@@ -341,7 +397,7 @@ impl Cleaner {
             let Some(settings) = settings(&state.configs, &topic.name) else { continue };
             tasks.extend(topic.partitions.iter().map(|partition| Task {
                 key: (topic.id, partition.index),
-                name: format!("{}-{}", topic.name, partition.index),
+                topic: topic.name.clone(),
                 log: Arc::clone(partition.log(&state.storage)),
                 settings,
             }));
@@ -361,6 +417,7 @@ impl Cleaner {
 /// It is no failure if the records, the topic or the broker have gone meanwhile.
 fn report<S>(message: &'static str, task: &Task<S>, error: &Error) {
     if !matches!(error.kind(), ErrorKind::Refused(_) | ErrorKind::Closed) {
-        task.log.storage.monitor.warn(message, &task.name, error);
+        let (_, index) = task.key;
+        task.log.storage.monitor.warn(message, &format!("{}-{index}", task.topic), error);
     }
 }

@@ -5,6 +5,7 @@
 //! about each MiB, the index gets an entry with all that a restart or a search needs (`span`). After any failure, the
 //! log opens both again and looks at what has landed (`recover`). A damaged block of records is an error
 //! until it is given up (`damage`), and a damaged entry is made again from the records (`rebuild`).
+//! Compaction replaces old blocks (`rewrite`), and then joins their entries (`shrink`).
 
 use std::collections::VecDeque;
 use std::sync::atomic::{AtomicI64, Ordering::Relaxed};
@@ -21,7 +22,7 @@ use self::handle::Handle;
 use self::storage::Storage;
 use crate::error::Error;
 use crate::runtime::locks::{Lock, Locked, Rank};
-use crate::runtime::sync::start;
+use crate::runtime::sync::{AsyncLock, start};
 use crate::store::{Block, LogName};
 
 pub(crate) mod batches;
@@ -37,6 +38,7 @@ mod recover;
 mod rewrite;
 mod search;
 mod segment;
+mod shrink;
 mod span;
 pub(crate) mod storage;
 mod trim;
@@ -49,6 +51,7 @@ use epochs::Epochs;
 pub(crate) use read::{ReadBatches, part_of};
 pub(crate) use rewrite::{Original, Replacement};
 pub(crate) use segment::{Roll, Segment};
+pub(crate) use shrink::Sizes;
 use span::Spans;
 pub(crate) use waiting::AppendedBytes;
 use waiting::WaitingFetches;
@@ -77,6 +80,8 @@ pub(crate) struct PartitionLog {
     state: Lock<LogState>,
     /// The offset at which a fetch has last given up; -1 at first.
     overdue: AtomicI64,
+    /// Whoever compacts the log or checks its retention has this.
+    pub(crate) cleaning: AsyncLock,
     this: Weak<Self>,
 }
 
@@ -150,7 +155,7 @@ impl PartitionLog {
             uncovered_blocks: 0,
             end: LogOffset::default(),
             producers: PartitionProducers::new(storage.limits.max_producers),
-            epochs: Epochs::new(epoch),
+            epochs: Epochs::new(epoch, storage.tuning.epochs),
             fetches: WaitingFetches::default(),
             generation: 0,
             truncations: 0,
@@ -170,6 +175,7 @@ impl PartitionLog {
             room: Arc::new(Semaphore::new(room)),
             state: Lock::new(Rank::Log, state),
             overdue: AtomicI64::new(-1),
+            cleaning: AsyncLock::default(),
             this: Weak::clone(this),
         })
     }

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::atomic::Ordering::Relaxed;
+use std::time::Duration;
 
 use kafka_wire::server::{__Lease, __lock};
 use kafka_wire::{ApiKey, ErrorCode, KafkaString};
@@ -22,6 +23,10 @@ pub struct Status {
     /// The logs that have failed in the last minute, each with its last error. A log leaves this map
     /// earlier when the failed method of the store succeeds on it.
     pub failing_logs: BTreeMap<LogName, Error>,
+    /// How late the next round of each task of housekeeping is: `retention`, `compaction`, and
+    /// `internal_compaction` for the internal topics. It is zero until the round is late by three
+    /// intervals, because the last one has not ended. The store may grow meanwhile.
+    pub overdue: BTreeMap<&'static str, Duration>,
     /// The requests that the servers from [`Broker::server`] have ended, for each API that was used.
     pub apis: BTreeMap<ApiKey, ApiStatus>,
     /// The bytes of those requests.
@@ -100,6 +105,7 @@ impl Broker {
         Status {
             has_lease: self.has_lease(),
             failing_logs: storage.monitor.failing_logs(),
+            overdue: self.0.cleaner.overdue(),
             apis: self.apis(),
             bytes_in: meter.bytes_in.load(Relaxed),
             bytes_out: meter.bytes_out.load(Relaxed),

@@ -103,6 +103,11 @@ pub fn simulate(
     config.testing.tuning.set_span(span_bytes);
 }
 
+/// Lets each log remember so many leader epochs, so that a test reaches that bound in few starts.
+pub fn remember_epochs(config: &mut Config, count: usize) {
+    config.testing.tuning.epochs = count;
+}
+
 /// A broker in memory, with the controls of a test. No call waits, unless another thread is in the
 /// middle of a write.
 #[derive(Debug, Clone)]
@@ -143,6 +148,7 @@ impl Controls {
             config.testing.has_small_producer_ids = true;
             config.testing.may_append_to_internal_topics = true;
             config.testing.tuning.verifies_checksums = false;
+            config.testing.tuning.store_lends_slices = false;
             config.testing.tuning.compacts_inline = true;
             // Calls of this store cost nothing, and tests read the internal topics.
             config.testing.tuning.span_blocks = usize::MAX;

@@ -1,5 +1,5 @@
 //! One pass of compaction. It learns the latest offset of each key in the dirty part, and then rewrites
-//! the log from its start.
+//! the log from its start, and shrinks its index. It reads each chunk while it works on the one before.
 //!
 //! Replacements are stored in the order of their offsets, so a key's older records are gone before its
 //! tombstone can go. Each step outlasts a few failures of the store. After a crash, the next pass
@@ -9,11 +9,12 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use kafka_wire::ErrorCode;
-use kafka_wire::records::ReadCommitted;
+use kafka_wire::records::{Batches, ReadCommitted};
+use tokio::join;
 use tokio::task::{spawn_blocking, yield_now};
 
 use super::filter::RecordFilter;
-use super::merge::Merger;
+use super::merge::{Filtered, Merger};
 use super::policy::Compaction;
 use crate::error::{Error, Unreadable};
 use crate::log::{LogOffset, Original, PartitionLog, Replacement};
@@ -21,10 +22,13 @@ use crate::runtime::work::is_light;
 use crate::store::Block;
 
 /// The bytes of one read.
-const READ: usize = 1 << 20;
+const READ: usize = 4 << 20;
+/// The most bytes of a chunk to work on without another thread.
+const LIGHT: usize = 1 << 20;
 
 /// Blocks of the log, and which of their batches are aborted.
 struct Chunk {
+    /// None for offsets that are given up.
     blocks: Vec<Block>,
     committed: ReadCommitted,
     /// The offsets that were asked for and that the blocks have.
@@ -55,11 +59,17 @@ impl<'a> Pass<'a> {
         let decompressor = log.storage.limits.decompressor();
         let mut filter = RecordFilter::new(settings, now, &producers, decompressor);
 
-        while next < end.offset && !filter.is_full() {
+        let mut ahead = read(log, next..end.offset).await;
+        while !filter.is_full()
+            && let Some(chunk) = ahead?
+        {
+            let rest = chunk.offsets.end..end.offset;
             let learn = |filter: &mut RecordFilter, mut chunk: Chunk| {
                 filter.learn(&chunk.blocks, chunk.offsets, &mut chunk.committed)
             };
-            (filter, next) = visit(log, next..end.offset, filter, learn).await?;
+            let learned;
+            (ahead, learned) = join!(read(log, rest), visit(log, chunk, filter, learn));
+            (filter, next) = learned?;
         }
         if next < end.offset {
             end = log.storage.retry(|| log.place_of(next)).await?;
@@ -70,63 +80,117 @@ impl<'a> Pass<'a> {
     /// Rewrites the log, and returns its start with the position that it has now.
     pub(super) async fn rewrite(self) -> Result<LogOffset, Error> {
         let Self { log, original, mut filter, end } = self;
-        let store = async |complete: Option<Replacement>| match complete {
-            Some(complete) => log.storage.retry(|| log.replace(original, complete.clone())).await,
-            None => Ok(()),
-        };
+        let mut writer =
+            Writer { log, original, end: end.offset, merger: Merger::new(log.storage.tuning) };
 
-        let mut merger = Merger::new(log.storage.tuning);
-        let mut next = original.start.offset;
-        while next < end.offset {
-            // Offsets that are given up have no block that could be replaced.
-            let skipped = log.state().next_skipped(next);
-            if let Some(skipped) = skipped.filter(|skipped| skipped.contains(&next)) {
-                store(merger.finish()).await?;
-                next = skipped.end;
-                continue;
-            }
-
-            let apply = move |filter: &mut RecordFilter, mut chunk: Chunk| {
-                let offsets = chunk.offsets.start..end.offset;
-                let apply = |block| filter.apply(block, &offsets, &mut chunk.committed);
-                chunk.blocks.into_iter().map(apply).collect::<Result<Vec<_>, _>>()
-            };
-            let blocks;
-            (filter, blocks) = visit(log, next..end.offset, filter, apply).await?;
-            for block in blocks {
-                // Only the first block may start earlier. No checksum covers the offsets of a block.
-                if block.original.offsets.start != next && next != original.start.offset {
-                    return Err(Error::damaged(&log.name, next, "its block starts too early"));
-                }
-                next = block.original.offsets.end;
-                store(merger.push(block)).await?;
-            }
+        let mut ahead = read(log, original.start.offset..end.offset).await;
+        while let Some(chunk) = ahead? {
+            let rest = chunk.offsets.end..end.offset;
+            let written;
+            (ahead, written) = join!(read(log, rest), writer.write(chunk, filter));
+            filter = written?;
         }
-        store(merger.finish()).await?;
+        writer.finish().await?;
+        drop(filter);
 
-        let position = end.position - i64::try_from(merger.size()).unwrap_or(0);
-        Ok(LogOffset { position, ..original.start })
+        let sizes = writer.merger.sizes();
+        log.shrink_index(original, end.offset, sizes).await?;
+        Ok(LogOffset { position: end.position - sizes.total(), ..original.start })
     }
 }
 
-/// Reads the first blocks of `offsets`, and runs `work` on them without holding up the runtime.
+/// Stores what stays of each chunk.
+struct Writer<'a> {
+    log: &'a Arc<PartitionLog>,
+    original: Original,
+    /// The end of the pass.
+    end: i64,
+    merger: Merger,
+}
+
+impl Writer<'_> {
+    async fn write(&mut self, chunk: Chunk, filter: RecordFilter) -> Result<RecordFilter, Error> {
+        // Offsets that are given up have no block that could be replaced.
+        if chunk.blocks.is_empty() {
+            self.finish().await?;
+            return Ok(filter);
+        }
+
+        let mut next = chunk.offsets.start;
+        let offsets = next..self.end;
+        let apply = move |filter: &mut RecordFilter, mut chunk: Chunk| {
+            let apply = |block| filter.apply(block, &offsets, &mut chunk.committed);
+            chunk.blocks.into_iter().map(apply).collect::<Result<Vec<Filtered>, _>>()
+        };
+        let (filter, blocks) = visit(self.log, chunk, filter, apply).await?;
+
+        for block in blocks {
+            // Only the first block may start earlier. No checksum covers the offsets of a block.
+            if block.original.offsets.start != next && next != self.original.start.offset {
+                return Err(Error::damaged(&self.log.name, next, "its block starts too early"));
+            }
+            next = block.original.offsets.end;
+            let complete = self.merger.push(block);
+            self.store(complete).await?;
+        }
+        Ok(filter)
+    }
+
+    /// Stores what the merger still has.
+    async fn finish(&mut self) -> Result<(), Error> {
+        let rest = self.merger.finish();
+        self.store(rest).await
+    }
+
+    async fn store(&self, complete: Option<Replacement>) -> Result<(), Error> {
+        let Some(complete) = complete else { return Ok(()) };
+        self.log.storage.retry(|| self.log.replace(self.original, complete.clone())).await
+    }
+}
+
+/// Reads the first blocks of `offsets`; `None` if there are no offsets.
+async fn read(log: &PartitionLog, offsets: Range<i64>) -> Result<Option<Chunk>, Error> {
+    let Range { start, end } = offsets;
+    if start >= end {
+        return Ok(None);
+    }
+    let skipped = log.state().next_skipped(start);
+    if let Some(skipped) = skipped.filter(|skipped| skipped.contains(&start)) {
+        let offsets = start..skipped.end.min(end);
+        return Ok(Some(Chunk { blocks: Vec::new(), committed: ReadCommitted::new([]), offsets }));
+    }
+
+    let storage = &log.storage;
+    let max_bytes = storage.tuning.scale(READ);
+    let mut blocks = storage.retry(|| log.blocks(start, max_bytes)).await?;
+    blocks.retain(|block| block.offsets.start < end);
+    let offsets = start..blocks.last().map_or(end, |last| last.offsets.end).min(end);
+
+    // Records outside transactions need no read of the index.
+    let aborted = match blocks.iter().any(has_transactions) {
+        true => storage.retry(|| log.aborted(offsets.clone())).await?,
+        false => Vec::new(),
+    };
+    let committed = ReadCommitted::new(aborted.iter().map(|it| (it.producer_id, it.first_offset)));
+    Ok(Some(Chunk { blocks, committed, offsets }))
+}
+
+fn has_transactions(block: &Block) -> bool {
+    Batches::new(&block.bytes).flatten().any(|batch| batch.is_transactional())
+}
+
+/// Runs `work` on a chunk without holding up the runtime.
 async fn visit<T: Send + 'static>(
     log: &PartitionLog,
-    offsets: Range<i64>,
+    chunk: Chunk,
     mut filter: RecordFilter,
     work: impl FnOnce(&mut RecordFilter, Chunk) -> Result<T, Unreadable> + Send + 'static,
 ) -> Result<(RecordFilter, T), Error> {
-    let storage = &log.storage;
-    let start = offsets.start;
-    let mut blocks = storage.retry(|| log.blocks(start, storage.tuning.scale(READ))).await?;
-    blocks.retain(|block| block.offsets.start < offsets.end);
-    let offsets = start..blocks.last().map_or(start, |last| last.offsets.end).min(offsets.end);
-    let aborted = storage.retry(|| log.aborted(offsets.clone())).await?;
-    let committed = ReadCommitted::new(aborted.iter().map(|it| (it.producer_id, it.first_offset)));
+    let start = chunk.offsets.start;
+    let size: usize = chunk.blocks.iter().map(|block| block.bytes.len()).sum();
+    let is_light = size <= LIGHT && chunk.blocks.iter().all(|block| is_light(&block.bytes));
 
-    let is_light = blocks.iter().all(|block| is_light(&block.bytes));
-    let work =
-        move || work(&mut filter, Chunk { blocks, committed, offsets }).map(|it| (filter, it));
+    let work = move || work(&mut filter, chunk).map(|it| (filter, it));
     let done = if log.storage.tuning.compacts_inline {
         work()
     } else if is_light {

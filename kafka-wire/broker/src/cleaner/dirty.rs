@@ -85,3 +85,23 @@ pub(super) async fn end_of_all(
     }
     log.place_of(stable).await
 }
+
+/// How far a journal is due to be compacted.
+pub(super) async fn end_of_journal(log: &PartitionLog) -> Result<Option<LogOffset>, Error> {
+    let (start, dirty, covered, stable) = {
+        let state = log.state();
+        if let Some(begun) = state.half_compacted() {
+            return Ok(Some(begun));
+        }
+        (state.start, state.dirty_start(), state.covered, state.last_stable_offset())
+    };
+    if covered.offset.min(stable) <= dirty.offset {
+        return Ok(None);
+    }
+    let end = if stable < covered.offset { log.place_of(stable).await? } else { covered };
+
+    // A pass rewrites the compacted part too, so it waits for half as many new bytes. It must not wait
+    // for more: a marker outlasts two passes, so each wait would leave more and make the next one longer.
+    let is_due = 2 * (end.position - dirty.position) >= dirty.position - start.position;
+    Ok(is_due.then_some(end))
+}

@@ -16,9 +16,6 @@ use super::policy::Compaction;
 use crate::error::Unreadable;
 use crate::store::Block;
 
-/// The most memory that a key takes, which is while the table grows.
-const KEY_BYTES: usize = 96;
-
 pub(super) struct RecordFilter {
     keys: Keys,
     max_keys: usize,
@@ -62,7 +59,7 @@ impl RecordFilter {
         }
         Self {
             keys: Keys::default(),
-            max_keys: (settings.key_bytes / KEY_BYTES).max(1),
+            max_keys: settings.max_keys(),
             now,
             horizon: now.saturating_add(settings.delete_retention),
             last_batches,

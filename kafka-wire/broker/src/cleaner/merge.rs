@@ -5,8 +5,8 @@
 
 use kafka_wire::records::RecordBatch;
 
-use crate::log::Replacement;
 use crate::log::storage::Tuning;
+use crate::log::{Replacement, Sizes};
 use crate::store::Block;
 
 /// The most bytes of a joined block.
@@ -34,7 +34,7 @@ pub(super) struct Merger {
     weight: usize,
     /// The block that grows.
     open: Option<Filtered>,
-    size: usize,
+    sizes: Sizes,
 }
 
 impl Filtered {
@@ -106,16 +106,16 @@ impl Merger {
         Some(replacement).filter(|it| it.blocks != originals)
     }
 
-    /// The bytes of all finished blocks up to the end of the pass.
-    pub(super) fn size(&self) -> usize {
-        self.size
+    /// The sizes of all finished blocks, up to the end of the pass.
+    pub(super) fn sizes(&self) -> &Sizes {
+        &self.sizes
     }
 
     fn close_block(&mut self) {
         let Some(mut open) = self.open.take() else { return };
         open.keep_header();
         open.bytes.shrink_to_fit();
-        self.size += open.bytes.len() - open.untouched;
+        self.sizes.push(open.original.offsets.end, open.bytes.len() - open.untouched);
 
         let block = Block { offsets: open.original.offsets, bytes: open.bytes.into() };
         self.replacement.blocks.push(block);

@@ -7,6 +7,9 @@ use crate::log::Roll;
 use crate::metadata::topics::is_internal;
 use crate::settings::Cleaning;
 
+/// The most memory that a key takes in a pass, which is while their table grows.
+const KEY_BYTES: usize = 96;
+
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Retention {
     pub(super) roll: Roll,
@@ -23,8 +26,8 @@ pub(super) struct Compaction {
     pub(super) max_lag: i64,
     /// How long tombstones and markers stay after the compaction that could first remove them.
     pub(super) delete_retention: i64,
-    /// The memory for the keys of one pass.
-    pub(super) key_bytes: usize,
+    /// The memory for the keys of all passes that run side by side.
+    key_bytes: usize,
 }
 
 struct TopicConfigs<'a>(&'a Configs, &'a str);
@@ -57,7 +60,24 @@ impl Compaction {
         is_compacted.then(|| Self::whatever_policy(configs, topic))
     }
 
-    pub(super) fn whatever_policy(configs: &Configs, topic: &str) -> Self {
+    /// `None` if the topic is not a journal.
+    pub(super) fn of_journal(configs: &Configs, topic: &str) -> Option<Self> {
+        is_internal(topic).then(|| Self::whatever_policy(configs, topic))
+    }
+
+    /// The most keys that a pass learns.
+    pub(super) fn max_keys(&self) -> usize {
+        (self.key_bytes / KEY_BYTES).max(1)
+    }
+
+    /// How many of `all` shares of the memory so many keys may take; at least one.
+    pub(super) fn shares(&self, keys: i64, all: u32) -> u32 {
+        let keys = usize::try_from(keys).unwrap_or(0);
+        let shares = keys.saturating_mul(all as usize).div_ceil(self.max_keys());
+        u32::try_from(shares).unwrap_or(all).clamp(1, all)
+    }
+
+    fn whatever_policy(configs: &Configs, topic: &str) -> Self {
         let topic = TopicConfigs(configs, topic);
         Self {
             roll: topic.roll(),

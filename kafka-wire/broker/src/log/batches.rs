@@ -44,7 +44,7 @@ pub(crate) fn block_of<'de, M: KafkaMessage + Codec<'de>>(
         builder.append(0, None, Some(&value), &[])?;
         builder.build()
     };
-    Ok(Block { bytes: Bytes::from(build().map_err(unwritable)?), offsets })
+    Ok(Block { bytes: exact(build().map_err(unwritable)?), offsets })
 }
 
 /// The message that [`block_of`] has put into a block; `None` if the block has other records.
@@ -60,6 +60,11 @@ pub(crate) fn message_of<M: KafkaMessage + for<'de> Codec<'de>>(
         return Ok(None);
     };
     version_prefixed::VersionPrefixed::from_bytes(&records.share(value))?.message().map(Some)
+}
+
+/// Bytes that keep no more memory than their length, which is what the budgets count.
+pub(crate) fn exact(bytes: Vec<u8>) -> Bytes {
+    bytes.into_boxed_slice().into()
 }
 
 pub(crate) fn unwritable(error: EncodeError) -> Error {

@@ -3,12 +3,11 @@
 use kafka_wire::KafkaMessage;
 use kafka_wire::records::RecordBatch;
 
-/// How many epochs a log remembers. Each start of the broker adds one, if it writes to the log.
-const REMEMBERED: usize = 100;
-
 #[derive(Debug)]
 pub(crate) struct Epochs {
     present: i32,
+    /// The most epochs in `starts`.
+    limit: usize,
     /// The newest epochs that have records, in order.
     pub(super) starts: Vec<EpochStart>,
 }
@@ -21,8 +20,8 @@ pub(crate) struct EpochStart {
 }
 
 impl Epochs {
-    pub(super) fn new(present: i32) -> Self {
-        Self { present, starts: Vec::new() }
+    pub(super) fn new(present: i32, limit: usize) -> Self {
+        Self { present, limit, starts: Vec::new() }
     }
 
     pub(crate) fn present(&self) -> i32 {
@@ -42,7 +41,7 @@ impl Epochs {
         let last = self.starts.last();
         if epoch > last.map_or(-1, |last| last.epoch) && epoch <= self.present {
             self.starts.push(EpochStart { epoch, offset: batch.base_offset() });
-            self.starts.drain(..self.starts.len().saturating_sub(REMEMBERED));
+            self.starts.drain(..self.starts.len().saturating_sub(self.limit));
         }
     }
 

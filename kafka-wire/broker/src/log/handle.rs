@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use kafka_wire::records::Batches;
 
+use super::batches::exact;
 use super::cache::LogId;
 use super::storage::Storage;
 use crate::error::Error;
@@ -121,6 +122,14 @@ impl Handle {
             start == before.offsets.end && start < offsets.end && self.verify(block).is_ok()
         });
         blocks.truncate(1 + good.count());
+
+        // Whoever keeps a block counts only its length. This copies the bytes if they share their buffer,
+        // and otherwise frees the rest of it.
+        if self.storage.tuning.store_lends_slices {
+            for block in &mut blocks {
+                block.bytes = exact(std::mem::take(&mut block.bytes).into());
+            }
+        }
         Ok(Stored::Blocks(blocks))
     }
 

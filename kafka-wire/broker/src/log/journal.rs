@@ -14,6 +14,7 @@ use tracing::error;
 
 use super::batches::of_records;
 use super::handle::Damage;
+use super::span::span_bytes;
 use super::{Appended, Generation, Job, LogOffset, PartitionLog, Receipt};
 use crate::error::{Error, Unreadable};
 use crate::runtime::sync::AsyncLock;
@@ -77,7 +78,9 @@ impl Journal {
     /// Starts a snapshot of the records before `offset`, if the log has outgrown the last one. Writes
     /// go on meanwhile.
     pub(crate) fn compact_if_due(self: &Arc<Self>, offset: i64) {
-        let span_bytes = self.log.storage.tuning.span_bytes;
+        // Each snapshot gives the index an entry, which has all producers.
+        let producers = self.log.state().producers.len();
+        let span_bytes = span_bytes(&self.log.storage.tuning, producers);
         let due = self.snapshot_bytes.load(Relaxed).max(span_bytes);
         if self.uncovered_weight() < due || self.snapshotting.is_taken() {
             return;

@@ -13,6 +13,9 @@ use super::{Handles, PartitionLog};
 use crate::error::{Error, ErrorKind};
 use crate::store::Block;
 
+/// The bytes of the index to read at a time, when one entry is not enough.
+const ENTRIES: usize = 64 << 10;
+
 /// Whole batches.
 #[derive(Debug, Default)]
 pub(crate) struct ReadBatches {
@@ -25,7 +28,7 @@ impl PartitionLog {
     /// Returns whole batches of `offsets`, up to `max_bytes`, with at most one call of the store. With
     /// `at_least_one`, the first batch is returned whatever its size (KIP-74).
     ///
-    /// Batches that are most of a single block are not copied.
+    /// Batches that are all of a single block are not copied.
     pub(crate) async fn read(
         &self,
         offsets: Range<i64>,
@@ -116,6 +119,7 @@ impl PartitionLog {
     ) -> Result<Vec<AbortedTransaction>, Error> {
         let mut aborted = Vec::new();
         let mut next = offsets.start;
+        let mut max_bytes = 1;
         loop {
             {
                 // The producers know the transactions that have ended in the open span.
@@ -130,17 +134,20 @@ impl PartitionLog {
                 }
             }
 
-            let span = self.span_at(next).await?;
-            let ended = span.aborted.iter().filter(|it| it.marker_offset >= offsets.start);
-            aborted.extend(ended.filter(|it| it.first_offset < offsets.end).map(|it| {
-                let producer_id = it.producer_id;
-                let first_offset = it.first_offset;
-                AbortedTransaction { producer_id, first_offset, ..Default::default() }
-            }));
-            if span.stable_offset >= offsets.end {
-                return Ok(aborted);
+            for span in self.spans_from(next, max_bytes).await? {
+                // The span starts before `next` if it has just been joined with the last one.
+                let ended = span.aborted.iter().filter(|it| it.marker_offset >= next);
+                aborted.extend(ended.filter(|it| it.first_offset < offsets.end).map(|it| {
+                    let producer_id = it.producer_id;
+                    let first_offset = it.first_offset;
+                    AbortedTransaction { producer_id, first_offset, ..Default::default() }
+                }));
+                if span.stable_offset >= offsets.end {
+                    return Ok(aborted);
+                }
+                next = span.end_offset;
             }
-            next = span.end_offset;
+            max_bytes = self.storage.tuning.scale(ENTRIES);
         }
     }
 
@@ -207,8 +214,8 @@ impl PartitionLog {
     }
 }
 
-/// Copies a part that is less than half, so that an answer keeps at most twice what it counts.
+/// Copies a part that is not the whole, so that an answer keeps only what it counts.
 pub(crate) fn part_of(bytes: &Bytes, range: Range<usize>) -> Bytes {
     let part = bytes.slice(range);
-    if part.len() < bytes.len() / 2 { Bytes::copy_from_slice(&part) } else { part }
+    if part.len() < bytes.len() { Bytes::copy_from_slice(&part) } else { part }
 }

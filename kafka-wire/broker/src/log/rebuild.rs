@@ -24,7 +24,7 @@ impl PartitionLog {
         let error = Error::damaged(log, damage.offsets.start, cause);
         self.storage.monitor.warn("reads the records of a damaged index", log.as_str(), error);
         let mut producers = PartitionProducers::new(self.storage.limits.max_producers);
-        let mut epochs = Epochs::new(i32::MAX);
+        let mut epochs = Epochs::new(i32::MAX, self.storage.tuning.epochs);
 
         let mut span = match self.entry_before(handles, &damage).await? {
             Some(before) => {
@@ -75,7 +75,11 @@ impl PartitionLog {
             return Ok(None);
         }
         match handles.index.read(start - 1..start, 1).await? {
-            Stored::Blocks(blocks) => Span::decode(&handles.index.name, &blocks).map(Some),
+            Stored::Blocks(blocks) => {
+                // If the damage has passed, a compaction may have joined the two entries.
+                let before = Span::decode(&handles.index.name, &blocks)?;
+                Ok(Some(before).filter(|before| before.end_offset == start))
+            }
             Stored::Damaged(_) => Ok(None),
         }
     }

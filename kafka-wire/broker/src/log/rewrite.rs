@@ -76,19 +76,30 @@ impl PartitionLog {
         original: Original,
         Replacement { blocks, markers }: Replacement,
     ) -> Result<(), Error> {
-        let (Some(first), Some(last)) = (blocks.first(), blocks.last()) else { return Ok(()) };
-        let offsets = first.offsets.start..last.offsets.end;
-
+        let Some(start) = blocks.first().map(|first| first.offsets.start) else { return Ok(()) };
         let replace = move |log: Arc<Self>, handles: Handles| async move {
+            log.forget_aborted(&markers, &handles).await?;
+            handles.records.replace(&blocks).await
+        };
+        self.rewrite_from(original, start, replace).await
+    }
+
+    /// Runs `replace` in the place of a write, unless the log has lost the block at `start`.
+    pub(super) async fn rewrite_from<F: Future<Output = Result<bool, Error>> + Send + 'static>(
+        self: &Arc<Self>,
+        original: Original,
+        start: i64,
+        replace: impl FnOnce(Arc<Self>, Handles) -> F + Send + 'static,
+    ) -> Result<(), Error> {
+        let replace = move |log: Arc<Self>, handles| async move {
             {
                 let state = log.state();
-                let is_trimmed = state.start.offset > offsets.start.max(original.start.offset);
+                let is_trimmed = state.start.offset > start.max(original.start.offset);
                 if is_trimmed || state.truncations != original.truncations {
                     return Ok(false);
                 }
             }
-            log.forget_aborted(&markers, &handles).await?;
-            handles.records.replace(&blocks).await
+            replace(log, handles).await
         };
         match self.ask(replace).await? {
             true => Ok(()),

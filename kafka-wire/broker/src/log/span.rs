@@ -4,13 +4,16 @@
 //! entry for an offset, both logs are trimmed at the same offset, and memory holds only the last entries.
 
 use std::collections::VecDeque;
+use std::ops::Range;
 
 use bytes::Bytes;
 use kafka_coordinator::transactions::PartitionProducers;
+use kafka_wire::messages::ProducerSnapshot;
 use kafka_wire::records::RecordBatch;
 use kafka_wire::{KafkaMessage, producer_snapshot};
 
 use super::epochs::{EpochStart, Epochs};
+use super::handle::Stored;
 use super::storage::Tuning;
 use super::{LogOffset, LogState, PartitionLog, bytes};
 use crate::error::Error;
@@ -43,7 +46,8 @@ pub(crate) struct Span {
     pub(crate) stable_offset: i64,
     /// The transactions whose abort markers are in the span.
     pub(crate) aborted: Vec<AbortedTransaction>,
-    /// Kafka's snapshot of the producers. An entry in memory lacks it.
+    /// Kafka's snapshot of the producers. An entry in memory lacks it, and a shrunk one has only
+    /// those with an open transaction.
     pub(crate) producers: Bytes,
     /// The log's leader epochs.
     #[kafka(tagged = 0)]
@@ -96,6 +100,27 @@ impl Span {
         self.aborted.len() < before
     }
 
+    /// One span for this one and the next.
+    pub(super) fn joined_with(mut self, mut next: Self) -> Self {
+        self.aborted.append(&mut next.aborted);
+        Self {
+            start_offset: self.start_offset,
+            start_position: self.start_position,
+            max_timestamp: self.max_timestamp.max(next.max_timestamp),
+            aborted: self.aborted,
+            ..next
+        }
+    }
+
+    /// Keeps only the producers with an open transaction. If the next entry is damaged, they tell
+    /// where its aborted transactions have begun.
+    pub(super) fn forget_idle_producers(&mut self, index: &LogName) -> Result<(), Error> {
+        let mut snapshot = self.snapshot(index)?;
+        snapshot.producer_entries.retain(|entry| entry.current_txn_first_offset >= 0);
+        self.producers = encode(&snapshot)?;
+        Ok(())
+    }
+
     pub(super) fn starting_at(start: LogOffset) -> Self {
         Self { start_offset: start.offset, start_position: start.position, ..Self::default() }
     }
@@ -123,8 +148,7 @@ impl Span {
         producers: &mut PartitionProducers,
         epochs: &Epochs,
     ) -> Result<Self, Error> {
-        let mut snapshot = Vec::new();
-        producer_snapshot::encode(&producers.snapshot(), &mut snapshot).map_err(unwritable)?;
+        let snapshot = encode(&producers.snapshot())?;
         let stable_offset = producers.last_stable_offset(end.offset);
         let aborted = producers.take_aborted(end.offset).into_iter().map(|it| AbortedTransaction {
             producer_id: it.producer_id,
@@ -137,7 +161,7 @@ impl Span {
             end_position: end.position,
             stable_offset,
             aborted: aborted.collect(),
-            producers: snapshot.into(),
+            producers: snapshot,
             epochs: epochs.starts.clone(),
             ..self.clone()
         })
@@ -150,22 +174,36 @@ impl Span {
         producers: &mut PartitionProducers,
         epochs: &mut Epochs,
     ) -> Result<(), Error> {
-        let snapshot = producer_snapshot::decode(&self.producers);
-        let snapshot =
-            snapshot.map_err(|error| Error::undecodable(index, self.start_offset, error))?;
+        let snapshot = self.snapshot(index)?;
         producers.restore(&snapshot);
         epochs.restore(&self.epochs);
         Ok(())
     }
+
+    fn snapshot(&self, index: &LogName) -> Result<ProducerSnapshot, Error> {
+        let snapshot = producer_snapshot::decode(&self.producers);
+        snapshot.map_err(|error| Error::undecodable(index, self.start_offset, error))
+    }
+}
+
+fn encode(snapshot: &ProducerSnapshot) -> Result<Bytes, Error> {
+    let mut bytes = Vec::new();
+    producer_snapshot::encode(snapshot, &mut bytes).map_err(unwritable)?;
+    Ok(bytes.into())
+}
+
+/// The bytes of records that justify an entry with so many producers.
+pub(super) fn span_bytes(tuning: &Tuning, producers: usize) -> usize {
+    // A simulation's small spans scale the other bounds too.
+    let per_producer = BYTES_PER_PRODUCER.min(tuning.span_bytes / 256);
+    tuning.span_bytes.max(producers * per_producer)
 }
 
 impl Spans {
     pub(super) fn is_due(&self, end: LogOffset, tuning: &Tuning, producers: usize) -> bool {
-        let Tuning { span_bytes, span_blocks, .. } = *tuning;
-        // A simulation's small spans scale the other bounds too.
-        let per_producer = BYTES_PER_PRODUCER.min(span_bytes / 256);
-        end.position - self.open.start_position >= bytes(span_bytes.max(producers * per_producer))
-            || self.open_blocks >= span_blocks.saturating_mul(1 + producers / PRODUCERS_PER_SPAN)
+        let blocks = tuning.span_blocks.saturating_mul(1 + producers / PRODUCERS_PER_SPAN);
+        end.position - self.open.start_position >= bytes(span_bytes(tuning, producers))
+            || self.open_blocks >= blocks
     }
 
     pub(super) fn forget_aborted(&mut self, markers: &[i64]) {
@@ -230,5 +268,38 @@ impl PartitionLog {
         let handles = self.handles()?;
         let span = self.entry_at(&handles, offset).await;
         span.map_err(|error| self.failed_read(&handles.index, offset, error))
+    }
+
+    /// The span that has `offset`, and the later ones whose entries a read of `max_bytes` returns.
+    pub(super) async fn spans_from(
+        &self,
+        offset: i64,
+        max_bytes: usize,
+    ) -> Result<Vec<Span>, Error> {
+        let stored_end = {
+            let state = self.state();
+            if let Some(span) = state.span_in_memory(offset) {
+                return Ok(vec![span]);
+            }
+            state.spans.stored_end()
+        };
+        let [_, index] = Self::parts(&self.name);
+        match self.entries(offset..stored_end, max_bytes).await? {
+            Stored::Blocks(entries) => {
+                entries.chunks(1).map(|it| Span::decode(&index, it)).collect()
+            }
+            Stored::Damaged(_) => Ok(vec![self.span_at(offset).await?]),
+        }
+    }
+
+    /// Reads the first stored entries for `offsets`.
+    pub(super) async fn entries(
+        &self,
+        offsets: Range<i64>,
+        max_bytes: usize,
+    ) -> Result<Stored, Error> {
+        let index = self.handles()?.index;
+        let entries = index.read(offsets.clone(), max_bytes).await;
+        entries.map_err(|error| self.failed_read(&index, offsets.start, error))
     }
 }

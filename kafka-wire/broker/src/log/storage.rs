@@ -31,6 +31,7 @@ const TRIES: u32 = 8;
 const LATEST_ARRIVAL: Duration = Duration::from_secs(60);
 const SPAN: usize = 1 << 20;
 const SPAN_BLOCKS: usize = 256;
+const EPOCHS: usize = 100;
 
 /// The store in one epoch, and what all its logs share.
 pub(crate) struct Storage {
@@ -78,6 +79,10 @@ pub(crate) struct Tuning {
     pub(crate) span_bytes: usize,
     /// The same in blocks. A small append is one block, and can take a store one request to read.
     pub(crate) span_blocks: usize,
+    /// How many leader epochs a log remembers. Each start of the broker adds one, if it writes to the log.
+    pub(crate) epochs: usize,
+    /// Whether a block that is read may be a slice of a larger buffer.
+    pub(crate) store_lends_slices: bool,
     /// Whether a read computes the checksums. That is most of a fetch's work in a debug build.
     pub(crate) verifies_checksums: bool,
     /// Whether compaction stays on its caller's thread, for a caller that blocks the runtime.
@@ -89,6 +94,8 @@ impl Default for Tuning {
         Self {
             span_bytes: SPAN,
             span_blocks: SPAN_BLOCKS,
+            epochs: EPOCHS,
+            store_lends_slices: true,
             verifies_checksums: true,
             compacts_inline: false,
         }

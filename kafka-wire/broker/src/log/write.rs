@@ -11,7 +11,7 @@ use tokio::time::sleep;
 
 use super::{Generation, Handles, Health, LogState, PartitionLog};
 use crate::error::{Error, ErrorKind};
-use crate::log::batches::unwritable;
+use crate::log::batches::{exact, unwritable};
 use crate::runtime::sync::{Boxed, back_off, catching, start};
 use crate::store::Block;
 
@@ -395,7 +395,7 @@ impl OpenBlock {
         let bytes = std::mem::take(&mut self.bytes);
         let offsets = self.offsets.clone();
         self.offsets.start = offsets.end;
-        (!bytes.is_empty()).then(|| Block { offsets, bytes: bytes.into() })
+        (!bytes.is_empty()).then(|| Block { offsets, bytes: exact(bytes) })
     }
 }
 

@@ -272,8 +272,8 @@ impl<'a> Draft<'a> {
         self.write(Change::Skipped(SkippedRecord { topic_id, partition_id, ranges }));
     }
 
-    /// Records that a partition is compacted up to `clean`, and the position that its start has now.
-    /// If the start has moved meanwhile, its position is not known, and the next pass must find it.
+    /// Records that a partition and its index are compacted up to `clean`, and the position that its start
+    /// has now. If the start has moved meanwhile, its position is not known, and the next pass must find it.
     pub(crate) fn set_compacted(
         &mut self,
         topic_id: Uuid,
@@ -288,7 +288,13 @@ impl<'a> Draft<'a> {
         self.move_log_start(topic_id, index, start);
 
         let LogOffset { offset, position } = clean;
-        let record = CompactedRecord { topic_id, partition_id: index, offset, position };
+        let record = CompactedRecord {
+            topic_id,
+            partition_id: index,
+            offset,
+            position,
+            is_index_shrunk: true,
+        };
         self.write(Change::Compacted(record));
     }
 

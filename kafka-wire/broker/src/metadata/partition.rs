@@ -27,6 +27,8 @@ pub(crate) struct Partition {
     pub(crate) start: LogOffset,
     /// Where its compacted part ends.
     pub(crate) clean: LogOffset,
+    /// Whether that part still has the index from before its compaction.
+    pub(crate) has_long_index: bool,
     /// How far a compaction has begun to rewrite it.
     pub(crate) rewritten: LogOffset,
     /// The damaged offsets that have been given up.
@@ -44,6 +46,7 @@ impl Partition {
             epoch: 0,
             start: LogOffset::default(),
             clean: LogOffset::default(),
+            has_long_index: false,
             rewritten: LogOffset::default(),
             skipped: Vec::new(),
             log: OnceLock::new(),

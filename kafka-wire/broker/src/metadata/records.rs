@@ -72,6 +72,9 @@ pub(crate) struct CompactedRecord {
     pub(crate) partition_id: i32,
     pub(crate) offset: i64,
     pub(crate) position: i64,
+    /// Whether the index has been shrunk too. Release 0.1.3 does not do that, and skips this field.
+    #[kafka(tagged = 0)]
+    pub(crate) is_index_shrunk: bool,
 }
 
 /// A compaction is about to rewrite the records of a partition before an offset.

@@ -129,6 +129,7 @@ impl State {
             Change::Compacted(end) => {
                 if let Some(partition) = self.topics.grown_to(end.topic_id, end.partition_id) {
                     partition.clean = LogOffset { offset: end.offset, position: end.position };
+                    partition.has_long_index = !end.is_index_shrunk;
                 }
             }
             Change::Rewritten(end) => {

@@ -133,22 +133,32 @@ pub(crate) struct AsyncLock {
     freed: Notify,
 }
 
+/// Frees the lock when it is dropped.
+struct Taken<'a>(&'a AsyncLock);
+
+impl Drop for Taken<'_> {
+    fn drop(&mut self) {
+        self.0.is_taken.store(false, Ordering::SeqCst);
+        self.0.freed.notify_waiters();
+    }
+}
+
 impl AsyncLock {
     pub(crate) async fn run<T>(&self, future: impl Future<Output = T>) -> T {
-        struct Taken<'a>(&'a AsyncLock);
-
-        impl Drop for Taken<'_> {
-            fn drop(&mut self) {
-                self.0.is_taken.store(false, Ordering::SeqCst);
-                self.0.freed.notify_waiters();
-            }
-        }
-
         while self.is_taken.swap(true, Ordering::SeqCst) {
             self.until_free().await;
         }
         let _taken = Taken(self);
         unconstrained(future).await
+    }
+
+    /// Runs a future unless another one runs.
+    pub(crate) async fn try_run<T>(&self, future: impl Future<Output = T>) -> Option<T> {
+        if self.is_taken.swap(true, Ordering::SeqCst) {
+            return None;
+        }
+        let _taken = Taken(self);
+        Some(unconstrained(future).await)
     }
 
     pub(crate) fn is_taken(&self) -> bool {

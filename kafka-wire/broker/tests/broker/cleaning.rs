@@ -2,9 +2,10 @@
 
 use bytes::Bytes;
 use kafka_broker::{Broker, MemoryStore, Record, Store};
-use tokio::time::sleep;
+use tokio::time::{Instant, sleep};
 
 use crate::probe::{Broken, Probe};
+use crate::remote::{Remote, TRIP};
 use crate::support::*;
 
 const COMPACTED: [(&str, &str); 2] = [("cleanup.policy", "compact"), ("segment.bytes", "1048576")];
@@ -195,5 +196,121 @@ async fn a_reader_of_the_offsets_topic_gets_the_last_record_of_each_key() {
         assert!(
             (2..=seed).all(|seed| keys.iter().any(|key| key.contains(&format!("stalled-{seed}"))))
         );
+    }
+}
+
+/// A topic of 100 KB records that is not compacted yet, with `keys` keys in each partition.
+async fn table_of(broker: &Broker, segment: (&str, &str), partitions: i32, records: u8, keys: u8) {
+    let configs = [("retention.ms", "-1"), segment];
+    broker.create_topic("table", partitions.try_into().unwrap(), &configs).await.unwrap();
+    for (partition, number) in (0..partitions).flat_map(|it| (0..records).map(move |n| (it, n))) {
+        let value = Bytes::from_static(&[0; 100_000]);
+        let record = Record::new(Some(vec![number % keys].into()), Some(value));
+        broker.append("table", partition, &[record]).await.unwrap();
+    }
+}
+
+async fn configure(broker: &Broker, name: &str, value: &str) {
+    let answer = Client::of(&broker.server()).send(&set_config((2, "table"), name, value), 1).await;
+    assert!(!answer.responses[0].error_code.is_error());
+}
+
+/// A broker that checks for retention and for compaction every second.
+async fn eager(remote: &Remote, span_bytes: usize) -> Broker {
+    let config = Clock::new().config(1, span_bytes);
+    let config = config.set("log.retention.check.interval.ms", 1000);
+    Broker::open(remote.clone(), config.set("log.cleaner.backoff.ms", 1000)).await.unwrap()
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_slow_compaction_is_overdue_and_holds_up_no_other_task() {
+    let remote = Remote::default();
+    let broker = eager(&remote, 1000).await;
+    table_of(&broker, ("segment.ms", "1"), 1, 10, 1).await;
+    broker.create_topic("brief", 1, &[("retention.ms", "1")]).await.unwrap();
+    let mut client = Client::of(&broker.server());
+    client.send(&commit("group", ("brief", 0), 0), 9).await;
+    let overdue = || {
+        let all = broker.status().overdue.into_iter();
+        Vec::from_iter(all.filter(|(_, late)| !late.is_zero()).map(|(task, _)| task))
+    };
+
+    // First a user's topic is slow, and then an internal one too.
+    let mut slow = Vec::new();
+    configure(&broker, "cleanup.policy", "compact").await;
+    for (topic, commits, tasks) in [("table", 20, 1), ("__consumer_offsets", 8, 2)] {
+        slow.push(format!("{}-0", broker.topic(topic).await.unwrap().id.simple()));
+        let slow = slow.clone();
+        remote.set_delay(move |method, log| {
+            let is_slow = method == "replace" && slow.iter().any(|it| log.starts_with(it));
+            if is_slow { 8 * SECOND } else { TRIP }
+        });
+        for offset in 0..commits {
+            client.send(&commit("group", ("brief", 0), offset), 9).await;
+        }
+        sleep(5 * SECOND).await;
+        assert_eq!(overdue(), ["compaction", "internal_compaction"][..tasks]);
+
+        let end = broker.append("brief", 0, &[value("a")]).await.unwrap() + 1;
+        sleep(2 * SECOND).await;
+        assert_eq!(broker.offsets("brief", 0).await.unwrap(), end..end);
+        if tasks == 1 {
+            assert!(broker.read("__consumer_offsets", 0, 0, usize::MAX).await.unwrap().len() < 12);
+        }
+    }
+
+    sleep(2 * MINUTE).await;
+    assert!(overdue().is_empty());
+    assert_eq!(offsets(&broker).await, [8, 9]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_partition_that_is_always_being_compacted_has_its_retention_between_the_passes() {
+    let remote = Remote::default();
+    let broker = eager(&remote, 1 << 20).await;
+    let configs = [
+        ("cleanup.policy", "compact,delete"),
+        ("segment.ms", "1"),
+        ("min.cleanable.dirty.ratio", "0"),
+        ("retention.ms", "10000"),
+    ];
+    broker.create_topic("table", 1, &configs).await.unwrap();
+    remote.set_delay(|method, _| if method == "replace" { 3 * SECOND } else { TRIP });
+
+    // The first record has a key of its own, so only retention can remove it.
+    for key in ["old"].into_iter().chain(["new"; 20]) {
+        let record = Record::new(Some(key.into()), Some(key.into()));
+        broker.append("table", 0, std::slice::from_ref(&record)).await.unwrap();
+        broker.append("table", 0, &[record]).await.unwrap();
+    }
+    assert!(offsets(&broker).await[0] > 1);
+}
+
+#[tokio::test(start_paused = true)]
+async fn compaction_reads_ahead_and_takes_several_partitions_at_once() {
+    for (partitions, records) in [(1, 240), (8, 10)] {
+        let remote = Remote::default();
+        let mut limits = kafka_broker::Limits::default();
+        limits.max_cached_bytes = 0;
+        let config = Clock::new().config(1, 1 << 20).with_limits(limits);
+        let broker = Broker::open(remote.clone(), config).await.unwrap();
+        let segment = ("segment.bytes", if partitions == 1 { "24100000" } else { "1048576" });
+        table_of(&broker, segment, partitions, records + 1, records / 2).await;
+        configure(&broker, "cleanup.policy", "compact").await;
+
+        // A round begins by asking whether the store can replace blocks.
+        remote.take_counts();
+        let size = remote.store.size();
+        while remote.counts().of("replace") == 0 {
+            sleep(TRIP).await;
+        }
+        let began = Instant::now();
+        while remote.store.size() > size * 6 / 10 {
+            sleep(TRIP).await;
+        }
+        let rate = size as u128 / began.elapsed().as_micros();
+        println!("{partitions} partitions with {size} bytes are compacted at {rate} MB/s");
+        assert!(rate >= if partitions == 1 { 15 } else { 5 });
+        assert!(remote.counts().most_reading >= partitions.min(4).try_into().unwrap());
     }
 }

@@ -15,7 +15,7 @@ const SPAN: usize = 1 << 20;
 /// Returns whether the block is still there.
 type Harm = fn(&mut Block) -> bool;
 
-const FLIP: Harm = |block| flip(block, block.bytes.len() - 2);
+pub(crate) const FLIP: Harm = |block| flip(block, block.bytes.len() - 2);
 const HARMS: [Harm; 4] = [
     FLIP,
     // The checksum does not cover a batch's offset.
@@ -35,7 +35,7 @@ fn flip(block: &mut Block, at: usize) -> bool {
 }
 
 /// Harms the block that has `offset`, in the logs whose names end so.
-fn damage(probe: &Probe, log: &str, offset: i64, harm: Harm) {
+pub(crate) fn damage(probe: &Probe, log: &str, offset: i64, harm: Harm) {
     let log = log.to_owned();
     probe.dials().damage = Some(Box::new(move |name, blocks| {
         blocks.retain_mut(|it| !(name.ends_with(&log) && it.offsets.contains(&offset)) || harm(it));
@@ -60,8 +60,10 @@ async fn with_three_records(is_indexed: bool) -> Probe {
 }
 
 /// What a `read_committed` consumer gets that waits for many bytes.
-async fn consume(broker: &Broker) -> Vec<String> {
-    let (mut client, mut texts, mut next) = (Client::of(&broker.server()), Vec::new(), 0);
+pub(crate) async fn consume(broker: &Broker) -> Vec<String> {
+    let mut client = Client::of(&broker.server());
+    let mut texts = Vec::new();
+    let mut next = broker.offsets(FIRST.0, FIRST.1).await.unwrap().start;
     loop {
         let data =
             client.fetch(&FetchRequest { min_bytes: 10_000, ..fetch(FIRST, next, true) }).await;

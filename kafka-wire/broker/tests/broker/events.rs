@@ -101,6 +101,25 @@ async fn a_start_says_what_it_has_loaded_and_repeats_no_old_change() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn overdue_retention_is_logged_until_it_goes_on() {
+    let probe = Probe::default();
+    let config = Clock::new().config(1, 1 << 20).set("log.retention.check.interval.ms", 1000);
+    let broker = Broker::open(probe.clone(), config).await.unwrap();
+    broker.create_topic("orders", 1, &[("retention.ms", "1")]).await.unwrap();
+    broker.append("orders", 0, &[value("a")]).await.unwrap();
+
+    lines();
+    probe.dials().delay = 10 * SECOND;
+    sleep(6 * SECOND).await;
+    assert_logged(&["WARN housekeeping is overdue…task=\"retention\" late=3…"]);
+    assert_eq!(broker.status().overdue["retention"].as_secs_f64().round(), 4.0);
+
+    probe.dials().delay = std::time::Duration::ZERO;
+    sleep(6 * SECOND).await;
+    assert_eq!(lines().last().unwrap(), "INFO overdue housekeeping goes on task=\"retention\"");
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_start_names_the_settings_without_effect_and_a_check_does_not() {
     let config = config().set("num.network.threads", "5").set("num.io.threads", "5");
     lines();

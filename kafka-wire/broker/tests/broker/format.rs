@@ -13,11 +13,14 @@ use kafka_wire::sasl::{Credentials, ScramHash};
 use kafka_wire::{ErrorCode as E, KafkaMessage, KafkaString};
 use tokio::time::sleep;
 
+use crate::damage::consume;
 use crate::probe::Probe;
+use crate::shrinking::{self, Table};
 use crate::support::*;
 
 const FIXTURE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/broker/store-1.bin");
 const QUEUE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/broker/store-1-queue.bin");
+const TABLE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/broker/store-1-table.bin");
 const FIRST: (&str, i32) = ("orders", 0);
 const IDEMPOTENT: Writer = Writer { id: 5, epoch: 0, sequence: 0 };
 
@@ -115,6 +118,31 @@ async fn write_the_fixture_of_a_queue() {
     share_fetch(&mut client, -1, vec![batch]).await;
 
     dump(&probe, QUEUE).await;
+}
+
+#[tokio::test(start_paused = true)]
+#[ignore = "writes the fixture, which must stay as release 0.1.3 has written it"]
+async fn write_the_fixture_of_a_table() {
+    let mut table = Table::with_history().await;
+    table.compact().await;
+    dump(&table.probe, TABLE).await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_long_index_of_an_older_store_shrinks_once_without_new_records() {
+    let store = fixture(TABLE).await;
+    let long = store.size();
+    let clock = Clock::new().set_to(1_700_000_040_000);
+    for seed in [10, 20] {
+        let broker =
+            Broker::open(store.clone(), clock.config(seed, shrinking::SPAN)).await.unwrap();
+        sleep(2 * MINUTE).await;
+        assert_eq!(consume(&broker).await, shrinking::survivors());
+        assert!(store.size() + 3000 < long, "{} of {long} bytes", store.size());
+
+        // One call asks whether the store has the method.
+        assert_eq!(broker.status().store["replace"].calls > 1, seed == 10);
+    }
 }
 
 /// Returns the offsets that the share group's member acquires, each with its delivery count.

@@ -4,6 +4,9 @@
 mod cleaning;
 mod contract;
 mod costs;
+#[allow(dead_code, unreachable_pub, reason = "other tests share this file")]
+#[path = "../../../../tests/support/counting.rs"]
+mod counting;
 mod cursors;
 mod damage;
 mod embedding;
@@ -20,6 +23,7 @@ mod reading;
 mod remote;
 #[path = "../../../../tests/support/seeded.rs"]
 mod seeded;
+mod shrinking;
 mod simulation;
 mod starts;
 mod status;
@@ -27,3 +31,6 @@ mod support;
 mod threads;
 mod topic_configs;
 mod validator;
+
+#[global_allocator]
+static ALLOCATOR: counting::Counting = counting::Counting;

@@ -16,6 +16,7 @@ use tokio::io::{AsyncWriteExt, DuplexStream, duplex};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, timeout};
 
+use crate::counting::held;
 use crate::probe::Probe;
 use crate::support::*;
 
@@ -212,6 +213,35 @@ async fn a_small_answer_does_not_keep_its_large_block() {
     assert!(
         blocks.iter().any(|block| block.len() > 200_000) && blocks.iter().all(Bytes::is_unique)
     );
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_cache_keeps_no_buffer_from_which_the_store_has_cut_a_block() {
+    for is_shared in [false, true] {
+        let probe = Probe::default();
+        let broker = with_orders(probe.clone(), config()).await;
+        broker.append("orders", 0, &[value("a")]).await.unwrap();
+        shut_down(broker).await;
+        let broker = Broker::open(probe.clone(), config()).await.unwrap();
+        broker.offsets("orders", 0).await.unwrap();
+
+        // The store either drops the rest of its buffer at once, or later.
+        let buffers = Arc::new(Mutex::new(Vec::new()));
+        let kept = Arc::clone(&buffers);
+        probe.dials().read_delays = [CALL].into();
+        probe.dials().damage = Some(Box::new(move |_, blocks| {
+            let buffer = Bytes::from([&vec![0; MIB], &blocks[0].bytes[..]].concat());
+            blocks[0].bytes = buffer.slice(MIB..);
+            kept.lock().unwrap().extend(is_shared.then_some(buffer));
+        }));
+
+        let cached = broker.status().cached_bytes;
+        let heap = held();
+        let records = broker.read("orders", 0, 0, MIB).await.unwrap();
+        buffers.lock().unwrap().clear();
+        assert!(broker.status().cached_bytes > cached && texts(&records) == ["a"]);
+        assert!(held() < heap + MIB / 10);
+    }
 }
 
 #[tokio::test(start_paused = true)]

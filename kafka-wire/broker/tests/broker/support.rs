@@ -194,6 +194,26 @@ pub(crate) fn produce(
     }
 }
 
+/// The same with keys. A record without a value is a tombstone.
+pub(crate) fn produce_keyed(
+    place: (&str, i32),
+    writer: Writer,
+    transactional_id: Option<&str>,
+    timestamp: i64,
+    records: &[(&str, Option<&str>)],
+) -> ProduceRequest {
+    let options = BatchOptions::new().with_producer(writer.id, writer.epoch, writer.sequence);
+    let mut builder =
+        RecordBatchBuilder::new(options.with_transactional(transactional_id.is_some())).unwrap();
+    for (key, value) in records {
+        builder.append(timestamp, Some(key.as_bytes()), value.map(str::as_bytes), &[]).unwrap();
+    }
+
+    let mut request = produce(place, writer, transactional_id, timestamp, &[""]);
+    request.topic_data[0].partition_data[0].records = Some(builder.build().unwrap().into());
+    request
+}
+
 pub(crate) fn produced(mut response: ProduceResponse) -> PartitionProduceResponse {
     response.responses.remove(0).partition_responses.remove(0)
 }

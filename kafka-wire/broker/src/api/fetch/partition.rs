@@ -7,6 +7,7 @@ use kafka_wire::messages::fetch::{AbortedTransaction, EpochEndOffset, PartitionD
 use kafka_wire::records::{Batches, Compression};
 
 use crate::error::Error;
+use crate::log::batches::exact;
 use crate::log::{AppendedBytes, LogState, PartitionLog, ReadBatches};
 
 /// How many offsets after its records a fetch lists aborted transactions for. Kafka lists them up to
@@ -120,7 +121,7 @@ async fn read_on(log: &PartitionLog, first: ReadBatches, end: i64, wanted: &Want
         bytes.extend_from_slice(&more.bytes);
         next = more.next;
     }
-    ReadBatches { bytes: bytes.into(), next }
+    ReadBatches { bytes: exact(bytes), next }
 }
 
 async fn aborted(

@@ -7,17 +7,14 @@ use std::sync::Arc;
 use kafka_broker::Broker;
 use kafka_wire::ErrorCode;
 use kafka_wire::messages::ProduceRequest;
-use kafka_wire::records::{
-    BatchOptions, Batches, ControlRecordType, Decompressor, ReadCommitted, RecordBatch,
-    RecordBatchBuilder,
-};
+use kafka_wire::records::{Batches, ControlRecordType, Decompressor, ReadCommitted, RecordBatch};
 
 use super::history::{Keyed, Place, TableRead};
 use super::link::Link;
 use super::retention::offset;
 use super::state::log_of;
 use super::world::{SKEW, World};
-use crate::support::{ANYBODY, Writer, end, fetch, fetched, init, produce, produced, result};
+use crate::support::{ANYBODY, Writer, end, fetch, fetched, init, produce_keyed, produced, result};
 
 /// The second one also deletes what is beyond [`BYTES`].
 const TABLES: [Place; 2] = [("table", 0), ("bounded", 0)];
@@ -47,11 +44,12 @@ pub(super) async fn write(world: Arc<World>, number: usize) {
     let (mut count, mut last_steps) = (world.history().first_number(), 0);
     while world.goes_on(&mut last_steps) {
         count += 1;
+        let timestamp = world.now();
         let change = |n| Keyed {
             // Some keys are rare, so that they stay in the compacted part.
             key: world.pick(0..world.one_of(&[4, 4, 30])).to_string(),
             value: (!world.once_in(4)).then(|| format!("{number}-{count}-{n}")),
-            timestamp: world.now(),
+            timestamp,
         };
         let records: Vec<_> = (0..world.pick(1..4)).map(change).collect();
 
@@ -117,6 +115,15 @@ pub(super) async fn check(world: &Arc<World>) {
             committed.iter().map(|(offset, it)| (&it.key, offset)).collect();
         for (offset, record) in table.iter().filter(|_| world.is_paused) {
             assert_eq!(latest[&record.key], offset, "{place:?} still has {record:?}");
+        }
+
+        // A lookup by time passes no record, however the index has been shrunk.
+        for (at, record) in table.iter().filter(|_| world.is_paused) {
+            let found = offset(&mut link, place, record.timestamp).await;
+            assert!(
+                (start..=*at).contains(&found),
+                "{place:?} finds {found} for {record:?} at {at}"
+            );
         }
     }
 }
@@ -217,15 +224,8 @@ async fn new_writer(link: &mut Link, id: Option<&str>) -> Writer {
     link.insist(&init(id), 5, read).await.unwrap()
 }
 
+/// The records of a batch have one timestamp.
 fn keyed(place: Place, writer: Writer, id: Option<&str>, records: &[Keyed]) -> ProduceRequest {
-    let options = BatchOptions::new().with_producer(writer.id, writer.epoch, writer.sequence);
-    let mut builder = RecordBatchBuilder::new(options.with_transactional(id.is_some())).unwrap();
-    for Keyed { key, value, timestamp } in records {
-        let value = value.as_ref().map(String::as_bytes);
-        builder.append(*timestamp, Some(key.as_bytes()), value, &[]).unwrap();
-    }
-
-    let mut request = produce(place, writer, id, 0, &[""]);
-    request.topic_data[0].partition_data[0].records = Some(builder.build().unwrap().into());
-    request
+    let pairs: Vec<_> = records.iter().map(|it| (&*it.key, it.value.as_deref())).collect();
+    produce_keyed(place, writer, id, records[0].timestamp, &pairs)
 }

@@ -1,0 +1,146 @@
+//! Shrinks the index of a log's compacted part, by joining entries until each has about a MiB again.
+//!
+//! A joined entry says what its parts have said together, so it has the same format, and any mix of old
+//! and new entries is a right index. It keeps their aborted transactions although the records are gone:
+//! a fetch may have read those records just before they were replaced.
+
+use std::ops::Range;
+use std::sync::Arc;
+
+use super::batches::block_of;
+use super::handle::Stored;
+use super::span::Span;
+use super::{Handles, LogOffset, Original, PartitionLog, bytes};
+use crate::error::Error;
+use crate::store::{Block, LogName};
+
+/// The bytes of entries that one step reads and replaces.
+const STEP: usize = 2 << 20;
+
+/// The end of each block of a compacted part, with the bytes up to there.
+#[derive(Debug, Default)]
+pub(crate) struct Sizes(Vec<LogOffset>);
+
+impl Sizes {
+    /// Notes the next block.
+    pub(crate) fn push(&mut self, end_offset: i64, size: usize) {
+        self.0.push(LogOffset { offset: end_offset, position: self.total() + bytes(size) });
+    }
+
+    pub(crate) fn total(&self) -> i64 {
+        self.up_to(i64::MAX)
+    }
+
+    /// The bytes of the blocks that end at `offset` or before.
+    fn up_to(&self, offset: i64) -> i64 {
+        let count = self.0.partition_point(|end| end.offset <= offset);
+        self.0.iter().take(count).next_back().map_or(0, |end| end.position)
+    }
+}
+
+impl PartitionLog {
+    /// Reads records only for their sizes. Damage counts as nothing.
+    pub(crate) async fn sizes(&self, offsets: Range<i64>) -> Result<Sizes, Error> {
+        let mut sizes = Sizes::default();
+        let mut next = offsets.start;
+        while next < offsets.end {
+            match self.next_stored(next..offsets.end).await? {
+                Stored::Damaged(damage) => next = damage.offsets.end,
+                Stored::Blocks(blocks) => {
+                    for block in blocks {
+                        next = block.offsets.end;
+                        sizes.push(next, block.bytes.len());
+                    }
+                }
+            }
+        }
+        Ok(sizes)
+    }
+
+    /// Shrinks the entries up to `end`, before which the log is compacted to `sizes`.
+    pub(crate) async fn shrink_index(
+        self: &Arc<Self>,
+        original: Original,
+        end: i64,
+        sizes: &Sizes,
+    ) -> Result<(), Error> {
+        let storage = &self.storage;
+        let mut next = original.start.offset;
+        let end = end.min(storage.retry(|| self.start_of_last_entries(next)).await?);
+        let [_, index] = Self::parts(&self.name);
+
+        // The last entry of a step may have room for the first ones of the next.
+        let mut carried = None;
+        while next < end {
+            let read = || self.entries(next..end, storage.tuning.scale(STEP));
+            let mut entries = match storage.retry(read).await? {
+                Stored::Blocks(entries) => entries,
+                // It stays as it is, because a store can replace only the blocks that it has.
+                Stored::Damaged(damage) => {
+                    next = damage.offsets.end;
+                    carried = None;
+                    continue;
+                }
+            };
+            next = entries.last().map_or(end, |last| last.offsets.end);
+            entries.retain(|entry| entry.offsets.end <= end);
+            entries.splice(..0, carried);
+
+            let mut joined = join(&index, &entries, sizes, bytes(storage.tuning.span_bytes))?;
+            if joined != entries {
+                storage.retry(|| self.replace_entries(original, joined.clone())).await?;
+            }
+            carried = joined.pop();
+        }
+        Ok(())
+    }
+
+    /// Where the last two stored entries start; at least `start`. They keep all producers: a restart
+    /// takes them from the last entry, or if that is damaged, from the one before.
+    async fn start_of_last_entries(&self, start: i64) -> Result<i64, Error> {
+        let mut offset = self.state().spans.stored_end();
+        for _ in 0..2 {
+            if offset > start {
+                offset = self.span_at(offset - 1).await?.start_offset;
+            }
+        }
+        Ok(offset.max(start))
+    }
+
+    async fn replace_entries(
+        self: &Arc<Self>,
+        original: Original,
+        entries: Vec<Block>,
+    ) -> Result<(), Error> {
+        let Some(start) = entries.first().map(|first| first.offsets.start) else { return Ok(()) };
+        let replace = |_, handles: Handles| async move { handles.index.replace(&entries).await };
+        self.rewrite_from(original, start, replace).await
+    }
+}
+
+/// Joins neighbours as long as their records have at most `max_bytes`, and drops their idle producers.
+fn join(
+    index: &LogName,
+    entries: &[Block],
+    sizes: &Sizes,
+    max_bytes: i64,
+) -> Result<Vec<Block>, Error> {
+    let mut spans: Vec<Span> = Vec::new();
+    for entry in entries.chunks(1) {
+        let next = Span::decode(index, entry)?;
+        let has_room = |last: &mut Span| {
+            sizes.up_to(next.end_offset) - sizes.up_to(last.start_offset) <= max_bytes
+        };
+        let span = match spans.pop_if(has_room) {
+            Some(last) => last.joined_with(next),
+            None => next,
+        };
+        spans.push(span);
+    }
+
+    let encode = |mut span: Span| {
+        span.forget_idle_producers(index)?;
+        block_of(span.start_offset..span.end_offset, &span)
+    };
+    spans.into_iter().map(encode).collect()
+}
