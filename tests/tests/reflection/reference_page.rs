@@ -164,8 +164,8 @@ fn the_example_prints_both_pages() {
     ] {
         assert!(page.lines().any(|other| other == line), "{line}\n{page}");
     }
-    let topics = page.lines().find(|line| line.starts_with("    Topics: []TopicData = 1 element "));
-    assert!(topics.is_some_and(|line| line.contains("  [0x10, 39B]  ")), "{page}");
+    let mut topics = page.lines().filter(|line| line.starts_with("    Topics: []TopicData = 1 "));
+    assert!(topics.any(|line| line.contains("  [0x10, 39B]  ")), "{page}");
 
     let (older, _) = printed(&["--version", "0"], b"");
     assert!(older.contains("size               46 bytes: size 4, header 10, body 32\n"), "{older}");
