@@ -13,18 +13,23 @@ use crate::{ErrorCode, KafkaMessage, KafkaString, TaggedFields};
 #[kafka(listeners(broker), response = AddPartitionsToTxnResponse)]
 pub struct AddPartitionsToTxnRequest {
     /// Transactions to add partitions to or to verify, batched by the broker that sends them.
+    #[cfg_attr(doc, doc = "Only in versions 4+.")]
     #[kafka(versions = "4+")]
     pub transactions: Vec<AddPartitionsToTxnTransaction>,
     /// Transactional id of the producer that sends the request.
+    #[cfg_attr(doc, doc = "Only in versions 0-3.")]
     #[kafka(versions = "0-3", entity = "transactionalId")]
     pub v3_and_below_transactional_id: KafkaString,
     /// Producer id of the sender, from InitProducerId.
+    #[cfg_attr(doc, doc = "Only in versions 0-3.")]
     #[kafka(versions = "0-3", entity = "producerId")]
     pub v3_and_below_producer_id: i64,
     /// Producer epoch of the sender, from InitProducerId.
+    #[cfg_attr(doc, doc = "Only in versions 0-3.")]
     #[kafka(versions = "0-3")]
     pub v3_and_below_producer_epoch: i16,
     /// Topics to whose partitions the producer is about to write.
+    #[cfg_attr(doc, doc = "Only in versions 0-3.")]
     #[kafka(versions = "0-3")]
     pub v3_and_below_topics: Vec<AddPartitionsToTxnTopic>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -37,16 +42,21 @@ pub struct AddPartitionsToTxnRequest {
 #[kafka(versions = "4+")]
 pub struct AddPartitionsToTxnTransaction {
     /// Transactional id that wrote to the broker.
+    #[cfg_attr(doc, doc = "Only in versions 4+.")]
     #[kafka(map_key, entity = "transactionalId")]
     pub transactional_id: KafkaString,
     /// Producer id from the batch that the broker received.
+    #[cfg_attr(doc, doc = "Only in versions 4+.")]
     #[kafka(entity = "producerId")]
     pub producer_id: i64,
     /// Producer epoch from the batch that the broker received.
+    #[cfg_attr(doc, doc = "Only in versions 4+.")]
     pub producer_epoch: i16,
     /// True to check only that the partitions are in the transaction; false to add them.
+    #[cfg_attr(doc, doc = "Only in versions 4+.")]
     pub verify_only: bool,
     /// Topics with the partitions to verify or add.
+    #[cfg_attr(doc, doc = "Only in versions 4+.")]
     pub topics: Vec<AddPartitionsToTxnTopic>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,
@@ -73,12 +83,15 @@ pub struct AddPartitionsToTxnResponse {
     /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
     pub throttle_time_ms: i32,
     /// Error of the whole request from version 4, such as CLUSTER_AUTHORIZATION_FAILED; 0 for none.
+    #[cfg_attr(doc, doc = "Only in versions 4+.")]
     #[kafka(versions = "4+", ignorable)]
     pub error_code: ErrorCode,
     /// Outcome for each transaction of the request, from version 4.
+    #[cfg_attr(doc, doc = "Only in versions 4+.")]
     #[kafka(versions = "4+")]
     pub results_by_transaction: Vec<AddPartitionsToTxnResult>,
     /// Outcome for each topic of the request, up to version 3.
+    #[cfg_attr(doc, doc = "Only in versions 0-3.")]
     #[kafka(versions = "0-3")]
     pub results_by_topic_v3_and_below: Vec<AddPartitionsToTxnTopicResult>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -91,9 +104,11 @@ pub struct AddPartitionsToTxnResponse {
 #[kafka(versions = "4+")]
 pub struct AddPartitionsToTxnResult {
     /// Transactional id from the request.
+    #[cfg_attr(doc, doc = "Only in versions 4+.")]
     #[kafka(map_key, entity = "transactionalId")]
     pub transactional_id: KafkaString,
     /// Outcome for each topic of this transaction.
+    #[cfg_attr(doc, doc = "Only in versions 4+.")]
     pub topic_results: Vec<AddPartitionsToTxnTopicResult>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,

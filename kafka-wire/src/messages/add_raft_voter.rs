@@ -27,6 +27,7 @@ pub struct AddRaftVoterRequest {
     pub listeners: Vec<Listener>,
     /// True to answer once the new voter set is committed; false as soon as the leader has appended
     /// it (KIP-1186).
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", default = true)]
     pub ack_when_committed: bool,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

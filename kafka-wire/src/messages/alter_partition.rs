@@ -51,9 +51,11 @@ pub struct RequestPartitionData {
     /// Epoch in which the sender leads the partition.
     pub leader_epoch: i32,
     /// Node ids of the new ISR, up to version 2.
+    #[cfg_attr(doc, doc = "Only in version 2.")]
     #[kafka(versions = "0-2", entity = "brokerId")]
     pub new_isr: Vec<i32>,
     /// Members of the new ISR with their broker epochs, from version 3 (KIP-903).
+    #[cfg_attr(doc, doc = "Only in versions 3+.")]
     #[kafka(versions = "3+")]
     pub new_isr_with_epochs: Vec<BrokerState>,
     /// 0 if the leader has recovered; 1 while it still recovers from an unclean election (KIP-704).
@@ -72,9 +74,11 @@ pub struct RequestPartitionData {
 #[kafka(versions = "3+")]
 pub struct BrokerState {
     /// Node id of the replica.
+    #[cfg_attr(doc, doc = "Only in versions 3+.")]
     #[kafka(entity = "brokerId")]
     pub broker_id: i32,
     /// Epoch of the replica's broker, which must still be current; -1 skips the check.
+    #[cfg_attr(doc, doc = "Only in versions 3+.")]
     #[kafka(default = -1)]
     pub broker_epoch: i64,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

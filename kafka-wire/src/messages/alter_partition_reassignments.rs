@@ -16,6 +16,7 @@ pub struct AlterPartitionReassignmentsRequest {
     #[kafka(default = 60000)]
     pub timeout_ms: i32,
     /// False to reject moves that change the number of replicas (KIP-860).
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", default = true)]
     pub allow_replication_factor_change: bool,
     /// Topics with the partitions to move.
@@ -59,6 +60,7 @@ pub struct AlterPartitionReassignmentsResponse {
     /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
     pub throttle_time_ms: i32,
     /// Whether the request allowed moves that change the number of replicas (KIP-860).
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", default = true, ignorable)]
     pub allow_replication_factor_change: bool,
     /// Error of the whole request; 0 for none.

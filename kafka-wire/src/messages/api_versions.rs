@@ -15,17 +15,21 @@ use crate::{ErrorCode, KafkaMessage, KafkaString, TaggedFields};
 pub struct ApiVersionsRequest {
     /// Client library, such as `apache-kafka-java`, for the broker's metrics (KIP-511); letters,
     /// digits, `-` and `.` only.
+    #[cfg_attr(doc, doc = "Only in versions 3+.")]
     #[kafka(versions = "3+", ignorable)]
     pub client_software_name: KafkaString,
     /// Version of the client library, for the broker's metrics (KIP-511).
+    #[cfg_attr(doc, doc = "Only in versions 3+.")]
     #[kafka(versions = "3+", ignorable)]
     pub client_software_version: KafkaString,
     /// Cluster that the client expects to reach; null if not known yet. A node of another cluster
     /// answers REBOOTSTRAP_REQUIRED (KIP-1242).
+    #[cfg_attr(doc, doc = "Only in versions 5+.")]
     #[kafka(versions = "5+", default = null, ignorable)]
     pub cluster_id: Option<KafkaString>,
     /// Node that the client expects to reach; -1 if not known yet. Another node answers
     /// REBOOTSTRAP_REQUIRED (KIP-1242).
+    #[cfg_attr(doc, doc = "Only in versions 5+.")]
     #[kafka(versions = "5+", default = -1, ignorable)]
     pub node_id: i32,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -43,20 +47,25 @@ pub struct ApiVersionsResponse {
     /// Supported APIs, each with its range of versions.
     pub api_keys: Vec<ApiVersion>,
     /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", ignorable)]
     pub throttle_time_ms: i32,
     /// Features that this node can run, with their ranges of levels. Up to version 3, features with
     /// a lowest level of 0 are left out.
+    #[cfg_attr(doc, doc = "Only in versions 3+.")]
     #[kafka(versions = "3+", tagged = 0, ignorable)]
     pub supported_features: Vec<SupportedFeatureKey>,
     /// Epoch of `finalized_features`, which grows with each change; -1 if the node does not know
     /// them (KIP-584).
+    #[cfg_attr(doc, doc = "Only in versions 3+.")]
     #[kafka(versions = "3+", tagged = 1, default = -1, ignorable)]
     pub finalized_features_epoch: i64,
     /// Feature levels that the whole cluster has agreed on (KIP-584).
+    #[cfg_attr(doc, doc = "Only in versions 3+.")]
     #[kafka(versions = "3+", tagged = 2, ignorable)]
     pub finalized_features: Vec<FinalizedFeatureKey>,
     /// True if a controller before Kafka 4.0 is ready to migrate from ZooKeeper (KIP-866).
+    #[cfg_attr(doc, doc = "Only in versions 3+.")]
     #[kafka(versions = "3+", tagged = 3, ignorable)]
     pub zk_migration_ready: bool,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -84,11 +93,14 @@ pub struct ApiVersion {
 #[kafka(versions = "3+")]
 pub struct SupportedFeatureKey {
     /// Supported feature, such as `metadata.version`.
+    #[cfg_attr(doc, doc = "Only in versions 3+.")]
     #[kafka(map_key)]
     pub name: KafkaString,
     /// Lowest level that the node can run.
+    #[cfg_attr(doc, doc = "Only in versions 3+.")]
     pub min_version: i16,
     /// Highest level that the node can run.
+    #[cfg_attr(doc, doc = "Only in versions 3+.")]
     pub max_version: i16,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,
@@ -100,11 +112,14 @@ pub struct SupportedFeatureKey {
 #[kafka(versions = "3+")]
 pub struct FinalizedFeatureKey {
     /// Finalized feature, such as `metadata.version`.
+    #[cfg_attr(doc, doc = "Only in versions 3+.")]
     #[kafka(map_key)]
     pub name: KafkaString,
     /// Highest level that nodes of the cluster may use.
+    #[cfg_attr(doc, doc = "Only in versions 3+.")]
     pub max_version_level: i16,
     /// Lowest level that nodes of the cluster may use.
+    #[cfg_attr(doc, doc = "Only in versions 3+.")]
     pub min_version_level: i16,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,

@@ -17,11 +17,13 @@ pub struct BeginQuorumEpochRequest {
     #[kafka(default = null)]
     pub cluster_id: Option<KafkaString>,
     /// Node id of the voter that the request is meant for; -1 if unknown (KIP-853).
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", default = -1, ignorable, entity = "brokerId")]
     pub voter_id: i32,
     /// Topics of the log that has a new leader: only `__cluster_metadata` in Kafka.
     pub topics: Vec<RequestTopicData>,
     /// Addresses at which voters reach the new leader, one for each listener (KIP-853).
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", ignorable)]
     pub leader_endpoints: Vec<LeaderEndpoint>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -50,6 +52,7 @@ pub struct RequestPartitionData {
     /// Partition index.
     pub partition_index: i32,
     /// Directory id of the voter that the request is meant for (KIP-853).
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", ignorable)]
     pub voter_directory_id: Uuid,
     /// Node id of the new leader, which sends the request.
@@ -67,11 +70,14 @@ pub struct RequestPartitionData {
 #[kafka(versions = "1+")]
 pub struct LeaderEndpoint {
     /// Name of the leader's listener, such as `CONTROLLER`.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(map_key)]
     pub name: KafkaString,
     /// Host name or IP address.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     pub host: KafkaString,
     /// TCP port.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     pub port: u16,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,
@@ -87,6 +93,7 @@ pub struct BeginQuorumEpochResponse {
     /// The voter's answer for each topic.
     pub topics: Vec<ResponseTopicData>,
     /// Addresses of the leaders named in `topics` (KIP-853).
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", tagged = 0)]
     pub node_endpoints: Vec<NodeEndpoint>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -131,11 +138,14 @@ pub struct ResponsePartitionData {
 #[kafka(versions = "1+")]
 pub struct NodeEndpoint {
     /// Node id of that leader.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(map_key, entity = "brokerId")]
     pub node_id: i32,
     /// Host name or IP address.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     pub host: KafkaString,
     /// TCP port.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     pub port: u16,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,

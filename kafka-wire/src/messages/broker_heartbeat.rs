@@ -27,10 +27,12 @@ pub struct BrokerHeartbeatRequest {
     /// True when the broker asks for a controlled shutdown.
     pub want_shut_down: bool,
     /// Ids of the broker's log directories that have failed (KIP-858).
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", tagged = 0)]
     pub offline_log_dirs: Vec<Uuid>,
     /// Ids of the log directories that take no new replicas (KIP-1066); null until the broker knows
     /// them.
+    #[cfg_attr(doc, doc = "Only in versions 2+.")]
     #[kafka(versions = "2+", tagged = 1, default = null)]
     pub cordoned_log_dirs: Option<Vec<Uuid>>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

@@ -28,13 +28,16 @@ pub struct BrokerRegistrationRequest {
     #[kafka(default = empty)]
     pub rack: Option<KafkaString>,
     /// True for a ZooKeeper broker of Kafka 3.x that migrates to KRaft (KIP-866).
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+")]
     pub is_migrating_zk_broker: bool,
     /// Ids of the broker's log directories that are online (KIP-858).
+    #[cfg_attr(doc, doc = "Only in versions 2+.")]
     #[kafka(versions = "2+", ignorable)]
     pub log_dirs: Vec<Uuid>,
     /// Broker epoch before a clean shutdown; -1 after an unclean one or at the first start
     /// (KIP-966).
+    #[cfg_attr(doc, doc = "Only in versions 3+.")]
     #[kafka(versions = "3+", default = -1, ignorable)]
     pub previous_broker_epoch: i64,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

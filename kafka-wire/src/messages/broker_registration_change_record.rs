@@ -20,13 +20,16 @@ pub struct BrokerRegistrationChangeRecord {
     #[kafka(tagged = 0)]
     pub fenced: i8,
     /// 1 if the broker begins a controlled shutdown, 0 for no change.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", tagged = 1)]
     pub in_controlled_shutdown: i8,
     /// Ids of the log directories that are online from now on; empty for no change (KIP-858).
+    #[cfg_attr(doc, doc = "Only in versions 2+.")]
     #[kafka(versions = "2+", tagged = 2)]
     pub log_dirs: Vec<Uuid>,
     /// Ids of the log directories that take no new replicas from now on (KIP-1066); null for no
     /// change.
+    #[cfg_attr(doc, doc = "Only in versions 3+.")]
     #[kafka(versions = "3+", tagged = 3, default = null)]
     pub cordoned_log_dirs: Option<Vec<Uuid>>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

@@ -96,6 +96,7 @@ pub struct Member {
     pub target_assignment: Assignment,
     /// 0 for a member that speaks the classic protocol, 1 for the consumer protocol, -1 if unknown
     /// (KIP-1099).
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", default = -1, ignorable)]
     pub member_type: i8,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

@@ -38,6 +38,7 @@ pub struct ConsumerGroupHeartbeatRequest {
     pub subscribed_topic_names: Option<Vec<KafkaString>>,
     /// Regular expression (RE2) that the broker matches with topic names; null if it has not
     /// changed.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", default = null)]
     pub subscribed_topic_regex: Option<KafkaString>,
     /// Server-side assignor that the member prefers; null to leave the choice to the broker, or if

@@ -12,9 +12,11 @@ use crate::{ErrorCode, KafkaMessage, KafkaString, SecretBytes, TaggedFields};
 pub struct CreateDelegationTokenRequest {
     /// Type of the principal who will own the token, such as `User`; null or empty for the caller
     /// (KIP-373).
+    #[cfg_attr(doc, doc = "Only in versions 3+.")]
     #[kafka(versions = "3+", default = empty)]
     pub owner_principal_type: Option<KafkaString>,
     /// Name of the principal who will own the token; null or empty for the caller (KIP-373).
+    #[cfg_attr(doc, doc = "Only in versions 3+.")]
     #[kafka(versions = "3+", default = empty)]
     pub owner_principal_name: Option<KafkaString>,
     /// Principals who may renew the token besides its owner.
@@ -49,9 +51,11 @@ pub struct CreateDelegationTokenResponse {
     /// Name of the principal who owns the token.
     pub principal_name: KafkaString,
     /// Type of the principal who requested the token (KIP-373).
+    #[cfg_attr(doc, doc = "Only in versions 3+.")]
     #[kafka(versions = "3+")]
     pub token_requester_principal_type: KafkaString,
     /// Name of the principal who requested the token (KIP-373).
+    #[cfg_attr(doc, doc = "Only in versions 3+.")]
     #[kafka(versions = "3+")]
     pub token_requester_principal_name: KafkaString,
     /// When the token was issued, in milliseconds since 1970.

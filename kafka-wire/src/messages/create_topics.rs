@@ -96,6 +96,7 @@ pub struct CreatableTopicResult {
     #[kafka(map_key, entity = "topicName")]
     pub name: KafkaString,
     /// Topic id that the new topic got (KIP-516); zero if it was not created.
+    #[cfg_attr(doc, doc = "Only in versions 7+.")]
     #[kafka(versions = "7+", ignorable)]
     pub topic_id: Uuid,
     /// Error of this topic; TOPIC_ALREADY_EXISTS if the name is taken, 0 for none.
@@ -105,15 +106,19 @@ pub struct CreatableTopicResult {
     pub error_message: Option<KafkaString>,
     /// Why `configs` is null: TOPIC_AUTHORIZATION_FAILED if the caller may not see them; 0 for none
     /// (KIP-525).
+    #[cfg_attr(doc, doc = "Only in versions 5+.")]
     #[kafka(versions = "5+", tagged = 0, ignorable)]
     pub topic_config_error_code: ErrorCode,
     /// Partitions of the new topic; -1 if unknown or on error (KIP-525).
+    #[cfg_attr(doc, doc = "Only in versions 5+.")]
     #[kafka(versions = "5+", default = -1, ignorable)]
     pub num_partitions: i32,
     /// Replicas of each partition of the new topic; -1 if unknown or on error (KIP-525).
+    #[cfg_attr(doc, doc = "Only in versions 5+.")]
     #[kafka(versions = "5+", default = -1, ignorable)]
     pub replication_factor: i16,
     /// Configs of the new topic, defaults included; null if the caller may not see them (KIP-525).
+    #[cfg_attr(doc, doc = "Only in versions 5+.")]
     #[kafka(versions = "5+", default = empty, ignorable)]
     pub configs: Option<Vec<CreatableTopicConfigs>>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -126,17 +131,22 @@ pub struct CreatableTopicResult {
 #[kafka(versions = "5+")]
 pub struct CreatableTopicConfigs {
     /// Key of the topic config.
+    #[cfg_attr(doc, doc = "Only in versions 5+.")]
     pub name: KafkaString,
     /// Value of the topic config as text; null if it is sensitive.
+    #[cfg_attr(doc, doc = "Only in versions 5+.")]
     #[kafka(default = empty)]
     pub value: Option<KafkaString>,
     /// True if the config cannot be changed at run time.
+    #[cfg_attr(doc, doc = "Only in versions 5+.")]
     pub read_only: bool,
     /// Origin of the value: 1 topic, 2 broker, 3 all brokers, 4 broker's file, 5 Kafka's default;
     /// 0 or -1 if unknown.
+    #[cfg_attr(doc, doc = "Only in versions 5+.")]
     #[kafka(default = -1, ignorable)]
     pub config_source: i8,
     /// True for secrets, whose values Kafka does not reveal.
+    #[cfg_attr(doc, doc = "Only in versions 5+.")]
     pub is_sensitive: bool,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,

@@ -41,6 +41,7 @@ pub struct DeletableGroupResult {
     /// Error of removing this group, such as NON_EMPTY_GROUP; 0 for none.
     pub error_code: ErrorCode,
     /// Explanation of the error for people; null if there is none.
+    #[cfg_attr(doc, doc = "Only in versions 3+.")]
     #[kafka(versions = "3+", default = null, ignorable)]
     pub error_message: Option<KafkaString>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

@@ -13,9 +13,11 @@ use crate::{ErrorCode, KafkaMessage, KafkaString, TaggedFields};
 #[kafka(listeners(broker, controller), response = DeleteTopicsResponse)]
 pub struct DeleteTopicsRequest {
     /// Topics to remove, each by name or by id, from version 6.
+    #[cfg_attr(doc, doc = "Only in versions 6+.")]
     #[kafka(versions = "6+")]
     pub topics: Vec<DeleteTopicState>,
     /// Names of the topics to remove, up to version 5.
+    #[cfg_attr(doc, doc = "Only in versions 1-5.")]
     #[kafka(versions = "0-5", ignorable, entity = "topicName")]
     pub topic_names: Vec<KafkaString>,
     /// Milliseconds to wait until the controller has recorded the removals.
@@ -30,9 +32,11 @@ pub struct DeleteTopicsRequest {
 #[kafka(versions = "6+")]
 pub struct DeleteTopicState {
     /// Name of the topic to remove; null if `topic_id` names it.
+    #[cfg_attr(doc, doc = "Only in versions 6+.")]
     #[kafka(default = null, entity = "topicName")]
     pub name: Option<KafkaString>,
     /// Id of the topic to remove (KIP-516); zero if `name` names it.
+    #[cfg_attr(doc, doc = "Only in versions 6+.")]
     pub topic_id: Uuid,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,
@@ -60,11 +64,13 @@ pub struct DeletableTopicResult {
     #[kafka(nullable = "6+", default = empty, map_key, entity = "topicName")]
     pub name: Option<KafkaString>,
     /// Id of the topic (KIP-516); zero if it was given by a name that is unknown.
+    #[cfg_attr(doc, doc = "Only in versions 6+.")]
     #[kafka(versions = "6+", ignorable)]
     pub topic_id: Uuid,
     /// Error of removing this topic, such as TOPIC_DELETION_DISABLED; 0 for none.
     pub error_code: ErrorCode,
     /// Explanation of the error for people; null if there is none.
+    #[cfg_attr(doc, doc = "Only in versions 5+.")]
     #[kafka(versions = "5+", default = null, ignorable)]
     pub error_message: Option<KafkaString>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

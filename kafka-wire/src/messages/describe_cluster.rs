@@ -13,9 +13,11 @@ pub struct DescribeClusterRequest {
     /// True to learn which operations the caller may perform on the cluster.
     pub include_cluster_authorized_operations: bool,
     /// Nodes to list: 1 brokers, 2 controllers (KIP-919).
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", default = 1)]
     pub endpoint_type: i8,
     /// True to list fenced brokers too (KIP-1073).
+    #[cfg_attr(doc, doc = "Only in versions 2+.")]
     #[kafka(versions = "2+")]
     pub include_fenced_brokers: bool,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -36,6 +38,7 @@ pub struct DescribeClusterResponse {
     #[kafka(default = null)]
     pub error_message: Option<KafkaString>,
     /// Nodes that are listed: 1 brokers, 2 controllers (KIP-919).
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", default = 1)]
     pub endpoint_type: i8,
     /// Cluster that the answering node belongs to.
@@ -69,6 +72,7 @@ pub struct DescribeClusterBroker {
     #[kafka(default = null)]
     pub rack: Option<KafkaString>,
     /// True if the broker is fenced, so that clients do not use it (KIP-1073).
+    #[cfg_attr(doc, doc = "Only in versions 2+.")]
     #[kafka(versions = "2+")]
     pub is_fenced: bool,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

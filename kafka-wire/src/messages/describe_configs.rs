@@ -16,6 +16,7 @@ pub struct DescribeConfigsRequest {
     #[kafka(versions = "1+")]
     pub include_synonyms: bool,
     /// True to get `documentation` for each config (KIP-569).
+    #[cfg_attr(doc, doc = "Only in versions 3+.")]
     #[kafka(versions = "3+")]
     pub include_documentation: bool,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -92,9 +93,11 @@ pub struct DescribeConfigsResourceResult {
     pub synonyms: Vec<DescribeConfigsSynonym>,
     /// Type of the value: 1 boolean, 2 string, 3 int, 4 short, 5 long, 6 double, 7 list, 8 class, 9
     /// password; 0 if unknown (KIP-569).
+    #[cfg_attr(doc, doc = "Only in versions 3+.")]
     #[kafka(versions = "3+", ignorable)]
     pub config_type: i8,
     /// Kafka's description of the config; null if not requested (KIP-569).
+    #[cfg_attr(doc, doc = "Only in versions 3+.")]
     #[kafka(versions = "3+", default = empty, ignorable)]
     pub documentation: Option<KafkaString>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

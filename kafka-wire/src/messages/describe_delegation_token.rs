@@ -53,9 +53,11 @@ pub struct DescribedDelegationToken {
     /// Name of the principal whom the token authenticates.
     pub principal_name: KafkaString,
     /// Type of the principal who requested the token (KIP-373).
+    #[cfg_attr(doc, doc = "Only in versions 3+.")]
     #[kafka(versions = "3+")]
     pub token_requester_principal_type: KafkaString,
     /// Name of the principal who requested the token (KIP-373).
+    #[cfg_attr(doc, doc = "Only in versions 3+.")]
     #[kafka(versions = "3+")]
     pub token_requester_principal_name: KafkaString,
     /// When the token was made, in milliseconds since 1970.

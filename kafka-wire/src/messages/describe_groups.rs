@@ -15,6 +15,7 @@ pub struct DescribeGroupsRequest {
     #[kafka(entity = "groupId")]
     pub groups: Vec<KafkaString>,
     /// True to learn which operations the caller may perform on each classic group (KIP-430).
+    #[cfg_attr(doc, doc = "Only in versions 3+.")]
     #[kafka(versions = "3+")]
     pub include_authorized_operations: bool,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -27,6 +28,7 @@ pub struct DescribeGroupsRequest {
 #[kafka(response, api_key = 15, versions = "0-6", flexible = "5+")]
 pub struct DescribeGroupsResponse {
     /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", ignorable)]
     pub throttle_time_ms: i32,
     /// One description for each classic group of the request.
@@ -43,6 +45,7 @@ pub struct DescribedGroup {
     /// (KIP-1043).
     pub error_code: ErrorCode,
     /// Explanation of the error for people; null if there is none.
+    #[cfg_attr(doc, doc = "Only in versions 6+.")]
     #[kafka(versions = "6+", default = null)]
     pub error_message: Option<KafkaString>,
     /// Classic group that is described.
@@ -59,6 +62,7 @@ pub struct DescribedGroup {
     pub members: Vec<DescribedGroupMember>,
     /// What the caller may do with the group: bit n for ACL operation n; -2147483648 if not
     /// requested (KIP-430).
+    #[cfg_attr(doc, doc = "Only in versions 3+.")]
     #[kafka(versions = "3+", default = -2147483648)]
     pub authorized_operations: i32,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -72,6 +76,7 @@ pub struct DescribedGroupMember {
     /// Id that the coordinator gave the member.
     pub member_id: KafkaString,
     /// Instance id of a static member (`group.instance.id`); null for a dynamic one (KIP-345).
+    #[cfg_attr(doc, doc = "Only in versions 4+.")]
     #[kafka(versions = "4+", default = null, ignorable)]
     pub group_instance_id: Option<KafkaString>,
     /// Client id that the member sent in its request header.

@@ -39,6 +39,7 @@ pub struct DescribeLogDirsResponse {
     /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
     pub throttle_time_ms: i32,
     /// Error of the whole request; 0 for none.
+    #[cfg_attr(doc, doc = "Only in versions 3+.")]
     #[kafka(versions = "3+", ignorable)]
     pub error_code: ErrorCode,
     /// One element for each log directory of the broker.
@@ -58,12 +59,15 @@ pub struct DescribeLogDirsResult {
     /// Topics with replicas in the directory.
     pub topics: Vec<DescribeLogDirsTopic>,
     /// Size in bytes of the volume that holds the directory; -1 if unknown (KIP-827).
+    #[cfg_attr(doc, doc = "Only in versions 4+.")]
     #[kafka(versions = "4+", default = -1, ignorable)]
     pub total_bytes: i64,
     /// Bytes still usable on the volume that holds the directory; -1 if unknown (KIP-827).
+    #[cfg_attr(doc, doc = "Only in versions 4+.")]
     #[kafka(versions = "4+", default = -1, ignorable)]
     pub usable_bytes: i64,
     /// True if the directory accepts no new replicas (KIP-1066).
+    #[cfg_attr(doc, doc = "Only in versions 5+.")]
     #[kafka(versions = "5+", ignorable)]
     pub is_cordoned: bool,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

@@ -52,11 +52,13 @@ pub struct DescribeQuorumResponse {
     /// Error of the whole request; 0 for none.
     pub error_code: ErrorCode,
     /// Explanation of the error for people; null if there is none.
+    #[cfg_attr(doc, doc = "Only in versions 2+.")]
     #[kafka(versions = "2+", default = empty, ignorable)]
     pub error_message: Option<KafkaString>,
     /// State of each requested topic.
     pub topics: Vec<ResponseTopicData>,
     /// Addresses of the voters (KIP-853).
+    #[cfg_attr(doc, doc = "Only in versions 2+.")]
     #[kafka(versions = "2+")]
     pub nodes: Vec<Node>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -87,6 +89,7 @@ pub struct ResponsePartitionData {
     /// Error of this partition; NOT_LEADER_OR_FOLLOWER if the node is not the leader, 0 for none.
     pub error_code: ErrorCode,
     /// Explanation of the error for people; null if there is none.
+    #[cfg_attr(doc, doc = "Only in versions 2+.")]
     #[kafka(versions = "2+", default = empty, ignorable)]
     pub error_message: Option<KafkaString>,
     /// Node id of the quorum's leader; -1 if unknown.
@@ -112,16 +115,19 @@ pub struct ReplicaState {
     #[kafka(entity = "brokerId")]
     pub replica_id: i32,
     /// Id of the replica's metadata log directory; zero if unknown (KIP-853).
+    #[cfg_attr(doc, doc = "Only in versions 2+.")]
     #[kafka(versions = "2+")]
     pub replica_directory_id: Uuid,
     /// Offset after the replica's last record; -1 if unknown.
     pub log_end_offset: i64,
     /// When the replica last fetched, by the leader's clock in milliseconds since 1970; -1 if
     /// unknown (KIP-836).
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", default = -1, ignorable)]
     pub last_fetch_timestamp: i64,
     /// When the replica last had the whole log, by the leader's clock in milliseconds since 1970;
     /// -1 if unknown (KIP-836).
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", default = -1, ignorable)]
     pub last_caught_up_timestamp: i64,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -134,9 +140,11 @@ pub struct ReplicaState {
 #[kafka(versions = "2+")]
 pub struct Node {
     /// Node id of the voter.
+    #[cfg_attr(doc, doc = "Only in versions 2+.")]
     #[kafka(map_key, entity = "brokerId")]
     pub node_id: i32,
     /// Addresses of the voter, one for each listener.
+    #[cfg_attr(doc, doc = "Only in versions 2+.")]
     pub listeners: Vec<Listener>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,
@@ -148,11 +156,14 @@ pub struct Node {
 #[kafka(versions = "2+")]
 pub struct Listener {
     /// Name of the voter's listener, such as `CONTROLLER`.
+    #[cfg_attr(doc, doc = "Only in versions 2+.")]
     #[kafka(map_key)]
     pub name: KafkaString,
     /// Host name or IP address.
+    #[cfg_attr(doc, doc = "Only in versions 2+.")]
     pub host: KafkaString,
     /// TCP port.
+    #[cfg_attr(doc, doc = "Only in versions 2+.")]
     pub port: u16,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,

@@ -104,6 +104,7 @@ pub struct DescribeShareGroupOffsetsResponsePartition {
     /// Epoch of the partition's leader that was stored with the start offset.
     pub leader_epoch: i32,
     /// Records that the share group has still to deliver; -1 if unknown (KIP-1226).
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", default = -1, ignorable)]
     pub lag: i64,
     /// Error of looking up this partition; 0 for none.

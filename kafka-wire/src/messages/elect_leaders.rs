@@ -13,6 +13,7 @@ use crate::{ErrorCode, KafkaMessage, KafkaString, TaggedFields};
 pub struct ElectLeadersRequest {
     /// 0 elects the preferred replica; 1 elects any live replica if no in-sync one is left, which
     /// can lose records (KIP-460).
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+")]
     pub election_type: i8,
     /// Partitions to elect leaders of; null for all.
@@ -46,6 +47,7 @@ pub struct ElectLeadersResponse {
     /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
     pub throttle_time_ms: i32,
     /// Error of the whole request; 0 for none.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+")]
     pub error_code: ErrorCode,
     /// Outcome for each topic with elections.

@@ -19,6 +19,7 @@ pub struct EndQuorumEpochRequest {
     /// Topics of the log that loses its leader: only `__cluster_metadata` in Kafka.
     pub topics: Vec<RequestTopicData>,
     /// Addresses of the resigning leader, one for each listener (KIP-853).
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", ignorable)]
     pub leader_endpoints: Vec<LeaderEndpoint>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -53,9 +54,11 @@ pub struct RequestPartitionData {
     pub leader_epoch: i32,
     /// Node ids of the voters that should stand for election, the most caught-up first; up to
     /// version 0.
+    #[cfg_attr(doc, doc = "Only in version 0.")]
     #[kafka(versions = "0", ignorable)]
     pub preferred_successors: Vec<i32>,
     /// Voters that should stand for election, the most caught-up first; from version 1 (KIP-853).
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", ignorable)]
     pub preferred_candidates: Vec<ReplicaInfo>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -68,9 +71,11 @@ pub struct RequestPartitionData {
 #[kafka(versions = "1+")]
 pub struct ReplicaInfo {
     /// Node id of the candidate.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(entity = "brokerId")]
     pub candidate_id: i32,
     /// Id of the candidate's metadata log directory.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     pub candidate_directory_id: Uuid,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,
@@ -82,11 +87,14 @@ pub struct ReplicaInfo {
 #[kafka(versions = "1+")]
 pub struct LeaderEndpoint {
     /// Listener name of the resigning leader, such as `CONTROLLER`.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(map_key)]
     pub name: KafkaString,
     /// Host name or IP address.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     pub host: KafkaString,
     /// TCP port.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     pub port: u16,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,
@@ -102,6 +110,7 @@ pub struct EndQuorumEpochResponse {
     /// The voter's state for each topic that lost its leader.
     pub topics: Vec<ResponseTopicData>,
     /// Addresses of the leaders that `topics` names (KIP-853).
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", tagged = 0)]
     pub node_endpoints: Vec<NodeEndpoint>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -146,11 +155,14 @@ pub struct ResponsePartitionData {
 #[kafka(versions = "1+")]
 pub struct NodeEndpoint {
     /// Node id of the leader at this address.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(map_key, entity = "brokerId")]
     pub node_id: i32,
     /// Host name or IP address.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     pub host: KafkaString,
     /// TCP port.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     pub port: u16,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,

@@ -35,10 +35,12 @@ pub struct EndTxnResponse {
     pub error_code: ErrorCode,
     /// Producer id for the next transaction, new if the epochs have run out; -1 if the coordinator
     /// gives none (KIP-890).
+    #[cfg_attr(doc, doc = "Only in versions 5+.")]
     #[kafka(versions = "5+", default = -1, ignorable, entity = "producerId")]
     pub producer_id: i64,
     /// Producer epoch for the next transaction, raised with each one; -1 if the coordinator gives
     /// none (KIP-890).
+    #[cfg_attr(doc, doc = "Only in versions 5+.")]
     #[kafka(versions = "5+", default = -1, ignorable)]
     pub producer_epoch: i16,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

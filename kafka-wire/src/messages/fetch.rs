@@ -16,12 +16,15 @@ use crate::{ErrorCode, KafkaMessage, KafkaString, Records, TaggedFields};
 #[kafka(listeners(broker, controller), response = FetchResponse)]
 pub struct FetchRequest {
     /// Cluster that a KRaft replica belongs to; null skips the check (KIP-595).
+    #[cfg_attr(doc, doc = "Only in versions 12+.")]
     #[kafka(versions = "12+", tagged = 0, default = null, ignorable)]
     pub cluster_id: Option<KafkaString>,
     /// Node id of the follower; -1 from a consumer. From version 15 it is in `replica_state`.
+    #[cfg_attr(doc, doc = "Only in versions 4-14.")]
     #[kafka(versions = "0-14", default = -1, entity = "brokerId")]
     pub replica_id: i32,
     /// The follower that fetches (KIP-903); default from a consumer.
+    #[cfg_attr(doc, doc = "Only in versions 15+.")]
     #[kafka(versions = "15+", tagged = 1)]
     pub replica_state: ReplicaState,
     /// Milliseconds that the broker may wait for `min_bytes` before it answers.
@@ -36,19 +39,23 @@ pub struct FetchRequest {
     #[kafka(versions = "4+", ignorable)]
     pub isolation_level: i8,
     /// Fetch session that the request belongs to; 0 for none or for a new one (KIP-227).
+    #[cfg_attr(doc, doc = "Only in versions 7+.")]
     #[kafka(versions = "7+", ignorable)]
     pub session_id: i32,
     /// Number of the request in its session; 0 opens a session with a full fetch, -1 fetches
     /// without one or closes it (KIP-227).
+    #[cfg_attr(doc, doc = "Only in versions 7+.")]
     #[kafka(versions = "7+", default = -1, ignorable)]
     pub session_epoch: i32,
     /// Topics to fetch; within a session only what is new or has changed.
     pub topics: Vec<FetchTopic>,
     /// Partitions that leave the fetch session (KIP-227).
+    #[cfg_attr(doc, doc = "Only in versions 7+.")]
     #[kafka(versions = "7+")]
     pub forgotten_topics_data: Vec<ForgottenTopic>,
     /// Rack of the consumer (its `client.rack`), so that it can read from a near replica (KIP-392);
     /// empty if not set.
+    #[cfg_attr(doc, doc = "Only in versions 11+.")]
     #[kafka(versions = "11+", ignorable)]
     pub rack_id: KafkaString,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -61,9 +68,11 @@ pub struct FetchRequest {
 #[kafka(versions = "15+")]
 pub struct ReplicaState {
     /// Node id of the follower that fetches; -1 from a consumer.
+    #[cfg_attr(doc, doc = "Only in versions 15+.")]
     #[kafka(default = -1, entity = "brokerId")]
     pub replica_id: i32,
     /// Epoch of the follower's broker registration; -1 if unknown (KIP-903).
+    #[cfg_attr(doc, doc = "Only in versions 15+.")]
     #[kafka(default = -1)]
     pub replica_epoch: i64,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -75,9 +84,11 @@ pub struct ReplicaState {
 #[kafka(std_traits)]
 pub struct FetchTopic {
     /// Topic name.
+    #[cfg_attr(doc, doc = "Only in versions 4-12.")]
     #[kafka(versions = "0-12", ignorable, entity = "topicName")]
     pub topic: KafkaString,
     /// Topic id (KIP-516).
+    #[cfg_attr(doc, doc = "Only in versions 13+.")]
     #[kafka(versions = "13+", ignorable)]
     pub topic_id: Uuid,
     /// Partitions of the topic to fetch.
@@ -94,25 +105,30 @@ pub struct FetchPartition {
     pub partition: i32,
     /// Leader epoch that the sender knows; the broker answers FENCED_LEADER_EPOCH if it is out of
     /// date. -1 skips the check (KIP-320).
+    #[cfg_attr(doc, doc = "Only in versions 9+.")]
     #[kafka(versions = "9+", default = -1, ignorable)]
     pub current_leader_epoch: i32,
     /// Offset of the first record to read.
     pub fetch_offset: i64,
     /// Leader epoch of the sender's last record, to find where logs diverge (KIP-595); -1 from a
     /// consumer.
+    #[cfg_attr(doc, doc = "Only in versions 12+.")]
     #[kafka(versions = "12+", default = -1)]
     pub last_fetched_epoch: i32,
     /// Log start offset of the follower; -1 in a request from a consumer.
+    #[cfg_attr(doc, doc = "Only in versions 5+.")]
     #[kafka(versions = "5+", default = -1, ignorable)]
     pub log_start_offset: i64,
     /// Most bytes of records from this partition; a first batch larger than this is returned whole
     /// (KIP-74).
     pub partition_max_bytes: i32,
     /// Id of the KRaft replica's metadata log directory; zero from others (KIP-853).
+    #[cfg_attr(doc, doc = "Only in versions 17+.")]
     #[kafka(versions = "17+", tagged = 0, ignorable)]
     pub replica_directory_id: Uuid,
     /// High watermark that the KRaft replica knows, so that a newer one is answered at once
     /// (KIP-1166); -1 if unknown, the greatest int64 if not supported.
+    #[cfg_attr(doc, doc = "Only in versions 18+.")]
     #[kafka(versions = "18+", tagged = 1, default = 9223372036854775807, ignorable)]
     pub high_watermark: i64,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -125,12 +141,15 @@ pub struct FetchPartition {
 #[kafka(versions = "7+")]
 pub struct ForgottenTopic {
     /// Topic name.
+    #[cfg_attr(doc, doc = "Only in versions 7-12.")]
     #[kafka(versions = "7-12", ignorable, entity = "topicName")]
     pub topic: KafkaString,
     /// Topic id (KIP-516).
+    #[cfg_attr(doc, doc = "Only in versions 13+.")]
     #[kafka(versions = "13+", ignorable)]
     pub topic_id: Uuid,
     /// Indexes of the partitions that leave the session.
+    #[cfg_attr(doc, doc = "Only in versions 7+.")]
     pub partitions: Vec<i32>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,
@@ -146,14 +165,17 @@ pub struct FetchResponse {
     pub throttle_time_ms: i32,
     /// 0, or an error of the whole request such as FETCH_SESSION_ID_NOT_FOUND, after which the
     /// client begins a new session.
+    #[cfg_attr(doc, doc = "Only in versions 7+.")]
     #[kafka(versions = "7+", ignorable)]
     pub error_code: ErrorCode,
     /// Fetch session for the next requests; 0 if the broker keeps none (KIP-227).
+    #[cfg_attr(doc, doc = "Only in versions 7+.")]
     #[kafka(versions = "7+")]
     pub session_id: i32,
     /// Topics with their records.
     pub responses: Vec<FetchableTopicResponse>,
     /// Addresses of the leaders that `current_leader` fields name (KIP-951).
+    #[cfg_attr(doc, doc = "Only in versions 16+.")]
     #[kafka(versions = "16+", tagged = 0)]
     pub node_endpoints: Vec<NodeEndpoint>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -165,9 +187,11 @@ pub struct FetchResponse {
 #[kafka(std_traits)]
 pub struct FetchableTopicResponse {
     /// Topic name.
+    #[cfg_attr(doc, doc = "Only in versions 4-12.")]
     #[kafka(versions = "0-12", ignorable, entity = "topicName")]
     pub topic: KafkaString,
     /// Topic id (KIP-516).
+    #[cfg_attr(doc, doc = "Only in versions 13+.")]
     #[kafka(versions = "13+", ignorable)]
     pub topic_id: Uuid,
     /// Partitions of the topic with their records.
@@ -191,23 +215,28 @@ pub struct PartitionData {
     #[kafka(versions = "4+", default = -1, ignorable)]
     pub last_stable_offset: i64,
     /// First offset of the log at the broker; -1 if unknown.
+    #[cfg_attr(doc, doc = "Only in versions 5+.")]
     #[kafka(versions = "5+", default = -1, ignorable)]
     pub log_start_offset: i64,
     /// Where the follower's log diverges from the leader's; the follower must truncate to this
     /// point (KIP-595).
+    #[cfg_attr(doc, doc = "Only in versions 12+.")]
     #[kafka(versions = "12+", tagged = 0)]
     pub diverging_epoch: EpochEndOffset,
     /// Leader of the partition, for a client that knows only an old leader (KIP-951).
+    #[cfg_attr(doc, doc = "Only in versions 12+.")]
     #[kafka(versions = "12+", tagged = 1)]
     pub current_leader: LeaderIdAndEpoch,
     /// Snapshot to fetch first, because the leader's log begins after the requested offset
     /// (KIP-630).
+    #[cfg_attr(doc, doc = "Only in versions 12+.")]
     #[kafka(versions = "12+", tagged = 2)]
     pub snapshot_id: SnapshotId,
     /// Aborted transactions in the range that was read; null with isolation level 0.
     #[kafka(versions = "4+", default = empty, ignorable)]
     pub aborted_transactions: Option<Vec<AbortedTransaction>>,
     /// Node id of the replica to read from instead; -1 for none (KIP-392).
+    #[cfg_attr(doc, doc = "Only in versions 11+.")]
     #[kafka(versions = "11+", default = -1, entity = "brokerId")]
     pub preferred_read_replica: i32,
     /// Batches of records; empty or null for none. The last may be cut off by the size limit, and the
@@ -223,9 +252,11 @@ pub struct PartitionData {
 #[kafka(versions = "12+")]
 pub struct EpochEndOffset {
     /// Largest epoch in the leader's log that is not above the follower's; -1 for none.
+    #[cfg_attr(doc, doc = "Only in versions 12+.")]
     #[kafka(default = -1)]
     pub epoch: i32,
     /// Offset at which that epoch ends, exclusive; -1 if unknown.
+    #[cfg_attr(doc, doc = "Only in versions 12+.")]
     #[kafka(default = -1)]
     pub end_offset: i64,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -238,9 +269,11 @@ pub struct EpochEndOffset {
 #[kafka(versions = "12+")]
 pub struct LeaderIdAndEpoch {
     /// Node id of the partition's leader; -1 if unknown.
+    #[cfg_attr(doc, doc = "Only in versions 12+.")]
     #[kafka(default = -1, entity = "brokerId")]
     pub leader_id: i32,
     /// Epoch of that leader; -1 if unknown.
+    #[cfg_attr(doc, doc = "Only in versions 12+.")]
     #[kafka(default = -1)]
     pub leader_epoch: i32,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -253,9 +286,11 @@ pub struct LeaderIdAndEpoch {
 #[kafka(versions = "12+")]
 pub struct SnapshotId {
     /// Offset up to which the snapshot covers the log, exclusive; -1 for no snapshot.
+    #[cfg_attr(doc, doc = "Only in versions 12+.")]
     #[kafka(default = -1)]
     pub end_offset: i64,
     /// Epoch of the last record that the snapshot covers; -1 for no snapshot.
+    #[cfg_attr(doc, doc = "Only in versions 12+.")]
     #[kafka(default = -1)]
     pub epoch: i32,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -282,13 +317,17 @@ pub struct AbortedTransaction {
 #[kafka(versions = "16+")]
 pub struct NodeEndpoint {
     /// Node id of the broker at this address.
+    #[cfg_attr(doc, doc = "Only in versions 16+.")]
     #[kafka(map_key, entity = "brokerId")]
     pub node_id: i32,
     /// Host name or IP address.
+    #[cfg_attr(doc, doc = "Only in versions 16+.")]
     pub host: KafkaString,
     /// TCP port.
+    #[cfg_attr(doc, doc = "Only in versions 16+.")]
     pub port: i32,
     /// Rack of that broker; null if not set.
+    #[cfg_attr(doc, doc = "Only in versions 16+.")]
     #[kafka(default = null)]
     pub rack: Option<KafkaString>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

@@ -56,6 +56,7 @@ pub struct RequestPartitionSnapshot {
     /// Byte of the snapshot file to read from.
     pub position: i64,
     /// Id of the loading node's metadata log directory; zero if unknown (KIP-853).
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", tagged = 0, ignorable)]
     pub replica_directory_id: Uuid,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -88,6 +89,7 @@ pub struct FetchSnapshotResponse {
     /// Topics with the pieces that were read.
     pub topics: Vec<ResponseTopicSnapshot>,
     /// Addresses of the leaders that `current_leader` names (KIP-853).
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", tagged = 0)]
     pub node_endpoints: Vec<NodeEndpoint>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -164,11 +166,14 @@ pub struct LeaderIdAndEpoch {
 #[kafka(versions = "1+")]
 pub struct NodeEndpoint {
     /// Node id of the leader to fetch the snapshot from.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(map_key, entity = "brokerId")]
     pub node_id: i32,
     /// Host name or IP address.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     pub host: KafkaString,
     /// TCP port.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     pub port: u16,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,

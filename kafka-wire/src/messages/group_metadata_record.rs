@@ -38,6 +38,7 @@ pub struct GroupMetadataValue {
     pub leader: Option<KafkaString>,
     /// Time in milliseconds since 1970 at which the group entered its present state; -1 if unknown.
     /// Expiry of offsets counts from it (KIP-211).
+    #[cfg_attr(doc, doc = "Only in versions 2+.")]
     #[kafka(name = "currentStateTimestamp", versions = "2+", default = -1, ignorable)]
     pub current_state_timestamp: i64,
     /// All members of the group; empty for a group that only keeps offsets.
@@ -56,6 +57,7 @@ pub struct MemberMetadata {
     pub member_id: KafkaString,
     /// Name that keeps the identity of a static member over restarts (KIP-345); null for a dynamic
     /// member.
+    #[cfg_attr(doc, doc = "Only in versions 3+.")]
     #[kafka(name = "groupInstanceId", versions = "3+", default = null, ignorable)]
     pub group_instance_id: Option<KafkaString>,
     /// `client_id` from the header of the member's JoinGroup.
@@ -66,6 +68,7 @@ pub struct MemberMetadata {
     pub client_host: KafkaString,
     /// Milliseconds that the member has to rejoin during a rebalance. Version 0 uses the session
     /// timeout instead.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(name = "rebalanceTimeout", versions = "1+", default = -1, ignorable)]
     pub rebalance_timeout: i32,
     /// Milliseconds without a heartbeat after which the coordinator removes the member.

@@ -17,6 +17,7 @@ pub struct HeartbeatRequest {
     /// Member id from the last JoinGroup.
     pub member_id: KafkaString,
     /// Instance name of a static member (KIP-345); null for a dynamic one.
+    #[cfg_attr(doc, doc = "Only in versions 3+.")]
     #[kafka(versions = "3+", default = null)]
     pub group_instance_id: Option<KafkaString>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -29,6 +30,7 @@ pub struct HeartbeatRequest {
 #[kafka(response, api_key = 12, versions = "0-4", flexible = "4+")]
 pub struct HeartbeatResponse {
     /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", ignorable)]
     pub throttle_time_ms: i32,
     /// REBALANCE_IN_PROGRESS asks the member to send JoinGroup again; 0 if all is well.

@@ -18,16 +18,20 @@ pub struct InitProducerIdRequest {
     pub transaction_timeout_ms: i32,
     /// Id that the producer already has and whose epoch it wants raised (KIP-360); -1 for a new
     /// one.
+    #[cfg_attr(doc, doc = "Only in versions 3+.")]
     #[kafka(versions = "3+", default = -1, entity = "producerId")]
     pub producer_id: i64,
     /// Epoch of `producer_id`; -1 if `producer_id` is -1. A stale epoch is refused as fenced.
+    #[cfg_attr(doc, doc = "Only in versions 3+.")]
     #[kafka(versions = "3+", default = -1)]
     pub producer_epoch: i16,
     /// True to take part in two-phase commit, in which the transaction never times out (KIP-939).
+    #[cfg_attr(doc, doc = "Only in versions 6+.")]
     #[kafka(versions = "6+")]
     pub enable2_pc: bool,
     /// True to keep an open transaction, so that it can be completed after a restart, instead of
     /// aborting it (KIP-939).
+    #[cfg_attr(doc, doc = "Only in versions 6+.")]
     #[kafka(versions = "6+")]
     pub keep_prepared_txn: bool,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -50,9 +54,11 @@ pub struct InitProducerIdResponse {
     /// Epoch to use with `producer_id`. Brokers fence producers with a lower one.
     pub producer_epoch: i16,
     /// Producer id of the transaction that `keep_prepared_txn` kept; -1 if none is open (KIP-939).
+    #[cfg_attr(doc, doc = "Only in versions 6+.")]
     #[kafka(versions = "6+", default = -1, entity = "producerId")]
     pub ongoing_txn_producer_id: i64,
     /// Producer epoch of the transaction that `keep_prepared_txn` kept; -1 if none is open.
+    #[cfg_attr(doc, doc = "Only in versions 6+.")]
     #[kafka(versions = "6+", default = -1)]
     pub ongoing_txn_producer_epoch: i16,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

@@ -18,6 +18,7 @@ pub struct JoinGroupRequest {
     pub session_timeout_ms: i32,
     /// Milliseconds that members have to rejoin in a rebalance. Version 0 has only the session
     /// timeout, which then counts; the field is -1 after decoding it.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", default = -1, ignorable)]
     pub rebalance_timeout_ms: i32,
     /// Id that the coordinator gave to the member. Empty at first. From version 4 on a dynamic
@@ -25,6 +26,7 @@ pub struct JoinGroupRequest {
     pub member_id: KafkaString,
     /// Name of a static member, which may restart within its session without a rebalance (KIP-345);
     /// null for a dynamic member.
+    #[cfg_attr(doc, doc = "Only in versions 5+.")]
     #[kafka(versions = "5+", default = null)]
     pub group_instance_id: Option<KafkaString>,
     /// Kind of group: `consumer` or `connect`, for example. All members must agree.
@@ -33,6 +35,7 @@ pub struct JoinGroupRequest {
     /// that all members support.
     pub protocols: Vec<JoinGroupRequestProtocol>,
     /// Why the member joins, for the coordinator's log (KIP-800); null if not given.
+    #[cfg_attr(doc, doc = "Only in versions 8+.")]
     #[kafka(versions = "8+", default = null, ignorable)]
     pub reason: Option<KafkaString>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -60,6 +63,7 @@ pub struct JoinGroupRequestProtocol {
 #[kafka(response, api_key = 11, versions = "0-9", flexible = "6+")]
 pub struct JoinGroupResponse {
     /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    #[cfg_attr(doc, doc = "Only in versions 2+.")]
     #[kafka(versions = "2+", ignorable)]
     pub throttle_time_ms: i32,
     /// Error of the whole request; 0 for none.
@@ -68,6 +72,7 @@ pub struct JoinGroupResponse {
     #[kafka(default = -1)]
     pub generation_id: i32,
     /// Kind of group (KIP-559); null on error.
+    #[cfg_attr(doc, doc = "Only in versions 7+.")]
     #[kafka(versions = "7+", default = null, ignorable)]
     pub protocol_type: Option<KafkaString>,
     /// Assignment strategy that the coordinator picked; null or empty on error.
@@ -76,6 +81,7 @@ pub struct JoinGroupResponse {
     /// Member id of the leader; empty on error.
     pub leader: KafkaString,
     /// True if the leader must not compute an assignment, because the present one stays (KIP-814).
+    #[cfg_attr(doc, doc = "Only in versions 9+.")]
     #[kafka(versions = "9+")]
     pub skip_assignment: bool,
     /// Member id of the receiver; it is the leader if `leader` has the same id.
@@ -93,6 +99,7 @@ pub struct JoinGroupResponseMember {
     /// Id of the member to assign to.
     pub member_id: KafkaString,
     /// Instance name if the member is static (KIP-345); null otherwise.
+    #[cfg_attr(doc, doc = "Only in versions 5+.")]
     #[kafka(versions = "5+", default = null, ignorable)]
     pub group_instance_id: Option<KafkaString>,
     /// What the member sent for the chosen strategy, unchanged.

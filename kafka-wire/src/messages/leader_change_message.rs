@@ -32,6 +32,7 @@ pub struct Voter {
     /// Node id of the voter.
     pub voter_id: i32,
     /// Id of the voter's metadata log directory; zero if unknown (KIP-853).
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+")]
     pub voter_directory_id: Uuid,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

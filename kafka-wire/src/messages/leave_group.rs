@@ -15,9 +15,11 @@ pub struct LeaveGroupRequest {
     #[kafka(entity = "groupId")]
     pub group_id: KafkaString,
     /// Member that leaves, up to version 2.
+    #[cfg_attr(doc, doc = "Only in versions 0-2.")]
     #[kafka(versions = "0-2")]
     pub member_id: KafkaString,
     /// Members that leave, from version 3 (KIP-345).
+    #[cfg_attr(doc, doc = "Only in versions 3+.")]
     #[kafka(versions = "3+")]
     pub members: Vec<MemberIdentity>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -31,11 +33,14 @@ pub struct LeaveGroupRequest {
 pub struct MemberIdentity {
     /// Id of the leaving member; may be empty for a static member, which its instance id
     /// identifies.
+    #[cfg_attr(doc, doc = "Only in versions 3+.")]
     pub member_id: KafkaString,
     /// Instance id of the leaving member if it is static; null otherwise (KIP-345).
+    #[cfg_attr(doc, doc = "Only in versions 3+.")]
     #[kafka(default = null)]
     pub group_instance_id: Option<KafkaString>,
     /// Why the member leaves, for the broker's log; null if not given (KIP-800).
+    #[cfg_attr(doc, doc = "Only in versions 5+.")]
     #[kafka(versions = "5+", default = null, ignorable)]
     pub reason: Option<KafkaString>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -48,11 +53,13 @@ pub struct MemberIdentity {
 #[kafka(response, api_key = 13, versions = "0-5", flexible = "4+")]
 pub struct LeaveGroupResponse {
     /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", ignorable)]
     pub throttle_time_ms: i32,
     /// Error of the whole request; 0 for none.
     pub error_code: ErrorCode,
     /// One outcome for each member of the request, from version 3.
+    #[cfg_attr(doc, doc = "Only in versions 3+.")]
     #[kafka(versions = "3+")]
     pub members: Vec<MemberResponse>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -65,11 +72,14 @@ pub struct LeaveGroupResponse {
 #[kafka(versions = "3+")]
 pub struct MemberResponse {
     /// Id of the member, as in the request.
+    #[cfg_attr(doc, doc = "Only in versions 3+.")]
     pub member_id: KafkaString,
     /// Instance id of the member, as in the request; null for a dynamic member.
+    #[cfg_attr(doc, doc = "Only in versions 3+.")]
     #[kafka(default = empty)]
     pub group_instance_id: Option<KafkaString>,
     /// Error of this member, such as UNKNOWN_MEMBER_ID; 0 for none.
+    #[cfg_attr(doc, doc = "Only in versions 3+.")]
     pub error_code: ErrorCode,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,

@@ -13,6 +13,7 @@ use crate::{ErrorCode, KafkaMessage, KafkaString, TaggedFields};
 pub struct ListConfigResourcesRequest {
     /// Kinds of resource to list: 2 topic, 4 broker, 8 broker loggers, 16 client metrics, 32 group;
     /// empty for all (KIP-1142).
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+")]
     pub resource_types: Vec<i8>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -41,6 +42,7 @@ pub struct ConfigResource {
     /// Topic name, broker id in decimal, name of a client metrics subscription, or group id.
     pub resource_name: KafkaString,
     /// Kind of the listed resource, numbered as in the request; always 16 in version 0.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", default = 16, ignorable)]
     pub resource_type: i8,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

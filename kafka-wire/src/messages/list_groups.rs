@@ -11,10 +11,12 @@ use crate::{ErrorCode, KafkaMessage, KafkaString, TaggedFields};
 #[kafka(listeners(broker), response = ListGroupsResponse)]
 pub struct ListGroupsRequest {
     /// States of the groups to list, such as `Stable`; empty for all (KIP-518).
+    #[cfg_attr(doc, doc = "Only in versions 4+.")]
     #[kafka(versions = "4+")]
     pub states_filter: Vec<KafkaString>,
     /// Types of the groups to list: `classic`, `consumer`, `share` or `streams`; empty for all
     /// (KIP-848).
+    #[cfg_attr(doc, doc = "Only in versions 5+.")]
     #[kafka(versions = "5+")]
     pub types_filter: Vec<KafkaString>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -27,6 +29,7 @@ pub struct ListGroupsRequest {
 #[kafka(response, api_key = 16, versions = "0-5", flexible = "3+")]
 pub struct ListGroupsResponse {
     /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", ignorable)]
     pub throttle_time_ms: i32,
     /// Error of the whole request; 0 for none.
@@ -48,9 +51,11 @@ pub struct ListedGroup {
     /// commits offsets.
     pub protocol_type: KafkaString,
     /// State of the group, such as `Stable` or `Empty` (KIP-518).
+    #[cfg_attr(doc, doc = "Only in versions 4+.")]
     #[kafka(versions = "4+", ignorable)]
     pub group_state: KafkaString,
     /// Type of the group, such as `classic` or `consumer` (KIP-848).
+    #[cfg_attr(doc, doc = "Only in versions 5+.")]
     #[kafka(versions = "5+", ignorable)]
     pub group_type: KafkaString,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

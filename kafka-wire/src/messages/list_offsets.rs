@@ -16,11 +16,13 @@ pub struct ListOffsetsRequest {
     pub replica_id: i32,
     /// 0 counts all records; 1 ends at the last stable offset, so that open transactions are left
     /// out (KIP-98).
+    #[cfg_attr(doc, doc = "Only in versions 2+.")]
     #[kafka(versions = "2+")]
     pub isolation_level: i8,
     /// Topics with the partitions to look up.
     pub topics: Vec<ListOffsetsTopic>,
     /// Milliseconds to wait for a lookup in remote storage (KIP-1075).
+    #[cfg_attr(doc, doc = "Only in versions 10+.")]
     #[kafka(versions = "10+", ignorable)]
     pub timeout_ms: i32,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -47,6 +49,7 @@ pub struct ListOffsetsPartition {
     /// Partition index.
     pub partition_index: i32,
     /// Leader epoch that the client knows; -1 skips the check for an outdated one (KIP-320).
+    #[cfg_attr(doc, doc = "Only in versions 4+.")]
     #[kafka(versions = "4+", default = -1, ignorable)]
     pub current_leader_epoch: i32,
     /// Time of the first record wanted, in milliseconds since 1970. Or: -1 the end of the log, -2
@@ -64,6 +67,7 @@ pub struct ListOffsetsPartition {
 #[kafka(response, api_key = 2, versions = "1-11", flexible = "6+")]
 pub struct ListOffsetsResponse {
     /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    #[cfg_attr(doc, doc = "Only in versions 2+.")]
     #[kafka(versions = "2+", ignorable)]
     pub throttle_time_ms: i32,
     /// Topics with the offsets that were found.
@@ -101,6 +105,7 @@ pub struct ListOffsetsPartitionResponse {
     #[kafka(versions = "1+", default = -1)]
     pub offset: i64,
     /// Leader epoch of the record that was found; -1 if unknown.
+    #[cfg_attr(doc, doc = "Only in versions 4+.")]
     #[kafka(versions = "4+", default = -1)]
     pub leader_epoch: i32,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

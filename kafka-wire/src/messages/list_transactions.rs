@@ -18,10 +18,12 @@ pub struct ListTransactionsRequest {
     pub producer_id_filters: Vec<i64>,
     /// Lists only transactions open for longer than this many milliseconds; below 0 for all
     /// (KIP-994).
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", default = -1)]
     pub duration_filter: i64,
     /// Regular expression (RE2) that transactional ids must match; null or empty for all
     /// (KIP-1152).
+    #[cfg_attr(doc, doc = "Only in versions 2+.")]
     #[kafka(versions = "2+", default = null)]
     pub transactional_id_pattern: Option<KafkaString>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

@@ -18,13 +18,16 @@ pub struct MetadataRequest {
     pub topics: Option<Vec<MetadataRequestTopic>>,
     /// True to let the broker create missing topics, if its config `auto.create.topics.enable`
     /// allows it.
+    #[cfg_attr(doc, doc = "Only in versions 4+.")]
     #[kafka(versions = "4+", default = true)]
     pub allow_auto_topic_creation: bool,
     /// True to learn what the caller may do with the cluster (KIP-430); DescribeCluster has
     /// replaced it.
+    #[cfg_attr(doc, doc = "Only in versions 8-10.")]
     #[kafka(versions = "8-10")]
     pub include_cluster_authorized_operations: bool,
     /// True to learn what the caller may do with each topic (KIP-430).
+    #[cfg_attr(doc, doc = "Only in versions 8+.")]
     #[kafka(versions = "8+")]
     pub include_topic_authorized_operations: bool,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -36,6 +39,7 @@ pub struct MetadataRequest {
 #[kafka(std_traits)]
 pub struct MetadataRequestTopic {
     /// Id of the topic to describe (KIP-516); zero if it is given by name.
+    #[cfg_attr(doc, doc = "Only in versions 10+.")]
     #[kafka(versions = "10+", ignorable)]
     pub topic_id: Uuid,
     /// Name of the topic to describe; null if it is given by id.
@@ -51,25 +55,30 @@ pub struct MetadataRequestTopic {
 #[kafka(response, api_key = 3, versions = "0-13", flexible = "9+")]
 pub struct MetadataResponse {
     /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    #[cfg_attr(doc, doc = "Only in versions 3+.")]
     #[kafka(versions = "3+", ignorable)]
     pub throttle_time_ms: i32,
     /// Brokers that are alive.
     pub brokers: Vec<MetadataResponseBroker>,
     /// Cluster that the broker belongs to; null if unknown (KIP-78).
+    #[cfg_attr(doc, doc = "Only in versions 2+.")]
     #[kafka(versions = "2+", default = null, ignorable)]
     pub cluster_id: Option<KafkaString>,
     /// Node id of the controller; -1 if unknown. In KRaft it is any live broker, which forwards
     /// requests to the controller.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", default = -1, ignorable, entity = "brokerId")]
     pub controller_id: i32,
     /// Requested topics.
     pub topics: Vec<MetadataResponseTopic>,
     /// Bit n is set if the caller may perform ACL operation n on the cluster; -2147483648 if not
     /// requested (KIP-430).
+    #[cfg_attr(doc, doc = "Only in versions 8-10.")]
     #[kafka(versions = "8-10", default = -2147483648)]
     pub cluster_authorized_operations: i32,
     /// Error of the whole request; after REBOOTSTRAP_REQUIRED, the client starts again with its
     /// bootstrap servers (KIP-1102).
+    #[cfg_attr(doc, doc = "Only in versions 13+.")]
     #[kafka(versions = "13+", ignorable)]
     pub error_code: ErrorCode,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -88,6 +97,7 @@ pub struct MetadataResponseBroker {
     /// TCP port of the broker on that listener.
     pub port: i32,
     /// The broker's rack (its config `broker.rack`); null if not set (KIP-36).
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", default = null, ignorable)]
     pub rack: Option<KafkaString>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -105,15 +115,18 @@ pub struct MetadataResponseTopic {
     #[kafka(nullable = "12+", default = empty, map_key, entity = "topicName")]
     pub name: Option<KafkaString>,
     /// Topic id (KIP-516); zero if unknown.
+    #[cfg_attr(doc, doc = "Only in versions 10+.")]
     #[kafka(versions = "10+", ignorable)]
     pub topic_id: Uuid,
     /// True for Kafka's internal topics, such as `__transaction_state`.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", ignorable)]
     pub is_internal: bool,
     /// Partitions of the topic with their leaders.
     pub partitions: Vec<MetadataResponsePartition>,
     /// Bit n is set if the caller may perform ACL operation n on the topic; -2147483648 if not
     /// requested (KIP-430).
+    #[cfg_attr(doc, doc = "Only in versions 8+.")]
     #[kafka(versions = "8+", default = -2147483648)]
     pub topic_authorized_operations: i32,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -132,6 +145,7 @@ pub struct MetadataResponsePartition {
     #[kafka(entity = "brokerId")]
     pub leader_id: i32,
     /// Epoch of the leader, raised with each election; -1 if unknown (KIP-320).
+    #[cfg_attr(doc, doc = "Only in versions 7+.")]
     #[kafka(versions = "7+", default = -1, ignorable)]
     pub leader_epoch: i32,
     /// Node ids of the partition's replicas, the preferred leader first.
@@ -141,6 +155,7 @@ pub struct MetadataResponsePartition {
     #[kafka(entity = "brokerId")]
     pub isr_nodes: Vec<i32>,
     /// Node ids of the replicas whose broker or log directory is offline (KIP-112).
+    #[cfg_attr(doc, doc = "Only in versions 5+.")]
     #[kafka(versions = "5+", ignorable, entity = "brokerId")]
     pub offline_replicas: Vec<i32>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

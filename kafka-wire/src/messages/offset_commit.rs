@@ -24,10 +24,12 @@ pub struct OffsetCommitRequest {
     #[kafka(versions = "1+", ignorable)]
     pub member_id: KafkaString,
     /// Instance id of a static member that commits; null otherwise (KIP-345).
+    #[cfg_attr(doc, doc = "Only in versions 7+.")]
     #[kafka(versions = "7+", default = null)]
     pub group_instance_id: Option<KafkaString>,
     /// Milliseconds to keep the offsets; -1 for the broker's setting, which alone counts from
     /// version 5 (KIP-211).
+    #[cfg_attr(doc, doc = "Only in versions 2-4.")]
     #[kafka(versions = "2-4", default = -1, ignorable)]
     pub retention_time_ms: i64,
     /// Topics with the offsets to commit.
@@ -41,9 +43,11 @@ pub struct OffsetCommitRequest {
 #[kafka(std_traits)]
 pub struct OffsetCommitRequestTopic {
     /// Topic name.
+    #[cfg_attr(doc, doc = "Only in versions 2-9.")]
     #[kafka(versions = "0-9", ignorable, entity = "topicName")]
     pub name: KafkaString,
     /// Topic id (KIP-516).
+    #[cfg_attr(doc, doc = "Only in versions 10+.")]
     #[kafka(versions = "10+", ignorable)]
     pub topic_id: Uuid,
     /// Partitions with the offsets to commit.
@@ -61,6 +65,7 @@ pub struct OffsetCommitRequestPartition {
     /// Offset of the next record to read: one past the last processed.
     pub committed_offset: i64,
     /// Leader epoch of the last record processed; -1 if unknown (KIP-320).
+    #[cfg_attr(doc, doc = "Only in versions 6+.")]
     #[kafka(versions = "6+", default = -1, ignorable)]
     pub committed_leader_epoch: i32,
     /// Any text to store with the offset; null counts as empty.
@@ -76,6 +81,7 @@ pub struct OffsetCommitRequestPartition {
 #[kafka(response, api_key = 8, versions = "2-10", flexible = "8+")]
 pub struct OffsetCommitResponse {
     /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    #[cfg_attr(doc, doc = "Only in versions 3+.")]
     #[kafka(versions = "3+", ignorable)]
     pub throttle_time_ms: i32,
     /// Outcome for each topic of the commit.
@@ -89,9 +95,11 @@ pub struct OffsetCommitResponse {
 #[kafka(std_traits)]
 pub struct OffsetCommitResponseTopic {
     /// Topic name.
+    #[cfg_attr(doc, doc = "Only in versions 2-9.")]
     #[kafka(versions = "0-9", ignorable, entity = "topicName")]
     pub name: KafkaString,
     /// Topic id (KIP-516).
+    #[cfg_attr(doc, doc = "Only in versions 10+.")]
     #[kafka(versions = "10+", ignorable)]
     pub topic_id: Uuid,
     /// Outcome for each offset of the topic.

@@ -31,6 +31,7 @@ pub struct OffsetCommitValue {
     #[kafka(name = "offset")]
     pub offset: i64,
     /// Leader epoch of the last record that was read; -1 if unknown (KIP-320).
+    #[cfg_attr(doc, doc = "Only in versions 3+.")]
     #[kafka(name = "leaderEpoch", versions = "3+", default = -1, ignorable)]
     pub leader_epoch: i32,
     /// Text that the client gave with the offset; empty if none.
@@ -41,9 +42,11 @@ pub struct OffsetCommitValue {
     pub commit_timestamp: i64,
     /// When the offset expires, in milliseconds since 1970; -1 for the broker's setting. Only
     /// version 1 has it (KIP-211).
+    #[cfg_attr(doc, doc = "Only in version 1.")]
     #[kafka(name = "expireTimestamp", versions = "1", default = -1, ignorable)]
     pub expire_timestamp: i64,
     /// Id of the topic at the time of the commit (KIP-516); zero if unknown.
+    #[cfg_attr(doc, doc = "Only in versions 4+.")]
     #[kafka(name = "topicId", versions = "4+", tagged = 0, ignorable)]
     pub topic_id: Uuid,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

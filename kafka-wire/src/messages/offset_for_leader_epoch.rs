@@ -14,6 +14,7 @@ use crate::{ErrorCode, KafkaMessage, KafkaString, TaggedFields};
 pub struct OffsetForLeaderEpochRequest {
     /// Node id of the follower that sends the request; -1 from a consumer, -2 from a tool that may
     /// read past the high watermark.
+    #[cfg_attr(doc, doc = "Only in versions 3+.")]
     #[kafka(versions = "3+", default = -2, ignorable, entity = "brokerId")]
     pub replica_id: i32,
     /// Topics with the partitions to check.

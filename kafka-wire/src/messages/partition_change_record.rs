@@ -39,13 +39,16 @@ pub struct PartitionChangeRecord {
     #[kafka(tagged = 5, default = -1)]
     pub leader_recovery_state: i8,
     /// Log directory of each replica, in the order of the replicas (KIP-858); null if unchanged.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", tagged = 8, default = null)]
     pub directories: Option<Vec<Uuid>>,
     /// Replicas outside the ISR that may lead without loss of committed records (KIP-966); null if
     /// unchanged.
+    #[cfg_attr(doc, doc = "Only in versions 2+.")]
     #[kafka(versions = "2+", tagged = 6, default = null, entity = "brokerId")]
     pub eligible_leader_replicas: Option<Vec<i32>>,
     /// Last eligible replicas, kept for an unclean recovery (KIP-966); null if unchanged.
+    #[cfg_attr(doc, doc = "Only in versions 2+.")]
     #[kafka(versions = "2+", tagged = 7, default = null, entity = "brokerId")]
     pub last_known_elr: Option<Vec<i32>>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

@@ -43,13 +43,16 @@ pub struct PartitionRecord {
     pub partition_epoch: i32,
     /// Log directory of each replica, in the order of `replicas` (KIP-858). UUIDs 0, 1 and 2 stand
     /// for an unknown, an unassigned and a lost directory.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+")]
     pub directories: Vec<Uuid>,
     /// Replicas outside the ISR that may lead without loss of committed records (KIP-966); null for
     /// none.
+    #[cfg_attr(doc, doc = "Only in versions 2+.")]
     #[kafka(versions = "2+", tagged = 1, default = null, entity = "brokerId")]
     pub eligible_leader_replicas: Option<Vec<i32>>,
     /// Last eligible replicas, kept for an unclean recovery (KIP-966); null for none.
+    #[cfg_attr(doc, doc = "Only in versions 2+.")]
     #[kafka(versions = "2+", tagged = 2, default = null, entity = "brokerId")]
     pub last_known_elr: Option<Vec<i32>>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

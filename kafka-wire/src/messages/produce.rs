@@ -31,9 +31,11 @@ pub struct ProduceRequest {
 #[kafka(std_traits)]
 pub struct TopicProduceData {
     /// Name of the topic to write to; version 13 and later have the topic id.
+    #[cfg_attr(doc, doc = "Only in versions 3-12.")]
     #[kafka(versions = "0-12", ignorable, map_key, entity = "topicName")]
     pub name: KafkaString,
     /// Id of the topic to write to (KIP-516). An unknown one is refused with UNKNOWN_TOPIC_ID.
+    #[cfg_attr(doc, doc = "Only in versions 13+.")]
     #[kafka(versions = "13+", ignorable, map_key)]
     pub topic_id: Uuid,
     /// Batches, one for each partition.
@@ -66,6 +68,7 @@ pub struct ProduceResponse {
     pub throttle_time_ms: i32,
     /// Addresses of the brokers that `current_leader` names (KIP-951); empty if no leader has
     /// moved.
+    #[cfg_attr(doc, doc = "Only in versions 10+.")]
     #[kafka(versions = "10+", tagged = 0)]
     pub node_endpoints: Vec<NodeEndpoint>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -77,9 +80,11 @@ pub struct ProduceResponse {
 #[kafka(std_traits)]
 pub struct TopicProduceResponse {
     /// Name of the topic written to; version 13 and later have the topic id.
+    #[cfg_attr(doc, doc = "Only in versions 3-12.")]
     #[kafka(versions = "0-12", ignorable, map_key, entity = "topicName")]
     pub name: KafkaString,
     /// Id of the topic written to (KIP-516).
+    #[cfg_attr(doc, doc = "Only in versions 13+.")]
     #[kafka(versions = "13+", ignorable, map_key)]
     pub topic_id: Uuid,
     /// Results, one for each batch.
@@ -105,17 +110,21 @@ pub struct PartitionProduceResponse {
     pub log_append_time_ms: i64,
     /// Log start offset of the partition; an idempotent producer uses it to distinguish expired
     /// batches from lost ones. -1 if unknown.
+    #[cfg_attr(doc, doc = "Only in versions 5+.")]
     #[kafka(versions = "5+", default = -1, ignorable)]
     pub log_start_offset: i64,
     /// Records because of which the whole batch was refused (KIP-467); empty if no individual
     /// record was the cause.
+    #[cfg_attr(doc, doc = "Only in versions 8+.")]
     #[kafka(versions = "8+", ignorable)]
     pub record_errors: Vec<BatchIndexAndErrorMessage>,
     /// Why the batch was rejected (KIP-467); null if there is nothing to add to the error code.
+    #[cfg_attr(doc, doc = "Only in versions 8+.")]
     #[kafka(versions = "8+", default = null, ignorable)]
     pub error_message: Option<KafkaString>,
     /// New leader of the partition when the error is NOT_LEADER_OR_FOLLOWER (KIP-951); -1 in both
     /// fields otherwise.
+    #[cfg_attr(doc, doc = "Only in versions 10+.")]
     #[kafka(versions = "10+", tagged = 0)]
     pub current_leader: LeaderIdAndEpoch,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -128,8 +137,10 @@ pub struct PartitionProduceResponse {
 #[kafka(versions = "8+")]
 pub struct BatchIndexAndErrorMessage {
     /// Position of the record in the batch, from 0.
+    #[cfg_attr(doc, doc = "Only in versions 8+.")]
     pub batch_index: i32,
     /// Why this record was rejected; null if the message for the partition explains it.
+    #[cfg_attr(doc, doc = "Only in versions 8+.")]
     #[kafka(default = null)]
     pub batch_index_error_message: Option<KafkaString>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -142,9 +153,11 @@ pub struct BatchIndexAndErrorMessage {
 #[kafka(versions = "10+")]
 pub struct LeaderIdAndEpoch {
     /// Node id of the new leader; -1 if unknown.
+    #[cfg_attr(doc, doc = "Only in versions 10+.")]
     #[kafka(default = -1, entity = "brokerId")]
     pub leader_id: i32,
     /// Epoch of the new leadership; -1 if unknown.
+    #[cfg_attr(doc, doc = "Only in versions 10+.")]
     #[kafka(default = -1)]
     pub leader_epoch: i32,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -157,13 +170,17 @@ pub struct LeaderIdAndEpoch {
 #[kafka(versions = "10+")]
 pub struct NodeEndpoint {
     /// Node id of the broker.
+    #[cfg_attr(doc, doc = "Only in versions 10+.")]
     #[kafka(map_key, entity = "brokerId")]
     pub node_id: i32,
     /// Host name or IP address.
+    #[cfg_attr(doc, doc = "Only in versions 10+.")]
     pub host: KafkaString,
     /// TCP port.
+    #[cfg_attr(doc, doc = "Only in versions 10+.")]
     pub port: i32,
     /// Rack of the broker; null if it is configured without one.
+    #[cfg_attr(doc, doc = "Only in versions 10+.")]
     #[kafka(default = null)]
     pub rack: Option<KafkaString>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

@@ -14,6 +14,7 @@ use crate::{KafkaMessage, KafkaString, TaggedFields};
 #[kafka(data, versions = "0-1", flexible = "0+")]
 pub struct QuorumStateData {
     /// Cluster id; may be empty.
+    #[cfg_attr(doc, doc = "Only in version 0.")]
     #[kafka(versions = "0")]
     pub cluster_id: KafkaString,
     /// Node id of the leader in `leader_epoch`; -1 if unknown.
@@ -26,12 +27,15 @@ pub struct QuorumStateData {
     #[kafka(default = -1)]
     pub voted_id: i32,
     /// Id of the log directory of the candidate that got the vote (KIP-853); zero UUID if unknown.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+")]
     pub voted_directory_id: Uuid,
     /// Not used; Kafka 4 writes 0.
+    #[cfg_attr(doc, doc = "Only in version 0.")]
     #[kafka(versions = "0")]
     pub applied_offset: i64,
     /// Voters as configured; null if unknown. Version 1 leaves them to VotersRecord in the log.
+    #[cfg_attr(doc, doc = "Only in version 0.")]
     #[kafka(versions = "0", default = empty)]
     pub current_voters: Option<Vec<Voter>>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -44,6 +48,7 @@ pub struct QuorumStateData {
 #[kafka(versions = "0")]
 pub struct Voter {
     /// Node id of the configured voter.
+    #[cfg_attr(doc, doc = "Only in version 0.")]
     pub voter_id: i32,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,

@@ -88,6 +88,7 @@ pub struct PartitionResult {
     pub start_offset: i64,
     /// Offsets from `start_offset` on that are already acknowledged or archived, to compute the lag
     /// (KIP-1226); -1 if unknown.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", default = -1, ignorable)]
     pub delivery_complete_count: i32,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

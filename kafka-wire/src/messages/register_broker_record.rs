@@ -17,6 +17,7 @@ pub struct RegisterBrokerRecord {
     pub broker_id: i32,
     /// True for a ZooKeeper broker during the migration to KRaft (KIP-866); always false since
     /// Kafka 4.0.
+    #[cfg_attr(doc, doc = "Only in versions 2+.")]
     #[kafka(versions = "2+")]
     pub is_migrating_zk_broker: bool,
     /// Random id of the broker process, new at each start.
@@ -35,13 +36,16 @@ pub struct RegisterBrokerRecord {
     #[kafka(default = true)]
     pub fenced: bool,
     /// True while the broker hands over its leaderships before it stops (KIP-841).
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+")]
     pub in_controlled_shutdown: bool,
     /// Ids of the log directories that are online (KIP-858).
+    #[cfg_attr(doc, doc = "Only in versions 3+.")]
     #[kafka(versions = "3+", tagged = 0)]
     pub log_dirs: Vec<Uuid>,
     /// Ids of the log directories that get no new replicas (KIP-1066); null until the broker
     /// reports them.
+    #[cfg_attr(doc, doc = "Only in versions 4+.")]
     #[kafka(versions = "4+", tagged = 1, default = null)]
     pub cordoned_log_dirs: Option<Vec<Uuid>>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

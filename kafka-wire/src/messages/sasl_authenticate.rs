@@ -30,6 +30,7 @@ pub struct SaslAuthenticateResponse {
     pub auth_bytes: SecretBytes,
     /// Milliseconds after which the client must authenticate again on this connection (KIP-368); 0
     /// for never.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", ignorable)]
     pub session_lifetime_ms: i64,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

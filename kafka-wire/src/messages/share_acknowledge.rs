@@ -24,6 +24,7 @@ pub struct ShareAcknowledgeRequest {
     /// allowed: only ShareFetch opens one.
     pub share_session_epoch: i32,
     /// True if a batch contains acknowledge type 4, which extends the lock (KIP-1222).
+    #[cfg_attr(doc, doc = "Only in versions 2+.")]
     #[kafka(versions = "2+")]
     pub is_renew_ack: bool,
     /// Topics with acknowledgements; empty if there are none.
@@ -87,6 +88,7 @@ pub struct ShareAcknowledgeResponse {
     pub error_message: Option<KafkaString>,
     /// Milliseconds for which acquired records stay locked for the member; renewed locks start from
     /// it again.
+    #[cfg_attr(doc, doc = "Only in versions 2+.")]
     #[kafka(versions = "2+", ignorable)]
     pub acquisition_lock_timeout_ms: i32,
     /// Outcome of the acknowledgements by topic.

@@ -37,10 +37,12 @@ pub struct ShareFetchRequest {
     #[kafka(versions = "1+")]
     pub batch_size: i32,
     /// 0 acquires whole batches, 1 never more than `max_records` (KIP-1206).
+    #[cfg_attr(doc, doc = "Only in versions 2+.")]
     #[kafka(versions = "2+", ignorable)]
     pub share_acquire_mode: i8,
     /// True if an acknowledgement has type 4, which extends the lock (KIP-1222). Such a request
     /// fetches nothing.
+    #[cfg_attr(doc, doc = "Only in versions 2+.")]
     #[kafka(versions = "2+")]
     pub is_renew_ack: bool,
     /// Partitions to add to the session or to acknowledge. Partitions of the session need not be
@@ -73,6 +75,7 @@ pub struct FetchPartition {
     #[kafka(map_key)]
     pub partition_index: i32,
     /// Most bytes from this partition. Only in version 0, which Kafka 4.1 removed.
+    #[cfg_attr(doc, doc = "In no valid version.")]
     #[kafka(versions = "0")]
     pub partition_max_bytes: i32,
     /// Acknowledgements for records from earlier responses, in ascending order; may be empty.

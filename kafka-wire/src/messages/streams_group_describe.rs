@@ -17,6 +17,7 @@ pub struct StreamsGroupDescribeRequest {
     /// True to fill `authorized_operations`.
     pub include_authorized_operations: bool,
     /// True to fill `topology_description`, the full graph of nodes (KIP-1331).
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+")]
     pub include_topology_description: bool,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -65,14 +66,17 @@ pub struct DescribedGroup {
     #[kafka(default = -2147483648)]
     pub authorized_operations: i32,
     /// Full graph of the topology (KIP-1331); null unless `topology_description_status` is 3.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", default = null)]
     pub topology_description: Option<TopologyDescription>,
     /// What became of the topology description: 0 not requested, 1 none stored, 2 the broker failed
     /// to read it, 3 returned.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+")]
     pub topology_description_status: i8,
     /// Task assignor that the next computation will use; the present assignment may come from
     /// another (KIP-1357). Null on error.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", default = null, ignorable)]
     pub assignor_name: Option<KafkaString>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -242,8 +246,10 @@ pub struct TaskIds {
 #[kafka(versions = "1+")]
 pub struct TopologyDescription {
     /// Subtopologies with their nodes.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     pub subtopologies: Vec<TopologyDescriptionSubtopology>,
     /// Global stores, of which each process keeps a full copy.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     pub global_stores: Vec<TopologyDescriptionGlobalStore>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,
@@ -255,8 +261,10 @@ pub struct TopologyDescription {
 #[kafka(versions = "1+")]
 pub struct TopologyDescriptionSubtopology {
     /// Id of the subtopology, unique in the topology.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     pub subtopology_id: KafkaString,
     /// Sources, processors and sinks of the subtopology.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     pub nodes: Vec<TopologyDescriptionNode>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,
@@ -268,18 +276,24 @@ pub struct TopologyDescriptionSubtopology {
 #[kafka(versions = "1+")]
 pub struct TopologyDescriptionNode {
     /// Name of the node, such as `KSTREAM-FILTER-0000000003`.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     pub name: KafkaString,
     /// Kind of node: 1 source, 2 processor, 3 sink.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     pub node_type: i8,
     /// Topics that a source reads; empty for other nodes, or if a pattern selects them.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(entity = "topicName")]
     pub source_topics: Vec<KafkaString>,
     /// Topic that a sink writes; null for other nodes, or if the topic is chosen for each record.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(default = null, entity = "topicName")]
     pub sink_topic: Option<KafkaString>,
     /// State stores that a processor uses; empty for other nodes.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     pub stores: Vec<KafkaString>,
     /// Names of the nodes that get this node's output.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     pub successors: Vec<KafkaString>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,
@@ -291,8 +305,10 @@ pub struct TopologyDescriptionNode {
 #[kafka(versions = "1+")]
 pub struct TopologyDescriptionGlobalStore {
     /// Source that reads the topic of the store.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     pub source: TopologyDescriptionNode,
     /// Processor that puts the records into the store.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     pub processor: TopologyDescriptionNode,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,

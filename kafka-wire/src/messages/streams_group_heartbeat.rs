@@ -208,12 +208,14 @@ pub struct StreamsGroupHeartbeatResponse {
     /// Milliseconds until the member should send its next heartbeat.
     pub heartbeat_interval_ms: i32,
     /// Only in version 0: see `acceptable_recovery_lag`, which replaces it.
+    #[cfg_attr(doc, doc = "Only in version 0.")]
     #[kafka(versions = "0")]
     pub acceptable_recovery_lag_legacy: i32,
     /// Milliseconds between two reports of `task_offsets`.
     pub task_offset_interval_ms: i32,
     /// Changelog records that a task may lag and still count as caught up; -1 if the broker does
     /// not support it.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", default = -1, ignorable)]
     pub acceptable_recovery_lag: i64,
     /// Conditions that keep the group from working; null or empty for none.
@@ -230,6 +232,7 @@ pub struct StreamsGroupHeartbeatResponse {
     pub warmup_tasks: Option<Vec<ResponseTaskIds>>,
     /// True if the broker wants a StreamsGroupTopologyDescriptionUpdate from this member
     /// (KIP-1331).
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+")]
     pub topology_description_required: bool,
     /// Epoch of the endpoint information of the group, to repeat in the next request.

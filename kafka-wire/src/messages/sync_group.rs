@@ -19,14 +19,17 @@ pub struct SyncGroupRequest {
     /// Member id from JoinGroup.
     pub member_id: KafkaString,
     /// Instance name of a static member (KIP-345); null for a dynamic one.
+    #[cfg_attr(doc, doc = "Only in versions 3+.")]
     #[kafka(versions = "3+", default = null)]
     pub group_instance_id: Option<KafkaString>,
     /// Kind of group from JoinGroup (KIP-559). Brokers require it from version 5 on and reject
     /// null.
+    #[cfg_attr(doc, doc = "Only in versions 5+.")]
     #[kafka(versions = "5+", default = null, ignorable)]
     pub protocol_type: Option<KafkaString>,
     /// Assignment strategy from JoinGroup (KIP-559). Brokers require it from version 5 on and
     /// reject null.
+    #[cfg_attr(doc, doc = "Only in versions 5+.")]
     #[kafka(versions = "5+", default = null, ignorable)]
     pub protocol_name: Option<KafkaString>,
     /// Assignments of all members, from the leader; empty from everybody else.
@@ -54,14 +57,17 @@ pub struct SyncGroupRequestAssignment {
 #[kafka(response, api_key = 14, versions = "0-5", flexible = "4+")]
 pub struct SyncGroupResponse {
     /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", ignorable)]
     pub throttle_time_ms: i32,
     /// REBALANCE_IN_PROGRESS asks the member to join again; 0 for none.
     pub error_code: ErrorCode,
     /// Kind of group (KIP-559); null on error.
+    #[cfg_attr(doc, doc = "Only in versions 5+.")]
     #[kafka(versions = "5+", default = null, ignorable)]
     pub protocol_type: Option<KafkaString>,
     /// Assignment strategy of this generation (KIP-559); null on error.
+    #[cfg_attr(doc, doc = "Only in versions 5+.")]
     #[kafka(versions = "5+", default = null, ignorable)]
     pub protocol_name: Option<KafkaString>,
     /// Assignment of the member as the leader sent it; empty on error or if the leader left the

@@ -27,15 +27,18 @@ pub struct TransactionLogValue {
     pub producer_id: i64,
     /// Producer id of the last completed transaction, kept to recognize a retry (KIP-890); -1 for
     /// none.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", tagged = 0, default = -1)]
     pub previous_producer_id: i64,
     /// Newer producer id that the producer was given for its next transaction (KIP-890); -1 for
     /// none.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", tagged = 1, default = -1)]
     pub next_producer_id: i64,
     /// Epoch of `producer_id`.
     pub producer_epoch: i16,
     /// Epoch of `next_producer_id` (KIP-890); -1 for none.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", tagged = 3, default = -1)]
     pub next_producer_epoch: i16,
     /// Milliseconds after which the coordinator aborts the transaction.
@@ -52,6 +55,7 @@ pub struct TransactionLogValue {
     pub transaction_start_timestamp_ms: i64,
     /// Level of `transaction.version` that the producer uses; 2 raises its epoch with each
     /// transaction (KIP-890).
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", tagged = 2)]
     pub client_transaction_version: i16,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

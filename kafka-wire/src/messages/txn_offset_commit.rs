@@ -26,12 +26,15 @@ pub struct TxnOffsetCommitRequest {
     pub producer_epoch: i16,
     /// Generation or member epoch of the consumer, by which zombies are fenced (KIP-447); -1 to
     /// skip the check.
+    #[cfg_attr(doc, doc = "Only in versions 3+.")]
     #[kafka(versions = "3+", default = -1)]
     pub generation_id_or_member_epoch: i32,
     /// Member id of the consumer; empty to skip the check (KIP-447).
+    #[cfg_attr(doc, doc = "Only in versions 3+.")]
     #[kafka(versions = "3+")]
     pub member_id: KafkaString,
     /// Instance name of the consumer if it is a static member (KIP-345); null otherwise.
+    #[cfg_attr(doc, doc = "Only in versions 3+.")]
     #[kafka(versions = "3+", default = null)]
     pub group_instance_id: Option<KafkaString>,
     /// Topics whose offsets are committed.
@@ -45,9 +48,11 @@ pub struct TxnOffsetCommitRequest {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct TxnOffsetCommitRequestTopic {
     /// Name of the committed topic; version 6 and later have the topic id.
+    #[cfg_attr(doc, doc = "Only in versions 0-5.")]
     #[kafka(versions = "0-5", ignorable, entity = "topicName")]
     pub name: KafkaString,
     /// Id of the committed topic (KIP-1319).
+    #[cfg_attr(doc, doc = "Only in versions 6+.")]
     #[kafka(versions = "6+", ignorable)]
     pub topic_id: Uuid,
     /// Offsets, one for each partition.
@@ -65,6 +70,7 @@ pub struct TxnOffsetCommitRequestPartition {
     /// Offset of the next record to consume.
     pub committed_offset: i64,
     /// Leader epoch of the last consumed record, to detect truncation (KIP-320); -1 if unknown.
+    #[cfg_attr(doc, doc = "Only in versions 2+.")]
     #[kafka(versions = "2+", default = -1, ignorable)]
     pub committed_leader_epoch: i32,
     /// Text that the client stores with the offset; null for none.
@@ -92,9 +98,11 @@ pub struct TxnOffsetCommitResponse {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct TxnOffsetCommitResponseTopic {
     /// Name of the topic of the results; version 6 and later have the topic id.
+    #[cfg_attr(doc, doc = "Only in versions 0-5.")]
     #[kafka(versions = "0-5", ignorable, entity = "topicName")]
     pub name: KafkaString,
     /// Id of the topic of the results (KIP-1319).
+    #[cfg_attr(doc, doc = "Only in versions 6+.")]
     #[kafka(versions = "6+", ignorable)]
     pub topic_id: Uuid,
     /// Results, one for each partition.

@@ -17,6 +17,7 @@ pub struct UpdateFeaturesRequest {
     /// Features to change, each at most once.
     pub feature_updates: Vec<FeatureUpdateKey>,
     /// True to check the changes without applying them (KIP-778).
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+")]
     pub validate_only: bool,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -33,9 +34,11 @@ pub struct FeatureUpdateKey {
     /// Level to set; below 1 to disable the feature.
     pub max_version_level: i16,
     /// True if the level may fall. Version 1 has `upgrade_type` instead.
+    #[cfg_attr(doc, doc = "Only in version 0.")]
     #[kafka(versions = "0")]
     pub allow_downgrade: bool,
     /// Direction allowed: 1 raise, 2 lower if no metadata is lost, 3 lower in any case (KIP-778).
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", default = 1)]
     pub upgrade_type: i8,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -55,6 +58,7 @@ pub struct UpdateFeaturesResponse {
     #[kafka(default = empty)]
     pub error_message: Option<KafkaString>,
     /// Results, one for each feature; replaced by the common error in version 2.
+    #[cfg_attr(doc, doc = "Only in versions 0-1.")]
     #[kafka(versions = "0-1", ignorable)]
     pub results: Vec<UpdatableFeatureResult>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -67,11 +71,14 @@ pub struct UpdateFeaturesResponse {
 #[kafka(versions = "0-1")]
 pub struct UpdatableFeatureResult {
     /// Feature name from the request.
+    #[cfg_attr(doc, doc = "Only in versions 0-1.")]
     #[kafka(map_key)]
     pub feature: KafkaString,
     /// Error of this feature; INVALID_UPDATE_VERSION if the level is not supported, 0 for none.
+    #[cfg_attr(doc, doc = "Only in versions 0-1.")]
     pub error_code: ErrorCode,
     /// Explanation of the error for people; null if there is none.
+    #[cfg_attr(doc, doc = "Only in versions 0-1.")]
     #[kafka(default = empty)]
     pub error_message: Option<KafkaString>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

@@ -19,6 +19,7 @@ pub struct VoteRequest {
     #[kafka(default = null)]
     pub cluster_id: Option<KafkaString>,
     /// Node id of the voter that receives the request; -1 in version 0.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", default = -1, ignorable, entity = "brokerId")]
     pub voter_id: i32,
     /// The one topic `__cluster_metadata`.
@@ -55,10 +56,12 @@ pub struct RequestPartitionData {
     pub replica_id: i32,
     /// Id of the log directory of the replica that wants to become leader (KIP-853); zero UUID if
     /// unknown.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", ignorable)]
     pub replica_directory_id: Uuid,
     /// Id of the log directory of the voter that receives the request (KIP-853); zero UUID if
     /// unknown.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", ignorable)]
     pub voter_directory_id: Uuid,
     /// Epoch of the last record in the replica's log. Voters reject a candidate whose log is behind
@@ -69,6 +72,7 @@ pub struct RequestPartitionData {
     pub last_offset: i64,
     /// True to ask only whether the voter would grant its vote, without any change of state
     /// (KIP-996).
+    #[cfg_attr(doc, doc = "Only in versions 2+.")]
     #[kafka(versions = "2+")]
     pub pre_vote: bool,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -85,6 +89,7 @@ pub struct VoteResponse {
     /// Votes by topic.
     pub topics: Vec<ResponseTopicData>,
     /// Address of the leader named in `partitions` (KIP-853); empty if it is unknown.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", tagged = 0)]
     pub node_endpoints: Vec<NodeEndpoint>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -132,11 +137,14 @@ pub struct ResponsePartitionData {
 #[kafka(versions = "1+")]
 pub struct NodeEndpoint {
     /// Node id of the leader at this address.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(map_key, entity = "brokerId")]
     pub node_id: i32,
     /// Host name or IP address.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     pub host: KafkaString,
     /// TCP port.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     pub port: u16,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,

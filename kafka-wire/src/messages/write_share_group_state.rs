@@ -47,6 +47,7 @@ pub struct PartitionData {
     pub start_offset: i64,
     /// Offsets from the start offset on that are already acknowledged or archived (KIP-1226); -1 if
     /// unknown.
+    #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", default = -1, ignorable)]
     pub delivery_complete_count: i32,
     /// Batches whose state has changed; each replaces what is stored for its offsets.

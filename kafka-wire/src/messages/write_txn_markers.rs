@@ -33,6 +33,7 @@ pub struct WritableTxnMarker {
     pub coordinator_epoch: i32,
     /// Level of `transaction.version` of the transaction (KIP-1228). From 2 on leaders check the
     /// epoch more strictly.
+    #[cfg_attr(doc, doc = "Only in versions 2+.")]
     #[kafka(versions = "2+", ignorable)]
     pub transaction_version: i8,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 
 use crate::docs::{after, statements};
 use crate::index::{MESSAGES_HEAD, SCHEMAS};
-use crate::write::DERIVES;
+use crate::write::{DERIVES, VERSIONS_NOTE};
 use crate::{File, disk, names};
 
 /// A line of each of kafka-wire's tables, by its start.
@@ -105,6 +105,7 @@ fn has_only_messages(text: &str) -> bool {
             |start: &str, ends: &[char]| statement.starts_with(start) && statement.ends_with(ends);
         DERIVES.contains(&statement.as_str())
             || is("#[kafka(", &[']'])
+            || is(VERSIONS_NOTE, &[']'])
             || is("use ", &[';'])
             || is("pub struct ", &['{', ';'])
             || is("pub ", &[','])

@@ -68,6 +68,9 @@ pub(crate) const DERIVES: [&str; 2] =
 /// documented. A test finds it.
 pub(crate) const TO_DO: &str = "To be described.";
 
+/// The start of the attribute that documents the versions of a field in the catalogue.
+pub(crate) const VERSIONS_NOTE: &str = "#[cfg_attr(doc, doc = ";
+
 /// In the catalogue, every public item has docs; those of this field are always the same.
 const UNKNOWN_TAGGED_FIELDS: &str = "    /// Tagged fields that this struct does not declare, kept so that encoding writes them back.\n";
 
@@ -149,6 +152,10 @@ fn write_field(
         ([], _) if types.are_the_catalogues() => out.push_str(&format!("    /// {TO_DO}\n")),
         _ => field_docs(out, docs, item, name),
     }
+    if types.are_the_catalogues() {
+        out.extend(versions_note(field, item));
+    }
+
     let versions = item.versions.versions();
     let keys = attribute::of_field(field, name, versions);
     attribute::lines(out, "    ", &keys);
@@ -159,6 +166,21 @@ fn write_field(
         true => out.push_str(&format!("    pub {name}:\n        {ty},\n")),
         false => out.push_str(&line),
     }
+}
+
+/// The line that tells rustdoc in which versions of its message a field exists, if not in all. As a doc comment,
+/// it would become a part of the schema, and of the docs that the next import keeps.
+fn versions_note(field: &Field, item: &Item<'_>) -> Option<String> {
+    let valid = item.owner.versions.as_ref()?.versions();
+    let here = field.versions.versions().intersect(item.versions.versions()).intersect(valid);
+    let note = match here {
+        _ if here == valid => return None,
+        _ if here.is_empty() => "In no valid version.".to_owned(),
+        _ if here.max() == valid.max() => format!("Only in versions {}+.", here.min()),
+        _ if here.max() == here.min() => format!("Only in version {here}."),
+        _ => format!("Only in versions {here}."),
+    };
+    Some(format!("    {VERSIONS_NOTE}{note:?})]\n"))
 }
 
 fn field_docs(out: &mut String, docs: &Docs, item: &Item<'_>, name: &str) {
