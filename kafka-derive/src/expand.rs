@@ -36,6 +36,7 @@ mod requests;
 #[cfg(test)]
 mod runtime;
 mod schema;
+mod setters;
 mod spans;
 mod std_traits;
 mod structs;
@@ -51,7 +52,8 @@ pub(crate) fn item(input: &DeriveInput, analysis: &Analysis) -> TokenStream {
         Output::Nothing(_) => TokenStream::new(),
     };
     let assertions = assertions(&analysis.assertions);
-    imported(quote!(#impls #assertions), analysis.re_export.as_ref())
+    let setters = setters::expand(input, &analysis.setters);
+    imported(quote!(#impls #setters #assertions), analysis.re_export.as_ref())
 }
 
 fn impls(model: &Model) -> TokenStream {

@@ -198,7 +198,25 @@ fn hints_name_the_likely_fix() {
         ("#[kafka(default = 010)] a: i32", vec![set(Key::Default, "8"), set(Key::Default, "10")]),
         ("a: [u8; 16]", vec![change("kafka_wire::uuid::Uuid"), change("kafka_wire::bytes::Bytes")]),
         ("a: Vec<u64>", vec![change("i64")]),
-        ("a: Option<i32>", vec![set(Key::Optional, ""), change("i32")]),
+        ("a: Option<i32>", vec![set(Key::NoneValue, "-1"), set(Key::Optional, ""), change("i32")]),
+        (
+            "#[kafka(none = Uuid::nil())] a: Option<Uuid>",
+            vec![set(Key::NoneValue, "\"AAAAAAAAAAAAAAAAAAAAAA\"")],
+        ),
+        ("#[kafka(optional, default = Some(-1))] a: Option<i32>", vec![set(Key::Default, "-1")]),
+        (
+            r#"#[kafka(default = Some("a b".into()))] a: Option<String>"#,
+            vec![set(Key::Default, r#""a b""#)],
+        ),
+        (
+            "#[kafka(with = Millis, default = Duration::from_secs(30))] a: Duration",
+            vec![set(Key::Default, "30000")],
+        ),
+        ("#[kafka(default = 1 << 20)] a: i32", vec![]),
+        (
+            r#"#[kafka(optional = "1+")] a: Option<String>"#,
+            vec![Fix::RemoveEntry, set(Key::Optional, ""), set(Key::Versions, "\"1+\"")],
+        ),
         ("#[kafka(min_version = 2)] a: i32", vec![Fix::RemoveEntry, set(Key::Versions, "\"2+\"")]),
         ("#[kafka(default = NO_LEADER)] a: i32", vec![set(Key::Default, "self::NO_LEADER")]),
         ("a: HashSet<Topic>", vec![change("Vec<Topic>")]),

@@ -13,6 +13,8 @@ pub(crate) enum Place {
     Field,
     /// The field that keeps unknown tagged fields.
     TagSection,
+    /// A field with `skip`.
+    Skipped,
     /// The field of a tuple struct or of a variant.
     InnerField,
     NumberVariant,
@@ -21,8 +23,8 @@ pub(crate) enum Place {
 }
 
 use Place::{
-    Enum, Field, InnerField, Newtype, NumberVariant, RecordVariant, RequestVariant, Struct,
-    TagSection,
+    Enum, Field, InnerField, Newtype, NumberVariant, RecordVariant, RequestVariant, Skipped,
+    Struct, TagSection,
 };
 
 impl fmt::Display for Place {
@@ -33,6 +35,7 @@ impl fmt::Display for Place {
             Enum => "an enum",
             Field => "a field",
             TagSection => "the field for unknown tagged fields",
+            Skipped => "a field that is not on the wire",
             InnerField => "the field of a tuple struct or variant",
             NumberVariant => "a variant that is a number",
             RequestVariant => "a variant that holds a request",
@@ -151,6 +154,10 @@ keys! {
     }
     Nullable "nullable" {
         [Field], "\"2+\"", "`Option` field", "the versions in which it can be null, if not all of its versions";
+        [Field], "empty", "array, string or bytes field", "null decodes as empty, without an `Option`";
+    }
+    NoneValue "none" {
+        [Field], "-1", "`Option` field", "the value on the wire that means `None`";
     }
     Optional "optional" {
         [Field], "", "`Option` field", "`None` means that the field is absent, not that it is null";
@@ -160,6 +167,9 @@ keys! {
     }
     Default "default" {
         [Field], "-1", "field", "the value if the bytes do not contain the field";
+    }
+    Skip "skip" {
+        [Field, Skipped], "", "field", "it is not on the wire, and decodes to its type's `Default`";
     }
     Ignorable "ignorable" {
         [Field], "", "field", "versions without the field drop its value instead of failing";
@@ -182,6 +192,9 @@ keys! {
     }
     StdTraits "std_traits" {
         [Struct], "", "struct", "implements `Debug` and `PartialEq`, with less code to compile than `#[derive]`";
+    }
+    Setters "setters" {
+        [Struct], "", "struct", "generates a method `with_…` for each field";
     }
     Requests "requests" {
         [Enum], "", "enum", "it lists the requests that a server supports";

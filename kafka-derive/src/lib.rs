@@ -1,6 +1,7 @@
 // If a link is defined twice, the first definition counts: in these docs the link leads to the
 // macro, and in the README to the file.
-#![doc = "[attribute reference]: macro@crate::KafkaMessage\n\n"]
+#![doc = "[attribute reference]: macro@crate::KafkaMessage\n"]
+#![doc = "[compile errors]: macro@crate::KafkaMessage#compile-errors\n\n"]
 #![doc = include_str!("../README.md")]
 
 use proc_macro2::TokenStream;
@@ -18,6 +19,7 @@ mod hints;
 mod keys;
 mod model;
 mod parse;
+mod runtime_crate;
 #[cfg(test)]
 mod stub_tests;
 mod types;
@@ -44,12 +46,16 @@ mod validate;
 ///
 /// - On a message: its kind (`request`, `response` or `data`), `versions` and `flexible`. A request and a
 ///   response also need `api_key`, and a request needs `response`. A nested struct needs no key.
-/// - On a field: `versions`, `default`, `tagged`, `nullable` and `ignorable`; `optional` and `with` for types
-///   that you already have.
+/// - On a field: `versions`, `default`, `tagged`, `nullable` and `ignorable`; `none`, `optional`, `with` and
+///   `skip` for types that you already have.
 /// - On an enum: `requests` or `records`. An enum of numbers has a `repr`, and a variant with `fallback`.
+///
+/// [compile errors]: #compile-errors
 ///
 // An editor's hover shows only the lines above, because it does not read included files.
 #[doc = include_str!("../ATTRIBUTES.md")]
+#[doc = ""]
+#[doc = include_str!("../ERRORS.md")]
 #[proc_macro_derive(KafkaMessage, attributes(kafka, default))]
 pub fn kafka_message(input: proc_macro::TokenStream) -> proc_macro::TokenStream {
     let goal = if cfg!(feature = "speed-in-debug") { Goal::Speed } else { Goal::SpeedInRelease };

@@ -1,11 +1,12 @@
 //! The result of validation, with all defaults of the attribute language filled in.
 
 use kafka_rules::HeaderVersion;
+use kafka_rules::facts::Value;
 pub(crate) use kafka_rules::{
     EntityType as Entity, Listener, MessageKind as Kind, VersionRange as Versions,
 };
 use proc_macro2::{Span, TokenStream};
-use syn::{Generics, Ident, Path, Type};
+use syn::{Generics, Ident, Path, Type, Visibility};
 
 use crate::diagnostic::Reported;
 use crate::types::Int;
@@ -16,6 +17,15 @@ pub(crate) struct Analysis {
     pub(crate) re_export: Option<Path>,
     pub(crate) output: Output,
     pub(crate) assertions: Vec<Assertion>,
+    /// They do not depend on the output, so that a type with mistakes has them too.
+    pub(crate) setters: Vec<Setter>,
+}
+
+/// A field that gets a method `with_…`.
+pub(crate) struct Setter {
+    pub(crate) vis: Visibility,
+    pub(crate) ident: Ident,
+    pub(crate) ty: Type,
 }
 
 #[expect(clippy::large_enum_variant, reason = "there is one of it")]
@@ -106,8 +116,11 @@ pub(crate) struct Struct {
     pub(crate) has_versions: bool,
     /// The message's attributes; `None` for a nested struct.
     pub(crate) message: Option<Message>,
-    /// All fields except the unknown tagged fields, in order.
+    /// The fields of the schema, in order.
     pub(crate) fields: Vec<Field>,
+    /// The fields with `skip`.
+    pub(crate) skipped: Vec<(Ident, Type)>,
+    pub(crate) private_tags: bool,
     /// The field that keeps unknown tagged fields.
     pub(crate) unknown_tagged_fields: Option<(Ident, Type)>,
 }
@@ -131,8 +144,10 @@ pub(crate) struct Field {
     /// The type on the wire: the written one without its `Option`s, or what the adapter makes of that.
     pub(crate) inner: Type,
     pub(crate) is_nullable: bool,
-    /// Whether the outermost `Option` means absent.
-    pub(crate) optional: bool,
+    /// Whether null decodes as empty, in a type without an `Option` for it.
+    pub(crate) null_as_empty: bool,
+    /// What the outermost `Option` means, if not null.
+    pub(crate) absence: Option<Absence>,
     pub(crate) adapter: Option<Adapter>,
     pub(crate) versions: Versions,
     pub(crate) tag: Option<u32>,
@@ -140,7 +155,7 @@ pub(crate) struct Field {
     pub(crate) tagged_versions: Versions,
     /// Whether `tagged_versions` is written out.
     pub(crate) has_tagged_versions: bool,
-    /// None unless `is_nullable`.
+    /// None unless `is_nullable` or `null_as_empty`.
     pub(crate) nullable_versions: Versions,
     pub(crate) flexible_versions: Option<Versions>,
     pub(crate) default: Option<FieldDefault>,
@@ -153,8 +168,17 @@ pub(crate) struct Field {
 impl Field {
     /// Whether the Rust value is not the value on the wire.
     pub(crate) fn is_converted(&self) -> bool {
-        self.optional || self.adapter.is_some()
+        self.absence.is_some() || self.adapter.is_some()
     }
+}
+
+/// The meaning of a `None` that is not null.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Absence {
+    /// `optional`: the bytes do not contain the field.
+    Optional,
+    /// `none = …`: the field has its default, or the bytes do not contain it.
+    Sentinel,
 }
 
 /// `with = by` on a field whose type, without its `Option`s, is `of`.
@@ -163,7 +187,7 @@ pub(crate) struct Adapter {
     pub(crate) of: Type,
 }
 
-/// `default = …`, with the span of its value.
+/// `default = …` or `none = …`, with the span of its value.
 pub(crate) struct FieldDefault {
     pub(crate) value: DefaultLiteral,
     pub(crate) span: Span,
@@ -179,6 +203,21 @@ pub(crate) enum DefaultLiteral {
     Text(String),
     /// `ErrorCode::NONE` or `State::Stable`. Only rustc knows its number.
     Named(Path),
+}
+
+impl DefaultLiteral {
+    /// The value as the rules take it; `None` if only rustc knows it.
+    pub(crate) fn value(&self) -> Option<Value<'_>> {
+        Some(match self {
+            Self::Null => Value::Null,
+            Self::Empty => Value::Empty,
+            Self::Bool(value) => Value::Bool(*value),
+            Self::Int(value) => Value::Int(*value),
+            Self::Float(value) => Value::Float(*value),
+            Self::Text(text) => Value::Text(text),
+            Self::Named(_) => return None,
+        })
+    }
 }
 
 /// `struct BrokerId(i32);`

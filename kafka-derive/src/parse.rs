@@ -3,7 +3,7 @@
 //! It knows only syntax. A wrong value is reported here and stays unknown to the later stages.
 
 use kafka_rules::facts::Fact;
-use syn::{Attribute, Data, DeriveInput, Fields, Ident, Lit, Type};
+use syn::{Attribute, Data, DeriveInput, Fields, Ident, Lit, Type, Visibility};
 
 use crate::diagnostic::Diagnostics;
 use crate::keys::{Key, Place};
@@ -30,6 +30,7 @@ pub(crate) struct Item<'a> {
 }
 
 pub(crate) struct Field<'a> {
+    pub(crate) vis: &'a Visibility,
     pub(crate) ident: Option<&'a Ident>,
     pub(crate) ty: &'a Type,
     pub(crate) attrs: Attrs,
@@ -74,6 +75,7 @@ pub(crate) fn item<'a>(syntax: &'a DeriveInput, errors: &mut Diagnostics) -> Ite
 
 fn fields<'a>(fields: &'a Fields, errors: &mut Diagnostics) -> Vec<Field<'a>> {
     let field = |field: &'a syn::Field| Field {
+        vis: &field.vis,
         ident: field.ident.as_ref(),
         ty: &field.ty,
         attrs: attrs::parse(&field.attrs, Place::Field, errors),

@@ -61,6 +61,9 @@ const FIELD_KEYS: &[&str] = &[
     r#"tagged_versions = "1+""#,
     "tagged = 0",
     "default = self::X",
+    "none = -1",
+    "nullable = empty",
+    "skip",
     "name = 1",
     "fallback",
     "replaces",
@@ -113,7 +116,9 @@ fn is_accepted(source: &str) -> bool {
 
     let Output::Impls(model) = &analysis.output else { panic!("stubs for {source}") };
     let members = match &model.shape {
-        Shape::Struct(it) => it.fields.len() + it.unknown_tagged_fields.iter().len(),
+        Shape::Struct(it) => {
+            it.fields.len() + it.skipped.len() + it.unknown_tagged_fields.iter().len()
+        }
         Shape::Newtype(_) => 1,
         Shape::Enum(it) => it.variants.len() + 1,
         Shape::Requests(it) => it.variants.len() + it.fallback.iter().len(),

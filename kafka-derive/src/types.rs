@@ -1,8 +1,8 @@
 //! Determines a field's wire type from the spelling of its Rust type.
 
 use kafka_rules::Primitive;
-use proc_macro2::{Delimiter, Ident, TokenStream, TokenTree};
-use quote::ToTokens;
+use proc_macro2::{Delimiter, Ident, Span, TokenStream, TokenTree};
+use quote::{ToTokens, quote_spanned};
 use syn::{GenericArgument, Lifetime, Path, PathArguments, PathSegment, Type, TypeReference};
 
 mod tagged_fields;
@@ -230,6 +230,15 @@ fn borrowed(reference: &TypeReference) -> Kind<'_> {
         inner if is_byte_slice(inner) => Kind::Bytes,
         _ => Kind::Other,
     }
+}
+
+/// `<by as Adapter<of>>::name`. The path has the span of all of `by`, so that rustc merges the errors of a wrong
+/// adapter.
+pub(crate) fn adapter_item(by: impl ToTokens, of: impl ToTokens, name: &str) -> TokenStream {
+    let mut spans = by.to_token_stream().into_iter().map(|token| token.span());
+    let first = spans.next().unwrap_or_else(Span::call_site);
+    let name = Ident::new(name, spans.last().unwrap_or(first));
+    quote_spanned!(first=> <#by as __kafka::Adapter<#of>>::#name)
 }
 
 /// Whether the type mentions one of the names.

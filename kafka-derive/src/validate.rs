@@ -18,12 +18,14 @@ mod field_type;
 mod lists;
 mod message;
 mod names;
+mod none;
 mod null;
 mod numbers;
 mod places;
 mod records;
 mod requests;
 mod rust;
+mod setters;
 mod structs;
 mod tuple;
 
@@ -64,7 +66,7 @@ pub(crate) fn item(item: &Item<'_>, default_goal: Goal, errors: &mut Diagnostics
             Output::Stubs(stubs, errors.reported(&syntax.ident))
         }
     };
-    Analysis { re_export: attrs.re_export.clone(), output, assertions }
+    Analysis { re_export: attrs.re_export.clone(), output, assertions, setters: setters::of(item) }
 }
 
 /// The type in `response = …`, unless it or its key is the mistake.
@@ -138,7 +140,7 @@ mod tests {
     #[test]
     fn the_reference_lists_every_rule() {
         let table = kafka_rules::table();
-        let reference = include_str!("../ATTRIBUTES.md");
+        let reference = include_str!("../ERRORS.md");
         assert!(reference.contains(&format!("\n{table}\n")), "the table is:\n{table}");
     }
 }

@@ -1,13 +1,14 @@
 //! Fields of foreign types, which convert to and from a type of Kafka's protocol.
 
+use alloc::vec::Vec;
 use core::marker::PhantomData;
 use core::time::Duration;
 
 /// Converts a field of type `T` to and from a type of Kafka's protocol: `#[kafka(with = MyAdapter)]`.
 ///
 /// The schema, JSON and the tools show [`Wire`](Self::Wire), and the field's `default` is a value of
-/// `Wire`. An `Option` around `T` means null or [absent](macro@crate::KafkaMessage#optional), as on any
-/// field, and the adapter never sees it.
+/// `Wire`. An `Option` around `T` has [its usual meanings](macro@crate::KafkaMessage#ways-to-say-nothing).
+/// The adapter sees neither the `Option` nor the value of `none`.
 ///
 /// ```
 /// use std::net::{IpAddr, Ipv4Addr};
@@ -44,7 +45,7 @@ use core::time::Duration;
 #[diagnostic::on_unimplemented(
     message = "`{Self}` is not an adapter for `{T}`; implement `kafka_wire::Adapter<{T}>` for it, or name another adapter in `with`",
     label = "no adapter converts this",
-    note = "an adapter converts the type inside the field's `Option`s"
+    note = "an adapter converts the type inside the field's `Option`s; for the elements of a `Vec`, write `with = kafka_wire::Each<…>`"
 )]
 pub trait Adapter<T> {
     /// The type on the wire: any type that a field can have, except an `Option`.
@@ -63,7 +64,7 @@ pub trait Adapter<T> {
     fn from_wire(wire: Self::Wire) -> Result<T, &'static str>;
 
     /// What the field holds by default if [`from_wire`](Self::from_wire) refuses the field's default.
-    /// It does not count as that default, so make a field `optional` if the bytes can lack it.
+    /// It does not count as that default, so give a field `none` if the bytes can lack it.
     fn placeholder() -> T;
 }
 
@@ -71,8 +72,7 @@ pub trait Adapter<T> {
 /// timeouts, and `with = Millis<i64>` is an int64.
 ///
 /// Encoding drops parts of a millisecond, and refuses a duration that the integer cannot hold. Decoding
-/// refuses a negative number. Where Kafka's default of -1 means "none", write `optional, default = -1` on an
-/// `Option<Duration>`.
+/// refuses a negative number. Where -1 means "none", write `none = -1` on an `Option<Duration>`.
 ///
 /// ```
 /// use std::time::Duration;
@@ -83,7 +83,7 @@ pub trait Adapter<T> {
 /// struct Timeouts {
 ///     #[kafka(with = Millis, default = 30_000)]
 ///     session: Duration,
-///     #[kafka(with = Millis, optional, default = -1)]
+///     #[kafka(with = Millis, none = -1)]
 ///     rebalance: Option<Duration>,
 /// }
 ///
@@ -112,5 +112,43 @@ impl<Integer: TryFrom<u128> + TryInto<u64>> Adapter<Duration> for Millis<Integer
     #[inline]
     fn placeholder() -> Duration {
         Duration::ZERO
+    }
+}
+
+/// The [`Adapter`] for a `Vec` that converts each element with the adapter `A`.
+///
+/// The error of an element has the path of the field, without an index.
+///
+/// ```
+/// use std::time::Duration;
+/// use kafka_wire::{Each, KafkaMessage, Millis};
+///
+/// #[derive(KafkaMessage)]
+/// #[kafka(data, versions = "0", flexible = "none")]
+/// struct Retries {
+///     #[kafka(with = Each<Millis>)]
+///     pauses: Vec<Duration>,
+/// }
+///
+/// let retries = Retries::from_slice(b"\0\0\0\x01\0\0\x03\xe8", 0)?;
+/// assert_eq!(retries.pauses, [Duration::from_secs(1)]);
+/// # Ok::<(), kafka_wire::DecodeError>(())
+/// ```
+#[derive(Debug)]
+pub struct Each<A>(PhantomData<A>);
+
+impl<A: Adapter<T>, T> Adapter<Vec<T>> for Each<A> {
+    type Wire = Vec<A::Wire>;
+
+    fn to_wire(values: &Vec<T>) -> Result<Self::Wire, &'static str> {
+        values.iter().map(A::to_wire).collect()
+    }
+
+    fn from_wire(wire: Self::Wire) -> Result<Vec<T>, &'static str> {
+        wire.into_iter().map(A::from_wire).collect()
+    }
+
+    fn placeholder() -> Vec<T> {
+        Vec::new()
     }
 }

@@ -20,6 +20,9 @@
 //! version lacks is allowed, and then encoding decides: a value other than the default is an error,
 //! or is dropped if the field is `ignorable`.
 //!
+//! So JSON cannot keep a tag that holds the default: the `Some(0)` of a tagged `optional` field comes back
+//! as `None`. If you need both, give the field a `default` or a `none` that it never holds, such as -1.
+//!
 //! `serde_json` parses and prints the text. It rejects the escape of an unpaired surrogate,
 //! `"\ud800"`, which UTF-8 cannot represent. Java's converters accept it and write `?` instead,
 //! which changes the text.

@@ -126,7 +126,7 @@ pub use bytes;
 /// The version of `uuid` that this crate uses.
 pub use uuid;
 
-pub use adapter::{Adapter, Millis};
+pub use adapter::{Adapter, Each, Millis};
 pub use api_key::ApiKey;
 pub use base64_uuid::{Base64Uuid, ParseBase64UuidError};
 pub use codec::{

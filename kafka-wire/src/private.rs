@@ -12,8 +12,7 @@ pub use crate::logs::Framing;
 pub use crate::logs::record_codec::{RecordCodec, RecordParts};
 pub use crate::requests::{Included, RequestCodec};
 pub use crate::schema::{
-    check_api_key, check_default, check_field, check_option, check_pair, check_record,
-    check_record_key, check_served,
+    check_api_key, check_default, check_field, check_option, check_pair, check_record, check_served,
 };
 
 // Public items, so that the expansion needs only one import.

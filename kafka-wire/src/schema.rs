@@ -3,7 +3,6 @@
 //! The derive generates one [`MessageSchema`] for each message. Tools off the hot path (trees,
 //! samples, JSON, schema export) need only the schema and the bytes.
 
-use alloc::vec::Vec;
 use core::ops::RangeInclusive;
 
 #[doc(inline)]
@@ -16,11 +15,11 @@ mod build;
 mod check;
 mod display;
 mod lookup;
+mod rust_field;
 mod size;
 
 pub use check::{
-    check_api_key, check_default, check_field, check_option, check_pair, check_record,
-    check_record_key, check_served,
+    check_api_key, check_default, check_field, check_option, check_pair, check_record, check_served,
 };
 pub(crate) use lookup::struct_of;
 pub(crate) use size::{largest_min_size, min_size};
@@ -84,9 +83,11 @@ pub struct FieldSchema {
     pub(crate) repeats_versions: bool,
     /// Whether the field has `optional`, so that its `None` is written as the default.
     pub(crate) optional: bool,
-    /// What the field's type makes of the default, if only that type knows.
-    #[cfg(feature = "values")]
-    pub(crate) made_default: MadeDefault,
+    /// Whether the field has `nullable = empty`, so that it reads null and never writes it.
+    pub(crate) null_as_empty: bool,
+    /// What else the assertions need to know.
+    #[cfg(any(feature = "values", feature = "evolution"))]
+    pub(crate) rust: rust_field::RustField,
     /// The versions in which the field can be null. They may extend beyond `versions`.
     pub nullable_versions: VersionRange,
     /// The versions in which this string or bytes field has a compact length, if not the message's
@@ -102,28 +103,6 @@ pub struct FieldSchema {
     pub entity_type: Option<EntityType>,
     /// The field's doc comment; empty without the feature `inspect`.
     pub docs: &'static str,
-}
-
-/// Encodes what a type makes of a default, in a version that is not flexible; `None` if encoding fails.
-pub(crate) type MakeDefault = fn(DefaultValue, ApiVersion) -> Option<Vec<u8>>;
-
-/// A field's [`MakeDefault`]. It is not a part of what the schema says, so all are equal.
-#[cfg(feature = "values")]
-#[derive(Clone, Copy)]
-pub(crate) struct MadeDefault(pub(crate) Option<MakeDefault>);
-
-#[cfg(feature = "values")]
-impl PartialEq for MadeDefault {
-    fn eq(&self, _: &Self) -> bool {
-        true
-    }
-}
-
-#[cfg(feature = "values")]
-impl core::fmt::Debug for MadeDefault {
-    fn fmt(&self, f: &mut core::fmt::Formatter<'_>) -> core::fmt::Result {
-        f.write_str("..")
-    }
 }
 
 macro_rules! field_type {

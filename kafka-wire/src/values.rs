@@ -176,7 +176,9 @@ impl Values {
     }
 
     fn field(&mut self, field: &FieldSchema, at: At) -> Value {
-        match field.is_nullable(at.version) && self.random.below(4) == 0 {
+        // With `nullable = empty`, null would come back as other bytes.
+        let keeps_null = field.is_nullable(at.version) && !field.null_as_empty;
+        match keeps_null && self.random.below(4) == 0 {
             true => Value::Null,
             false => self.of_type(&field.ty, at),
         }

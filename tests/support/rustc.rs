@@ -33,11 +33,16 @@ pub(crate) fn check_library(name: &str, folder: &Path, root: &str) -> Vec<Diagno
 /// Builds and runs the program with this code as its root; the paths of its modules start at
 /// `folder`.
 pub(crate) fn run_program(name: &str, folder: &Path, root: &str) {
-    let mut rustc = rustc(name, folder);
-    rustc.arg("--emit=link");
-    let program = program(name, &diagnostics_of_root(rustc, root));
+    let program = build_root(name, folder, root, &[]);
     let status = Command::new(program).status().expect("the program runs");
     assert!(status.success(), "{status}");
+}
+
+/// Same as [`run_program`] with these flags, but returns the program's path instead of running it.
+pub(crate) fn build_root(name: &str, folder: &Path, root: &str, flags: &[&str]) -> PathBuf {
+    let mut rustc = rustc(name, folder);
+    rustc.arg("--emit=link").args(flags);
+    program(name, &diagnostics_of_root(rustc, root))
 }
 
 /// Builds the program `file` of `folder` and returns its path.

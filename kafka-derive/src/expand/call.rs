@@ -1,4 +1,4 @@
-//! The call that reads or writes one field, inside its conversion if it has `optional` or `with`.
+//! The call that reads or writes one field, inside its conversion if it has one.
 
 use proc_macro2::TokenStream;
 use quote::quote;
@@ -19,12 +19,25 @@ impl FieldPlan<'_> {
         let function = self.item(method);
         let arguments = self.arguments(form);
         let index = self.number();
-        let call = |place| match self.own_lengths.map(Presence::test) {
+        let plain = |place| match self.or_null.as_ref().filter(|_| method == "read") {
             None => quote!(#function(#place, #tag #arguments)),
-            Some(own) => {
-                quote!(__cursor.in_own_lengths(#own, |__cursor| #function(#place, #tag #arguments)))
+            Some(or_null) => {
+                let read = or_null.item("read");
+                quote!({
+                    let mut __value = __kafka::None;
+                    #read(&mut __value, __cursor, #index, __kafka::Null::Here);
+                    *#place = __value.unwrap_or_default();
+                })
             }
         };
+        let call = |place| {
+            let plain = plain(place);
+            match self.own_lengths.map(Presence::test) {
+                None => plain,
+                Some(own) => quote!(__cursor.in_own_lengths(#own, |__cursor| #plain)),
+            }
+        };
+
         let Some(conversion) = conversion(self) else {
             let call = call(place);
             return quote!(#call;);
@@ -36,13 +49,22 @@ impl FieldPlan<'_> {
 
     /// The `Result` of decoding the field in straight-line code.
     pub(super) fn decode(&self) -> TokenStream {
-        let decode = self.item("decode");
         let arguments = self.arguments(Form::Straight);
         let index = self.number();
+        let plain = match &self.or_null {
+            None => {
+                let decode = self.item("decode");
+                quote!(#decode(#arguments))
+            }
+            Some(or_null) => {
+                let decode = or_null.item("decode");
+                quote!(#decode(#arguments __kafka::Null::Here).map(|__value| __value.unwrap_or_default()))
+            }
+        };
         match conversion(self) {
-            None => quote!(#decode(#arguments)),
+            None => plain,
             Some(conversion) => {
-                quote!(#conversion.decode(__cursor, __schema, #index, |__cursor| #decode(#arguments)))
+                quote!(#conversion.decode(__cursor, __schema, #index, |__cursor| #plain))
             }
         }
     }

@@ -7,6 +7,7 @@ use syn::spanned::Spanned;
 
 use super::context::{Context, FieldPlan, Width};
 use super::spans::at;
+use crate::model::Absence;
 use crate::types::{self, classify};
 
 /// The checks that only const evaluation can make, each at the type that it checks. For a generic
@@ -115,6 +116,9 @@ pub(super) fn defaults_of(context: &Context<'_>, schema: &TokenStream) -> Vec<To
         let written = types::spelled(&field.inner);
         // With a name of Kafka's, the macro goes by the name, and would refuse the right default.
         let also = match (is_unknown, field.is_nullable) {
+            _ if field.absence == Some(Absence::Sentinel) => {
+                ", with the key `none` in place of `default`".to_owned()
+            }
             // Another argument of the generic type may need another default.
             (true, _) if field.adapter.is_none() && context.impls.has_params(&field.inner) => {
                 format!(", or remove `default` (it must fit every `{written}`)")

@@ -34,6 +34,8 @@ pub(super) struct FieldPlan<'m> {
     pub(super) index: usize,
     pub(super) field: &'m Field,
     qualified: Qualified,
+    /// With `nullable = empty`: the type as one that can be null, for decoding.
+    pub(super) or_null: Option<Qualified>,
     has_codec: bool,
     /// Whether the type on the wire mentions a type parameter.
     pub(super) is_generic: bool,
@@ -61,8 +63,9 @@ pub(super) enum Width {
 
 impl<'m> Context<'m> {
     pub(super) fn new(model: &'m Model, shape: &'m Struct) -> Self {
-        let impls =
-            Impl::new(&model.ident, &model.generics, shape.fields.iter().map(|field| &field.inner));
+        let types = shape.fields.iter().map(|field| &field.inner);
+        let types = types.chain(shape.skipped.iter().map(|(_, ty)| ty));
+        let impls = Impl::new(&model.ident, &model.generics, types);
         let plain = quote!(__kafka::Field<'_>);
         let optional = quote!(__kafka::OptionalField<'_>);
         let plan = |(index, field): (usize, &'m Field)| FieldPlan {
@@ -70,6 +73,7 @@ impl<'m> Context<'m> {
             field,
             qualified: impls
                 .through(&field.inner, if field.is_nullable { &optional } else { &plain }),
+            or_null: field.null_as_empty.then(|| impls.through(&field.inner, &optional)),
             has_codec: has_codec(&field.inner) && !impls.is_generic(&field.inner),
             is_generic: impls.is_generic(&field.inner),
             adapter: field.adapter.as_ref().map(|it| (impls.ty(&it.by), impls.ty(&it.of))),
@@ -103,7 +107,8 @@ impl<'m> Context<'m> {
     pub(super) fn is_straight(&self) -> bool {
         let is_simple = |field: &Field| {
             types::is_known(&field.inner)
-                && !field.optional
+                && field.absence.is_none()
+                && !field.null_as_empty
                 && (!field.is_nullable || field.nullable_versions.contains_range(field.versions))
         };
         self.model.optimize_for != Goal::CodeSize
@@ -162,7 +167,19 @@ impl<'m> Context<'m> {
             let default = self.section("default");
             kept.map_or_else(|| quote!(#ident: #default()), |kept| quote!(#ident: #kept))
         });
-        quote!(Self { #(#idents: #values,)* #kept })
+        // With this span, rustc reports a type without a default at the field.
+        let skipped = self.shape.skipped.iter().map(|(ident, ty)| {
+            let default = self.impls.through(ty, &quote!(::core::default::Default)).item("default");
+            quote!(#ident: #default())
+        });
+        quote!(Self { #(#idents: #values,)* #(#skipped,)* #kept })
+    }
+
+    /// The bounds that skipped fields with type parameters need for the traits `of`.
+    pub(super) fn skipped_bounds(&self, of: &TokenStream) -> Vec<TokenStream> {
+        let types = self.shape.skipped.iter().map(|(_, ty)| ty);
+        let generic = types.filter(|ty| self.impls.has_params(ty)).map(|ty| self.impls.ty(ty));
+        generic.map(|ty| quote!(#ty: #of)).collect()
     }
 
     /// The inline attribute of straight-line code; `small` for a message that is one block. The code of
@@ -215,8 +232,13 @@ impl<'m> Context<'m> {
     pub(super) fn bounds(&self, de: &Lifetime) -> Vec<TokenStream> {
         let generic: Vec<_> =
             self.fields.iter().filter(|p| self.impls.is_generic(&p.field.inner)).collect();
+        let mut bounds = self.skipped_bounds(&quote!(::core::default::Default));
+        if self.model.std_traits {
+            bounds
+                .extend(self.skipped_bounds(&quote!(::core::fmt::Debug + ::core::cmp::PartialEq)));
+        }
+
         // One for each type: rustc cannot choose between two that differ only in their lifetime.
-        let mut bounds: Vec<TokenStream> = Vec::new();
         let mut seen: Vec<String> = Vec::new();
         for planned in &generic {
             let inner = self.impls.ty(&planned.field.inner);
@@ -226,7 +248,7 @@ impl<'m> Context<'m> {
             }
             let alike =
                 || generic.iter().filter(|p| self.impls.ty(&p.field.inner).to_string() == name);
-            let nullable = alike().any(|p| p.field.is_nullable);
+            let nullable = alike().any(|p| p.field.is_nullable || p.field.null_as_empty);
             bounds.extend(planned.adapter_bound());
             bounds.push(match alike().any(|p| p.has_default_value() || p.adapter.is_some()) {
                 true => self.impls.any_bound(&inner, nullable),
@@ -252,6 +274,14 @@ impl FieldPlan<'_> {
     /// The bound that a field with type parameters needs for its adapter.
     pub(super) fn adapter_bound(&self) -> Option<TokenStream> {
         self.adapter.as_ref().map(|(by, of)| quote!(#by: __kafka::Adapter<#of>))
+    }
+
+    /// The functions of the field's adapter, as arguments.
+    pub(super) fn adapter_functions(&self) -> Option<TokenStream> {
+        let (by, of) = self.adapter.as_ref()?;
+        let functions =
+            ["from_wire", "to_wire", "placeholder"].map(|name| types::adapter_item(by, of, name));
+        Some(quote!(#(#functions),*))
     }
 
     /// Whether the field is a number or a bool. The expansion then has literals instead of calls, which rustc

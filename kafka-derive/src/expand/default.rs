@@ -8,7 +8,8 @@ use syn::{Path, Type};
 use super::codec;
 use super::context::{Context, FieldPlan};
 use super::spans::at;
-use crate::model::{DefaultLiteral, Field};
+use crate::model::{Absence, DefaultLiteral, Field};
+use crate::runtime_crate::is_runtime;
 use crate::types::{self, Kind, classify, ends_in};
 
 /// The impl of `Default`.
@@ -24,7 +25,7 @@ fn bounds(context: &Context<'_>) -> Vec<TokenStream> {
     let bound = |planned: &FieldPlan<'_>| {
         let inner = &impls.ty(&planned.field.inner);
         match planned.field.is_nullable && !is_some(planned) {
-            _ if planned.field.optional => None,
+            _ if planned.field.absence.is_some() => None,
             _ if planned.adapter.is_some() => {
                 let adapter = planned.adapter_bound();
                 let codec = impls.any_bound(inner, planned.field.is_nullable);
@@ -35,7 +36,8 @@ fn bounds(context: &Context<'_>) -> Vec<TokenStream> {
             false => Some(quote!(#inner: ::core::default::Default)),
         }
     };
-    generic.filter_map(bound).collect()
+    let skipped = context.skipped_bounds(&quote!(::core::default::Default));
+    generic.filter_map(bound).chain(skipped).collect()
 }
 
 /// Whether the default of an `Option` is not null.
@@ -61,27 +63,42 @@ fn literal(planned: &FieldPlan<'_>) -> Option<TokenStream> {
     }
 }
 
-/// The runtime's `Conversion` for a field with `optional` or `with`.
+/// The runtime's `Conversion` for a field with `none`, `optional` or `with`.
 pub(super) fn conversion(planned: &FieldPlan<'_>) -> Option<TokenStream> {
     let field = planned.field;
     let wire = &planned.wire;
     field.is_converted().then(|| {
         let make = wire_value(planned);
         let test = wire_test(planned, &quote!((*__wire)));
-        let adapter = planned.adapter.as_ref().map(|(by, of)| match field.is_nullable {
-            true => quote!(.with_nullable::<#by, #of>()),
-            false => quote!(.with::<#by, #of>()),
+        let adapter = planned.adapter_functions().map(|functions| match field.is_nullable {
+            true => quote!(.with_nullable(#functions)),
+            false => quote!(.with(#functions)),
         });
-        let optional = field.optional.then(|| quote!(.optional()));
-        quote!(__kafka::Conversion::<#wire>::new(|| #make, |__wire| #test) #adapter #optional)
+        let absence = field.absence.map(|absence| match absence {
+            Absence::Optional => quote!(.optional()),
+            Absence::Sentinel => quote!(.sentinel()),
+        });
+        quote!(__kafka::Conversion::<#wire>::new(|| #make, |__wire| #test) #adapter #absence)
     })
+}
+
+/// For a field with an adapter: a function that says whether the field can hold the value of any default.
+pub(super) fn holds(planned: &FieldPlan<'_>) -> Option<TokenStream> {
+    planned.adapter.as_ref()?;
+    let conversion = conversion(planned);
+    let [from_default, is_default] = ["from_default", "is_default"].map(|name| planned.item(name));
+    let wire = match planned.field.is_nullable {
+        true => quote!(__kafka::Some(#from_default(__default))),
+        false => quote!(#from_default(__default)),
+    };
+    Some(quote!(|__default| #conversion.holds(#wire, |__wire| #is_default(__wire, __default))))
 }
 
 /// The value of a field that the bytes do not contain.
 pub(super) fn value(planned: &FieldPlan<'_>) -> TokenStream {
     match conversion(planned) {
         None => wire_value(planned),
-        Some(_) if planned.field.optional => quote!(__kafka::None),
+        Some(_) if planned.field.absence.is_some() => quote!(__kafka::None),
         Some(conversion) => quote!(#conversion.absent()),
     }
 }
@@ -117,19 +134,23 @@ fn is_std_or_known(ty: &Type) -> bool {
     types::is_known(ty) || matches!(classify(ty), Kind::Array(_)) && ends_in(ty, "Vec")
 }
 
-/// Whether a field holds the [`value`] that it has if the bytes do not contain it.
+/// Whether a field has the bytes of the [`value`] that it has if the bytes do not contain it.
 pub(super) fn test(planned: &FieldPlan<'_>) -> TokenStream {
     let ident = &planned.field.ident;
-    if planned.field.optional { quote!(self.#ident.is_none()) } else { test_on_the_wire(planned) }
+    match planned.field.absence {
+        // Only a tag tells `Some` of the default from `None`.
+        Some(_) if planned.field.tag.is_some() => quote!(self.#ident.is_none()),
+        _ => test_on_the_wire(planned),
+    }
 }
 
-/// Same as [`test`], and also true for `Some` of the default in an `optional` field.
+/// Same as [`test`], and also true for `Some` of the default in a tagged `optional` field.
 pub(super) fn test_on_the_wire(planned: &FieldPlan<'_>) -> TokenStream {
     let ident = &planned.field.ident;
     match conversion(planned) {
         None => wire_test(planned, &quote!(self.#ident)),
         // A default of NaN does not equal itself, so `None` needs a test of its own.
-        Some(conversion) if planned.field.optional => {
+        Some(conversion) if planned.field.absence.is_some() => {
             quote!((self.#ident.is_none() || #conversion.is_default(&self.#ident)))
         }
         Some(conversion) => quote!(#conversion.is_default(&self.#ident)),
@@ -143,6 +164,13 @@ fn wire_test(planned: &FieldPlan<'_>, place: &TokenStream) -> TokenStream {
     }
     if let Some(literal) = literal(planned) {
         return quote!((#place == #literal));
+    }
+    // Kafka never takes NaN for a default, but `none` must recognize it.
+    let default = planned.field.default.as_ref().map(|default| &default.value);
+    if matches!(default, Some(DefaultLiteral::Float(value)) if value.is_nan())
+        && planned.field.absence == Some(Absence::Sentinel)
+    {
+        return quote!((#place != #place));
     }
     let is_default = planned.item("is_default");
     let default = in_schema(planned.field);
@@ -162,12 +190,22 @@ pub(super) fn is_default(context: &Context<'_>) -> TokenStream {
     // A struct of numbers is often in a tagged field, and comparing them takes no call.
     let is_small = context.fields.iter().all(FieldPlan::is_primitive);
     let is_rare = context.model.inline && !is_small || context.shape.message.is_some();
-    match context.model.std_traits && is_rare {
+    match context.model.std_traits && is_rare && has_one_default(context) {
         // A call instead of a branch for each field, because every library that knows the struct has
         // this function in its metadata, and nearly no program calls it.
         true => quote!(__kafka::Struct::is_default(self)),
         false => test_all(context, context.fields.iter().collect()),
     }
+}
+
+/// Whether only a value that equals the struct's `Default` has its bytes. Another value can have them if a
+/// field is skipped or converted, also in a nested struct. The catalogue has no such fields.
+fn has_one_default(context: &Context<'_>) -> bool {
+    let is_plain = |field: &Field| {
+        !field.is_converted() && !matches!(classify(&field.inner), Kind::Other | Kind::Box(_))
+    };
+    let shape = context.shape;
+    is_runtime() || shape.skipped.is_empty() && shape.fields.iter().all(is_plain)
 }
 
 /// `DefaultValue::…`
@@ -189,21 +227,21 @@ pub(super) fn in_schema(field: &Field) -> TokenStream {
         }
         Some(DefaultLiteral::Text(text)) => quote!(Text(#text)),
         Some(DefaultLiteral::Named(path)) => {
-            let number = number_of_named(&field.inner, path);
+            let number = number_of_named(field, path);
             quote!(Int(#number))
         }
     };
     quote!(__kafka::DefaultValue::#value)
 }
 
-/// The number of a variant or constant, which must have the type `ty`.
-fn number_of_named(ty: &Type, path: &Path) -> TokenStream {
-    let number = match classify(ty) {
-        Kind::Int(_) => quote!(*__value as ::core::primitive::i64),
-        _ => {
-            let number_of = at(quote!(__number_of_named_default), path.span());
-            quote!(<#ty>::#number_of(__value))
-        }
+/// The number of a variant or constant, which must have the field's type on the wire.
+fn number_of_named(field: &Field, path: &Path) -> TokenStream {
+    let ty = &field.inner;
+    let number = if field.adapter.is_some() || matches!(classify(ty), Kind::Int(_)) {
+        quote!(*__value as ::core::primitive::i64)
+    } else {
+        let number_of = at(quote!(__number_of_named_default), path.span());
+        quote!(<#ty>::#number_of(__value))
     };
 
     // With these spans, rustc reports a constant of another type at the constant.

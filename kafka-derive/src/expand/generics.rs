@@ -2,12 +2,10 @@
 
 use proc_macro2::{Group, Span, TokenStream, TokenTree};
 use quote::{ToTokens, quote, quote_spanned};
-use syn::{
-    ConstParam, GenericParam, Generics, Ident, Lifetime, Type, TypeParam, TypeParamBound,
-    WherePredicate,
-};
+use syn::{ConstParam, GenericParam, Generics, Ident, Lifetime, Type, TypeParam};
 
-use crate::types::{Kind, classify, ends_in, mentions};
+use crate::runtime_crate::is_runtime;
+use crate::types::mentions;
 
 /// The generic parts of a type's impls.
 pub(super) struct Impl {
@@ -22,8 +20,8 @@ pub(super) struct Impl {
     lifetimes: Vec<Lifetime>,
     type_params: Vec<Ident>,
     const_params: Vec<Ident>,
-    /// Types for which the struct itself requires a codec for all lifetimes.
-    bounded: Vec<String>,
+    /// Whether the declaration has bounds of its own. See [`Self::bound`].
+    pub(super) has_bounds: bool,
 }
 
 impl Impl {
@@ -56,7 +54,7 @@ impl Impl {
             lifetimes,
             type_params: generics.type_params().map(|param| param.ident.clone()).collect(),
             const_params: generics.const_params().map(|param| param.ident.clone()).collect(),
-            bounded: types.into_iter().filter_map(int_element).chain(bounded(generics)).collect(),
+            has_bounds: has_bounds(generics),
         }
     }
 
@@ -92,6 +90,8 @@ impl Impl {
         // After a lifetime with the user's span, rustc advises making an unknown type a parameter.
         let de = has_de.then(|| Lifetime::new(&de.to_string(), Span::mixed_site())).into_iter();
         let params = (has_de || !params.is_empty()).then(|| quote!(<#(#de,)* #params>));
+        // The runtime's impls stay out of rustc's lists of the types that implement a trait, so that an error
+        // does not change with the catalogue. In another crate, a module named `diagnostic` would shadow this.
         let unlisted =
             (is_runtime() && bounds.is_empty()).then(|| quote!(#[diagnostic::do_not_recommend]));
         quote! {
@@ -166,16 +166,19 @@ impl Impl {
         }
     }
 
-    /// `T: Codec<'de>`, or `Nullable`. If the struct itself has such a bound for all lifetimes, so
-    /// has this one, because rustc could not choose between two different ones.
+    /// `T: Codec<'de>`, or `Nullable`.
+    ///
+    /// A bound of the user's, such as `KafkaMessageOwned`, may include a codec for all lifetimes, and rustc
+    /// could not choose between the two. Beside such bounds, this one names the expansion's own traits, which
+    /// hold for the same types and do not include `Codec`.
     pub(super) fn bound(&self, ty: &Type, de: &Lifetime, nullable: bool) -> TokenStream {
         let ty = self.ty(ty);
-        if self.bounded.contains(&ty.to_string()) {
-            return self.any_bound(&ty, nullable);
-        }
-        match nullable {
-            true => quote!(#ty: __kafka::Nullable<#de>),
-            false => quote!(#ty: __kafka::Codec<#de>),
+        let field = quote!(__kafka::Field<#de> + ::core::default::Default);
+        match (self.has_bounds, nullable) {
+            (true, true) => quote!(#ty: #field + __kafka::OptionalField<#de>),
+            (true, false) => quote!(#ty: #field),
+            (false, true) => quote!(#ty: __kafka::Nullable<#de>),
+            (false, false) => quote!(#ty: __kafka::Codec<#de>),
         }
     }
 }
@@ -221,33 +224,10 @@ fn has_lifetime(tokens: TokenStream, name: &str) -> bool {
     })
 }
 
-/// The element of an `IntArray`. It is an `IntElement`, which has a codec for all lifetimes.
-fn int_element(ty: &Type) -> Option<String> {
-    let Kind::Array(element) = classify(ty) else { return None };
-    ends_in(ty, "IntArray").then(|| element.to_token_stream().to_string())
-}
-
-/// The types with a bound `for<'any> Codec<'any>`, or `Nullable`.
-fn bounded(generics: &Generics) -> Vec<String> {
-    let is_for_all = |outer: bool, bound: &TypeParamBound| match bound {
-        TypeParamBound::Trait(bound) => {
-            let name = bound.path.segments.last().map(|last| last.ident.to_string());
-            (outer || bound.lifetimes.is_some())
-                && matches!(name.as_deref(), Some("Codec" | "Nullable"))
-        }
-        _ => false,
-    };
-    let params = generics.type_params().filter(|p| p.bounds.iter().any(|b| is_for_all(false, b)));
-    let clause = generics.where_clause.iter().flat_map(|clause| &clause.predicates);
-    let clause = clause.filter_map(|predicate| match predicate {
-        WherePredicate::Type(ty) => {
-            let outer = ty.lifetimes.is_some();
-            let all = ty.bounds.iter().any(|bound| is_for_all(outer, bound));
-            all.then(|| ty.bounded_ty.to_token_stream().to_string())
-        }
-        _ => None,
-    });
-    params.map(|param| param.ident.to_string()).chain(clause).collect()
+/// Whether the declaration requires any trait of a type.
+fn has_bounds(generics: &Generics) -> bool {
+    generics.type_params().any(|param| !param.bounds.is_empty())
+        || generics.where_clause.as_ref().is_some_and(|clause| !clause.predicates.is_empty())
 }
 
 /// Replaces lifetimes, each of which is two tokens: a tick and a name.
@@ -281,11 +261,4 @@ fn replace(tokens: TokenStream, lifetimes: &[Lifetime], by: &Lifetime) -> TokenS
             }
         })
         .collect()
-}
-
-/// Whether the runtime itself is being compiled. Its impls stay out of rustc's lists of the types that
-/// implement a trait, so that an error does not change with the catalogue. Other crates do not get the
-/// attribute, because a module of theirs named `diagnostic` would shadow it.
-fn is_runtime() -> bool {
-    std::env::var_os("CARGO_CRATE_NAME").is_some_and(|name| name == "kafka_wire")
 }

@@ -59,12 +59,18 @@ impl Traits<'_> {
                 Kind::Request => {
                     // rustc reports a response that is more private than its request at the whole item.
                     let span = response.map_or_else(Span::call_site, Type::span);
+                    // Beside bounds of the user's, those of the fields do not prove the response's.
+                    let generic = response.filter(|ty| impls.has_bounds && impls.is_generic(ty));
+                    let generic = generic.map(|ty| impls.ty(ty));
+                    let of_response = generic.map(|ty| quote!(#ty: __kafka::Response));
+                    let bounds: Vec<_> = bounds.iter().cloned().chain(of_response).collect();
+
                     let response =
                         response.map_or_else(|| quote!(__kafka::NoResponse), |ty| impls.ty(ty));
                     let response = at(quote!(type Response = #response;), span);
                     all.extend(impls.plain(
                         quote!(__kafka::Request),
-                        bounds,
+                        &bounds,
                         quote!(#api_key #response),
                     ));
                     let frame = if impls.has_lifetimes() { quote!(&#de ()) } else { quote!(()) };

@@ -35,7 +35,10 @@ fn nullable(impls: &Impl, ty: &Type) -> TokenStream {
         true => impls.bound(ty, de, true),
         false => quote!(for<'__any> #any: __kafka::Nullable<'__any>),
     };
-    let own = quote!(<#inner as __kafka::Nullable<#de>>);
+    let own = match impls.is_generic(ty) && impls.has_bounds {
+        true => quote!(<#inner as __kafka::OptionalField<#de>>),
+        false => quote!(<#inner as __kafka::Nullable<#de>>),
+    };
     let each = ["nullable", "tagged_nullable"].map(|of| null_or_inner(de, &own, of));
     let min_size = size_of_inner(&own, &quote!(min_nullable_size));
     impls.with_de(quote!(__kafka::Nullable), &[bound], quote!(#min_size #(#each)*))

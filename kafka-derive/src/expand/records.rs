@@ -125,12 +125,12 @@ fn checks(rows: &TokenStream, shape: &Records) -> Vec<TokenStream> {
     let variants: Vec<_> = shape.variants.iter().map(|v| v.ident.to_string()).collect();
     let checks = shape.variants.iter().enumerate().flat_map(|(index, variant)| {
         let names = quote!(&[#(#variants),*]);
-        let value = quote!(__kafka::check_record(#rows, #names, #index));
+        let value = quote!(__kafka::check_record(#rows, #names, #index, false));
         let value = at(value, variant.value.span());
         let key = variant
             .key
             .as_ref()
-            .map(|key| at(quote!(__kafka::check_record_key(#rows, #names, #index)), key.span()));
+            .map(|key| at(quote!(__kafka::check_record(#rows, #names, #index, true)), key.span()));
         key.into_iter().chain([value])
     });
     checks.collect()

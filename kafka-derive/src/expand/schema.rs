@@ -9,7 +9,7 @@ use super::const_checks::defaults_of;
 use super::context::{Context, FieldPlan};
 use super::default;
 use super::generics::Impl;
-use crate::model::{Message, Versions};
+use crate::model::{Absence, Message, Versions};
 use crate::types::{self, classify};
 
 /// `&[FieldSchema::new(…), …]`
@@ -46,12 +46,16 @@ fn field(context: &Context<'_>, planned: &FieldPlan<'_>) -> TokenStream {
     });
     let made = (planned.has_default_value() && !types::is_known(&field.inner)).then(|| {
         let inner = context.impls.ty(&field.inner);
-        match planned.adapter.as_ref().filter(|_| !field.optional) {
-            Some((by, of)) => quote!(.made_with::<#by, #of>()),
-            None => quote!(.made_by::<#inner>()),
-        }
+        quote!(.made_by::<#inner>())
     });
-    let optional = field.optional.then(|| quote!(.optional()));
+    let holds = default::holds(planned).map(|holds| quote!(.holds(#holds)));
+    let absence = field.absence.map(|absence| match absence {
+        Absence::Optional => quote!(.optional()),
+        Absence::Sentinel => quote!(.sentinel()),
+    });
+    let null_as_empty = field.null_as_empty.then(|| quote!(.null_as_empty()));
+    let private =
+        (context.shape.private_tags && field.tag.is_some()).then(|| quote!(.private_tag()));
     let ignorable = field.ignorable.then(|| quote!(.ignorable()));
     let map_key = field.map_key.then(|| quote!(.map_key()));
     let entity = field.entity.map(|entity| {
@@ -65,7 +69,8 @@ fn field(context: &Context<'_>, planned: &FieldPlan<'_>) -> TokenStream {
     };
     quote! {
         __kafka::FieldSchema::new(#name, #schema_name, #ty)
-            #versions #tagged #repeats_versions #nullable #flexible #default #made #optional #ignorable #map_key #entity #docs
+            #versions #tagged #repeats_versions #nullable #flexible #default #made #holds #absence
+            #null_as_empty #private #ignorable #map_key #entity #docs
     }
 }
 

@@ -4,6 +4,7 @@
 
 use proc_macro2::TokenStream;
 use quote::quote;
+use syn::Ident;
 use syn::ext::IdentExt;
 
 use super::context::Context;
@@ -14,8 +15,10 @@ pub(super) fn expand(context: &Context<'_>) -> TokenStream {
     let impls = &context.impls;
     let bounds = &context.bounds(&impls.plain_de());
     let name = context.model.ident.unraw().to_string();
-    let kept = context.kept().map(|ident| ident.unraw().to_string()).unwrap_or_default();
-    let fmt = quote!(__kafka::Struct::fmt(self, #name, #kept, f));
+    let others: Vec<_> =
+        outside_the_schema(context).map(|ident| ident.unraw().to_string()).collect();
+    let others = others.join(" ");
+    let fmt = quote!(__kafka::Struct::fmt(self, #name, #others, f));
     self::impls(impls, bounds, &fmt, &quote!(__kafka::Struct::eq(self, other)))
 }
 
@@ -39,13 +42,19 @@ pub(super) fn impls(
     quote!(#debug #partial_eq)
 }
 
-/// The list of the fields in the order of the definition, except that unknown tagged fields are last.
+/// The list of the fields in the order of the definition, except that those outside the schema are last.
 pub(super) fn pair(context: &Context<'_>) -> TokenStream {
-    let fields = context.shape.fields.iter().map(|field| &field.ident).chain(context.kept());
+    let fields =
+        context.shape.fields.iter().map(|field| &field.ident).chain(outside_the_schema(context));
     quote! {
         #[inline]
         fn pair(&self, __other: &Self, __cursor: &mut __kafka::FieldPairs<'_>) {
             #(__cursor.pair(&self.#fields, &__other.#fields);)*
         }
     }
+}
+
+/// The skipped fields, and then the unknown tagged fields.
+fn outside_the_schema<'c>(context: &'c Context<'_>) -> impl Iterator<Item = &'c Ident> {
+    context.shape.skipped.iter().map(|(ident, _)| ident).chain(context.kept())
 }

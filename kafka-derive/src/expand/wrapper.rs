@@ -27,14 +27,20 @@ pub(super) fn expand(
     let value = quote!(#wrap(<#asserted as ::core::default::Default>::default()));
     let default = codec::default(impls, bound.as_slice(), &value);
 
-    let own = quote!(<#asserted as __kafka::Codec<#de>>);
+    // See `Impl::bound`.
+    let (own, decode, encode) = match is_generic && impls.has_bounds {
+        true => {
+            (quote!(<#asserted as __kafka::Field<#de>>), quote!(decode_value), quote!(encode_value))
+        }
+        false => (quote!(<#asserted as __kafka::Codec<#de>>), quote!(decode), quote!(encode)),
+    };
     let of_self = unwrap(quote!(self));
     let of_value = unwrap(quote!(__value));
     let codec = Codec {
         ty: schema::if_known(impls, inner).unwrap_or_else(|| quote!(#own::TYPE)),
         inline: quote!(#[inline(always)]),
-        decode: quote!(#own::decode(reader).map(#wrap)),
-        encode: quote!(#own::encode(#of_self, writer)),
+        decode: quote!(#own::#decode(reader).map(#wrap)),
+        encode: quote!(#own::#encode(#of_self, writer)),
         is_default: (quote!(default), quote!(#own::is_default(#of_self, default))),
     };
     let [layout, from_block, to_block] =

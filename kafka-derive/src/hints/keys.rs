@@ -13,6 +13,9 @@ const ALIASES: &[(Key, &[&str])] = &[
     (Key::Entity, &["entityType"]),
     (Key::Tagged, &["tag", "tagId"]),
     (Key::Default, &["defaultValue"]),
+    (Key::NoneValue, &["sentinel", "noneValue", "noneIf"]),
+    (Key::Skip, &["skipped", "transient"]),
+    (Key::Setters, &["builder"]),
     (Key::Name, &["rename"]),
     (Key::Replaces, &["override", "overrides"]),
     (Key::Fallback, &["other", "unknown"]),
@@ -26,12 +29,14 @@ const WITHOUT_KEY: &[(&str, &str, &str)] = &[
     ("deprecatedVersions", "it changes no byte", ""),
     ("fields", "nested fields are a struct of their own", ""),
     ("commonStructs", "each is a struct of its own", ""),
-    ("skip", "everything in the type is on the wire", ", and keep this outside the type"),
     ("flatten", "a nested struct has its own tag section", ", and write that struct's fields here"),
 ];
 
 /// Keys with which other derives change the bytes of a field.
 const OWN_CODEC: &[&str] = &["serializewith", "deserializewith", "codec", "varint"];
+
+/// Keys with which other derives convert a field to another type.
+const CONVERSION: &[&str] = &["as", "into", "tryfrom", "tryinto", "map", "trymap"];
 
 /// Other crates' keys for the first version, the last one, and the first one with compact lengths.
 const FIRST_VERSION: &[&str] = &[
@@ -61,6 +66,10 @@ pub(crate) fn unknown_key(name: &str, value: Option<&str>, place: Place) -> (Str
     let word = normalize(name);
     if let Some(fix) = rewritten_entry(&word, value, place) {
         return (problem, vec![fix]);
+    }
+    if is_conversion(name) && value.is_some() {
+        let advice = "write `with = …` and name a type that implements `kafka_wire::Adapter`, such as `kafka_wire::Millis`";
+        return (format!("{problem}: an adapter converts a field"), vec![Fix::manual(advice)]);
     }
     if OWN_CODEC.contains(&word.as_str()) {
         let advice = "write `with = …` and name an `Adapter`, or give the field a type with its own `Codec` (see \"Writing a `Codec`\" in ATTRIBUTES.md, the docs of this derive)";
@@ -100,6 +109,10 @@ pub(crate) fn since_and_until(since: &str, until: &str) -> Fix {
         Ok(range) => Fix::manual(format!("write `versions = \"{range}\"` instead of both")),
         Err(_) => Fix::manual("write `versions` with a range in quotes instead of both"),
     }
+}
+
+pub(crate) fn is_conversion(name: &str) -> bool {
+    CONVERSION.contains(&normalize(name).as_str())
 }
 
 pub(crate) fn is_first_version(name: &str) -> bool {
@@ -146,6 +159,12 @@ pub(crate) fn misplaced_key(key: Key, place: Place) -> Vec<Fix> {
         Place::Enum if key == Key::Kind(Kind::Request) => return vec![Fix::Rename(Key::Requests)],
         Place::Field if key.belongs_on(Place::Struct) => "move it to the struct",
         Place::Struct if key.belongs_on(Place::Field) => "move it to a field",
+        // An adapter for the inner type would not convert this one.
+        Place::Newtype | Place::InnerField if key == Key::With => {
+            return vec![Fix::manual(
+                "let this type hold the type on the wire, or remove its derive, implement `Adapter` for it, and name that adapter on each field that holds it",
+            )];
+        }
         Place::Newtype | Place::InnerField | Place::Enum if key.belongs_on(Place::Field) => {
             "move it to each field that holds this type"
         }

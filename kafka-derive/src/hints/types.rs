@@ -44,7 +44,7 @@ const TYPES: &[Row] = &[
         Types(&["T"])),
     (&["NonZero", "Wrapping", "Saturating", "Reverse"], 1..=1, NOT_ON_THE_WIRE, Types(&["T"])),
     (&["PhantomData"], 1..=1, NOT_ON_THE_WIRE,
-        Advice("remove the field, and each parameter that no other field uses")),
+        Advice("add `#[kafka(skip)]`")),
     (&["Result"], 1..=2, NOT_ON_THE_WIRE, Advice("write a field for each of its two cases")),
 ];
 

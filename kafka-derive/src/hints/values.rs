@@ -24,7 +24,7 @@ pub(crate) fn form(key: Key) -> Fix {
         Key::Crate => "the path of the runtime",
         Key::Entity => "an entity type in quotes",
         Key::OptimizeFor => "`speed` or `code_size`",
-        _ => "a value of the field's type",
+        _ => "the value on the wire as a literal",
     };
     Fix::manual(format!("write {form}"))
 }
@@ -51,10 +51,27 @@ pub(crate) fn switched(key: Key, place: Place, value: &str) -> Option<Fix> {
     })
 }
 
-pub(crate) fn flag_with_value(key: Key, value: &str) -> Fix {
-    match value {
-        "false" => Fix::RemoveEntry,
-        _ => Fix::Set(key, String::new()).instead_of_entry(),
+/// The fixes for a flag with a value. They keep what the value says.
+pub(crate) fn flag_with_value(key: Key, value: &str) -> Vec<Fix> {
+    let flag = Fix::Set(key, String::new());
+    let ranges = version_range(Key::Versions, value);
+    match (key, ranges.first()) {
+        _ if value == "false" => vec![Fix::RemoveEntry],
+        (Key::Optional, _) if value.parse::<i64>().is_ok_and(i64::is_negative) => {
+            vec![Fix::Set(Key::NoneValue, value.to_owned()).instead_of_entry()]
+        }
+        // Alone, the flag would put the field into all versions.
+        (Key::Optional, Some(versions @ Fix::Set(_, range))) => {
+            let advice = format!(
+                "write `optional, versions = {range}` if only those versions have the field"
+            );
+            vec![Fix::Sentence(advice, vec![Fix::RemoveEntry, flag, versions.clone()])]
+        }
+        // Alone, the flag would take the field out of all versions.
+        (Key::Skip, _) if value != "true" => {
+            vec![Fix::manual("write `versions` with the versions that have the field instead")]
+        }
+        _ => vec![flag.instead_of_entry()],
     }
 }
 
@@ -126,12 +143,26 @@ pub(crate) fn listeners(words: &str) -> Fix {
     }
 }
 
+const ZERO_UUID: &str = "\"AAAAAAAAAAAAAAAAAAAAAA\"";
+
+/// The value that Kafka usually writes for "none" in this type, if there is one.
+pub(crate) fn none_for(ty: Primitive) -> Option<&'static str> {
+    match (ty, ty.range()) {
+        (Primitive::Uuid, _) => Some(ZERO_UUID),
+        (Primitive::Float64, _) | (_, Some((..0, _))) => Some("-1"),
+        (_, Some(_)) => Some("0"),
+        (Primitive::Bool, _) => None,
+        _ => Some("empty"),
+    }
+}
+
 /// Defaults, and how Rust and other languages spell them.
 const DEFAULTS: &[(&str, &[&str])] = &[
     ("null", &["None", "Option::None", "Null", "NULL", "nil", "none"]),
     ("empty", &["Empty", "[]", "vec![]", "Vec::new()", "String::new()"]),
     ("true", &["True", "TRUE"]),
     ("false", &["False", "FALSE"]),
+    (ZERO_UUID, &["Uuid::nil()", "uuid::Uuid::nil()"]),
     ("NaN", &["nan", "NAN", "f64::NAN"]),
     ("Infinity", &["inf", "f64::INFINITY"]),
     ("-Infinity", &["-inf", "f64::NEG_INFINITY"]),
@@ -142,9 +173,11 @@ pub(crate) fn default_word(word: &str) -> Option<&'static str> {
 }
 
 /// The default for a number or bool that is in quotes, with the value that it has in Kafka's JSON.
-pub(crate) fn unquoted_default(text: &str, ty: Primitive) -> Option<Fix> {
+pub(crate) fn unquoted_default(key: Key, text: &str, ty: Primitive) -> Option<Fix> {
     let value = match (ty.json(), text) {
-        (Json::Bool | Json::Integer | Json::Float, "") => return Some(Fix::Remove(Key::Default)),
+        (Json::Bool | Json::Integer | Json::Float, "") => {
+            return (key == Key::Default).then_some(Fix::Remove(key));
+        }
         (Json::Bool, _) => text.to_lowercase().parse::<bool>().ok()?.to_string(),
         (Json::Integer, _) => match text.strip_prefix("0x") {
             Some(digits) => format!("{:#x}", u64::from_str_radix(digits, 16).ok()?),
@@ -154,7 +187,7 @@ pub(crate) fn unquoted_default(text: &str, ty: Primitive) -> Option<Fix> {
         (Json::Float, _) => format!("{:?}", text.parse::<f64>().ok().filter(|it| it.is_finite())?),
         _ => return None,
     };
-    Some(Fix::Set(Key::Default, value))
+    Some(Fix::Set(key, value))
 }
 
 /// The value of a number with a leading 0. Kafka's generator copies it into Java, which reads it as octal.

@@ -39,7 +39,10 @@ pub(crate) struct Attrs {
     pub(crate) tag: Option<i64>,
     pub(crate) tagged_versions: Option<Versions>,
     pub(crate) nullable: Option<Versions>,
+    /// Whether `nullable` has the value `empty` in place of a range.
+    pub(crate) null_as_empty: bool,
     pub(crate) adapter: Option<Type>,
+    pub(crate) none: Option<DefaultLiteral>,
     pub(crate) default: Option<DefaultLiteral>,
     pub(crate) entity: Option<Entity>,
     pub(crate) optimize_for: Option<Goal>,
@@ -118,8 +121,8 @@ impl Attrs {
             // Only validation knows the next free tag.
             Form::Flag if key.is_flag() || *key == Key::Tagged => {}
             _ if key.is_flag() => {
-                let fix = hints::flag_with_value(*key, &literal::unquoted(value));
-                errors.report(entry.value_or_key(), format!("`{key}` takes no value")).fix(fix);
+                let fixes = hints::flag_with_value(*key, &literal::unquoted(value));
+                errors.report(entry.value_or_key(), format!("`{key}` takes no value")).fixes(fixes);
                 self.is_complete = false;
                 return;
             }
@@ -159,9 +162,11 @@ impl Attrs {
             Key::Crate => self.re_export = value.path(),
             Key::Tagged => self.tag = value.integer(),
             Key::TaggedVersions => self.tagged_versions = value.versions(),
+            Key::Nullable if value.tokens.to_string() == "empty" => self.null_as_empty = true,
             Key::Nullable => self.nullable = value.versions(),
             Key::With => self.adapter = value.ty(),
-            Key::Default => self.default = default::parse(value.tokens, value.errors),
+            Key::Default => self.default = default::parse(value),
+            Key::NoneValue => self.none = default::parse(value),
             Key::Entity => self.entity = value.entity(),
             Key::OptimizeFor => self.optimize_for = value.goal(),
             key => debug_assert!(key.is_flag(), "`{key}` has no parser"),
@@ -174,6 +179,19 @@ impl Attrs {
 
     pub(crate) fn has(&self, key: Key) -> bool {
         self.entry(key).is_some()
+    }
+
+    /// The key that gives a field's outermost `Option` another meaning than null.
+    pub(crate) fn absence(&self) -> Option<&Entry> {
+        self.entry(Key::NoneValue).or_else(|| self.entry(Key::Optional))
+    }
+
+    /// The key that gives a field its default, and the value.
+    pub(crate) fn given_default(&self) -> Option<(&Entry, &DefaultLiteral)> {
+        match self.entry(Key::NoneValue) {
+            Some(entry) => Some((entry, self.none.as_ref()?)),
+            None => self.entry(Key::Default).zip(self.default.as_ref()),
+        }
     }
 
     /// The kinds of message that are given.

@@ -1,11 +1,12 @@
-//! Parses `default = …`. Validation checks the value against the field's type.
+//! Parses `default = …` and `none = …`. Validation checks the value against the field's type.
 
 use proc_macro2::TokenStream;
 use syn::parse::Parser;
 use syn::{Ident, Lit, LitFloat, LitInt, Path};
 
 use super::literal;
-use crate::diagnostic::{Diagnostics, Fix};
+use super::values::Value;
+use crate::diagnostic::Fix;
 use crate::hints;
 use crate::keys::Key;
 use crate::model::DefaultLiteral;
@@ -14,22 +15,28 @@ use crate::model::DefaultLiteral;
 type Mistake = (&'static str, Vec<String>);
 
 const NOT_A_DEFAULT: &str =
-    "a default is a literal, `null`, `empty`, or a path such as `ErrorCode::NONE`";
+    "a value on the wire is a literal, `null`, `empty`, or a path such as `ErrorCode::NONE`";
 const SUFFIX: &str = "the field's type decides what the number is, so it has no suffix";
 
-pub(super) fn parse(tokens: &TokenStream, errors: &mut Diagnostics) -> Option<DefaultLiteral> {
+pub(super) fn parse(Value { key, tokens, errors, .. }: Value<'_>) -> Option<DefaultLiteral> {
     let parsed = match literal::in_tokens(tokens) {
         Some((_, Lit::Str(text))) => Ok(DefaultLiteral::Text(text.value())),
         Some((_, Lit::Bool(value))) => Ok(DefaultLiteral::Bool(value.value)),
         Some((negative, Lit::Int(digits))) => integer(negative, &digits),
         Some((negative, Lit::Float(digits))) => float(negative, &digits),
+        // Validation refuses null here, so advice on its spelling would lead to a second error.
+        _ if key == Key::NoneValue
+            && hints::default_word(&literal::unquoted(tokens)) == Some("null") =>
+        {
+            Ok(DefaultLiteral::Null)
+        }
         _ => word(tokens),
     };
     let report = |(problem, values): Mistake| {
         let error = errors.report(tokens, problem);
         match values.is_empty() {
-            true => error.fixes([hints::form(Key::Default), Fix::Remove(Key::Default)]),
-            false => error.fixes(values.into_iter().map(|value| Fix::Set(Key::Default, value))),
+            true => error.fixes([hints::literal_for_code(key, tokens)]),
+            false => error.fixes(values.into_iter().map(|value| Fix::Set(key, value))),
         };
     };
     parsed.map_err(report).ok()
@@ -79,7 +86,7 @@ fn word(tokens: &TokenStream) -> Result<DefaultLiteral, Mistake> {
         "-Infinity" => DefaultLiteral::Float(f64::NEG_INFINITY),
         _ => match hints::default_word(&word) {
             Some(value) => {
-                return Err(("a schema spells this default differently", vec![value.to_owned()]));
+                return Err(("a schema spells this value differently", vec![value.to_owned()]));
             }
             None if is_constant(tokens) => {
                 return Err((

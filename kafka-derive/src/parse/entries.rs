@@ -125,6 +125,10 @@ fn entry(
     } else {
         (Form::Flag, TokenStream::new())
     };
+    // Other derives take any code there.
+    if form == Form::Assignment && hints::is_conversion(&ident.to_string()) {
+        skip_to_comma(input)?;
+    }
     if !is_at_comma(input) {
         let expected = if form == Form::Flag { "expected `=` or `,`" } else { "expected `,`" };
         errors.report(input.parse::<TokenTree>()?, expected);

@@ -1,18 +1,16 @@
-//! Takes a field's type apart by the keys `optional` and `with`.
+//! Takes a field's type apart by the keys `none`, `optional` and `with`.
 
-use quote::quote_spanned;
 use syn::Type;
-use syn::spanned::Spanned;
 
 use crate::diagnostic::{Diagnostics, Fix};
 use crate::keys::Key;
 use crate::model::{Adapter, DefaultLiteral};
 use crate::parse::Field;
-use crate::types::{Kind, classify, spelled};
+use crate::types::{Kind, adapter_item, classify, ends_in, spelled};
 
 /// The layers of a field's type, from the outside in.
 pub(super) struct Layers<'t> {
-    /// The type without the `Option` of `optional`.
+    /// The type without the `Option` of `none` or `optional`.
     pub(super) present: &'t Type,
     pub(super) is_nullable: bool,
     /// The type on the wire, without an `Option`.
@@ -24,13 +22,22 @@ pub(super) fn layers<'t>(
     Field { ty, attrs, .. }: &Field<'t>,
     errors: &mut Diagnostics,
 ) -> Layers<'t> {
-    let present = match (attrs.entry(Key::Optional), classify(ty)) {
+    let present = match (attrs.absence(), classify(ty)) {
         (None, _) => ty,
         (Some(_), Kind::Option(present)) => present,
         (Some(entry), _) => {
-            let fixes =
-                [Fix::ChangeType(format!("Option<{}>", spelled(ty))), Fix::Remove(Key::Optional)];
-            errors.report(&entry.ident, "only an `Option` can be `optional`").fixes(fixes);
+            let (problem, other) = match entry.key {
+                Key::NoneValue => {
+                    let advice = "write `default` in place of `none`".to_owned();
+                    (
+                        "only an `Option` can be `None`",
+                        Fix::Sentence(advice, vec![Fix::Rename(Key::Default)]),
+                    )
+                }
+                _ => ("only an `Option` can be `optional`", Fix::Remove(Key::Optional)),
+            };
+            let option = Fix::ChangeType(format!("Option<{}>", spelled(ty)));
+            errors.report(&entry.ident, problem).fixes([option, other]);
             ty
         }
     };
@@ -42,17 +49,20 @@ pub(super) fn layers<'t>(
         return Layers { present, is_nullable, wire: value.clone(), adapter: None };
     };
 
-    if let (Some(DefaultLiteral::Named(_)), Some(entry)) =
-        (&attrs.default, attrs.entry(Key::Default))
+    // `Duration::MAX`. rustc checks the type of any other constant.
+    if let Some((entry, DefaultLiteral::Named(path))) = attrs.given_default()
+        && let Some(owner) = path.segments.iter().nth_back(1)
+        && !matches!(classify(value), Kind::Int(_))
+        && ends_in(value, &owner.ident.to_string())
     {
         errors
             .report(
                 &entry.value,
-                "the default of a field with an adapter is a literal of the wire type",
+                "the default of a field with an adapter is a value of the wire type",
             )
             .fix(Fix::manual("write the constant's value on the wire"));
     }
-    let wire = Type::Verbatim(quote_spanned!(by.span()=> <#by as __kafka::Adapter<#value>>::Wire));
+    let wire = Type::Verbatim(adapter_item(by, value, "Wire"));
     Layers {
         present,
         is_nullable,

@@ -1,6 +1,6 @@
 //! Checks one field of a struct: collects its facts and asks the shared rules.
 
-use kafka_rules::facts::{self, Fact, Parent, Value};
+use kafka_rules::facts::{self, Fact, Parent};
 use kafka_rules::field::OF_FIELD;
 use kafka_rules::{Key as Property, Subject};
 use quote::ToTokens;
@@ -9,12 +9,13 @@ use syn::{Ident, Type};
 
 use super::conversion::{Layers, layers};
 use super::field_type::{check_field_type, kafka_type};
-use super::null::check_null;
+use super::none::check_none;
+use super::null::{check_null, check_null_as_empty};
 use super::places::check_places;
 use crate::diagnostic::{Diagnostics, Fix};
 use crate::hints;
 use crate::keys::{Key, Place};
-use crate::model::{self, Assertion, DefaultLiteral, FieldDefault, Versions};
+use crate::model::{self, Absence, Assertion, DefaultLiteral, FieldDefault, Versions};
 use crate::parse::{Attrs, Entry, Field, Item};
 use crate::types::{Kind, classify};
 
@@ -38,6 +39,8 @@ pub(super) fn check(
         // With an adapter, only rustc knows the type on the wire.
         let check_type = |errors: &mut _| check_field_type(present, attrs, item, errors);
         if attrs.has(Key::With) || errors.if_none(check_type).is_some() {
+            check_none(attrs, facts.ty.outer(), errors);
+            check_null_as_empty(present, attrs, errors);
             check_null(item, present, attrs, &mut facts, parent, assertions, errors);
             check_default_spelling(attrs, &mut facts, errors);
         } else {
@@ -55,15 +58,25 @@ pub(super) fn check(
         ident: ident.clone(),
         name: name?,
         is_nullable,
-        optional: attrs.has(Key::Optional),
+        null_as_empty: attrs.null_as_empty,
+        absence: attrs.absence().map(|entry| match entry.key {
+            Key::NoneValue => Absence::Sentinel,
+            _ => Absence::Optional,
+        }),
         adapter,
         versions: facts.versions?,
         tag: attrs.tag.and_then(|tag| tag.try_into().ok()),
         tagged_versions: facts.tagged_in()?,
         has_tagged_versions: attrs.has(Key::TaggedVersions),
-        nullable_versions: facts.nullable_in()?,
+        nullable_versions: if attrs.null_as_empty {
+            facts.versions?
+        } else {
+            facts.nullable_in()?
+        },
         flexible_versions: attrs.flexible,
-        default: default(attrs, &inner).filter(|_| facts.default.is_given()),
+        default: default(attrs, &inner)
+            .filter(|_| facts.default.is_given())
+            .or_else(|| empty(attrs)),
         ignorable: attrs.has(Key::Ignorable),
         map_key: facts.map_key,
         entity: attrs.entity,
@@ -82,7 +95,13 @@ fn facts<'a>(attrs: &'a Attrs, inner: &Type, is_nullable: bool) -> facts::Field<
         is_nullable,
         nullable: attrs.fact(Key::Nullable, attrs.nullable),
         flexible: attrs.fact(Key::Flexible, attrs.flexible),
-        default: attrs.fact(Key::Default, attrs.default.as_ref().and_then(default_value)),
+        default: match attrs.has(Key::NoneValue) {
+            // The rules would advise `default`, so `check_none` checks this value.
+            true => Fact::Unknown,
+            false => {
+                attrs.fact(Key::Default, attrs.default.as_ref().and_then(DefaultLiteral::value))
+            }
+        },
         map_key: attrs.has(Key::MapKey),
         entity: attrs.entity,
     };
@@ -108,25 +127,12 @@ fn mark_absent_as_unknown<T: Copy>(fact: &mut Fact<T>) {
     }
 }
 
-/// The default as the rules take it; `None` if only rustc knows its value.
-fn default_value(literal: &DefaultLiteral) -> Option<Value<'_>> {
-    Some(match literal {
-        DefaultLiteral::Null => Value::Null,
-        DefaultLiteral::Empty => Value::Empty,
-        DefaultLiteral::Bool(value) => Value::Bool(*value),
-        DefaultLiteral::Int(value) => Value::Int(*value),
-        DefaultLiteral::Float(value) => Value::Float(*value),
-        DefaultLiteral::Text(text) => Value::Text(text),
-        DefaultLiteral::Named(_) => return None,
-    })
-}
-
 /// Reports a number or bool in quotes, and a named default on a type that has no names.
 fn check_default_spelling(attrs: &Attrs, facts: &mut facts::Field<'_>, errors: &mut Diagnostics) {
     let (Some(default), Some(ty)) = (&attrs.default, facts.ty.outer()) else { return };
     let at = attrs.entry(Key::Default).map(Entry::value_or_key);
     if let DefaultLiteral::Text(text) = default
-        && let Some(fix) = hints::unquoted_default(text, ty)
+        && let Some(fix) = hints::unquoted_default(Key::Default, text, ty)
     {
         errors
             .report(at, format!("the default of {}{} has no quotes", ty.article(), ty.name()))
@@ -183,10 +189,17 @@ fn check_rules(
 }
 
 fn default(attrs: &Attrs, inner: &Type) -> Option<FieldDefault> {
-    let value = match (attrs.default.clone()?, classify(inner)) {
+    let (entry, literal) = attrs.given_default()?;
+    let value = match (literal.clone(), classify(inner)) {
         // Integers up to 2^53 are exact; larger ones are rounded, as in Kafka.
         (DefaultLiteral::Int(value), Kind::Float64) => DefaultLiteral::Float(value as f64),
         (value, _) => value,
     };
-    Some(FieldDefault { value, span: attrs.entry(Key::Default)?.value.span() })
+    Some(FieldDefault { value, span: entry.value.span() })
+}
+
+/// The default of a field with `nullable = empty`. Without one, the schema would make it null.
+fn empty(attrs: &Attrs) -> Option<FieldDefault> {
+    let entry = attrs.entry(Key::Nullable).filter(|_| attrs.null_as_empty)?;
+    Some(FieldDefault { value: DefaultLiteral::Empty, span: entry.value.span() })
 }

@@ -24,7 +24,7 @@ pub(super) fn kafka_type(ty: &Type) -> kafka_rules::Type {
     }
 }
 
-/// Checks the type of a named field, without the `Option` of `optional`. What is left can be an `Option`.
+/// Checks the type of a named field, without the `Option` of `none` or `optional`. What is left can be an `Option`.
 pub(super) fn check_field_type(
     ty: &Type,
     attrs: &Attrs,
@@ -32,17 +32,22 @@ pub(super) fn check_field_type(
     errors: &mut Diagnostics,
 ) {
     let Kind::Option(inner) = classify(ty) else { return check_type(ty, item, errors) };
-    let optional = (!attrs.has(Key::Optional)).then(|| {
+    let is_plain = attrs.absence().is_none();
+    let optional = is_plain.then(|| {
         let advice = "add `optional` if `None` means absent".to_owned();
         Fix::Sentence(advice, vec![Fix::Set(Key::Optional, String::new())])
     });
 
     match (kafka_type(inner).outer().filter(|ty| !ty.can_be_null()), classify(inner)) {
         (Some(number), _) => {
+            let none = hints::none_for(number).filter(|_| is_plain).map(|value| {
+                let advice = format!("add `none = {value}` if that value means `None`");
+                Fix::Sentence(advice, vec![Fix::Set(Key::NoneValue, value.to_owned())])
+            });
             let bare = spelled(inner);
             let advice = format!("write `{bare}`, with a default that stands for no value");
             let bare = Fix::Sentence(advice, vec![Fix::ChangeType(bare)]);
-            errors.report(ty, field::never_null(number)).fixes(optional).fix(bare);
+            errors.report(ty, field::never_null(number)).fixes(none).fixes(optional).fix(bare);
         }
         (None, Kind::Option(value)) => {
             let problem = "an `Option` in an `Option`: Kafka has one null";

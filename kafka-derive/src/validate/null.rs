@@ -12,7 +12,7 @@ use crate::model::{Assertion, Versions};
 use crate::parse::{Attrs, Item};
 use crate::types::{Kind, classify, lifetimes, mentions, spelled};
 
-/// `present` is the type without the `Option` of `optional`.
+/// `present` is the type without the `Option` of `none` or `optional`.
 ///
 /// Removes from `facts` what it reports, and what it leaves to rustc in `assertions`.
 pub(super) fn check_null(
@@ -32,7 +32,8 @@ pub(super) fn check_null(
     };
     let nullable = attrs.entry(Key::Nullable);
     let default = attrs.entry(Key::Default);
-    let optional = attrs.has(Key::Optional);
+    let absence = attrs.absence().map(|entry| entry.key);
+    let optional = absence.is_some();
     let change_type =
         |ty: String| Fix::ChangeType(if optional { format!("Option<{ty}>") } else { ty });
     let is_text = ty == Primitive::String || facts.ty.outer().is_none();
@@ -76,11 +77,20 @@ pub(super) fn check_null(
             return;
         }
         let option = change_type(format!("Option<{}>", spelled(present)));
-        let problem = match optional {
-            true => "the `Option` of an `optional` field means absent, and null needs a second one",
-            false => "only an `Option` can be null",
+        let problem = match absence {
+            Some(Key::NoneValue) => {
+                "the `Option` of a field with `none` stands for that value, and null needs a second one"
+            }
+            Some(_) => {
+                "the `Option` of an `optional` field means absent, and null needs a second one"
+            }
+            None => "only an `Option` can be null",
         };
-        errors.report(on, problem).fixes([option, Fix::Remove(key)]);
+        let empty = (key == Key::Nullable && ty == Primitive::Array).then(|| {
+            let set = Fix::Set(Key::Nullable, "empty".to_owned());
+            Fix::Sentence(format!("{set} to decode null as empty"), vec![set])
+        });
+        errors.report(on, problem).fix(option).fixes(empty).fix(Fix::Remove(key));
     };
     if let Some(entry) = nullable.filter(|_| facts.nullable != Fact::Unknown) {
         let also = if is_partial && default.is_none() { ", and add `default = empty`" } else { "" };
@@ -91,6 +101,31 @@ pub(super) fn check_null(
         let also = if is_partial { ", and write `default = empty`" } else { "" };
         report(Key::Default, entry.value.clone(), also);
         facts.default = Fact::Absent;
+    }
+}
+
+/// Checks `nullable = empty`. The shared rules report a number, and rustc checks a type that only it knows.
+pub(super) fn check_null_as_empty(present: &Type, attrs: &Attrs, errors: &mut Diagnostics) {
+    let Some(entry) = attrs.entry(Key::Nullable).filter(|_| attrs.null_as_empty) else { return };
+    match classify(present) {
+        Kind::Option(inner) => {
+            let without = match attrs.absence() {
+                Some(_) => format!("Option<{}>", spelled(inner)),
+                None => spelled(inner),
+            };
+            errors
+                .report(&entry.value, "null decodes as `None` in this `Option`")
+                .fixes([Fix::Remove(Key::Nullable), Fix::ChangeType(without)]);
+        }
+        Kind::Box(_) if !attrs.has(Key::With) => {
+            errors
+                .report(
+                    &entry.value,
+                    "only arrays, strings, bytes and records can decode null as empty",
+                )
+                .fix(Fix::Remove(Key::Nullable));
+        }
+        _ => {}
     }
 }
 

@@ -27,7 +27,14 @@ pub(super) fn check(
     check_places(&item.attrs, Place::Struct, errors);
     let name = names::check_struct_name(item, errors);
     let head = message::check(item, name.as_deref(), errors);
-    let all: Vec<_> = item.fields.iter().filter_map(|field| Some((field.ident?, field))).collect();
+
+    let named = item.fields.iter().filter_map(|field| Some((field.ident?, field)));
+    let (skipped, all): (Vec<Named<'_>>, Vec<Named<'_>>) =
+        named.partition(|(_, field)| field.attrs.has(Key::Skip));
+    for (_, field) in &skipped {
+        check_places(&field.attrs, Place::Skipped, errors);
+    }
+
     let (sections, fields): (Vec<Named<'_>>, Vec<Named<'_>>) =
         all.iter().partition(|field| keeps_unknown_tags(field, &all));
     let unknown_tagged_fields = check_tag_sections(&sections, errors);
@@ -61,6 +68,11 @@ pub(super) fn check(
         has_versions: head.versions.is_some(),
         message: head.message,
         fields: valid_fields,
+        skipped: skipped
+            .iter()
+            .map(|(ident, field)| ((*ident).clone(), field.ty.clone()))
+            .collect(),
+        private_tags: item.attrs.has(Key::PrivateTags),
         unknown_tagged_fields,
     };
     Body { role: head.role, shape: (head.role != Role::AnyMessage).then_some(Shape::Struct(shape)) }

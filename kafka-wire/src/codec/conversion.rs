@@ -1,12 +1,9 @@
-//! What the derive's code does with a field that has `optional` or `with`.
+//! What the derive's code does with a field that has `none`, `optional` or `with`.
 //!
 //! Such a field has a Rust value and a wire value. The expansion passes closures that treat the wire value
 //! like any other field, and this file converts between the two.
 
-use core::marker::PhantomData;
-
 use super::{FieldReader, FieldWriter, Reader, Writer};
-use crate::adapter::Adapter;
 use crate::error::{DecodeError, DecodeErrorKind, EncodeError, EncodeErrorKind};
 use crate::schema::StructSchema;
 
@@ -17,7 +14,7 @@ type Refusal = &'static str;
 #[derive(Debug)]
 pub struct Conversion<W, S = Same> {
     default: WireDefault<W>,
-    step: PhantomData<S>,
+    step: S,
 }
 
 /// The field's default: a function that makes it, and one that tests for it.
@@ -31,19 +28,33 @@ impl<W> Conversion<W> {
     /// Converts nothing yet.
     #[inline(always)]
     pub fn new(make: fn() -> W, test: fn(&W) -> bool) -> Self {
-        Self { default: WireDefault { make, test }, step: PhantomData }
+        Self { default: WireDefault { make, test }, step: Same }
     }
 
-    /// Adds the adapter `A` for a `T`.
+    /// Adds the functions of an adapter. With the adapter as a bound, rustc would report a wrong one at
+    /// each later call too.
     #[inline(always)]
-    pub fn with<A, T>(self) -> Conversion<W, With<A, T>> {
-        Conversion { default: self.default, step: PhantomData }
+    pub fn with<T>(
+        self,
+        from_wire: fn(W) -> Result<T, Refusal>,
+        to_wire: fn(&T) -> Result<W, Refusal>,
+        placeholder: fn() -> T,
+    ) -> Conversion<W, With<W, T>> {
+        Conversion { default: self.default, step: With { from_wire, to_wire, placeholder } }
     }
+}
 
-    /// Adds the adapter `A` for a `T` that can be null.
+impl<W> Conversion<Option<W>> {
+    /// Same as [`with`](Self::with), for a field that can be null.
     #[inline(always)]
-    pub fn with_nullable<A, T>(self) -> Conversion<W, WithNullable<A, T>> {
-        Conversion { default: self.default, step: PhantomData }
+    pub fn with_nullable<T>(
+        self,
+        from_wire: fn(W) -> Result<T, Refusal>,
+        to_wire: fn(&T) -> Result<W, Refusal>,
+        placeholder: fn() -> T,
+    ) -> Conversion<Option<W>, WithNullable<W, T>> {
+        let step = WithNullable(With { from_wire, to_wire, placeholder });
+        Conversion { default: self.default, step }
     }
 }
 
@@ -51,19 +62,32 @@ impl<W, S: Step<W>> Conversion<W, S> {
     /// Adds an `Option`, in which `None` means absent.
     #[inline(always)]
     pub fn optional(self) -> Conversion<W, Optional<S>> {
-        Conversion { default: self.default, step: PhantomData }
+        Conversion { default: self.default, step: Optional(self.step) }
+    }
+
+    /// Adds an `Option`, in which `None` is the default on the wire.
+    #[inline(always)]
+    pub fn sentinel(self) -> Conversion<W, Sentinel<S>> {
+        Conversion { default: self.default, step: Sentinel(self.step) }
+    }
+
+    /// Whether `wire` decodes, and `test` says the same of it after it is encoded again.
+    pub fn holds(self, wire: W, test: impl Fn(&W) -> bool) -> bool {
+        let before = test(&wire);
+        let Ok(value) = self.step.take(wire, &self.default) else { return false };
+        self.step.lend(&value, &self.default, test) == Ok(before)
     }
 
     /// The value if the bytes do not contain the field.
     #[inline(always)]
     pub fn absent(self) -> S::Value {
-        S::absent(&self.default)
+        self.step.absent(&self.default)
     }
 
     /// Whether `value` is the default on the wire.
     #[inline(always)]
     pub fn is_default(self, value: &S::Value) -> bool {
-        S::lend(value, &self.default, self.default.test).unwrap_or(false)
+        self.step.lend(value, &self.default, self.default.test).unwrap_or(false)
     }
 
     /// Reads field `index` in the walk.
@@ -81,7 +105,7 @@ impl<W, S: Step<W>> Conversion<W, S> {
         if fields.has_failed() {
             return;
         }
-        match S::take(wire, &self.default) {
+        match self.step.take(wire, &self.default) {
             Ok(value) => *place = value,
             Err(why) => {
                 fields.fail(DecodeError::new(DecodeErrorKind::Conversion(why), offset), index)
@@ -98,7 +122,7 @@ impl<W, S: Step<W>> Conversion<W, S> {
         index: u16,
         write: impl FnOnce(&W, &mut FieldWriter),
     ) {
-        if let Err(why) = S::lend(value, &self.default, |wire| write(wire, fields)) {
+        if let Err(why) = self.step.lend(value, &self.default, |wire| write(wire, fields)) {
             fields.fail(EncodeError::new(EncodeErrorKind::Conversion(why)), index);
         }
     }
@@ -113,7 +137,7 @@ impl<W, S: Step<W>> Conversion<W, S> {
         decode: impl FnOnce(&mut Reader<'de>) -> Result<W, DecodeError>,
     ) -> Result<S::Value, DecodeError> {
         let offset = reader.offset();
-        S::take(decode(reader)?, &self.default).map_err(|why| {
+        self.step.take(decode(reader)?, &self.default).map_err(|why| {
             DecodeError::new(DecodeErrorKind::Conversion(why), offset).in_field(schema, index)
         })
     }
@@ -128,7 +152,7 @@ impl<W, S: Step<W>> Conversion<W, S> {
         index: u16,
         encode: impl FnOnce(&W, &mut Writer) -> Result<(), EncodeError>,
     ) -> Result<(), EncodeError> {
-        S::lend(value, &self.default, |wire| encode(wire, writer)).unwrap_or_else(|why| {
+        self.step.lend(value, &self.default, |wire| encode(wire, writer)).unwrap_or_else(|why| {
             Err(EncodeError::new(EncodeErrorKind::Conversion(why)).in_field(schema, index))
         })
     }
@@ -140,13 +164,14 @@ pub trait Step<W> {
     type Value;
 
     /// The value if the bytes do not contain the field.
-    fn absent(default: &WireDefault<W>) -> Self::Value;
+    fn absent(&self, default: &WireDefault<W>) -> Self::Value;
 
     /// Converts a decoded value.
-    fn take(wire: W, default: &WireDefault<W>) -> Result<Self::Value, Refusal>;
+    fn take(&self, wire: W, default: &WireDefault<W>) -> Result<Self::Value, Refusal>;
 
     /// Calls `to` with the wire value for `value`.
     fn lend<R>(
+        &self,
         value: &Self::Value,
         default: &WireDefault<W>,
         to: impl FnOnce(&W) -> R,
@@ -161,87 +186,109 @@ impl<W> Step<W> for Same {
     type Value = W;
 
     #[inline(always)]
-    fn absent(default: &WireDefault<W>) -> W {
+    fn absent(&self, default: &WireDefault<W>) -> W {
         (default.make)()
     }
 
     #[inline(always)]
-    fn take(wire: W, _: &WireDefault<W>) -> Result<W, Refusal> {
+    fn take(&self, wire: W, _: &WireDefault<W>) -> Result<W, Refusal> {
         Ok(wire)
     }
 
     #[inline(always)]
-    fn lend<R>(value: &W, _: &WireDefault<W>, to: impl FnOnce(&W) -> R) -> Result<R, Refusal> {
+    fn lend<R>(
+        &self,
+        value: &W,
+        _: &WireDefault<W>,
+        to: impl FnOnce(&W) -> R,
+    ) -> Result<R, Refusal> {
         Ok(to(value))
     }
 }
 
-/// `with = A` on a `T`.
+/// `with` on a `T`: the functions of the adapter.
 #[derive(Debug)]
-pub struct With<A, T>(PhantomData<(A, T)>);
+pub struct With<W, T> {
+    from_wire: fn(W) -> Result<T, Refusal>,
+    to_wire: fn(&T) -> Result<W, Refusal>,
+    placeholder: fn() -> T,
+}
 
-impl<W, A: Adapter<T, Wire = W>, T> Step<W> for With<A, T> {
-    type Value = T;
-
+impl<W, T> With<W, T> {
     #[inline(always)]
-    fn absent(default: &WireDefault<W>) -> T {
-        A::from_wire((default.make)()).unwrap_or_else(|_| A::placeholder())
-    }
-
-    #[inline(always)]
-    fn take(wire: W, _: &WireDefault<W>) -> Result<T, Refusal> {
-        A::from_wire(wire)
-    }
-
-    #[inline(always)]
-    fn lend<R>(value: &T, _: &WireDefault<W>, to: impl FnOnce(&W) -> R) -> Result<R, Refusal> {
-        Ok(to(&A::to_wire(value)?))
+    fn or_placeholder(&self, default: W) -> T {
+        (self.from_wire)(default).unwrap_or_else(|_| (self.placeholder)())
     }
 }
 
-/// `with = A` on an `Option<T>`, in which `None` is null.
-#[derive(Debug)]
-pub struct WithNullable<A, T>(PhantomData<(A, T)>);
-
-impl<W, A: Adapter<T, Wire = W>, T> Step<Option<W>> for WithNullable<A, T> {
-    type Value = Option<T>;
+impl<W, T> Step<W> for With<W, T> {
+    type Value = T;
 
     #[inline(always)]
-    fn absent(default: &WireDefault<Option<W>>) -> Option<T> {
-        (default.make)().map(|wire| A::from_wire(wire).unwrap_or_else(|_| A::placeholder()))
+    fn absent(&self, default: &WireDefault<W>) -> T {
+        self.or_placeholder((default.make)())
     }
 
     #[inline(always)]
-    fn take(wire: Option<W>, _: &WireDefault<Option<W>>) -> Result<Option<T>, Refusal> {
-        wire.map(A::from_wire).transpose()
+    fn take(&self, wire: W, _: &WireDefault<W>) -> Result<T, Refusal> {
+        (self.from_wire)(wire)
     }
 
     #[inline(always)]
     fn lend<R>(
+        &self,
+        value: &T,
+        _: &WireDefault<W>,
+        to: impl FnOnce(&W) -> R,
+    ) -> Result<R, Refusal> {
+        Ok(to(&(self.to_wire)(value)?))
+    }
+}
+
+/// `with` on an `Option<T>`, in which `None` is null.
+#[derive(Debug)]
+pub struct WithNullable<W, T>(With<W, T>);
+
+impl<W, T> Step<Option<W>> for WithNullable<W, T> {
+    type Value = Option<T>;
+
+    #[inline(always)]
+    fn absent(&self, default: &WireDefault<Option<W>>) -> Option<T> {
+        (default.make)().map(|wire| self.0.or_placeholder(wire))
+    }
+
+    #[inline(always)]
+    fn take(&self, wire: Option<W>, _: &WireDefault<Option<W>>) -> Result<Option<T>, Refusal> {
+        wire.map(self.0.from_wire).transpose()
+    }
+
+    #[inline(always)]
+    fn lend<R>(
+        &self,
         value: &Option<T>,
         _: &WireDefault<Option<W>>,
         to: impl FnOnce(&Option<W>) -> R,
     ) -> Result<R, Refusal> {
-        Ok(to(&value.as_ref().map(A::to_wire).transpose()?))
+        Ok(to(&value.as_ref().map(self.0.to_wire).transpose()?))
     }
 }
 
 /// `optional` around the step `S`.
 #[derive(Debug)]
-pub struct Optional<S>(PhantomData<S>);
+pub struct Optional<S>(S);
 
 impl<W, S: Step<W>> Step<W> for Optional<S> {
     type Value = Option<S::Value>;
 
     #[inline(always)]
-    fn absent(_: &WireDefault<W>) -> Self::Value {
+    fn absent(&self, _: &WireDefault<W>) -> Self::Value {
         None
     }
 
     #[inline(always)]
-    fn take(wire: W, default: &WireDefault<W>) -> Result<Self::Value, Refusal> {
+    fn take(&self, wire: W, default: &WireDefault<W>) -> Result<Self::Value, Refusal> {
         let is_default = (default.test)(&wire);
-        match S::take(wire, default) {
+        match self.0.take(wire, default) {
             // `None` is written as the default, so the default must decode even if the adapter refuses it.
             Err(_) if is_default => Ok(None),
             result => result.map(Some),
@@ -250,13 +297,49 @@ impl<W, S: Step<W>> Step<W> for Optional<S> {
 
     #[inline(always)]
     fn lend<R>(
+        &self,
         value: &Self::Value,
         default: &WireDefault<W>,
         to: impl FnOnce(&W) -> R,
     ) -> Result<R, Refusal> {
         match value {
-            Some(value) => S::lend(value, default, to),
+            Some(value) => self.0.lend(value, default, to),
             None => Ok(to(&(default.make)())),
         }
+    }
+}
+
+/// `none = …` around the step `S`, which never sees that value.
+#[derive(Debug)]
+pub struct Sentinel<S>(S);
+
+impl<W, S: Step<W>> Step<W> for Sentinel<S> {
+    type Value = Option<S::Value>;
+
+    #[inline(always)]
+    fn absent(&self, _: &WireDefault<W>) -> Self::Value {
+        None
+    }
+
+    #[inline(always)]
+    fn take(&self, wire: W, default: &WireDefault<W>) -> Result<Self::Value, Refusal> {
+        match (default.test)(&wire) {
+            true => Ok(None),
+            false => self.0.take(wire, default).map(Some),
+        }
+    }
+
+    #[inline(always)]
+    fn lend<R>(
+        &self,
+        value: &Self::Value,
+        default: &WireDefault<W>,
+        to: impl FnOnce(&W) -> R,
+    ) -> Result<R, Refusal> {
+        let Some(value) = value else { return Ok(to(&(default.make)())) };
+        self.0.lend(value, default, |wire| match (default.test)(wire) {
+            true => Err("`Some` holds the value that stands for `None`"),
+            false => Ok(to(wire)),
+        })?
     }
 }

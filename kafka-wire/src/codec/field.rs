@@ -62,6 +62,15 @@ pub trait Field<'de>: Sized {
     fn from_block(block: &mut Block<'_>) -> Self;
     /// Writes a value of fixed width.
     fn to_block(&self, block: &mut BlockMut<'_>);
+
+    // A tuple struct with bounds of its own reaches its field through these, in place of `Codec`.
+
+    /// Same as [`Codec::min_size`].
+    fn min_size(version: i16, flexible: bool) -> usize;
+    /// Same as [`Codec::decode`].
+    fn decode_value(reader: &mut Reader<'de>) -> Result<Self, DecodeError>;
+    /// Same as [`Codec::encode`].
+    fn encode_value(&self, writer: &mut Writer) -> Result<(), EncodeError>;
 }
 
 impl<'de, T: Codec<'de>> Field<'de> for T {
@@ -138,6 +147,21 @@ impl<'de, T: Codec<'de>> Field<'de> for T {
     fn to_block(&self, block: &mut BlockMut<'_>) {
         T::TO_BLOCK(self, block);
     }
+
+    #[inline(always)]
+    fn min_size(version: i16, flexible: bool) -> usize {
+        <T as Codec>::min_size(version, flexible)
+    }
+
+    #[inline(always)]
+    fn decode_value(reader: &mut Reader<'de>) -> Result<Self, DecodeError> {
+        Codec::decode(reader)
+    }
+
+    #[inline(always)]
+    fn encode_value(&self, writer: &mut Writer) -> Result<(), EncodeError> {
+        Codec::encode(self, writer)
+    }
 }
 
 #[inline(always)]
@@ -171,7 +195,7 @@ fn write_any_tagged_number<'de, T: Codec<'de>>(
 #[diagnostic::on_unimplemented(
     message = "`{Self}` cannot be null in Kafka's protocol; remove the `Option`, or add `#[derive(kafka_wire::KafkaMessage)]` (in place of `Default`) to `{Self}` if that is a struct of yours",
     label = "never null",
-    note = "strings, bytes, records, arrays and structs with the derive can be null; numbers, bools and UUIDs cannot: with `#[kafka(optional)]`, `None` means that the field is absent"
+    note = "strings, bytes, records, arrays and structs with the derive can be null; numbers, bools and UUIDs cannot: with `#[kafka(none = -1)]`, `None` is that value, and with `#[kafka(optional)]`, it means that the field is absent"
 )]
 pub trait OptionalField<'de>: Sized {
     const TYPE: FieldType;
@@ -202,6 +226,15 @@ pub trait OptionalField<'de>: Sized {
         index: u16,
         null: Null,
     ) -> Result<(), EncodeError>;
+
+    // A tuple struct with bounds of its own reaches its field through these, in place of `Nullable`.
+
+    fn min_nullable_size(version: i16, flexible: bool) -> usize;
+    fn decode_nullable(reader: &mut Reader<'de>) -> Result<Option<Self>, DecodeError>;
+    fn encode_nullable(value: Option<&Self>, writer: &mut Writer) -> Result<(), EncodeError>;
+    fn decode_tagged_nullable(reader: &mut Reader<'de>) -> Result<Option<Self>, DecodeError>;
+    fn encode_tagged_nullable(value: Option<&Self>, writer: &mut Writer)
+    -> Result<(), EncodeError>;
 }
 
 impl<'de, T: Nullable<'de>> OptionalField<'de> for T {
@@ -283,5 +316,33 @@ impl<'de, T: Nullable<'de>> OptionalField<'de> for T {
             Ok(()) => Ok(()),
             Err(error) => Err(error.in_field(schema, index)),
         }
+    }
+
+    #[inline(always)]
+    fn min_nullable_size(version: i16, flexible: bool) -> usize {
+        <T as Nullable>::min_nullable_size(version, flexible)
+    }
+
+    #[inline(always)]
+    fn decode_nullable(reader: &mut Reader<'de>) -> Result<Option<Self>, DecodeError> {
+        Nullable::decode_nullable(reader)
+    }
+
+    #[inline(always)]
+    fn encode_nullable(value: Option<&Self>, writer: &mut Writer) -> Result<(), EncodeError> {
+        Nullable::encode_nullable(value, writer)
+    }
+
+    #[inline(always)]
+    fn decode_tagged_nullable(reader: &mut Reader<'de>) -> Result<Option<Self>, DecodeError> {
+        Nullable::decode_tagged_nullable(reader)
+    }
+
+    #[inline(always)]
+    fn encode_tagged_nullable(
+        value: Option<&Self>,
+        writer: &mut Writer,
+    ) -> Result<(), EncodeError> {
+        Nullable::encode_tagged_nullable(value, writer)
     }
 }

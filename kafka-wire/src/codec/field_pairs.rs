@@ -28,16 +28,18 @@ impl FieldPairs<'_> {
         matches!(pairs.0, Task::Compare(true))
     }
 
-    /// Prints the first of each pair, with the names in `schema`, and then with the name `last`.
+    /// Prints the first of each pair, with the names in `schema`, and then with those in `others`, which
+    /// has spaces between them.
     pub(super) fn print(
         mut to: fmt::DebugStruct<'_, '_>,
         schema: &StructSchema,
-        last: &str,
+        others: &str,
         list: &dyn Fn(&mut FieldPairs<'_>),
     ) -> fmt::Result {
-        let mut fields = schema.fields.iter();
+        let mut names =
+            schema.fields.iter().map(|field| field.name).chain(others.split_ascii_whitespace());
         list(&mut FieldPairs(Task::Print(&mut |value| {
-            to.field(fields.next().map_or(last, |field| field.name), value);
+            to.field(names.next().unwrap_or_default(), value);
         })));
         to.finish()
     }

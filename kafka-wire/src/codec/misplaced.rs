@@ -116,7 +116,7 @@ misplaced! {
 /// No type implements this: a number is never null.
 #[doc(hidden)]
 #[diagnostic::on_unimplemented(
-    message = "`{T}` is never null in Kafka's protocol; add `#[kafka(optional)]` if `None` means absent, or remove the `Option`",
+    message = "`{T}` is never null in Kafka's protocol; add `#[kafka(none = -1)]` with the value that means `None`, or `#[kafka(optional)]` if `None` means absent, or remove the `Option`",
     label = "never null",
     note = "also remove `nullable` and a default of null; for a parameter of a generic type, write another argument"
 )]

@@ -18,7 +18,7 @@ use crate::schema::FieldType;
 #[diagnostic::on_unimplemented(
     message = "`{Self}` cannot be null in Kafka's protocol; remove the `Option`, or add `#[derive(kafka_wire::KafkaMessage)]` (in place of `Default`) to `{Self}` if that is a struct of yours",
     label = "never null",
-    note = "strings, bytes, records, arrays and structs with the derive can be null; numbers, bools and UUIDs cannot: with `#[kafka(optional)]`, `None` means that the field is absent"
+    note = "strings, bytes, records, arrays and structs with the derive can be null; numbers, bools and UUIDs cannot: with `#[kafka(none = -1)]`, `None` is that value, and with `#[kafka(optional)]`, it means that the field is absent"
 )]
 pub trait Nullable<'de>: Codec<'de> {
     /// The smallest size of a value or null.

@@ -143,6 +143,18 @@ impl PartialEq<&str> for KafkaString {
     }
 }
 
+impl PartialEq<String> for KafkaString {
+    fn eq(&self, other: &String) -> bool {
+        self.as_str() == other
+    }
+}
+
+impl PartialEq<KafkaString> for String {
+    fn eq(&self, other: &KafkaString) -> bool {
+        self == other.as_str()
+    }
+}
+
 impl fmt::Debug for KafkaString {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         fmt::Debug::fmt(self.as_str(), f)

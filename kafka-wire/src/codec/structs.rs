@@ -66,10 +66,10 @@ pub trait Struct<'de>: Codec<'de> {
         self.eq(&Self::default())
     }
 
-    /// Prints the struct as `#[derive(Debug)]` does, by `pair`. The field `kept` has the unknown tagged fields.
+    /// Prints the struct as `#[derive(Debug)]` does, by `pair`. `others` names the fields outside the schema.
     #[inline(never)]
-    fn fmt(&self, name: &str, kept: &str, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        FieldPairs::print(f.debug_struct(name), struct_of::<Self>(), kept, &|pairs| {
+    fn fmt(&self, name: &str, others: &str, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        FieldPairs::print(f.debug_struct(name), struct_of::<Self>(), others, &|pairs| {
             self.pair(self, pairs)
         })
     }

@@ -3,8 +3,8 @@
 //! They assign to `self`: with `..self`, const evaluation would copy each of the other fields by itself.
 
 use super::{
-    DefaultValue, EntityType, FieldSchema, FieldType, HeaderVersion, Listener, MakeDefault,
-    MessageKind, MessageSchema, StructSchema,
+    DefaultValue, EntityType, FieldSchema, FieldType, HeaderVersion, Listener, MessageKind,
+    MessageSchema, StructSchema,
 };
 use crate::version::VersionRange;
 
@@ -106,8 +106,9 @@ impl FieldSchema {
             tagged_versions: VersionRange::NONE,
             repeats_versions: false,
             optional: false,
-            #[cfg(feature = "values")]
-            made_default: super::MadeDefault(None),
+            null_as_empty: false,
+            #[cfg(any(feature = "values", feature = "evolution"))]
+            rust: super::rust_field::RustField::PLAIN,
             nullable_versions: VersionRange::NONE,
             flexible_versions: None,
             default: DefaultValue::Unset,
@@ -147,13 +148,10 @@ impl FieldSchema {
         self
     }
 
+    #[must_use]
     #[inline]
-    #[cfg_attr(not(feature = "values"), allow(unused_mut, unused_variables))]
-    pub(crate) const fn made_as(mut self, make: MakeDefault) -> Self {
-        #[cfg(feature = "values")]
-        {
-            self.made_default = super::MadeDefault(Some(make));
-        }
+    pub const fn null_as_empty(mut self) -> Self {
+        self.null_as_empty = true;
         self
     }
 

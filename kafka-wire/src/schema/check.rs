@@ -17,7 +17,7 @@ mod requests;
 
 pub use default::check_default;
 pub use option::check_option;
-pub use records::{check_record, check_record_key};
+pub use records::check_record;
 pub use requests::{check_api_key, check_served};
 
 /// Checks field `index` of a message and the structs in it. The error has a line for each mistake.

@@ -23,12 +23,13 @@ pub(super) fn check(
             continue;
         }
 
-        if let Some(make) = field.made_default.0
-            && make(field.default, versions.max()) != expected(field, versions.max())
+        if let Some(make) = field.rust.make_default
+            && (make(field.default, versions.max()) != expected(field, versions.max())
+                || !field.optional && !field.rust.can_hold(field.default))
         {
             return Err(format!(
                 "the type of {place} cannot make its default, {:?}; implement `Codec::from_default`, \
-                 or, if an adapter refuses that value, make the field `optional`",
+                 or, if an adapter refuses that value, write an `Option` with `none` in place of `default`",
                 field.default
             ));
         }

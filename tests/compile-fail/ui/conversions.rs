@@ -1,4 +1,4 @@
-//! The keys `optional` and `with`.
+//! The keys `none`, `optional`, `with` and `skip`, and `nullable = empty`.
 #![allow(nonstandard_style, unused)]
 
 mod optional_without_an_option {
@@ -62,9 +62,105 @@ mod adapter_that_is_not_named {
 mod named_default_with_an_adapter {
     #[derive(kafka_wire::KafkaMessage)]
     pub struct Timeouts {
-        #[kafka(with = kafka_wire::Millis, default = i32::MAX)]
+        #[kafka(with = kafka_wire::Millis, default = std::time::Duration::MAX)]
         pub session: std::time::Duration,
     }
+}
+
+mod none_without_an_option {
+    #[derive(kafka_wire::KafkaMessage)]
+    pub struct Position {
+        #[kafka(none = -1)]
+        pub leader: i32,
+    }
+}
+
+mod none_beside_other_keys {
+    #[derive(kafka_wire::KafkaMessage)]
+    pub struct Position {
+        #[kafka(none = -1, default = 0)]
+        pub leader: Option<i32>,
+        #[kafka(none = -1, optional)]
+        pub epoch: Option<i32>,
+        #[kafka(none = empty, nullable = "1+")]
+        pub rack: Option<String>,
+        #[kafka(none = -1)]
+        pub offset: Option<Option<i64>>,
+    }
+}
+
+mod none_with_a_wrong_value {
+    #[derive(kafka_wire::KafkaMessage)]
+    pub struct Position {
+        #[kafka(none)]
+        pub leader: Option<i32>,
+        #[kafka(none = "-1")]
+        pub epoch: Option<i32>,
+        #[kafka(none = -1)]
+        pub port: Option<u16>,
+        #[kafka(none = 0)]
+        pub id: Option<uuid::Uuid>,
+        #[kafka(none = uuid::Uuid::nil())]
+        pub directory: Option<uuid::Uuid>,
+        #[kafka(none = null)]
+        pub rack: Option<String>,
+        #[kafka(none = None)]
+        pub offset: Option<i64>,
+    }
+}
+
+mod uuid_in_an_option {
+    #[derive(kafka_wire::KafkaMessage)]
+    pub struct Position {
+        pub id: Option<uuid::Uuid>,
+    }
+}
+
+mod null_as_empty_on_a_wrong_type {
+    #[derive(kafka_wire::KafkaMessage)]
+    pub struct Position {
+        #[kafka(nullable = empty)]
+        pub replicas: Option<Vec<i32>>,
+        #[kafka(nullable = empty)]
+        pub epoch: i32,
+        #[kafka(nullable = empty)]
+        pub header: Box<kafka_wire::ResponseHeader>,
+    }
+}
+
+mod skip_beside_other_keys {
+    #[derive(kafka_wire::KafkaMessage)]
+    pub struct Position {
+        #[kafka(skip, versions = "1+")]
+        pub received: Option<std::time::Instant>,
+        #[kafka(skip = "0-2")]
+        pub epoch: i32,
+        #[kafka(skip = false)]
+        pub count: i32,
+    }
+}
+
+mod code_as_a_default {
+    #[derive(kafka_wire::KafkaMessage)]
+    pub struct Position {
+        #[kafka(with = kafka_wire::Millis, default = std::time::Duration::from_secs(30))]
+        pub wait: std::time::Duration,
+        #[kafka(optional, default = Some(-1))]
+        pub epoch: Option<i32>,
+    }
+}
+
+mod optional_with_versions {
+    #[derive(kafka_wire::KafkaMessage)]
+    pub struct Position {
+        #[kafka(optional = "1+")]
+        pub rack: Option<String>,
+    }
+}
+
+mod adapter_in_a_tuple_struct {
+    #[derive(kafka_wire::KafkaMessage)]
+    pub struct Wait(#[kafka(with = kafka_wire::Millis)] i32);
 }
 
 fn main() {}

@@ -194,28 +194,19 @@ mod repr_as_a_key {
     }
 }
 
-mod skipped_field_of_any_type {
+mod conversions_of_other_derives {
     use kafka_wire::KafkaMessage;
 
-    pub struct Cache;
-
     #[derive(KafkaMessage)]
-    #[kafka(data, versions = "0-3", flexible = "2+")]
-    pub struct Ledger {
-        #[kafka(skip)]
-        pub received: Option<std::time::Instant>,
-        #[kafka(skip, default)]
-        pub cache: Cache,
+    pub struct Timeouts {
+        #[kafka(as = "i32")]
+        pub session: std::time::Duration,
+        #[kafka(try_from = i32)]
+        pub rebalance: std::time::Duration,
+        #[kafka(map = |millis: u64| std::time::Duration::from_millis(millis))]
+        pub poll: std::time::Duration,
         #[kafka(ignore)]
         pub hits: i32,
-        #[kafka(skip = false)]
-        pub count: i32,
-    }
-
-    #[derive(KafkaMessage)]
-    pub struct Page<T> {
-        #[kafka(skip)]
-        pub marker: std::marker::PhantomData<T>,
     }
 }
 

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use kafka_wire::inspect::schema_json;
 use kafka_wire::values::{assert_round_trip, assert_round_trip_keeps};
-use kafka_wire::{Adapter, DecodeErrorKind, KafkaMessage, KafkaString, Millis};
+use kafka_wire::{Adapter, DecodeErrorKind, Each, KafkaMessage, KafkaString, Millis, json};
 
 use crate::both_ways::{both_ways, written};
 
@@ -51,6 +51,58 @@ fn some_in_a_version_without_the_field_follows_the_rule_of_ignorable() {
 
     let error = Position { epoch: Some(0), ..Default::default() }.to_bytes(0).unwrap_err();
     assert!(error.to_string().starts_with("Position.epoch: the field exists only in versions 1+"));
+}
+
+#[test]
+fn json_has_no_place_for_a_tag_that_holds_the_default() {
+    let position = Position { epoch: Some(1), rack: Some(None), state: Some(State { id: 0 }) };
+    let again: Position = json::from_json(&json::to_json(&position, 1).unwrap(), 1).unwrap();
+    assert_eq!(again, Position { state: None, ..position });
+}
+
+#[test]
+fn a_struct_of_decoded_defaults_is_at_its_default() {
+    #[derive(KafkaMessage)]
+    #[kafka(std_traits, inline)]
+    struct Leader {
+        #[kafka(optional, default = -1)]
+        id: Option<i8>,
+    }
+
+    #[derive(KafkaMessage)]
+    #[kafka(std_traits, inline)]
+    struct Around {
+        leader: Leader,
+    }
+
+    #[derive(KafkaMessage)]
+    #[kafka(data, versions = "0-2", flexible = "2+")]
+    struct Moved {
+        #[kafka(versions = "1+", tagged = 0, tagged_versions = "2+")]
+        around: Around,
+    }
+
+    let decoded = Moved::from_slice(b"\xff", 1).unwrap();
+    assert_eq!(decoded.around.leader.id, Some(-1));
+    assert_eq!(written(&decoded, 0), "");
+    assert_eq!(written(&decoded, 2), "\0");
+}
+
+#[test]
+fn each_converts_the_elements_of_a_vec() {
+    #[derive(Debug, PartialEq, KafkaMessage)]
+    #[kafka(data, versions = "0", flexible = "0+")]
+    struct Retries {
+        #[kafka(with = Each<Millis>)]
+        pauses: Option<Vec<Duration>>,
+    }
+
+    let pauses = Some(vec![Duration::ZERO, Duration::from_secs(1)]);
+    both_ways(&Retries { pauses }, 0, "03 00000000 000003e8 00");
+    both_ways(&Retries { pauses: None }, 0, "00 00");
+
+    let error = Retries::from_slice(b"\x02\xff\xff\xff\xff\0", 0).unwrap_err();
+    assert_eq!(error.to_string(), "Retries.pauses: a negative duration (offset 0, version 0)");
 }
 
 #[derive(Debug, PartialEq, KafkaMessage)]

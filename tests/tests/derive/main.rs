@@ -4,6 +4,7 @@
 
 #[path = "../../support/both_ways.rs"]
 mod both_ways;
+mod bounds;
 mod conversions;
 mod hygiene;
 pub mod hygiene_pedantic;
@@ -12,6 +13,7 @@ mod int_enums;
 mod message;
 mod named_defaults;
 mod names_of_borrowing_types;
+mod nothing;
 mod own_codecs;
 mod port;
 mod private_tags;
@@ -21,6 +23,8 @@ mod random;
 mod round_trip;
 #[path = "../../support/rustc.rs"]
 mod rustc;
+mod setters;
+mod skip;
 mod small;
 mod std_traits;
 mod two_paths;

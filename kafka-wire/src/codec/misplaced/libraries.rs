@@ -60,9 +60,9 @@ pub trait ContentOnTheWire<T, I>: OnTheWire<T, I> {}
 /// No type implements this: a duration needs an adapter, which says how wide it is.
 #[doc(hidden)]
 #[diagnostic::on_unimplemented(
-    message = "a `Duration` is milliseconds on the wire; add `#[kafka(with = kafka_wire::Millis)]` for an i32, as most of Kafka's timeouts are, or `with = kafka_wire::Millis<i64>` for an i64",
+    message = "a `Duration` is milliseconds on the wire; on a named field, add `#[kafka(with = kafka_wire::Millis)]` for an i32, as most of Kafka's timeouts are, or `with = kafka_wire::Millis<i64>` for an i64; in a tuple struct, hold that integer instead",
     label = "needs an adapter",
-    note = "an `Option<Duration>` also needs `optional`, because a number is never null"
+    note = "an `Option<Duration>` also needs `none = -1` or `optional`, because a number is never null; a `Vec<Duration>` needs `with = kafka_wire::Each<kafka_wire::Millis>`"
 )]
 pub trait Milliseconds {}
 

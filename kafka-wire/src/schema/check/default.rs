@@ -3,7 +3,7 @@
 use core::num::ParseIntError;
 
 use kafka_rules::facts::Value;
-use kafka_rules::{Syntax, defaults};
+use kafka_rules::{Primitive, Syntax, Text, defaults};
 
 use super::{kafka_type, panic};
 use crate::schema::{DefaultValue, StructSchema};
@@ -27,6 +27,12 @@ pub const fn check_default(schema: &StructSchema, index: usize, also: &str) {
                 DefaultValue::Empty => Value::Empty,
             };
             let Some(ty) = kafka_type(field.ty).outer() else { return };
+            // A struct that can be null has a byte before it, which this field would not write.
+            if field.null_as_empty && (matches!(ty, Primitive::Struct) || !ty.can_be_null()) {
+                panic(&Text::new(
+                    "only arrays, strings, bytes and records can decode null as empty; remove `nullable`",
+                ));
+            }
             // The advice keeps a number that is only wrong because of its quotes.
             if let Value::Text(quoted) = value
                 && let Ok(number) = in_kafkas_json(quoted)

@@ -6,11 +6,22 @@ use super::{is_same_name, panic};
 use crate::logs::RecordType;
 use crate::schema::{MessageKind, MessageSchema};
 
+/// Checks the key or the value message of variant `index`. Each has a call of its own, so that rustc reports a
+/// mistake at its type.
+#[track_caller]
+#[inline]
+pub const fn check_record(types: &[RecordType], variants: &[&str], index: usize, is_key: bool) {
+    match is_key {
+        true => check_key(types, variants, index),
+        false => check_value(types, variants, index),
+    }
+}
+
 /// Checks the value message of variant `index`: its kind, that no earlier variant has the same record
 /// type, and that it is in the same log as the other variants.
 #[track_caller]
 #[inline]
-pub const fn check_record(types: &[RecordType], variants: &[&str], index: usize) {
+const fn check_value(types: &[RecordType], variants: &[&str], index: usize) {
     let ([row, ..], [name, ..]) = (types.split_at(index).1, variants.split_at(index).1) else {
         return;
     };
@@ -81,7 +92,7 @@ const fn taken_by<'v>(types: &[RecordType], variants: &[&'v str], index: usize) 
 /// Checks the key message of variant `index`: its kind, and that it is in the log of the value.
 #[track_caller]
 #[inline]
-pub const fn check_record_key(types: &[RecordType], variants: &[&str], index: usize) {
+const fn check_key(types: &[RecordType], variants: &[&str], index: usize) {
     let ([row, ..], [name, ..]) = (types.split_at(index).1, variants.split_at(index).1) else {
         return;
     };

@@ -1,0 +1,53 @@
+//! Finds the literal for a default that is written as Rust code.
+
+use proc_macro2::{TokenStream, TokenTree};
+use syn::{Lit, LitInt};
+
+use super::values::form;
+use crate::diagnostic::Fix;
+use crate::keys::Key;
+
+/// The constructors of `Duration`, and the milliseconds in their unit.
+const UNITS: &[(&str, u64)] =
+    &[("from_millis", 1), ("from_secs", 1000), ("from_mins", 60_000), ("from_hours", 3_600_000)];
+
+/// The fix that keeps the value of `code`. If that value is unknown, the fix names its form.
+pub(crate) fn literal_for_code(key: Key, code: &TokenStream) -> Fix {
+    from_code(key, code).unwrap_or_else(|| form(key))
+}
+
+fn from_code(key: Key, code: &TokenStream) -> Option<Fix> {
+    use TokenTree::{Group, Ident, Literal, Punct};
+
+    let tokens: Vec<_> = code.clone().into_iter().collect();
+    let [receiver @ .., Ident(function), Group(arguments)] = tokens.as_slice() else { return None };
+    let arguments = arguments.stream();
+
+    match (receiver, function.to_string().as_str()) {
+        (_, "Some" | "from") => literal(key, &arguments).or_else(|| from_code(key, &arguments)),
+        ([Literal(text), Punct(_)], "into" | "to_owned" | "to_string") => {
+            Some(Fix::Set(key, text.to_string()))
+        }
+        (_, "default") if key == Key::Default => Some(Fix::Remove(key)),
+        (_, constructor) => milliseconds(key, constructor, arguments),
+    }
+}
+
+fn literal(key: Key, tokens: &TokenStream) -> Option<Fix> {
+    let value = match syn::parse2(tokens.clone()).ok()? {
+        Lit::Int(number) => number.base10_digits().to_owned(),
+        Lit::Float(number) => number.base10_digits().to_owned(),
+        Lit::Bool(value) => value.value.to_string(),
+        Lit::Str(text) => format!("{:?}", text.value()),
+        _ => return None,
+    };
+    Some(Fix::Set(key, value))
+}
+
+/// The fix for `Duration::from_secs(30)`.
+fn milliseconds(key: Key, constructor: &str, arguments: TokenStream) -> Option<Fix> {
+    let (_, unit) = UNITS.iter().find(|(name, _)| *name == constructor)?;
+    let count: u64 = syn::parse2::<LitInt>(arguments).ok()?.base10_parse().ok()?;
+    let set = Fix::Set(key, count.checked_mul(*unit)?.to_string());
+    Some(Fix::Sentence(format!("{set} for milliseconds, as `Millis` has them"), vec![set]))
+}

@@ -1,0 +1,93 @@
+//! What the assertions of the features `values` and `evolution` know of a field in Rust, beyond its bytes.
+//! Without these features, the builder functions are no-ops, and a schema has no room for it.
+#![cfg_attr(
+    not(all(feature = "values", feature = "evolution")),
+    allow(dead_code, unused_mut, unused_variables, reason = "each feature reads a part")
+)]
+
+use alloc::vec::Vec;
+use core::fmt;
+
+use super::{DefaultValue, FieldSchema};
+use crate::version::ApiVersion;
+
+/// Encodes what a type makes of a default, in a version that is not flexible; `None` if encoding fails.
+type MakeDefault = fn(DefaultValue, ApiVersion) -> Option<Vec<u8>>;
+
+#[derive(Clone, Copy)]
+pub(crate) struct RustField {
+    /// What the type on the wire makes of a default, if only that type knows.
+    pub(crate) make_default: Option<MakeDefault>,
+    /// With an adapter: whether the value of a default decodes, and is encoded as the same value.
+    pub(crate) holds: Option<fn(DefaultValue) -> bool>,
+    /// Whether the field has `none`, so that its default is `None`.
+    pub(crate) has_sentinel: bool,
+    /// Whether the field is tagged in a struct with `private_tags`.
+    pub(crate) has_private_tag: bool,
+}
+
+impl RustField {
+    pub(super) const PLAIN: Self =
+        Self { make_default: None, holds: None, has_sentinel: false, has_private_tag: false };
+
+    /// Whether the field can hold the value of this default.
+    pub(crate) fn can_hold(&self, default: DefaultValue) -> bool {
+        self.holds.is_none_or(|holds| holds(default))
+    }
+}
+
+/// It is not a part of what the schema says, so all are equal.
+impl PartialEq for RustField {
+    fn eq(&self, _: &Self) -> bool {
+        true
+    }
+}
+
+impl fmt::Debug for RustField {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("..")
+    }
+}
+
+#[doc(hidden)]
+impl FieldSchema {
+    #[must_use]
+    #[inline]
+    pub(crate) const fn made_as(mut self, make: MakeDefault) -> Self {
+        #[cfg(any(feature = "values", feature = "evolution"))]
+        {
+            self.rust.make_default = Some(make);
+        }
+        self
+    }
+
+    #[must_use]
+    #[inline]
+    pub const fn holds(mut self, holds: fn(DefaultValue) -> bool) -> Self {
+        #[cfg(any(feature = "values", feature = "evolution"))]
+        {
+            self.rust.holds = Some(holds);
+        }
+        self
+    }
+
+    #[must_use]
+    #[inline]
+    pub const fn sentinel(mut self) -> Self {
+        #[cfg(any(feature = "values", feature = "evolution"))]
+        {
+            self.rust.has_sentinel = true;
+        }
+        self
+    }
+
+    #[must_use]
+    #[inline]
+    pub const fn private_tag(mut self) -> Self {
+        #[cfg(any(feature = "values", feature = "evolution"))]
+        {
+            self.rust.has_private_tag = true;
+        }
+        self
+    }
+}

@@ -1,0 +1,66 @@
+//! Tests type parameters whose own bounds include a codec, under any name.
+#![allow(clippy::unwrap_used, reason = "tests fail by panicking")]
+
+use kafka_wire::messages::HeartbeatResponse;
+use kafka_wire::{Codec, KafkaMessage, KafkaMessageOwned, Request};
+
+use crate::both_ways::{both_ways, written};
+
+trait Payload: for<'any> Codec<'any> {}
+
+impl Payload for String {}
+
+#[derive(Debug, PartialEq, KafkaMessage)]
+struct Wrapped<P: Payload>(P);
+
+#[derive(Debug, PartialEq, KafkaMessage)]
+#[kafka(data, versions = "0-1", flexible = "1+")]
+struct Stamped<M: KafkaMessageOwned, P>
+where
+    P: Payload,
+{
+    message: M,
+    earlier: Option<M>,
+    payload: P,
+    #[kafka(versions = "1+", tagged = 0)]
+    wrapped: Option<Wrapped<P>>,
+}
+
+#[test]
+fn a_bound_may_include_a_codec() {
+    let stamped = Stamped::<HeartbeatResponse, String>::default();
+    both_ways(&stamped, 0, "0000 ff 0000");
+
+    let stamped = Stamped { wrapped: Some(Wrapped("w".to_owned())), ..stamped };
+    both_ways(&stamped, 1, "00000000 0000 00 ff 01 01 00 02 0277");
+}
+
+#[derive(KafkaMessage)]
+#[kafka(request, api_key = 900, versions = "0", flexible = "none", response = Found<T>)]
+struct FindRequest<T: Clone> {
+    key: T,
+}
+
+#[derive(KafkaMessage)]
+#[kafka(response, api_key = 900, versions = "0", flexible = "none")]
+struct Found<T> {
+    keys: Vec<T>,
+}
+
+#[test]
+fn a_parameter_with_another_bound_may_still_borrow() {
+    #[derive(KafkaMessage)]
+    #[kafka(data, versions = "0", flexible = "none")]
+    struct Borrowed<'a> {
+        find: FindRequest<&'a str>,
+    }
+
+    let bytes = b"\0\x01k".to_vec();
+    assert_eq!(Borrowed::from_slice(&bytes, 0).unwrap().find.key, "k");
+}
+
+#[test]
+fn a_request_with_bounds_has_a_generic_response() {
+    let found = <FindRequest<i8> as Request>::Response::default();
+    assert_eq!(written(&found, 0), "\0\0\0\0");
+}

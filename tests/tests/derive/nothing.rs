@@ -1,0 +1,100 @@
+//! Tests `none` and `nullable = empty`.
+#![allow(clippy::unwrap_used, reason = "tests fail by panicking")]
+
+use std::time::Duration;
+
+use kafka_wire::values::{assert_round_trip, assert_round_trip_keeps};
+use kafka_wire::{DefaultValue, EncodeErrorKind, ErrorCode, KafkaMessage, Millis};
+use uuid::Uuid;
+
+use crate::both_ways::{both_ways, written};
+
+const NEVER: i32 = -1;
+
+#[derive(Debug, PartialEq, KafkaMessage)]
+#[kafka(data, versions = "0-1", flexible = "1+")]
+struct Partition {
+    #[kafka(none = -1)]
+    leader: Option<i8>,
+    #[kafka(versions = "1+", with = Millis, none = self::NEVER)]
+    wait: Option<Duration>,
+    #[kafka(versions = "1+", tagged = 0, none = -1)]
+    epoch: Option<i8>,
+}
+
+#[test]
+fn none_is_its_value_in_both_directions() {
+    let nothing = Partition { leader: None, wait: None, epoch: None };
+    assert_eq!(Partition::default(), nothing);
+    both_ways(&nothing, 0, "ff");
+    both_ways(&nothing, 1, "ff ffffffff 00");
+
+    let zeros = Partition { leader: Some(0), wait: Some(Duration::ZERO), epoch: Some(0) };
+    both_ways(&zeros, 1, "00 00000000 01 00 01 00");
+
+    assert!(Partition::SCHEMA.root.fields.iter().all(|it| it.default == DefaultValue::Int(-1)));
+    assert_round_trip::<Partition>();
+    assert_round_trip_keeps([nothing]);
+}
+
+#[test]
+fn a_tag_that_holds_the_value_is_none() {
+    let partition = Partition::from_slice(b"\0\0\0\0\0\x01\0\x01\xff", 1).unwrap();
+    assert_eq!(partition.epoch, None);
+}
+
+#[test]
+fn some_of_the_value_is_an_error_with_the_path() {
+    for (partition, path) in [
+        (Partition { leader: Some(-1), ..Default::default() }, "Partition.leader: "),
+        (Partition { epoch: Some(-1), ..Default::default() }, "Partition.epoch (tag 0): "),
+    ] {
+        let error = partition.to_bytes(1).unwrap_err();
+        assert!(matches!(error.kind(), EncodeErrorKind::Conversion(_)), "{error}");
+        assert!(error.to_string().starts_with(path), "{error}");
+    }
+}
+
+#[test]
+fn none_takes_what_default_takes() {
+    #[derive(Debug, PartialEq, KafkaMessage)]
+    #[kafka(data, versions = "0", flexible = "none")]
+    struct Values<'a> {
+        #[kafka(none = "AAAAAAAAAAAAAAAAAAAAAA")]
+        id: Option<Uuid>,
+        #[kafka(none = ErrorCode::NONE)]
+        error: Option<ErrorCode>,
+        #[kafka(none = i16::MIN)]
+        operations: Option<i16>,
+        #[kafka(none = empty)]
+        member: Option<&'a str>,
+        #[kafka(none = NaN)]
+        quota: Option<f64>,
+    }
+
+    let bytes = written(&Values::default(), 0);
+    assert_eq!(hex::encode(&bytes), ["00".repeat(18), "800000007ff8000000000000".into()].concat());
+    let nothing = Values { id: None, error: None, operations: None, member: None, quota: None };
+    assert_eq!(Values::from_slice(&bytes, 0).unwrap(), nothing);
+}
+
+#[derive(Debug, PartialEq, KafkaMessage)]
+#[kafka(data, versions = "0-1", flexible = "1+")]
+struct Aborted<T> {
+    #[kafka(nullable = empty)]
+    producers: Vec<T>,
+    #[kafka(nullable = empty, none = empty, flexible = "none")]
+    reason: Option<String>,
+}
+
+#[test]
+fn null_decodes_as_empty_and_is_never_written() {
+    let empty = Aborted::<i8> { producers: vec![], reason: None };
+    assert_eq!(Aborted::from_slice(b"\xff\xff\xff\xff\xff\xff", 0).unwrap(), empty);
+    assert_eq!(Aborted::from_slice(b"\0\xff\xff\0", 1).unwrap(), empty);
+    both_ways(&empty, 0, "00000000 0000");
+    both_ways(&Aborted { producers: vec![7_i8], reason: Some("r".into()) }, 1, "02 07 0001 72 00");
+
+    assert!(Aborted::<i8>::SCHEMA.root.fields.iter().all(|field| field.is_nullable(0)));
+    assert_round_trip::<Aborted<i8>>();
+}

@@ -1,0 +1,70 @@
+//! Tests the key and the feature `setters`.
+
+use kafka_wire::messages::{FetchRequest, MetadataRequest};
+use kafka_wire::{KafkaMessage, KafkaString, RequestHeader};
+
+#[derive(Debug, PartialEq, KafkaMessage)]
+#[kafka(setters)]
+struct Node<'a, T> {
+    host: KafkaString,
+    rack: Option<&'a str>,
+    r#type: i8,
+    #[kafka(none = -1)]
+    epoch: Option<i64>,
+    ports: Vec<u16>,
+    extra: T,
+    #[kafka(skip)]
+    hits: usize,
+}
+
+#[test]
+fn setters_convert_their_argument_and_literals_infer() {
+    let node = Node::<i16>::default().with_host("h").with_rack("r").with_type(1).with_epoch(2);
+    let node = node.with_ports([3]).with_extra(4).with_hits(5);
+    let expected = Node {
+        host: "h".into(),
+        rack: Some("r"),
+        r#type: 1,
+        epoch: Some(2),
+        ports: vec![3],
+        extra: 4,
+        hits: 5,
+    };
+    assert_eq!(node, expected);
+    assert_eq!(node.with_epoch(None).epoch, None);
+}
+
+#[test]
+fn the_feature_gives_setters_to_the_catalogue() {
+    let fetch = FetchRequest::default().with_isolation_level(1).with_rack_id(String::from("r"));
+    assert_eq!(
+        fetch,
+        FetchRequest { isolation_level: 1, rack_id: "r".into(), ..Default::default() }
+    );
+    assert_eq!(MetadataRequest::default().with_topics(None).topics, None);
+    assert_eq!(RequestHeader::default().with_correlation_id(7).correlation_id, 7);
+}
+
+/// A generated method would conflict with this one.
+#[test]
+fn the_feature_leaves_other_structs_alone() {
+    #[derive(KafkaMessage)]
+    pub struct Own {
+        pub id: i32,
+    }
+
+    impl Own {
+        fn with_id(self, id: i32) -> Self {
+            Self { id: self.id + id + 1 }
+        }
+    }
+
+    assert_eq!(Own::default().with_id(1).id, 2);
+}
+
+#[test]
+fn a_kafka_string_compares_with_a_string() {
+    assert_eq!(KafkaString::from("a"), String::from("a"));
+    assert_eq!(String::from("a"), KafkaString::from("a"));
+    assert_ne!(KafkaString::from("a"), String::from("b"));
+}
