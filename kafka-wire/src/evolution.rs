@@ -48,7 +48,9 @@ mod structs;
 pub use accepted::{Accepted, AcceptedError};
 pub use committed::{assert_compatible, check_committed};
 pub use difference::{Affected, Difference, Level, Rule};
-pub use kafka::{Mismatch, assert_matches_kafka, differences_from_kafka};
+pub use kafka::{
+    Mismatch, assert_matches_kafka, assert_matches_kafka_except, differences_from_kafka,
+};
 pub use set::compare_all;
 
 use crate::schemas::OwnedMessage;

@@ -1,16 +1,18 @@
-//! Compares a struct with Kafka's message of the same API, by bytes and not by names.
+//! Compares a struct with Kafka's message of the same API, by bytes and values.
 
 use core::fmt;
 
 use super::range::apart;
 use crate::message::KafkaMessage;
 use crate::messages::SCHEMAS;
-use crate::schema::MessageSchema;
+use crate::schema::{MessageKind, MessageSchema};
 use crate::version::VersionRange;
 
 mod field;
 mod fields;
+mod members;
 mod pairs;
+mod swaps;
 mod words;
 
 use fields::{Comparison, Scope};
@@ -41,12 +43,19 @@ impl fmt::Display for Mismatch {
 /// | what is compared | what is not |
 /// |---|---|
 /// | flexible versions and headers | versions that only one side has |
-/// | the order, types and versions of inline fields | names, so **two swapped fields of one type go unseen** |
-/// | the number, type and versions of each of your tags | tagged fields that you leave out |
-/// | null: what Kafka may send, and what it refuses | `ignorable`, `map_key`, `entity` and `listeners` |
-/// | a default, where it stands for a field that is absent | the default of a field that is always inline |
+/// | the order, types and versions of inline fields | how you group fields in structs, in versions without tag sections |
+/// | the number, type and versions of each of your tags | tagged fields that you leave out; under `private_tags`, tags that Kafka lacks |
+/// | null: what Kafka may send, and what it refuses; only a response may have `nullable = empty` | `ignorable`, `map_key`, `entity` and `listeners` |
+/// | the default, if a version can lack the field or its tag | the default of a field that is always inline |
+/// | whether your adapter can hold a default that Kafka's schema states | other values that an adapter refuses |
+/// | fields that have each other's names in Kafka | names of your own, so **two swapped fields of one type can go unseen** |
 ///
-/// It reads only schemas, so it trusts the `TYPE` of a hand-written [`Codec`](crate::Codec).
+/// Peers also send -1 for "none" where the schema does not say so, as in the timeout of InitProducerId. The
+/// assertion cannot know that, and [`Millis`](crate::Millis) refuses such a request when it arrives. Make the
+/// field an `Option` with `none = -1`.
+///
+/// The assertion trusts the `TYPE` of a hand-written [`Codec`](crate::Codec). To accept a difference, use
+/// [`assert_matches_kafka_except`].
 ///
 /// ```
 /// use kafka_wire::{ErrorCode, KafkaMessage};
@@ -79,9 +88,43 @@ impl fmt::Display for Mismatch {
 /// With a line for each of the [`differences_from_kafka`], if there are any.
 #[track_caller]
 pub fn assert_matches_kafka<M: KafkaMessage>() {
+    assert_matches_kafka_except::<M>(&[]);
+}
+
+/// Same as [`assert_matches_kafka`], but accepts all differences at these paths. A path is the
+/// [`place`](Mismatch::place) that starts a line of the report. It does not cover the fields below it.
+///
+/// ```
+/// use kafka_wire::{ErrorCode, KafkaMessage};
+///
+/// #[derive(KafkaMessage)]
+/// #[kafka(response, api_key = 54, versions = "0", flexible = "none")]
+/// struct Resigned {
+///     error: u16, // an int16 in Kafka
+///     topics: Vec<Topic>,
+/// }
+/// # #[derive(KafkaMessage)]
+/// # struct Topic { name: String, partitions: Vec<Partition> }
+/// # #[derive(KafkaMessage)]
+/// # struct Partition { index: i32, error: ErrorCode, leader: i32, epoch: i32 }
+///
+/// kafka_wire::evolution::assert_matches_kafka_except::<Resigned>(&["Resigned.error"]);
+/// ```
+///
+/// # Panics
+/// With a line for each other difference, and for each path that has no difference.
+#[track_caller]
+pub fn assert_matches_kafka_except<M: KafkaMessage>(accepted: &[&str]) {
     let differences = differences_from_kafka(M::SCHEMA);
-    let lines: String = differences.iter().map(|difference| format!("\n  {difference}")).collect();
-    assert!(differences.is_empty(), "{} differs from Kafka's message:{lines}", M::SCHEMA.name());
+    let others = differences.iter().filter(|it| !accepted.contains(&it.place.as_str()));
+    let unused = accepted.iter().filter(|path| differences.iter().all(|it| it.place != **path));
+
+    let mut lines: String = others.map(|difference| format!("\n  {difference}")).collect();
+    lines
+        .extend(unused.map(|path| {
+            format!("\n  {path}: is accepted, but has no difference; remove the path")
+        }));
+    assert!(lines.is_empty(), "{} differs from Kafka's message:{lines}", M::SCHEMA.name());
 }
 
 /// Returns what [`assert_matches_kafka`] reports for the message with this schema. It is also a difference if
@@ -104,9 +147,13 @@ pub fn differences_from_kafka(own: &MessageSchema) -> Vec<Mismatch> {
 
     let of_framing = flexible(own, kafka, shared).or_else(|| header(own, kafka, shared));
     let mut found: Vec<_> = of_framing.map(of_message).into_iter().collect();
-    let mut comparison = Comparison { flexible: kafka.flexible, found: Vec::new() };
+
+    let is_response = kafka.kind == MessageKind::Response;
+    let mut comparison = Comparison { flexible: kafka.flexible, is_response, found: Vec::new() };
+    let members =
+        |message: &MessageSchema| members::of_struct(&message.root, shared, kafka.flexible);
     let scope = Scope { place: own.name(), versions: shared, stands_for_absent: false };
-    comparison.structs(&own.root, &kafka.root, scope);
+    comparison.structs(members(own), &members(kafka), scope);
 
     found.extend(comparison.found.into_iter().map(|(place, text)| Mismatch { place, text }));
     found

@@ -3,6 +3,7 @@
 #[path = "../../support/counting.rs"]
 mod counting;
 mod cut_captures;
+mod dressed_copies;
 #[path = "../../support/everything.rs"]
 mod everything;
 mod evolution;

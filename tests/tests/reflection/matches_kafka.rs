@@ -1,11 +1,15 @@
 //! Tests the comparison of a struct with Kafka's message.
 #![allow(clippy::indexing_slicing, clippy::unwrap_used, reason = "tests fail by panicking")]
 
-use kafka_wire::evolution::{assert_matches_kafka, differences_from_kafka};
-use kafka_wire::messages::SCHEMAS;
+use std::time::Duration;
+
+use kafka_wire::evolution::{
+    assert_matches_kafka, assert_matches_kafka_except, differences_from_kafka,
+};
+use kafka_wire::messages::{self, SCHEMAS};
 use kafka_wire::{
-    DefaultValue, ErrorCode, FieldSchema, FieldType, KafkaMessage, MessageSchema, StructSchema,
-    VersionRange,
+    DefaultValue, ErrorCode, FieldSchema, FieldType, KafkaMessage, MessageSchema, Millis,
+    StructSchema, VersionRange,
 };
 
 use crate::random::Random;
@@ -242,5 +246,139 @@ fn a_message_that_kafka_lacks_is_a_difference() {
     assert!(
         of_no_log.contains("`log = \"__transaction_state\"` for TransactionLogKey"),
         "{of_no_log}"
+    );
+}
+
+/// Declares a JoinGroup request with these two timeouts, and returns its differences.
+macro_rules! join {
+    ($versions:literal, $($timeouts:tt)*) => {{
+        #[derive(KafkaMessage)]
+        #[kafka(request, api_key = 11, versions = $versions, flexible = "none")]
+        #[kafka(response = messages::JoinGroupResponse)]
+        struct JoinRequest {
+            group: String,
+            $($timeouts)*
+            member: String,
+            kind: String,
+            protocols: Vec<messages::join_group::JoinGroupRequestProtocol>,
+        }
+        lines(JoinRequest::SCHEMA)
+    }};
+}
+
+#[test]
+fn an_adapter_must_hold_the_default_that_kafka_states() {
+    let refused =
+        ["JoinRequest.rebalance: cannot hold -1, the default of Kafka's RebalanceTimeoutMs; \
+         put the type into an `Option`, and write `none = -1` in place of any `default`"];
+    assert_eq!(join!("1", session: i32, #[kafka(with = Millis)] rebalance: Duration,), refused);
+    assert_eq!(
+        join!("0-1", session: i32, #[kafka(versions = "1+", with = Millis, default = -1)] rebalance: Duration,),
+        refused
+    );
+    assert_eq!(
+        join!("0-1", session: i32, #[kafka(versions = "1+", with = Millis, none = -1)] rebalance: Option<Duration>,),
+        [""; 0]
+    );
+}
+
+#[test]
+fn the_default_of_a_field_that_is_always_inline_is_free() {
+    let differences = join!(
+        "1-4",
+        #[kafka(optional, default = -1)] session: Option<i32>,
+        #[kafka(default = 60_000)] rebalance: i32,
+    );
+    assert_eq!(differences, [""; 0]);
+}
+
+#[test]
+fn fields_with_each_others_names_are_swapped() {
+    assert_eq!(
+        join!("1", rebalance_timeout_ms: i32, session_timeout_ms: i32,),
+        [
+            "JoinRequest.rebalance_timeout_ms: is swapped, and has the bytes of Kafka's SessionTimeoutMs; \
+             put it in the place of `session_timeout_ms`",
+            "JoinRequest.session_timeout_ms: is swapped, and has the bytes of Kafka's RebalanceTimeoutMs; \
+             put it in the place of `rebalance_timeout_ms`",
+        ]
+    );
+}
+
+#[test]
+fn structs_add_no_bytes_without_tag_sections() {
+    #[derive(KafkaMessage)]
+    struct Timeouts {
+        session: i32,
+        #[kafka(versions = "1+")]
+        rebalance: i32,
+    }
+
+    #[derive(KafkaMessage)]
+    #[kafka(request, api_key = 3, versions = "1-3", flexible = "9+", response = messages::MetadataResponse)]
+    struct DescribeRequest {
+        topics: Option<Vec<String>>,
+    }
+
+    assert_eq!(join!("1", timeouts: Timeouts,), [""; 0]);
+    assert_eq!(
+        join!("0-1", timeouts: Timeouts,),
+        [
+            "JoinRequest.timeouts.rebalance: has the default 0, but Kafka's RebalanceTimeoutMs has -1; write `default = -1`"
+        ]
+    );
+    assert!(!join!("1", timeouts: Option<Timeouts>,).is_empty());
+
+    assert_matches_kafka::<DescribeRequest>();
+    let mut flexible = *DescribeRequest::SCHEMA;
+    flexible.versions = VersionRange::new(9, 9);
+    assert!(lines(&flexible)[0].starts_with("DescribeRequest.topics: is []string, but "));
+}
+
+#[test]
+fn null_as_empty_is_a_difference_in_a_request() {
+    #[derive(KafkaMessage)]
+    #[kafka(request, api_key = 3, versions = "0-1", flexible = "9+", response = messages::MetadataResponse)]
+    struct DescribeRequest {
+        #[kafka(nullable = empty)]
+        topics: Vec<String>,
+    }
+
+    assert_eq!(
+        lines(DescribeRequest::SCHEMA),
+        [
+            "DescribeRequest.topics: reads null as empty, but outside a response, null in Kafka's Topics has its own \
+          meaning in version 1; write an `Option` with `nullable = \"1+\", default = empty`"
+        ]
+    );
+}
+
+#[test]
+fn the_tags_of_a_fork_are_no_difference() {
+    #[derive(KafkaMessage)]
+    #[kafka(response, api_key = 12, versions = "4", flexible = "4+", private_tags)]
+    struct Forked {
+        throttle: i32,
+        error: ErrorCode,
+        #[kafka(versions = "4+", tagged = 10000)]
+        tier: i8,
+    }
+
+    assert_matches_kafka::<Forked>();
+}
+
+#[test]
+fn a_difference_can_be_accepted_by_its_path() {
+    let failure = |accepted: &'static [&str]| {
+        let result =
+            std::panic::catch_unwind(|| assert_matches_kafka_except::<BeatRequest>(accepted));
+        result.err().map(|text| *text.downcast::<String>().unwrap())
+    };
+
+    assert_eq!(failure(&["BeatRequest", "BeatRequest.instance"]), None);
+    assert!(failure(&["BeatRequest"]).unwrap().contains("BeatRequest.instance: is inline"));
+    let unused = failure(&["BeatRequest", "BeatRequest.instance", "BeatRequest.group"]).unwrap();
+    assert!(
+        unused.ends_with("BeatRequest.group: is accepted, but has no difference; remove the path")
     );
 }

@@ -3,7 +3,7 @@
 use super::pairs::Spot;
 use super::words::{self, versions};
 use crate::evolution::range::{apart, without};
-use crate::schema::{FieldSchema, FieldType};
+use crate::schema::{DefaultValue, FieldSchema, FieldType};
 use crate::version::VersionRange;
 
 /// For a field that stands for none of Kafka's.
@@ -50,10 +50,30 @@ pub(super) fn placement(
     ))
 }
 
-pub(super) fn null(own: &FieldSchema, kafka: &FieldSchema, within: VersionRange) -> Option<String> {
+pub(super) fn null(
+    own: &FieldSchema,
+    kafka: &FieldSchema,
+    within: VersionRange,
+    is_response: bool,
+) -> Option<String> {
     let ours = own.nullable_versions.intersect(within);
     let theirs = kafka.nullable_versions.intersect(within);
     let name = kafka.schema_name;
+    let keys = format!(
+        "`nullable = \"{}\", default = {}`",
+        kafka.nullable_versions,
+        words::default(kafka)
+    );
+
+    // Such a field never writes null, so it does no harm where Kafka has none.
+    if own.null_as_empty {
+        let wrong = versions([theirs].into_iter()).filter(|_| !is_response)?;
+        return Some(format!(
+            "reads null as empty, but outside a response, null in Kafka's {name} has its own meaning in {wrong}; \
+             write an `Option` with {keys}"
+        ));
+    }
+
     let problem = match versions(without(theirs, ours)) {
         Some(wrong) => format!("cannot hold the null that Kafka may send for {name} in {wrong}"),
         None => format!(
@@ -62,17 +82,17 @@ pub(super) fn null(own: &FieldSchema, kafka: &FieldSchema, within: VersionRange)
         ),
     };
 
-    let keys = format!(
-        "`nullable = \"{}\", default = {}`",
-        kafka.nullable_versions,
-        words::default(kafka)
-    );
-    let advice = match (own.nullable_versions.is_empty(), own.optional) {
+    let has_outer_option = own.optional || own.rust.has_sentinel;
+    let advice = match (own.nullable_versions.is_empty(), has_outer_option) {
         (_, false) if theirs.is_empty() => {
             "add `optional` if `None` means absent, or remove the `Option`".to_owned()
         }
         (_, true) if theirs.is_empty() => "remove the inner `Option`".to_owned(),
+        (true, false) if is_response && matches!(own.ty, FieldType::Array(_)) => {
+            format!("write an `Option` with {keys}, or add `nullable = empty`")
+        }
         (true, false) => format!("write an `Option` with {keys}"),
+        (true, true) if own.rust.has_sentinel => format!("write {keys} in place of `none`"),
         (true, true) => format!("write an `Option<Option<…>>` with {keys}"),
         (false, _) => format!("write {keys}"),
     };
@@ -99,7 +119,8 @@ pub(super) fn length(
     ))
 }
 
-/// Whether the field's default decides bytes or values, in a struct that exists `within` these versions.
+/// Whether the field's default stands for Kafka's, in a struct that exists `within` these versions. It does only
+/// where the bytes can lack the field.
 pub(super) fn default_counts(
     own: &FieldSchema,
     kafka: &FieldSchema,
@@ -110,21 +131,61 @@ pub(super) fn default_counts(
         (Spot::Absent, Spot::Absent) | (Spot::Tagged(_), _) => true,
         _ => stands_for_absent,
     };
-    match own.optional {
-        // What is absent is `None`, and only an inline `None` becomes the default.
-        true => within.iter().any(|version| own.is_positional(version)),
-        false => within.iter().any(is_filled_in),
+    // With `optional`, what is absent is `None`, and only an inline `None` becomes the default.
+    let is_written = !own.optional || within.iter().any(|version| own.is_positional(version));
+    is_written && within.iter().any(is_filled_in)
+}
+
+/// Asks the field's adapter for Kafka's default, if the schema states it or if it `counts`. Any other default
+/// is only the zero of its type, which peers need never send.
+pub(super) fn refused_default(
+    own: &FieldSchema,
+    kafka: &FieldSchema,
+    counts: bool,
+) -> Option<String> {
+    let theirs = words::default(kafka);
+    let matters = is_stated(kafka) || counts && !own.optional && theirs != "null";
+    if !matters || own.rust.can_hold(kafka.default) {
+        return None;
     }
+
+    let advice = if own.rust.has_sentinel {
+        format!("write `none = {theirs}`")
+    } else if own.optional {
+        format!("write `none = {theirs}` in place of `optional` and any `default`")
+    } else {
+        format!(
+            "put the type into an `Option`, and write `none = {theirs}` in place of any `default`"
+        )
+    };
+    Some(format!("cannot hold {theirs}, the default of Kafka's {}; {advice}", kafka.schema_name))
 }
 
 pub(super) fn default(own: &FieldSchema, kafka: &FieldSchema) -> Option<String> {
     let ours = words::default(own);
     let theirs = words::default(kafka);
+    let is_null_as_empty = own.null_as_empty && ours == "empty" && theirs == "null";
     // Kafka ignores the default of a records field.
-    (ours != theirs && kafka.ty != FieldType::Records).then(|| {
-        format!(
-            "has the default {ours}, but Kafka's {} has {theirs}; write `default = {theirs}`",
-            kafka.schema_name
-        )
-    })
+    if ours == theirs || is_null_as_empty || kafka.ty == FieldType::Records {
+        return None;
+    }
+
+    let advice = match own.rust.has_sentinel {
+        false => format!("write `default = {theirs}`"),
+        true if is_stated(kafka) => format!("write `none = {theirs}`"),
+        // Zero is a value like any other, so `Some` must still be able to hold it.
+        true => format!("write `optional, default = {theirs}` in place of `none`"),
+    };
+    Some(format!(
+        "has the default {ours}, but Kafka's {} has {theirs}; {advice}",
+        kafka.schema_name
+    ))
+}
+
+/// Whether the schema gives the field a default other than null and the zero of its type.
+fn is_stated(kafka: &FieldSchema) -> bool {
+    !matches!(
+        kafka.default,
+        DefaultValue::Unset | DefaultValue::Null | DefaultValue::Empty | DefaultValue::Int(0)
+    )
 }

@@ -1,14 +1,15 @@
 //! Compares the fields of a struct with Kafka's.
 
-use super::field;
-use super::pairs::{self, Guess, Pair, same_type};
-use super::words;
-use crate::schema::{FieldSchema, FieldType, StructSchema};
+use super::members::{self, Member};
+use super::pairs::{self, Guess, Pair, same_bytes};
+use super::{field, swaps, words};
+use crate::schema::{FieldSchema, FieldType};
 use crate::version::VersionRange;
 
 pub(super) struct Comparison {
     /// The flexible versions of Kafka's message.
     pub(super) flexible: VersionRange,
+    pub(super) is_response: bool,
     /// The place and the text of each difference.
     pub(super) found: Vec<(String, String)>,
 }
@@ -23,50 +24,63 @@ pub(super) struct Scope<'p> {
     pub(super) stands_for_absent: bool,
 }
 
+impl Scope<'_> {
+    fn place_of(&self, member: &Member) -> String {
+        match member.path.as_str() {
+            "" => self.place.to_owned(),
+            path => format!("{}.{path}", self.place),
+        }
+    }
+}
+
 impl Comparison {
-    pub(super) fn structs(&mut self, own: &StructSchema, kafka: &StructSchema, scope: Scope<'_>) {
-        let Some(pairs) = pairs::by_bytes(own, kafka, scope.versions) else {
-            return self.different_structs(own, kafka, scope);
+    pub(super) fn structs(&mut self, mut own: Vec<Member>, kafka: &[Member], scope: Scope<'_>) {
+        own.retain(|field| !is_of_a_fork(field, kafka, scope.versions));
+        let Some(pairs) = pairs::by_bytes(&own, kafka, scope.versions, self.flexible) else {
+            return self.different_structs(&own, kafka, scope);
         };
-        for ((index, partner), versions) in pairs {
-            if let Some((field, kafkas)) = own.fields.get(index).zip(kafka.fields.get(partner)) {
-                self.values(field, kafkas, versions, scope);
+
+        for &((index, partner), versions) in &pairs {
+            let Some((field, kafkas)) = own.get(index).zip(kafka.get(partner)) else { continue };
+            match swaps::swapped(((index, partner), versions), &pairs, &own, kafka) {
+                // Any other advice would fit the field to the wrong partner.
+                Some(text) => self.report(scope, field, Some(text)),
+                None => self.values(field, kafkas, versions, scope),
             }
         }
     }
 
     /// Says why some version has other fields than Kafka's.
-    fn different_structs(&mut self, own: &StructSchema, kafka: &StructSchema, scope: Scope<'_>) {
+    fn different_structs(&mut self, own: &[Member], kafka: &[Member], scope: Scope<'_>) {
         let Guess { in_order, elsewhere } = pairs::guess(own, kafka, scope.versions);
         let all = [in_order.as_slice(), &elsewhere].concat();
-        let is_inline =
-            |field: &FieldSchema| scope.versions.iter().any(|version| field.is_positional(version));
 
-        for (index, field) in own.fields.iter().enumerate() {
+        for (index, field) in own.iter().enumerate() {
             let pair = all.iter().find(|pair| pair.0 == index);
-            let Some((pair, kafkas)) =
-                pair.and_then(|pair| Some((pair, kafka.fields.get(pair.1)?)))
+            let Some((pair, kafkas)) = pair.and_then(|pair| Some((pair, kafka.get(pair.1)?)))
             else {
                 self.report(scope, field, field::extra(field, scope.versions));
                 continue;
             };
 
-            if elsewhere.contains(pair) && is_inline(field) && is_inline(kafkas) {
+            if elsewhere.contains(pair)
+                && is_inline(field, scope.versions)
+                && is_inline(kafkas, scope.versions)
+            {
                 let text = format!("is out of order; put it {}", position(own, &in_order, pair.1));
                 self.report(scope, field, Some(text));
             }
             self.report(scope, field, field::placement(field, kafkas, scope.versions));
-            match same_type(&field.ty, &kafkas.ty) {
-                true => {
-                    let both = scope.versions.intersect(field.versions).intersect(kafkas.versions);
-                    self.values(field, kafkas, both, scope);
-                }
+
+            let both = scope.versions.intersect(field.versions).intersect(kafkas.versions);
+            match same_bytes(field, kafkas, both, self.flexible) {
+                true => self.values(field, kafkas, both, scope),
                 false => self.report(scope, field, Some(field::other_type(field, kafkas))),
             }
         }
 
-        for (partner, kafkas) in kafka.fields.iter().enumerate() {
-            if is_inline(kafkas) && all.iter().all(|pair| pair.1 != partner) {
+        for (partner, kafkas) in kafka.iter().enumerate() {
+            if is_inline(kafkas, scope.versions) && all.iter().all(|pair| pair.1 != partner) {
                 let name = kafkas.schema_name;
                 let declaration = words::declaration(kafkas, scope.versions);
                 let text = format!(
@@ -78,10 +92,10 @@ impl Comparison {
         }
     }
 
-    /// Compares two fields of the same type, which are each other's bytes in `versions`.
+    /// Compares two fields that are each other's bytes in `versions`.
     fn values(
         &mut self,
-        own: &FieldSchema,
+        own: &Member,
         kafka: &FieldSchema,
         versions: VersionRange,
         scope: Scope<'_>,
@@ -91,35 +105,49 @@ impl Comparison {
         }
         let default_counts =
             field::default_counts(own, kafka, scope.versions, scope.stands_for_absent);
-        // The advice about null changes the default too.
-        let of_default = || field::default(own, kafka).filter(|_| default_counts);
-        self.report(scope, own, field::null(own, kafka, versions).or_else(of_default));
+
+        // Each advice changes the default too, so only the first one is given.
+        let of_value = field::null(own, kafka, versions, self.is_response)
+            .or_else(|| field::refused_default(own, kafka, default_counts))
+            .or_else(|| field::default(own, kafka).filter(|_| default_counts));
+        self.report(scope, own, of_value);
         self.report(scope, own, field::length(own, kafka, versions, self.flexible));
 
-        if let Some((nested, kafkas)) = own.ty.nested().zip(kafka.ty.nested()) {
+        if own.ty.nested().is_some() || kafka.ty.nested().is_some() {
             let is_struct =
                 matches!(own.ty, FieldType::Struct(_)) && words::default(kafka) != "null";
-            let place = &format!("{}.{}", scope.place, own.name);
+            let place = &scope.place_of(own);
             self.structs(
-                nested,
-                kafkas,
+                members::inside(own, versions, self.flexible),
+                &members::inside(kafka, versions, self.flexible),
                 Scope { place, versions, stands_for_absent: default_counts && is_struct },
             );
         }
     }
 
     /// A field that stands for several of Kafka's can have the same difference from each.
-    fn report(&mut self, scope: Scope<'_>, field: &FieldSchema, text: Option<String>) {
-        let difference = text.map(|text| (format!("{}.{}", scope.place, field.name), text));
+    fn report(&mut self, scope: Scope<'_>, field: &Member, text: Option<String>) {
+        let difference = text.map(|text| (scope.place_of(field), text));
         self.found.extend(difference.filter(|difference| !self.found.contains(difference)));
     }
 }
 
+fn is_inline(field: &FieldSchema, versions: VersionRange) -> bool {
+    versions.iter().any(|version| field.is_positional(version))
+}
+
+/// Whether Kafka skips the field as an unknown tag, and `private_tags` says that this is intended.
+fn is_of_a_fork(field: &FieldSchema, kafka: &[Member], versions: VersionRange) -> bool {
+    field.rust.has_private_tag
+        && !is_inline(field, versions)
+        && kafka.iter().all(|kafkas| kafkas.tag != field.tag)
+}
+
 /// Where Kafka's field `partner` belongs among the fields that are in order.
-fn position(own: &StructSchema, in_order: &[Pair], partner: usize) -> String {
+fn position(own: &[Member], in_order: &[Pair], partner: usize) -> String {
     let before = in_order.iter().rfind(|pair| pair.1 < partner);
-    match before.and_then(|pair| own.fields.get(pair.0)) {
-        Some(field) => format!("after `{}`", field.name),
+    match before.and_then(|pair| own.get(pair.0)) {
+        Some(field) => format!("after `{}`", field.path),
         None => "first".to_owned(),
     }
 }

@@ -1,0 +1,318 @@
+//! Tests the laws of `assert_matches_kafka` on seeded copies of Kafka's messages, which are dressed as a user
+//! would write them. `laws.rs` is compiled with the copies, and checks each one.
+#![allow(clippy::indexing_slicing, clippy::unwrap_used, reason = "tests fail by panicking")]
+
+use std::collections::BTreeSet;
+use std::path::Path;
+
+use kafka_wire::messages::SCHEMAS;
+use kafka_wire::{
+    DefaultValue, FieldSchema, FieldType, MessageKind, MessageSchema, StructSchema, VersionRange,
+};
+
+use crate::random::Random;
+use crate::rustc::run_program;
+
+#[test]
+#[ignore = "`.ci/run long-tests` runs it"]
+fn long_test_dressed_copies_of_the_catalogue_obey_the_laws() {
+    let mut tailor = Tailor {
+        random: Random(7),
+        message: SCHEMAS[0],
+        source: include_str!("dressed_copies/laws.rs").to_owned(),
+        names: 0,
+        mistake: Mistake::Unwanted,
+        used: BTreeSet::new(),
+    };
+    let has_an_api =
+        |it: &&&MessageSchema| it.header_version(0).is_some() && !it.versions.is_empty();
+    let mut checks = String::new();
+    for message in SCHEMAS.iter().filter(has_an_api) {
+        checks += &tailor.copy(message, Mistake::Unwanted);
+        // Messages with few versions have few ways to be wrong.
+        if message.versions.iter().count() > 3 {
+            checks += &tailor.copy(message, Mistake::Wanted);
+            checks += &tailor.copy(message, Mistake::Wanted);
+        }
+    }
+    assert_eq!(tailor.used.len(), 14, "{:?}", tailor.used);
+
+    run_program(
+        "dressed_copies",
+        Path::new("."),
+        &format!("{}fn main() {{\n{checks}}}", tailor.source),
+    );
+}
+
+/// Writes the Rust code of copies.
+struct Tailor {
+    random: Random,
+    message: &'static MessageSchema,
+    source: String,
+    /// How many names were given out.
+    names: usize,
+    mistake: Mistake,
+    /// The dresses and mistakes that some copy has.
+    used: BTreeSet<&'static str>,
+}
+
+/// A copy has at most one mistake.
+enum Mistake {
+    Unwanted,
+    Wanted,
+    /// The fields that are wrong, and words of the advice that undoes it.
+    Made(Vec<String>, String),
+}
+
+/// Where a struct is.
+#[derive(Clone, Copy)]
+struct Scope {
+    versions: VersionRange,
+    /// Whether the bytes can lack the whole struct.
+    can_be_absent: bool,
+}
+
+/// A field of a copy.
+struct Dressed {
+    keys: Vec<String>,
+    name: String,
+    ty: String,
+}
+
+impl Tailor {
+    /// Declares a copy, and returns the call that checks it.
+    fn copy(&mut self, message: &'static MessageSchema, mistake: Mistake) -> String {
+        self.message = message;
+        self.mistake = mistake;
+
+        let all = message.versions;
+        let old = VersionRange::new(all.min(), message.flexible.min() - 1).intersect(all);
+        let versions = if !old.is_empty() && self.random.one_in(2) { old } else { all };
+        let kafkas = message.name();
+        let mut keys = format!(
+            r#"{}, api_key = {}, versions = "{versions}", flexible = "{}", name = "{kafkas}""#,
+            message.kind.as_str(),
+            message.api_key.unwrap(),
+            message.flexible,
+        );
+        if let Some(api) = kafkas.strip_suffix("Request") {
+            keys += &format!(", response = kafka_wire::messages::{api}Response");
+        }
+
+        let fields = self.fields(&message.root, Scope { versions, can_be_absent: false });
+        let name = self.declare(&keys, &fields);
+        match &self.mistake {
+            Mistake::Made(fields, advice) => {
+                format!("is_told({name}::SCHEMA, &{fields:?}, {advice:?});\n")
+            }
+            _ => format!("passes_and_has_kafkas_bytes::<{name}>();\n"),
+        }
+    }
+
+    fn declare(&mut self, keys: &str, fields: &[Dressed]) -> String {
+        let name = self.name("Own");
+        self.source += &format!(
+            "#[derive(KafkaMessage)]\n#[kafka(optimize_for = code_size, private_tags, {keys})]\nstruct {name} {{\n"
+        );
+        for Dressed { keys, name, ty } in fields {
+            self.source += &format!("    #[kafka({})] {name}: {ty},\n", keys.join(", "));
+        }
+        self.source += "    rest: kafka_wire::TaggedFields,\n}\n";
+        name
+    }
+
+    fn name(&mut self, start: &str) -> String {
+        self.names += 1;
+        format!("{start}{}", self.names)
+    }
+
+    /// Decides whether to use a dress that fits here.
+    fn wears(&mut self, dress: &'static str, one_in: usize) -> bool {
+        let wears = self.random.one_in(one_in);
+        self.used.extend(wears.then_some(dress));
+        wears
+    }
+
+    /// Decides whether to make a mistake that is possible here.
+    fn errs(&mut self, mistake: &'static str, fields: &[&Dressed], advice: &str) -> bool {
+        let errs = matches!(self.mistake, Mistake::Wanted) && self.wears(mistake, 3);
+        if errs {
+            self.mistake =
+                Mistake::Made(fields.iter().map(|it| it.name.clone()).collect(), advice.to_owned());
+        }
+        errs
+    }
+
+    fn has_tag_sections(&self, versions: VersionRange) -> bool {
+        !versions.intersect(self.message.flexible).is_empty()
+    }
+
+    fn fields(&mut self, schema: &StructSchema, scope: Scope) -> Vec<Dressed> {
+        let kafkas = fields_in(schema, scope.versions);
+        let mut fields: Vec<_> = kafkas.iter().map(|field| self.field(field, scope)).collect();
+
+        for at in 1..fields.len() {
+            let [one, other] = [kafkas[at - 1], kafkas[at]];
+            let are_alike =
+                (one.ty, one.versions, one.tag) == (other.ty, other.versions, other.tag);
+            if are_alike && self.errs("swap", &[&fields[at - 1], &fields[at]], "is swapped") {
+                fields[at - 1].keys.push(format!("name = {:?}", other.schema_name));
+                fields[at].keys.push(format!("name = {:?}", one.schema_name));
+            }
+        }
+
+        if fields.len() > 1 && !self.has_tag_sections(scope.versions) && self.wears("group", 2) {
+            let at = self.random.below(fields.len() - 1);
+            let group: Vec<_> = fields.drain(at..at + 2).collect();
+            let ty = self.declare("", &group);
+            fields.insert(at, Dressed { keys: Vec::new(), name: self.name("group"), ty });
+        }
+        fields
+    }
+
+    fn field(&mut self, kafkas: &FieldSchema, scope: Scope) -> Dressed {
+        let versions = scope.versions.intersect(kafkas.versions);
+        let can_be_absent =
+            scope.can_be_absent || versions != scope.versions || kafkas.tag.is_some();
+
+        let mut keys = vec![format!(r#"versions = "{}""#, kafkas.versions)];
+        keys.extend(kafkas.tag.map(|tag| {
+            format!(r#"tagged = {tag}, tagged_versions = "{}""#, kafkas.tagged_versions)
+        }));
+        keys.extend(kafkas.ignorable.then(|| "ignorable".to_owned()));
+        let ty = self.ty(&kafkas.ty, Scope { versions, can_be_absent });
+        let mut field = Dressed { keys, name: self.name("field"), ty };
+
+        match kafkas.ty {
+            FieldType::Int32 | FieldType::Int64 => self.integer(&mut field, kafkas, can_be_absent),
+            _ if kafkas.nullable_versions.is_empty() => field.keys.extend(default(kafkas)),
+            _ => self.nullable(&mut field, kafkas, versions),
+        }
+        field
+    }
+
+    fn ty(&mut self, ty: &FieldType, scope: Scope) -> String {
+        match ty {
+            FieldType::Struct(nested) => {
+                let fields = self.fields(nested, scope);
+                self.declare("", &fields)
+            }
+            FieldType::Array(element) => {
+                let only = element.nested().and_then(|nested| only_value(nested, scope.versions));
+                let only = only.filter(|_| {
+                    !self.has_tag_sections(scope.versions) && self.wears("bare elements", 1)
+                });
+                format!(
+                    "Vec<{}>",
+                    self.ty(only.unwrap_or(element), Scope { can_be_absent: false, ..scope })
+                )
+            }
+            FieldType::String => "String".to_owned(),
+            FieldType::Bytes => "Vec<u8>".to_owned(),
+            FieldType::Records => "kafka_wire::Records".to_owned(),
+            FieldType::Uuid => "uuid::Uuid".to_owned(),
+            number => {
+                number.to_string().replace("uint", "u").replace("int", "i").replace("float", "f")
+            }
+        }
+    }
+
+    fn integer(&mut self, field: &mut Dressed, kafkas: &FieldSchema, can_be_absent: bool) {
+        let default = if let DefaultValue::Int(number) = kafkas.default { number } else { 0 };
+        let (keys, ty) = self.wrong_integer(field, default, can_be_absent).unwrap_or_else(|| {
+            self.right_integer(&field.ty, default, can_be_absent, kafkas.tag.is_some())
+        });
+        field.keys.push(keys);
+        field.ty = ty;
+    }
+
+    /// The keys and the type of an integer with a mistake, if the copy gets it here.
+    fn wrong_integer(
+        &mut self,
+        field: &Dressed,
+        default: i64,
+        can_be_absent: bool,
+    ) -> Option<(String, String)> {
+        let plain = &field.ty;
+        if default < 0 && self.errs("refused default", &[field], &format!("`none = {default}`")) {
+            Some((format!("with = Millis<{plain}>, default = {default}"), "Duration".to_owned()))
+        } else if !can_be_absent {
+            None
+        } else if self.errs("other default", &[field], &format!("`default = {default}`")) {
+            Some(("default = 77".to_owned(), plain.clone()))
+        } else if default == 0 && self.errs("other none", &[field], "`optional, default = 0`") {
+            Some(("none = -1".to_owned(), format!("Option<{plain}>")))
+        } else {
+            None
+        }
+    }
+
+    fn right_integer(
+        &mut self,
+        plain: &str,
+        default: i64,
+        can_be_absent: bool,
+        is_tagged: bool,
+    ) -> (String, String) {
+        let option = format!("Option<{plain}>");
+        if !can_be_absent && self.wears("own none", 4) {
+            ("none = -1".to_owned(), option)
+        } else if !can_be_absent && self.wears("own default", 4) {
+            ("optional, default = 77".to_owned(), option)
+        } else if default < 0 && self.wears("optional duration", 3) {
+            (format!("with = Millis<{plain}>, none = {default}"), "Option<Duration>".to_owned())
+        } else if default >= 0 && self.wears("duration", 8) {
+            (format!("with = Millis<{plain}>, default = {default}"), "Duration".to_owned())
+        } else if self.wears("none", 3) {
+            (format!("none = {default}"), option)
+        } else if !is_tagged && self.wears("optional", 2) {
+            (format!("optional, default = {default}"), option)
+        } else {
+            (format!("default = {default}"), plain.to_owned())
+        }
+    }
+
+    fn nullable(&mut self, field: &mut Dressed, kafkas: &FieldSchema, versions: VersionRange) {
+        let is_array = matches!(kafkas.ty, FieldType::Array(_));
+        let can_be_null = !kafkas.nullable_versions.intersect(versions).is_empty();
+        let is_plain = match self.message.kind {
+            MessageKind::Response => is_array && self.wears("null as empty", 2),
+            _ => is_array && can_be_null && self.errs("lost null", &[field], "write an `Option`"),
+        };
+
+        if is_plain {
+            field.keys.push("nullable = empty".to_owned());
+        } else {
+            field.keys.push(format!(r#"nullable = "{}""#, kafkas.nullable_versions));
+            field.keys.extend(default(kafkas));
+            field.ty = format!("Option<{}>", field.ty);
+        }
+    }
+}
+
+fn fields_in(schema: &StructSchema, versions: VersionRange) -> Vec<&'static FieldSchema> {
+    schema.fields.iter().filter(|field| !field.versions.intersect(versions).is_empty()).collect()
+}
+
+/// The type of the struct's only field, if an array can hold that type in place of the struct.
+fn only_value(schema: &StructSchema, versions: VersionRange) -> Option<&'static FieldType> {
+    let [only] = *fields_in(schema, versions) else { return None };
+    let is_value =
+        !matches!(only.ty, FieldType::Array(_) | FieldType::Struct(_) | FieldType::Records);
+    let is_always_there = only.versions.contains_range(versions)
+        && only.nullable_versions.intersect(versions).is_empty();
+    (is_value && is_always_there).then_some(&only.ty)
+}
+
+fn default(kafkas: &FieldSchema) -> Option<String> {
+    let value = match kafkas.default {
+        DefaultValue::Bool(value) => value.to_string(),
+        DefaultValue::Int(value) => value.to_string(),
+        DefaultValue::Float(value) => format!("{value:?}"),
+        DefaultValue::Text(text) => format!("{text:?}"),
+        DefaultValue::Null => "null".to_owned(),
+        DefaultValue::Empty => "empty".to_owned(),
+        _ => return None,
+    };
+    Some(format!("default = {value}"))
+}
