@@ -5,12 +5,14 @@
 #[path = "../../support/both_ways.rs"]
 mod both_ways;
 mod bounds;
+mod captured;
 mod conversions;
 mod hygiene;
 pub mod hygiene_pedantic;
 mod int_enums;
 #[path = "../../support/message.rs"]
 mod message;
+mod model;
 mod named_defaults;
 mod names_of_borrowing_types;
 mod nothing;
