@@ -50,6 +50,14 @@ impl Database {
         Self::new(self.config.clone(), size)
     }
 
+    /// Another pool of one connection, on which the planner finds rows only through an index.
+    pub(crate) fn without_scans(&self) -> Self {
+        let mut config = self.config.clone();
+        let options = self.config.get_options().unwrap_or_default();
+        config.options(format!("{options} -c enable_seqscan=off -c enable_bitmapscan=off"));
+        Self::new(config, 1)
+    }
+
     fn new(config: Config, size: usize) -> Self {
         let pool = Pool::builder(Manager::new(config.clone(), NoTls)).max_size(size).build();
         Self { config, pool: pool.expect("only timeouts need a runtime") }

@@ -1,6 +1,7 @@
 //! A broker on PostgreSQL: its store, and topics whose records are JSON and appear in a table.
 
 mod copier;
+mod damage;
 mod database;
 mod json;
 mod store;

@@ -2,24 +2,28 @@
 
 use std::ops::Range;
 
-use kafka_broker::{Block, Log, LogName, Store, StoreError};
+use kafka_broker::{Block, Log, LogKind, LogName, Store, StoreError};
 use tokio_postgres::Row;
 use tokio_postgres::types::ToSql;
 
 use crate::Database;
+use crate::damage::{corruption, read_alone};
 
 /// All logs of a broker, in one database.
 #[derive(Debug, Clone)]
 pub struct PostgresStore {
     database: Database,
-    /// For `offsets`, which renews the lease and so must not queue behind writes.
+    /// Only for the check of the lease, which must not queue behind other work.
     checks: Database,
+    /// For the reads beside a damaged page.
+    without_scans: Database,
 }
 
 /// An open log. It can write until the log is opened again, by any process.
 #[derive(Debug)]
 pub struct PostgresLog {
     store: PostgresStore,
+    kind: LogKind,
     id: i64,
     epoch: i64,
     opening: i64,
@@ -29,7 +33,11 @@ impl PostgresStore {
     /// Keeps the logs in `database`.
     #[must_use]
     pub fn new(database: &Database) -> Self {
-        Self { database: database.clone(), checks: database.separate(2) }
+        Self {
+            database: database.clone(),
+            checks: database.separate(2),
+            without_scans: database.without_scans(),
+        }
     }
 
     /// Removes the blocks that end at `offset` or before. It works in steps, so that a call that the
@@ -56,7 +64,13 @@ impl Store for PostgresStore {
         let rows = self.database.query(sql, &[&name.as_str(), &epoch]).await?;
 
         let row = rows.first().ok_or(StoreError::Fenced)?;
-        Ok(PostgresLog { store: self.clone(), id: row.get(0), epoch, opening: row.get(1) })
+        Ok(PostgresLog {
+            store: self.clone(),
+            kind: name.kind(),
+            id: row.get(0),
+            epoch,
+            opening: row.get(1),
+        })
     }
 
     async fn delete(&self, name: &LogName) -> Result<(), StoreError> {
@@ -75,7 +89,11 @@ impl Log for PostgresLog {
         let sql = "SELECT epoch, end_offset, (
                 SELECT start_offset FROM kafka.blocks WHERE log = $1 ORDER BY end_offset LIMIT 1
             ) FROM kafka.logs WHERE id = $1";
-        let rows = self.store.checks.query(sql, &[&self.id]).await?;
+        let database = match self.kind {
+            LogKind::Metadata => &self.store.checks,
+            _ => &self.store.database,
+        };
+        let rows = database.query(sql, &[&self.id]).await?;
 
         let row = rows.first().ok_or_else(|| StoreError::failed("the log has been deleted"))?;
         if row.get::<_, i64>(0) > self.epoch {
@@ -103,7 +121,12 @@ impl Log for PostgresLog {
                 FROM kafka.blocks WHERE log = $1 AND end_offset > $2 ORDER BY end_offset LIMIT 1000
             ) AS following WHERE before <= $3 ORDER BY end_offset";
         let max_bytes = i64::try_from(max_bytes).unwrap_or(i64::MAX);
-        let rows = self.store.database.query(sql, &[&self.id, &offset, &max_bytes]).await?;
+        let rows = match self.store.database.query(sql, &[&self.id, &offset, &max_bytes]).await {
+            Err(error) if corruption(&error).is_some() => {
+                read_alone(&self.store.without_scans, self.id, offset).await?
+            }
+            rows => rows?,
+        };
 
         let block = |row: &Row| Block {
             offsets: row.get(0)..row.get(1),

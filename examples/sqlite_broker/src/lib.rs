@@ -8,7 +8,7 @@ use std::ops::Range;
 use std::path::Path;
 use std::sync::Arc;
 
-use kafka_broker::{Block, Log, LogName, Store, StoreError};
+use kafka_broker::{Block, Log, LogKind, LogName, Store, StoreError};
 use rusqlite::config::DbConfig::SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE;
 use rusqlite::{Connection, OptionalExtension, TransactionBehavior, params};
 use tokio::sync::{Mutex, mpsc, oneshot};
@@ -46,9 +46,15 @@ pub struct SqliteStore {
     /// The broker has at most one write in flight for each log, which bounds this queue.
     writes: mpsc::UnboundedSender<(Write, Answer)>,
     /// A second connection, so that no read waits for the sync of a write.
-    reader: Arc<Mutex<Connection>>,
+    reader: Reader,
+    /// A third one for the check of the lease, which must not wait behind the reads of consumers.
+    checker: Reader,
     space: Arc<Space>,
 }
+
+/// A connection that only reads.
+#[derive(Debug, Clone)]
+struct Reader(Arc<Mutex<Connection>>);
 
 type Write = Box<dyn FnOnce(&Connection) -> rusqlite::Result<()> + Send + Sync>;
 /// Gets the outcome of a write's commit.
@@ -59,6 +65,7 @@ type Answer = oneshot::Sender<Result<(), StoreError>>;
 pub struct SqliteLog {
     store: SqliteStore,
     handle: Handle,
+    kind: LogKind,
 }
 
 /// A row of `logs`, as it was when the log was opened.
@@ -77,13 +84,15 @@ impl SqliteStore {
         let path = path.as_ref().to_owned();
         let space = Arc::new(Space::new(&path));
         space.release_if_full();
-        let (writer, reader) = spawn_blocking(move || (connect(&path), connect(&path))).await?;
+        let [writer, reader, checker] =
+            spawn_blocking(move || [(); 3].map(|()| connect(&path))).await?;
         let writer = writer?;
-        let reader = Arc::new(Mutex::new(reader?));
+        let reader = Reader(Arc::new(Mutex::new(reader?)));
+        let checker = Reader(Arc::new(Mutex::new(checker?)));
 
         let (writes, queue) = mpsc::unbounded_channel();
         tokio::spawn(write_together(writer, Arc::clone(&space), queue));
-        Ok(Self { writes, reader, space })
+        Ok(Self { writes, reader, checker, space })
     }
 
     /// Runs `work` in the next commit, after all earlier writes: also those that the broker has
@@ -101,15 +110,6 @@ impl SqliteStore {
         Ok(worked.await?)
     }
 
-    /// Runs `work` on one snapshot of the database.
-    async fn read<T: Send + 'static>(
-        &self,
-        work: impl FnOnce(&Connection) -> Result<T, StoreError> + Send + 'static,
-    ) -> Result<T, StoreError> {
-        let mut reader = Arc::clone(&self.reader).lock_owned().await;
-        spawn_blocking(move || work(&*reader.transaction()?)).await?
-    }
-
     /// Removes the blocks that end at `offset` or before. Other logs can write between the steps.
     async fn remove_blocks(&self, id: i64, offset: i64) -> Result<(), StoreError> {
         let sql = "DELETE FROM blocks WHERE rowid IN (
@@ -117,6 +117,17 @@ impl SqliteStore {
         )";
         while self.write(move |db| db.execute(sql, [id, offset])).await? == 256 {}
         Ok(())
+    }
+}
+
+impl Reader {
+    /// Runs `work` on one snapshot of the database.
+    async fn read<T: Send + 'static>(
+        &self,
+        work: impl FnOnce(&Connection) -> Result<T, StoreError> + Send + 'static,
+    ) -> Result<T, StoreError> {
+        let mut db = Arc::clone(&self.0).lock_owned().await;
+        spawn_blocking(move || work(&*db.transaction()?)).await?
     }
 }
 
@@ -132,7 +143,7 @@ impl Store for SqliteStore {
         let row = self.write(move |db| db.query_row(sql, values, |row| row.try_into()).optional());
 
         let (id, opening) = row.await?.ok_or(StoreError::Fenced)?;
-        Ok(SqliteLog { store: self.clone(), handle: Handle { id, opening } })
+        Ok(SqliteLog { store: self.clone(), handle: Handle { id, opening }, kind: name.kind() })
     }
 
     async fn delete(&self, name: &LogName) -> Result<(), StoreError> {
@@ -155,7 +166,11 @@ impl Store for SqliteStore {
 impl Log for SqliteLog {
     async fn offsets(&self) -> Result<Range<i64>, StoreError> {
         let handle = self.handle;
-        let offsets = self.store.read(move |db| {
+        let reader = match self.kind {
+            LogKind::Metadata => &self.store.checker,
+            _ => &self.store.reader,
+        };
+        let offsets = reader.read(move |db| {
             let end = handle.end_if_newest(db)?.ok_or(StoreError::Fenced)?;
             let sql = "SELECT start_offset FROM blocks WHERE log = ? ORDER BY end_offset LIMIT 1";
             let start = db.query_row(sql, [handle.id], |row| row.get(0)).optional()?;
@@ -174,7 +189,7 @@ impl Log for SqliteLog {
 
     async fn read(&self, offset: i64, max_bytes: usize) -> Result<Vec<Block>, StoreError> {
         let handle = self.handle;
-        let blocks = self.store.read(move |db| {
+        let blocks = self.store.reader.read(move |db| {
             let sql = "SELECT start_offset, end_offset, bytes FROM blocks
                 WHERE log = ? AND end_offset > ? ORDER BY end_offset";
             let mut statement = db.prepare_cached(sql)?;

@@ -28,6 +28,11 @@ const CAUSES: usize = 32;
 /// No method may block its thread, not even before it first waits: that part can run under the lock of
 /// a coordinator. Give blocking work to another thread.
 ///
+/// The broker renews its lease by calling [`offsets`](Log::offsets) on a log of the kind
+/// [`Metadata`](LogKind::Metadata). That check must wait for no read, no write and no `open`, and not for
+/// the `offsets` that follows each `open` either, so give it a connection of its own. It must reach the
+/// server that takes the writes, because a replica may not know of a newer owner.
+///
 /// A store may keep one epoch for all its logs. An `open` in a higher epoch then fences every handle of
 /// the lower ones.
 pub trait Store: Send + Sync + 'static {
@@ -83,7 +88,7 @@ pub trait Log: Send + Sync + 'static {
     /// are trimmed, the range is empty and keeps its end.
     ///
     /// The broker calls this once after `open`, and that call may answer from memory. Each later call
-    /// must reach the storage, and should not wait for a write: the broker renews its lease with it.
+    /// must reach the storage. The broker renews its lease with it, as [`Store`] describes.
     fn offsets(&self) -> impl Future<Output = Result<Range<i64>, StoreError>> + Send;
 
     /// Stores all blocks or none, and returns when they are durable.
@@ -102,6 +107,10 @@ pub trait Log: Send + Sync + 'static {
     /// log's end, it returns no block.
     ///
     /// If a `trim` removes that block meanwhile, any error or any later blocks will do.
+    ///
+    /// If the storage has checksums of its own and withholds the bytes, answer
+    /// [`Damaged`](StoreError::Damaged). The broker then asks for single blocks, with a `max_bytes` of 1.
+    /// Such a read should touch no other block, because an operator can give up each offset that fails.
     fn read(
         &self,
         offset: i64,
@@ -254,6 +263,11 @@ pub enum StoreError {
     Fenced,
     /// The store lacks this optional method.
     Unsupported,
+    /// A [`read`](Log::read) has met data that is damaged for good, as a checksum error that repeats
+    /// shows. Never say this of a failure that a retry or a repair could end, such as a missing object or
+    /// a broken index: [`with_skip_damaged`](crate::Config::with_skip_damaged) gives the data up. From
+    /// any other method, it counts as [`Failed`](Self::Failed).
+    Damaged(Box<dyn Error + Send + Sync>),
 }
 
 impl StoreError {
@@ -265,7 +279,7 @@ impl StoreError {
     /// The text, and that of each cause which it does not have yet.
     pub(crate) fn with_causes(&self) -> String {
         let mut text = self.to_string();
-        let Self::Failed(error) = self else { return text };
+        let (Self::Failed(error) | Self::Damaged(error)) = self else { return text };
         for cause in std::iter::successors(error.source(), |&cause| cause.source()).take(CAUSES) {
             let cause = cause.to_string();
             if !text.contains(&cause) {
@@ -286,7 +300,7 @@ impl<E: Error + Send + Sync + 'static> From<E> for StoreError {
 impl From<StoreError> for Box<dyn Error + Send + Sync> {
     fn from(error: StoreError) -> Self {
         match error {
-            StoreError::Failed(cause) => cause,
+            StoreError::Failed(cause) | StoreError::Damaged(cause) => cause,
             other => other.to_string().into(),
         }
     }
@@ -301,7 +315,7 @@ impl From<StoreError> for Box<dyn Error> {
 impl fmt::Display for StoreError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Failed(cause) => cause.fmt(f),
+            Self::Failed(cause) | Self::Damaged(cause) => cause.fmt(f),
             Self::Fenced => f.write_str("the log has a newer owner"),
             Self::Unsupported => f.write_str("the store does not have this method"),
         }

@@ -1,5 +1,6 @@
 //! A log as a sequence of parts.
 
+use std::error::Error;
 use std::fmt;
 use std::ops::Range;
 use std::sync::Arc;
@@ -94,7 +95,18 @@ impl Log for SlateLog {
     }
 
     async fn read(&self, offset: i64, max_bytes: usize) -> Result<Vec<Block>, StoreError> {
-        self.parts.read(offset..i64::MAX, max_bytes).await
+        match self.parts.read(offset..i64::MAX, max_bytes).await {
+            Err(StoreError::Failed(cause)) if is_checksum_error(&*cause) => {}
+            read => return read,
+        }
+
+        // The error may be that of a later block, or of one transfer.
+        match self.parts.read(offset..i64::MAX, 1).await {
+            Err(StoreError::Failed(cause)) if is_checksum_error(&*cause) => {
+                Err(StoreError::Damaged(cause))
+            }
+            read => read,
+        }
     }
 
     async fn trim(&self, offset: i64) -> Result<(), StoreError> {
@@ -240,6 +252,11 @@ impl Parts {
         }
         Ok(blocks)
     }
+}
+
+/// SlateDB gives a missing object the same kind of error, so only the text tells them apart.
+fn is_checksum_error(error: &(dyn Error + Send + Sync + 'static)) -> bool {
+    error.is::<slatedb::Error>() && error.to_string().contains("checksum mismatch")
 }
 
 fn span(blocks: &[Block]) -> Option<Range<i64>> {
