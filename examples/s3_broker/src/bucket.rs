@@ -56,6 +56,12 @@ impl Bucket {
         name.split('/').fold(self.prefix.clone(), Path::join)
     }
 
+    /// Where SlateDB keeps its write-ahead log and its tables. It percent-encodes the prefix for these,
+    /// and not for its manifests. For most prefixes, that is the same place.
+    pub fn twin(&self) -> Self {
+        Self { prefix: Path::from(self.prefix.as_ref()), ..self.clone() }
+    }
+
     /// Puts an object if its name is free. `false` can also mean that another put is under way, or
     /// that the client has repeated the request and met its own first attempt.
     pub async fn create(&self, name: &str, bytes: Bytes) -> Result<bool, StoreError> {

@@ -34,8 +34,16 @@ pub async fn has_chains(url: &Url) -> Result<bool, StoreError> {
 
 /// Checks that the prefix is for SlateDB, or marks a new one so.
 pub async fn mark_for_slate(bucket: &Bucket) -> Result<(), StoreError> {
+    let prefix = &bucket.prefix;
+    let twin = bucket.twin().prefix;
     let mut found = marker(bucket).await?;
     if found.is_none() {
+        if twin != *prefix {
+            return Err(StoreError::failed(format!(
+                "SlateDB would keep the records of the prefix {prefix} below {twin}, where a backup \
+                 misses them; use a path of ASCII letters, digits, `-`, `_`, `.` and `/`"
+            )));
+        }
         bucket.create(MARKER, SLATE.into()).await?;
         found = bucket.get(MARKER).await?;
     }
@@ -46,9 +54,39 @@ pub async fn mark_for_slate(bucket: &Bucket) -> Result<(), StoreError> {
     } else if found != SLATE {
         let found = String::from_utf8_lossy(&found);
         Err(StoreError::failed(format!("the prefix has the unknown format {found:.80?}")))
+    } else if twin != *prefix {
+        check_twin(bucket).await
     } else {
         Ok(())
     }
+}
+
+/// Accepts a prefix whose records are below its [twin](Bucket::twin), as release 0.1.3 wrote them.
+async fn check_twin(bucket: &Bucket) -> Result<(), StoreError> {
+    let prefix = &bucket.prefix;
+    let twin = bucket.twin();
+    let advice = "stop the broker, and copy the objects of both into one empty prefix of ASCII \
+        letters, digits, `-`, `_`, `.` and `/`";
+
+    // Each owner has left a fence in the write-ahead log.
+    let has_owner = has_objects(bucket, "slatedb/manifest").await?;
+    if has_owner && !has_objects(&twin, "slatedb/wal").await? {
+        return Err(StoreError::failed(format!(
+            "SlateDB looks for the records of the prefix {prefix} below {}, which has none; restore \
+             them there, or restore all objects to a prefix of ASCII letters and digits",
+            twin.prefix
+        )));
+    }
+    tracing::warn!(
+        "the prefix {prefix} has its records below {}, so a backup needs both, and deleted records \
+         keep their space; {advice}",
+        twin.prefix
+    );
+    Ok(())
+}
+
+async fn has_objects(bucket: &Bucket, folder: &str) -> Result<bool, StoreError> {
+    Ok(bucket.objects.list(Some(&bucket.key(folder))).try_next().await?.is_some())
 }
 
 /// Tries each kind of write that SlateDB makes. Returns whether the object store has `If-Match`.

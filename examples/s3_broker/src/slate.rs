@@ -64,7 +64,8 @@ impl SlateStore {
     ///
     /// # Errors
     /// If the object store refuses puts or deletions, or has no conditional writes. If the prefix has
-    /// another format, or has lost its oldest objects.
+    /// another format, or has lost its oldest objects. If a new prefix has a character that SlateDB
+    /// would percent-encode, such as `ü`, `~` or `%`.
     pub async fn new(
         objects: Arc<dyn ObjectStore>,
         prefix: Path,

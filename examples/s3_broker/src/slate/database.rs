@@ -80,7 +80,8 @@ impl Database {
     /// Without a manifest, SlateDB would start empty. It would take a gap for the log's end.
     async fn check_wal(&self, manifest: Option<&VersionedManifest>) -> Result<(), StoreError> {
         let flushed = manifest.map_or(0, VersionedManifest::replay_after_wal_id);
-        let listed = numbers(&self.bucket, WAL_FOLDER, flushed).await?;
+        let twin = self.bucket.twin();
+        let listed = numbers(&twin, WAL_FOLDER, flushed).await?;
 
         // Each absence is confirmed, because another owner may be writing.
         let manifests = "slatedb/manifest";
@@ -92,7 +93,7 @@ impl Database {
         }
         if let Some((gap, _)) = (flushed + 1..).zip(listed).find(|(next, found)| next != found) {
             let name = format!("{WAL_FOLDER}/{gap:020}.sst");
-            self.bucket.get(&name).await?.ok_or_else(|| lost(&self.bucket, &name))?;
+            twin.get(&name).await?.ok_or_else(|| lost(&twin, &name))?;
         }
         Ok(())
     }

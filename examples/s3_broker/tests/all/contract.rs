@@ -44,7 +44,7 @@ async fn keeps_the_contract_in_memory() {
 #[tokio::test]
 async fn keeps_the_contract_in_a_folder() {
     let folder = tempfile::tempdir().unwrap();
-    check_url(Url::from_file_path(folder.path().join("new földer")).unwrap()).await;
+    check_url(Url::from_file_path(folder.path().join("new folder")).unwrap()).await;
 }
 
 #[tokio::test]

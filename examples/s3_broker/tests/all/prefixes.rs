@@ -6,13 +6,13 @@ use std::process::Command;
 use std::sync::Arc;
 use std::time::Duration;
 
-use kafka_broker::{Broker, Config, LogName, Store};
+use kafka_broker::{Broker, Config, Log, LogName, Store};
 use object_store::ObjectStoreExt;
 use object_store::path::Path;
 use s3_broker::{Options, S3Store, SlateStore, has_chains};
 use url::Url;
 
-use crate::network::{Network, Rule, filled, name, scaled_down};
+use crate::network::{Network, Rule, block, filled, name, scaled_down};
 
 const MARKER: &str = "metadata/0000000000000000000-0000000000";
 
@@ -75,6 +75,56 @@ async fn a_prefix_that_has_partly_expired_does_not_start_empty() {
         let error = start.await.expect_err(expired).to_string();
         assert!(error.contains(expired.trim_end_matches('/')), "{error}");
     }
+}
+
+#[tokio::test]
+async fn a_new_prefix_keeps_all_below_itself_or_is_refused() {
+    for (prefix, twin) in [("zürich", "z%C3%BCrich"), ("a/team~1", "a/team%7E1"), ("5%", "5%25")] {
+        let network = Arc::<Network>::default();
+        let store = SlateStore::new(network.clone(), Path::parse(prefix).unwrap(), scaled_down());
+        let error = store.await.unwrap_err().to_string();
+        assert!(error.contains(&format!("{prefix} below {twin},")), "{error}");
+        assert_eq!(network.objects("").await, []);
+    }
+
+    let network = Arc::<Network>::default();
+    let prefix = "a b/c=d+e_f.g";
+    let store = SlateStore::new(network.clone(), Path::parse(prefix).unwrap(), Options::default());
+    filled(&store.await.unwrap(), 1, [0..1, 1..2]).await;
+    assert!(network.objects("").await.iter().all(|it| it.location.as_ref().starts_with(prefix)));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_prefix_with_a_twin_opens_whole_and_can_be_moved() {
+    let network = Arc::<Network>::default();
+    let open = async |prefix, epoch| {
+        let prefix = Path::parse(prefix).unwrap();
+        SlateStore::new(network.clone(), prefix, scaled_down()).await?.open(&name(), epoch).await
+    };
+    let copy = async |from: &str, to: &str| {
+        for object in network.objects("").await {
+            if let Some(rest) = object.location.as_ref().strip_prefix(from) {
+                let key = Path::parse(format!("{to}{rest}")).unwrap();
+                network.memory.copy(&object.location, &key).await.unwrap();
+            }
+        }
+    };
+    // With a marker, the prefix is not new.
+    network.slate(scaled_down()).await;
+    copy("metadata/", "zürich/metadata/").await;
+    let blocks = [block(0..1), block(1..2)];
+    open("zürich", 1).await.unwrap().append(&blocks).await.unwrap();
+    assert_eq!(open("zürich", 2).await.unwrap().read(0, 100).await.unwrap(), blocks);
+    // The dropped store still writes a manifest.
+    tokio::time::sleep(Duration::from_secs(1)).await;
+
+    copy("zürich/", "zurich/").await;
+    copy("z%C3%BCrich/", "zurich/").await;
+    assert_eq!(open("zurich", 3).await.unwrap().read(0, 100).await.unwrap(), blocks);
+
+    copy("zürich/", "köln/").await;
+    let error = open("köln", 3).await.unwrap_err().to_string();
+    assert!(error.contains("below k%C3%B6ln, which has none"), "{error}");
 }
 
 #[tokio::test]
