@@ -4,7 +4,6 @@
 //! and its commit, the table's primary key drops the records that come again.
 
 use std::collections::HashMap;
-use std::error::Error;
 use std::time::Duration;
 
 use kafka_broker::kafka_wire::ErrorCode;
@@ -13,8 +12,8 @@ use tokio::time::sleep;
 use tokio_util::task::AbortOnDropHandle;
 use tracing::warn;
 
-use crate::database::{Database, with_causes};
 use crate::json::{is_json, object};
+use crate::{Database, Failure, with_causes};
 
 const GROUP: &str = "sql-copier";
 const CHUNK_BYTES: usize = 256 << 10;
@@ -67,7 +66,7 @@ impl Copier {
     }
 
     /// Returns when the topic is deleted.
-    async fn copy(&self) -> Result<(), Box<dyn Error + Send + Sync>> {
+    async fn copy(&self) -> Result<(), Failure> {
         let Self { broker, topic, partition, .. } = self;
         let committed = broker.committed_offset(GROUP, topic, *partition).await?;
         let mut cursor = broker.cursor(topic, *partition, committed);

@@ -14,7 +14,7 @@ use postgres_broker::{Database, PostgresStore, copy_json_topics, with_json_topic
 #[derive(clap::Parser)]
 struct Args {
     /// postgres://USER@HOST:PORT/DATABASE, which must be empty at the first start. The password comes
-    /// from PGPASSWORD.
+    /// from PGPASSWORD. For TLS, add ?sslmode=verify-full&sslrootcert=FILE.
     #[arg(long, value_name = "URL")]
     url: String,
     #[command(flatten)]
@@ -24,6 +24,10 @@ struct Args {
 #[tokio::main]
 async fn main() -> ExitCode {
     let args: Args = program::parse();
+    if let Err(error) = Database::check_url(&args.url) {
+        return program::exit_code("postgres_broker", Err(error));
+    }
+
     let open = async |config| {
         let database = Database::connect(&args.url).await?;
         let broker = Broker::open(PostgresStore::new(&database), with_json_topics(config)).await?;

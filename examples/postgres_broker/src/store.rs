@@ -88,7 +88,7 @@ impl Log for PostgresLog {
     async fn offsets(&self) -> Result<Range<i64>, StoreError> {
         let sql = "SELECT epoch, end_offset, (
                 SELECT start_offset FROM kafka.blocks WHERE log = $1 ORDER BY end_offset LIMIT 1
-            ) FROM kafka.logs WHERE id = $1";
+            ), current_setting('transaction_read_only')::bool FROM kafka.logs WHERE id = $1";
         let database = match self.kind {
             LogKind::Metadata => &self.store.checks,
             _ => &self.store.database,
@@ -99,6 +99,12 @@ impl Log for PostgresLog {
         if row.get::<_, i64>(0) > self.epoch {
             return Err(StoreError::Fenced);
         }
+        // A server can stop taking writes while its connections stay open.
+        if row.get(3) {
+            database.distrust();
+            return Err(StoreError::failed("the server has become read-only"));
+        }
+
         let end: i64 = row.get(1);
         let start: Option<i64> = row.get(2);
         Ok(start.unwrap_or(end)..end)

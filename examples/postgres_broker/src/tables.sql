@@ -1,4 +1,4 @@
--- Creates the tables in an empty database, and refuses any database that this broker has not set up.
+-- Creates the tables in an empty database or schema, and refuses any other that this broker has not set up.
 DO $$
 BEGIN
     -- Two brokers may start at once. The number is "kfkb" in ASCII.
@@ -11,14 +11,21 @@ BEGIN
         RETURN;
     END IF;
 
-    IF EXISTS (SELECT FROM pg_tables WHERE schemaname NOT IN ('pg_catalog', 'information_schema')) THEN
-        RAISE 'the database has tables of something else; give the broker an empty database';
+    -- An empty schema with this name is meant for the broker, whatever else the database has.
+    IF EXISTS (SELECT FROM pg_class WHERE relnamespace = to_regnamespace('kafka')) OR (
+        to_regnamespace('kafka') IS NULL
+        AND EXISTS (SELECT FROM pg_tables WHERE schemaname NOT IN ('pg_catalog', 'information_schema'))
+    ) THEN
+        RAISE 'the database has tables of something else; give the broker an empty database, or an empty schema "kafka"';
     END IF;
     IF getdatabaseencoding() <> 'UTF8' THEN
         RAISE 'the database has the encoding %; create it with UTF8', getdatabaseencoding();
     END IF;
 
-    CREATE SCHEMA kafka;
+    -- `CREATE SCHEMA IF NOT EXISTS` needs the right to create one, even if it exists.
+    IF to_regnamespace('kafka') IS NULL THEN
+        CREATE SCHEMA kafka;
+    END IF;
     CREATE TABLE kafka.format AS SELECT 1 AS version;
 
     CREATE TABLE kafka.logs (

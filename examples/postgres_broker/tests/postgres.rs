@@ -1,8 +1,17 @@
 //! The store on a running PostgreSQL. `tests/interop/run postgres` starts one, and runs these tests.
-#![allow(clippy::unwrap_used, reason = "tests fail by panicking")]
+#![allow(clippy::indexing_slicing, clippy::unwrap_used, reason = "tests fail by panicking")]
 
-use kafka_broker::{CheckOptions, check_store_with};
-use postgres_broker::{Database, PostgresStore};
+use std::future::pending;
+use std::sync::Arc;
+use std::time::Duration;
+
+use kafka_broker::{Block, CheckOptions, Log, LogName, Store, check_store_with};
+use postgres_broker::{Database, PostgresLog, PostgresStore};
+use tokio::io::copy_bidirectional;
+use tokio::net::{TcpListener, TcpStream};
+use tokio::sync::Notify;
+use tokio::task::yield_now;
+use tokio::time::{sleep, timeout};
 use tokio_postgres::{Client, NoTls};
 
 /// Creates a database, and returns its URL and a connection to it.
@@ -24,6 +33,41 @@ async fn connect(url: &str) -> Client {
 
 async fn refusal(url: &str) -> String {
     format!("{:?}", Database::connect(url).await.expect_err("a refusal"))
+}
+
+async fn store(url: &str) -> PostgresStore {
+    PostgresStore::new(&Database::connect(url).await.unwrap())
+}
+
+async fn open(store: &PostgresStore, name: &str) -> Arc<PostgresLog> {
+    Arc::new(store.open(&LogName::new(name).unwrap(), 1).await.unwrap())
+}
+
+/// Opens `log-0` and the following ones at the same time.
+async fn open_many(store: &PostgresStore, count: usize) -> Vec<Arc<PostgresLog>> {
+    let tasks = Vec::from_iter((0..count).map(|index| {
+        let store = store.clone();
+        tokio::spawn(async move { open(&store, &format!("log-{index}")).await })
+    }));
+    let mut logs = Vec::new();
+    for task in tasks {
+        logs.push(task.await.unwrap());
+    }
+    logs
+}
+
+fn block(offset: i64, size: usize) -> Block {
+    Block { offsets: offset..offset + 1, bytes: vec![7; size].into() }
+}
+
+async fn number(client: &Client, sql: &str) -> i64 {
+    client.query_one(sql, &[]).await.unwrap().get(0)
+}
+
+/// The manual's block of SQL that has this word.
+fn manual(word: &str) -> &'static str {
+    let blocks = include_str!("../../../docs/postgres.md").split("```");
+    blocks.filter_map(|block| block.strip_prefix("sql\n")).find(|sql| sql.contains(word)).unwrap()
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -68,4 +112,106 @@ async fn allows_tables_beside_its_own_but_no_newer_format() {
 async fn refuses_an_encoding_that_cannot_hold_all_json() {
     let (url, _) = create("latin", "ENCODING LATIN1 LOCALE 'C' TEMPLATE template0").await;
     assert!(refusal(&url).await.contains("has the encoding LATIN1"));
+}
+
+#[tokio::test]
+#[ignore = "needs PostgreSQL"]
+async fn takes_an_empty_schema_with_the_rights_that_the_manual_names() {
+    let (url, client) = create("shared", "").await;
+    let app = url.replacen("kafka@", "app@", 1);
+    client.batch_execute("CREATE TABLE orders (id int); CREATE ROLE app LOGIN").await.unwrap();
+    client.batch_execute("REVOKE ALL ON DATABASE shared FROM PUBLIC").await.unwrap();
+    client
+        .batch_execute(&manual("GRANT").replace("DATABASE kafka", "DATABASE shared"))
+        .await
+        .unwrap();
+
+    client.batch_execute("CREATE TABLE kafka.offsets (id int)").await.unwrap();
+    assert!(refusal(&app).await.contains("has tables of something else"));
+    client.batch_execute("DROP TABLE kafka.offsets").await.unwrap();
+
+    let log = open(&store(&app).await, "log").await;
+    log.append(&[block(0, 1)]).await.unwrap();
+    assert_eq!(log.read(0, 1).await.unwrap(), [block(0, 1)]);
+}
+
+#[tokio::test]
+#[ignore = "needs PostgreSQL"]
+async fn the_manuals_query_skips_an_object_with_nul() {
+    let (url, client) = create("nul", "").await;
+    store(&url).await;
+    let sql = r#"INSERT INTO kafka.records
+        SELECT 'orders', md5('')::uuid, 0, number, 0, NULL, format('{"item": "%s"}', item)::json
+        FROM unnest(ARRAY['\u0000', 'tea', 'rice']) WITH ORDINALITY AS given (item, number)"#;
+    client.batch_execute(sql).await.unwrap();
+
+    assert_eq!(number(&client, manual("SELECT")).await, 2);
+}
+
+#[tokio::test]
+#[ignore = "needs PostgreSQL"]
+async fn a_dropped_call_ends_its_statement_on_the_server() {
+    let (url, client) = create("locked", "").await;
+    // Only a cancellation can end the statements.
+    let store = store(&format!("{url}?options=-c%20statement_timeout%3D0")).await;
+    let log = open(&store, "log").await;
+    let locker = connect(&url).await;
+    locker.batch_execute("BEGIN; LOCK kafka.blocks").await.unwrap();
+
+    let waiting = async |count| {
+        let sql = "SELECT count(*) FROM pg_stat_activity
+            WHERE datname = 'locked' AND wait_event_type = 'Lock'";
+        let reached = async {
+            while number(&client, sql).await != count {
+                sleep(Duration::from_millis(10)).await;
+            }
+        };
+        timeout(Duration::from_secs(60), reached).await.unwrap();
+    };
+    let blocks = [block(0, 1)];
+    tokio::select! {
+        ended = async { tokio::join!(log.read(0, 1), log.append(&blocks)) } => panic!("{ended:?}"),
+        () = waiting(2) => {}
+    }
+    waiting(0).await;
+
+    locker.batch_execute("COMMIT").await.unwrap();
+    assert_eq!(log.offsets().await.unwrap(), 0..0);
+}
+
+#[tokio::test]
+#[ignore = "needs PostgreSQL"]
+async fn one_silent_connection_ends_the_trust_in_all() {
+    let (url, _) = create("silent", "").await;
+    let server = url.split(['@', '/']).nth(3).unwrap().to_owned();
+    let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let url = url.replace(&server, &listener.local_addr().unwrap().to_string());
+
+    // A firewall, which forgets the open connections when it is told to.
+    let forget = Arc::new(Notify::new());
+    let forgotten = Arc::clone(&forget);
+    tokio::spawn(async move {
+        loop {
+            let mut near = listener.accept().await.unwrap().0;
+            let mut far = TcpStream::connect(&server).await.unwrap();
+            let forgotten = Arc::clone(&forgotten);
+            tokio::spawn(async move {
+                tokio::select! {
+                    _ = copy_bidirectional(&mut near, &mut far) => {}
+                    () = forgotten.notified() => pending().await,
+                }
+            });
+        }
+    });
+
+    // Calls at the same time fill the pool.
+    let logs = open_many(&store(&url).await, 30).await;
+    forget.notify_waiters();
+    yield_now().await;
+
+    let mut timeouts = 0;
+    while timeout(Duration::from_secs(3), logs[0].offsets()).await.map(Result::unwrap).is_err() {
+        timeouts += 1;
+    }
+    assert!((1..8).contains(&timeouts), "{timeouts} of 15 connections were tried");
 }

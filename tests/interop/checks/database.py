@@ -7,6 +7,7 @@ import shutil
 import signal
 import subprocess
 import tempfile
+from functools import partial
 from typing import Any, Self
 
 from broker import free_ports
@@ -32,9 +33,11 @@ def install_postgres() -> pathlib.Path | None:
 
 
 class Postgres:
-    """A new server, which ends with the `with` block. `url` lacks only the name of a database."""
+    """A new server, which ends with the `with` block. `url` lacks only the name of a database.
+    With `primary`, it is a replica of that server."""
 
-    def __init__(self, programs: pathlib.Path) -> None:
+    def __init__(self, programs: pathlib.Path, primary: "Postgres | None" = None) -> None:
+        self.primary = primary
         self.programs, self.port = programs, free_ports(1)[0]
         self.url = f"postgres://kafka@127.0.0.1:{self.port}"
         self.folder = pathlib.Path(tempfile.mkdtemp(prefix="postgres-"))
@@ -43,8 +46,11 @@ class Postgres:
             shutil.chown(self.folder, AS_USER["user"])
 
     def __enter__(self) -> Self:
-        options = ["--username=kafka", "--auth=trust", "--encoding=UTF8", "--locale=C", "--no-sync"]
-        check(self.spawn("initdb", *options).wait() == 0, f"initdb has failed:\n{tail(self.output.read_bytes())}")
+        command = ["initdb", "--username=kafka", "--auth=trust", "--encoding=UTF8", "--locale=C"]
+        if self.primary:
+            command = ["pg_basebackup", f"--dbname={self.primary.url}", "--write-recovery-conf", "--checkpoint=fast"]
+        status = self.spawn(*command, "--no-sync").wait()
+        check(status == 0, f"{command[0]} has failed:\n{tail(self.output.read_bytes())}")
         self.start()
         return self
 
@@ -80,6 +86,15 @@ class Postgres:
                 os.kill(int(child), signal.SIGKILL)
         self.process.kill()
         self.process.wait()
+
+    def configure(self, **settings: object) -> None:
+        """Changes settings, and waits until new connections have them and the current `pg_hba.conf`."""
+        for name, value in settings.items():
+            self.query("postgres", f"ALTER SYSTEM SET {name} = '{value}'")
+        loaded = partial(self.query, "postgres", "SELECT pg_conf_load_time()")
+        before = loaded()
+        self.process.send_signal(signal.SIGHUP)
+        check(settled(loaded, lambda time: time != before) != before, "PostgreSQL does not reload")
 
     def create(self, database: str) -> str:
         """Creates a database, and returns its URL."""

@@ -1,5 +1,5 @@
 """The broker on PostgreSQL: the store's contract, `kafka-wire check`, stored fixtures, JSON topics through two listeners, and
-their copy in a table while broker and database are killed.
+their copy in a table while broker and database are killed. TLS and replicas are in `postgres_connections.py`.
 """
 
 import argparse
@@ -13,6 +13,7 @@ from collections.abc import Iterator
 from functools import partial
 
 import crashes
+import postgres_connections
 import stored
 from broker import free_ports, wait_for
 from crashes import ask, committed, create, kill, take_over_from_frozen
@@ -188,6 +189,8 @@ def main() -> None:
         parts["check"] = partial(like_kafka, postgres, given.versions)
         parts["fixtures"] = partial(fixtures, postgres, given)
         parts["json"] = partial(json_topics, postgres)
+        parts["connections, tls"] = partial(postgres_connections.like_libpq, programs)
+        parts["connections, replica"] = partial(postgres_connections.only_the_primary, programs)
         parts["contract"] = partial(contract, postgres)
         results([pool.submit(report, name, part) for name, part in parts.items() if given.only in name])
 

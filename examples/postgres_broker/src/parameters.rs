@@ -1,0 +1,198 @@
+//! What the URL and libpq's `PG*` variables say about the connection.
+
+use std::env;
+
+use percent_encoding::{NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
+use tokio_postgres::Config;
+use tokio_postgres::config::Host;
+
+use crate::Failure;
+
+/// The parameters that the driver lacks, or knows only in part.
+const OWN: [&str; 2] = ["sslmode", "sslrootcert"];
+/// The parameters that have an entry for each server.
+const OF_SERVERS: [&str; 3] = ["host", "hostaddr", "port"];
+
+/// The variables that stand in for a parameter which the URL lacks.
+const DEFAULTS: [(&str, &str); 6] = [
+    ("PGPASSWORD", "password"),
+    ("PGSSLMODE", "sslmode"),
+    ("PGSSLROOTCERT", "sslrootcert"),
+    ("PGSSLNEGOTIATION", "sslnegotiation"),
+    ("PGCHANNELBINDING", "channel_binding"),
+    ("PGCONNECT_TIMEOUT", "connect_timeout"),
+];
+/// How the names of libpq's variables about security start.
+const SECURITY: [&str; 6] = ["PGSSL", "PGGSS", "PGKRB", "PGREQUIRE", "PGOAUTH", "PGPASSFILE"];
+/// These ask for what the broker does anyway.
+const FULFILLED: [&str; 9] = [
+    "PGGSSDELEGATION=0",
+    "PGGSSENCMODE=disable",
+    "PGGSSENCMODE=prefer",
+    "PGREQUIRESSL=0",
+    "PGSSLCERTMODE=allow",
+    "PGSSLCERTMODE=disable",
+    "PGSSLCOMPRESSION=0",
+    "PGSSLMINPROTOCOLVERSION=TLSv1.2",
+    "PGSSLSNI=1",
+];
+
+type Pairs = Vec<(String, String)>;
+
+/// A URL, or libpq's other form, `host=db user=app`.
+pub(crate) struct Parameters {
+    /// The URL before its `?`. It is empty in the other form.
+    base: String,
+    pairs: Pairs,
+    /// The driver's view of the URL alone.
+    pub(crate) given: Config,
+}
+
+impl Parameters {
+    /// Fails if libpq would connect elsewhere, or more securely, because of a variable.
+    pub(crate) fn new(url: &str) -> Result<Self, Failure> {
+        let (base, pairs) = if url.starts_with("postgres://") || url.starts_with("postgresql://") {
+            split_url(url)?
+        } else {
+            ("", split_pairs(url)?)
+        };
+        let for_driver = pairs.iter().filter(|(key, _)| !OWN.contains(&key.as_str()));
+        let given = parse(base, for_driver)?;
+
+        let mut parameters = Self { base: base.into(), pairs, given };
+        for (name, value) in env::vars_os().filter(|(_, value)| !value.is_empty()) {
+            parameters.take_variable(&name.to_string_lossy(), &value.to_string_lossy())?;
+        }
+        Ok(parameters)
+    }
+
+    pub(crate) fn get(&self, key: &str) -> Option<&str> {
+        self.pairs.iter().rfind(|pair| pair.0 == key).map(|pair| pair.1.as_str())
+    }
+
+    /// The driver's settings without any host or port.
+    pub(crate) fn common(&self) -> Result<Config, Failure> {
+        let is_common = |key: &str| !OWN.contains(&key) && !OF_SERVERS.contains(&key);
+        let mut config = parse("", self.pairs.iter().filter(|(key, _)| is_common(key)))?;
+        if let Some(user) = self.given.get_user() {
+            config.user(user);
+        }
+        if let Some(password) = self.given.get_password() {
+            config.password(password);
+        }
+        if let Some(dbname) = self.given.get_dbname() {
+            config.dbname(dbname);
+        }
+        Ok(config)
+    }
+
+    fn take_variable(&mut self, name: &str, value: &str) -> Result<(), String> {
+        if let Some((_, key)) = DEFAULTS.iter().find(|default| default.0 == name) {
+            // The last pair wins.
+            self.pairs.insert(0, ((*key).into(), value.into()));
+            return Ok(());
+        }
+
+        if let Some(missing) = self.redirection(name, value) {
+            return Err(format!(
+                "{name}={value} is set, but only the URL chooses the database; put {missing} into \
+                 the URL, as in postgres://USER@HOST:PORT/DATABASE, or unset {name}"
+            ));
+        }
+        let is_about_security = SECURITY.iter().any(|start| name.starts_with(start));
+        if is_about_security && !FULFILLED.contains(&format!("{name}={value}").as_str()) {
+            return Err(format!(
+                "{name} is set, and the broker cannot do what it asks; unset it, and use \
+                 PGSSLMODE, PGSSLROOTCERT, PGCHANNELBINDING and PGPASSWORD"
+            ));
+        }
+        Ok(())
+    }
+
+    /// What the URL lacks, if this variable would lead libpq to another server, role or database.
+    fn redirection(&self, name: &str, value: &str) -> Option<&'static str> {
+        let given = &self.given;
+        let user = given.get_user().map(String::from).or_else(|| whoami::username().ok());
+        let is_user = user.as_deref() == Some(value);
+
+        let (missing, redirects) = match name {
+            "PGHOST" => ("the host", given.get_hosts().is_empty()),
+            "PGHOSTADDR" => {
+                let is_host = given.get_hosts() == [Host::Tcp(value.into())];
+                ("`?hostaddr=ADDRESS`", given.get_hostaddrs().is_empty() && !is_host)
+            }
+            "PGPORT" => ("the port", !self.has_port() && value != "5432"),
+            "PGUSER" => ("the user", given.get_user().is_none() && !is_user),
+            "PGDATABASE" => ("the database", given.get_dbname().is_none() && !is_user),
+            "PGSERVICE" => ("the service's settings", true),
+            _ => return None,
+        };
+        redirects.then_some(missing)
+    }
+
+    /// The driver cannot tell, because it fills in the default.
+    fn has_port(&self) -> bool {
+        let address = self.base.split_once("://").map_or("", |(_, address)| address);
+        let after_user = address.split_once('@').map_or(address, |(_, rest)| rest);
+        let hosts = after_user.split('/').next().unwrap_or_default();
+        let after_ipv6 = hosts.rsplit(']').next().unwrap_or_default();
+        after_ipv6.contains(':') || self.get("port").is_some()
+    }
+}
+
+/// Lets the driver read `pairs` after `base`.
+fn parse<'a>(
+    base: &str,
+    pairs: impl Iterator<Item = &'a (String, String)>,
+) -> Result<Config, tokio_postgres::Error> {
+    if base.is_empty() {
+        let quote = |value: &str| value.replace('\\', r"\\").replace('\'', r"\'");
+        let words = Vec::from_iter(pairs.map(|(key, value)| format!("{key}='{}'", quote(value))));
+        return words.join(" ").parse();
+    }
+    let encode = |value| utf8_percent_encode(value, NON_ALPHANUMERIC);
+    let query = Vec::from_iter(pairs.map(|(key, value)| format!("{key}={}", encode(value))));
+    format!("{base}?{}", query.join("&")).parse()
+}
+
+fn split_url(url: &str) -> Result<(&str, Pairs), Failure> {
+    // The driver allows a `?` in the password.
+    let host = url.find('@').unwrap_or(0);
+    let mark = url.match_indices('?').map(|(at, _)| at).find(|at| *at > host);
+    let (base, query) = url.split_at(mark.unwrap_or(url.len()));
+
+    let decode = |text| percent_decode_str(text).decode_utf8().map(String::from);
+    let mut pairs = Vec::new();
+    for pair in query.trim_start_matches('?').split_terminator('&') {
+        let (key, value) = pair.split_once('=').ok_or("a parameter of the URL lacks its `=`")?;
+        pairs.push((decode(key)?, decode(value)?));
+    }
+    Ok((base, pairs))
+}
+
+/// Reads `key=value key='a value'`, in which a backslash escapes the next character.
+fn split_pairs(text: &str) -> Result<Pairs, Failure> {
+    const EXPECTED: &str = "expected postgres://USER@HOST:PORT/DATABASE, or pairs of KEY=VALUE";
+
+    let mut pairs = Vec::new();
+    let mut rest = text.trim_start();
+    while !rest.is_empty() {
+        let (key, after) = rest.split_once('=').ok_or(EXPECTED)?;
+        let quoted = after.trim_start().strip_prefix('\'');
+        let mut letters = quoted.unwrap_or_else(|| after.trim_start()).chars();
+
+        let mut value = String::new();
+        loop {
+            match (letters.next(), quoted) {
+                (Some('\\'), _) => value.extend(letters.next()),
+                (Some('\''), Some(_)) | (None, None) => break,
+                (Some(letter), None) if letter.is_whitespace() => break,
+                (Some(letter), _) => value.push(letter),
+                (None, Some(_)) => return Err(EXPECTED.into()),
+            }
+        }
+        pairs.push((key.trim_end().into(), value));
+        rest = letters.as_str().trim_start();
+    }
+    Ok(pairs)
+}

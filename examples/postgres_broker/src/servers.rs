@@ -1,0 +1,144 @@
+//! Connects to the server that takes writes, among those of the URL.
+
+use std::fmt;
+use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
+use std::time::Duration;
+
+use deadpool_postgres::ClientWrapper;
+use tokio::time::timeout;
+use tokio_postgres::Config;
+use tokio_postgres::config::{Host, SslMode, TargetSessionAttrs};
+
+use crate::parameters::Parameters;
+use crate::tls::Tls;
+use crate::{Failure, with_causes};
+
+/// A commit must be durable when it returns. A write that waits for a log's row must then see that
+/// row's newest version, which stricter levels of isolation answer with an error. The timeout is the
+/// broker's, and ends a statement whose cancellation does not arrive.
+const OPTIONS: &str = r"-c synchronous_commit=on -c default_transaction_isolation=read\ committed -c statement_timeout=30s";
+/// The default of `connect_timeout`, which is for each server, and includes TLS and the login.
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
+
+pub(crate) struct Servers {
+    servers: Vec<Server>,
+    /// The server that took the last connection. It is asked first, so a dead one costs time only once.
+    current: AtomicUsize,
+    timeout: Duration,
+    pub(crate) tls: Tls,
+}
+
+struct Server {
+    name: String,
+    config: Config,
+    attempts: &'static [SslMode],
+}
+
+impl Servers {
+    /// Makes no connection.
+    pub(crate) fn new(url: &str) -> Result<Self, Failure> {
+        let parameters = Parameters::new(url)?;
+        let tls = Tls::new(&parameters)?;
+
+        let mut common = parameters.common()?;
+        let timeout = common.get_connect_timeout().copied().unwrap_or(CONNECT_TIMEOUT);
+        common.target_session_attrs(TargetSessionAttrs::ReadWrite);
+        // The driver's timeout is only for TCP. This leaves time for a host's second address.
+        common.connect_timeout(timeout / 2);
+
+        let servers = Server::list(&parameters.given, &common, &tls)?;
+        Ok(Self { servers, current: AtomicUsize::new(0), timeout, tls })
+    }
+
+    /// `options` are more settings of the session. The error says what each server has answered.
+    pub(crate) async fn connect(&self, options: &str) -> Result<ClientWrapper, String> {
+        let in_turn = self.servers.iter().enumerate().cycle().skip(self.current.load(Relaxed));
+        let mut errors = Vec::new();
+        for (index, server) in in_turn.take(self.servers.len()) {
+            let error = match timeout(self.timeout, server.connect(&self.tls, options)).await {
+                Ok(Ok(client)) => {
+                    self.current.store(index, Relaxed);
+                    return Ok(client);
+                }
+                Ok(Err(error)) => error,
+                Err(_) => format!("no answer within {:?}", self.timeout),
+            };
+            errors.push(format!("{}: {error}", server.name));
+        }
+        Err(errors.join("; "))
+    }
+}
+
+impl Server {
+    /// One for each host of `given`. The driver would wait for a silent host for good.
+    fn list(given: &Config, common: &Config, tls: &Tls) -> Result<Vec<Self>, &'static str> {
+        let addresses = given.get_hostaddrs();
+        let hosts = match given.get_hosts() {
+            // TLS needs a name.
+            [] => addresses.iter().map(|address| Host::Tcp(address.to_string())).collect(),
+            hosts => hosts.to_vec(),
+        };
+        let ports = match given.get_ports() {
+            [] => vec![5432; hosts.len()],
+            [port] => vec![*port; hosts.len()],
+            ports => ports.to_vec(),
+        };
+        if hosts.is_empty() {
+            return Err("the URL has no host; write postgres://USER@HOST:PORT/DATABASE");
+        }
+        if ports.len() != hosts.len() || ![0, hosts.len()].contains(&addresses.len()) {
+            return Err("the URL's numbers of hosts, ports and addresses differ");
+        }
+
+        let server = |(index, (host, port)): (usize, (Host, u16))| {
+            let mut config = common.clone();
+            config.port(port);
+            if let Some(address) = addresses.get(index) {
+                config.hostaddr(*address);
+            }
+            match host {
+                Host::Tcp(host) => {
+                    config.host(&host);
+                    Self { name: format!("{host}:{port}"), config, attempts: tls.attempts }
+                }
+                #[cfg(unix)]
+                Host::Unix(folder) => {
+                    config.host_path(&folder);
+                    // A socket in a folder has no TLS, whatever `sslmode` says.
+                    let attempts =
+                        if addresses.is_empty() { &[SslMode::Disable] } else { tls.attempts };
+                    Self { name: folder.display().to_string(), config, attempts }
+                }
+            }
+        };
+        Ok(hosts.into_iter().zip(ports).enumerate().map(server).collect())
+    }
+
+    async fn connect(&self, tls: &Tls, options: &str) -> Result<ClientWrapper, String> {
+        let mut config = self.config.clone();
+        config.options(format!("{OPTIONS} {options} {}", config.get_options().unwrap_or_default()));
+
+        let mut errors = Vec::new();
+        for mode in self.attempts {
+            match config.ssl_mode(*mode).connect(tls.connector.clone()).await {
+                Ok((client, connection)) => {
+                    let task = tokio::spawn(async {
+                        if let Err(error) = connection.await {
+                            tracing::warn!("a connection has ended: {}", with_causes(&error));
+                        }
+                    });
+                    return Ok(ClientWrapper::new(client, task));
+                }
+                Err(error) => errors.push(with_causes(&error)),
+            }
+        }
+        errors.dedup();
+        Err(errors.join(", and then "))
+    }
+}
+
+impl fmt::Debug for Servers {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_list().entries(self.servers.iter().map(|server| &server.name)).finish()
+    }
+}

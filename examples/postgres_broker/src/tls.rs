@@ -1,0 +1,212 @@
+//! `sslmode` and `sslrootcert`, as libpq defines them.
+
+use std::env;
+use std::net::IpAddr;
+use std::path::Path;
+use std::sync::Arc;
+
+use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
+use rustls::client::verify_server_cert_signed_by_trust_anchor;
+use rustls::crypto::{self, WebPkiSupportedAlgorithms, ring};
+use rustls::pki_types::pem::PemObject;
+use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
+use rustls::{
+    CertificateError, ClientConfig, DigitallySignedStruct, Error, RootCertStore, SignatureScheme,
+};
+use tokio_postgres::config::SslMode::{self, Disable, Prefer, Require};
+use tokio_postgres_rustls::MakeRustlsConnect;
+use x509_parser::certificate::X509Certificate;
+use x509_parser::extensions::GeneralName;
+use x509_parser::parse_x509_certificate;
+use x509_parser::x509::X509Version;
+
+use crate::Failure;
+use crate::parameters::Parameters;
+
+pub(crate) struct Tls {
+    /// The ways to connect to a server, in the order in which they are tried.
+    pub(crate) attempts: &'static [SslMode],
+    pub(crate) connector: MakeRustlsConnect,
+}
+
+#[derive(Debug)]
+struct Verifier {
+    /// The certificates of `sslrootcert`. Without that file, any server is accepted.
+    listed: Option<Vec<CertificateDer<'static>>>,
+    authorities: RootCertStore,
+    checks_name: bool,
+    algorithms: WebPkiSupportedAlgorithms,
+}
+
+impl Tls {
+    pub(crate) fn new(parameters: &Parameters) -> Result<Self, Failure> {
+        let root = parameters.get("sslrootcert").filter(|root| !root.is_empty());
+        let is_system = root == Some("system");
+        let default = if is_system { "verify-full" } else { "prefer" };
+        let mode = parameters.get("sslmode").unwrap_or(default);
+        let attempts: &[SslMode] = match mode {
+            "disable" => &[Disable],
+            "allow" => &[Disable, Require],
+            "prefer" => &[Prefer, Disable],
+            "require" | "verify-ca" | "verify-full" => &[Require],
+            _ => {
+                let modes = "disable, allow, prefer, require, verify-ca or verify-full";
+                return Err(format!("sslmode is {mode:?}; write {modes}").into());
+            }
+        };
+        // Anybody can get a certificate from one of the system's authorities.
+        if is_system && mode != "verify-full" {
+            return Err("sslrootcert=system needs sslmode=verify-full".into());
+        }
+        if parameters.get("sslnegotiation") == Some("direct") && attempts != [Require] {
+            return Err("sslnegotiation=direct needs sslmode=require, or a stricter mode".into());
+        }
+
+        let listed = if mode == "disable" { None } else { trusted(root)? };
+        if listed.is_none() && mode.starts_with("verify") {
+            let advice = "set sslrootcert to a file with the server's authority, or to `system`";
+            return Err(format!("sslmode={mode} has nothing to verify with; {advice}").into());
+        }
+
+        #[allow(deprecated, reason = "ring builds quickly, but has no post-quantum TLS")]
+        let provider = Arc::new(ring::default_provider());
+        let mut authorities = RootCertStore::empty();
+        authorities.add_parsable_certificates(listed.iter().flatten().filter(may_sign).cloned());
+        let verifier = Verifier {
+            listed,
+            authorities,
+            checks_name: mode == "verify-full",
+            algorithms: provider.signature_verification_algorithms,
+        };
+
+        let mut config = ClientConfig::builder_with_provider(provider)
+            .with_safe_default_protocol_versions()?
+            .dangerous()
+            .with_custom_certificate_verifier(Arc::new(verifier))
+            .with_no_client_auth();
+        // A server demands this with `sslnegotiation=direct`.
+        config.alpn_protocols = vec![b"postgresql".into()];
+        Ok(Self { attempts, connector: MakeRustlsConnect::new(config) })
+    }
+}
+
+/// Reads `sslrootcert`, or else libpq's default file if that exists.
+fn trusted(root: Option<&str>) -> Result<Option<Vec<CertificateDer<'static>>>, String> {
+    let default = env::home_dir().map(|home| home.join(".postgresql/root.crt"));
+    let path = match (root, &default) {
+        (Some("system"), _) => return Ok(Some(rustls_native_certs::load_native_certs().certs)),
+        (Some(root), _) => Path::new(root),
+        (None, Some(default)) if default.exists() => default,
+        (None, _) => return Ok(None),
+    };
+
+    match CertificateDer::pem_file_iter(path).and_then(Iterator::collect::<Result<Vec<_>, _>>) {
+        Ok(listed) if !listed.is_empty() => Ok(Some(listed)),
+        Ok(_) => Err(format!("sslrootcert {} has no certificate in PEM", path.display())),
+        Err(error) => Err(format!("cannot read sslrootcert {}: {error}", path.display())),
+    }
+}
+
+/// rustls would take any listed certificate for an authority. Version 1 cannot say whether it is one.
+fn may_sign(der: &&CertificateDer<'_>) -> bool {
+    parse(der).is_ok_and(|it| it.is_ca() || it.version() == X509Version::V1)
+}
+
+fn parse(der: &[u8]) -> Result<X509Certificate<'_>, Error> {
+    Ok(parse_x509_certificate(der).map_err(|_| CertificateError::BadEncoding)?.1)
+}
+
+/// Unlike rustls, libpq takes the common name if no alternative name is of the host's kind.
+fn has_name(certificate: &X509Certificate<'_>, host: &str) -> bool {
+    let address = host.parse::<IpAddr>().ok();
+    let matches = |name: &str| match (name.strip_prefix("*."), host.split_once('.')) {
+        (Some(domain), Some((_, parent))) => domain.eq_ignore_ascii_case(parent),
+        _ => name.eq_ignore_ascii_case(host),
+    };
+    let Ok(alternatives) = certificate.subject_alternative_name() else { return false };
+
+    let mut has_kind = false;
+    for name in alternatives.iter().flat_map(|extension| &extension.value.general_names) {
+        match (name, address) {
+            (GeneralName::DNSName(name), _) if matches(name) => return true,
+            (GeneralName::IPAddress(it), Some(IpAddr::V4(ip))) if *it == ip.octets() => {
+                return true;
+            }
+            (GeneralName::IPAddress(it), Some(IpAddr::V6(ip))) if *it == ip.octets() => {
+                return true;
+            }
+            (GeneralName::DNSName(_), None) | (GeneralName::IPAddress(_), Some(_)) => {
+                has_kind = true;
+            }
+            _ => {}
+        }
+    }
+    let common = certificate.subject().iter_common_name().next();
+    !has_kind && common.is_some_and(|name| name.as_str().is_ok_and(matches))
+}
+
+impl ServerCertVerifier for Verifier {
+    fn verify_server_cert(
+        &self,
+        own: &CertificateDer<'_>,
+        intermediates: &[CertificateDer<'_>],
+        host: &ServerName<'_>,
+        _: &[u8],
+        now: UnixTime,
+    ) -> Result<ServerCertVerified, Error> {
+        let Some(listed) = &self.listed else { return Ok(ServerCertVerified::assertion()) };
+        let certificate = parse(own)?;
+        let subject = certificate.subject();
+        let refuse = |why: &str| Err(Error::General(format!("the certificate {subject} {why}")));
+
+        if !certificate.validity().is_valid() {
+            return refuse("has expired, or is not valid yet");
+        }
+        // A self-signed certificate is its own authority, which rustls does not allow in a chain.
+        if !listed.contains(own) {
+            if certificate.version() != X509Version::V3 {
+                return refuse("is older than X.509 version 3; add it to sslrootcert itself");
+            }
+            let chain = verify_server_cert_signed_by_trust_anchor(
+                &own.try_into()?,
+                &self.authorities,
+                intermediates,
+                now,
+                self.algorithms.all,
+            );
+            if let Err(error) = chain {
+                return refuse(&format!("has no valid chain to sslrootcert: {error}"));
+            }
+        }
+
+        let host = host.to_str();
+        if self.checks_name && !has_name(&certificate, &host) {
+            return refuse(&format!("is not for the host {host}"));
+        }
+        Ok(ServerCertVerified::assertion())
+    }
+
+    fn verify_tls12_signature(
+        &self,
+        message: &[u8],
+        own: &CertificateDer<'_>,
+        signature: &DigitallySignedStruct,
+    ) -> Result<HandshakeSignatureValid, Error> {
+        crypto::verify_tls12_signature(message, own, signature, &self.algorithms)
+    }
+
+    /// Takes only the key, so that a certificate of version 1 works too.
+    fn verify_tls13_signature(
+        &self,
+        message: &[u8],
+        own: &CertificateDer<'_>,
+        signature: &DigitallySignedStruct,
+    ) -> Result<HandshakeSignatureValid, Error> {
+        let key = parse(own)?.tbs_certificate.subject_pki.raw.into();
+        crypto::verify_tls13_signature_with_raw_key(message, &key, signature, &self.algorithms)
+    }
+
+    fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
+        self.algorithms.supported_schemes()
+    }
+}
