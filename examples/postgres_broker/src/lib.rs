@@ -3,6 +3,7 @@
 use std::error::Error;
 use std::iter::successors;
 
+mod appends;
 mod copier;
 mod damage;
 mod database;

@@ -1,18 +1,21 @@
 //! A store for `kafka-broker` in two tables. Each write is one statement, which locks its log's row.
 
 use std::ops::Range;
+use std::sync::Arc;
 
 use kafka_broker::{Block, Log, LogKind, LogName, Store, StoreError};
 use tokio_postgres::Row;
 use tokio_postgres::types::ToSql;
 
 use crate::Database;
+use crate::appends::{Append, Appends};
 use crate::damage::{corruption, read_alone};
 
 /// All logs of a broker, in one database.
 #[derive(Debug, Clone)]
 pub struct PostgresStore {
     database: Database,
+    appends: Arc<Appends>,
     /// Only for the check of the lease, which must not queue behind other work.
     checks: Database,
     /// For the reads beside a damaged page.
@@ -35,6 +38,7 @@ impl PostgresStore {
     pub fn new(database: &Database) -> Self {
         Self {
             database: database.clone(),
+            appends: Arc::new(Appends::new(database.clone())),
             checks: database.separate(2),
             without_scans: database.without_scans(),
         }
@@ -111,13 +115,15 @@ impl Log for PostgresLog {
     }
 
     async fn append(&self, blocks: &[Block]) -> Result<(), StoreError> {
-        let sql = "WITH owned AS (
-                UPDATE kafka.logs SET end_offset = $4
-                WHERE id = $1 AND opening = $2 AND end_offset = $3 RETURNING id
-            )
-            INSERT INTO kafka.blocks SELECT * FROM owned, unnest($5::int8[], $6::int8[], $7::bytea[])
-            RETURNING 1";
-        self.write(sql, blocks).await
+        let Some(offsets) = span(blocks) else { return Ok(()) };
+        // This copies no bytes: clones of a block share them.
+        let append = Append { id: self.id, opening: self.opening, blocks: blocks.to_vec() };
+        let is_stored = match self.kind {
+            // A takeover locks this row, and must not wait for the rows of other logs.
+            LogKind::Metadata => self.store.appends.alone(append).await?,
+            _ => self.store.appends.together(append).await?,
+        };
+        if is_stored { Ok(()) } else { self.refuse(offsets).await }
     }
 
     async fn read(&self, offset: i64, max_bytes: usize) -> Result<Vec<Block>, StoreError> {
@@ -152,31 +158,34 @@ impl Log for PostgresLog {
             ), removed AS (
                 DELETE FROM kafka.blocks USING owned
                 WHERE log = id AND end_offset > $3 AND end_offset <= $4 AND end_offset <> ALL($6)
+            ), inserted AS (
+                INSERT INTO kafka.blocks SELECT * FROM owned, unnest($5::int8[], $6::int8[], $7::bytea[])
+                ON CONFLICT (log, end_offset)
+                DO UPDATE SET start_offset = excluded.start_offset, bytes = excluded.bytes
             )
-            INSERT INTO kafka.blocks SELECT * FROM owned, unnest($5::int8[], $6::int8[], $7::bytea[])
-            ON CONFLICT (log, end_offset)
-            DO UPDATE SET start_offset = excluded.start_offset, bytes = excluded.bytes
-            RETURNING 1";
-        self.write(sql, blocks).await
+            SELECT FROM owned";
+        let Some(offsets) = span(blocks) else { return Ok(()) };
+        let starts: Vec<i64> = blocks.iter().map(|block| block.offsets.start).collect();
+        let ends: Vec<i64> = blocks.iter().map(|block| block.offsets.end).collect();
+        let bytes: Vec<&[u8]> = blocks.iter().map(|block| block.bytes.as_ref()).collect();
+
+        let values: [&(dyn ToSql + Sync); 7] =
+            [&self.id, &self.opening, &offsets.start, &offsets.end, &starts, &ends, &bytes];
+        let owned = self.store.database.query(sql, &values).await?;
+        if owned.is_empty() { self.refuse(offsets).await } else { Ok(()) }
     }
 }
 
 impl PostgresLog {
-    /// Runs `sql`, which returns no row if it refuses to write.
-    async fn write(&self, sql: &str, blocks: &[Block]) -> Result<(), StoreError> {
-        let starts: Vec<i64> = blocks.iter().map(|block| block.offsets.start).collect();
-        let ends: Vec<i64> = blocks.iter().map(|block| block.offsets.end).collect();
-        let bytes: Vec<&[u8]> = blocks.iter().map(|block| block.bytes.as_ref()).collect();
-        let (Some(start), Some(end)) = (starts.first(), ends.last()) else { return Ok(()) };
-
-        let values: [&(dyn ToSql + Sync); 7] =
-            [&self.id, &self.opening, start, end, &starts, &ends, &bytes];
-        if self.store.database.query(sql, &values).await?.is_empty() {
-            // This answers `Fenced` if that is the reason.
-            let stored = self.offsets().await?;
-            let text = format!("this handle cannot write {start}..{end}; the log has {stored:?}");
-            return Err(StoreError::failed(text));
-        }
-        Ok(())
+    /// Fails with the reason why a statement has not written these offsets.
+    async fn refuse(&self, offsets: Range<i64>) -> Result<(), StoreError> {
+        // This answers `Fenced` if that is the reason.
+        let stored = self.offsets().await?;
+        let text = format!("this handle cannot write {offsets:?}; the log has {stored:?}");
+        Err(StoreError::failed(text))
     }
+}
+
+fn span(blocks: &[Block]) -> Option<Range<i64>> {
+    Some(blocks.first()?.offsets.start..blocks.last()?.offsets.end)
 }

@@ -1,16 +1,17 @@
 //! The store on a running PostgreSQL. `tests/interop/run postgres` starts one, and runs these tests.
 #![allow(clippy::indexing_slicing, clippy::unwrap_used, reason = "tests fail by panicking")]
 
+use std::collections::BTreeSet;
 use std::future::pending;
 use std::sync::Arc;
 use std::time::Duration;
 
-use kafka_broker::{Block, CheckOptions, Log, LogName, Store, check_store_with};
+use kafka_broker::{Block, CheckOptions, Log, LogName, Store, StoreError, check_store_with};
 use postgres_broker::{Database, PostgresLog, PostgresStore};
 use tokio::io::copy_bidirectional;
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::Notify;
-use tokio::task::yield_now;
+use tokio::task::{JoinSet, yield_now};
 use tokio::time::{sleep, timeout};
 use tokio_postgres::{Client, NoTls};
 
@@ -214,4 +215,58 @@ async fn one_silent_connection_ends_the_trust_in_all() {
         timeouts += 1;
     }
     assert!((1..8).contains(&timeouts), "{timeouts} of 15 connections were tried");
+}
+
+/// Appends a block of `size` bytes to each log at the same time, and returns the indexes that failed.
+async fn append_to_all(logs: &[Arc<PostgresLog>], offset: i64, size: usize) -> Vec<usize> {
+    let appends = logs.iter().cloned().enumerate().map(|(index, log)| async move {
+        log.append(&[block(offset, size)]).await.is_err().then_some(index)
+    });
+    let failed = JoinSet::from_iter(appends).join_all().await;
+    Vec::from_iter(BTreeSet::from_iter(failed.into_iter().flatten()))
+}
+
+#[tokio::test]
+#[ignore = "needs PostgreSQL"]
+async fn appends_share_statements_of_a_limited_size_but_not_with_the_metadata() {
+    let (url, client) = create("gathered", "").await;
+    let store = store(&url).await;
+    let mut logs = open_many(&store, 200).await;
+    logs.push(open(&store, "metadata").await);
+
+    // `xmin` is the transaction that has written a row.
+    assert_eq!(append_to_all(&logs, 0, 1).await, [0; 0]);
+    assert!(number(&client, "SELECT count(DISTINCT xmin::text) FROM kafka.blocks").await <= 10);
+    let sql = "SELECT count(*) FROM kafka.logs
+        WHERE xmin = (SELECT xmin FROM kafka.logs WHERE name = 'metadata')";
+    assert_eq!(number(&client, sql).await, 1);
+
+    assert_eq!(append_to_all(&logs[..12], 1, 1 << 20).await, [0; 0]);
+    let sql =
+        "SELECT sum(length(bytes)) FROM kafka.blocks GROUP BY xmin::text ORDER BY 1 DESC LIMIT 1";
+    assert_eq!(number(&client, sql).await, 8 << 20);
+    assert_eq!(append_to_all(&logs[..2], 2, 9 << 20).await, [0; 0]);
+}
+
+#[tokio::test]
+#[ignore = "needs PostgreSQL"]
+async fn a_log_that_is_refused_or_broken_fails_no_other() {
+    let (url, client) = create("refused", "").await;
+    let store = store(&url).await;
+    let mut logs = open_many(&store, 6).await;
+
+    // Log 1 has a newer handle, which appends too. Log 2 ends elsewhere, and log 3 has a newer owner.
+    logs.push(open(&store, "log-1").await);
+    logs[2].append(&[block(0, 2)]).await.unwrap();
+    store.open(&LogName::new("log-3").unwrap(), 2).await.unwrap();
+    assert_eq!(append_to_all(&logs, 0, 1).await, [1, 2, 3]);
+    assert!(matches!(logs[3].append(&[block(0, 1)]).await, Err(StoreError::Fenced)));
+
+    // A stray row makes the server fail the whole statement.
+    let sql = "INSERT INTO kafka.blocks SELECT id, 1, 2, '' FROM kafka.logs WHERE name = 'log-4'";
+    client.batch_execute(sql).await.unwrap();
+    assert_eq!(append_to_all(&logs, 1, 3).await, [1, 3, 4]);
+    for (index, first) in [(0, 1), (2, 2), (5, 1), (6, 1)] {
+        assert_eq!(logs[index].read(0, 100).await.unwrap(), [block(0, first), block(1, 3)]);
+    }
 }

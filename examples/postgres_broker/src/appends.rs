@@ -1,0 +1,148 @@
+//! Lets the appends of different logs share a statement, and so a round trip and a commit.
+
+use std::collections::{HashSet, VecDeque};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use kafka_broker::{Block, StoreError};
+use tokio::sync::{Semaphore, oneshot};
+
+use crate::Database;
+
+/// This leaves half of the pool to reads.
+const IN_FLIGHT: usize = 8;
+const MOST_BYTES: usize = 8 << 20;
+/// The answer must fit the socket's buffer, or a frozen process would keep the server from committing.
+const MOST_LOGS: usize = 1000;
+
+/// Locks the logs in the order of their ids, so that two statements cannot deadlock. It skips a log
+/// that was opened again or ends elsewhere, and returns the others.
+const SQL: &str = "
+    WITH locked AS (
+        SELECT id, new_end FROM kafka.logs
+        JOIN unnest($1::int8[], $2::int8[], $3::int8[], $4::int8[])
+            AS given (id, opening, end_offset, new_end) USING (id, opening, end_offset)
+        ORDER BY id FOR NO KEY UPDATE OF logs
+    ), owned AS (
+        UPDATE kafka.logs SET end_offset = new_end FROM locked WHERE logs.id = locked.id
+        RETURNING logs.id
+    ), inserted AS (
+        INSERT INTO kafka.blocks
+        SELECT * FROM unnest($5::int8[], $6::int8[], $7::int8[], $8::bytea[]) AS given (log)
+        WHERE log IN (SELECT id FROM owned)
+    )
+    SELECT id FROM owned";
+
+/// At least one block, for the handle with this `id` and `opening`.
+#[derive(Debug, Clone)]
+pub(crate) struct Append {
+    pub(crate) id: i64,
+    pub(crate) opening: i64,
+    pub(crate) blocks: Vec<Block>,
+}
+
+#[derive(Debug)]
+pub(crate) struct Appends {
+    database: Database,
+    /// The broker has at most one write in flight for each log, which bounds this queue.
+    waiting: Mutex<VecDeque<(Append, Stored)>>,
+    turns: Semaphore,
+}
+
+/// Tells a caller that its append is stored, or is dropped.
+type Stored = oneshot::Sender<()>;
+
+impl Appends {
+    pub(crate) fn new(database: Database) -> Self {
+        Self { database, waiting: Mutex::default(), turns: Semaphore::new(IN_FLIGHT) }
+    }
+
+    /// Returns whether `append` was stored, and not refused.
+    pub(crate) async fn alone(&self, append: Append) -> Result<bool, StoreError> {
+        Ok(self.store(&[append]).await?.len() == 1)
+    }
+
+    /// The same, in one statement with the appends that wait for a turn at the same time.
+    pub(crate) async fn together(self: &Arc<Self>, append: Append) -> Result<bool, StoreError> {
+        let (stored, is_stored) = oneshot::channel();
+        self.waiting().push_back((append.clone(), stored));
+        // Each append brings a turn, so none is left behind. Under load, most turns find nothing to do.
+        tokio::spawn(Arc::clone(self).take_turn());
+
+        match is_stored.await {
+            Ok(()) => Ok(true),
+            // Another log may have failed the statement. If it has landed after all, this is refused.
+            Err(_) => self.alone(append).await,
+        }
+    }
+
+    async fn take_turn(self: Arc<Self>) {
+        let _turn = self.turns.acquire().await;
+        let (appends, mut callers) = self.gather();
+        if appends.is_empty() {
+            return;
+        }
+
+        let all_have_left = async {
+            for caller in &mut callers {
+                caller.closed().await;
+            }
+        };
+        let owned = tokio::select! {
+            owned = self.store(&appends) => owned.unwrap_or_default(),
+            () = all_have_left => return,
+        };
+        for (append, caller) in appends.iter().zip(callers) {
+            if owned.contains(&append.id) {
+                let _ = caller.send(());
+            }
+        }
+    }
+
+    /// Takes the oldest appends: each log once, and at most [`MOST_BYTES`] or one append.
+    fn gather(&self) -> (Vec<Append>, Vec<Stored>) {
+        let mut waiting = self.waiting();
+        let mut gathered = Vec::new();
+        let mut logs = HashSet::new();
+        let mut bytes = 0;
+
+        while let Some((append, caller)) = waiting.pop_front() {
+            if caller.is_closed() {
+                continue;
+            }
+            bytes += append.blocks.iter().map(|block| block.bytes.len()).sum::<usize>();
+            let fits = gathered.is_empty() || (bytes <= MOST_BYTES && gathered.len() < MOST_LOGS);
+            if !fits || !logs.insert(append.id) {
+                waiting.push_front((append, caller));
+                break;
+            }
+            gathered.push((append, caller));
+        }
+        gathered.into_iter().unzip()
+    }
+
+    /// Returns the logs whose append was stored.
+    async fn store(&self, appends: &[Append]) -> Result<HashSet<i64>, StoreError> {
+        let ids = Vec::from_iter(appends.iter().map(|it| it.id));
+        let openings = Vec::from_iter(appends.iter().map(|it| it.opening));
+        let old_ends = appends.iter().map(|it| it.blocks.first().map(|block| block.offsets.start));
+        let new_ends = appends.iter().map(|it| it.blocks.last().map(|block| block.offsets.end));
+        let old_ends = Vec::from_iter(old_ends);
+        let new_ends = Vec::from_iter(new_ends);
+
+        let blocks = || appends.iter().flat_map(|it| &it.blocks);
+        let logs = Vec::from_iter(appends.iter().flat_map(|it| it.blocks.iter().map(|_| it.id)));
+        let starts = Vec::from_iter(blocks().map(|block| block.offsets.start));
+        let ends = Vec::from_iter(blocks().map(|block| block.offsets.end));
+        let bytes: Vec<&[u8]> = blocks().map(|block| block.bytes.as_ref()).collect();
+
+        let rows = self
+            .database
+            .query(SQL, &[&ids, &openings, &old_ends, &new_ends, &logs, &starts, &ends, &bytes])
+            .await?;
+        Ok(rows.iter().map(|row| row.get(0)).collect())
+    }
+
+    fn waiting(&self) -> MutexGuard<'_, VecDeque<(Append, Stored)>> {
+        self.waiting.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
