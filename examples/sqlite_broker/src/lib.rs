@@ -7,16 +7,18 @@
 use std::ops::Range;
 use std::path::Path;
 use std::sync::Arc;
+use std::time::Duration;
 
 use kafka_broker::{Block, Log, LogKind, LogName, Store, StoreError};
 use rusqlite::config::DbConfig::SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE;
 use rusqlite::{Connection, OptionalExtension, TransactionBehavior, params};
 use tokio::sync::{Mutex, mpsc, oneshot};
 use tokio::task::spawn_blocking;
+use tokio::time::timeout;
 
 mod space;
 
-use space::Space;
+use space::{Space, WAL_BYTES};
 
 /// Marks a database as ours: "kfkb" in ASCII.
 const APPLICATION_ID: i32 = 0x6b66_6b62;
@@ -275,33 +277,33 @@ impl Handle {
 }
 
 /// Writes that arrive during a commit share the next one, and so its sync. Between commits, the
-/// file shrinks in steps.
+/// files shrink in steps.
 async fn write_together(
     mut db: Connection,
     space: Arc<Space>,
     mut queue: mpsc::UnboundedReceiver<(Write, Answer)>,
 ) {
-    let mut is_shrinking = false;
+    let mut next_step = None;
     loop {
         let mut waiting = Vec::new();
-        let only_shrinks = is_shrinking && queue.is_empty() && !queue.is_closed();
-        if !only_shrinks && queue.recv_many(&mut waiting, 256).await == 0 {
+        let received = queue.recv_many(&mut waiting, 256);
+        if timeout(next_step.unwrap_or(Duration::MAX), received).await == Ok(0) {
             return;
         }
 
         let space = Arc::clone(&space);
         let round = spawn_blocking(move || {
+            let is_idle = waiting.is_empty();
             let (writes, answers): (Vec<Write>, Vec<Answer>) = waiting.into_iter().unzip();
             let committed = commit(&mut db, &space, writes).map_err(|error| error.to_string());
             for answer in answers {
                 // The broker may have stopped waiting.
                 let _ = answer.send(committed.clone().map_err(StoreError::failed));
             }
-            // A step that fails is tried again after the next commit.
-            (space::shrink(&db).unwrap_or(false), db)
+            (space.tidy(&db, is_idle), db)
         });
         let Ok(ended) = round.await else { return };
-        (is_shrinking, db) = ended;
+        (next_step, db) = ended;
     }
 }
 
@@ -335,8 +337,7 @@ fn connect(path: &Path) -> Result<Connection, StoreError> {
     db.execute_batch(
         "PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA fullfsync = ON",
     )?;
-    // That log usually has 16 MiB. It grows during a large commit or a backup, and is then cut again.
-    db.pragma_update(None, "journal_size_limit", 20 << 20)?;
+    db.pragma_update(None, "journal_size_limit", WAL_BYTES)?;
     Ok(db)
 }
 

@@ -59,7 +59,7 @@ async fn the_files_shrink_after_a_trim() {
     let folder = tempdir().unwrap();
     let [path, wal] = ["broker.db", "broker.db-wal"].map(|name| folder.path().join(name));
     let log = filled(&path, 30).await;
-    assert!(size(&path) > 30 * MIB && size(&wal) > 30 * MIB);
+    assert!(size(&path) > 30 * MIB);
 
     log.trim(28).await.unwrap();
     until(async || size(&path) < 4 * MIB && size(&wal) <= 20 * MIB).await;
@@ -104,9 +104,73 @@ async fn a_backup_during_writes_has_all_that_was_acknowledged() {
     assert_eq!(restored.read(0, usize::MAX).await.unwrap(), Vec::from_iter((0..end).map(block)));
 }
 
-/// Runs the next test on a file system that only its own process sees.
+/// Holds a snapshot until it is dropped, as a backup does.
+fn begin_backup(path: &Path) -> Connection {
+    let reader = Connection::open_with_flags(path, OpenFlags::SQLITE_OPEN_READ_ONLY).unwrap();
+    reader.execute_batch("BEGIN").unwrap();
+    reader.query_row("SELECT count(*) FROM logs", [], |_| Ok(())).unwrap();
+    reader
+}
+
+#[tokio::test]
+async fn the_database_shrinks_only_after_a_backup() {
+    let folder = tempdir().unwrap();
+    let [path, wal] = ["broker.db", "broker.db-wal"].map(|name| folder.path().join(name));
+    let store = SqliteStore::new(&path).await.unwrap();
+    let log = store.open(&LogName::new("topic-0").unwrap(), 1).await.unwrap();
+    for offset in 0..80 {
+        log.append(&[block(offset)]).await.unwrap();
+    }
+
+    // A step of shrinking can follow each of these commits.
+    let backup = begin_backup(&path);
+    for _ in 0..50 {
+        log.trim(45).await.unwrap();
+    }
+    assert!(size(&wal) < 24 * MIB, "{}", size(&wal));
+
+    drop(backup);
+    until(async || size(&path) < 50 * MIB && size(&wal) <= 20 * MIB).await;
+    assert_eq!(log.read(79, 1).await.unwrap(), [block(79)]);
+}
+
+#[test]
+fn writes_resume_after_a_backup_has_filled_the_disk() {
+    run_on_a_small_disk("space::backup_on_a_small_disk");
+}
+
+#[tokio::test]
+#[ignore = "`writes_resume_after_a_backup_has_filled_the_disk` runs it"]
+async fn backup_on_a_small_disk() {
+    let Some(folder) = env::var_os("SMALL_DISK") else { return };
+    let [path, wal] = ["broker.db", "broker.db-wal"].map(|name| Path::new(&folder).join(name));
+    let log = filled(&path, 1).await;
+
+    // Records take their share of the disk, and then the same pages are written again and again.
+    let backup = begin_backup(&path);
+    let mut end = 1;
+    while log.append(&[block(end)]).await.is_ok() {
+        end += 1;
+    }
+    while log.replace(&[Block { offsets: 0..1, bytes: vec![7; 1 << 20].into() }]).await.is_ok()
+        && log.replace(&[block(0)]).await.is_ok()
+    {}
+    assert!(size(&wal) > 30 * MIB);
+    log.append(&[block(end)]).await.unwrap_err();
+
+    drop(backup);
+    until(async || log.append(&[block(end)]).await.is_ok()).await;
+    assert!(size(&wal) <= 20 * MIB);
+    assert_eq!(log.read(1, usize::MAX).await.unwrap(), Vec::from_iter((1..=end).map(block)));
+}
+
 #[test]
 fn a_full_disk_can_be_emptied() {
+    run_on_a_small_disk("space::on_a_small_disk");
+}
+
+/// Runs an ignored test on a file system that only its own process sees.
+fn run_on_a_small_disk(test: &str) {
     let folder = tempdir().unwrap();
     let on_small_disk = |command: &str| {
         let script = format!("mount -t tmpfs -o size=100m tmpfs \"$SMALL_DISK\" && {command}");
@@ -118,7 +182,7 @@ fn a_full_disk_can_be_emptied() {
         return eprintln!("skipped: this system lets no process mount a file system of its own");
     }
 
-    let output = on_small_disk("\"$0\" --ignored --exact space::on_a_small_disk").unwrap();
+    let output = on_small_disk(&format!("\"$0\" --ignored --exact {test}")).unwrap();
     let report = String::from_utf8_lossy(&output.stdout);
     assert!(report.contains(" 1 passed"), "{report}");
 }
