@@ -78,6 +78,10 @@ impl CoordinatorKind for TransactionKind {
         let epoch = state_log.journal.log.state().epochs.present();
         let mut transactions = Transactions::with_usage(config, epoch, 0..0, &self.usage);
         let replay = state_log.replay(|batch| {
+            // WriteTxnMarkers can name any partition, and a marker means nothing in this one.
+            if batch.is_control() {
+                return Ok(());
+            }
             for record in batch.records(&mut Decompressor::default())? {
                 let record = record?;
                 let key = Bytes::copy_from_slice(record.key.unwrap_or_default());

@@ -23,6 +23,7 @@ mod link;
 mod members;
 mod processes;
 mod producers;
+mod requests;
 mod retention;
 mod settings;
 mod shares;
@@ -64,6 +65,14 @@ fn the_same_holds_on_several_threads() {
 }
 
 #[test]
+fn no_request_ends_a_broker_for_good() {
+    for seed in seeds() {
+        let played = catch_unwind(|| on_paused_clock(requests::run(seed)));
+        played.unwrap_or_else(|_| panic!("SEEDS={seed} fails"));
+    }
+}
+
+#[test]
 fn a_seed_repeats_exactly() {
     assert_eq!(format!("{:?}", play(1)), format!("{:?}", play(1)));
 }
@@ -78,8 +87,12 @@ fn seeds() -> Range<u64> {
 }
 
 fn play(seed: u64) -> History {
+    on_paused_clock(async { run(World::new(seed, true)).await })
+}
+
+fn on_paused_clock<T>(future: impl Future<Output = T>) -> T {
     let runtime = Builder::new_current_thread().enable_time().start_paused(true).build().unwrap();
-    runtime.block_on(async { run(World::new(seed, true)).await })
+    runtime.block_on(future)
 }
 
 async fn run(world: Arc<World>) -> History {

@@ -5,7 +5,8 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering::Relaxed};
 
 use kafka_broker::{Broker, ErrorKind};
-use kafka_wire::messages::FetchRequest;
+use kafka_wire::messages::write_txn_markers::{WritableTxnMarker, WritableTxnMarkerTopic};
+use kafka_wire::messages::{FetchRequest, ListTransactionsRequest, WriteTxnMarkersRequest};
 use tokio::time::{Instant, sleep};
 
 use crate::probe::Probe;
@@ -43,6 +44,32 @@ async fn a_start_outlasts_the_failure_of_any_call() {
             break;
         }
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_marker_in_any_internal_topic_does_not_stop_the_next_start() {
+    let probe = Probe::default();
+    let first = with_orders(probe.clone(), config()).await;
+    let mut client = Client::of(&first.server());
+    let writer = transactional(&mut client, "app").await;
+    client.send(&share_join("queue", "member", "orders"), 1).await;
+
+    let topics = ["__transaction_state", "__consumer_offsets", "__share_group_state"].map(|name| {
+        WritableTxnMarkerTopic {
+            name: name.into(),
+            partition_indexes: vec![0],
+            ..Default::default()
+        }
+    });
+    let marker =
+        WritableTxnMarker { producer_id: writer.id, topics: topics.into(), ..Default::default() };
+    let request = WriteTxnMarkersRequest { markers: vec![marker], ..Default::default() };
+    let written = client.send(&request, 1).await.markers.remove(0).topics;
+    assert!(written.iter().all(|topic| !topic.partitions[0].error_code.is_error()), "{written:?}");
+
+    let second = Broker::open(probe, config()).await.unwrap();
+    let listed = Client::of(&second.server()).send(&ListTransactionsRequest::default(), 0).await;
+    assert_eq!(listed.transaction_states[0].producer_id, writer.id);
 }
 
 #[tokio::test(start_paused = true)]

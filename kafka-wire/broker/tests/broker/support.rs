@@ -143,6 +143,12 @@ impl Client {
         self.receive::<M>(version).await.unwrap()
     }
 
+    /// Sends a whole frame, and returns the response; `None` if the connection has ended.
+    pub(crate) async fn send_frame(&mut self, frame: Vec<u8>) -> Option<Bytes> {
+        self.0.out.put_bytes(&frame.into());
+        self.0.exchange().await.ok()?
+    }
+
     pub(crate) async fn produce(&mut self, request: &ProduceRequest) -> PartitionProduceResponse {
         produced(self.send(request, 12).await)
     }

@@ -13,8 +13,10 @@ use super::retention::offset;
 use super::world::World;
 use crate::support::{Sendable, all_acls, offset_fetch, result};
 
-/// Kafka's number for the configs of groups.
+/// Kafka's numbers for the configs of topics and of groups, and for the source of a topic's own config.
+const TOPIC: i8 = 2;
 const GROUP: i8 = 32;
+const SET_ON_TOPIC: i8 = 1;
 
 /// The state as lines of text.
 pub(super) async fn describe(world: &Arc<World>) -> Vec<String> {
@@ -22,7 +24,20 @@ pub(super) async fn describe(world: &Arc<World>) -> Vec<String> {
     let mut lines = Vec::new();
     for topic in all_topics(link).await {
         lines.push(format!("{:?} {} {}", topic.name, topic.topic_id, topic.partitions.len()));
+        let resource = describe_configs::DescribeConfigsResource {
+            resource_type: TOPIC,
+            resource_name: topic.name.unwrap(),
+            configuration_keys: None,
+            ..Default::default()
+        };
+        let request = DescribeConfigsRequest { resources: vec![resource], ..Default::default() };
+        let mut described =
+            ask(link, &request, 4, |it| it.results[0].error_code).await.results.remove(0);
+        described.configs.retain(|config| config.config_source == SET_ON_TOPIC);
+        lines.push(format!("{described:?}"));
     }
+    let quotas = ask(link, &DescribeClientQuotasRequest::default(), 1, |it| it.error_code).await;
+    lines.extend(quotas.entries.iter().flatten().map(|quota| format!("{quota:?}")));
 
     let acls = ask(link, &all_acls(), 3, |it| it.error_code).await.resources;
     lines.extend(acls.iter().map(|acl| format!("{acl:?}")));
