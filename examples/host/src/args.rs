@@ -47,6 +47,10 @@ pub struct Args {
     /// Gives up damaged and missing blocks, and logs each. One start with this is enough.
     #[arg(long)]
     pub(crate) skip_damaged: bool,
+    /// Says that the store has been restored from a backup. When this process first serves, it has
+    /// aborted the open transactions and fenced all transactional producers.
+    #[arg(long)]
+    pub(crate) restored: bool,
 }
 
 impl Args {

@@ -70,7 +70,8 @@ impl Process {
         let first = listeners.first().ok_or("there is no listener for clients")?;
         let mut config = Config::new(first.advertised.to_string())
             .with_lease(args.lease())
-            .with_skip_damaged(args.skip_damaged);
+            .with_skip_damaged(args.skip_damaged)
+            .with_restored(args.restored);
         for listener in listeners.iter().filter(|it| !it.name.is_empty()) {
             config = config.with_listener(&listener.name, listener.advertised.to_string());
         }
@@ -129,6 +130,8 @@ impl Process {
 
         let opened = self.stop.run_until_cancelled(open(self.config.clone())).await;
         let Some(Opened { broker, task }) = opened.transpose()? else { return Ok(()) };
+        // A later takeover follows no restore.
+        self.config = self.config.clone().with_restored(false);
 
         let serving = async {
             if let Some(user) = &self.first_user {

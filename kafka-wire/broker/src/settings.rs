@@ -57,6 +57,7 @@ pub struct Config {
     topic_configs: Vec<Declared>,
     lease: Duration,
     skips_damage: bool,
+    pub(crate) is_restored: bool,
     pub(crate) testing: TestSettings,
 }
 
@@ -74,7 +75,7 @@ pub(crate) struct TestSettings {
     pub(crate) has_late_topics: bool,
     /// Whether `Broker::append` writes into a coordinator's log too.
     pub(crate) may_append_to_internal_topics: bool,
-    /// Whether producer ids count from 1000, as in a new Kafka, for a store that cannot forget.
+    /// Whether producer ids count from 1000 and outlast a start, as in Kafka, for a store that cannot forget.
     pub(crate) has_small_producer_ids: bool,
     pub(crate) tuning: Tuning,
     pub(crate) simulated: Option<Simulated>,
@@ -123,6 +124,7 @@ impl Config {
             topic_configs: Vec::new(),
             lease: LEASE,
             skips_damage: false,
+            is_restored: false,
             testing: TestSettings::default(),
         }
     }
@@ -216,6 +218,16 @@ impl Config {
         Self { skips_damage, ..self }
     }
 
+    /// Tells this start that the store has been restored from a backup, which the broker cannot see by
+    /// itself. Without it, a transaction that has lost records in the restore can still commit.
+    ///
+    /// Before it answers, this start completes the decided transactions, aborts the others, and gives each
+    /// transactional id a new producer id. That fences all running transactional producers, so leave the
+    /// setting off in later starts.
+    pub fn with_restored(self, is_restored: bool) -> Self {
+        Self { is_restored, ..self }
+    }
+
     /// Finds the mistakes for which [`Broker::open`](crate::Broker::open) would refuse this config, without a store.
     /// It logs nothing.
     ///
@@ -244,6 +256,7 @@ impl Config {
         configs.locks_security = self.testing.nodes.is_empty();
         let mut groups = GroupConfig::default();
         let mut transactions = TransactionConfig::default();
+        transactions.renews_producer_ids = !self.testing.has_small_producer_ids;
         groups.max_groups = self.limits.max_groups;
         groups.max_bytes = self.limits.max_group_bytes;
 

@@ -148,6 +148,10 @@ impl Broker {
             let repair = start(Arc::clone(storage).supervise("the search for damage", repair));
             within(storage.limits.start_timeout, repair.finish()).await;
         }
+        if config.is_restored {
+            parts.transactions.fence_all(storage.limits.start_timeout).await?;
+            info!("has fenced the transactional producers from before the restore");
+        }
         persist(storage, || storage.confirm_lease()).await?;
         storage.check_running()?;
 

@@ -35,11 +35,15 @@ impl<O> Outbox<O> {
 
     /// Releases an output once all earlier writes are stored.
     pub(crate) fn after_stored(&mut self, output: O) {
-        if self.stored == self.written {
+        if self.has_stored_all() {
             self.ready.push_back(output);
         } else {
             self.held.push_back((self.written, output));
         }
+    }
+
+    pub(crate) fn has_stored_all(&self) -> bool {
+        self.stored == self.written
     }
 
     /// Releases an output that does not depend on any write.

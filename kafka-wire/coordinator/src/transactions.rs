@@ -48,6 +48,7 @@ mod marker;
 mod partition;
 mod producer;
 mod requests;
+mod restore;
 #[cfg(feature = "server")]
 mod service;
 mod state;

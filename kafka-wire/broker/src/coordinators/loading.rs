@@ -50,7 +50,7 @@ pub(crate) struct StateLog {
 /// The coordinators of one kind.
 pub(crate) struct Coordinators<K: CoordinatorKind> {
     pub(crate) kind: Arc<K>,
-    metadata: Arc<Metadata>,
+    pub(super) metadata: Arc<Metadata>,
     slots: Lock<BTreeMap<i32, Arc<Slot<K>>>>,
     /// The journal of each partition, which all kinds in one topic share.
     journals: Arc<Lock<BTreeMap<i32, Arc<Journal>>>>,

@@ -3,6 +3,7 @@
 use std::io;
 use std::ops::Range;
 use std::sync::Arc;
+use std::time::Duration;
 
 use bytes::Bytes;
 use kafka_coordinator::transactions::{
@@ -11,6 +12,7 @@ use kafka_coordinator::transactions::{
 use kafka_coordinator::{Record, Timestamp, Usage, Write};
 use kafka_wire::ErrorCode;
 use kafka_wire::records::Decompressor;
+use tokio::time::{Instant, sleep};
 
 use super::groups::GroupCoordinators;
 use super::loading::{CoordinatorKind, Coordinators, StateLog};
@@ -22,6 +24,8 @@ use crate::metadata::topics::TRANSACTIONS_TOPIC;
 
 /// How many ids a coordinator takes at a time.
 const BLOCK: i64 = 1000;
+/// How often a start after a restore looks whether its writes have ended.
+const PAUSE: Duration = Duration::from_millis(20);
 
 pub(crate) type TransactionCoordinators = Coordinators<TransactionKind>;
 
@@ -50,6 +54,33 @@ pub(crate) fn transactions_of(
         metadata,
         TransactionKind { config, producer_ids, usage: Usage::default(), groups },
     )
+}
+
+impl TransactionCoordinators {
+    /// Fences all producers after a restore. It fails if a coordinator gets no further within `patience`.
+    pub(crate) async fn fence_all(&self, patience: Duration) -> Result<(), Error> {
+        for service in self.services() {
+            let mut fewest = usize::MAX;
+            let mut progressed = Instant::now();
+            loop {
+                // A coordinator that has failed is loaded again, into the same service.
+                let left = service.with(|transactions, now| transactions.fence_all(now));
+                if left == 0 {
+                    break;
+                } else if left < fewest {
+                    fewest = left;
+                    progressed = Instant::now();
+                } else if progressed.elapsed() > patience {
+                    let text =
+                        "cannot end the transactions of the backup, because a log takes no write";
+                    return Err(Error::new(ErrorKind::Store, text));
+                }
+                sleep(PAUSE).await;
+                self.metadata.storage.check_running()?;
+            }
+        }
+        Ok(())
+    }
 }
 
 impl CoordinatorKind for TransactionKind {

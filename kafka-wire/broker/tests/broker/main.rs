@@ -22,6 +22,7 @@ mod memory;
 mod probe;
 mod reading;
 mod remote;
+mod restores;
 #[path = "../../../../tests/support/seeded.rs"]
 mod seeded;
 mod shrinking;

@@ -62,15 +62,14 @@ impl Table {
             let commits = round % 2 == 0;
             let text = if commits { format!("{round:0500}") } else { "aborted".repeat(70) };
             table.write(&mut client, short, Some("short"), "short", &text).await;
-            short.epoch = client.send(&end("short", short, commits), 5).await.producer_epoch;
+            short = after_end(&mut client, "short", short, commits).await;
 
             let commits = round / 6 % 2 == 0;
             let text = if commits { format!("long {round}") } else { "aborted".into() };
             table.write(&mut client, long, Some("long"), &format!("{}", round % 6), &text).await;
             long.sequence += 1;
             if round % 6 == 5 {
-                long.epoch = client.send(&end("long", long, commits), 5).await.producer_epoch;
-                long.sequence = 0;
+                long = after_end(&mut client, "long", long, commits).await;
             }
         }
         table

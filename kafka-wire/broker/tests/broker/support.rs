@@ -412,6 +412,18 @@ pub(crate) async fn transactional(client: &mut Client, id: &str) -> Writer {
     Writer { id: answer.producer_id, epoch: answer.producer_epoch, sequence: 0 }
 }
 
+/// Ends a transaction, and returns the producer of the next one.
+pub(crate) async fn after_end(
+    client: &mut Client,
+    id: &str,
+    writer: Writer,
+    commits: bool,
+) -> Writer {
+    let answer = client.send(&end(id, writer, commits), 5).await;
+    assert_eq!(answer.error_code, ErrorCode::NONE);
+    Writer { id: answer.producer_id, epoch: answer.producer_epoch, sequence: 0 }
+}
+
 /// Sets a config of a resource, which has Kafka's number for its type and a name.
 pub(crate) fn set_config(
     (resource_type, resource): (i8, &str),

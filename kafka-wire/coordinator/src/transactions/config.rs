@@ -23,6 +23,13 @@ pub struct TransactionConfig {
     /// A known id may always have 1 KiB of partitions, which is 60 of one topic, or a few of four. If
     /// all ids do that at once, they take up to three times this memory.
     pub max_bytes: usize,
+    /// Whether the first new epoch of a replayed id comes with a new producer id. Turn this on if your
+    /// log can be restored from a backup: the stored epoch plus one may then have been given out before.
+    /// It is off by default, which gives Kafka's numbers.
+    ///
+    /// The records then have two tagged fields that Kafka skips, so that a retry with the previous
+    /// producer id and epoch gets the same answer after a restart too.
+    pub renews_producer_ids: bool,
 }
 
 impl Default for TransactionConfig {
@@ -33,6 +40,7 @@ impl Default for TransactionConfig {
             offsets_partitions: 50,
             protocol: Protocol::V2,
             max_bytes: 64 << 20,
+            renews_producer_ids: false,
         }
     }
 }

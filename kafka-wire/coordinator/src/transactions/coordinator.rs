@@ -9,7 +9,7 @@ use kafka_wire::{ApiVersion, DecodeError, ErrorCode, KafkaString};
 use super::config::TransactionConfig;
 use super::marker::Marker;
 use super::requests::{TransactionRequest, TransactionResponse};
-use super::state::{Status, Transaction, owned};
+use super::state::{LAST_EPOCH, Status, Transaction, owned};
 use crate::events::info;
 use crate::outbox::Outbox;
 use crate::timers::Timers;
@@ -269,6 +269,18 @@ impl<T> Transactions<T> {
         self.producer_ids.next().ok_or(ErrorCode::COORDINATOR_LOAD_IN_PROGRESS)
     }
 
+    /// Whether the next epoch of an id must come with a new producer id.
+    pub(super) fn needs_new_id(&self, state: &Transaction) -> bool {
+        state.producer.epoch >= LAST_EPOCH
+            || (self.config.renews_producer_ids && state.is_inherited)
+    }
+
+    /// Notes in `next` that this coordinator has replaced the producer id `old`.
+    pub(super) fn retire(&self, old: i64, next: &mut Transaction) {
+        next.retired_id = self.config.renews_producer_ids.then_some(old);
+        next.is_inherited = false;
+    }
+
     /// Changes the state of an id and asks for its record to be stored. After an error, nothing
     /// has changed.
     pub(super) fn write(
@@ -326,7 +338,7 @@ impl<T> Transactions<T> {
         }
         let transactional_id = owned(id);
         let record = match &state {
-            Some(state) => state.to_record(&transactional_id),
+            Some(state) => state.to_record(&transactional_id, self.config.renews_producer_ids),
             None => Record::tombstone(&TransactionLogKey { transactional_id: owned(id) }),
         };
         // Only a name of more than 32,767 bytes cannot be encoded.

@@ -61,6 +61,9 @@ impl<T> Transactions<T> {
         let committed = request.committed;
         let producer = Producer { id: request.producer_id, epoch: request.producer_epoch };
         let state = self.find(id)?;
+        if state.is_ahead_of_markers(producer) {
+            return Err(ErrorCode::CONCURRENT_TRANSACTIONS);
+        }
         let meaning = match protocol {
             Protocol::V1 => state.meaning_in_v1(producer, committed)?,
             Protocol::V2 => state.meaning_in_v2(producer, committed)?,
@@ -89,12 +92,13 @@ impl<T> Transactions<T> {
             Transaction { started, protocol, ..state.successor(Status::Ending { committed }) };
 
         if protocol == Protocol::V2 {
+            if self.needs_new_id(&next) {
+                next.next_id = Some(self.new_producer_id()?);
+                self.retire(next.producer.id, &mut next);
+            }
             let epoch = next.producer.epoch;
             next.last_epoch = Some(epoch);
             next.producer.epoch = epoch.saturating_add(1);
-            if epoch >= LAST_EPOCH {
-                next.next_id = Some(self.new_producer_id()?);
-            }
         }
         Ok(next)
     }
@@ -131,8 +135,9 @@ impl Transaction {
         let before_bump =
             Producer { epoch: self.producer.epoch.saturating_sub(1), ..self.producer };
         let before_new_id = Producer { id: self.previous_id, epoch: LAST_EPOCH };
-        let is_retry =
-            producer == before_bump || (producer == before_new_id && self.producer.epoch == 0);
+        let is_retry = producer == before_bump
+            || (producer == before_new_id && self.producer.epoch == 0)
+            || self.has_missed_renewal(producer);
         if is_retry && matches!(self.status, Status::Ending { .. } | Status::Ended { .. }) {
             return self.retry(commits);
         }

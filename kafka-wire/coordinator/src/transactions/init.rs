@@ -58,8 +58,18 @@ impl<T> Transactions<T> {
                 let (producer, last_epoch) = self.take_over(now, id, &old, claimed)?;
                 let previous_id = old.producer.id;
                 let protocol = old.protocol;
-                let new = Transaction::new(producer, timeout_ms);
-                Transaction { previous_id, last_epoch, protocol, ..new }
+                let mut next = Transaction {
+                    previous_id,
+                    last_epoch,
+                    protocol,
+                    retired_id: old.retired_id,
+                    is_inherited: old.is_inherited,
+                    ..Transaction::new(producer, timeout_ms)
+                };
+                if producer.id != previous_id {
+                    self.retire(previous_id, &mut next);
+                }
+                next
             }
         };
         let producer = next.producer;
@@ -78,6 +88,8 @@ impl<T> Transactions<T> {
         let is_known = |claimed: Producer| {
             claimed.id == old.producer.id
                 || (claimed.id == old.previous_id && claimed.epoch >= LAST_EPOCH)
+                || old.has_missed_renewal(claimed)
+                || old.is_ahead_of_markers(claimed)
         };
         if !claimed.is_none_or(is_known) {
             return Err(ErrorCode::PRODUCER_FENCED);
@@ -92,9 +104,13 @@ impl<T> Transactions<T> {
         }
 
         match claimed.map(|claimed| claimed.epoch) {
+            // The producer missed the answer with its new producer id.
+            epoch if claimed.is_some_and(|it| old.has_missed_renewal(it)) => {
+                Ok((old.producer, epoch))
+            }
             // A new producer, or the present one after an error, gets the next epoch.
             epoch if epoch.is_none_or(|epoch| epoch == old.producer.epoch) => {
-                if old.producer.epoch >= LAST_EPOCH {
+                if self.needs_new_id(old) {
                     return Ok((self.new_producer()?, epoch));
                 }
                 Ok((Producer { epoch: old.producer.epoch + 1, ..old.producer }, epoch))
@@ -106,7 +122,7 @@ impl<T> Transactions<T> {
         }
     }
 
-    fn new_producer(&mut self) -> Result<Producer, ErrorCode> {
+    pub(super) fn new_producer(&mut self) -> Result<Producer, ErrorCode> {
         Ok(Producer { id: self.new_producer_id()?, epoch: 0 })
     }
 }

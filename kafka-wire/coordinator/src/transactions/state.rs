@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use kafka_wire::messages::transaction_log_record::PartitionsSchema;
 use kafka_wire::messages::{TransactionLogKey, TransactionLogValue};
-use kafka_wire::{EncodeError, ErrorCode, KafkaString};
+use kafka_wire::{EncodeError, ErrorCode, KafkaString, TaggedFields};
 
 use super::marker::Protocol;
 use crate::{Producer, Record, Timestamp};
@@ -23,6 +23,10 @@ pub(super) const STATUS_NAMES: [&str; 8] = [
 
 /// The highest epoch that a producer gets. The one above it is kept for the marker that fences it.
 pub(super) const LAST_EPOCH: i16 = i16::MAX - 1;
+
+/// The tags of our own fields in Kafka's record, far above those of Kafka. This is a stored format.
+const RETIRED_ID_TAG: u32 = 10_000;
+const LAST_EPOCH_TAG: u32 = 10_001;
 
 /// The estimated sizes of an id, a topic and a partition, without their names.
 const ID_BYTES: usize = 400;
@@ -73,11 +77,16 @@ pub(super) struct Transaction {
     pub(super) producer: Producer,
     /// The producer id before the last change, which recognizes a retry after the epochs ran out.
     pub(super) previous_id: i64,
-    /// The producer id that takes over when the markers are written, because the epochs ran out.
+    /// The producer id that takes over when the markers are written.
     pub(super) next_id: Option<i64>,
     /// The epoch before the last bump, if its producer may still go on (KIP-360). Kafka's record
-    /// has no field for it.
+    /// has no field for it. In epoch 0, it is an epoch of the producer id before this one.
     pub(super) last_epoch: Option<i16>,
+    /// The producer id that the last renewal has replaced.
+    pub(super) retired_id: Option<i64>,
+    /// Whether an earlier coordinator has chosen the producer id. If the log has been restored, nobody
+    /// knows which of its epochs were given out.
+    pub(super) is_inherited: bool,
     pub(super) timeout_ms: i32,
     pub(super) status: Status,
     /// While the transaction ends, these are the partitions that still lack their marker.
@@ -96,6 +105,8 @@ impl Transaction {
             previous_id: producer.id,
             next_id: None,
             last_epoch: None,
+            retired_id: None,
+            is_inherited: false,
             timeout_ms,
             status: Status::Empty,
             partitions: BTreeMap::new(),
@@ -113,13 +124,25 @@ impl Transaction {
 
     /// Checks that `producer` is the present owner of the id.
     pub(super) fn check_owner(&self, producer: Producer) -> Result<(), ErrorCode> {
-        if producer.id != self.producer.id {
+        if producer.id != self.producer.id && Some(producer.id) != self.retired_id {
             return Err(ErrorCode::INVALID_PRODUCER_ID_MAPPING);
         }
-        if producer.epoch != self.producer.epoch {
+        if producer != self.producer {
             return Err(ErrorCode::PRODUCER_FENCED);
         }
         Ok(())
+    }
+
+    /// Whether `producer` has missed the answer that renewed its producer id.
+    pub(super) fn has_missed_renewal(&self, producer: Producer) -> bool {
+        self.producer.epoch == 0
+            && self.retired_id == Some(producer.id)
+            && self.last_epoch == Some(producer.epoch)
+    }
+
+    /// Whether `producer` has its renewed id already, while the markers of the old one are written.
+    pub(super) fn is_ahead_of_markers(&self, producer: Producer) -> bool {
+        self.retired_id.is_some() && self.next_id == Some(producer.id)
     }
 
     pub(super) fn has(&self, topic: &str, partition: i32) -> bool {
@@ -152,14 +175,19 @@ impl Transaction {
         ID_BYTES + id.len() + self.partitions_size()
     }
 
-    pub(super) fn to_record(&self, id: &KafkaString) -> Result<Record, EncodeError> {
+    /// Only `with_own_fields` does the record have more than Kafka's.
+    pub(super) fn to_record(
+        &self,
+        id: &KafkaString,
+        with_own_fields: bool,
+    ) -> Result<Record, EncodeError> {
         let partitions = self.partitions.iter().map(|(topic, partitions)| PartitionsSchema {
             topic: topic.clone(),
             partition_ids: partitions.iter().copied().collect(),
             ..Default::default()
         });
 
-        let value = TransactionLogValue {
+        let mut value = TransactionLogValue {
             producer_id: self.producer.id,
             previous_producer_id: self.previous_id,
             next_producer_id: self.next_id.unwrap_or(-1),
@@ -172,6 +200,12 @@ impl Transaction {
             client_transaction_version: self.protocol.level().into(),
             ..Default::default()
         };
+        if let Some(id) = self.retired_id.filter(|_| with_own_fields) {
+            value.unknown_tagged_fields.insert(RETIRED_ID_TAG, id.to_be_bytes().to_vec());
+        }
+        if let Some(epoch) = self.last_epoch.filter(|_| with_own_fields) {
+            value.unknown_tagged_fields.insert(LAST_EPOCH_TAG, epoch.to_be_bytes().to_vec());
+        }
         Record::new(&TransactionLogKey { transactional_id: id.clone() }, &value, 1)
     }
 
@@ -181,7 +215,11 @@ impl Transaction {
         let topics = value.transaction_partitions.into_iter().flatten();
         let topics = topics.filter(|topic| !topic.partition_ids.is_empty());
         let topics = topics.map(|of| (owned(&of.topic), of.partition_ids.into_iter().collect()));
+        let own = &value.unknown_tagged_fields;
         Some(Self {
+            retired_id: own_field(own, RETIRED_ID_TAG).map(i64::from_be_bytes),
+            last_epoch: own_field(own, LAST_EPOCH_TAG).map(i16::from_be_bytes),
+            is_inherited: true,
             previous_id: value.previous_producer_id,
             next_id: Some(value.next_producer_id).filter(|id| *id >= 0),
             status: Status::of_number(value.transaction_status)?,
@@ -192,6 +230,10 @@ impl Transaction {
             ..Self::new(producer, value.transaction_timeout_ms)
         })
     }
+}
+
+fn own_field<const N: usize>(fields: &TaggedFields, tag: u32) -> Option<[u8; N]> {
+    fields.get(tag)?.first_chunk().copied()
 }
 
 /// Copies a string, so that the state does not keep the frame of a request alive.

@@ -228,6 +228,7 @@ impl Step<'_> {
 
             let ended = self.client.send(&end(&id, writer, commits), 5).await;
             assert_eq!(ended.error_code, E::NONE);
+            writer.id = ended.producer_id;
             writer.epoch = ended.producer_epoch;
             sleep(STEP / 50).await;
         }

@@ -63,9 +63,11 @@ pub(super) async fn write(world: Arc<World>, number: usize) {
 
         if let Some(id) = &id {
             let request = end(id, writer, commits);
-            let ended = link.insist(&request, 5, |it| result(it.error_code, it.producer_epoch));
+            let ended = link.insist(&request, 5, |it| {
+                result(it.error_code, (it.producer_id, it.producer_epoch))
+            });
             writer = match ended.await {
-                Ok(epoch) => Writer { epoch, ..writer },
+                Ok((id, epoch)) => Writer { id, epoch, ..writer },
                 Err(_) => new_writer(&mut link, Some(id)).await,
             };
         }

@@ -170,6 +170,8 @@ fn expected(code: ErrorCode) -> ErrorCode {
         ErrorCode::PRODUCER_FENCED,
         ErrorCode::INVALID_PRODUCER_EPOCH,
         ErrorCode::INVALID_TXN_STATE,
+        // Two starts have each renewed the producer id since.
+        ErrorCode::INVALID_PRODUCER_ID_MAPPING,
     ];
     assert!(known.contains(&code), "a transaction got {code}");
     code

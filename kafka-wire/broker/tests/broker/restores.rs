@@ -1,0 +1,193 @@
+//! Transactional producers that outlive a restart or a restore.
+
+use kafka_broker::{Broker, ErrorKind};
+use kafka_wire::ErrorCode as E;
+use kafka_wire::messages::{InitProducerIdRequest, ListTransactionsRequest};
+use tokio::time::sleep;
+
+use crate::damage::consume;
+use crate::probe::Probe;
+use crate::support::*;
+
+const FIRST: (&str, i32) = ("orders", 0);
+
+/// A store, its present broker, and a client of that.
+struct Site {
+    probe: Probe,
+    clock: Clock,
+    starts: u64,
+    broker: Broker,
+    client: Client,
+}
+
+impl Site {
+    async fn new() -> Self {
+        let probe = Probe::default();
+        let clock = Clock::new();
+        let broker = with_orders(probe.clone(), clock.config(0, 1 << 20)).await;
+        Self { client: Client::of(&broker.server()), probe, clock, starts: 0, broker }
+    }
+
+    fn back_up(&self) -> usize {
+        self.probe.dials().appended.len()
+    }
+
+    async fn restore(&mut self, backup: usize, says_so: bool) {
+        shut_down(self.broker.clone()).await;
+        self.probe.go_back(backup).await;
+        self.start(says_so).await;
+    }
+
+    async fn start(&mut self, is_restored: bool) {
+        sleep(SECOND).await;
+        self.starts += 1;
+        let config = self.clock.config(self.starts, 1 << 20).with_restored(is_restored);
+        self.broker = Broker::open(self.probe.clone(), config).await.unwrap();
+        self.client = Client::of(&self.broker.server());
+    }
+
+    async fn init(&mut self, id: &str) -> Writer {
+        transactional(&mut self.client, id).await
+    }
+
+    /// Asks for the next epoch, as a producer does after an error.
+    async fn bump(&mut self, id: &str, was: Writer) -> Result<Writer, E> {
+        let request = InitProducerIdRequest {
+            producer_id: was.id,
+            producer_epoch: was.epoch,
+            ..init(Some(id))
+        };
+        let it = self.client.send(&request, 5).await;
+        result(it.error_code, Writer { id: it.producer_id, epoch: it.producer_epoch, sequence: 0 })
+    }
+
+    async fn write(&mut self, id: &str, writer: Writer, text: &str) -> E {
+        self.client
+            .produce(&produce(FIRST, writer, Some(id), self.clock.now(), &[text]))
+            .await
+            .error_code
+    }
+
+    async fn end(&mut self, id: &str, writer: Writer, commits: bool) -> Result<Writer, E> {
+        let it = self.client.send(&end(id, writer, commits), 5).await;
+        result(it.error_code, Writer { id: it.producer_id, epoch: it.producer_epoch, sequence: 0 })
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_instance_after_a_restore_fences_one_from_before_it() {
+    let mut site = Site::new().await;
+    site.init("app").await;
+    let backup = site.back_up();
+    let first = site.init("app").await;
+
+    site.restore(backup, false).await;
+    let second = site.init("app").await;
+    assert_ne!(second.id, first.id);
+    assert_eq!(site.write("app", first, "fenced").await, E::INVALID_PRODUCER_EPOCH);
+    assert_eq!(site.end("app", first, true).await, Err(E::PRODUCER_FENCED));
+    assert_eq!(site.bump("app", first).await, Err(E::PRODUCER_FENCED));
+
+    assert_eq!(site.write("app", second, "kept").await, E::NONE);
+    assert_eq!(site.end("app", second, true).await, Ok(Writer { epoch: 1, ..second }));
+    assert_eq!(consume(&site.broker).await, ["kept"]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn each_way_to_a_new_epoch_renews_the_id_once_and_can_be_retried_across_a_crash() {
+    for way in ["commit", "bump", "timeout"] {
+        let mut site = Site::new().await;
+        let old = site.init("app").await;
+        if way != "bump" {
+            assert_eq!(site.write("app", old, "first").await, E::NONE);
+        }
+        site.start(false).await;
+        if way == "timeout" {
+            sleep(2 * MINUTE).await;
+        }
+
+        let ask = async |site: &mut Site| match way {
+            "commit" => site.end("app", old, true).await,
+            _ => site.bump("app", old).await,
+        };
+        let new = ask(&mut site).await.unwrap();
+        assert!(new.id != old.id && new.epoch == 0, "{way}: {new:?}");
+        assert_eq!(ask(&mut site).await, Ok(new), "{way}");
+        site.start(false).await;
+        assert_eq!(ask(&mut site).await, Ok(new), "{way}");
+
+        assert_eq!(site.write("app", new, "second").await, E::NONE);
+        let newer = site.end("app", new, true).await.unwrap();
+        assert!(newer.id != new.id && ask(&mut site).await.is_err(), "{way}");
+        assert_eq!(site.bump("app", newer).await, Ok(Writer { epoch: 1, ..newer }));
+        assert_eq!(
+            consume(&site.broker).await,
+            ["first", "second"][usize::from(way != "commit")..]
+        );
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_producer_with_its_new_id_waits_for_the_markers_of_its_old_one() {
+    let mut site = Site::new().await;
+    let old = site.init("app").await;
+    site.write("app", old, "first").await;
+    site.start(false).await;
+
+    let log = format!("{}-0", site.broker.topic("orders").await.unwrap().id.simple());
+    site.probe.fail(move |_, name| name == log);
+    let new = site.end("app", old, true).await.unwrap();
+    assert_eq!(site.end("app", new, false).await, Err(E::CONCURRENT_TRANSACTIONS));
+    assert_eq!(site.bump("app", new).await, Err(E::CONCURRENT_TRANSACTIONS));
+
+    site.probe.dials().fails = None;
+    site.start(false).await;
+    assert_eq!(site.write("app", new, "second").await, E::NONE);
+    site.end("app", new, true).await.unwrap();
+    assert_eq!(consume(&site.broker).await, ["first", "second"]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_start_that_is_told_of_a_restore_ends_all_transactions_and_fences_all_producers() {
+    let mut site = Site::new().await;
+    let idle = site.init("idle").await;
+    let open = site.init("open").await;
+    let decided = site.init("decided").await;
+    site.write("open", open, "aborted").await;
+    site.write("decided", decided, "committed").await;
+    // More ids than a coordinator takes at a time.
+    for number in 0..1100 {
+        site.init(&number.to_string()).await;
+    }
+
+    let log = format!("{}-0", site.broker.topic("orders").await.unwrap().id.simple());
+    site.probe.fail(move |method, name| method == "append" && name == log);
+    let decided = site.end("decided", decided, true).await.unwrap();
+    let backup = site.back_up();
+
+    // A start that cannot write the markers does not serve.
+    let config = site.clock.config(100, 1 << 20).with_restored(true);
+    let error = Broker::open(site.probe.clone(), config).await.unwrap_err();
+    assert_eq!(error.kind(), ErrorKind::Store, "{error}");
+
+    site.probe.dials().fails = None;
+    site.probe.go_back(backup).await;
+    site.start(true).await;
+    assert_eq!(consume(&site.broker).await, ["committed"]);
+
+    // The fence outlasts a crash.
+    site.start(false).await;
+    let listed = site.client.send(&ListTransactionsRequest::default(), 0).await.transaction_states;
+    assert_eq!(listed.len(), 1103);
+    assert!(
+        listed
+            .iter()
+            .all(|it| it.producer_id > idle.id + 10_000 && it.transaction_state == "Empty")
+    );
+    for (id, writer) in [("idle", idle), ("open", open), ("decided", decided)] {
+        let offset = site.client.send(&commit_in(id, writer, "group", FIRST, 1), 5).await;
+        assert_eq!(offset.topics[0].partitions[0].error_code, E::INVALID_PRODUCER_EPOCH);
+        assert_eq!(site.end(id, writer, true).await, Err(E::PRODUCER_FENCED));
+        assert_eq!(site.bump(id, writer).await, Err(E::PRODUCER_FENCED));
+    }
+}
