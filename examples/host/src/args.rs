@@ -15,7 +15,7 @@ pub struct Args {
     /// A server.properties of Kafka. Variables and flags win over it.
     #[arg(value_name = "PROPERTIES")]
     properties: Option<PathBuf>,
-    /// Also read settings from KAFKA_* variables, as Kafka's container image does.
+    /// Also read settings from KAFKA_* variables and CLUSTER_ID, as Kafka's container image does.
     #[arg(long)]
     from_env: bool,
     /// A setting of Kafka's server.properties, such as num.partitions=3. May be given again.
@@ -56,6 +56,11 @@ pub struct Args {
 impl Args {
     pub(crate) fn lease(&self) -> Duration {
         Duration::from_millis(self.lease_ms)
+    }
+
+    pub(crate) fn cluster_id(&self) -> Option<String> {
+        let id = std::env::var_os("CLUSTER_ID").filter(|_| self.from_env)?;
+        Some(id.to_string_lossy().trim().to_owned()).filter(|id| !id.is_empty())
     }
 
     pub(crate) fn settings(&self) -> Result<Settings, String> {

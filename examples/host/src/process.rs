@@ -75,12 +75,15 @@ impl Process {
         for listener in listeners.iter().filter(|it| !it.name.is_empty()) {
             config = config.with_listener(&listener.name, listener.advertised.to_string());
         }
+        if let Some(id) = args.cluster_id() {
+            config = config.with_cluster_id(id);
+        }
         // `open` knows the store, and may describe it better.
         config = config.with_described("log.dirs", "/store");
         config = security.configure(listener::describe(&listeners, config))?;
         config.check()?;
 
-        Ok(Self { state: State::new(), config, listeners, first_user, stop })
+        Ok(Self { state: State::new(args.lease()), config, listeners, first_user, stop })
     }
 
     /// Owns the store whenever the other process does not.
@@ -91,12 +94,23 @@ impl Process {
     ) -> Result<(), Failure> {
         let result = loop {
             info!("stands by");
-            match self.stop.run_until_cancelled(election.until_turn(self.state.id)).await {
+            match self.stop.run_until_cancelled(election.until_turn(&self.state)).await {
                 Some(turn) => turn?,
                 None => break Ok(()),
             }
 
-            let Err(error) = self.own(open).await else { break Ok(()) };
+            // Once either process has served, an empty store is the wrong store.
+            if election.has_other_served || self.state.report().has_served() {
+                self.config = self.config.clone().with_create_cluster(false);
+            }
+            let state = self.state.clone();
+            let owned = tokio::select! {
+                biased;
+                owned = self.own(open) => owned,
+                never = election.watch(&state) => match never {},
+            };
+
+            let Err(error) = owned else { break Ok(()) };
             self.state.set(Role::Standby, None);
             self.listeners.iter_mut().try_for_each(Listener::hold)?;
             match error.downcast_ref().map(kafka_broker::Error::kind) {
@@ -104,7 +118,7 @@ impl Process {
                     warn!("{error}");
                     election.note_fence();
                 }
-                Some(ErrorKind::Store) | None => {
+                Some(ErrorKind::Store | ErrorKind::NoCluster) | None => {
                     error!("cannot start, and will try again: {error}");
                     self.stop.run_until_cancelled(election.give_way()).await;
                 }
@@ -128,7 +142,7 @@ impl Process {
         let sockets = self.listeners.iter_mut().map(Listener::listen);
         let sockets = sockets.collect::<Result<Vec<_>, _>>()?;
 
-        let opened = self.stop.run_until_cancelled(open(self.config.clone())).await;
+        let opened = self.stop.run_until_cancelled(self.start(open)).await;
         let Some(Opened { broker, task }) = opened.transpose()? else { return Ok(()) };
         // A later takeover follows no restore.
         self.config = self.config.clone().with_restored(false);
@@ -151,5 +165,22 @@ impl Process {
             Ok(())
         };
         broker.run(serving).await?
+    }
+
+    /// Calls `open`, and gives it up if it shows no progress. Its first sign of progress is the end of the
+    /// broker's first call of the store, so the deadline covers the program's own connection too.
+    async fn start(
+        &self,
+        open: &impl AsyncFn(Config) -> Result<Opened, Failure>,
+    ) -> Result<Opened, Failure> {
+        let state = self.state.clone();
+        let config = self.config.clone().with_progress(move || state.note_progress());
+        tokio::select! {
+            biased;
+            opened = open(config) => opened,
+            () = self.state.until_stalled() => {
+                Err(format!("the store has not answered for {:?}", self.state.start_patience).into())
+            }
+        }
     }
 }

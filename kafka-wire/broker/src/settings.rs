@@ -18,7 +18,7 @@ use crate::access::users::Users;
 use crate::configs::{self, Configs, Declared, has_effect, set_limit};
 use crate::error::{Error, ErrorKind};
 use crate::limits::Limits;
-use crate::log::storage::{StorageSettings, Tuning};
+use crate::log::storage::{Progress, StorageSettings, Tuning};
 use crate::metadata::nodes::{Endpoint, Node, Nodes};
 use crate::runtime::clock::Simulated;
 use crate::store::memory::MemoryStore;
@@ -58,6 +58,9 @@ pub struct Config {
     lease: Duration,
     skips_damage: bool,
     pub(crate) is_restored: bool,
+    pub(crate) cluster_id: Option<String>,
+    pub(crate) creates_cluster: bool,
+    progress: Option<Progress>,
     pub(crate) testing: TestSettings,
 }
 
@@ -66,7 +69,6 @@ pub struct Config {
 pub(crate) struct TestSettings {
     /// Each node with its own settings, in place of the one that the address gives.
     pub(crate) nodes: Vec<(Node, Pairs)>,
-    pub(crate) cluster_id: Option<String>,
     pub(crate) first_node_id: Option<i32>,
     pub(crate) users: Users,
     /// The store, if it is the test cluster's memory, and how much of it there is.
@@ -125,6 +127,9 @@ impl Config {
             lease: LEASE,
             skips_damage: false,
             is_restored: false,
+            cluster_id: None,
+            creates_cluster: true,
+            progress: None,
             testing: TestSettings::default(),
         }
     }
@@ -228,6 +233,25 @@ impl Config {
         Self { is_restored, ..self }
     }
 
+    /// Names the cluster of a new store, in 1 to 255 bytes. By default, its id is random.
+    ///
+    /// A store that was named so is refused under another name. Any other store keeps its id, with a warning.
+    pub fn with_cluster_id(self, id: impl Into<String>) -> Self {
+        Self { cluster_id: Some(id.into()), ..self }
+    }
+
+    /// Sets whether an empty store gets a new cluster, as it does by default. Turn it off if you know that
+    /// the cluster exists: a wrong path or URL then fails with [`ErrorKind::NoCluster`].
+    pub fn with_create_cluster(self, creates_cluster: bool) -> Self {
+        Self { creates_cluster, ..self }
+    }
+
+    /// Calls `note` whenever a call of the store has ended or timed out, so that a program can tell a long
+    /// start from one that hangs. It must not block or call the broker.
+    pub fn with_progress(self, note: impl Fn() + Send + Sync + 'static) -> Self {
+        Self { progress: Some(Arc::new(note)), ..self }
+    }
+
     /// Finds the mistakes for which [`Broker::open`](crate::Broker::open) would refuse this config, without a store.
     /// It logs nothing.
     ///
@@ -250,6 +274,10 @@ impl Config {
                 "expected a lease in {LEASES:?} or zero, found {:?}",
                 self.lease
             )));
+        }
+
+        if self.cluster_id.as_ref().is_some_and(|id| !(1..=255).contains(&id.len())) {
+            return Err(invalid("expected a cluster id of 1 to 255 bytes"));
         }
 
         let mut configs = Configs::default();
@@ -319,7 +347,8 @@ impl Config {
         let tuning = self.testing.tuning;
         let lease = self.lease;
         let skips_damage = self.skips_damage;
-        let storage = StorageSettings { limits, tuning, lease, skips_damage };
+        let progress = self.progress.clone();
+        let storage = StorageSettings { limits, tuning, lease, skips_damage, progress };
         let idle = idle.into_iter().map(String::from).collect();
         Ok(Checked { nodes, configs, storage, rights, groups, transactions, idle })
     }

@@ -44,8 +44,9 @@ impl Broker {
     /// this waits until that broker's [lease](Config::with_lease) has run out. The runtime needs timers.
     ///
     /// # Errors
-    /// If a setting is invalid; if the store is damaged, is in a newer format, or fails for longer than
-    /// [`start_timeout`](crate::Limits::start_timeout); or if yet another broker takes over meanwhile.
+    /// If a setting is invalid; if the store is damaged, is in a newer format, has not the expected cluster,
+    /// or fails for longer than [`start_timeout`](crate::Limits::start_timeout); or if yet another broker
+    /// takes over meanwhile.
     pub async fn open(store: impl Store, config: Config) -> Result<Self, Error> {
         Self::open_any(Arc::new(store), config).await
     }
@@ -118,13 +119,14 @@ impl Broker {
         let empty = State::new(Arc::clone(storage), nodes, configs, rights, testing.users.clone());
         let metadata = Metadata::new(empty.clone());
         persist(storage, || metadata.load(empty.clone())).await?;
+        metadata.check_cluster(config.cluster_id.as_deref(), config.creates_cluster)?;
         metadata.state().configs.name_undeclared();
         metadata.state().configs.name_locked();
         if metadata.state().start.starts > 0 {
             storage.doubt_opens();
         }
 
-        let claim = || metadata.claim(testing.cluster_id.clone(), testing.has_small_producer_ids);
+        let claim = || metadata.claim(config.cluster_id.clone(), testing.has_small_producer_ids);
         let claim = persist(storage, claim).await?;
         persist(storage, || metadata.renew_lease()).await?;
         storage.spawn("the lease", Arc::clone(&metadata).keep_lease());

@@ -125,6 +125,12 @@ impl Broker {
         self.storage().check_running().is_ok() && self.storage().lease.is_valid()
     }
 
+    /// The cluster's id, as clients see it.
+    #[must_use]
+    pub fn cluster_id(&self) -> String {
+        self.state().start.cluster_id.to_string()
+    }
+
     fn apis(&self) -> BTreeMap<ApiKey, ApiStatus> {
         let mut apis = BTreeMap::<_, ApiStatus>::new();
         for (&(api_key, code), &count) in __lock(&self.0.meter.requests).iter() {

@@ -143,7 +143,7 @@ impl Controls {
             // No other broker can have this store.
             let store = MemoryStore::new();
             let mut config = config.with_lease(Duration::ZERO);
-            config.testing.cluster_id = Some(cluster_id.into());
+            config.cluster_id = Some(cluster_id.into());
             config.testing.memory = Some((store.clone(), max_bytes));
             config.testing.has_small_producer_ids = true;
             config.testing.may_append_to_internal_topics = true;

@@ -6,7 +6,7 @@ use std::io;
 use std::rc::Rc;
 use std::time::Duration;
 
-use kafka_broker::{Broker, Config, MemoryStore};
+use kafka_broker::{Broker, Config, LogName, MemoryLog, MemoryStore, Store, StoreError};
 use tokio::time::{Instant, sleep};
 
 use super::*;
@@ -24,17 +24,47 @@ struct Side {
     stop: CancellationToken,
     is_blind: Cell<bool>,
     cannot_open: Cell<bool>,
+    /// How long its connection to the store takes, and each `open` of a log.
+    connect_time: Cell<Duration>,
+    open_time: Cell<Duration>,
+    /// The store that it has in place of the shared one.
+    own_store: RefCell<Option<MemoryStore>>,
     opens: RefCell<Vec<Instant>>,
     /// Each running task has a clone.
     tasks: Rc<()>,
+}
+
+struct Slow(MemoryStore, Duration);
+
+impl Store for Slow {
+    type Log = MemoryLog;
+
+    async fn open(&self, name: &LogName, epoch: u64) -> Result<MemoryLog, StoreError> {
+        sleep(self.1).await;
+        self.0.open(name, epoch).await
+    }
+
+    async fn delete(&self, name: &LogName) -> Result<(), StoreError> {
+        self.0.delete(name).await
+    }
 }
 
 impl Side {
     async fn new() -> (Self, Process) {
         let stop = CancellationToken::new();
         let process = process("--listen=127.0.0.1:0", &stop).await.unwrap();
-        let (is_blind, cannot_open, opens, tasks) = Default::default();
-        (Self { state: process.state.clone(), stop, is_blind, cannot_open, opens, tasks }, process)
+        let side = Self {
+            state: process.state.clone(),
+            stop,
+            is_blind: Cell::default(),
+            cannot_open: Cell::default(),
+            connect_time: Cell::default(),
+            open_time: Cell::default(),
+            own_store: RefCell::default(),
+            opens: RefCell::default(),
+            tasks: Rc::default(),
+        };
+        (side, process)
     }
 
     async fn run(&self, mut process: Process, other: &Self, store: &MemoryStore) {
@@ -47,7 +77,10 @@ impl Side {
             if self.cannot_open.get() {
                 return Err("no connection".into());
             }
-            let (broker, task) = (Broker::open(store.clone(), config).await?, self.tasks.clone());
+            sleep(self.connect_time.get()).await;
+            let store = self.own_store.borrow().as_ref().unwrap_or(store).clone();
+            let broker = Broker::open(Slow(store, self.open_time.get()), config).await?;
+            let task = self.tasks.clone();
             Ok(Opened::new(broker, async move {
                 let _task = task;
                 pending().await
@@ -158,6 +191,61 @@ async fn a_process_that_cannot_open_the_store_gives_way() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_start_that_hangs_gives_way() {
+    for hangs_in_broker in [false, true] {
+        pair(async |first, second, _| {
+            let time = if hangs_in_broker { &first.open_time } else { &first.connect_time };
+            time.set(3600 * SECOND);
+            sleep(55 * SECOND).await;
+            assert_eq!((first.role(), second.role()), (Starting, Standby));
+            sleep(45 * SECOND).await;
+            assert_eq!((first.role(), second.role()), (Standby, Serving));
+        })
+        .await;
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_long_start_that_makes_progress_ends() {
+    pair(async |first, second, _| {
+        first.connect_time.set(30 * SECOND);
+        first.open_time.set(25 * SECOND);
+        sleep(100 * SECOND).await;
+        assert_eq!(first.role(), Starting);
+        sleep(300 * SECOND).await;
+        assert_eq!((first.role(), first.opens(), second.opens()), (Serving, 1, 0));
+    })
+    .await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_start_that_blocks_its_thread_loses_its_claim() {
+    let state = State::new(LEASE);
+    state.set(Starting, None);
+    sleep(61 * SECOND).await;
+    let report = state.report();
+    assert!(report.role == Stalled && !report.has_served());
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_standby_with_the_wrong_store_creates_no_cluster() {
+    pair(async |first, second, _| {
+        second.own_store.replace(Some(MemoryStore::default()));
+        sleep(SECOND).await;
+        first.stop.cancel();
+        sleep(65 * SECOND).await;
+        assert!(second.opens() > 1 && second.state.report().cluster_id.is_none());
+
+        second.own_store.replace(None);
+        sleep(20 * SECOND).await;
+        let report = second.state.report();
+        assert_eq!(report.to_string().parse(), Ok(report.clone()));
+        assert_eq!((report.role, report.cluster_id), (Serving, first.state.report().cluster_id));
+    })
+    .await;
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_pair_takes_the_store_back_from_a_third_process() {
     pair(async |first, second, store| {
         sleep(SECOND).await;
@@ -174,15 +262,20 @@ async fn waits_a_lease_for_an_owner_that_is_cut_off_or_gone() {
         let began = Instant::now();
         let ask = async || {
             let role = if began.elapsed() < 60 * SECOND { Some(Starting) } else { role };
-            Ok(Report { role: role.ok_or(io::ErrorKind::ConnectionRefused)?, id: 2 })
+            Ok(Report {
+                role: role.ok_or(io::ErrorKind::ConnectionRefused)?,
+                id: 2,
+                cluster_id: None,
+            })
         };
-        Election::new(LEASE, ask).until_turn(1).await.unwrap();
+        Election::new(LEASE, ask).until_turn(&State::new(LEASE)).await.unwrap();
         assert!((64 * SECOND..66 * SECOND).contains(&began.elapsed()));
     }
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_process_is_not_its_own_standby() {
-    let mut election = Election::new(LEASE, async || Ok(Report { role: Standby, id: 1 }));
-    assert!(election.until_turn(1).await.unwrap_err().contains("names this process"));
+    let state = State::new(LEASE);
+    let mut election = Election::new(LEASE, async || Ok(state.report()));
+    assert!(election.until_turn(&state).await.unwrap_err().contains("names this process"));
 }

@@ -33,6 +33,9 @@ const SPAN: usize = 1 << 20;
 const SPAN_BLOCKS: usize = 256;
 const EPOCHS: usize = 100;
 
+/// Hears that a call of the store has ended.
+pub(crate) type Progress = Arc<dyn Fn() + Send + Sync>;
+
 /// The store in one epoch, and what all its logs share.
 pub(crate) struct Storage {
     store: Arc<dyn AnyStore>,
@@ -43,6 +46,7 @@ pub(crate) struct Storage {
     pub(crate) skips_damage: bool,
     pub(crate) lease: Arc<Lease>,
     pub(crate) monitor: Monitor,
+    progress: Option<Progress>,
     /// A permit for each byte that may wait to be stored.
     pub(crate) room: Arc<Semaphore>,
     pub(crate) cache: Lock<Cache>,
@@ -64,12 +68,13 @@ pub(crate) struct Storage {
     is_closed: AtomicBool,
 }
 
-#[derive(Debug, Clone)]
+#[derive(Clone)]
 pub(crate) struct StorageSettings {
     pub(crate) limits: Limits,
     pub(crate) tuning: Tuning,
     pub(crate) lease: Duration,
     pub(crate) skips_damage: bool,
+    pub(crate) progress: Option<Progress>,
 }
 
 /// How the logs do their work. Only tests differ from the defaults.
@@ -121,7 +126,7 @@ impl Storage {
         clock: Arc<Clock>,
         settings: StorageSettings,
     ) -> Self {
-        let StorageSettings { limits, tuning, lease, skips_damage } = settings;
+        let StorageSettings { limits, tuning, lease, skips_damage, progress } = settings;
         let reads = limits.max_store_reads.clamp(1, Semaphore::MAX_PERMITS);
         Self {
             store,
@@ -129,6 +134,7 @@ impl Storage {
             lease: Arc::new(Lease::new(lease, Arc::clone(&clock))),
             clock,
             monitor: Monitor::default(),
+            progress,
             tuning,
             skips_damage,
             room: Arc::new(Semaphore::new(limits.max_waiting_bytes.min(Semaphore::MAX_PERMITS))),
@@ -347,6 +353,9 @@ impl Storage {
         };
         let result = result.map_err(|error| Error::of_store(name, self.monitor.owner(name), error));
         self.monitor.called(method, name, began.elapsed(), result.as_ref().err());
+        if let Some(note) = &self.progress {
+            note();
+        }
         result
     }
 }

@@ -43,6 +43,27 @@ pub(crate) struct Claim {
 }
 
 impl Metadata {
+    /// Checks that the store has the cluster that the settings expect.
+    pub(crate) fn check_cluster(&self, name: Option<&str>, may_create: bool) -> Result<(), Error> {
+        if self.journal.log.end_offset() == 0 && !may_create {
+            let text =
+                "the store is empty, but the cluster exists already; check where the store is";
+            return Err(Error::new(ErrorKind::NoCluster, text));
+        }
+
+        let StartRecord { starts, cluster_id, is_named, .. } = self.state().start.clone();
+        let Some(name) = name.filter(|name| starts > 0 && *name != cluster_id.as_str()) else {
+            return Ok(());
+        };
+        let text = format!("the store has the cluster id {:?}, not {name:?}", cluster_id.as_str());
+        if is_named {
+            let advice = "check where the store is, and CLUSTER_ID (Config::with_cluster_id)";
+            return Err(Error::new(ErrorKind::Config, format!("{text}; {advice}")));
+        }
+        warn!("{text}; it keeps that id, because only a new store can be named");
+        Ok(())
+    }
+
     /// Records this start, with a new leader epoch for all partitions and with its first producer ids.
     pub(crate) async fn claim(
         &self,
@@ -61,15 +82,16 @@ impl Metadata {
                 return Err(why);
             }
             let new_id = || Base64Uuid(self.storage.clock.new_id()).to_string();
-            let cluster_id = match last.starts {
-                0 => cluster_id.unwrap_or_else(new_id).into(),
-                _ => last.cluster_id,
+            let (is_named, cluster_id) = match last.starts {
+                0 => (cluster_id.is_some(), cluster_id.unwrap_or_else(new_id).into()),
+                _ => (last.is_named, last.cluster_id),
             };
 
             draft.write(Change::Start(StartRecord {
                 epoch,
                 starts: last.starts.saturating_add(1),
                 cluster_id,
+                is_named,
                 leader_epoch: if is_new { 0 } else { next_leader_epoch(draft, time) },
                 // If this start ends while it waits, the next one must wait for the same lease.
                 lease_ms: last.lease_ms.max(milliseconds(self.storage.lease.length)),

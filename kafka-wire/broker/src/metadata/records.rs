@@ -50,6 +50,9 @@ pub(crate) struct StartRecord {
     /// How long this broker, or one before it, may still answer once it is fenced. A clean stop sets 0.
     #[kafka(versions = "1+")]
     pub(crate) lease_ms: i64,
+    /// Whether a setting has given the cluster its id. Release 0.1.3 skips this field, and drops it.
+    #[kafka(versions = "1+", tagged = 0)]
+    pub(crate) is_named: bool,
 }
 
 /// The records of a partition before an offset are deleted.

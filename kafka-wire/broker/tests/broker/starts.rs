@@ -176,3 +176,34 @@ async fn a_start_writes_nothing_for_each_partition() {
             < 500
     );
 }
+
+#[tokio::test(start_paused = true)]
+async fn only_a_store_that_was_named_is_refused_under_another_name() {
+    let open = |probe: &Probe, name| Broker::open(probe.clone(), config().with_cluster_id(name));
+    let named = Probe::default();
+    assert_eq!(open(&named, "first").await.unwrap().cluster_id(), "first");
+    shut_down(Broker::open(named.clone(), config()).await.unwrap()).await;
+    let error = open(&named, "second").await.unwrap_err();
+    assert_eq!(error.kind(), ErrorKind::Config);
+    assert!(error.to_string().contains(r#"id "first", not "second""#), "{error}");
+    assert_eq!(open(&named, "first").await.unwrap().cluster_id(), "first");
+
+    let unnamed = Probe::default();
+    let random = Broker::open(unnamed.clone(), config()).await.unwrap().cluster_id();
+    for name in [random.as_str(), "second"] {
+        assert_eq!(open(&unnamed, name).await.unwrap().cluster_id(), random);
+    }
+    assert_eq!(open(&unnamed, "").await.unwrap_err().kind(), ErrorKind::Config);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_start_that_may_not_create_a_cluster_leaves_an_empty_store_empty() {
+    let probe = Probe::default();
+    let open = |creates| Broker::open(probe.clone(), config().with_create_cluster(creates));
+    for _ in 0..2 {
+        assert_eq!(open(false).await.unwrap_err().kind(), ErrorKind::NoCluster);
+    }
+    assert!(probe.dials().appended.is_empty());
+    let id = open(true).await.unwrap().cluster_id();
+    assert_eq!(open(false).await.unwrap().cluster_id(), id);
+}
