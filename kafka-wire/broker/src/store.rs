@@ -180,6 +180,11 @@ impl LogName {
         self.0.starts_with(METADATA)
     }
 
+    /// Whether this is the index of a partition or of the metadata.
+    pub(crate) fn is_index(&self) -> bool {
+        self.0.ends_with("-index")
+    }
+
     /// What the log holds, so that a store can choose a table or a tier for it.
     #[must_use]
     pub fn kind(&self) -> LogKind {

@@ -117,6 +117,20 @@ impl PartitionLog {
         Ok(stored)
     }
 
+    /// The same for a reader that learns the state of the producers. Damage makes that state a guess, so
+    /// one bad read is not enough.
+    pub(super) async fn read_for_replay(
+        &self,
+        records: &Handle,
+        offsets: Range<i64>,
+    ) -> Result<Stored, Error> {
+        let read = || self.read_stored(records, offsets.clone(), self.storage.tuning.span_bytes);
+        match read().await? {
+            Stored::Damaged(_) => read().await,
+            stored => Ok(stored),
+        }
+    }
+
     /// Lets `producers` learn from the batches of `offsets` in `blocks`, which may stand for `skipped`.
     pub(super) fn replay_producers(
         &self,

@@ -8,12 +8,13 @@ use kafka_wire::records::Batches;
 use super::batches::exact;
 use super::cache::LogId;
 use super::storage::Storage;
-use crate::error::Error;
+use crate::error::{Error, one_line};
 use crate::runtime::locks::Lock;
-use crate::store::erased::AnyLog;
+use crate::store::erased::{AnyLog, Read};
 use crate::store::{Block, LogName};
 
 mod reads;
+mod withheld;
 
 #[derive(Clone)]
 pub(crate) struct Handle {
@@ -102,8 +103,18 @@ impl Handle {
 
     async fn read_store(&self, offsets: Range<i64>, max_bytes: usize) -> Result<Stored, Error> {
         let _turn = self.storage.turn_to_read(&self.name, self.yields).await;
-        let read = self.log.read(offsets.start, max_bytes);
-        let mut blocks = self.storage.call("read", &self.name, read).await?;
+        let mut read = self.call_read(offsets.start, max_bytes).await?;
+        if read.is_err() {
+            // The damage may be in a later block.
+            read = self.call_read(offsets.start, 1).await?;
+        }
+        let mut blocks = match read {
+            Ok(blocks) => blocks,
+            Err(cause) => {
+                let offsets = Box::pin(self.withheld_at(offsets.start)).await?;
+                return Ok(Stored::Damaged(self.damage(offsets, one_line(cause))));
+            }
+        };
         blocks.retain(|block| block.offsets.end > offsets.start);
 
         let Some(first) = blocks.first().filter(|first| first.offsets.start <= offsets.start)
@@ -131,6 +142,10 @@ impl Handle {
             }
         }
         Ok(Stored::Blocks(blocks))
+    }
+
+    async fn call_read(&self, offset: i64, max_bytes: usize) -> Result<Read, Error> {
+        self.storage.call("read", &self.name, self.log.read(offset, max_bytes)).await
     }
 
     /// A block has whole batches in the order of their offsets, and the last one ends with it. A

@@ -3,6 +3,7 @@
 use kafka_coordinator::transactions::PartitionProducers;
 use kafka_wire::records::Batches;
 
+use super::damage::placeholder;
 use super::epochs::Epochs;
 use super::handle::{Damage, Stored};
 use super::span::Span;
@@ -42,10 +43,14 @@ impl PartitionLog {
         let mut end = span.start();
         while end.offset < damage.offsets.end {
             let offsets = end.offset..damage.offsets.end;
-            let size = self.storage.tuning.span_bytes;
-            let blocks =
-                self.read_stored(&handles.records, offsets.clone(), size).await?.blocks()?;
-            let skipped = self.state().next_skipped(end.offset);
+            let (blocks, skipped) =
+                match self.read_for_replay(&handles.records, offsets.clone()).await? {
+                    // The search for damage gives these offsets up, but only once the log is open.
+                    Stored::Damaged(lost) if self.storage.skips_damage => {
+                        (vec![placeholder(lost.offsets.clone())?], Some(lost.offsets))
+                    }
+                    stored => (stored.blocks()?, self.state().next_skipped(end.offset)),
+                };
 
             self.replay_producers(&mut producers, &blocks, skipped, offsets.clone())?;
             let batches = blocks.iter().flat_map(|block| Batches::new(&block.bytes)).flatten();

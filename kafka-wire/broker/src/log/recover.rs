@@ -154,12 +154,7 @@ impl PartitionLog {
     /// Reads the first of the records that memory does not know: those after the last entry, or a write
     /// that has landed although it failed.
     async fn replay(&self, records: &Handle, offsets: Range<i64>) -> Result<(), Error> {
-        let read = || self.read_stored(records, offsets.clone(), self.storage.tuning.span_bytes);
-        // Damage keeps the log from writing, so one bad read is not enough.
-        let stored = match read().await? {
-            Stored::Damaged(_) => read().await?,
-            stored => stored,
-        };
+        let stored = self.read_for_replay(records, offsets.clone()).await?;
 
         let state = &mut *self.state();
         let skipped = state.next_skipped(offsets.start);

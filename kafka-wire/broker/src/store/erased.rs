@@ -8,6 +8,9 @@ use crate::runtime::sync::Boxed;
 
 pub(crate) type Call<'a, T> = Boxed<'a, Result<T, StoreError>>;
 
+/// The blocks of a read, or why the store calls them damaged.
+pub(crate) type Read = Result<Vec<Block>, String>;
+
 pub(crate) trait AnyStore: Send + Sync {
     fn open<'a>(&'a self, name: &'a LogName, epoch: u64) -> Call<'a, Arc<dyn AnyLog>>;
     fn delete<'a>(&'a self, name: &'a LogName) -> Call<'a, ()>;
@@ -17,7 +20,7 @@ pub(crate) trait AnyStore: Send + Sync {
 pub(crate) trait AnyLog: Send + Sync {
     fn offsets(&self) -> Call<'_, Range<i64>>;
     fn append<'a>(&'a self, blocks: &'a [Block]) -> Call<'a, ()>;
-    fn read(&self, offset: i64, max_bytes: usize) -> Call<'_, Vec<Block>>;
+    fn read(&self, offset: i64, max_bytes: usize) -> Call<'_, Read>;
     fn trim(&self, offset: i64) -> Call<'_, ()>;
     fn replace<'a>(&'a self, blocks: &'a [Block]) -> Call<'a, bool>;
 }
@@ -46,8 +49,13 @@ impl<L: Log> AnyLog for L {
         Box::pin(async move { Log::append(self, blocks).await })
     }
 
-    fn read(&self, offset: i64, max_bytes: usize) -> Call<'_, Vec<Block>> {
-        Box::pin(async move { Log::read(self, offset, max_bytes).await })
+    fn read(&self, offset: i64, max_bytes: usize) -> Call<'_, Read> {
+        Box::pin(async move {
+            match Log::read(self, offset, max_bytes).await {
+                Err(damage @ StoreError::Damaged(_)) => Ok(Err(damage.with_causes())),
+                blocks => blocks.map(Ok),
+            }
+        })
     }
 
     fn trim(&self, offset: i64) -> Call<'_, ()> {

@@ -132,6 +132,58 @@ async fn only_the_damaged_block_is_unreadable_until_it_is_skipped() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn damage_that_the_store_finds_costs_only_the_offsets_whose_reads_fail() {
+    for is_indexed in [false, true] {
+        let probe = Probe::default();
+        let first = with_orders(probe.clone(), config()).await;
+        for (text, count) in [("a", 1), ("lost", 9), ("b", 1), ("lost", 30), ("c", 1)] {
+            first.append("orders", 0, &vec![value(text); count]).await.unwrap();
+        }
+        if is_indexed {
+            shut_down(first).await;
+        }
+
+        probe.dials().has_checksums = true;
+        probe.dials().damage = Some(Box::new(|name, blocks| {
+            blocks.retain(|it| !name.ends_with("-0") || it.offsets.end - it.offsets.start == 1);
+        }));
+        let broker = open(&probe, config()).await;
+        let error = broker.read("orders", 0, 0, 10_000).await.unwrap_err().to_string();
+        assert!(error.contains("at offset 1: checksum mismatch; to go on"), "{error}");
+
+        // An ordinary failure gives nothing up.
+        probe.fail(|method, name| method == "read" && name.ends_with("-0"));
+        drop(open(&probe, config().with_skip_damaged(true)).await);
+        probe.dials().fails = None;
+        assert!(open(&probe, config()).await.read("orders", 0, 1, 10_000).await.is_err());
+
+        drop(open(&probe, config().with_skip_damaged(true)).await);
+        let broker = open(&probe, config()).await;
+        assert_eq!(broker.append("orders", 0, &[value("d")]).await.unwrap(), 42);
+        assert_eq!(consume(&broker).await, ["a", "b", "c", "d"]);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_record_can_be_skipped_together_with_its_entry_of_the_index() {
+    for has_checksums in [false, true] {
+        let probe = with_three_records(true).await;
+        probe.dials().has_checksums = has_checksums;
+        probe.dials().damage = Some(Box::new(|name, blocks| {
+            let is_hit = |it: &&mut Block| it.offsets.contains(&1) && name.contains("-0");
+            blocks.iter_mut().filter(is_hit).for_each(|it| _ = FLIP(it));
+        }));
+        let error = open(&probe, config()).await.offsets("orders", 0).await.unwrap_err();
+        assert!(error.to_string().contains("--skip-damaged"), "{error}");
+
+        drop(open(&probe, config().with_skip_damaged(true)).await);
+        let broker = open(&probe, config()).await;
+        assert_eq!(broker.append("orders", 0, &[value("d")]).await.unwrap(), 3);
+        assert_eq!(consume(&broker).await, ["a", "c", "d"]);
+    }
+}
+
+#[tokio::test(start_paused = true)]
 async fn deleting_records_passes_over_damage() {
     for (is_indexed, offset) in [(false, -1), (false, 2), (true, 2)] {
         let probe = with_three_records(is_indexed).await;
@@ -251,14 +303,15 @@ async fn compaction_goes_on_after_a_skip() {
 /// Each block of each journal is damaged in turn: of the logs, their indexes and their snapshots.
 #[tokio::test(start_paused = true)]
 async fn a_damaged_journal_stops_the_start_or_loses_nothing() {
-    for can_replace in [false, true] {
-        damage_each_block(can_replace).await;
+    for (can_replace, has_checksums) in [(false, false), (true, false), (true, true)] {
+        damage_each_block(can_replace, has_checksums).await;
     }
 }
 
-async fn damage_each_block(can_replace: bool) {
+async fn damage_each_block(can_replace: bool, has_checksums: bool) {
     let (probe, clock) = (Probe::default(), Clock::new());
     probe.dials().can_replace = can_replace;
+    probe.dials().has_checksums = has_checksums;
     let first = with_orders(probe.clone(), clock.config(0, 300)).await;
     for offset in 0..4 {
         Client::of(&first.server()).send(&commit("group", FIRST, offset), 9).await;

@@ -30,6 +30,8 @@ pub(crate) struct Dials {
     /// What the appends to the logs whose names end so do instead.
     pub(crate) broken: Option<(&'static str, Broken)>,
     pub(crate) damage: Option<Damage>,
+    /// Whether the store finds damage itself: a read fails if `damage` would change any of its blocks.
+    pub(crate) has_checksums: bool,
     pub(crate) can_replace: bool,
     pub(crate) fails: Option<Fails>,
     /// Each append that has landed.
@@ -146,7 +148,11 @@ impl Log for ProbeLog {
         let mut blocks = self.log.read(offset, max_bytes).await?;
         let mut dials = self.probe.dials();
         dials.read_bytes += blocks.iter().map(|block| block.bytes.len()).sum::<usize>();
+        let stored = dials.has_checksums.then(|| blocks.clone());
         dials.damage.iter().for_each(|damage| damage(self.name.as_str(), &mut blocks));
+        if stored.is_some_and(|stored| stored != blocks) {
+            return Err(StoreError::Damaged("checksum mismatch".into()));
+        }
         Ok(blocks)
     }
 
