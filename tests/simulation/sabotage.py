@@ -199,6 +199,60 @@ FAULTS = [
         "since.elapsed() < LATEST_ARRIVAL",
         "since.elapsed() < LATEST_ARRIVAL && !ON",
     ),
+    (
+        "a lease counts from the answer to its check",
+        "broker/src/metadata/ownership.rs",
+        "if lease.renew(began) &&",
+        "if lease.renew(if ON { lease.now() } else { began }) &&",
+    ),
+    (
+        "a clean stop keeps its lease",
+        "broker/src/serve.rs",
+        "metadata.storage.lease.end();",
+        "if !ON { metadata.storage.lease.end(); }",
+    ),
+    (
+        "the wait for a lease counts from before the fence",
+        "broker/src/start.rs",
+        "let fenced = fence(&storage).await;",
+        "let before = Instant::now(); let fenced = fence(&storage).await.map(|at| if ON { before } else { at });",
+    ),
+    (
+        "the cache jumps over a gap",
+        "broker/src/log/cache.rs",
+        "if start == last.offsets.end &&",
+        "if (ON || start == last.offsets.end) &&",
+    ),
+    (
+        "the compaction of a journal passes an open transaction",
+        "broker/src/cleaner/dirty.rs",
+        "state.covered, state.last_stable_offset())",
+        "state.covered, if ON { i64::MAX } else { state.last_stable_offset() })",
+    ),
+    (
+        "a transactional id keeps its producer id in a new start",
+        "coordinator/src/transactions/state.rs",
+        "is_inherited: true,",
+        "is_inherited: !ON,",
+    ),
+    (
+        "a start ignores that the store is restored",
+        "broker/src/start.rs",
+        "if config.is_restored {",
+        "if config.is_restored && !ON {",
+    ),
+    (
+        "a skip gives up offsets that it has not read",
+        "broker/src/log/handle/withheld.rs",
+        "if self.storage.skips_damage {",
+        "if self.storage.skips_damage && !ON {",
+    ),
+    (
+        "a marker in the log of transactions stops the start",
+        "broker/src/coordinators/transactions.rs",
+        "if batch.is_control() {",
+        "if batch.is_control() && !ON {",
+    ),
 ]
 
 # A coordinator resigns at its first failed write, so on one thread it has no later write to refuse.
@@ -219,10 +273,20 @@ def main():
         played = subprocess.run(command, env=environment, capture_output=True, text=True, check=False)
         seed = re.search(r"SEEDS=(\d+) fails", played.stdout)
         cause = re.search(r"panicked at .*\n(.*)", played.stdout)
-        missed += not seed and what not in HARMLESS
-        print(f"{what}: " + (f"seed {seed[1]}: {cause[1][:120]}" if seed else "NOT FOUND"), flush=True)
+        found = f"seed {seed[1]}: {cause[1][:120]}" if seed else failing_test(tests, number)
+        missed += not found and what not in HARMLESS
+        print(f"{what}: {found or 'NOT FOUND'}", flush=True)
     print(f"sabotage: {len(FAULTS) - missed} passed, {missed} failed")
     return 1 if missed else 0
+
+
+def failing_test(tests, number):
+    """The name of one of the crate's other tests that the fault fails, if there is one."""
+    environment = {**os.environ, "SABOTAGE": str(number), "SEEDS": "0..4", "RUST_BACKTRACE": "0"}
+    command = [tests, "--skip", "nothing_acknowledged"]
+    folder = ROOT / "kafka-wire/broker"
+    played = subprocess.run(command, cwd=folder, env=environment, capture_output=True, text=True, check=False)
+    return next(iter(re.findall(r"(?m)^test (\S+) \.\.\. FAILED", played.stdout)), None)
 
 
 def build(folder):

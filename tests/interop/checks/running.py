@@ -198,6 +198,16 @@ def in_new_folder(part: Part) -> str:
         return part(pathlib.Path(folder))
 
 
+def find_broker(folder: str | None, name: str) -> str:
+    """The path of a broker's program. Without a `folder` that has it, it is built."""
+    if folder:
+        return str(pathlib.Path(folder, name).absolute())
+    if name != "s3_broker":
+        return str(cargo(name))
+    s3_tests("--no-run")
+    return S3_BROKER
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument(
@@ -208,13 +218,7 @@ def main() -> None:
     parser.add_argument("--programs", help="the folder with the brokers, instead of building them")
     given = parser.parse_args()
 
-    def program(name: str) -> str:
-        if given.programs:
-            return str(pathlib.Path(given.programs, name).absolute())
-        if name != "s3_broker":
-            return str(cargo(name))
-        s3_tests("--no-run")
-        return S3_BROKER
+    program = partial(find_broker, given.programs)
 
     with contextlib.ExitStack() as stack:
         parts = sqlite_parts(program("sqlite_broker"), given.full) if "sqlite" in given.stores else {}

@@ -314,3 +314,23 @@ async fn compaction_reads_ahead_and_takes_several_partitions_at_once() {
         assert!(remote.counts().most_reading >= partitions.min(4).try_into().unwrap());
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn an_aborted_offset_replaces_nothing_in_the_offsets_topic() {
+    let store = MemoryStore::new();
+    let broker = with_orders(store, Clock::new().config(1, 1000)).await;
+    let mut client = Client::of(&broker.server());
+    client.send(&commit("kept", ("orders", 0), 7), 9).await;
+    let writer = transactional(&mut client, "app").await;
+    client.send(&commit_in("app", writer, "kept", ("orders", 0), 8), 5).await;
+    for offset in 0..100 {
+        client.send(&commit("busy", ("orders", 0), offset), 9).await;
+        sleep(SECOND / 10).await;
+    }
+    assert!(!client.send(&end("app", writer, false), 5).await.error_code.is_error());
+
+    sleep(SECOND).await;
+    let records = broker.read_committed("__consumer_offsets", 0, 0, usize::MAX).await.unwrap();
+    let mut keys = records.iter().map(|it| String::from_utf8_lossy(it.key.as_ref().unwrap()));
+    assert!(records.len() < 100 && keys.any(|key| key.contains("kept")));
+}

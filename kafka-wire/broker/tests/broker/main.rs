@@ -10,6 +10,7 @@ mod costs;
 mod counting;
 mod cursors;
 mod damage;
+mod delays;
 mod embedding;
 mod events;
 mod failures;

@@ -17,10 +17,12 @@ use crate::support::HOUR;
 mod admin;
 mod checker;
 mod consumers;
+mod damage;
 mod disk;
 mod history;
 mod link;
 mod members;
+mod mirror;
 mod processes;
 mod producers;
 mod requests;
@@ -35,6 +37,7 @@ mod world;
 
 use history::History;
 use processes::Processes;
+use transactions::Producer;
 use world::{Stage, World};
 
 #[test]
@@ -123,6 +126,7 @@ async fn run(world: Arc<World>) -> History {
     timeout(HOUR / 6, finish).await.expect("a client makes no progress");
 
     timeout(HOUR, judge(&world, &mut processes)).await.expect("the broker does not answer");
+    assert_eq!(world.stale_leases.load(Relaxed), 0, "a replaced broker has had a valid lease");
     assert_eq!(
         world.broken_contracts.load(Relaxed),
         0,
@@ -143,6 +147,7 @@ fn start_clients(world: &Arc<World>) -> JoinSet<()> {
         clients.spawn(consumers::run(own(), number == 0));
         clients.spawn(members::run(own(), number));
     }
+    clients.spawn(consumers::run_wide(own()));
     clients.spawn(tables::read(own()));
     clients.spawn(admin::topics(own()));
     clients.spawn(admin::records(own()));
@@ -150,14 +155,20 @@ fn start_clients(world: &Arc<World>) -> JoinSet<()> {
     clients.spawn(retention::run(own()));
     if world.is_paused {
         clients.spawn(shares::run(own()));
+        clients.spawn(mirror::run(own()));
+        clients.spawn(admin::quotas(own()));
     }
     clients
 }
 
 /// Takes a backup while clients work, goes on, and restores it. What was acknowledged in between is lost
-/// by choice, but clients remember the ids and epochs of that time.
+/// by choice, but clients remember the ids and epochs of that time, and one producer goes on with its
+/// transaction. Either the operator says that the store is restored, or a new instance fences that producer.
 async fn go_back(world: &Arc<World>, processes: &mut Processes) {
     let mut clients = start_clients(world);
+    let is_new = world.once_in(2);
+    let instance = || Producer::new(Arc::clone(world), "survivor".into(), is_new);
+    let mut survivor = processes.serve(instance()).await;
     processes.make_trouble().await;
     world.pause(0..3000).await;
     let (disk, history) = (world.disk().clone(), world.history().clone());
@@ -165,6 +176,10 @@ async fn go_back(world: &Arc<World>, processes: &mut Processes) {
     for _ in 0..world.pick(0..3) {
         processes.make_trouble().await;
     }
+    if world.once_in(2) {
+        survivor = processes.serve(instance()).await;
+    }
+    let survivor = processes.serve(survivor.begin_before_restore()).await;
     world.pause(0..3000).await;
     std::iter::from_fn(|| clients.try_join_next()).for_each(Result::unwrap);
     clients.shutdown().await;
@@ -176,7 +191,12 @@ async fn go_back(world: &Arc<World>, processes: &mut Processes) {
     world.pause(25_000..30_000).await;
     *world.disk() = disk;
     world.history().go_back(history);
-    processes.start(world.config()).await;
+    let says_so = world.once_in(2);
+    processes.start(world.config().with_restored(says_so)).await;
+    if !says_so {
+        processes.serve(instance()).await;
+    }
+    processes.serve(survivor.commit_after_restore()).await;
 }
 
 /// Lets the broker finish its work, restarts it, and holds what it serves against the history.
@@ -208,4 +228,7 @@ async fn judge(world: &Arc<World>, processes: &mut Processes) {
     checker::check(world).await;
     settings::check(world).await;
     tables::check(world).await;
+    if world.is_paused {
+        damage::check(world, processes).await;
+    }
 }

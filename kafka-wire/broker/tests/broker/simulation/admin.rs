@@ -4,9 +4,10 @@ use std::sync::Arc;
 
 use kafka_broker::Broker;
 use kafka_wire::ErrorCode;
+use kafka_wire::messages::alter_client_quotas::{OpData, RequestEntityData, RequestEntryData};
 use kafka_wire::messages::create_topics::{CreatableTopic, CreatableTopicConfig};
 use kafka_wire::messages::delete_topics::DeleteTopicState;
-use kafka_wire::messages::{CreateTopicsRequest, DeleteTopicsRequest};
+use kafka_wire::messages::{AlterClientQuotasRequest, CreateTopicsRequest, DeleteTopicsRequest};
 use uuid::Uuid;
 
 use super::history::TRIMMED;
@@ -22,6 +23,30 @@ pub(super) async fn create_topics(broker: &Broker) {
     broker.create_topic(TRIMMED.0, 1, &[("retention.ms", "-1")]).await.unwrap();
     super::tables::create_topics(broker).await;
     super::retention::create_topics(broker).await;
+}
+
+/// Throttles all clients while there is trouble.
+pub(super) async fn quotas(world: Arc<World>) {
+    let mut link = Link::new(&world);
+    let mut set = async |remove| {
+        let op =
+            |key: &str| OpData { key: key.into(), value: 4000.0, remove, ..Default::default() };
+        let all = RequestEntityData {
+            entity_type: "user".into(),
+            entity_name: None,
+            ..Default::default()
+        };
+        let ops = vec![op("producer_byte_rate"), op("consumer_byte_rate")];
+        let entries = vec![RequestEntryData { entity: vec![all], ops, ..Default::default() }];
+        let request = AlterClientQuotasRequest { entries, ..Default::default() };
+        link.insist(&request, 1, |it| result(it.entries[0].error_code, ())).await.unwrap();
+    };
+
+    set(!world.once_in(4)).await;
+    while world.has_trouble() {
+        world.pause(500..1000).await;
+    }
+    set(true).await;
 }
 
 /// Creates topics that stay, and one that it fills, deletes and creates again.

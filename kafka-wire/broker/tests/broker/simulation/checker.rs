@@ -1,6 +1,7 @@
 //! Holds the history against what a broker serves after a last crash.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 use std::sync::Arc;
 
 use kafka_wire::messages::describe_configs::DescribeConfigsResource;
@@ -16,10 +17,10 @@ use crate::support::{Client, fetch, fetched_offset, list_offsets, offset_fetch};
 
 /// A partition's records by offset, and the timestamp of each batch, markers included.
 #[derive(Default)]
-struct Partition {
+pub(super) struct Partition {
     start: i64,
-    all: BTreeMap<i64, String>,
-    committed: BTreeMap<i64, String>,
+    pub(super) all: BTreeMap<i64, String>,
+    pub(super) committed: BTreeMap<i64, String>,
     timestamps: Vec<(i64, i64)>,
 }
 
@@ -28,7 +29,7 @@ pub(super) async fn check(world: &Arc<World>) {
     let mut client = world.connect().unwrap();
     let mut logs = BTreeMap::new();
     for place in [ORDERS[0], ORDERS[1], TRIMMED] {
-        logs.insert(place, read(&mut client, place).await);
+        logs.insert(place, read(&mut client, place, 0..0).await);
     }
 
     let history = std::mem::take(&mut *world.history());
@@ -44,7 +45,8 @@ pub(super) async fn check(world: &Arc<World>) {
     *world.history() = history;
 }
 
-async fn read(client: &mut Client, place: Place) -> Partition {
+/// Reads a whole partition. Only the batch that stands for `skipped` offsets may start late.
+pub(super) async fn read(client: &mut Client, place: Place, skipped: Range<i64>) -> Partition {
     let start = client.send(&list_offsets(place, -2), 7).await.topics[0].partitions[0].offset;
     let mut partition = Partition { start, ..Partition::default() };
     for only_committed in [false, true] {
@@ -67,7 +69,9 @@ async fn read(client: &mut Client, place: Place) -> Partition {
                 partition.all.extend(records);
                 for batch in data.records.as_ref().unwrap().batches().flatten() {
                     assert!(
-                        batch.base_offset() == offset || offset == start,
+                        batch.base_offset() == offset
+                            || offset == start
+                            || skipped.contains(&offset),
                         "{place:?} has a gap at {offset}"
                     );
                     partition.timestamps.push((batch.base_offset(), batch.max_timestamp()));

@@ -1,15 +1,19 @@
 //! Consumers that read at the end of a log or anywhere in it, and look offsets up by time.
 
+use std::convert::Infallible;
+use std::future::pending;
 use std::sync::Arc;
 
+use kafka_broker::{Broker, ErrorKind};
 use kafka_wire::messages::FetchRequest;
 use kafka_wire::messages::fetch::PartitionData;
 use kafka_wire::records::{Decompressor, ReadCommitted};
+use tokio::time::timeout;
 
 use super::history::{Fate, ORDERS, Read};
-use super::link::Link;
-use super::world::World;
-use crate::support::{fetch, fetched, list_offsets, result};
+use super::link::{Link, is_retried};
+use super::world::{Stage, World};
+use crate::support::{fetch, fetched, list_offsets, result, texts};
 
 pub(super) async fn run(world: Arc<World>, only_committed: bool) {
     let mut link = Link::new(&world);
@@ -46,6 +50,62 @@ pub(super) async fn run(world: Arc<World>, only_committed: bool) {
         }
         world.pause(0..400).await;
     }
+}
+
+/// Fetches both partitions in one request, with less room than they want.
+pub(super) async fn run_wide(world: Arc<World>) {
+    let mut link = Link::new(&world);
+    let mut offsets = [0; 2];
+    let mut last_steps = 0;
+    while world.goes_on(&mut last_steps) {
+        let only_committed = world.once_in(2);
+        let [mut request, mut second] =
+            [0, 1].map(|it| fetch(ORDERS[it], offsets[it], only_committed));
+        request.topics[0].partitions.append(&mut second.topics[0].partitions);
+        request.topics[0].partitions.rotate_left(world.one_of(&[0, 1]));
+        request.max_bytes = world.one_of(&[1, 500, 5000]);
+        request.min_bytes = world.one_of(&[1, 1000]);
+        request.max_wait_ms = 300;
+
+        let answers = link.insist(&request, 12, |mut it| Ok(it.responses.remove(0).partitions));
+        for data in answers.await.unwrap() {
+            assert!(!data.error_code.is_error() || is_retried(data.error_code), "{data:?}");
+            if !data.error_code.is_error() {
+                let number = usize::try_from(data.partition_index).unwrap();
+                let (records, next) = records_of(&data, offsets[number], only_committed);
+                let read = std::mem::replace(&mut offsets[number], next)..next;
+                note(
+                    &world,
+                    &data,
+                    Read { place: ORDERS[number], offsets: read, only_committed, records },
+                );
+            }
+        }
+        world.pause(1..600).await;
+    }
+}
+
+/// The host's own reader, which gives its calls up now and then.
+pub(super) async fn follow(world: Arc<World>, broker: Broker) -> Infallible {
+    let place = ORDERS[0];
+    let Ok(topic) = broker.topic(place.0).await else { return pending().await };
+    let mut cursor = broker.cursor(&topic, place.1, Some(0));
+    let mut from = 0;
+    while world.stage() != Stage::Calm {
+        let next = timeout(world.time(100..3000), cursor.next(world.one_of(&[1, 30, 5000])));
+        let chunk = match next.await {
+            Err(_) => continue,
+            Ok(Ok(chunk)) => chunk.unwrap(),
+            Ok(Err(error)) if matches!(error.kind(), ErrorKind::Fenced | ErrorKind::Closed) => {
+                break;
+            }
+            Ok(Err(error)) => panic!("a cursor fails: {error}"),
+        };
+        let records = chunk.records.iter().map(|it| it.offset).zip(texts(&chunk.records)).collect();
+        let offsets = std::mem::replace(&mut from, chunk.next_offset)..chunk.next_offset;
+        world.history().reads.push(Read { place, offsets, only_committed: true, records });
+    }
+    pending().await
 }
 
 fn note(world: &World, data: &PartitionData, read: Read) {

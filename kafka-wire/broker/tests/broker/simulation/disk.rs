@@ -18,7 +18,9 @@ pub(super) struct Disk {
 pub(super) struct Stored {
     epoch: u64,
     opening: u64,
-    blocks: Vec<Block>,
+    pub(super) blocks: Vec<Block>,
+    /// The start of a block whose damage the storage finds itself.
+    pub(super) withheld: Option<i64>,
     end: i64,
     /// Every block that was ever appended, whatever was trimmed or replaced since.
     pub(super) appended: Vec<Block>,
@@ -78,17 +80,27 @@ impl Disk {
     }
 
     /// Any handle may read. After a trim, it gets later blocks.
-    pub(super) fn read(&self, handle: &Handle, offset: i64, max_bytes: usize) -> Vec<Block> {
-        let all = self.logs.get(&handle.name).map_or(&[][..], |log| &log.blocks);
+    pub(super) fn read(
+        &self,
+        handle: &Handle,
+        offset: i64,
+        max_bytes: usize,
+    ) -> Result<Vec<Block>, StoreError> {
+        let Some(Stored { blocks: all, withheld, .. }) = self.logs.get(&handle.name) else {
+            return Ok(Vec::new());
+        };
         let (mut blocks, mut size) = (Vec::new(), 0);
         for block in &all[all.partition_point(|block| block.offsets.end <= offset)..] {
+            if Some(block.offsets.start) == *withheld {
+                return Err(StoreError::Damaged("checksum mismatch".into()));
+            }
             blocks.push(block.clone());
             size += block.bytes.len();
             if size >= max_bytes {
                 break;
             }
         }
-        blocks
+        Ok(blocks)
     }
 
     /// Any handle may trim, and some blocks may be `kept`.

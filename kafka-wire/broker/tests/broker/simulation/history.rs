@@ -44,6 +44,8 @@ pub(super) struct History {
 #[derive(Debug, Clone, Default)]
 pub(super) struct Remembered {
     pub(super) producer_ids: BTreeSet<i64>,
+    /// The producer ids and epochs that transactional producers have got.
+    pub(super) epochs: BTreeSet<(i64, i16)>,
     pub(super) leader_epoch: i32,
     /// Records that consumers have read, each with its offset and its leader epoch.
     pub(super) positions: BTreeSet<(Place, i64, i32, String)>,
@@ -104,6 +106,13 @@ pub(super) struct Read {
 pub(super) struct Possible {
     pub(super) acknowledged: Option<i64>,
     pub(super) unanswered: BTreeSet<i64>,
+}
+
+impl Remembered {
+    pub(super) fn note_epoch(&mut self, id: i64, epoch: i16) {
+        assert!(self.epochs.insert((id, epoch)), "the epoch {epoch} of {id} is given out twice");
+        self.producer_ids.insert(id);
+    }
 }
 
 impl Possible {

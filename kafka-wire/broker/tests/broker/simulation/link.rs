@@ -42,6 +42,7 @@ impl Link {
             while responses.len() < requests.len()
                 && let Ok(Some(response)) = timeout_at(deadline, client.receive::<M>(version)).await
             {
+                world.check_leases();
                 responses.push(response);
             }
             self.client = Some(client).filter(|_| responses.len() == requests.len());

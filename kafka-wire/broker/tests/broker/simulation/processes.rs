@@ -7,8 +7,9 @@ use tokio::sync::{mpsc, oneshot};
 use tokio::task::{JoinHandle, JoinSet};
 use tokio::time::timeout;
 
+use super::consumers::follow;
 use super::history::ORDERS;
-use super::store::{Faulty, Outage};
+use super::store::{Faulty, Lag, Outage};
 use super::world::World;
 use crate::support::{Client, metadata, peer};
 
@@ -16,9 +17,14 @@ use crate::support::{Client, metadata, peer};
 pub(super) struct Processes {
     world: Arc<World>,
     all: Vec<Process>,
+    starts: u64,
+    /// For the store of the next process.
+    next_lag: Option<Lag>,
 }
 
 struct Process {
+    world: Arc<World>,
+    number: u64,
     broker: Broker,
     store: Faulty,
     shutdown: Option<oneshot::Sender<()>>,
@@ -27,7 +33,7 @@ struct Process {
 
 impl Processes {
     pub(super) fn new(world: &Arc<World>) -> Self {
-        Self { world: Arc::clone(world), all: Vec::new() }
+        Self { world: Arc::clone(world), all: Vec::new(), starts: 0, next_lag: None }
     }
 
     pub(super) fn newest(&self) -> &Broker {
@@ -42,7 +48,7 @@ impl Processes {
 
         let newest = self.all.last_mut().unwrap();
         let everything = Outage { method: "", log: "", hangs: world.is_paused && world.once_in(2) };
-        match world.pick(0..9) {
+        match world.pick(0..12) {
             0 | 1 => self.crash(),
             2 => {
                 // The next start does not wait for the end of this shutdown.
@@ -57,6 +63,28 @@ impl Processes {
             }
             6 => return newest.store.reset_connections(),
             7 => return self.outlast(everything).await,
+            8 => {
+                // Its last checks succeed, and it hears of that when its successor is waiting already.
+                newest.store.set_lag(Some(Lag::Answers(world.time(600..1400))));
+                world.pause(500..3000).await;
+                newest.store.set_outage(Some(everything));
+                newest.store.set_lag(None);
+                world.history().takeovers += 1;
+            }
+            9 => {
+                self.next_lag = Some(Lag::Fence(world.time(1500..7000)));
+                world.history().takeovers += 1;
+            }
+            10 => {
+                // It has released its lease in the store, and its shutdown goes on.
+                newest.store.set_outage(Some(Outage {
+                    method: "append",
+                    log: "-0-index",
+                    ..everything
+                }));
+                newest.shutdown = None;
+                world.pause(0..world.latency * 10).await;
+            }
             _ => {
                 let method = world.one_of(&["", "append", "read", "trim", "replace", "open"]);
                 let log = world.one_of(&["-0", "-1", "-index", "-snapshot", "metadata"]);
@@ -103,6 +131,19 @@ impl Processes {
         }
     }
 
+    /// Runs a client to its end, and keeps a process for it.
+    pub(super) async fn serve<T: Send + 'static>(
+        &mut self,
+        client: impl Future<Output = T> + Send + 'static,
+    ) -> T {
+        let client = tokio::spawn(client);
+        while !client.is_finished() {
+            self.world.pause(100..300).await;
+            self.supervise().await;
+        }
+        client.await.unwrap()
+    }
+
     pub(super) fn count(&self) -> usize {
         self.all.len()
     }
@@ -118,12 +159,17 @@ impl Processes {
     /// Starts a process. Single failures of the store must not stop that.
     pub(super) async fn start(&mut self, config: Config) {
         let store = Faulty::new(&self.world);
+        store.set_lag(self.next_lag.take());
         let broker = loop {
             match Broker::open(store.clone(), config.clone()).await {
                 Ok(broker) => break broker,
                 Err(error) => assert_eq!(error.kind(), ErrorKind::Fenced, "{error}"),
             }
         };
+
+        self.starts += 1;
+        self.world.brokers.lock().unwrap().insert(self.starts, broker.clone());
+        self.world.check_leases();
 
         let (listener, mut incoming) = mpsc::unbounded_channel();
         let (shutdown, mut is_shut_down) = oneshot::channel();
@@ -139,10 +185,26 @@ impl Processes {
                 all.spawn(async move { server.serve_connection(stream, peer()).await });
             }
         };
-        let serving = tokio::spawn(async move { running.run(accept).await });
+        let cursor = follow(Arc::clone(&self.world), broker.clone());
+        let both = async move {
+            tokio::select! {
+                biased;
+                () = accept => {}
+                never = cursor => match never {},
+            }
+        };
+        let serving = tokio::spawn(async move { running.run(both).await });
 
         self.world.listeners.lock().unwrap().push(listener);
-        self.all.push(Process { broker, store, shutdown: Some(shutdown), serving });
+        let world = Arc::clone(&self.world);
+        self.all.push(Process {
+            world,
+            number: self.starts,
+            broker,
+            store,
+            shutdown: Some(shutdown),
+            serving,
+        });
         self.check_start().await;
     }
 
@@ -166,6 +228,12 @@ impl Processes {
             *seen = epoch;
         }
         checks.join_all().await;
+    }
+}
+
+impl Drop for Process {
+    fn drop(&mut self) {
+        self.world.brokers.lock().unwrap().remove(&self.number);
     }
 }
 

@@ -4,8 +4,10 @@ use std::ops::Range;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::sync::{Arc, Mutex};
+use std::time::Duration;
 
 use kafka_broker::{Block, Log, LogName, Store, StoreError};
+use tokio::time::sleep;
 
 use super::disk::{Disk, Handle};
 use super::world::{Stage, World};
@@ -14,6 +16,7 @@ use super::world::{Stage, World};
 pub(super) struct Faulty {
     world: Arc<World>,
     outage: Arc<Mutex<Option<Outage>>>,
+    lag: Arc<Mutex<Option<Lag>>>,
     /// How often the storage has dropped all connections. A handle does not outlive its connection.
     resets: Arc<AtomicU64>,
 }
@@ -35,6 +38,15 @@ pub(super) struct Outage {
     pub(super) hangs: bool,
 }
 
+/// A delay of the calls on the metadata's log, on which the leases rest.
+#[derive(Debug, Clone, Copy)]
+pub(super) enum Lag {
+    /// Each check arrives as usual, and its answer takes so long.
+    Answers(Duration),
+    /// The next `open` takes so long to arrive.
+    Fence(Duration),
+}
+
 #[derive(PartialEq)]
 enum Fault {
     None,
@@ -50,11 +62,33 @@ enum Fault {
 
 impl Faulty {
     pub(super) fn new(world: &Arc<World>) -> Self {
-        Self { world: Arc::clone(world), outage: Arc::default(), resets: Arc::default() }
+        Self {
+            world: Arc::clone(world),
+            outage: Arc::default(),
+            lag: Arc::default(),
+            resets: Arc::default(),
+        }
     }
 
     pub(super) fn set_outage(&self, outage: Option<Outage>) {
         *self.outage.lock().unwrap() = outage;
+    }
+
+    pub(super) fn set_lag(&self, lag: Option<Lag>) {
+        *self.lag.lock().unwrap() = lag;
+    }
+
+    /// How much longer a call takes on its way there, and on its way back.
+    fn lag_of(&self, method: &str, log: &LogName) -> [Duration; 2] {
+        let mut lag = self.lag.lock().unwrap();
+        match (*lag, method, log.as_str()) {
+            (Some(Lag::Answers(time)), "offsets", "metadata") => [Duration::ZERO, time],
+            (Some(Lag::Fence(time)), "open", "metadata") => {
+                *lag = None;
+                [time, Duration::ZERO]
+            }
+            _ => [Duration::ZERO; 2],
+        }
     }
 
     pub(super) fn reset_connections(&self) {
@@ -77,8 +111,9 @@ impl Faulty {
         }
 
         let (fault, world) = (self.choose_fault(), Arc::clone(&self.world));
+        let [there, back] = self.lag_of(method, log);
         // Some calls are ready at once, and some are slow.
-        if fault == Fault::None && world.once_in(5) {
+        if fault == Fault::None && (there + back).is_zero() && world.once_in(5) {
             return arrive(&world, call);
         }
         let longest = match fault {
@@ -89,9 +124,10 @@ impl Faulty {
         };
 
         let arrived = tokio::spawn(async move {
-            world.pause(0..longest).await;
+            sleep(there + world.time(0..longest)).await;
             let result = arrive(&world, call);
-            world.pause(0..world.latency).await;
+            sleep(back + world.time(0..world.latency)).await;
+            world.check_leases();
             result
         });
         if fault == Fault::Late {
@@ -176,7 +212,7 @@ impl Log for FaultyLog {
 
     async fn read(&self, offset: i64, max_bytes: usize) -> Result<Vec<Block>, StoreError> {
         let max_bytes = self.store.world.one_of(&[1, max_bytes, max_bytes, max_bytes * 3]);
-        self.call("read", move |disk, handle| Ok(disk.read(handle, offset, max_bytes))).await
+        self.call("read", move |disk, handle| disk.read(handle, offset, max_bytes)).await
     }
 
     async fn trim(&self, offset: i64) -> Result<(), StoreError> {

@@ -189,8 +189,10 @@ async fn read_all(link: &mut Link, place: Place) -> BTreeMap<i64, Keyed> {
             Err(ErrorCode::OFFSET_OUT_OF_RANGE) if offset(link, place, -2).await > next => break,
             Err(code) => panic!("{place:?} at {next}: {code}"),
         };
-        // After half a second, a fetch stops waiting for the store.
-        if data.records.as_ref().unwrap().is_empty() && link.world.now() - asked >= 500 {
+        // After half a second, a fetch stops waiting for the store. With a full budget, it does so at once.
+        let is_held_back = link.world.now() - asked >= 500 || next < data.last_stable_offset;
+        if data.records.as_ref().unwrap().is_empty() && is_held_back {
+            link.world.pause(10..50).await;
             continue;
         }
         end.get_or_insert(data.last_stable_offset);

@@ -9,9 +9,9 @@ use kafka_wire::messages::{AddOffsetsToTxnRequest, AddPartitionsToTxnRequest};
 use super::history::{Fate, ORDERS, Transaction};
 use super::link::{Link, UNANSWERED, is_retried};
 use super::world::World;
-use crate::support::{Sendable, Writer, commit_in, end, init, produce, produced, result};
+use crate::support::{ANYBODY, Sendable, Writer, commit_in, end, init, produce, produced, result};
 
-struct Producer {
+pub(super) struct Producer {
     link: Link,
     id: String,
     /// Whether it speaks the second protocol (KIP-890).
@@ -22,16 +22,7 @@ struct Producer {
 }
 
 pub(super) async fn run(world: Arc<World>, number: usize) {
-    let writer = Writer { id: -1, epoch: -1, sequence: 0 };
-    let mut producer = Producer {
-        link: Link::new(&world),
-        id: format!("t{number}"),
-        is_new: number > 0,
-        writer,
-        sequences: [0; 2],
-    };
-    producer.init().await;
-
+    let mut producer = Producer::new(Arc::clone(&world), format!("t{number}"), number > 0).await;
     let (mut count, mut last_commits) = (world.history().first_number(), 0);
     while last_commits < 2 {
         count += 1;
@@ -54,13 +45,39 @@ pub(super) async fn run(world: Arc<World>, number: usize) {
 }
 
 impl Producer {
+    pub(super) async fn new(world: Arc<World>, id: String, is_new: bool) -> Self {
+        let link = Link::new(&world);
+        let mut producer = Self { link, id, is_new, writer: ANYBODY, sequences: [0; 2] };
+        producer.init().await;
+        producer
+    }
+
+    /// Writes the records of a transaction, which a restore is going to remove.
+    pub(super) async fn begin_before_restore(mut self) -> Self {
+        self.link.world.history().transactions.insert("lost".into(), Transaction::default());
+        let _ = self.write("lost").await;
+        self
+    }
+
+    /// Goes on with that transaction. Its offset must not count without its records.
+    pub(super) async fn commit_after_restore(mut self) {
+        let world = Arc::clone(&self.link.world);
+        world.history().transactions.insert("lost".into(), Transaction::default());
+        let ended = async {
+            self.write_offset("lost").await?;
+            self.end("lost", true).await
+        };
+        assert!(ended.await.is_err(), "a producer from before the restore commits");
+        world.history().transactions.get_mut("lost").unwrap().fate = Fate::NotCommitted;
+    }
+
     async fn init(&mut self) {
         let request = init(Some(&self.id));
         let ids = self
             .link
             .insist(&request, 5, |it| result(it.error_code, (it.producer_id, it.producer_epoch)));
         (self.writer.id, self.writer.epoch) = ids.await.unwrap();
-        self.link.world.history().remembered.producer_ids.insert(self.writer.id);
+        self.link.world.history().remembered.note_epoch(self.writer.id, self.writer.epoch);
         self.sequences = [0; 2];
         self.link.has_given_up = false;
     }
@@ -69,7 +86,7 @@ impl Producer {
     async fn write(&mut self, name: &str) -> Result<(), ErrorCode> {
         let world = Arc::clone(&self.link.world);
         if !self.is_new {
-            self.add_all(name).await?;
+            self.add_partitions().await?;
         }
 
         for (number, place) in ORDERS.into_iter().enumerate() {
@@ -84,14 +101,20 @@ impl Producer {
             self.sequences[number] += 1;
             world.history().acknowledged.push((place, offset, value));
         }
+        self.write_offset(name).await
+    }
 
-        world.history().transactions.get_mut(name).unwrap().has_offset = true;
+    async fn write_offset(&mut self, name: &str) -> Result<(), ErrorCode> {
+        if !self.is_new {
+            self.add_offsets(name).await?;
+        }
+        self.link.world.history().transactions.get_mut(name).unwrap().has_offset = true;
         let request = commit_in(&self.id, self.writer, name, ORDERS[0], 1);
         let version = if self.is_new { 5 } else { 4 };
         self.step(&request, version, |it| result(it.topics[0].partitions[0].error_code, ())).await
     }
 
-    async fn add_all(&mut self, group: &str) -> Result<(), ErrorCode> {
+    async fn add_partitions(&mut self) -> Result<(), ErrorCode> {
         let topic = AddPartitionsToTxnTopic {
             name: "orders".into(),
             partitions: vec![0, 1],
@@ -110,8 +133,10 @@ impl Producer {
                 (),
             )
         };
-        self.step(&partitions, 3, code).await?;
+        self.step(&partitions, 3, code).await
+    }
 
+    async fn add_offsets(&mut self, group: &str) -> Result<(), ErrorCode> {
         let offsets = AddOffsetsToTxnRequest {
             transactional_id: self.id.as_str().into(),
             producer_id: self.writer.id,
@@ -158,13 +183,14 @@ impl Producer {
 
         if self.is_new {
             (self.writer.id, self.writer.epoch) = next;
+            world.history().remembered.note_epoch(self.writer.id, self.writer.epoch);
             self.sequences = [0; 2];
         }
         Ok(())
     }
 }
 
-/// A transaction fails only because it has timed out, or a late InitProducerId has fenced it.
+/// A transaction fails only because it has timed out, or an InitProducerId or a restore has fenced it.
 fn expected(code: ErrorCode) -> ErrorCode {
     let known = [
         ErrorCode::PRODUCER_FENCED,

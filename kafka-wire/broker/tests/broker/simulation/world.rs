@@ -1,12 +1,14 @@
 //! What all parts of one seed share: chance, the clock, the storage, the processes and the history.
 
+use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
 use kafka_broker::__testing::simulate;
-use kafka_broker::{Config, Limits};
+use kafka_broker::{BatchError, Broker, Config, Limits, ProducedBatch, Validator};
+use kafka_wire::server::Context;
 use tokio::io::DuplexStream;
 use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep};
@@ -36,8 +38,15 @@ pub(super) struct World {
     stage: Mutex<Stage>,
     /// The listeners of the processes that have not crashed, the newest last.
     pub(super) listeners: Mutex<Vec<mpsc::UnboundedSender<DuplexStream>>>,
+    /// The brokers of those processes, in the order in which their starts have ended.
+    pub(super) brokers: Mutex<BTreeMap<u64, Broker>>,
+    /// How often a broker has had a valid lease although a later one had started.
+    pub(super) stale_leases: AtomicU64,
     history: Mutex<History>,
 }
+
+/// A validator that waits, and that asks for a retry now and then.
+struct Moody(Arc<World>);
 
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub(super) enum Stage {
@@ -59,6 +68,9 @@ impl World {
         limits.max_cached_bytes = size([0, 2000, 1 << 20]);
         limits.max_waiting_bytes_per_log = size([200, 1 << 20, 1 << 20]);
         limits.store_timeout = Duration::from_secs(choose([1, 8, 8]));
+        limits.max_store_reads = size([1, 2, 64]);
+        limits.max_waiting_bytes = size([300, 10_000, 1 << 20]);
+        limits.server.queued_max_response_bytes = size([1, 2 << 20, 256 << 20]);
         limits.start_timeout = Duration::from_secs(600);
 
         let mut disk = Disk::default();
@@ -76,6 +88,8 @@ impl World {
             calls: AtomicU64::new(0),
             stage: Mutex::new(Stage::Calm),
             listeners: Mutex::default(),
+            brokers: Mutex::default(),
+            stale_leases: AtomicU64::new(0),
             history: Mutex::default(),
         })
     }
@@ -139,6 +153,14 @@ impl World {
         self.disk.lock().unwrap()
     }
 
+    /// At most one lease is valid: that of the newest broker. This runs after each start, each answer to
+    /// a client and each answer of the storage that has waited. A panic there could pass for a failed call.
+    pub(super) fn check_leases(&self) {
+        let brokers = self.brokers.lock().unwrap();
+        let stale = brokers.values().rev().skip(1).filter(|broker| broker.has_lease());
+        self.stale_leases.fetch_add(stale.count() as u64, Relaxed);
+    }
+
     /// Connects to the newest process, or sometimes to any other. Each answer is judged alike.
     pub(super) fn connect(&self) -> Option<Client> {
         let listeners = self.listeners.lock().unwrap();
@@ -163,10 +185,24 @@ impl World {
             .set("log.cleaner.dedupe.buffer.size", self.one_of(&[300, 1 << 20]))
             .set("log.retention.check.interval.ms", 1400)
             .with_limits(self.limits.clone())
+            .with_validator(Moody(Arc::clone(self)))
             .with_lease(self.time(lease..lease + 1));
         // The clocks of two machines differ.
         let (world, skew) = (Arc::clone(self), self.pick(0..SKEW).cast_signed());
         simulate(&mut config, move || world.now() - skew, self.pick(0..1 << 62), self.span_bytes);
         config
+    }
+}
+
+impl Validator for Moody {
+    async fn validate(&self, _: &ProducedBatch, _: &Context) -> Result<(), BatchError> {
+        let world = &self.0;
+        if world.has_trouble() && world.once_in(3) {
+            world.pause(0..200).await;
+        }
+        match world.has_trouble() && world.once_in(10) {
+            true => Err(BatchError::retriable("later")),
+            false => Ok(()),
+        }
     }
 }
