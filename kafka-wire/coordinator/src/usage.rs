@@ -63,10 +63,10 @@ impl Account {
         more <= limit.saturating_sub(self.all().bytes())
     }
 
-    pub(crate) fn take(&self, bytes: usize) -> Lease {
-        let mut lease = Lease { account: self.clone(), bytes: 0 };
-        lease.resize(bytes);
-        lease
+    pub(crate) fn take(&self, bytes: usize) -> Charge {
+        let mut charge = Charge { account: self.clone(), bytes: 0 };
+        charge.resize(bytes);
+        charge
     }
 
     pub(crate) fn take_seat(&self) -> Seat {
@@ -77,12 +77,12 @@ impl Account {
 
 /// Bytes that count until this is dropped.
 #[derive(Debug)]
-pub(crate) struct Lease {
+pub(crate) struct Charge {
     account: Account,
     bytes: usize,
 }
 
-impl Lease {
+impl Charge {
     pub(crate) fn bytes(&self) -> usize {
         self.bytes
     }
@@ -96,7 +96,7 @@ impl Lease {
     }
 }
 
-impl Drop for Lease {
+impl Drop for Charge {
     fn drop(&mut self) {
         self.resize(0);
     }

@@ -10,7 +10,7 @@ use tokio::select;
 use tokio::task::consume_budget;
 use tokio::time::{Instant, sleep_until, timeout_at};
 
-use super::room::Room;
+use super::room::AnswerRoom;
 use super::{READ_COMMITTED, for_version};
 use crate::access::authorizer::{Operation, Target};
 use crate::access::quotas::{CONSUMED, Quota};
@@ -79,13 +79,13 @@ async fn wait_for_records(
     broker: &Broker,
     request: &mut FetchRequest,
     context: &Context,
-) -> (FetchResponse, usize, Room) {
+) -> (FetchResponse, usize, AnswerRoom) {
     let began = Instant::now();
     let end = began + duration(request.max_wait_ms).min(LONGEST);
     let max_bytes = request.max_bytes;
     let most_bytes = most_bytes(request);
     loop {
-        let room = Room::reserve(context, most_bytes, end).await;
+        let room = AnswerRoom::reserve(context, most_bytes, end).await;
         request.max_bytes = room.limit(max_bytes);
         let min_bytes = min_bytes(request);
 

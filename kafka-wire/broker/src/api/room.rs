@@ -6,13 +6,13 @@ use tokio::time::{Instant, sleep_until};
 
 /// A part of `queued_max_response_bytes`, or nothing. A fetch holds none while it waits for appends.
 #[derive(Default)]
-pub(super) struct Room {
+pub(super) struct AnswerRoom {
     reservation: Option<__Reservation>,
     /// The most bytes of records, if that is less than the fetch wants.
     limit: Option<usize>,
 }
 
-impl Room {
+impl AnswerRoom {
     /// Reserves up to `wanted` bytes. While all memory is taken, it waits until `end`.
     pub(super) async fn reserve(context: &Context, wanted: usize, end: Instant) -> Self {
         // Lazy and boxed, because there is nearly always room.

@@ -14,7 +14,7 @@ use tokio::select;
 use tokio::task::consume_budget;
 use tokio::time::{Instant, sleep_until};
 
-use super::room::Room;
+use super::room::AnswerRoom;
 use super::{explained, invalid_request};
 use crate::access::quotas::CONSUMED;
 use crate::broker::Broker;
@@ -58,7 +58,7 @@ async fn fetch(
     broker: &Broker,
     mut request: ShareFetchRequest,
     context: &Context,
-) -> Result<(ShareFetchResponse, Room), Refused> {
+) -> Result<(ShareFetchResponse, AnswerRoom), Refused> {
     let member = Member::admit(broker, context, &request.group_id, &request.member_id).await?;
     let limits = [request.max_wait_ms, request.min_bytes, request.max_bytes, request.max_records];
     if request.is_renew_ack && limits != [0; 4] {
@@ -96,7 +96,7 @@ async fn fetch(
         request.max_bytes = request.max_bytes.min(quota.allowance().unwrap_or(0));
     }
     request.max_bytes = request.max_bytes.min(broker.storage().limits.max_fetch_bytes);
-    let mut room = Room::default();
+    let mut room = AnswerRoom::default();
     if request.share_session_epoch == CLOSE {
         broker.0.share_sessions.close(member.session());
     } else if !request.is_renew_ack && !partitions.is_empty() {
@@ -213,12 +213,12 @@ async fn wait_for_records(
     request: &ShareFetchRequest,
     partitions: &[PartitionId],
     answers: &mut Answers,
-) -> Room {
+) -> AnswerRoom {
     let end = Instant::now() + duration(request.max_wait_ms).min(LONGEST);
     let size = |bytes| usize::try_from(bytes).unwrap_or(0);
     let most_bytes = size(request.max_bytes).min(partitions.len().saturating_mul(read::READ));
     loop {
-        let room = Room::reserve(member.context, most_bytes, end).await;
+        let room = AnswerRoom::reserve(member.context, most_bytes, end).await;
         let max_bytes = size(room.limit(request.max_bytes));
 
         // Counts appended bytes from now on, so that nothing is missed between reading and waiting.
@@ -242,10 +242,10 @@ async fn wait_for_records(
         });
         select! {
             biased;
-            () = member.context.closed() => return Room::default(),
+            () = member.context.closed() => return AnswerRoom::default(),
             _ = appended.acquire() => {}
             () = has_records => {}
-            () = sleep_until(end) => return Room::default(),
+            () = sleep_until(end) => return AnswerRoom::default(),
         }
         consume_budget().await;
     }

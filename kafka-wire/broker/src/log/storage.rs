@@ -15,7 +15,7 @@ use super::monitor::Monitor;
 use crate::error::{Error, ErrorKind};
 use crate::limits::Limits;
 use crate::runtime::clock::Clock;
-use crate::runtime::lease::Lease;
+use crate::runtime::lease::OwnerLease;
 use crate::runtime::locks::{Lock, Rank};
 use crate::runtime::sync::{back_off, catching, start, within};
 use crate::store::erased::{AnyLog, AnyStore, Call};
@@ -44,7 +44,7 @@ pub(crate) struct Storage {
     pub(crate) limits: Limits,
     pub(crate) tuning: Tuning,
     pub(crate) skips_damage: bool,
-    pub(crate) lease: Arc<Lease>,
+    pub(crate) lease: Arc<OwnerLease>,
     pub(crate) monitor: Monitor,
     progress: Option<Progress>,
     /// A permit for each byte that may wait to be stored.
@@ -131,7 +131,7 @@ impl Storage {
         Self {
             store,
             epoch,
-            lease: Arc::new(Lease::new(lease, Arc::clone(&clock))),
+            lease: Arc::new(OwnerLease::new(lease, Arc::clone(&clock))),
             clock,
             monitor: Monitor::default(),
             progress,

@@ -24,7 +24,7 @@ const MARKER: usize = 78;
 /// Something to append.
 pub(crate) enum Job {
     /// A client's batch. It keeps its room in the queue until it is durable.
-    Produce { batch: ValidatedBatch, verification: Option<Verification>, room: Room },
+    Produce { batch: ValidatedBatch, verification: Option<Verification>, room: QueueRoom },
     /// The end of a transaction.
     Marker(Marker),
     /// A batch that the broker has built. It gets its offset when it leaves the queue.
@@ -34,7 +34,7 @@ pub(crate) enum Job {
 }
 
 /// Room for waiting bytes, in one log and in all.
-pub(crate) type Room = [OwnedSemaphorePermit; 2];
+pub(crate) type QueueRoom = [OwnedSemaphorePermit; 2];
 
 /// Other work on the store's logs, which runs in the place of a write.
 pub(super) type Maintenance =
@@ -77,18 +77,18 @@ struct Gathered {
     entries: Vec<Block>,
     /// The offsets of transactions that the broker has written, which no check has shown the producers.
     unchecked: Vec<Vec<u8>>,
-    answers: Vec<(Sender, Result<Appended, Error>, Option<Room>)>,
+    answers: Vec<(Sender, Result<Appended, Error>, Option<QueueRoom>)>,
 }
 
 impl PartitionLog {
     /// Room in the queue for a batch of this size, if there is some.
-    pub(crate) fn try_room(&self, size: usize) -> Option<Room> {
+    pub(crate) fn try_room(&self, size: usize) -> Option<QueueRoom> {
         let [(here, some), (all, more)] = self.permits(size);
         Some([here.try_acquire_many_owned(some).ok()?, all.try_acquire_many_owned(more).ok()?])
     }
 
     /// Waits until there is such room.
-    pub(crate) async fn room(&self, size: usize) -> Option<Room> {
+    pub(crate) async fn room(&self, size: usize) -> Option<QueueRoom> {
         let [(here, some), (all, more)] = self.permits(size);
         Some([here.acquire_many_owned(some).await.ok()?, all.acquire_many_owned(more).await.ok()?])
     }
@@ -256,7 +256,7 @@ impl PartitionLog {
         job: Job,
         block: &mut OpenBlock,
         unchecked: &mut Vec<Vec<u8>>,
-    ) -> (Result<Appended, Error>, Option<Room>) {
+    ) -> (Result<Appended, Error>, Option<QueueRoom>) {
         if let Err(error) = state.damages.check_writable() {
             state.postpone(&job, self.storage.clock.wall());
             return (Err(error), None);

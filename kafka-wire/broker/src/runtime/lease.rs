@@ -12,7 +12,7 @@ use super::clock::{Clock, duration};
 use super::locks::{Lock, Rank};
 use super::sync::Boxed;
 
-pub(crate) struct Lease {
+pub(crate) struct OwnerLease {
     /// Zero if the lease is turned off. It is always valid then.
     pub(crate) length: Duration,
     clock: Arc<Clock>,
@@ -38,7 +38,7 @@ enum Term {
     Ended,
 }
 
-impl Lease {
+impl OwnerLease {
     pub(crate) fn new(length: Duration, clock: Arc<Clock>) -> Self {
         let term = Lock::new(Rank::Leaf, Term::Lost);
         Self { length, clock, term, renewed: Notify::new(), lost: Notify::new() }
@@ -98,7 +98,7 @@ impl Lease {
     }
 }
 
-impl __Lease for Lease {
+impl __Lease for OwnerLease {
     fn is_valid(&self) -> bool {
         if self.is_off() {
             return true;

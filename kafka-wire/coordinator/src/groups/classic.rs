@@ -11,7 +11,7 @@ use crate::Timestamp;
 
 use super::context::{Context, Wait, is_full};
 use super::embedded::CONSUMER;
-use super::memory::Lease;
+use super::memory::Charge;
 use super::summary::{GroupState, Summary};
 
 mod errors;
@@ -40,11 +40,11 @@ pub(super) struct Classic {
     /// Empty until the first member joins.
     protocol_type: KafkaString,
     /// The memory of the protocol type, which stays when the members leave.
-    type_lease: Option<Lease>,
+    type_charge: Option<Charge>,
     protocol: Option<KafkaString>,
     members: Members,
     /// The ids that were handed out, and with which nobody has joined yet (KIP-394).
-    pending: HashMap<KafkaString, Lease>,
+    pending: HashMap<KafkaString, Charge>,
     /// The members that have not sent SyncGroup in this generation.
     unsynced: BTreeSet<KafkaString>,
     /// Whether the current rebalance began in an empty group. It then waits out the initial delay.
@@ -54,7 +54,7 @@ pub(super) struct Classic {
     /// By how much the initial delay may still be extended.
     delay_left_ms: i32,
     /// The topics that the members read, if they are consumers whose metadata can be decoded.
-    topics: Option<(BTreeSet<KafkaString>, Lease)>,
+    topics: Option<(BTreeSet<KafkaString>, Charge)>,
 }
 
 impl Classic {
@@ -68,7 +68,7 @@ impl Classic {
             state: if value.members.is_empty() { GroupState::Empty } else { GroupState::Stable },
             since: Some(value.current_state_timestamp).filter(|since| *since != -1),
             generation: value.generation,
-            type_lease: Some(cx.memory.take(value.protocol_type.len())),
+            type_charge: Some(cx.memory.take(value.protocol_type.len())),
             protocol_type: value.protocol_type,
             protocol: value.protocol,
             ..Self::default()

@@ -13,7 +13,7 @@ use super::assignor::Partition;
 use super::classic::Classic;
 use super::committer::Committer;
 use super::context::{Context, Wait};
-use super::memory::Lease;
+use super::memory::Charge;
 use super::summary::{GroupState, Summary};
 
 mod convert;
@@ -65,7 +65,7 @@ pub(super) struct Consumer {
     /// The partitions that a member owns or has yet to give up.
     owned: BTreeSet<Partition>,
     /// The memory of the assignments.
-    lease: Option<Lease>,
+    charge: Option<Charge>,
 }
 
 impl Consumer {
@@ -84,7 +84,7 @@ impl Consumer {
             self.insert(id, member);
         }
         self.index_loaded_patterns(cx);
-        self.lease_assignments(cx);
+        self.charge_assignments(cx);
     }
 
     pub(super) fn is_empty(&self) -> bool {
@@ -209,7 +209,7 @@ impl Consumer {
         if self.is_empty() {
             self.target_epoch = self.epoch;
             self.target_time = 0;
-            self.lease = None;
+            self.charge = None;
             self.store_target_epoch(cx);
         }
         None

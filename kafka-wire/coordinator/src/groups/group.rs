@@ -7,7 +7,7 @@ use crate::usage::Seat;
 use super::classic::Classic;
 use super::consumer::Consumer;
 use super::context::Context;
-use super::memory::{ENTRY, Lease};
+use super::memory::{Charge, ENTRY};
 use super::offsets::Offsets;
 use super::summary::{GroupState, Summary};
 
@@ -22,7 +22,7 @@ pub(super) enum Kind {
 pub(super) struct Group {
     pub(super) kind: Kind,
     pub(super) offsets: Offsets,
-    _lease: Lease,
+    _charge: Charge,
     _seat: Seat,
 }
 
@@ -33,7 +33,7 @@ impl Group {
         Self {
             kind: Kind::Classic(Classic::new(id, cx.now)),
             offsets: Offsets::default(),
-            _lease: cx.memory.take(ENTRY + id.len()),
+            _charge: cx.memory.take(ENTRY + id.len()),
             _seat: cx.memory.account.take_seat(),
         }
     }

@@ -4,7 +4,7 @@ use kafka_wire::ErrorCode;
 
 use crate::Usage;
 use crate::usage::Account;
-pub(super) use crate::usage::Lease;
+pub(super) use crate::usage::Charge;
 
 /// The estimated size of a group or a member with its timers and index entries, without its texts.
 pub(super) const ENTRY: usize = 1024;
@@ -28,12 +28,12 @@ impl Memory {
     }
 
     /// Checks that `bytes` may take the place of `old`. What does not grow always may.
-    pub(super) fn check(&self, bytes: usize, old: Option<&Lease>) -> Result<(), ErrorCode> {
-        let growth = bytes.saturating_sub(old.map_or(0, Lease::bytes));
+    pub(super) fn check(&self, bytes: usize, old: Option<&Charge>) -> Result<(), ErrorCode> {
+        let growth = bytes.saturating_sub(old.map_or(0, Charge::bytes));
         self.account.fits(growth, self.limit).then_some(()).ok_or(ErrorCode::GROUP_MAX_SIZE_REACHED)
     }
 
-    pub(super) fn take(&self, bytes: usize) -> Lease {
+    pub(super) fn take(&self, bytes: usize) -> Charge {
         self.account.take(bytes)
     }
 }

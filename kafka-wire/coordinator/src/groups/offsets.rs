@@ -7,7 +7,7 @@ use kafka_wire::{ErrorCode, KafkaString};
 use uuid::Uuid;
 
 use super::client::{Client, Resource};
-use super::memory::{ITEM, Lease};
+use super::memory::{Charge, ITEM};
 use super::topics::{Topic, Topics};
 
 mod apply;
@@ -23,7 +23,7 @@ pub(super) struct Offset {
     pub(super) value: OffsetCommitValue,
     /// The order of the records in the log.
     number: u64,
-    lease: Lease,
+    charge: Charge,
 }
 
 impl Offset {

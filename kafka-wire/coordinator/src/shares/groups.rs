@@ -13,7 +13,7 @@ use super::state::ShareState;
 use crate::events::info;
 use crate::record::read;
 use crate::timers::Timers;
-use crate::usage::{Account, Lease};
+use crate::usage::{Account, Charge};
 use crate::{Record, Timestamp, Usage};
 
 mod heartbeat;
@@ -48,7 +48,7 @@ struct Group {
     members: BTreeMap<KafkaString, Member>,
     /// What each member gets in this epoch. It follows from the rest, so it is not stored.
     target: Option<BTreeMap<KafkaString, Assignment>>,
-    _lease: Option<Lease>,
+    _charge: Option<Charge>,
 }
 
 #[derive(Debug, Default)]
@@ -57,7 +57,7 @@ struct Member {
     epoch: i32,
     previous_epoch: i32,
     assignment: Assignment,
-    lease: Option<Lease>,
+    charge: Option<Charge>,
 }
 
 impl ShareGroups {
@@ -199,14 +199,14 @@ impl ShareGroups {
 
     /// The group, which is added if it is missing.
     fn group(&mut self, id: &str) -> &mut Group {
-        let new = || Group { _lease: Some(self.account.take(group_size(id))), ..Group::default() };
+        let new = || Group { _charge: Some(self.account.take(group_size(id))), ..Group::default() };
         self.groups.entry(id.into()).or_insert_with(new)
     }
 
     fn set_metadata(&mut self, group: &str, member: &str, metadata: ShareGroupMemberMetadataValue) {
-        let lease = self.account.take(member_size(group, member, &metadata));
+        let charge = self.account.take(member_size(group, member, &metadata));
         let member = self.loaded(group, member);
-        (member.metadata, member.lease) = (metadata, Some(lease));
+        (member.metadata, member.charge) = (metadata, Some(charge));
     }
 
     /// A snapshot has records in the order of their last changes, so any record may be the first.

@@ -13,7 +13,7 @@ use super::state::{LAST_EPOCH, Status, Transaction, owned};
 use crate::events::info;
 use crate::outbox::Outbox;
 use crate::timers::Timers;
-use crate::usage::{Account, Lease};
+use crate::usage::{Account, Charge};
 use crate::{Mark, Record, Timestamp, Usage};
 
 /// How long a timer waits before it tries again, if there was no producer id for it.
@@ -40,7 +40,7 @@ pub struct Transactions<T> {
     serial: u64,
     account: Account,
     /// The memory of all ids.
-    lease: Lease,
+    charge: Charge,
     pub(super) has_resigned: bool,
 }
 
@@ -120,7 +120,7 @@ impl<T> Transactions<T> {
             producer_ids,
             coordinator_epoch,
             serial: 0,
-            lease: account.take(0),
+            charge: account.take(0),
             account,
             has_resigned: false,
         }
@@ -210,7 +210,7 @@ impl<T> Transactions<T> {
 
         let partitions = markers.partitions.iter();
         let freed: usize = partitions.map(|(topic, index)| state.remove(topic, *index)).sum();
-        self.lease.resize(self.lease.bytes() - freed);
+        self.charge.resize(self.charge.bytes() - freed);
 
         if state.partitions.is_empty() {
             let next = state.completed(committed);
@@ -354,7 +354,7 @@ impl<T> Transactions<T> {
         let id = owned(id);
         let old = self.by_id.remove(&id).map_or(0, |old| old.size(&id));
         let new = state.as_ref().map_or(0, |state| state.size(&id));
-        self.lease.resize(self.lease.bytes() - old + new);
+        self.charge.resize(self.charge.bytes() - old + new);
         self.timers.cancel(&id);
         let Some(state) = state else { return };
 

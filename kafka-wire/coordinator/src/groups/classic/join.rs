@@ -8,7 +8,7 @@ use kafka_wire::{ApiVersion, ErrorCode, KafkaString};
 
 use crate::groups::client::Client;
 use crate::groups::context::{Context, Ticket, Wait, is_full};
-use crate::groups::memory::{ENTRY, Lease};
+use crate::groups::memory::{Charge, ENTRY};
 use crate::groups::summary::GroupState;
 
 use super::members::{Member, Profile};
@@ -85,13 +85,13 @@ impl Classic {
         &self,
         request: &JoinGroupRequest,
         version: ApiVersion,
-    ) -> Result<(Joiner, Option<&Lease>), ErrorCode> {
+    ) -> Result<(Joiner, Option<&Charge>), ErrorCode> {
         let id = &request.member_id;
         let instance_id = request.group_instance_id.as_deref();
         if id.is_empty() {
             return Ok(match instance_id.map(|instance| self.members.with_instance(instance)) {
                 Some(Some(old)) => {
-                    (Joiner::Restarted { previous: old.id.clone() }, Some(&old.lease))
+                    (Joiner::Restarted { previous: old.id.clone() }, Some(&old.charge))
                 }
                 None if version >= ID_REQUIRED => (Joiner::NeedsId, None),
                 _ => (Joiner::New, None),
@@ -99,8 +99,8 @@ impl Classic {
         }
 
         Ok(match self.pending.get(id).filter(|_| instance_id.is_none()) {
-            Some(lease) => (Joiner::New, Some(lease)),
-            None => (Joiner::Known, Some(&self.members.identify(id, instance_id)?.lease)),
+            Some(charge) => (Joiner::New, Some(charge)),
+            None => (Joiner::Known, Some(&self.members.identify(id, instance_id)?.charge)),
         })
     }
 
@@ -156,7 +156,7 @@ impl Classic {
     ) {
         self.pending.remove(id);
         self.protocol_type = protocol_type.clone();
-        self.type_lease = Some(cx.memory.take(protocol_type.len()));
+        self.type_charge = Some(cx.memory.take(protocol_type.len()));
         self.newcomer |= self.state == GroupState::PreparingRebalance && self.from_empty;
 
         let mut member = Member::new(cx, id.clone(), profile);

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, HashMap};
 use kafka_wire::{ErrorCode, KafkaBytes, KafkaString};
 
 use crate::groups::context::{Context, Ticket, Wait};
-use crate::groups::memory::{ENTRY, ITEM, Lease};
+use crate::groups::memory::{Charge, ENTRY, ITEM};
 
 use super::errors::{join_error, sync_error};
 
@@ -34,9 +34,9 @@ impl Profile {
 pub(super) struct Member {
     pub(super) id: KafkaString,
     pub(super) profile: Profile,
-    pub(super) lease: Lease,
+    pub(super) charge: Charge,
     pub(super) assignment: KafkaBytes,
-    assignment_lease: Option<Lease>,
+    assignment_charge: Option<Charge>,
     /// Set until the member's first JoinGroup is answered.
     pub(super) is_new: bool,
     /// The JoinGroup that waits.
@@ -51,10 +51,10 @@ impl Member {
     pub(super) fn new(cx: &Context, id: KafkaString, profile: Profile) -> Self {
         Self {
             id,
-            lease: cx.memory.take(profile.size()),
+            charge: cx.memory.take(profile.size()),
             profile,
             assignment: KafkaBytes::new(),
-            assignment_lease: None,
+            assignment_charge: None,
             is_new: false,
             joining: None,
             syncing: None,
@@ -65,7 +65,7 @@ impl Member {
     /// Copies the assignment, so that it does not keep its frame alive.
     pub(super) fn assign(&mut self, cx: &Context, assignment: &[u8]) {
         self.assignment = assignment.to_vec().into();
-        self.assignment_lease = Some(cx.memory.take(assignment.len()));
+        self.assignment_charge = Some(cx.memory.take(assignment.len()));
     }
 
     pub(super) fn is_joining(&self) -> bool {
@@ -193,13 +193,13 @@ impl Members {
 
     /// Takes the protocols and timeouts of a member that joins again.
     pub(super) fn update(&mut self, cx: &Context, id: &str, new: Profile) {
-        let Some(Member { profile, lease, .. }) = self.by_id.get_mut(id) else { return };
+        let Some(Member { profile, charge, .. }) = self.by_id.get_mut(id) else { return };
         count(&mut self.support, profile, false);
         profile.protocols = new.protocols;
         profile.session_timeout_ms = new.session_timeout_ms;
         profile.rebalance_timeout_ms = new.rebalance_timeout_ms;
         count(&mut self.support, profile, true);
-        *lease = cx.memory.take(profile.size());
+        *charge = cx.memory.take(profile.size());
     }
 
     /// Replaces a member's waiting JoinGroup, and returns the old one.

@@ -43,7 +43,7 @@ impl Consumer {
             group.insert(old.id.clone(), member);
         }
         group.hash = group.look_at_topics(cx);
-        group.lease_assignments(cx);
+        group.charge_assignments(cx);
         Ok(group)
     }
 
@@ -56,7 +56,7 @@ impl Consumer {
 
         let profile = Profile::of_classic(None, old.profile.clone(), &subscription);
         Ok(Member {
-            lease: Some(cx.memory.take(profile.size(&self.id, old.id))),
+            charge: Some(cx.memory.take(profile.size(&self.id, old.id))),
             profile,
             current: Current {
                 epoch: self.epoch,

@@ -7,7 +7,7 @@ use kafka_wire::{KafkaBytes, KafkaString};
 use uuid::Uuid;
 
 use crate::groups::assignor::Partition;
-use crate::groups::memory::{ENTRY, ITEM, Lease};
+use crate::groups::memory::{Charge, ENTRY, ITEM};
 use crate::groups::{classic, embedded};
 
 /// A member has records for its profile, its target and what it owns, and one for its pattern.
@@ -19,7 +19,7 @@ pub(super) struct Member {
     /// What the member should own, sorted; `None` until the assignor has seen the member.
     pub(super) target: Option<Vec<Partition>>,
     pub(super) current: Current,
-    pub(super) lease: Option<Lease>,
+    pub(super) charge: Option<Charge>,
 }
 
 impl Member {

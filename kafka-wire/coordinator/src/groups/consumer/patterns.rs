@@ -111,7 +111,7 @@ impl Consumer {
         text: &str,
         work: &mut usize,
     ) -> Vec<KafkaString> {
-        let old = self.patterns.result(text).map(|old| &old.lease);
+        let old = self.patterns.result(text).map(|old| &old.charge);
         let fits = |topics: &Vec<_>| cx.memory.check(Resolved::size(topics), old).is_ok();
         let found = select(text, cx.topics.names(), work).ok().filter(fits);
 

@@ -6,7 +6,7 @@ use kafka_wire::KafkaString;
 
 use crate::Timestamp;
 use crate::groups::context::Context;
-use crate::groups::memory::Lease;
+use crate::groups::memory::Charge;
 
 #[derive(Debug, Default)]
 pub(super) struct Patterns {
@@ -44,7 +44,7 @@ pub(super) struct Resolved {
     /// The version of the table of topics.
     pub(super) version: i64,
     pub(super) time: Timestamp,
-    pub(super) lease: Lease,
+    pub(super) charge: Charge,
 }
 
 impl Resolved {
@@ -56,7 +56,7 @@ impl Resolved {
     ) -> Self {
         topics.sort_unstable();
         topics.shrink_to_fit();
-        Self { lease: cx.memory.take(Self::size(&topics)), topics, version, time }
+        Self { charge: cx.memory.take(Self::size(&topics)), topics, version, time }
     }
 
     /// An estimate of the memory of the topics: here, in the group's index, and in the record.

@@ -100,10 +100,10 @@ impl Consumer {
                     assignor: value.server_assignor,
                     legacy: value.classic_member_metadata.and_then(read_legacy),
                 };
-                let lease = cx.memory.take(profile.size(&self.id, &id));
+                let charge = cx.memory.take(profile.size(&self.id, &id));
                 let member = self.members.entry(id).or_default();
                 member.profile = profile;
-                member.lease = Some(lease);
+                member.charge = Some(charge);
             }
             Stored::Target(id, Some(value)) => {
                 let topics = value.topic_partitions.iter();

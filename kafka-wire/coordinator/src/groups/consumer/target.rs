@@ -44,7 +44,7 @@ impl Consumer {
         self.target_epoch = self.epoch;
         self.target_time = cx.now;
         self.store_target_epoch(cx);
-        self.lease_assignments(cx);
+        self.charge_assignments(cx);
         info!(
             group = self.id.as_str(),
             epoch = self.epoch,
@@ -53,9 +53,9 @@ impl Consumer {
         );
     }
 
-    pub(super) fn lease_assignments(&mut self, cx: &Context) {
+    pub(super) fn charge_assignments(&mut self, cx: &Context) {
         let count: usize = self.members.values().map(|member| member.target().len()).sum();
-        self.lease = Some(cx.memory.take(count.max(self.owned.len()) * PARTITION));
+        self.charge = Some(cx.memory.take(count.max(self.owned.len()) * PARTITION));
     }
 
     fn spec<'a>(&'a self, cx: &'a Context) -> GroupSpec<'a> {

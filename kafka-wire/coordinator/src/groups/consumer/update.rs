@@ -94,7 +94,7 @@ impl Consumer {
         old: Option<&Member>,
         profile: &Profile,
     ) -> Result<(), ErrorCode> {
-        cx.memory.check(profile.size(&self.id, id), old.and_then(|old| old.lease.as_ref()))?;
+        cx.memory.check(profile.size(&self.id, id), old.and_then(|old| old.charge.as_ref()))?;
         if old.is_some_and(|old| old.profile.subscription == profile.subscription) {
             return Ok(());
         }
@@ -145,7 +145,7 @@ impl Consumer {
         let mut member = known.unwrap_or_else(Member::joining);
         self.index(id, &mut profile);
         self.store_profile(cx, id, &profile);
-        member.lease = Some(cx.memory.take(profile.size(&self.id, id)));
+        member.charge = Some(cx.memory.take(profile.size(&self.id, id)));
         let old = member.profile.subscription.clone();
         let new = profile.subscription.clone();
         member.profile = profile;

@@ -31,8 +31,8 @@ impl Coordinator {
         cx.review(&id);
         let offsets = &mut group.offsets;
         offsets.records += 1;
-        let lease = cx.memory.take(size(&id, &place.0, &value.metadata));
-        let offset = Offset { value, number: offsets.records, lease };
+        let charge = cx.memory.take(size(&id, &place.0, &value.metadata));
+        let offset = Offset { value, number: offsets.records, charge };
         match producer_id {
             Some(producer_id) => {
                 offsets.pending.entry(place).or_default().insert(producer_id, offset)

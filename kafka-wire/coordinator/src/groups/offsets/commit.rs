@@ -231,7 +231,7 @@ impl Coordinator {
             None => group.offsets.committed.get(&place),
         });
         let room =
-            self.cx.memory.check(size(id, &place.0, &value.metadata), old.map(|old| &old.lease));
+            self.cx.memory.check(size(id, &place.0, &value.metadata), old.map(|old| &old.charge));
         room.or(Err(ErrorCode::INVALID_COMMIT_OFFSET_SIZE))?;
 
         let expires = value.expire_timestamp != -1;

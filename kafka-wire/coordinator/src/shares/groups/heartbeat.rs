@@ -13,7 +13,7 @@ use crate::events::info;
 use crate::groups::Topic;
 use crate::shares::assignor::{Assignment, assign};
 use crate::shares::settings::ShareSettings;
-use crate::usage::Lease;
+use crate::usage::Charge;
 use crate::{Record, Timestamp};
 
 /// The member epochs of a request that joins and of one that leaves.
@@ -121,7 +121,7 @@ impl ShareGroups {
         }
 
         let for_group = if group.is_some() { 0 } else { group_size(&request.group_id) };
-        let held = member.and_then(|member| member.lease.as_ref()).map_or(0, Lease::bytes);
+        let held = member.and_then(|member| member.charge.as_ref()).map_or(0, Charge::bytes);
         let size = member_size(&request.group_id, &request.member_id, &new);
         self.check_room(for_group + size.saturating_sub(held))?;
         Ok(Some(new))
