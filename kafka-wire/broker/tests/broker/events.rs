@@ -19,6 +19,7 @@ use crate::probe::{Broken, Probe};
 use crate::status::Constrained;
 use crate::support::*;
 
+mod reference;
 mod security;
 
 const BY: &str = r#"by="User:ANONYMOUS" peer=127.0.0.1:1"#;
