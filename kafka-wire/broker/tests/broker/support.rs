@@ -246,7 +246,12 @@ pub(crate) fn fetch(
     }
 }
 
+/// The first partition of the answer. A throttled fetch has none, and counts as an error that is retried.
 pub(crate) fn fetched(mut response: FetchResponse) -> PartitionData {
+    if response.responses.is_empty() && response.throttle_time_ms > 0 {
+        let error_code = ErrorCode::THROTTLING_QUOTA_EXCEEDED;
+        return PartitionData { error_code, ..Default::default() };
+    }
     response.responses.remove(0).partitions.remove(0)
 }
 

@@ -67,8 +67,9 @@ pub(super) async fn run_wide(world: Arc<World>) {
         request.min_bytes = world.one_of(&[1, 1000]);
         request.max_wait_ms = 300;
 
-        let answers = link.insist(&request, 12, |mut it| Ok(it.responses.remove(0).partitions));
-        for data in answers.await.unwrap() {
+        // The answer to a throttled fetch has no topic.
+        let topics = link.insist(&request, 12, |it| Ok(it.responses)).await.unwrap();
+        for data in topics.into_iter().flat_map(|topic| topic.partitions) {
             assert!(!data.error_code.is_error() || is_retried(data.error_code), "{data:?}");
             if !data.error_code.is_error() {
                 let number = usize::try_from(data.partition_index).unwrap();
