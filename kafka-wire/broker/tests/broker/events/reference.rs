@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 
 use kafka_broker::{Broker, MemoryStore};
-use kafka_wire::ErrorCode;
 use kafka_wire::messages::describe_configs::DescribeConfigsResource;
 use kafka_wire::messages::*;
+use kafka_wire::{ApiKey, ErrorCode};
 
 use super::lines;
 use crate::support::*;
@@ -33,7 +33,7 @@ async fn the_table_of_apis_has_those_that_are_advertised() {
     let broker = Broker::open(MemoryStore::new(), config()).await.unwrap();
     let advertised = Client::of(&broker.server()).send(&ApiVersionsRequest::default(), 0).await;
     let advertised =
-        BTreeSet::from_iter(advertised.api_keys.iter().map(|it| it.api_key.to_string()));
+        BTreeSet::from_iter(advertised.api_keys.iter().map(|it| ApiKey(it.api_key).to_string()));
 
     let section = section("APIs");
     let rows = section.lines().filter(|line| line.starts_with("| ")).skip(1);
@@ -68,6 +68,10 @@ async fn the_table_of_configs_has_those_of_the_broker_that_take_effect() {
     // Kafka does not describe the configs of its authorizer.
     configs.insert("super.users".into(), "User:admin".into());
     configs.insert("allow.everyone.if.no.acl.found".into(), "true".into());
+    // These are described without a value, and take only certain ones.
+    let selector = "org.apache.kafka.common.replica.RackAwareReplicaSelector";
+    configs.insert("replica.selector.class".into(), selector.into());
+    configs.insert("max.connections.per.ip.overrides".into(), "127.0.0.1:5".into());
 
     let mut in_effect = BTreeSet::new();
     for (name, value) in configs {

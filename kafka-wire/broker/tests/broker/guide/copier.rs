@@ -9,7 +9,9 @@ const GROUP: &str = "copier";
 /// Sends on the committed records of all compacted topics, also of those that come later. After an
 /// error, call it again.
 pub async fn copy_all(broker: Broker, sink: Sender<Record>) -> Result<(), Error> {
-    let (mut topics, mut started, mut tasks) = (Vec::new(), HashSet::new(), JoinSet::new());
+    let mut topics = Vec::new();
+    let mut started = HashSet::new();
+    let mut tasks = JoinSet::new();
     loop {
         tokio::select! {
             changed = broker.topics_changed(&topics) => topics = changed?,

@@ -52,7 +52,8 @@ impl TransactionHost for Host {
 
         // A marker that the partition refuses is outdated, and counts as written.
         let mut partition = self.0.orders.lock().unwrap();
-        let (offset, now) = (partition.end, self.now());
+        let offset = partition.end;
+        let now = self.now();
         if partition.producers.check_marker(marker, offset, now).is_ok() {
             partition.bytes.extend(marker.to_batch(offset, 0, now).unwrap());
             partition.end = offset + 1;
@@ -92,7 +93,8 @@ impl Node {
         // Only the batch that opens the transaction in this partition waits for the coordinator.
         if verification.is_some() {
             let producer = Producer { id: batch.producer_id(), epoch: batch.producer_epoch() };
-            let (topic, partition) = ("orders", 0);
+            let topic = "orders";
+            let partition = 0;
             let write =
                 transactions::Write { transactional_id, producer, topic, partition, protocol };
             let verdict = self.transactions.verify(&[write]).await.remove(0);
@@ -216,7 +218,8 @@ async fn records_and_offsets_count_when_their_transaction_commits() {
         ..Default::default()
     };
     let producer = client.send_at(&init, 4).await.unwrap();
-    let (producer_id, producer_epoch) = (producer.producer_id, producer.producer_epoch);
+    let producer_id = producer.producer_id;
+    let producer_epoch = producer.producer_epoch;
 
     // In the first protocol, the producer must add the partition itself.
     let batch = || batch(producer_id, producer_epoch);
