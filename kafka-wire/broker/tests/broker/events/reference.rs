@@ -17,10 +17,11 @@ const GROUP: (i8, &str) = (32, "billing");
 
 /// The table describes these configs of a broker in words: the defaults of topics and groups, and the
 /// settings of the coordinators.
-const IN_WORDS: [&str; 8] = [
+const IN_WORDS: [&str; 9] = [
     "compression.type",
     "group.*",
     "log.*",
+    "max.decompressed.message.bytes",
     "message.max.bytes",
     "min.insync.replicas",
     "offset*",
