@@ -1,7 +1,8 @@
 //! Throttles clients that exceed their quotas on bytes (KIP-13, KIP-55).
 //!
 //! A meter fills with a client's bytes, and drains at its quota's rate. As in Kafka, a client may be
-//! ahead by all but one of the `quota.window.num` windows. Beyond that, it waits until it is not.
+//! ahead by all but one of the `quota.window.num` windows: that is the meter's capacity. What a meter
+//! holds beyond it is a debt, which its clients wait off.
 
 use std::collections::HashMap;
 use std::hash::{BuildHasher, RandomState};
@@ -63,6 +64,8 @@ struct Table {
 struct Meter {
     bytes: f64,
     charged_at: Timestamp,
+    /// When the meter has run out, at the rate of its last charge.
+    empty_at: Timestamp,
 }
 
 /// The quota of one request.
@@ -71,10 +74,8 @@ pub(crate) struct Quota<'a> {
     meter: u64,
     clock: Arc<Clock>,
     bytes_per_second: f64,
-    /// How far a client may be ahead.
-    lead: Duration,
-    /// How long a meter lasts after its last charge.
-    lifetime: Duration,
+    /// By how many bytes a client may be ahead.
+    capacity: f64,
 }
 
 impl Meters {
@@ -96,57 +97,102 @@ impl Meters {
         let user = (of_user != Naming::Absent).then_some(user);
         let client = (of_client != Naming::Absent).then_some(client);
         let window = Duration::from_secs(state.configs.number("quota.window.size.seconds"));
-        let lifetime = window.saturating_mul(state.configs.number("quota.window.num"));
+        let windows = window.saturating_mul(state.configs.number("quota.window.num"));
         Some(Quota {
             meters: self,
             meter: self.hasher.hash_one((state.nodes.of(context), key, user, client)),
             clock: Arc::clone(&state.storage.clock),
             bytes_per_second,
-            lead: lifetime.saturating_sub(window),
-            lifetime,
+            capacity: bytes_per_second * windows.saturating_sub(window).as_secs_f64(),
         })
     }
 }
 
 impl Quota<'_> {
-    /// The most bytes for a fetch, so that it does not earn its client a long wait.
-    ///
-    /// # Errors
-    /// The milliseconds that the client has not waited yet.
-    #[allow(clippy::cast_possible_truncation, reason = "the cast saturates")]
-    pub(crate) fn allowance(&self) -> Result<i32, i32> {
-        match self.wait_for(self.level(&self.meters.table.lock(), self.clock.steady())) {
-            0 => Ok(((self.bytes_per_second * self.lead.as_secs_f64()) as i32).max(1)),
-            left => Err(left),
-        }
+    /// Counts a Produce request, and returns how many milliseconds the client must then wait.
+    pub(crate) fn charge_produce(&self, bytes: usize) -> i32 {
+        let level = self.add(&mut self.meters.table.lock(), amount(bytes));
+        self.wait_for_room(level, 0.0)
     }
 
-    /// Counts a request or a response, and returns how many milliseconds the client must then wait.
-    pub(crate) fn charge(&self, bytes: usize) -> i32 {
+    /// The most bytes of records for a Fetch: those that an empty meter has room for.
+    pub(crate) fn fetch_limit(&self) -> i32 {
+        self.room(0.0)
+    }
+
+    /// Counts the response to a Fetch, if the meter has room for it.
+    ///
+    /// # Errors
+    /// The milliseconds until it has. The response must be withheld: its debt would stall all
+    /// readers that share the meter.
+    pub(crate) fn charge_fetch(&self, bytes: usize) -> Result<(), i32> {
         let mut table = self.meters.table.lock();
+        if let wait @ 1.. = self.wait_for_room(self.level(&table), amount(bytes)) {
+            return Err(wait);
+        }
+        self.add(&mut table, amount(bytes));
+        Ok(())
+    }
+
+    /// The most bytes of records for a ShareFetch: those that the meter has room for now, because
+    /// acquired records cannot be withheld.
+    pub(crate) fn share_fetch_limit(&self) -> i32 {
+        self.room(self.level(&self.meters.table.lock()))
+    }
+
+    /// Counts the response to a ShareFetch, and returns the milliseconds until there is room for
+    /// another of its size. A member that came back sooner would keep the meter in debt.
+    pub(crate) fn charge_share_fetch(&self, bytes: usize) -> i32 {
+        let level = self.add(&mut self.meters.table.lock(), amount(bytes));
+        self.wait_for_room(level, amount(bytes))
+    }
+
+    /// Returns the new level.
+    fn add(&self, table: &mut Table, bytes: f64) -> f64 {
         let now = self.clock.steady();
         if now >= table.next_purge {
-            table.meters.retain(|_, meter| duration(now - meter.charged_at) <= self.lifetime);
+            table.meters.retain(|_, meter| now <= meter.empty_at);
             table.next_purge = now.saturating_add(PURGE_INTERVAL);
         }
 
-        let bytes = self.level(&table, now) + f64::from(u32::try_from(bytes).unwrap_or(u32::MAX));
-        table.meters.insert(self.meter, Meter { bytes, charged_at: now });
-        self.wait_for(bytes)
+        let bytes = self.level(table) + bytes;
+        let empty_at = now.saturating_add(self.time_to_drain(bytes).into());
+        table.meters.insert(self.meter, Meter { bytes, charged_at: now, empty_at });
+        bytes
     }
 
-    fn level(&self, table: &Table, now: Timestamp) -> f64 {
-        let Some(meter) = table.meters.get(&self.meter) else { return 0.0 };
-        let age = duration(now - meter.charged_at);
-        let left = meter.bytes - self.bytes_per_second * age.as_secs_f64();
-        if age > self.lifetime { 0.0 } else { left.max(0.0) }
+    fn level(&self, table: &Table) -> f64 {
+        let now = self.clock.steady();
+        let meter = table.meters.get(&self.meter).filter(|meter| now <= meter.empty_at);
+        meter.map_or(0.0, |meter| {
+            let drained = self.bytes_per_second * duration(now - meter.charged_at).as_secs_f64();
+            (meter.bytes - drained).max(0.0)
+        })
     }
 
-    fn wait_for(&self, bytes: f64) -> i32 {
-        let time = Duration::try_from_secs_f64(bytes / self.bytes_per_second);
-        let wait = time.unwrap_or(Duration::MAX).saturating_sub(self.lead);
-        wait.as_millis().try_into().unwrap_or(i32::MAX)
+    /// A meter that is not in debt has room for a byte, and so for a first batch of any size.
+    #[allow(clippy::cast_possible_truncation, reason = "the cast saturates")]
+    fn room(&self, level: f64) -> i32 {
+        match self.wait_for_room(level, 0.0) {
+            0 => ((self.capacity - level) as i32).max(1),
+            _ => 0,
+        }
     }
+
+    /// More bytes than the capacity wait for an empty meter.
+    fn wait_for_room(&self, level: f64, bytes: f64) -> i32 {
+        self.time_to_drain(level + bytes.min(self.capacity) - self.capacity)
+    }
+
+    /// In whole milliseconds.
+    #[allow(clippy::cast_possible_truncation, reason = "the cast saturates")]
+    fn time_to_drain(&self, bytes: f64) -> i32 {
+        (bytes.max(0.0) * 1000.0 / self.bytes_per_second) as i32
+    }
+}
+
+fn amount(bytes: usize) -> f64 {
+    u32::try_from(bytes).unwrap_or(u32::MAX).into()
 }
 
 fn entity(parts: [(&str, Naming, &str); 2]) -> Entity {

@@ -13,7 +13,7 @@ use tokio::time::{Instant, sleep_until, timeout_at};
 use super::room::AnswerRoom;
 use super::{READ_COMMITTED, for_version};
 use crate::access::authorizer::{Operation, Target};
-use crate::access::quotas::{CONSUMED, Quota};
+use crate::access::quotas::CONSUMED;
 use crate::broker::Broker;
 use crate::log::{AppendedBytes, PATIENCE, PartitionLog};
 use crate::metadata::state::State;
@@ -50,27 +50,18 @@ impl Handle<FetchRequest> for Broker {
         request.max_bytes = request.max_bytes.min(self.storage().limits.max_fetch_bytes);
         let is_replica = request.replica_id.max(request.replica_state.replica_id) >= 0;
         let quota = self.0.meters.quota(&self.state(), context, CONSUMED).filter(|_| !is_replica);
-        match quota.as_ref().map(Quota::allowance) {
-            Some(Err(throttle_time_ms)) => {
-                return Ok(throttled(FetchResponse { throttle_time_ms, ..Default::default() }));
-            }
-            Some(Ok(bytes)) => request.max_bytes = request.max_bytes.min(bytes),
-            None => {}
+        if let Some(quota) = &quota {
+            request.max_bytes = request.max_bytes.min(quota.fetch_limit());
         }
 
-        let (mut response, bytes, room) = wait_for_records(self, &mut request, context).await;
-        if let Some(quota) = quota {
-            response.throttle_time_ms =
-                quota.charge(response.encoded_len(context.version()).unwrap_or(0));
+        let (response, bytes, room) = wait_for_records(self, &mut request, context).await;
+        let size = || response.encoded_len(context.version()).unwrap_or(0);
+        if let Some(Err(throttle_time_ms)) = quota.map(|quota| quota.charge_fetch(size())) {
+            let withheld = FetchResponse { throttle_time_ms, ..Default::default() };
+            return Ok(Answer::now(withheld).throttled(duration(throttle_time_ms)));
         }
-        Ok(room.keep_for(throttled(response), bytes))
+        Ok(room.keep_for(Answer::now(response), bytes))
     }
-}
-
-/// Pauses the connection for the time that the response tells.
-fn throttled(response: FetchResponse) -> Answer<FetchResponse> {
-    let pause = duration(response.throttle_time_ms);
-    Answer::now(response).throttled(pause)
 }
 
 /// Waits until there are as many bytes as the client wants, or until its time is up. Returns the

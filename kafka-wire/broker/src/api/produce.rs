@@ -81,7 +81,7 @@ impl Handle<ProduceRequest> for Broker {
         self.answer_under_lease(context);
         let quota = self.0.meters.quota(&self.state(), context, PRODUCED);
         let size = || request.encoded_len(context.version()).unwrap_or(0);
-        let throttle_time_ms = quota.map_or(0, |quota| quota.charge(size()));
+        let throttle_time_ms = quota.map_or(0, |quota| quota.charge_produce(size()));
 
         let is_transactional = authorize_transaction(self, &request, context)?;
         if !matches!(&request.topic_data[..], [only] if only.partition_data.len() == 1) {

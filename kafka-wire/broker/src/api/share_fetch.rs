@@ -93,7 +93,7 @@ async fn fetch(
     // A member that is over its quota can still acknowledge.
     let quota = broker.0.meters.quota(&broker.state(), context, CONSUMED);
     if let Some(quota) = &quota {
-        request.max_bytes = request.max_bytes.min(quota.allowance().unwrap_or(0));
+        request.max_bytes = request.max_bytes.min(quota.share_fetch_limit());
     }
     request.max_bytes = request.max_bytes.min(broker.storage().limits.max_fetch_bytes);
     let mut room = AnswerRoom::default();
@@ -117,7 +117,7 @@ async fn fetch(
     };
     if let Some(quota) = quota {
         response.throttle_time_ms =
-            quota.charge(response.encoded_len(context.version()).unwrap_or(0));
+            quota.charge_share_fetch(response.encoded_len(context.version()).unwrap_or(0));
     }
     Ok((response, room))
 }
