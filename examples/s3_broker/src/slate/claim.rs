@@ -1,7 +1,8 @@
 //! Who owns the database. SlateDB lets the last opener win, but a lower epoch must lose.
 //!
 //! Each opener first puts the next object in `slatedb/claims/`, with its epoch. Claims are never
-//! deleted, because an earlier owner may wake up at any time.
+//! deleted, because an earlier owner may wake up at any time. To renew its lease, the owner gets its
+//! own claim and looks for the next one.
 
 use futures_util::TryStreamExt;
 use futures_util::future::try_join;

@@ -3,7 +3,7 @@
 //!
 //! Replacements are stored in the order of their offsets, so a key's older records are gone before its
 //! tombstone can go. Each step outlasts a few failures of the store. After a crash, the next pass
-//! rewrites the same part again.
+//! rewrites the same part again, and until then `retention.bytes` does not count that part.
 
 use std::ops::Range;
 use std::sync::Arc;

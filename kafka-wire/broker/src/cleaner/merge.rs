@@ -9,7 +9,8 @@ use crate::log::storage::Tuning;
 use crate::log::{Replacement, Sizes};
 use crate::store::Block;
 
-/// The most bytes of a joined block.
+/// The most bytes of a joined block. A block must hold a batch, so each can keep an empty one that
+/// Kafka would remove.
 const MAX_BLOCK: usize = 256 << 10;
 /// The most bytes that one replacement removes or stores, unless a single block is larger.
 const MAX_REPLACEMENT: usize = 4 << 20;
