@@ -41,7 +41,7 @@ pub(crate) struct Parts {
     pub(crate) housekeeping: Arc<Housekeeping>,
     pub(crate) cleaner: Arc<Cleaner>,
     pub(crate) work: Work,
-    pub(crate) validator: Option<Calls>,
+    pub(crate) validator: Option<Arc<Calls>>,
     /// Counts the connections and the memory of all servers of this broker.
     pub(crate) gate: Gate,
     pub(crate) meters: Meters,

@@ -28,7 +28,7 @@ pub struct Limits {
     /// room until its own timeout.
     pub max_waiting_bytes_per_log: usize,
     /// The same for all logs together: 256 MiB. As many decompressed bytes may wait for a
-    /// [`Validator`](crate::Validator).
+    /// [`Validator`](crate::Validator), and a quarter more for the topics on which it hangs.
     pub max_waiting_bytes: usize,
     /// The memory for the blocks that were last written or read, of all logs together: 64 MiB. A read
     /// that a fetch has given up ends there, so a slow store needs room for some.
@@ -39,6 +39,9 @@ pub struct Limits {
     pub store_timeout: Duration,
     /// How long a start repeats a step in which the store fails: 60 seconds.
     pub start_timeout: Duration,
+    /// How long a call of the [`Validator`](crate::Validator) may take: 10 seconds. After a longer one,
+    /// the topic's batches are refused until the validator answers again.
+    pub validator_timeout: Duration,
     /// `fetch.max.bytes`.
     pub(crate) max_fetch_bytes: i32,
 }
@@ -61,6 +64,7 @@ impl Default for Limits {
             max_store_reads: 64,
             store_timeout: Duration::from_secs(30),
             start_timeout: Duration::from_secs(60),
+            validator_timeout: Duration::from_secs(10),
             max_fetch_bytes: i32::MAX,
         }
     }

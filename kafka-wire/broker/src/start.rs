@@ -195,8 +195,7 @@ impl Broker {
         let cleaner = Arc::new(Cleaner::new(&metadata, config.testing.cleaning));
         let work = Work::new();
         let memory = config.testing.memory.clone();
-        let max_bytes = config.limits.max_waiting_bytes;
-        let validator = config.validator.clone().map(|it| Calls::new(it, max_bytes));
+        let validator = config.validator.clone().map(|it| Calls::new(it, &config.limits));
         let broker = Self(Arc::new(Parts {
             running,
             metadata,

@@ -1,6 +1,6 @@
 //! What a broker tells its host about itself, from memory.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
@@ -27,6 +27,10 @@ pub struct Status {
     /// `internal_compaction` for the internal topics. It is zero until the round is late by three
     /// intervals, because the last one has not ended. The store may grow meanwhile.
     pub overdue: BTreeMap<&'static str, Duration>,
+    /// The topics whose batches are refused, because a call of the validator has exceeded
+    /// [`validator_timeout`](crate::Limits::validator_timeout). A topic leaves this set when the
+    /// validator answers again, or a minute after the last such call.
+    pub validator_hangs: BTreeSet<KafkaString>,
     /// The requests that the servers from [`Broker::server`] have ended, for each API that was used.
     pub apis: BTreeMap<ApiKey, ApiStatus>,
     /// The bytes of those requests.
@@ -106,6 +110,7 @@ impl Broker {
             has_lease: self.has_lease(),
             failing_logs: storage.monitor.failing_logs(),
             overdue: self.0.cleaner.overdue(),
+            validator_hangs: self.0.validator.iter().flat_map(|it| it.hung_topics()).collect(),
             apis: self.apis(),
             bytes_in: meter.bytes_in.load(Relaxed),
             bytes_out: meter.bytes_out.load(Relaxed),

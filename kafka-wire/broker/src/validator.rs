@@ -10,6 +10,7 @@ use kafka_wire::{ErrorCode, KafkaString};
 use crate::metadata::info::TopicInfo;
 
 pub(crate) mod calls;
+mod hangs;
 
 /// The most records that an error names, and the most characters of each text in it.
 const MOST_RECORDS: usize = 1000;
@@ -39,9 +40,12 @@ const LONGEST_TEXT: usize = 1000;
 ///
 /// # Waiting
 /// The batches of one request are checked concurrently, and the connection's next request waits for
-/// them. After half of the request's timeout, the broker drops a call and tells the producer to retry.
-/// It also does so while the records in unfinished calls exceed
-/// [`max_waiting_bytes`](crate::Limits::max_waiting_bytes).
+/// them. After half of the request's timeout, the broker tells the producer to retry. It also does so
+/// while the records in unfinished calls exceed [`max_waiting_bytes`](crate::Limits::max_waiting_bytes).
+///
+/// The broker drops a call after [`validator_timeout`](crate::Limits::validator_timeout). From then on,
+/// no connection waits for that topic, whose producers are told at once to retry. One of its batches at
+/// a time still gets a call, until such a call ends in time.
 ///
 /// If a call panics, its batch fails with `UNKNOWN_SERVER_ERROR`, and the broker goes on.
 pub trait Validator: Send + Sync + 'static {

@@ -61,7 +61,7 @@ impl Subscriber for Lines {
 }
 
 /// The lines since the last call. The first call starts to listen.
-fn lines() -> Vec<String> {
+pub(crate) fn lines() -> Vec<String> {
     static LISTEN: Once = Once::new();
     LISTEN.call_once(|| tracing::subscriber::set_global_default(Lines).unwrap());
     let lines = LINES.replace(Some(Vec::new())).unwrap_or_default();
@@ -71,7 +71,7 @@ fn lines() -> Vec<String> {
 
 /// Checks the lines since the last call. In a pattern, `…` stands for any text.
 #[track_caller]
-fn assert_logged(patterns: &[&str]) {
+pub(crate) fn assert_logged(patterns: &[&str]) {
     let matches = |(line, pattern): (&String, &&str)| {
         let mut parts = pattern.split('…');
         let rest = line.strip_prefix(parts.next().unwrap());

@@ -1,6 +1,7 @@
 //! What producers see of the host's validator.
 
 use std::future::pending;
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -15,6 +16,7 @@ use kafka_wire::records::{BatchOptions, Compression, RecordBatchBuilder, RecordH
 use kafka_wire::server::Context;
 use tokio::time::{Instant, sleep};
 
+use crate::events::{assert_logged, lines};
 use crate::support::*;
 
 const FIRST: (&str, i32) = ("orders", 0);
@@ -363,4 +365,122 @@ async fn an_error_is_cut_to_what_clients_can_read() {
     assert_eq!(answers[0].error_message.as_deref(), Some(&*longest));
     assert_eq!(record_errors(&answers[0]), [(0, "first"), (1, &*longest)]);
     assert_eq!(answers[1].record_errors.len(), 1000);
+}
+
+/// Looks each batch of `orders` up, unless its first value is `cached`.
+#[derive(Clone, Default)]
+struct Registry {
+    is_up: Arc<AtomicBool>,
+    lookups: Arc<AtomicUsize>,
+}
+
+impl Validator for Registry {
+    async fn validate(&self, batch: &ProducedBatch, _: &Context) -> Result<(), BatchError> {
+        let is_cached = batch.records().next().unwrap().value == Some(b"cached");
+        if batch.topic().name == "orders" && !is_cached {
+            self.lookups.fetch_add(1, Relaxed);
+            sleep(if self.is_up.load(Relaxed) { SECOND / 100 } else { HOUR }).await;
+        }
+        Ok(())
+    }
+}
+
+/// A broker with the further topic `free`, whose registry hangs.
+async fn with_registry(limits: Limits) -> (Broker, Client, Registry) {
+    let registry = Registry::default();
+    let config = config().with_limits(limits).with_validator(registry.clone());
+    let broker = with_orders(MemoryStore::new(), config).await;
+    broker.create_topic("free", 1, &[]).await.unwrap();
+    let client = Client::of(&broker.server());
+    (broker, client, registry)
+}
+
+/// The answer to a request with the clients' default timeout, and how long it has taken.
+async fn timed(client: &mut Client, partition: (&str, i32), value: &str) -> (E, Duration) {
+    let began = Instant::now();
+    let request = ProduceRequest { timeout_ms: 30_000, ..plain(partition, &[value]) };
+    (client.produce(&request).await.error_code, began.elapsed())
+}
+
+const AT_ONCE: (E, Duration) = (E::NOT_ENOUGH_REPLICAS, Duration::ZERO);
+
+#[tokio::test(start_paused = true)]
+async fn a_validator_that_hangs_holds_a_connection_once_and_harms_only_its_topic() {
+    // A probe's records would fill this.
+    let mut limits = Limits::default();
+    limits.max_waiting_bytes = 1000;
+    let (broker, mut client, registry) = with_registry(limits).await;
+    lines();
+    assert_eq!(timed(&mut client, FIRST, "a").await, (E::NOT_ENOUGH_REPLICAS, 10 * SECOND));
+
+    for _ in 0..100 {
+        assert_eq!(timed(&mut client, OTHER, "a").await, AT_ONCE);
+        assert_eq!(timed(&mut client, ("free", 0), "a").await, (E::NONE, Duration::ZERO));
+        assert_eq!(Vec::from_iter(broker.status().validator_hangs), ["orders"]);
+        sleep(SECOND * 9 / 10).await;
+    }
+    assert_eq!(registry.lookups.load(Relaxed), 1 + 9, "one call at a time");
+
+    registry.is_up.store(true, Relaxed);
+    let began = Instant::now();
+    while timed(&mut client, FIRST, "b").await == AT_ONCE {
+        assert!(began.elapsed() < 13 * SECOND);
+        sleep(SECOND / 10).await;
+    }
+    assert_eq!([stored(&broker, FIRST).await, stored(&broker, OTHER).await], [vec!["b"], vec![]]);
+    assert!(broker.status().validator_hangs.is_empty());
+    assert_logged(&[
+        r#"WARN the validator hangs, so the topic's batches are refused topic="orders" timeout=10s"#,
+        r#"INFO the validator answers again topic="orders""#,
+    ]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_answer_from_the_validators_cache_does_not_end_a_hang() {
+    let (_broker, mut client, _) = with_registry(Limits::default()).await;
+    timed(&mut client, FIRST, "a").await;
+    for _ in 0..50 {
+        assert_eq!(timed(&mut client, OTHER, "cached").await.1, Duration::ZERO);
+        assert_eq!(timed(&mut client, FIRST, "a").await, AT_ONCE);
+        sleep(SECOND * 9 / 10).await;
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn only_the_hosts_timeout_makes_a_hang_which_lapses_without_producers() {
+    let mut limits = Limits::default();
+    limits.validator_timeout = 3 * SECOND;
+    let (broker, mut client, _) = start(config().with_limits(limits)).await;
+    let hasty = |value| ProduceRequest { timeout_ms: 1000, ..plain(FIRST, &[value]) };
+
+    assert_eq!(client.produce(&hasty("slow")).await.error_code, E::NOT_ENOUGH_REPLICAS);
+    assert_eq!(timed(&mut client, FIRST, "slow").await, (E::NONE, SECOND));
+
+    assert_eq!(client.produce(&hasty("hangs once")).await.error_code, E::NOT_ENOUGH_REPLICAS);
+    for (pause, hangs) in [(2, 0), (1, 1), (59, 1), (1, 0)] {
+        sleep(pause * SECOND).await;
+        assert_eq!(broker.status().validator_hangs.len(), hangs);
+    }
+    assert_eq!(timed(&mut client, FIRST, "slow").await, (E::NONE, SECOND));
+}
+
+#[tokio::test(start_paused = true)]
+async fn no_batch_overtakes_one_that_is_refused_during_a_hang() {
+    let (broker, mut client, registry) = with_registry(Limits::default()).await;
+    timed(&mut client, FIRST, "a").await;
+    registry.is_up.store(true, Relaxed);
+    sleep(5 * SECOND).await;
+
+    // The first producer's batch becomes the probe, and the second's gets no call.
+    let writers = [7, 8].map(|id| Writer { id, epoch: 0, sequence: 0 });
+    for writer in writers {
+        assert_eq!(pipeline(&mut client, writer, None, 12, &["a"]).await, [E::NOT_ENOUGH_REPLICAS]);
+    }
+    sleep(SECOND).await;
+    for writer in writers {
+        let early = pipeline(&mut client, Writer { sequence: 1, ..writer }, None, 12, &["b"]).await;
+        assert_eq!(early, [E::OUT_OF_ORDER_SEQUENCE_NUMBER]);
+        assert_eq!(pipeline(&mut client, writer, None, 12, &["a", "b"]).await, [E::NONE; 2]);
+    }
+    assert_eq!(stored(&broker, FIRST).await, ["a", "b", "a", "b"]);
 }
