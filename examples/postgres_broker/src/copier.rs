@@ -1,13 +1,16 @@
 //! Copies the committed records of JSON topics to the table `kafka.records`.
 //!
-//! A group's offset says where to go on, so Kafka's tools show the lag. After a crash between an insert
+//! A group's position says where to go on, so Kafka's tools show the lag. After a crash between an insert
 //! and its commit, the table's primary key drops the records that come again.
+//!
+//! A backup has the table, the group and the log of one moment. But if the database goes back under a
+//! running broker, rows and a commit can get ahead of the log before the broker notices. The position's
+//! epoch then leads back to the cut, and the records that reuse those offsets replace the rows.
 
 use std::collections::HashMap;
 use std::time::Duration;
 
-use kafka_broker::kafka_wire::ErrorCode;
-use kafka_broker::{Broker, ErrorKind, Record, StoreError, TopicInfo};
+use kafka_broker::{Broker, Gap, Record, StoreError, TopicInfo};
 use tokio::time::sleep;
 use tokio_util::task::AbortOnDropHandle;
 use tracing::warn;
@@ -68,32 +71,41 @@ impl Copier {
     /// Returns when the topic is deleted.
     async fn copy(&self) -> Result<(), Failure> {
         let Self { broker, topic, partition, .. } = self;
-        let committed = broker.committed_offset(GROUP, topic, *partition).await?;
-        let mut cursor = broker.cursor(topic, *partition, committed);
+        let committed = broker.committed_position(GROUP, topic, *partition).await?;
+        let mut cursor = broker.cursor_at(topic, *partition, committed);
         loop {
             match cursor.next(CHUNK_BYTES).await {
                 Ok(Some(chunk)) => {
                     self.insert(&chunk.records).await?;
-                    broker.commit_offset(GROUP, topic, *partition, chunk.next_offset).await?;
+                    broker.commit_position(GROUP, topic, *partition, chunk.next_position).await?;
                 }
                 Ok(None) => return Ok(()),
-                Err(error)
-                    if error.kind() == ErrorKind::Refused(ErrorCode::OFFSET_OUT_OF_RANGE) =>
-                {
-                    warn!(topic = %topic.name, partition, "records were deleted before their copy");
-                    cursor = broker.cursor(topic, *partition, None);
+                Err(error) => {
+                    let (next, text) = match error.gap() {
+                        Some(Gap::Deleted(next)) => {
+                            (next, "records were deleted before their copy")
+                        }
+                        Some(Gap::Cut(next)) => {
+                            (next, "the table may have records that the log has lost")
+                        }
+                        None => return Err(error.into()),
+                    };
+                    warn!(topic = %topic.name, partition, %error, "{text}");
+                    cursor = broker.cursor_at(topic, *partition, Some(next));
                 }
-                Err(error) => return Err(error.into()),
             }
         }
     }
 
     async fn insert(&self, records: &[Record]) -> Result<(), StoreError> {
-        let sql = "INSERT INTO kafka.records
+        let sql = "INSERT INTO kafka.records AS stored
             SELECT $1, $2::text::uuid, $3, record_offset, timestamp_ms, key, value::json, other_value
             FROM unnest($4::int8[], $5::int8[], $6::bytea[], $7::text[], $8::bytea[])
                 AS given (record_offset, timestamp_ms, key, value, other_value)
-            ON CONFLICT DO NOTHING";
+            ON CONFLICT (topic_id, partition, record_offset) DO UPDATE
+                SET (timestamp_ms, key, value, other_value)
+                    = (excluded.timestamp_ms, excluded.key, excluded.value, excluded.other_value)
+                WHERE stored::text <> excluded::text";
 
         let offsets = Vec::from_iter(records.iter().map(|record| record.offset));
         let timestamps = Vec::from_iter(records.iter().map(|record| record.timestamp));

@@ -11,12 +11,13 @@ use crate::cleaner::Cleaner;
 use crate::cleaner::housekeeping::Housekeeping;
 use crate::coordinators::share_sessions::ShareSessions;
 use crate::coordinators::{GroupCoordinators, Shares, TransactionCoordinators};
+use crate::cursor::rests::Rests;
 use crate::error::{Error, ErrorKind};
 use crate::log::load_all;
 use crate::log::storage::Storage;
 use crate::metadata::Metadata;
 use crate::metadata::state::State;
-use crate::runtime::locks::Shared;
+use crate::runtime::locks::{Lock, Shared};
 use crate::runtime::work::Work;
 use crate::store::memory::MemoryStore;
 use crate::validator::calls::Calls;
@@ -42,6 +43,7 @@ pub(crate) struct Parts {
     pub(crate) cleaner: Arc<Cleaner>,
     pub(crate) work: Work,
     pub(crate) validator: Option<Arc<Calls>>,
+    pub(crate) rests: Lock<Rests>,
     /// Counts the connections and the memory of all servers of this broker.
     pub(crate) gate: Gate,
     pub(crate) meters: Meters,

@@ -1,36 +1,37 @@
 //! Follows the committed records of a partition.
 
-use std::collections::VecDeque;
 use std::fmt;
 use std::sync::Arc;
 
-use bytes::{Buf, Bytes};
-use kafka_wire::records::{Batches, ReadCommitted};
-use kafka_wire::{DecodeError, ErrorCode};
+use kafka_wire::ErrorCode;
+use kafka_wire::records::ReadCommitted;
 use tokio::task::consume_budget;
 use uuid::Uuid;
 
+use self::rests::{Rest, Ticket};
 use crate::broker::Broker;
 use crate::error::{Error, ErrorKind};
-use crate::host::Record;
-use crate::log::{AppendedBytes, PartitionLog};
+use crate::log::{AppendedBytes, LogState, PartitionLog};
 use crate::metadata::info::TopicInfo;
+use crate::position::{Gap, Position};
+use crate::record::Record;
+
+pub(crate) mod rests;
 
 /// The bounds on one read of the log. The store returns whole blocks, so a smaller read saves nothing.
 const SMALLEST_READ: usize = 256 << 10;
 const LARGEST_READ: usize = 8 << 20;
 
-/// A position in a partition, from which it returns each record once, as `read_committed` sees it.
-/// [`Broker::cursor`] creates it. Like a clone of the broker, it keeps the broker running.
+/// Returns each record of a partition once, as `read_committed` sees it.
+/// [`Broker::cursor_at`] creates it. Like a clone of the broker, it keeps the broker running.
 pub struct Cursor {
     broker: Broker,
     topic_id: Uuid,
     partition: i32,
-    /// The offset after the batches that are decoded; `None` before the first read from the start.
-    offset: Option<i64>,
-    /// The rest of the last batch that was decoded.
-    decoded: VecDeque<Record>,
-    unread: Unread,
+    /// `None` before the first read from the start.
+    position: Option<Position>,
+    /// For the rest of the last read.
+    ticket: Option<Ticket>,
 }
 
 /// What a [`Cursor`] has found.
@@ -40,30 +41,30 @@ pub struct Chunk {
     /// The records, in the order of their offsets. There are none if the cursor has passed only aborted
     /// records, the markers of transactions, or offsets that compaction has emptied.
     pub records: Vec<Record>,
-    /// Where to go on after these records. Commit this offset, or store it together with them.
+    /// The offset of `next_position`.
     pub next_offset: i64,
-}
-
-/// The batches of the last read that are not decoded yet.
-#[derive(Default)]
-struct Unread {
-    batches: Bytes,
-    filter: ReadCommitted,
+    /// Where to go on after these records. Store it together with them, or commit it afterwards.
+    pub next_position: Position,
 }
 
 impl Broker {
-    /// A cursor at `offset` in a partition, or with `None` at its oldest record. It belongs to the topic
-    /// with this id, and never reads a later topic with the same name.
+    /// A cursor at `position` in a partition, or with `None` at its oldest record. It belongs to the
+    /// topic with this id, and never reads a later topic with the same name.
+    #[must_use]
+    pub fn cursor_at(
+        &self,
+        topic: &TopicInfo,
+        partition: i32,
+        position: Option<Position>,
+    ) -> Cursor {
+        Cursor { broker: self.clone(), topic_id: topic.id, partition, position, ticket: None }
+    }
+
+    /// Same as [`cursor_at`](Self::cursor_at), from an offset alone. If a restore has cut the log before
+    /// that offset, and the log has grown past it again, this cursor skips records without an error.
     #[must_use]
     pub fn cursor(&self, topic: &TopicInfo, partition: i32, offset: Option<i64>) -> Cursor {
-        Cursor {
-            broker: self.clone(),
-            topic_id: topic.id,
-            partition,
-            offset,
-            decoded: VecDeque::new(),
-            unread: Unread::default(),
-        }
+        self.cursor_at(topic, partition, offset.map(Position::without_epoch))
     }
 }
 
@@ -72,31 +73,29 @@ impl Cursor {
     /// deleted. It also waits while the store fails or the broker has no lease.
     ///
     /// The keys, values and headers have at most `max_bytes` after decompression, unless the first record
-    /// alone is larger. For the next call, the cursor keeps the rest of one read and of one decoded batch.
+    /// alone is larger. The broker keeps the rest of the read for the next call, within
+    /// [`max_cached_bytes`](crate::Limits::max_cached_bytes) for all cursors together.
     ///
     /// This is cancel safe: if you drop the future, the cursor has not moved.
     ///
     /// # Errors
-    /// `Refused(OFFSET_OUT_OF_RANGE)` if the offset is after the partition's end, or if retention or a
-    /// client has deleted its record; a new cursor at `None` skips that gap. Also if the topic lacks the
-    /// partition, if a block is damaged, or if the broker has stopped.
+    /// `Refused(OFFSET_OUT_OF_RANGE)` if the log no longer has the cursor's position; [`Error::gap`] tells
+    /// why, and where to go on. Also if the topic lacks the partition, if a block is damaged, or if the
+    /// broker has stopped.
     pub async fn next(&mut self, max_bytes: usize) -> Result<Option<Chunk>, Error> {
         // A store in memory never waits, and other tasks need a turn.
         consume_budget().await;
         let storage = Arc::clone(self.broker.storage());
-        let found = storage.until_served(|| self.broker.under_lease(self.find(max_bytes))).await;
-        let (log, read) = match found {
+        let kept = self.take_rest();
+        let find = || self.broker.under_lease(self.find(kept.is_none(), max_bytes));
+        let (log, read) = match storage.until_served(find).await {
             Ok(found) => found,
             Err(error) if error.kind() == ErrorKind::Refused(ErrorCode::UNKNOWN_TOPIC_ID) => {
                 return Ok(None);
             }
             Err(error) => return Err(error),
         };
-
-        if let Some((offset, unread)) = read {
-            (self.offset, self.unread) = (Some(offset), unread);
-        }
-        self.take(&log, max_bytes).map(Some)
+        read.or(kept).map(|rest| self.take(&log, rest, max_bytes)).transpose()
     }
 
     fn log(&self) -> Result<Arc<PartitionLog>, ErrorCode> {
@@ -105,91 +104,73 @@ impl Cursor {
         Ok(Arc::clone(partition.log(&state.storage)))
     }
 
-    /// Returns the log, and the next batches with their offset unless the cursor still has some.
+    fn take_rest(&mut self) -> Option<Rest> {
+        let ticket = self.ticket.take()?;
+        self.broker.0.rests.lock().take(ticket)
+    }
+
+    /// Returns the log, and the next batches if it `reads`.
     async fn find(
         &self,
+        reads: bool,
         max_bytes: usize,
-    ) -> Result<(Arc<PartitionLog>, Option<(i64, Unread)>), Error> {
+    ) -> Result<(Arc<PartitionLog>, Option<Rest>), Error> {
         loop {
             let log = self.log()?;
-            if !self.decoded.is_empty() || !self.unread.batches.is_empty() {
+            if !reads {
                 return Ok((log, None));
             }
 
             let start = log.state().start.offset;
-            match read_or_wait(&log, self.offset.unwrap_or(start), max_bytes).await {
+            let position = self.position.unwrap_or(Position::without_epoch(start));
+            match read_or_wait(&log, position, max_bytes).await {
                 Ok(None) => {}
                 Ok(read) => return Ok((log, read)),
                 // The topic or the oldest record has gone meanwhile.
                 Err(_) if log.is_closed() => drop(self.log()?),
-                Err(_) if self.offset.is_none() && log.state().start.offset > start => {}
+                Err(_) if log.state().start.offset > start => {}
                 Err(error) => return Err(error),
             }
         }
     }
 
-    fn take(&mut self, log: &PartitionLog, max_bytes: usize) -> Result<Chunk, Error> {
-        let mut records = Vec::new();
-        let mut bytes = 0;
-        let first = self.position();
-        loop {
-            if let Some(record) = self.decoded.front() {
-                bytes += size(record);
-                if bytes > max_bytes && !records.is_empty() {
-                    break;
-                }
-                records.extend(self.decoded.pop_front());
-            } else if self.unread.batches.is_empty() {
-                break;
-            } else if let Err(error) = self.decode_batch(log) {
-                // What lies before the batch is returned first. The next call fails again.
-                if self.position() > first {
-                    break;
-                }
-                return Err(Error::damaged(&log.name, first, error));
-            }
-        }
-        Ok(Chunk { records, next_offset: self.position() })
-    }
+    fn take(
+        &mut self,
+        log: &PartitionLog,
+        mut rest: Rest,
+        max_bytes: usize,
+    ) -> Result<Chunk, Error> {
+        let taken = rest.take(max_bytes, &mut log.storage.limits.decompressor());
+        let records = taken.map_err(|error| Error::damaged(&log.name, rest.offset(), error))?;
 
-    /// Decodes the next batch. After an error, the cursor has not moved.
-    fn decode_batch(&mut self, log: &PartitionLog) -> Result<(), DecodeError> {
-        let offset = self.position();
-        let batches = self.unread.batches.clone();
-        let Some(batch) = Batches::new(&batches).next().transpose()? else {
-            self.unread = Unread::default();
-            return Ok(());
-        };
-
-        let mut decompressor = log.storage.limits.decompressor();
-        self.decoded =
-            Record::all_of(&batch, offset, &mut self.unread.filter, &mut decompressor)?.into();
-        self.offset = Some(batch.last_offset() + 1);
-        self.unread.batches.advance(batch.size());
-        if self.unread.batches.is_empty() {
-            // An idle cursor does not keep the memory of its last read.
-            self.unread = Unread::default();
-        }
-        Ok(())
-    }
-
-    fn position(&self) -> i64 {
-        self.decoded.front().map(|record| record.offset).or(self.offset).unwrap_or(0)
+        let next_position = position_at(&log.state(), rest.offset());
+        self.position = Some(next_position);
+        self.ticket = (!rest.is_empty()).then(|| self.broker.0.rests.lock().keep(rest));
+        Ok(Chunk { records, next_offset: next_position.offset, next_position })
     }
 }
 
-/// Reads the committed batches from `offset` on. If there are none, waits until there may be some.
+impl Drop for Cursor {
+    fn drop(&mut self) {
+        self.take_rest();
+    }
+}
+
+/// Reads the committed batches from `position` on. If there are none, waits until there may be some.
 async fn read_or_wait(
     log: &Arc<PartitionLog>,
-    offset: i64,
+    position: Position,
     max_bytes: usize,
-) -> Result<Option<(i64, Unread)>, Error> {
+) -> Result<Option<Rest>, Error> {
+    let offset = position.offset;
     log.load().await?;
     let appended = Arc::new(AppendedBytes::new(0));
     let end = {
         let mut state = log.state();
-        if state.is_closed() || !(state.start.offset..=state.end.offset).contains(&offset) {
-            return Err(ErrorCode::OFFSET_OUT_OF_RANGE.into());
+        if state.is_closed() {
+            return Err(ErrorCode::UNKNOWN_TOPIC_ID.into());
+        } else if let Some(gap) = gap(&state, position) {
+            return Err(Error::of_gap(offset, gap));
         }
         state.fetches.push(&appended);
         state.last_stable_offset()
@@ -204,14 +185,22 @@ async fn read_or_wait(
     let filter = ReadCommitted::new(aborted.iter().map(|it| (it.producer_id, it.first_offset)));
     // Compaction may have left no batch before `end`.
     let offset = if read.bytes.is_empty() { end } else { offset };
-    Ok(Some((offset, Unread { batches: read.bytes, filter })))
+    Ok(Some(Rest::new(offset, read.bytes, filter)))
 }
 
-/// A record without content counts too, so that a chunk cannot have any number of them.
-fn size(record: &Record) -> usize {
-    let length = |bytes: &Option<Bytes>| bytes.as_ref().map_or(0, Bytes::len);
-    let headers = record.headers.iter().map(|(key, value)| key.len() + length(value));
-    (length(&record.key) + length(&record.value) + headers.sum::<usize>()).max(1)
+/// A cut comes first, because the reader must drop the lost records even if retention has passed it since.
+fn gap(log: &LogState, position: Position) -> Option<Gap> {
+    let Position { offset, leader_epoch } = position;
+    let start = position_at(log, log.start.offset);
+    match log.epochs.end_of(leader_epoch, log.end.offset) {
+        Some((_, end)) if end < offset => Some(Gap::Cut(position_at(log, end))),
+        None if leader_epoch >= 0 || offset > log.end.offset => Some(Gap::Cut(start)),
+        _ => (offset < start.offset).then_some(Gap::Deleted(start)),
+    }
+}
+
+fn position_at(log: &LogState, offset: i64) -> Position {
+    Position { offset, leader_epoch: log.epoch_at(offset - 1) }
 }
 
 impl fmt::Debug for Cursor {

@@ -7,6 +7,7 @@ use std::sync::Arc;
 use kafka_wire::server::Refused;
 use kafka_wire::{DecodeError, DecodeErrorKind, ErrorCode, KafkaString};
 
+use crate::position::Gap;
 use crate::store::{LogName, StoreError};
 
 /// Why a batch cannot be decoded, applied or built again.
@@ -24,6 +25,7 @@ pub struct Error {
 
 struct Details {
     text: String,
+    gap: Option<Gap>,
     /// The wrapper keeps an `Error` unwind safe, whatever the store's error is.
     source: AssertUnwindSafe<Option<Box<dyn std::error::Error + Send + Sync>>>,
 }
@@ -62,12 +64,34 @@ impl Error {
         self.kind
     }
 
+    /// If a [`Cursor`](crate::Cursor) has lost its position, why that is and where to go on.
+    #[must_use]
+    pub fn gap(&self) -> Option<Gap> {
+        self.details.as_ref()?.gap
+    }
+
     pub(crate) fn new(kind: ErrorKind, text: impl Display) -> Self {
         Self::caused(kind, text.to_string(), None)
     }
 
     fn caused(kind: ErrorKind, text: String, source: Option<Unreadable>) -> Self {
-        Self { kind, details: Some(Arc::new(Details { text, source: AssertUnwindSafe(source) })) }
+        let details = Details { text, gap: None, source: AssertUnwindSafe(source) };
+        Self { kind, details: Some(Arc::new(details)) }
+    }
+
+    /// For a cursor at `offset`.
+    pub(crate) fn of_gap(offset: i64, gap: Gap) -> Self {
+        let text = match gap {
+            Gap::Deleted(start) => {
+                format!("the records from offset {offset} up to {} are deleted", start.offset)
+            }
+            Gap::Cut(cut) => {
+                format!("the log no longer leads to offset {offset}; go back to {}", cut.offset)
+            }
+        };
+        let details = Details { text, gap: Some(gap), source: AssertUnwindSafe(None) };
+        let kind = ErrorKind::Refused(ErrorCode::OFFSET_OUT_OF_RANGE);
+        Self { kind, details: Some(Arc::new(details)) }
     }
 
     /// For a failed call on `log`, which belongs to a topic's partition if it has an `owner`.

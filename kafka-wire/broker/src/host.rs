@@ -4,13 +4,10 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use bytes::Bytes;
-use kafka_wire::records::{
-    Batches, Decompressor, ReadCommitted, RecordBatch, RecordBatchBuilder, RecordHeader,
-};
+use kafka_wire::ErrorCode;
+use kafka_wire::records::{Batches, ReadCommitted, RecordBatchBuilder, RecordHeader};
 use kafka_wire::sasl::{ScramCredential, ScramHash};
 use kafka_wire::server::Refused;
-use kafka_wire::{DecodeError, ErrorCode};
 
 use crate::broker::Broker;
 use crate::configs::Given;
@@ -21,61 +18,10 @@ use crate::log::{Job, PartitionLog};
 use crate::metadata::draft::Layout;
 use crate::metadata::info::TopicInfo;
 use crate::metadata::topics::is_internal;
+use crate::record::Record;
 
 /// The bytes of one read of a log.
 const READ: usize = 1 << 20;
-
-/// A record in a partition's log.
-#[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
-pub struct Record {
-    /// The offset. An append ignores it.
-    pub offset: i64,
-    /// Milliseconds since 1970. In an append, -1 stands for the present.
-    pub timestamp: i64,
-    /// The key, unless it is null.
-    pub key: Option<Bytes>,
-    /// The value, unless it is null.
-    pub value: Option<Bytes>,
-    /// The key and value of each header.
-    pub headers: Vec<(Bytes, Option<Bytes>)>,
-}
-
-impl Record {
-    /// A record to append, without headers and with the present time.
-    #[must_use]
-    pub fn new(key: Option<Bytes>, value: Option<Bytes>) -> Self {
-        Self { offset: -1, timestamp: -1, key, value, headers: Vec::new() }
-    }
-
-    /// The records of a stored batch from `offset` on; none unless `filter` lets the batch through.
-    pub(crate) fn all_of(
-        batch: &RecordBatch<'_>,
-        offset: i64,
-        filter: &mut ReadCommitted,
-        decompressor: &mut Decompressor,
-    ) -> Result<Vec<Self>, DecodeError> {
-        let batch = batch.without_crc_check();
-        let mut records = Vec::new();
-        if !filter.reads(&batch, decompressor)? {
-            return Ok(records);
-        }
-        for record in &batch.records(decompressor)? {
-            let record = record?;
-            let copy = Bytes::copy_from_slice;
-            let headers =
-                record.headers.iter().map(|header| (copy(header.key), header.value.map(copy)));
-            records.extend((record.offset >= offset).then(|| Self {
-                offset: record.offset,
-                timestamp: record.timestamp,
-                key: record.key.map(copy),
-                value: record.value.map(copy),
-                headers: headers.collect(),
-            }));
-        }
-        Ok(records)
-    }
-}
 
 impl Broker {
     /// Creates a topic with configs, such as `("cleanup.policy", "compact")`.

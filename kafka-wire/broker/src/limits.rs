@@ -32,6 +32,8 @@ pub struct Limits {
     pub max_waiting_bytes: usize,
     /// The memory for the blocks that were last written or read, of all logs together: 64 MiB. A read
     /// that a fetch has given up ends there, so a slow store needs room for some.
+    ///
+    /// All [cursors](crate::Cursor) together may keep as much again of what they have read ahead.
     pub max_cached_bytes: usize,
     /// The reads of the store in flight, apart from those of the metadata: 64.
     pub max_store_reads: usize,

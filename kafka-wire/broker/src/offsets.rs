@@ -8,6 +8,7 @@ use kafka_wire::{ApiVersion, ErrorCode};
 use crate::broker::Broker;
 use crate::error::{Error, ErrorKind};
 use crate::metadata::info::TopicInfo;
+use crate::position::Position;
 
 /// The version of OffsetCommit and OffsetFetch that names topics by their ids.
 const TOPIC_IDS: ApiVersion = 10;
@@ -32,12 +33,28 @@ impl Broker {
         partition: i32,
         offset: i64,
     ) -> Result<(), Error> {
-        if offset < 0 {
+        self.commit_position(group, topic, partition, Position::without_epoch(offset)).await
+    }
+
+    /// Same as [`commit_offset`](Self::commit_offset), with the leader epoch. A restore also takes a
+    /// group's commits back, so a copy outside the store must keep its position itself.
+    ///
+    /// # Errors
+    /// Same as `commit_offset`.
+    pub async fn commit_position(
+        &self,
+        group: &str,
+        topic: &TopicInfo,
+        partition: i32,
+        position: Position,
+    ) -> Result<(), Error> {
+        if position.offset < 0 {
             return Err(ErrorCode::OFFSET_OUT_OF_RANGE.into());
         }
         let partitions = vec![OffsetCommitRequestPartition {
             partition_index: partition,
-            committed_offset: offset,
+            committed_offset: position.offset,
+            committed_leader_epoch: position.leader_epoch,
             ..Default::default()
         }];
         let topics =
@@ -68,6 +85,19 @@ impl Broker {
         topic: &TopicInfo,
         partition: i32,
     ) -> Result<Option<i64>, Error> {
+        Ok(self.committed_position(group, topic, partition).await?.map(|it| it.offset))
+    }
+
+    /// Same as [`committed_offset`](Self::committed_offset), with the leader epoch.
+    ///
+    /// # Errors
+    /// Same as `committed_offset`.
+    pub async fn committed_position(
+        &self,
+        group: &str,
+        topic: &TopicInfo,
+        partition: i32,
+    ) -> Result<Option<Position>, Error> {
         let topics = Some(vec![OffsetFetchRequestTopics {
             topic_id: topic.id,
             partition_indexes: vec![partition],
@@ -87,7 +117,9 @@ impl Broker {
                 return Ok(None);
             };
             check(found.error_code)?;
-            Ok(Some(found.committed_offset).filter(|offset| *offset >= 0))
+            let offset = found.committed_offset;
+            let leader_epoch = found.committed_leader_epoch;
+            Ok((offset >= 0).then_some(Position { offset, leader_epoch }))
         };
         self.under_lease(fetch).await
     }

@@ -16,6 +16,7 @@ use crate::cleaner::housekeeping::Housekeeping;
 use crate::cleaner::{Cleaner, repair};
 use crate::coordinators::share_sessions::ShareSessions;
 use crate::coordinators::{Shares, groups_of, transactions_of};
+use crate::cursor::rests::Rests;
 use crate::error::{Error, ErrorKind};
 use crate::log::handle::Handle;
 use crate::log::storage::Storage;
@@ -24,6 +25,7 @@ use crate::metadata::state::State;
 use crate::metadata::topics::{TRANSACTIONS_TOPIC, is_internal};
 use crate::metadata::{Metadata, TopicEvent};
 use crate::runtime::clock::Clock;
+use crate::runtime::locks::{Lock, Rank};
 use crate::runtime::sync::{Boxed, start, within};
 use crate::runtime::work::Work;
 use crate::settings::{Checked, Config};
@@ -207,6 +209,7 @@ impl Broker {
             cleaner,
             work,
             validator,
+            rests: Lock::new(Rank::Leaf, Rests::new(config.limits.max_cached_bytes)),
             gate,
             meters: Meters::default(),
             meter: Arc::default(),

@@ -151,6 +151,27 @@ producer.produce("late", {value!r}); producer.flush(); producer.{end}_transactio
     run([PYTHON, "-c", script])
 
 
+def copy_after_a_cut(postgres: Postgres) -> str:
+    """A row and the group's position are ahead of the log, as after a failover under a running broker."""
+    with started(postgres, "cut") as brokers:
+        address = brokers.newest.address
+        create(address, "cut", 1, sql_json="true")
+        produce("librdkafka", address, "cut", ['{"kept": 0}'])
+        settled(lambda: committed(address, "sql-copier", "cut", [0]), lambda offsets: offsets == [1])
+
+        lost = """SELECT topic, topic_id, partition, 1, 0, NULL, '{"lost": 1}' FROM kafka.records"""
+        postgres.query("cut", f"INSERT INTO kafka.records {lost}")
+        position = {"PartitionIndex": 0, "CommittedOffset": 2, "CommittedLeaderEpoch": 0}
+        ask(address, "OffsetCommit", 8, GroupId="sql-copier", Topics=[{"Name": "cut", "Partitions": [position]}])
+        kill(brokers)
+
+        produce("librdkafka", address, "cut", ['{"new": 1}', '{"new": 2}'])
+        settled(lambda: committed(address, "sql-copier", "cut", [0]), lambda offsets: offsets == [3])
+        expect_rows(postgres, "cut", "true", ['{"kept": 0}', '{"new": 1}', '{"new": 2}'])
+        check("that the log has lost" in brokers.newest.output.read_text(), "the broker does not warn of the cut")
+    return "new records replace the rows of lost ones"
+
+
 def copy_through_kills(programs: pathlib.Path, client: str, kills: int, seed: int) -> str:
     def kill_database(_: Brokers) -> None:
         postgres.kill()
@@ -189,6 +210,7 @@ def main() -> None:
         parts["check"] = partial(like_kafka, postgres, given.versions)
         parts["fixtures"] = partial(fixtures, postgres, given)
         parts["json"] = partial(json_topics, postgres)
+        parts["json, cut"] = partial(copy_after_a_cut, postgres)
         parts["connections, tls"] = partial(postgres_connections.like_libpq, programs)
         parts["connections, replica"] = partial(postgres_connections.only_the_primary, programs)
         parts["contract"] = partial(contract, postgres)

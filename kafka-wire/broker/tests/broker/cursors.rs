@@ -3,13 +3,14 @@
 use std::time::Duration;
 
 use kafka_broker::{
-    Broker, Chunk, Cursor, Error, ErrorKind, Limits, LogKind, LogName, MemoryStore,
+    Broker, Chunk, Cursor, Error, ErrorKind, Gap, Limits, LogKind, LogName, MemoryStore, Position,
 };
 use kafka_wire::ErrorCode as E;
 use kafka_wire::messages::*;
 use kafka_wire::records::{BatchOptions, Compression, RecordBatchBuilder};
 use tokio::time::{Instant, sleep, timeout};
 
+use crate::counting::held;
 use crate::probe::{Broken, Probe};
 use crate::support::*;
 
@@ -142,16 +143,92 @@ async fn a_cursor_skips_no_deleted_record_in_silence() {
     broker.append("orders", 0, &[value("a"), value("b"), value("c")]).await.unwrap();
     Client::of(&broker.server()).send(&delete_records(FIRST, 2), 2).await;
 
-    for offset in [-1, 1, 4] {
-        assert_eq!(
-            refusal(cursor(&broker, Some(offset)).await.next(9).await),
-            E::OFFSET_OUT_OF_RANGE
-        );
+    let start = Position { offset: 2, leader_epoch: 0 };
+    for (offset, gap) in [(-1, Gap::Deleted(start)), (1, Gap::Deleted(start)), (4, Gap::Cut(start))]
+    {
+        let error = cursor(&broker, Some(offset)).await.next(9).await.unwrap_err();
+        assert_eq!(error.gap(), Some(gap));
+        assert_eq!(refusal::<()>(Err(error)), E::OFFSET_OUT_OF_RANGE);
     }
     assert_eq!(next(&mut cursor(&broker, None).await, 9).await, Some(("c".into(), 3)));
 
     let mut beyond = broker.cursor(&broker.topic("orders").await.unwrap(), 2, None);
     assert_eq!(refusal(beyond.next(9).await), E::UNKNOWN_TOPIC_OR_PARTITION);
+}
+
+/// The first chunk of a new cursor, or its gap.
+async fn resume(broker: &Broker, position: Option<Position>) -> Result<(String, Position), Gap> {
+    let mut cursor = broker.cursor_at(&broker.topic("orders").await.unwrap(), 0, position);
+    let chunk = cursor.next(1).await.map_err(|error| error.gap().unwrap())?.unwrap();
+    Ok((texts(&chunk.records).concat(), chunk.next_position))
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_position_tells_a_restart_from_a_restore_and_from_retention() {
+    let (probe, clock) = (Probe::default(), Clock::new());
+    let mut broker = with_orders(probe.clone(), clock.config(0, 1 << 20)).await;
+    // The backup and the position before each record. The broker restarts after every second one.
+    let mut moments = Vec::new();
+    let mut position = None;
+    for (number, text) in (1..).zip(["a", "b", "c", "d"]) {
+        moments.push((probe.dials().appended.len(), position));
+        broker.append("orders", 0, &[value(text)]).await.unwrap();
+        if number % 2 == 0 {
+            shut_down(broker).await;
+            sleep(SECOND).await;
+            broker = Broker::open(probe.clone(), clock.config(number, 1 << 20)).await.unwrap();
+        }
+        let (found, next) = resume(&broker, position).await.unwrap();
+        assert_eq!(found, text);
+        position = Some(next);
+    }
+
+    for (number, (backup, kept)) in (10..).zip(moments.into_iter().rev()) {
+        shut_down(broker).await;
+        probe.go_back(backup).await;
+        sleep(SECOND).await;
+        broker = Broker::open(probe.clone(), clock.config(number, 1 << 20)).await.unwrap();
+        let cut = kept.unwrap_or(Position { offset: 0, leader_epoch: -1 });
+        assert_eq!(resume(&broker, position).await, Err(Gap::Cut(cut)));
+
+        broker.append("orders", 0, &["v", "w", "x", "y", "z", "!"].map(value)).await.unwrap();
+        assert_eq!(resume(&broker, position).await, Err(Gap::Cut(cut)));
+        assert_eq!(resume(&broker, Some(cut)).await.unwrap().0, "v");
+
+        Client::of(&broker.server()).send(&delete_records(FIRST, cut.offset + 5), 2).await;
+        assert_eq!(resume(&broker, position).await, Err(Gap::Cut(cut)));
+        let Err(Gap::Deleted(start)) = resume(&broker, Some(cut)).await else { panic!() };
+        assert_eq!(resume(&broker, Some(start)).await.unwrap().0, "!");
+
+        let unknown = Position { leader_epoch: i32::MAX, ..start };
+        assert_eq!(resume(&broker, Some(unknown)).await, Err(Gap::Cut(start)));
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn cursors_that_wait_for_their_sinks_share_a_bound_and_hold_up_no_other() {
+    const BOUND: usize = 1 << 20;
+    let mut limits = Limits::default();
+    limits.max_cached_bytes = BOUND;
+    let broker = with_orders(MemoryStore::new(), config().with_limits(limits)).await;
+    let all = Vec::from_iter((0..100).map(|number| value(&format!("{number:1000}"))));
+    broker.append("orders", 0, &all).await.unwrap();
+
+    let before = held();
+    let mut waiting = Vec::new();
+    for _ in 0..400 {
+        let mut cursor = cursor(&broker, None).await;
+        assert_eq!(next(&mut cursor, 1).await.unwrap().1, 1);
+        waiting.push(cursor);
+    }
+    assert!(held() < before + BOUND + (100 << 10), "{}", held() - before);
+
+    // The first has lost its rest, and the last has not.
+    for index in [0, 399] {
+        assert_eq!(next(&mut waiting[index], BOUND).await, Some((texts(&all[1..]).concat(), 100)));
+    }
+    drop(waiting);
+    assert!(held() < before + (20 << 10), "{}", held() - before);
 }
 
 #[tokio::test(start_paused = true)]
@@ -240,6 +317,11 @@ async fn the_host_and_clients_share_a_groups_offsets_across_a_crash() {
     assert_eq!(client.send(&ListGroupsRequest::default(), 4).await.groups[0].group_id, "g");
     client.send(&commit("g", FIRST, 3), 8).await;
     assert_eq!(broker.committed_offset("g", &orders, 0).await.unwrap(), Some(3));
+
+    let position = Position { offset: 4, leader_epoch: 9 };
+    broker.commit_position("g", &orders, 0, position).await.unwrap();
+    let broker = Broker::open(probe.beside(), config()).await.unwrap();
+    assert_eq!(broker.committed_position("g", &orders, 0).await.unwrap(), Some(position));
 }
 
 #[tokio::test(start_paused = true)]
