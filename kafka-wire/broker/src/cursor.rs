@@ -122,7 +122,7 @@ impl Cursor {
             }
 
             let start = log.state().start.offset;
-            let position = self.position.unwrap_or(Position::without_epoch(start));
+            let position = self.position.unwrap_or_else(|| Position::without_epoch(start));
             match read_or_wait(&log, position, max_bytes).await {
                 Ok(None) => {}
                 Ok(read) => return Ok((log, read)),
