@@ -10,7 +10,7 @@ import time
 
 from broker import Example, Kafka
 from clients import CLIENTS
-from programs import cargo, check, ending, run, tail
+from programs import cargo, check, ending, run, settled, tail
 from script import Script
 
 LOGIN = "org.apache.kafka.common.security"
@@ -34,12 +34,12 @@ FAMILIES = ("java", "confluent-kafka", "franz-go")
 MECHANISMS = ("PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512")
 # Shorter than the time that a consumer waits for its records.
 SESSION_MS = 1500
+LOGINS = ["--sasl-plain", "alice:secret", "--sasl-scram", "alice:secret"]
 SECONDS = 120
 
 
 def at_the_example(program, seed):
-    logins = ["--sasl-plain", "alice:secret", "--sasl-scram", "alice:secret"]
-    with Example(program, [*logins, "--sasl-session-ms", str(SESSION_MS)]) as example:
+    with Example(program, [*LOGINS, "--sasl-session-ms", str(SESSION_MS)]) as example:
         for turn, name in enumerate(FAMILIES, seed):
             # The seed decides which family outlives its sessions with which mechanism.
             os.environ.update(LOGIN="alice:secret", MECHANISM=MECHANISMS[turn % len(MECHANISMS)])
@@ -51,22 +51,30 @@ def at_the_example(program, seed):
         check("session has expired" not in said, f"a client was late:\n{said}")
         for mechanism in MECHANISMS:
             log_in(example, mechanism)
+            refuse(program, mechanism)
         del os.environ["LOGIN"], os.environ["MECHANISM"]
         example.stop()
 
 
 def log_in(example: Example, mechanism: str) -> None:
-    """Checks that each family gets in with the right password, and not with a wrong one."""
+    """Checks that each family gets in with the right password."""
+    os.environ.update(LOGIN="alice:secret", MECHANISM=mechanism)
     for name in FAMILIES:
-        command = [*CLIENTS[name].command, "create", example.address, f"{name}-{mechanism}", "1", "1"]
-        os.environ.update(LOGIN="alice:wrong", MECHANISM=mechanism)
-        check(refused(example, command), f"{name} was not refused with {mechanism}")
-        os.environ["LOGIN"] = "alice:secret"
-        run(command)
+        run([*CLIENTS[name].command, "create", example.address, f"{name}-{mechanism}", "1", "1"])
     # Debian's kcat has an old librdkafka, which repeats its nonce in SCRAM.
     login = [f"-Xsasl.mechanism={mechanism}", "-Xsasl.username=alice", "-Xsasl.password=secret"]
     run(["kcat", "-L", "-m", str(SECONDS), "-b", example.address, "-Xsecurity.protocol=SASL_PLAINTEXT", *login])
     print(f"{mechanism}: {', '.join(FAMILIES)} and kcat log in")
+
+
+def refuse(program: str | None, mechanism: str) -> None:
+    """Checks that no family gets in with a wrong password."""
+    os.environ.update(LOGIN="alice:wrong", MECHANISM=mechanism)
+    for name in FAMILIES:
+        # A broker for each, because clients retry, and a broker logs only ten equal refusals in a minute.
+        with Example(program, LOGINS) as example:
+            command = [*CLIENTS[name].command, "create", example.address, name, "1", "1"]
+            check(refused(example, command), f"{name} was not refused with {mechanism}")
 
 
 def refusals(example):
@@ -96,12 +104,11 @@ def outlive(script, before, after):
 
 def refused(example, command):
     """Returns whether the broker refuses a client; stops the client if it retries."""
-    before, end = refusals(example), time.monotonic() + SECONDS
     with subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as client:
-        while client.poll() is None and refusals(example) == before and time.monotonic() < end:
-            time.sleep(0.1)
+        # The line may follow the client's end.
+        count = settled(lambda: refusals(example), bool, SECONDS)
         client.kill()
-    return refusals(example) > before
+    return count > 0
 
 
 def main():
