@@ -2,12 +2,16 @@
 
 use std::cell::{Cell, RefCell};
 use std::future::pending;
-use std::io;
 use std::rc::Rc;
+use std::sync::Once;
 use std::time::Duration;
+use std::{fmt, io};
 
 use kafka_broker::{Broker, Config, LogName, MemoryLog, MemoryStore, Store, StoreError};
 use tokio::time::{Instant, sleep};
+use tracing::field::Field;
+use tracing::span::{Attributes, Id, Record};
+use tracing::{Event, Level, Metadata, Subscriber};
 
 use super::*;
 use crate::Opened;
@@ -49,10 +53,43 @@ impl Store for Slow {
     }
 }
 
+thread_local! {
+    /// What the test on this thread has logged.
+    static LINES: RefCell<Vec<String>> = const { RefCell::new(Vec::new()) };
+}
+
+struct Lines;
+
+impl Subscriber for Lines {
+    fn enabled(&self, metadata: &Metadata<'_>) -> bool {
+        *metadata.level() <= Level::INFO
+    }
+
+    fn event(&self, event: &Event<'_>) {
+        let mut words = vec![event.metadata().level().to_string()];
+        event.record(&mut |_: &Field, value: &dyn fmt::Debug| words.push(format!("{value:?}")));
+        LINES.with_borrow_mut(|lines| lines.push(words.join(" ")));
+    }
+
+    fn new_span(&self, _: &Attributes<'_>) -> Id {
+        Id::from_u64(1)
+    }
+
+    fn record(&self, _: &Id, _: &Record<'_>) {}
+    fn record_follows_from(&self, _: &Id, _: &Id) {}
+    fn enter(&self, _: &Id) {}
+    fn exit(&self, _: &Id) {}
+}
+
+/// The lines that have this start, since the test's `pair` began.
+fn logged(start: &str) -> Vec<String> {
+    LINES.with_borrow(|lines| lines.iter().filter(|it| it.starts_with(start)).cloned().collect())
+}
+
 impl Side {
-    async fn new() -> (Self, Process) {
+    async fn new(flags: &str) -> (Self, Process) {
         let stop = CancellationToken::new();
-        let process = process("--listen=127.0.0.1:0", &stop).await.unwrap();
+        let process = process(&format!("--listen=127.0.0.1:0 {flags}"), &stop).await.unwrap();
         let side = Self {
             state: process.state.clone(),
             stop,
@@ -104,7 +141,16 @@ impl Side {
 
 /// Starts two processes at once. The first that `test` gets has the lower id.
 async fn pair(test: impl AsyncFnOnce(&Side, &Side, &MemoryStore)) {
-    let mut sides = [Side::new().await, Side::new().await];
+    pair_with("", test).await;
+}
+
+/// The same, with `flags` for both.
+async fn pair_with(flags: &str, test: impl AsyncFnOnce(&Side, &Side, &MemoryStore)) {
+    static LISTEN: Once = Once::new();
+    LISTEN.call_once(|| tracing::subscriber::set_global_default(Lines).unwrap());
+    LINES.take();
+
+    let mut sides = [Side::new(flags).await, Side::new(flags).await];
     sides.sort_by_key(|(side, _)| side.state.id);
     let ([(first, one), (second, two)], store) = (sides, MemoryStore::default());
 
@@ -241,6 +287,54 @@ async fn a_standby_with_the_wrong_store_creates_no_cluster() {
         let report = second.state.report();
         assert_eq!(report.to_string().parse(), Ok(report.clone()));
         assert_eq!((report.role, report.cluster_id), (Serving, first.state.report().cluster_id));
+    })
+    .await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn two_processes_with_different_clusters_each_log_one_error() {
+    pair(async |first, second, _| {
+        let other = MemoryStore::default();
+        Broker::open(other.clone(), Config::new("other:1")).await.unwrap();
+        second.own_store.replace(Some(other));
+        sleep(60 * SECOND).await;
+        assert_eq!(logged("ERROR"), [""; 0]);
+
+        // The standby takes its own store, and so fences nobody.
+        second.is_blind.set(true);
+        sleep(60 * SECOND).await;
+        second.is_blind.set(false);
+        sleep(60 * SECOND).await;
+        assert_eq!((first.role(), second.role()), (Serving, Serving));
+
+        let [one, two] = [first, second].map(|side| side.state.report().cluster_id.unwrap());
+        let text = "ERROR the two processes have different cluster ids; give both the same store";
+        let errors = logged("ERROR");
+        assert_eq!(errors.len(), 2, "{errors:?}");
+        assert!(errors.contains(&format!("{text} {one:?} {two:?}")), "{errors:?}");
+        assert!(errors.contains(&format!("{text} {two:?} {one:?}")), "{errors:?}");
+    })
+    .await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn restored_acts_in_the_first_start_of_a_process_that_succeeds() {
+    pair_with("--restored", async |first, second, store| {
+        let restores = || logged("INFO has fenced the transactional producers").len();
+        first.cannot_open.set(true);
+        second.cannot_open.set(true);
+        sleep(60 * SECOND).await;
+        assert!(first.opens() > 0 && restores() == 0);
+
+        first.cannot_open.set(false);
+        sleep(60 * SECOND).await;
+        assert_eq!((first.role(), restores()), (Serving, 1));
+
+        // A third process fences it, and it takes the store back.
+        let opens = first.opens();
+        let _third = Broker::open(store.clone(), Config::new("third:1")).await;
+        sleep(60 * SECOND).await;
+        assert_eq!((first.role(), first.opens(), restores()), (Serving, opens + 1, 1));
     })
     .await;
 }
