@@ -64,6 +64,7 @@ mod list_offsets;
 mod metadata;
 mod offset_for_leader_epoch;
 mod produce;
+mod reads;
 mod reassignments;
 mod room;
 mod scram_credentials;

@@ -4,14 +4,14 @@ use std::fmt;
 use std::sync::Arc;
 
 use kafka_wire::ErrorCode;
-use kafka_wire::records::ReadCommitted;
 use tokio::task::consume_budget;
 use uuid::Uuid;
 
 use self::rests::{Rest, Ticket};
 use crate::broker::Broker;
 use crate::error::{Error, ErrorKind};
-use crate::log::{AppendedBytes, LogState, PartitionLog};
+use crate::log::readers::AppendedBytes;
+use crate::log::{LogState, PartitionLog, Wanted};
 use crate::metadata::info::TopicInfo;
 use crate::position::{Gap, Position};
 use crate::record::Record;
@@ -164,28 +164,27 @@ async fn read_or_wait(
 ) -> Result<Option<Rest>, Error> {
     let offset = position.offset;
     log.load().await?;
-    let appended = Arc::new(AppendedBytes::new(0));
-    let end = {
-        let mut state = log.state();
+    let epoch = {
+        let state = log.state();
         if state.is_closed() {
             return Err(ErrorCode::UNKNOWN_TOPIC_ID.into());
         } else if let Some(gap) = gap(&state, position) {
             return Err(Error::of_gap(offset, gap));
         }
-        state.fetches.push(&appended);
-        state.last_stable_offset()
+        state.epochs.present()
     };
-    if offset >= end {
+    let appended = Arc::new(AppendedBytes::new(0));
+    if offset >= log.watch(epoch, true, &appended) {
         drop(appended.acquire().await);
         return Ok(None);
     }
 
-    let read = log.read(offset..end, max_bytes.clamp(SMALLEST_READ, LARGEST_READ), true).await?;
-    let aborted = log.aborted(offset..read.next).await?;
-    let filter = ReadCommitted::new(aborted.iter().map(|it| (it.producer_id, it.first_offset)));
-    // Compaction may have left no batch before `end`.
-    let offset = if read.bytes.is_empty() { end } else { offset };
-    Ok(Some(Rest::new(offset, read.bytes, filter)))
+    let max_bytes = max_bytes.clamp(SMALLEST_READ, LARGEST_READ);
+    let read = log.read(Wanted { offset, only_committed: true, max_bytes, min_bytes: 0 }).await?;
+    // Compaction may have left no batch before the end.
+    let offset = if read.size() == 0 { read.next } else { offset };
+    let filter = read.filter();
+    Ok(Some(Rest::new(offset, read.into_bytes(), filter)))
 }
 
 /// A cut comes first, because the reader must drop the lost records even if retention has passed it since.

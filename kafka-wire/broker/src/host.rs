@@ -5,7 +5,7 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use kafka_wire::ErrorCode;
-use kafka_wire::records::{Batches, ReadCommitted, RecordBatchBuilder, RecordHeader};
+use kafka_wire::records::{RecordBatchBuilder, RecordHeader};
 use kafka_wire::sasl::{ScramCredential, ScramHash};
 use kafka_wire::server::Refused;
 
@@ -14,7 +14,7 @@ use crate::configs::Given;
 use crate::error::Error;
 use crate::limits::check_room;
 use crate::log::batches::unwritable;
-use crate::log::{Job, PartitionLog};
+use crate::log::{Job, PartitionLog, Wanted};
 use crate::metadata::draft::Layout;
 use crate::metadata::info::TopicInfo;
 use crate::metadata::topics::is_internal;
@@ -235,20 +235,21 @@ async fn read(
     let mut records = Vec::new();
     let mut next = offset;
     let mut size = 0;
-    while next < end && (size < max_bytes || records.is_empty()) {
-        let read = log.read(next..end, max_bytes.saturating_sub(size).min(READ), true).await?;
-        let aborted = if only_committed { log.aborted(next..read.next).await? } else { Vec::new() };
-        let mut filter =
-            ReadCommitted::new(aborted.iter().map(|it| (it.producer_id, it.first_offset)));
+    // An unclean election can take the end back.
+    let has_more = |next| next < end.min(log.state().visible_end(only_committed));
+    while has_more(next) && (size < max_bytes || records.is_empty()) {
+        let max_bytes = max_bytes.saturating_sub(size).min(READ);
+        let read =
+            log.read(Wanted { offset: next, only_committed, max_bytes, min_bytes: 0 }).await?;
 
+        let mut filter = read.filter();
         let mut decompressor = log.storage.limits.decompressor();
-        for batch in Batches::new(&read.bytes) {
-            let decoded =
-                batch.and_then(|it| Record::all_of(&it, next, &mut filter, &mut decompressor));
+        for batch in read.batches() {
+            let decoded = Record::all_of(&batch, next, &mut filter, &mut decompressor);
             records.extend(decoded.map_err(|error| Error::damaged(&log.name, next, error))?);
         }
-        size += read.bytes.len();
-        next = read.next.max(next + 1);
+        size += read.size();
+        next = read.next;
     }
     Ok(records)
 }

@@ -1,16 +1,16 @@
 //! A partition's log: the one owner of its records and of its index in the store.
 //!
 //! Writes wait in a queue. Whoever finds the log idle drives it, and gathers all that has arrived
-//! into the next append (`write`). Readers see only what is durable (`read`), through the `cache`. After
+//! into the next append (`write`). Readers see only what is durable (`read`), through the `cache`.
+//! Consumers share their reads (`readers`), each of which finds all that an answer needs (`wanted`). After
 //! about each MiB, the index gets an entry with all that a restart or a search needs (`span`). After any failure, the
 //! log opens both again and looks at what has landed (`recover`). A damaged block of records is an error
 //! until it is given up (`damage`), and a damaged entry is made again from the records (`rebuild`).
 //! Compaction replaces old blocks (`rewrite`), and then joins their entries (`shrink`).
 
 use std::collections::VecDeque;
-use std::sync::atomic::{AtomicI64, Ordering::Relaxed};
+use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Arc, Weak};
-use std::time::Duration;
 
 use kafka_coordinator::Timestamp;
 use kafka_coordinator::transactions::PartitionProducers;
@@ -33,6 +33,7 @@ pub(crate) mod handle;
 pub(crate) mod journal;
 pub(crate) mod monitor;
 mod read;
+pub(crate) mod readers;
 mod rebuild;
 mod recover;
 mod rewrite;
@@ -43,22 +44,18 @@ mod span;
 pub(crate) mod storage;
 mod trim;
 mod unclean;
-mod waiting;
+mod wanted;
 mod write;
 
 use damage::Damages;
 use epochs::Epochs;
-pub(crate) use read::{ReadBatches, part_of};
+use readers::Readers;
 pub(crate) use rewrite::{Original, Replacement};
 pub(crate) use segment::{Roll, Segment};
 pub(crate) use shrink::Sizes;
 use span::Spans;
-pub(crate) use waiting::AppendedBytes;
-use waiting::WaitingFetches;
+pub(crate) use wanted::{ReadBatches, Wanted, part_of};
 pub(crate) use write::{Appended, Job, Receipt};
-
-/// How long a fetch waits for a read or an `open` before it answers without that partition.
-pub(crate) const PATIENCE: Duration = Duration::from_millis(500);
 
 /// The number of a log's failures. State that was loaded in an earlier generation may be wrong.
 pub(crate) type Generation = u64;
@@ -78,8 +75,6 @@ pub(crate) struct PartitionLog {
     /// A permit for each byte that may wait in the queue.
     room: Arc<Semaphore>,
     state: Lock<LogState>,
-    /// The offset at which a fetch has last given up; -1 at first.
-    overdue: AtomicI64,
     /// Whoever compacts the log or checks its retention has this.
     pub(crate) cleaning: AsyncLock,
     this: Weak<Self>,
@@ -103,7 +98,7 @@ pub(crate) struct LogState {
     pub(crate) end: LogOffset,
     pub(crate) producers: PartitionProducers,
     pub(crate) epochs: Epochs,
-    pub(crate) fetches: WaitingFetches,
+    readers: Readers,
     /// Counts failures. Whoever keeps state that follows from the log loads it again when this changes.
     pub(crate) generation: Generation,
     /// Counts the unclean elections. What was learned of the stored records holds while this stays.
@@ -156,7 +151,7 @@ impl PartitionLog {
             end: LogOffset::default(),
             producers: PartitionProducers::new(storage.limits.max_producers),
             epochs: Epochs::new(epoch, storage.tuning.epochs),
-            fetches: WaitingFetches::default(),
+            readers: Readers::default(),
             generation: 0,
             truncations: 0,
             damages: Damages::default(),
@@ -174,7 +169,6 @@ impl PartitionLog {
             name,
             room: Arc::new(Semaphore::new(room)),
             state: Lock::new(Rank::Log, state),
-            overdue: AtomicI64::new(-1),
             cleaning: AsyncLock::default(),
             this: Weak::clone(this),
         })
@@ -236,7 +230,7 @@ impl PartitionLog {
     pub(crate) fn begin_epoch(&self, epoch: i32) {
         let state = &mut *self.state();
         if state.epochs.begin(epoch) {
-            state.fetches.end();
+            state.readers.wake();
         }
     }
 
@@ -244,7 +238,7 @@ impl PartitionLog {
     pub(crate) fn close(&self) {
         let mut state = self.state();
         state.health = Health::Closed;
-        state.fetches.end();
+        state.readers.wake();
     }
 
     pub(crate) fn is_closed(&self) -> bool {
@@ -262,16 +256,6 @@ impl PartitionLog {
     /// Forgets the producers that have been silent since `timestamp`.
     pub(crate) fn expire_producers(&self, timestamp: Timestamp) {
         self.with_producers(|producers| producers.expire(timestamp));
-    }
-
-    /// Notes that a fetch at `offset` has run out of [`PATIENCE`].
-    pub(crate) fn set_overdue(&self, offset: i64) {
-        self.overdue.store(offset, Relaxed);
-    }
-
-    /// Whether that has happened at `offset`. The records of other partitions do not wait for it again.
-    pub(crate) fn is_overdue(&self, offset: i64) -> bool {
-        self.overdue.load(Relaxed) == offset
     }
 }
 
@@ -313,7 +297,7 @@ impl LogState {
     }
 
     /// Whether `offset` is in a span that has ended.
-    pub(crate) fn is_indexed(&self, offset: i64) -> bool {
+    fn is_indexed(&self, offset: i64) -> bool {
         offset < self.spans.open.start_offset
     }
 
@@ -357,9 +341,9 @@ impl LogState {
 
         // A marker can release records of any size to `read_committed`.
         if has_marker {
-            self.fetches.end()
+            self.readers.wake()
         } else {
-            self.fetches.add(size)
+            self.readers.count_appended(size)
         }
 
         if self.spans.is_due(self.end, &storage.tuning, self.producers.len()) {

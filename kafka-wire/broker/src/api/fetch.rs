@@ -1,39 +1,34 @@
 //! Fetch.
 
 use std::sync::Arc;
-use std::time::Duration;
 
 use kafka_wire::messages::fetch::*;
+use kafka_wire::records::Compression;
 use kafka_wire::server::{Answer, Context, Handle, Reply};
 use kafka_wire::{ApiVersion, ErrorCode, KafkaMessage, Records};
 use tokio::select;
 use tokio::task::consume_budget;
-use tokio::time::{Instant, sleep_until, timeout_at};
+use tokio::time::Instant;
 
+use super::reads::Reads;
 use super::room::AnswerRoom;
 use super::{READ_COMMITTED, for_version};
 use crate::access::authorizer::{Operation, Target};
 use crate::access::quotas::CONSUMED;
 use crate::broker::Broker;
-use crate::log::{AppendedBytes, PATIENCE, PartitionLog};
+use crate::log::readers::Read;
+use crate::log::{PartitionLog, ReadBatches, Wanted};
 use crate::metadata::state::State;
 use crate::runtime::clock::duration;
 use crate::runtime::distinct::keep_last;
 
 mod nearest;
 mod partition;
-mod running;
-
-use partition::{FetchedPartition, Wanted};
-use running::{ResponseIndex, Running};
 
 /// The first versions that know `KAFKA_STORAGE_ERROR`, Zstandard, and the new leader (KIP-951).
 const STORAGE_ERROR: ApiVersion = 6;
 const ZSTD: ApiVersion = 10;
 const NEW_LEADER: ApiVersion = 16;
-
-/// The longest wait, whatever a client requests.
-const LONGEST: Duration = Duration::from_secs(60);
 
 impl Handle<FetchRequest> for Broker {
     async fn handle(&self, mut request: FetchRequest, context: &Context) -> Reply<FetchResponse> {
@@ -71,32 +66,30 @@ async fn wait_for_records(
     request: &mut FetchRequest,
     context: &Context,
 ) -> (FetchResponse, usize, AnswerRoom) {
-    let began = Instant::now();
-    let end = began + duration(request.max_wait_ms).min(LONGEST);
+    let mut reads = Reads::new(request.max_wait_ms);
     let max_bytes = request.max_bytes;
     let most_bytes = most_bytes(request);
     loop {
-        let room = AnswerRoom::reserve(context, most_bytes, end).await;
+        let room = AnswerRoom::reserve(context, most_bytes, reads.deadline).await;
         request.max_bytes = room.limit(max_bytes);
-        let min_bytes = min_bytes(request);
+        // With any memory at all, the first batch is returned whatever the limits (KIP-74).
+        reads.begin_round(size(request.max_bytes).max(room.has_any().into()));
 
-        // Counts appended bytes from now on, so that nothing is missed between reading and waiting.
-        let fetch = Arc::new(AppendedBytes::new(0));
-        let mut read = Attempt::start(broker, request, context, &fetch, room.has_any());
-        if !read.running.is_empty() {
-            // Boxed, so that other fetches have a small future.
-            Box::pin(read.finish(end.max(began + PATIENCE), &fetch)).await;
-        }
+        let mut round = Round::new(broker, request, context);
+        let started = round.start(&mut reads);
+        reads.wait().await;
+        let response = round.answer(started, &mut reads);
 
-        let missing = u32::try_from(min_bytes.saturating_sub(read.available)).unwrap_or(u32::MAX);
-        if missing == 0 || read.is_final || context.is_closed() || Instant::now() >= end {
-            return (read.response, read.bytes, room);
+        let min_bytes = min_bytes(request).max(reads.may_fill(round.bytes).into());
+        let missing = min_bytes.saturating_sub(round.available);
+        let end = reads.end(round.bytes);
+        if missing == 0 || round.is_final || context.is_closed() || Instant::now() >= end {
+            return (response, round.bytes, room);
         }
-        drop((read, room));
+        drop((response, room));
         select! {
             biased;
-            _ = fetch.acquire_many(missing) => {}
-            () = sleep_until(end) => {}
+            () = reads.wait_for_news(missing, end) => {}
             () = context.closed() => {}
         }
         consume_budget().await;
@@ -130,159 +123,155 @@ fn most_bytes(request: &FetchRequest) -> usize {
     limits.fold(0, usize::saturating_add).min(size(request.max_bytes))
 }
 
-/// What the partitions have now.
-struct Attempt<'a> {
+/// One look at all partitions.
+struct Round<'a> {
     broker: &'a Broker,
     request: &'a FetchRequest,
     context: &'a Context,
-    /// Whether there is memory for records.
-    has_room: bool,
-    response: FetchResponse,
-    /// The partitions that wait for the store, and the most bytes that they may bring.
-    running: Running,
-    reserved: usize,
+    only_committed: bool,
     /// The number of record bytes.
     bytes: usize,
     /// The bytes that count towards `min_bytes`.
     available: usize,
-    /// Whether waiting adds nothing: the request names no partition, or one has an error or diverges.
+    /// Whether waiting adds nothing: the request names no partition, or the client must act on one.
     is_final: bool,
 }
 
-impl<'a> Attempt<'a> {
-    fn start(
-        broker: &'a Broker,
-        request: &'a FetchRequest,
-        context: &'a Context,
-        fetch: &Arc<AppendedBytes>,
-        has_room: bool,
-    ) -> Self {
-        let mut read = Self {
+/// A partition whose read has been started.
+struct Started {
+    log: Arc<PartitionLog>,
+    read: Read,
+    /// Where its records ended before the read.
+    end: i64,
+    /// The follower that the client is to read from instead.
+    preferred: Option<i32>,
+}
+
+impl<'a> Round<'a> {
+    fn new(broker: &'a Broker, request: &'a FetchRequest, context: &'a Context) -> Self {
+        Self {
             broker,
             request,
             context,
-            has_room,
-            response: FetchResponse::default(),
-            running: Running::default(),
-            reserved: 0,
+            only_committed: request.isolation_level == READ_COMMITTED,
             bytes: 0,
             available: 0,
             is_final: request.topics.iter().all(|topic| topic.partitions.is_empty()),
-        };
-
-        for (number, topic) in request.topics.iter().enumerate() {
-            let places = topic.partitions.iter().map(|asked| PartitionData {
-                partition_index: asked.partition,
-                ..Default::default()
-            });
-            read.response.responses.push(FetchableTopicResponse {
-                topic: topic.topic.clone(),
-                topic_id: topic.topic_id,
-                partitions: places.collect(),
-                ..Default::default()
-            });
-            for (position, asked) in topic.partitions.iter().enumerate() {
-                read.start_partition((number, position), topic, asked, fetch);
-            }
         }
-        read
+    }
+
+    /// Starts a read for each partition, in the order of the request.
+    fn start(&self, reads: &mut Reads) -> Vec<Result<Started, ErrorCode>> {
+        let topics = self.request.topics.iter();
+        let all = topics.flat_map(|topic| topic.partitions.iter().map(move |asked| (topic, asked)));
+        all.map(|(topic, asked)| self.start_partition(topic, asked, reads)).collect()
     }
 
     fn start_partition(
-        &mut self,
-        place: ResponseIndex,
+        &self,
         topic: &FetchTopic,
         asked: &FetchPartition,
-        fetch: &Arc<AppendedBytes>,
-    ) {
-        let log = admit(&self.broker.state(), self.context, self.request, topic, asked);
-        let log = match log {
-            Ok(log) => log,
-            Err(code) => return self.put(place, Err(code)),
-        };
+        reads: &mut Reads,
+    ) -> Result<Started, ErrorCode> {
+        let Self { broker, request, context, only_committed, .. } = *self;
+        let (log, epoch) = admit(&broker.state(), context, request, topic, asked)?;
+        let preferred =
+            nearest::preferred(&broker.state(), context, request, topic, asked.partition);
+        let end = log.watch(epoch, only_committed, &reads.appended);
 
-        let taken = self.bytes + self.reserved;
-        let wanted = Wanted {
-            offset: asked.fetch_offset,
-            last_fetched_epoch: asked.last_fetched_epoch,
-            only_committed: self.request.isolation_level == READ_COMMITTED,
-            max_bytes: size(asked.partition_max_bytes)
-                .min(size(self.request.max_bytes).saturating_sub(taken)),
-            min_bytes: min_bytes(self.request).saturating_sub(self.bytes),
-            partition_max_bytes: size(asked.partition_max_bytes),
-            // The first batch is returned whole, whatever the limits (KIP-74).
-            at_least_one: taken == 0 && self.has_room,
-            knows_zstd: self.context.version() >= ZSTD,
-            preferred: nearest::preferred(
-                &self.broker.state(),
-                self.context,
-                self.request,
-                topic,
-                asked.partition,
-            ),
-        };
-        match self.running.start(place, log, wanted, fetch) {
-            Some(found) => self.put(place, found),
-            None => self.reserved += wanted.max_bytes.max(1),
-        }
+        let offset = asked.fetch_offset;
+        let is_at_end = offset >= end && log.loaded().is_ok();
+        let needs_read = preferred.is_none() && !is_at_end;
+        let max_bytes = if needs_read { size(asked.partition_max_bytes).max(1) } else { 0 };
+        let wanted = Wanted { offset, only_committed, max_bytes, min_bytes: min_bytes(request) };
+        let read = reads.start(&log, wanted);
+        Ok(Started { log, read, end, preferred })
     }
 
-    /// Waits for the store. A partition that is slow holds up the others once, and after that only a
-    /// fetch that has nothing else to answer, until its `end`.
-    async fn finish(&mut self, mut end: Instant, fetch: &AppendedBytes) {
-        let patience = Instant::now() + PATIENCE;
-        while self.running.has_fresh()
-            && let Ok(Some((place, found))) = timeout_at(patience, self.running.next()).await
-        {
-            self.put(place, found);
-        }
-
-        while self.bytes == 0 && !self.is_final {
-            let next = select! {
-                biased;
-                next = self.running.next() => next,
-                // Only a fetch with a minimum starts another attempt for the new records.
-                _ = fetch.acquire(), if min_bytes(self.request) > 0 => None,
-                () = sleep_until(end) => {
-                    end = Instant::now() + PATIENCE;
-                    if self.running.has_advanced() { continue } else { None }
-                }
-                () = self.context.closed() => None,
-            };
-            let Some((place, found)) = next else { break };
-            self.put(place, found);
-        }
-
-        for (place, found) in std::mem::take(&mut self.running).give_up() {
-            self.put(place, Ok(found));
-        }
-    }
-
-    fn put(
+    /// Gives the room of the answer to the records that have arrived, in the order of the request.
+    fn answer(
         &mut self,
-        (topic, position): ResponseIndex,
-        found: Result<FetchedPartition, ErrorCode>,
-    ) {
-        let FetchResponse { responses, node_endpoints, .. } = &mut self.response;
-        let Some(topic) = responses.get_mut(topic) else { return };
-        let Some(data) = topic.partitions.get_mut(position) else { return };
-        let partition_index = data.partition_index;
+        started: Vec<Result<Started, ErrorCode>>,
+        reads: &mut Reads,
+    ) -> FetchResponse {
+        let mut response = FetchResponse::default();
+        let mut started = started.into_iter();
+        for topic in &self.request.topics {
+            let partitions = topic.partitions.iter().zip(&mut started).map(|(asked, started)| {
+                let data = started.and_then(|started| self.answer_partition(asked, started, reads));
+                data.unwrap_or_else(|code| {
+                    self.refuse(topic, asked.partition, code, &mut response.node_endpoints)
+                })
+            });
+            response.responses.push(FetchableTopicResponse {
+                topic: topic.topic.clone(),
+                topic_id: topic.topic_id,
+                partitions: partitions.collect(),
+                ..Default::default()
+            });
+        }
+        response
+    }
 
-        let code = match found {
-            Ok(found) => {
-                self.bytes += found.data.records.as_ref().map_or(0, Records::len);
-                self.available += found.available;
-                self.is_final |= found.is_final;
-                *data = PartitionData { partition_index, ..found.data };
-                return;
-            }
-            Err(code) => code,
-        };
+    fn answer_partition(
+        &mut self,
+        asked: &FetchPartition,
+        Started { log, read, end, preferred }: Started,
+        reads: &mut Reads,
+    ) -> Result<PartitionData, ErrorCode> {
+        // The read comes first, so that the offsets in the answer are not older than its records.
+        let read = reads.take(read);
+        let mut data = partition::without_records(&log, asked, self.only_committed)?;
+        if data.diverging_epoch.end_offset >= 0 {
+            self.is_final = true;
+            return Ok(data);
+        }
+
+        // A read that has not ended is no error: the client just asks again.
+        let Some(read) = read else { return Ok(data) };
+        let read = read.map_err(|error| error.code())?;
+        if let Some(preferred_read_replica) = preferred {
+            self.is_final = true;
+            return Ok(PartitionData { preferred_read_replica, ..data });
+        }
+
+        let limit = size(asked.partition_max_bytes);
+        let room = limit.min(size(self.request.max_bytes).saturating_sub(self.bytes));
+        let mut read = read.limited_to(room);
+        // Only the answer's first batch may exceed the limits.
+        if read.size() > room && self.bytes > 0 {
+            read = ReadBatches::none(asked.fetch_offset);
+        }
+        if self.context.version() < ZSTD
+            && read.batches().any(|batch| batch.compression() == Compression::ZSTD)
+        {
+            return Err(ErrorCode::UNSUPPORTED_COMPRESSION_TYPE);
+        }
+
+        self.bytes += read.size();
+        // As in Kafka, a partition that has more than was taken counts with its limit.
+        self.available += read.size().max(if read.next < end { limit } else { 0 });
+        data.aborted_transactions = self.only_committed.then(|| std::mem::take(&mut read.aborted));
+        data.records = Some(read.into_bytes().into());
+        Ok(data)
+    }
+
+    fn refuse(
+        &mut self,
+        topic: &FetchTopic,
+        partition_index: i32,
+        code: ErrorCode,
+        node_endpoints: &mut Vec<NodeEndpoint>,
+    ) -> PartitionData {
         self.is_final = true;
-        data.error_code = for_version(code, self.context.version() >= STORAGE_ERROR);
-        data.high_watermark = -1;
-        data.records = Some(Records::default());
-        data.aborted_transactions = None;
+        let mut data = PartitionData {
+            partition_index,
+            error_code: for_version(code, self.context.version() >= STORAGE_ERROR),
+            high_watermark: -1,
+            records: Some(Records::default()),
+            aborted_transactions: None,
+            ..Default::default()
+        };
 
         // If the leader has changed, the answer says to which node.
         let state = self.broker.state();
@@ -308,6 +297,7 @@ impl<'a> Attempt<'a> {
                 });
             }
         }
+        data
     }
 }
 

@@ -1,8 +1,6 @@
 //! ShareFetch and ShareAcknowledge.
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
-use std::time::Duration;
 
 use kafka_coordinator::shares::{PartitionId, Wish};
 use kafka_wire::messages::share_acknowledge::{self as acknowledge, AcknowledgementBatch};
@@ -12,14 +10,14 @@ use kafka_wire::server::{Answer, Context, Handle, Refused, Reply};
 use kafka_wire::{ErrorCode, KafkaMessage, Records};
 use tokio::select;
 use tokio::task::consume_budget;
-use tokio::time::{Instant, sleep_until};
+use tokio::time::Instant;
 
+use super::reads::Reads;
 use super::room::AnswerRoom;
 use super::{explained, invalid_request};
 use crate::access::quotas::CONSUMED;
 use crate::broker::Broker;
 use crate::coordinators::share_sessions::{CLOSE, OPEN};
-use crate::log::AppendedBytes;
 use crate::metadata::state::State;
 use crate::runtime::clock::duration;
 
@@ -28,9 +26,6 @@ mod read;
 mod start;
 
 use member::{Acknowledgements, Member};
-
-/// The longest wait, whatever a client requests.
-const LONGEST: Duration = Duration::from_secs(60);
 
 /// The mode in which a member gets no more records than it asks for (KIP-1206).
 const RECORD_LIMIT: i8 = 1;
@@ -214,19 +209,18 @@ async fn wait_for_records(
     partitions: &[PartitionId],
     answers: &mut Answers,
 ) -> AnswerRoom {
-    let end = Instant::now() + duration(request.max_wait_ms).min(LONGEST);
+    let mut reads = Reads::new(request.max_wait_ms);
     let size = |bytes| usize::try_from(bytes).unwrap_or(0);
     let most_bytes = size(request.max_bytes).min(partitions.len().saturating_mul(read::READ));
     loop {
-        let room = AnswerRoom::reserve(member.context, most_bytes, end).await;
+        let room = AnswerRoom::reserve(member.context, most_bytes, reads.deadline).await;
         let max_bytes = size(room.limit(request.max_bytes));
-
-        // Counts appended bytes from now on, so that nothing is missed between reading and waiting.
-        let appended = Arc::new(AppendedBytes::new(0));
-        let ends = acquire(member, request, partitions, max_bytes, &appended, answers).await;
+        reads.begin_round(max_bytes);
+        let ends = acquire(member, request, partitions, max_bytes, &mut reads, answers).await;
 
         let is_news =
             |it: &PartitionData| it.error_code.is_error() || !it.acquired_records.is_empty();
+        let end = reads.end(0);
         let is_over = member.context.is_closed() || Instant::now() >= end;
         let wants_records = request.max_records > 0 && request.max_bytes > 0;
         if is_over || !wants_records || answers.values().any(is_news) {
@@ -243,9 +237,8 @@ async fn wait_for_records(
         select! {
             biased;
             () = member.context.closed() => return AnswerRoom::default(),
-            _ = appended.acquire() => {}
             () = has_records => {}
-            () = sleep_until(end) => return AnswerRoom::default(),
+            () = reads.wait_for_news(1, end) => {}
         }
         consume_budget().await;
     }
@@ -257,7 +250,7 @@ async fn acquire(
     request: &ShareFetchRequest,
     partitions: &[PartitionId],
     mut max_bytes: usize,
-    appended: &Arc<AppendedBytes>,
+    reads: &mut Reads,
     answers: &mut Answers,
 ) -> Vec<(PartitionId, i64)> {
     let mut wish = Wish::default();
@@ -267,24 +260,18 @@ async fn acquire(
     wish.batch_size = request.batch_size;
     wish.is_exact = request.share_acquire_mode == RECORD_LIMIT;
 
-    let mut opened = member.open(partitions.iter().copied()).await;
+    let mut opened = member.open(partitions, reads).await;
     start::start(member, &mut opened).await;
 
     let mut ends = Vec::new();
     for (id, led) in opened {
         let found = match led {
-            Ok(led) => read::acquire(member, &led, &wish, max_bytes, appended).await,
+            Ok(led) => read::acquire(member, &led, &wish, max_bytes, reads).await,
             Err(code) => Err(code),
         };
         match found {
             Err(code) => answers.entry(id).or_default().error_code = code,
-            Ok(found) if found.acquired.is_empty() => {
-                ends.push((id, found.end));
-                // The other partitions wait for the next round, because each could take as long.
-                if found.is_late {
-                    break;
-                }
-            }
+            Ok(found) if found.acquired.is_empty() => ends.push((id, found.end)),
             Ok(found) => {
                 let count: i64 =
                     found.acquired.iter().map(|it| it.last_offset - it.first_offset + 1).sum();

@@ -9,7 +9,7 @@ use kafka_coordinator::transactions::{Marker, PartitionProducers, Protocol};
 use kafka_wire::records::{BatchOptions, Batches};
 
 use super::batches::unwritable;
-use super::handle::{Damage, Handle, Stored};
+use super::handle::{Damage, Stored};
 use super::{LogState, PartitionLog};
 use crate::error::Error;
 use crate::store::Block;
@@ -72,7 +72,7 @@ impl PartitionLog {
         let state = &mut *self.state();
         state.damages.skipped.extend(offsets);
         state.damages.heal(state.start.offset);
-        state.fetches.end();
+        state.readers.wake();
     }
 
     /// Reads all of `offsets`, and returns the damage that is not given up yet.
@@ -91,44 +91,6 @@ impl PartitionLog {
             }
         }
         Ok(found)
-    }
-
-    /// Reads records from the store, up to the next offsets that are given up. For those offsets
-    /// themselves, it returns a placeholder.
-    pub(super) async fn read_stored(
-        &self,
-        records: &Handle,
-        mut offsets: Range<i64>,
-        max_bytes: usize,
-    ) -> Result<Stored, Error> {
-        let skipped = self.state().next_skipped(offsets.start);
-        match skipped {
-            Some(skipped) if skipped.start <= offsets.start => {
-                return Ok(Stored::Blocks(vec![placeholder(skipped)?]));
-            }
-            Some(skipped) => offsets.end = offsets.end.min(skipped.start),
-            None => {}
-        }
-
-        let mut stored = records.read(offsets.clone(), max_bytes).await?;
-        if let Stored::Damaged(damage) = &mut stored {
-            damage.offsets.end = damage.offsets.end.min(offsets.end);
-        }
-        Ok(stored)
-    }
-
-    /// The same for a reader that learns the state of the producers. Damage makes that state a guess, so
-    /// one bad read is not enough.
-    pub(super) async fn read_for_replay(
-        &self,
-        records: &Handle,
-        offsets: Range<i64>,
-    ) -> Result<Stored, Error> {
-        let read = || self.read_stored(records, offsets.clone(), self.storage.tuning.span_bytes);
-        match read().await? {
-            Stored::Damaged(_) => read().await,
-            stored => Ok(stored),
-        }
     }
 
     /// Lets `producers` learn from the batches of `offsets` in `blocks`, which may stand for `skipped`.

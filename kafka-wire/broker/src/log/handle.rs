@@ -1,6 +1,7 @@
 //! An open log of the store, whose reads are checked.
 
 use std::ops::{Deref, Range};
+use std::pin::pin;
 use std::sync::Arc;
 
 use kafka_wire::records::Batches;
@@ -10,10 +11,10 @@ use super::cache::LogId;
 use super::storage::Storage;
 use crate::error::{Error, one_line};
 use crate::runtime::locks::Lock;
+use crate::runtime::sync::poll_once;
 use crate::store::erased::{AnyLog, Read};
 use crate::store::{Block, LogName};
 
-mod reads;
 mod withheld;
 
 #[derive(Clone)]
@@ -29,7 +30,16 @@ pub(crate) struct OpenLog {
     pub(crate) name: LogName,
     log: Arc<dyn AnyLog>,
     id: LogId,
-    reads: Lock<reads::Reads>,
+    reads: Lock<Reads>,
+}
+
+/// What a read of the store needs to know of other calls.
+#[derive(Default, Clone, Copy)]
+struct Reads {
+    /// Counts the log's replacements. A read that overlaps the end of one may have the old blocks.
+    replacements: u64,
+    /// The size of the last block that was read.
+    block_size: usize,
 }
 
 /// What the store has at an offset.
@@ -96,9 +106,58 @@ impl Handle {
         let replaced = self.storage.call("replace", &self.name, self.log.replace(blocks)).await;
         // One that has failed can still land, but only until the log has a new handle.
         if let Some(last) = blocks.last() {
-            self.forget_replaced(last.offsets.end);
+            let mut reads = self.reads.lock();
+            reads.replacements += 1;
+            self.storage.cache.lock().remove(self.id, last.offsets.end);
         }
         replaced
+    }
+
+    pub(super) fn is_cached(&self, offset: i64) -> bool {
+        offset < i64::MAX
+            && !self.storage.cache.lock().get(self.id, &(offset..offset + 1), 0).is_empty()
+    }
+
+    /// Reads at least the first block of `offsets`, which must be durable, and none after them. If the
+    /// cache has that block, this returns only cached blocks.
+    pub(crate) async fn read(
+        &self,
+        offsets: Range<i64>,
+        max_bytes: usize,
+    ) -> Result<Stored, Error> {
+        let cached = self.storage.cache.lock().get(self.id, &offsets, max_bytes);
+        if !cached.is_empty() {
+            return Ok(Stored::Blocks(cached));
+        }
+        // Boxed, so that a read of the cache has a small future.
+        Box::pin(self.read_and_cache(offsets, max_bytes)).await
+    }
+
+    async fn read_and_cache(&self, offsets: Range<i64>, max_bytes: usize) -> Result<Stored, Error> {
+        let before = *self.reads.lock();
+        // A store ends with the block that passes the limit. The reader would leave that block, and in
+        // a full cache it would be gone before the reader returns.
+        let max_bytes = max_bytes.saturating_sub(before.block_size).max(1);
+
+        // A store that answers at once is as good as the cache.
+        let mut read = pin!(self.read_store(offsets, max_bytes));
+        if let Some(stored) = poll_once(read.as_mut()) {
+            return stored;
+        }
+        let stored = tokio::select! {
+            biased;
+            stored = read => stored?,
+            why = self.storage.until_stopped() => return Err(why),
+        };
+
+        let mut reads = self.reads.lock();
+        if let Stored::Blocks(blocks) = &stored
+            && reads.replacements == before.replacements
+        {
+            reads.block_size = blocks.last().map_or(0, |last| last.bytes.len());
+            self.storage.cache.lock().insert(self.id, blocks);
+        }
+        Ok(stored)
     }
 
     async fn read_store(&self, offsets: Range<i64>, max_bytes: usize) -> Result<Stored, Error> {

@@ -1,8 +1,7 @@
-//! Reads the batches of a log, from the cache or from the store.
+//! Reads the blocks of a log, from the cache or from the store.
 
 use std::ops::{ControlFlow, Range};
 
-use bytes::Bytes;
 use kafka_wire::ErrorCode;
 use kafka_wire::messages::fetch::AbortedTransaction;
 use kafka_wire::records::{Batches, RecordBatch};
@@ -16,58 +15,7 @@ use crate::store::Block;
 /// The bytes of the index to read at a time, when one entry is not enough.
 const ENTRIES: usize = 64 << 10;
 
-/// Whole batches.
-#[derive(Debug, Default)]
-pub(crate) struct ReadBatches {
-    pub(crate) bytes: Bytes,
-    /// The offset after them.
-    pub(crate) next: i64,
-}
-
 impl PartitionLog {
-    /// Returns whole batches of `offsets`, up to `max_bytes`, with at most one call of the store. With
-    /// `at_least_one`, the first batch is returned whatever its size (KIP-74).
-    ///
-    /// Batches that are all of a single block are not copied.
-    pub(crate) async fn read(
-        &self,
-        offsets: Range<i64>,
-        max_bytes: usize,
-        at_least_one: bool,
-    ) -> Result<ReadBatches, Error> {
-        let mut next = offsets.start;
-        if offsets.is_empty() || (max_bytes == 0 && !at_least_one) {
-            return Ok(ReadBatches { bytes: Bytes::new(), next });
-        }
-
-        let blocks = self.blocks(offsets.start, max_bytes).await?;
-        let mut parts = Vec::with_capacity(blocks.len());
-        let mut size = 0;
-        for block in blocks {
-            let mut from = 0;
-            let mut to = 0;
-            for batch in Batches::new(&block.bytes).flatten() {
-                let fits = size + batch.size() <= max_bytes || (size == 0 && at_least_one);
-                if batch.last_offset() < offsets.start {
-                    from += batch.size();
-                } else if fits && batch.base_offset() < offsets.end {
-                    size += batch.size();
-                    next = batch.last_offset() + 1;
-                } else {
-                    break;
-                }
-                to += batch.size();
-            }
-
-            parts.extend((from < to).then(|| part_of(&block.bytes, from..to)));
-            if to < block.bytes.len() {
-                break;
-            }
-        }
-        let bytes = if parts.len() == 1 { parts.swap_remove(0) } else { parts.concat().into() };
-        Ok(ReadBatches { bytes, next })
-    }
-
     /// Shows `visit` each batch that has some of `offsets`, until it breaks with a value.
     pub(crate) async fn scan<T>(
         &self,
@@ -182,6 +130,49 @@ impl PartitionLog {
         Ok(stored)
     }
 
+    /// Reads records from the store, up to the next offsets that are given up. For those offsets
+    /// themselves, it returns a placeholder.
+    async fn read_stored(
+        &self,
+        records: &Handle,
+        mut offsets: Range<i64>,
+        max_bytes: usize,
+    ) -> Result<Stored, Error> {
+        let skipped = self.state().next_skipped(offsets.start);
+        match skipped {
+            Some(skipped) if skipped.start <= offsets.start => {
+                return Ok(Stored::Blocks(vec![placeholder(skipped)?]));
+            }
+            Some(skipped) => offsets.end = offsets.end.min(skipped.start),
+            None => {}
+        }
+
+        let mut stored = records.read(offsets.clone(), max_bytes).await?;
+        if let Stored::Damaged(damage) = &mut stored {
+            damage.offsets.end = damage.offsets.end.min(offsets.end);
+        }
+        Ok(stored)
+    }
+
+    /// The same for a reader that learns the state of the producers. Damage makes that state a guess, so
+    /// one bad read is not enough.
+    pub(super) async fn read_for_replay(
+        &self,
+        records: &Handle,
+        offsets: Range<i64>,
+    ) -> Result<Stored, Error> {
+        let read = || self.read_stored(records, offsets.clone(), self.storage.tuning.span_bytes);
+        match read().await? {
+            Stored::Damaged(_) => read().await,
+            stored => Ok(stored),
+        }
+    }
+
+    /// Whether the cache has the block with `offset`.
+    pub(crate) fn is_cached(&self, offset: i64) -> bool {
+        self.state().handles.as_ref().is_some_and(|handles| handles.records.is_cached(offset))
+    }
+
     /// The handles for readers.
     pub(super) fn handles(&self) -> Result<Handles, Error> {
         let mut handles = self.state().handles.clone().ok_or(ErrorCode::NOT_LEADER_OR_FOLLOWER)?;
@@ -212,10 +203,4 @@ impl PartitionLog {
             Ok(())
         }
     }
-}
-
-/// Copies a part that is not the whole, so that an answer keeps only what it counts.
-pub(crate) fn part_of(bytes: &Bytes, range: Range<usize>) -> Bytes {
-    let part = bytes.slice(range);
-    if part.len() < bytes.len() { Bytes::copy_from_slice(&part) } else { part }
 }

@@ -123,6 +123,7 @@ impl PartitionLog {
         // The index is trimmed after the records.
         state.trimmed = state.trimmed.max(opened.indexed.start);
         state.handles = Some(opened.handles);
+        state.readers.wake();
         if state.health == Health::Unopened {
             state.health = Health::Writable;
         }

@@ -79,7 +79,9 @@ impl PartitionLog {
         let Some(start) = blocks.first().map(|first| first.offsets.start) else { return Ok(()) };
         let replace = move |log: Arc<Self>, handles: Handles| async move {
             log.forget_aborted(&markers, &handles).await?;
-            handles.records.replace(&blocks).await
+            let replaced = handles.records.replace(&blocks).await;
+            log.state().readers.forget_reads();
+            replaced
         };
         self.rewrite_from(original, start, replace).await
     }

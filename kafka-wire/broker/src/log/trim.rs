@@ -20,7 +20,7 @@ impl PartitionLog {
             state.start = start;
             state.damages.heal(start.offset);
             state.producers.set_log_start(start.offset);
-            state.fetches.end();
+            state.readers.wake();
         } else if start.offset == state.start.offset {
             // Compaction has made the log smaller.
             state.start = start;

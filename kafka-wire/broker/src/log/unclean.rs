@@ -26,6 +26,7 @@ impl PartitionLog {
                 state.start.offset = state.start.offset.min(end);
                 state.generation += 1;
                 state.truncations += 1;
+                state.readers.forget_reads();
                 state.epochs.truncate(end);
                 state.clean.offset = state.clean.offset.min(end);
                 state.rewritten = LogOffset::default();

@@ -112,6 +112,18 @@ async fn restarted(shape: (i32, usize), size: usize) -> (Remote, Broker) {
     (remote, broker)
 }
 
+/// Each call that can hang, on the first, the middle and the last of three partitions.
+fn hangs() -> impl Iterator<Item = (&'static str, i32)> {
+    ["open", "read"].into_iter().flat_map(|method| [0, 1, 2].map(|partition| (method, partition)))
+}
+
+/// Lets a method take `time` on the records of one partition.
+fn slow_down(remote: &Remote, (slow, partition): (&'static str, i32), time: Duration) {
+    let suffix = format!("-{partition}");
+    let is_slow = move |method: &str, log: &str| method == slow && log.ends_with(&suffix);
+    remote.set_delay(move |method, log| if is_slow(method, log) { time } else { TRIP });
+}
+
 #[allow(clippy::cast_precision_loss, reason = "a ratio")]
 fn amplification(what: &str, remote: &Remote, bytes: usize) -> f64 {
     let ratio = remote.counts().read_bytes as f64 / bytes as f64;
@@ -234,18 +246,21 @@ async fn a_share_group_of_fifty_reads_its_records_once() {
 
 #[tokio::test(start_paused = true)]
 async fn a_slow_partition_holds_up_no_share_fetch() {
-    let (remote, broker) = restarted((2, 4), 10).await;
-    let mut member = share_members(&broker, 1).await.remove(0);
-    let is_slow = |method: &str, log: &str| method == "read" && log.ends_with("-0");
-    remote.set_delay(move |method, log| if is_slow(method, log) { 3 * SECOND } else { TRIP });
+    for slow in hangs() {
+        let (remote, broker) = restarted((3, 4), 10).await;
+        let mut member = share_members(&broker, 1).await.remove(0);
+        slow_down(&remote, slow, 3 * SECOND);
 
-    let mut order = Vec::new();
-    while order.len() < 2 {
-        let began = Instant::now();
-        order.extend(share_poll(&mut member).await);
-        assert!(began.elapsed() < 2 * MAX_WAIT);
+        let mut order = Vec::new();
+        while order.len() < 3 {
+            let began = Instant::now();
+            order.extend(share_poll(&mut member).await);
+            assert!(began.elapsed() < 2 * MAX_WAIT, "{slow:?}");
+        }
+        assert_eq!(order[2], (slow.1, 4));
+        order.sort_unstable();
+        assert_eq!(order, [(0, 4), (1, 4), (2, 4)]);
     }
-    assert_eq!(order, [(1, 4), (0, 4)]);
 }
 
 #[tokio::test(start_paused = true)]
@@ -324,33 +339,102 @@ async fn a_read_of_many_steps_ends_without_a_cache() {
 
 #[tokio::test(start_paused = true)]
 async fn a_hung_partition_holds_a_fetch_no_longer_than_its_wait() {
-    for (hung, high_watermark) in [("open", -1), ("read", 1)] {
-        let (remote, broker) = restarted((2, 1), 10).await;
-        let hangs = move |method: &str, log: &str| method == hung && log.ends_with("-1");
-        remote.set_delay(move |method, log| if hangs(method, log) { HOUR } else { TRIP });
+    for hung in hangs() {
+        let (remote, broker) = restarted((3, 1), 10).await;
+        slow_down(&remote, hung, HOUR);
+        let high_watermark = if hung.0 == "open" { -1 } else { 1 };
 
-        // With the other partition's record, and then without any.
-        let mut consumer = Consumer::new(&broker, "orders", 2);
+        // With the other partitions' records, and then without any.
+        let mut consumer = Consumer::new(&broker, "orders", 3);
         for _ in 0..2 {
             let began = Instant::now();
             let answers = consumer.try_poll().await;
-            assert_eq!((began.elapsed(), consumer.records), (MAX_WAIT, 1));
-            let data = answers.iter().find(|it| it.partition_index == 1).unwrap();
+            assert_eq!((began.elapsed(), consumer.records), (MAX_WAIT, 2));
+            let data = answers.iter().find(|it| it.partition_index == hung.1).unwrap();
             assert_eq!((data.error_code, data.high_watermark), (E::NONE, high_watermark));
         }
 
-        // From then on, the other partition's records do not wait for it.
+        // From then on, the other partitions' records do not wait for it.
         let began = Instant::now();
-        tokio::join!(consumer.poll(), fill(&broker, "orders", (1, 1), 10));
-        assert_eq!((trips(began), consumer.records), (1, 2));
+        let record = [value("a")];
+        let append = broker.append("orders", (hung.1 + 1) % 3, &record);
+        tokio::join!(consumer.poll(), append).1.unwrap();
+        assert_eq!((trips(began), consumer.records), (1, 3));
 
         // When the call times out, the client is told, and the log opens again.
         remote.set_delay(|_, _| TRIP);
         while consumer.try_poll().await.iter().all(|data| data.error_code == E::NONE) {
             assert!(began.elapsed() < MINUTE);
         }
-        consumer.read(3).await;
+        consumer.read(4).await;
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_hung_partition_takes_no_room_in_the_answer() {
+    for hung in hangs() {
+        let (remote, broker) = restarted((3, 4), MIB / 2).await;
+        slow_down(&remote, hung, HOUR);
+
+        // The answer has room for one partition.
+        let mut consumer = Consumer::new(&broker, "orders", 3);
+        consumer.request.max_bytes = MIB.try_into().unwrap();
+        let began = Instant::now();
+        consumer.read(8).await;
+        assert!(began.elapsed() < 3 * MAX_WAIT, "{hung:?} takes {:?}", began.elapsed());
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn cached_records_get_the_room_of_any_number_of_hung_partitions() {
+    let (remote, broker) = restarted((20, 1), 10).await;
+    broker.read("orders", 19, 0, MIB).await.unwrap();
+    remote.set_delay(|method, _| if method == "read" { HOUR } else { TRIP });
+
+    let mut consumer = Consumer::new(&broker, "orders", 20);
+    consumer.request.max_bytes = MIB.try_into().unwrap();
+    consumer.poll().await;
+    assert_eq!(consumer.records, 1);
+}
+
+#[tokio::test(start_paused = true)]
+async fn late_reads_reach_their_consumers_without_a_cache() {
+    let mut limits = Limits::default();
+    limits.max_cached_bytes = 0;
+    let remote = Remote::default();
+    let broker = with_orders(remote.clone(), scaled(1).with_limits(limits)).await;
+    fill(&broker, "orders", (1, 1), 10).await;
+    let mut member = share_members(&broker, 1).await.remove(0);
+    let mut consumer = Consumer::new(&broker, "orders", 1);
+    (consumer.request.max_wait_ms, consumer.request.min_bytes) = (0, 0);
+
+    slow_down(&remote, ("read", 0), 1800 * SECOND / 1000);
+    remote.take_counts();
+    let share = async {
+        for _ in 0..3 {
+            assert!(share_poll(&mut member).await.is_empty());
+        }
+        assert_eq!(share_poll(&mut member).await[&0], 1);
+    };
+    tokio::join!(consumer.read(1), share);
+    assert_eq!(remote.counts().read_blocks, 1);
+}
+
+#[tokio::test(start_paused = true)]
+async fn reads_that_nobody_waits_for_do_not_pile_up() {
+    let (remote, broker) = restarted((1, 50), 10).await;
+    broker.offsets("orders", 0).await.unwrap();
+    slow_down(&remote, ("read", 0), 28 * SECOND);
+
+    // The status counts only the calls that have ended.
+    let mut client = Client::of(&broker.server());
+    let reads = || broker.status().store["read"].calls;
+    let before = reads();
+    for offset in 0..50 {
+        assert_eq!(client.fetch(&fetch(FIRST, offset, false)).await.error_code, E::NONE);
+    }
+    sleep(MINUTE).await;
+    assert!((1..=16).contains(&(reads() - before)));
 }
 
 #[tokio::test(start_paused = true)]

@@ -9,10 +9,11 @@ use kafka_wire::server::{Context, Refused};
 use kafka_wire::{ErrorCode, KafkaString};
 
 use crate::access::authorizer::{Operation, Target};
+use crate::api::reads::Reads;
 use crate::broker::Broker;
 use crate::coordinators::share_sessions::Owner;
 use crate::coordinators::share_settings;
-use crate::log::{PartitionLog, load_all};
+use crate::log::{PartitionLog, Wanted};
 
 /// Kafka's longest member id.
 const MAX_MEMBER_ID: usize = 36;
@@ -33,7 +34,7 @@ pub(super) struct Member<'a> {
     owner: Owner,
 }
 
-/// A partition that the request's node leads, with its open log.
+/// A partition that the request's node leads, with its log.
 pub(super) struct Led {
     pub(super) id: PartitionId,
     pub(super) log: Arc<PartitionLog>,
@@ -85,18 +86,21 @@ impl<'a> Member<'a> {
         if exists { Ok(()) } else { self.led(id).map(drop) }
     }
 
-    /// Opens the logs of these partitions, all at the same time.
+    /// Opens the logs of these partitions, all at the same time. Leaves out those that are late.
     pub(super) async fn open(
         &self,
-        ids: impl Iterator<Item = PartitionId>,
+        ids: &[PartitionId],
+        reads: &mut Reads,
     ) -> Vec<(PartitionId, Result<Led, ErrorCode>)> {
-        let all: Vec<_> = ids.map(|id| (id, self.led(id))).collect();
-        let logs: Vec<_> =
-            all.iter().flat_map(|(_, led)| led).map(|led| Arc::clone(&led.log)).collect();
-        load_all(logs).await;
+        let mut start = |id| self.led(id).map(|led| (reads.start(&led.log, Wanted::OPEN), led));
+        let started: Vec<_> = ids.iter().map(|&id| (id, start(id))).collect();
+        reads.wait().await;
 
-        let opened = |led: Led| led.log.loaded().map(drop).map(|()| led);
-        all.into_iter().map(|(id, led)| (id, led.and_then(opened))).collect()
+        let opened = started.into_iter().filter_map(|(id, started)| match started {
+            Ok((read, led)) => Some((id, reads.take(read)?.map(|_| led).map_err(|it| it.code()))),
+            Err(code) => Some((id, Err(code))),
+        });
+        opened.collect()
     }
 
     /// Applies acknowledgements in one write, and returns each partition's code when that is durable.
@@ -108,10 +112,11 @@ impl<'a> Member<'a> {
         if all.is_empty() {
             return Vec::new();
         }
-        let opened = self.open(all.keys().copied()).await;
+        // No log needs to be open, because the metadata knows where it starts.
+        let partitions: Vec<_> = all.keys().map(|&id| (id, self.led(id))).collect();
         let (group, member) = &self.owner;
         let codes = self.locks.call(|locks, _| {
-            let codes = opened.iter().zip(all.values()).map(|((id, led), batches)| {
+            let codes = partitions.iter().zip(all.values()).map(|((id, led), batches)| {
                 let result = led.as_ref().map_err(|code| *code).and_then(|led| {
                     if batches.is_empty() {
                         return Ok(());

@@ -2,8 +2,6 @@
 
 use std::collections::BTreeSet;
 use std::ops::Range;
-use std::sync::Arc;
-use std::time::Duration;
 
 use bytes::Bytes;
 use kafka_coordinator::shares::{Offer, Wish};
@@ -12,46 +10,35 @@ use kafka_wire::messages::share_fetch::AcquiredRecords;
 use kafka_wire::records::Batches;
 
 use super::member::{Led, Member, NOT_STORED};
+use crate::api::reads::Reads;
 use crate::coordinators::share_settings;
-use crate::error::Error;
-use crate::log::{AppendedBytes, PATIENCE, PartitionLog, ReadBatches, part_of};
-use crate::runtime::sync::within;
+use crate::log::{ReadBatches, Wanted, part_of};
 
 /// The most bytes to read from a partition at once, since a member may get only a few of them.
 pub(super) const READ: usize = 1 << 20;
-/// How long a round waits for a read that an earlier one has given up.
-const RECHECK: Duration = Duration::from_millis(20);
 
 #[derive(Default)]
 pub(super) struct Found {
     /// The batches from the first acquired record to the last.
     pub(super) bytes: Bytes,
     pub(super) acquired: Vec<AcquiredRecords>,
-    /// The offset up to which the partition has records for this group.
+    /// If the group's next offset is before this one, another round can acquire records.
     pub(super) end: i64,
-    /// Whether the store has just been found too slow, which has taken all of the fetch's patience.
-    pub(super) is_late: bool,
 }
 
-/// Acquires what the partition has now, and lets `appended` count what comes afterwards.
+/// Acquires what the partition has now. Partitions take turns, since the first may have all the records
+/// that the member wants.
 pub(super) async fn acquire(
     member: &Member<'_>,
     led: &Led,
     wish: &Wish,
     max_bytes: usize,
-    appended: &Arc<AppendedBytes>,
+    reads: &mut Reads,
 ) -> Result<Found, ErrorCode> {
     let group = member.group();
     let settings = &member.settings;
-    let end = {
-        // If the leader has moved or the topic has gone since the check, the fetch must not sleep.
-        let mut state = led.log.state();
-        match state.epochs.present() == led.epoch && !state.is_closed() {
-            true => state.fetches.push(appended),
-            false => appended.close(),
-        }
-        state.visible_end(member.only_committed)
-    };
+    let only_committed = member.only_committed;
+    let end = led.log.watch(led.epoch, only_committed, &reads.appended);
     let next = member.locks.with(|locks, _| {
         member.follow(locks, led);
         locks.next_offset(group, led.id, settings)
@@ -61,24 +48,28 @@ pub(super) async fn acquire(
         return Ok(Found { end, ..Found::default() });
     };
 
-    // A read that is given up goes on, and a later round joins it or finds it in the cache.
-    let is_fresh = !led.log.is_overdue(from);
-    let read = offer(&led.log, from..end, max_bytes, member.only_committed);
-    let Some(read) = within(if is_fresh { PATIENCE } else { RECHECK }, read).await else {
-        led.log.set_overdue(from);
-        return Ok(Found { end, is_late: is_fresh, ..Found::default() });
-    };
-    let (offer, bytes) = match read {
-        Ok(read) => read,
+    let max_bytes = max_bytes.min(READ);
+    let read =
+        reads.start(&led.log, Wanted { offset: from, only_committed, max_bytes, min_bytes: 0 });
+    reads.wait().await;
+    let read = match reads.take(read) {
+        Some(Ok(read)) => read.limited_to(max_bytes),
         // The records have just been deleted. The next round starts after them.
-        Err(error) if error.code() == ErrorCode::OFFSET_OUT_OF_RANGE => {
+        Some(Err(error)) if error.code() == ErrorCode::OFFSET_OUT_OF_RANGE => {
             return Ok(Found { end, ..Found::default() });
         }
-        Err(error) => return Err(error.code()),
+        Some(Err(error)) => return Err(error.code()),
+        None => return Ok(Found { end: from, ..Found::default() }),
     };
-    if offer.batches.is_empty() {
-        return Ok(Found { end: from, ..Found::default() });
+    if read.size() == 0 {
+        // Either this round has had no room for the read, or compaction has left no batch.
+        return Ok(Found { end: if read.next < end { end } else { from }, ..Found::default() });
     }
+
+    let mut offer = Offer::default();
+    offer.from = from;
+    offer.batches = read.batches().map(|it| it.base_offset()..it.last_offset() + 1).collect();
+    offer.hidden = aborted(&read);
 
     // The settings may have changed while the fetch waited.
     let acquired = member.locks.call(|locks, _| {
@@ -86,41 +77,19 @@ pub(super) async fn acquire(
         locks.acquire(group, led.id, wish, &offer, &settings)
     });
     let acquired = acquired.await.map_err(|_| NOT_STORED)?;
-    Ok(Found { bytes: batches_of(&bytes, &acquired), acquired, end, is_late: false })
-}
-
-async fn offer(
-    log: &PartitionLog,
-    offsets: Range<i64>,
-    max_bytes: usize,
-    only_committed: bool,
-) -> Result<(Offer, Bytes), Error> {
-    let mut offer = Offer::default();
-    offer.from = offsets.start;
-    let read = log.read(offsets, max_bytes.min(READ), true).await?;
-
-    let batches = Batches::new(&read.bytes).flatten();
-    offer.batches = batches.map(|batch| batch.base_offset()..batch.last_offset() + 1).collect();
-    if only_committed && Batches::new(&read.bytes).flatten().any(|it| it.is_transactional()) {
-        offer.hidden = aborted(log, offer.from, &read).await?;
-    }
-    Ok((offer, read.bytes))
+    Ok(Found { bytes: batches_of(&read.into_bytes(), &acquired), acquired, end })
 }
 
 /// The offsets of the batches that belong to aborted transactions. Unlike other consumers, the members
 /// of a share group leave it to the broker to skip them.
-async fn aborted(
-    log: &PartitionLog,
-    from: i64,
-    read: &ReadBatches,
-) -> Result<Vec<Range<i64>>, Error> {
-    let mut transactions = log.aborted(from..read.next).await?;
+fn aborted(read: &ReadBatches) -> Vec<Range<i64>> {
+    let mut transactions = Vec::from_iter(&read.aborted);
     transactions.sort_by_key(|transaction| transaction.first_offset);
     let mut transactions = transactions.into_iter().peekable();
 
     let mut aborting = BTreeSet::new();
     let mut hidden = Vec::new();
-    for batch in Batches::new(&read.bytes).flatten().filter(|batch| batch.is_transactional()) {
+    for batch in read.batches().filter(|batch| batch.is_transactional()) {
         while let Some(begun) = transactions.next_if(|it| it.first_offset <= batch.last_offset()) {
             aborting.insert(begun.producer_id);
         }
@@ -130,7 +99,7 @@ async fn aborted(
             hidden.push(batch.base_offset()..batch.last_offset() + 1);
         }
     }
-    Ok(hidden)
+    hidden
 }
 
 /// Cuts off the batches before the first acquired record and after the last.

@@ -1,0 +1,158 @@
+//! A consumer's read, from the opening of the log to the list of aborted transactions.
+
+use std::ops::Range;
+use std::sync::Arc;
+
+use bytes::Bytes;
+use kafka_wire::ErrorCode;
+use kafka_wire::messages::fetch::AbortedTransaction;
+use kafka_wire::records::{Batches, ReadCommitted, RecordBatch};
+
+use super::PartitionLog;
+use crate::error::Error;
+
+/// How many offsets after its records a read lists aborted transactions for. Kafka lists them up to
+/// the next entry of its index, which has one for every 4 KiB: that is 60 of the smallest batches.
+const ABORTED_BEYOND: i64 = 60;
+
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Wanted {
+    pub(crate) offset: i64,
+    pub(crate) only_committed: bool,
+    /// The first batch is read whatever its size (KIP-74).
+    pub(crate) max_bytes: usize,
+    /// A store may return less than it has. The read goes on until it has this many bytes.
+    pub(crate) min_bytes: usize,
+}
+
+/// Whole batches.
+#[derive(Debug, Clone)]
+pub(crate) struct ReadBatches {
+    /// One for each block. A whole block is not copied.
+    parts: Vec<Bytes>,
+    size: usize,
+    /// The offset after the batches.
+    pub(crate) next: i64,
+    /// For `only_committed`, the aborted transactions that reach into the batches, and maybe later ones.
+    pub(crate) aborted: Vec<AbortedTransaction>,
+}
+
+impl Wanted {
+    /// No log has this offset, so the read only opens the log.
+    pub(crate) const OPEN: Self =
+        Self { offset: i64::MAX, only_committed: false, max_bytes: 0, min_bytes: 0 };
+}
+
+impl PartitionLog {
+    pub(super) async fn read_batches(
+        self: Arc<Self>,
+        wanted: Wanted,
+    ) -> Result<ReadBatches, Error> {
+        let Wanted { offset, only_committed, max_bytes, min_bytes } = wanted;
+        self.load().await?;
+        let end = {
+            let state = self.state();
+            if offset < state.start.offset {
+                return Err(ErrorCode::OFFSET_OUT_OF_RANGE.into());
+            }
+            // A read ends with offsets that are given up, which may have had a transaction's marker.
+            let skipped = state.next_skipped(offset).map_or(i64::MAX, |skipped| skipped.end);
+            state.visible_end(only_committed).min(skipped)
+        };
+
+        let mut read = ReadBatches::none(offset);
+        while read.next < end {
+            let blocks = match self.blocks(read.next, max_bytes.saturating_sub(read.size)).await {
+                Ok(blocks) => blocks,
+                // The next read meets the error, so that the records before it are delivered.
+                Err(_) if read.size > 0 => break,
+                Err(error) => return Err(error),
+            };
+            let has_room = blocks.iter().all(|block| read.push(&block.bytes, end, max_bytes));
+            if !has_room || read.size >= min_bytes.min(max_bytes) {
+                break;
+            }
+        }
+
+        if only_committed && read.size > 0 {
+            // Records outside transactions need no list, which saves a read of the index.
+            let is_indexed = self.state().is_indexed(offset);
+            if !is_indexed || read.batches().any(|batch| batch.is_transactional()) {
+                // Boxed, so that other reads have a small future.
+                read.aborted = Box::pin(self.aborted(offset..read.next + ABORTED_BEYOND)).await?;
+            }
+        }
+        Ok(read)
+    }
+}
+
+impl ReadBatches {
+    /// No batches, at `offset`.
+    pub(crate) fn none(offset: i64) -> Self {
+        Self { parts: Vec::new(), size: 0, next: offset, aborted: Vec::new() }
+    }
+
+    /// The bytes of the batches.
+    pub(crate) fn size(&self) -> usize {
+        self.size
+    }
+
+    pub(crate) fn batches(&self) -> impl Iterator<Item = RecordBatch<'_>> {
+        self.parts.iter().flat_map(|part| Batches::new(part).flatten())
+    }
+
+    /// Tells which of the batches `read_committed` sees.
+    pub(crate) fn filter(&self) -> ReadCommitted {
+        ReadCommitted::new(self.aborted.iter().map(|it| (it.producer_id, it.first_offset)))
+    }
+
+    /// Keeps the batches that fit into `max_bytes`, and at least one.
+    pub(crate) fn limited_to(self, max_bytes: usize) -> Self {
+        if self.size <= max_bytes {
+            return self;
+        }
+        let mut kept = Self { aborted: self.aborted, ..Self::none(0) };
+        for part in &self.parts {
+            if !kept.push(part, i64::MAX, max_bytes) {
+                break;
+            }
+        }
+        kept.aborted.retain(|it| it.first_offset < kept.next + ABORTED_BEYOND);
+        kept
+    }
+
+    /// The batches in one piece, which is a copy if they are of several blocks.
+    pub(crate) fn into_bytes(mut self) -> Bytes {
+        if self.parts.len() == 1 { self.parts.swap_remove(0) } else { self.parts.concat().into() }
+    }
+
+    /// Adds a block's batches from `next` to `end`, as far as they fit into `max_bytes`. Returns whether
+    /// the next block may follow.
+    fn push(&mut self, block: &Bytes, end: i64, max_bytes: usize) -> bool {
+        let mut from = 0;
+        let mut to = 0;
+        for batch in Batches::new(block).flatten() {
+            if batch.last_offset() < self.next {
+                from += batch.size();
+            } else if batch.base_offset() >= end {
+                // Compaction may have left no batch for the last offsets.
+                self.next = self.next.max(end);
+                break;
+            } else if self.size == 0 || self.size + batch.size() <= max_bytes {
+                self.size += batch.size();
+                self.next = batch.last_offset() + 1;
+            } else {
+                break;
+            }
+            to += batch.size();
+        }
+        self.parts.extend((from < to).then(|| part_of(block, from..to)));
+        to == block.len()
+    }
+}
+
+/// Copies a part that is not the whole, so that an answer keeps only what it counts.
+pub(crate) fn part_of(bytes: &Bytes, range: Range<usize>) -> Bytes {
+    let part = bytes.slice(range);
+    if part.len() < bytes.len() { Bytes::copy_from_slice(&part) } else { part }
+}
