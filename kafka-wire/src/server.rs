@@ -50,7 +50,6 @@ use std::{fmt, io};
 use ::tokio::io::{AsyncRead, AsyncWrite};
 use ::tokio::net::{TcpListener, TcpStream};
 use ::tokio::time::timeout;
-use tracing::debug;
 
 use crate::codec::KafkaString;
 use crate::messages::ApiVersionsRequest;
@@ -268,8 +267,7 @@ impl Server {
     }
 
     /// Same as [`serve`](Self::serve), over the stream that `wrap` makes of each connection, such as
-    /// TLS. `wrap` has [`Limits::authentication_timeout`] for its handshake. A peer that hangs up
-    /// during the handshake, as a TCP probe does, is not logged as an error.
+    /// TLS. `wrap` has [`Limits::authentication_timeout`] for its handshake.
     pub async fn serve_with<S, F>(
         &self,
         listener: TcpListener,
@@ -303,19 +301,11 @@ impl Server {
         let serve = |stream, peer: Peer| {
             let config = Arc::clone(&self.config);
             let stop = Arc::clone(&peer.stop);
-            let address = peer.address();
             // Boxed, so that the connection does not keep the memory of its handshake.
             let wrapped =
                 Box::pin(timeout(config.gate.limits().authentication_timeout, wrap(stream, peer)));
             async move {
-                let (stream, mut peer) =
-                    match wrapped.await.map_err(|_| Limit::AuthenticationTimeout)? {
-                        Err(error) if is_hangup(&error) => {
-                            debug!(peer = %address, %error, "left during the handshake");
-                            return Ok(());
-                        }
-                        wrapped => wrapped?,
-                    };
+                let (stream, mut peer) = wrapped.await.map_err(|_| Limit::AuthenticationTimeout)??;
                 // A peer from `Peer::new` does not know of the listener's shutdown.
                 peer.stop = stop;
                 connection::serve(config, stream, peer).await
@@ -337,10 +327,6 @@ impl Server {
     {
         connection::serve(Arc::clone(&self.config), stream, peer).await
     }
-}
-
-fn is_hangup(error: &io::Error) -> bool {
-    matches!(error.kind(), io::ErrorKind::UnexpectedEof | io::ErrorKind::ConnectionReset)
 }
 
 impl fmt::Debug for Server {

@@ -12,6 +12,7 @@ use crate::broker::Broker;
 use crate::error::Error;
 use crate::log::monitor::CallStatus;
 use crate::metadata::partition::Partition;
+use crate::runtime::clock::duration;
 use crate::store::LogName;
 
 /// A broker's health and counts. All counts begin at 0 when the broker opens.
@@ -31,7 +32,9 @@ pub struct Status {
     /// [`validator_timeout`](crate::Limits::validator_timeout). A topic leaves this set when the
     /// validator answers again, or a minute after the last such call.
     pub validator_hangs: BTreeSet<KafkaString>,
-    /// The requests that the servers from [`Broker::server`] have ended, for each API that was used.
+    /// The open connections of the servers from [`Broker::server`].
+    pub connections: usize,
+    /// The requests that these servers have ended, for each API that was used.
     pub apis: BTreeMap<ApiKey, ApiStatus>,
     /// The bytes of those requests.
     pub bytes_in: u64,
@@ -55,6 +58,8 @@ pub struct Status {
     /// The committed offsets, sorted by group, topic and partition. Share groups have none. A group is
     /// missing while its coordinator loads after a failure.
     pub group_offsets: Vec<GroupOffset>,
+    /// The age of the oldest open transaction, at which `read_committed` consumers of its partitions wait.
+    pub oldest_transaction: Option<Duration>,
 }
 
 /// The requests of one API.
@@ -100,7 +105,7 @@ impl Broker {
     /// The broker's health and counts, for metrics and probes.
     ///
     /// This never calls the store, so it answers while the store hangs. Its time grows with the number
-    /// of partitions and committed offsets.
+    /// of partitions, committed offsets and transactional ids.
     #[must_use]
     pub fn status(&self) -> Status {
         let storage = self.storage();
@@ -111,6 +116,7 @@ impl Broker {
             failing_logs: storage.monitor.failing_logs(),
             overdue: self.0.cleaner.overdue(),
             validator_hangs: self.0.validator.iter().flat_map(|it| it.hung_topics()).collect(),
+            connections: self.0.gate.connections(),
             apis: self.apis(),
             bytes_in: meter.bytes_in.load(Relaxed),
             bytes_out: meter.bytes_out.load(Relaxed),
@@ -121,6 +127,7 @@ impl Broker {
             response_bytes: self.0.gate.queued_response_bytes(),
             partitions: self.partitions(),
             group_offsets: self.group_offsets(),
+            oldest_transaction: self.oldest_transaction(),
         }
     }
 
@@ -134,6 +141,16 @@ impl Broker {
     #[must_use]
     pub fn cluster_id(&self) -> String {
         self.state().start.cluster_id.to_string()
+    }
+
+    /// The epoch in which this broker has [opened](crate::Store::open) its logs. A broker that takes the
+    /// store over has a higher one, so a sink can refuse the writes of a broker that has been replaced.
+    ///
+    /// An epoch is at least the clock's time in milliseconds. After a restore from a backup, only the
+    /// clock keeps it above the epochs that the store has forgotten.
+    #[must_use]
+    pub fn epoch(&self) -> u64 {
+        self.storage().epoch
     }
 
     fn apis(&self) -> BTreeMap<ApiKey, ApiStatus> {
@@ -178,6 +195,13 @@ impl Broker {
             it.lag = offsets.map(|offsets| offsets.end.saturating_sub(it.offset).max(0));
         }
         all
+    }
+
+    fn oldest_transaction(&self) -> Option<Duration> {
+        let ages = self.0.transactions.services().into_iter().filter_map(|service| {
+            service.with(|transactions, now| Some(now.saturating_sub(transactions.oldest_start()?)))
+        });
+        ages.max().map(duration)
     }
 }
 

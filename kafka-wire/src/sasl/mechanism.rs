@@ -92,6 +92,12 @@ impl ServerStep {
         }
         self
     }
+
+    /// The limit from [`with_lifetime_ms`](Self::with_lifetime_ms), if this step has one.
+    #[must_use]
+    pub fn lifetime_ms(&self) -> Option<u64> {
+        self.done.as_ref()?.lifetime_ms
+    }
 }
 
 impl fmt::Debug for ServerStep {

@@ -80,6 +80,12 @@ impl Gate {
         &self.0.limits
     }
 
+    /// The connections that count against [`Limits::max_connections`] now.
+    #[must_use]
+    pub fn connections(&self) -> usize {
+        lock(&self.0.connections).all
+    }
+
     /// The bytes that count against [`Limits::queued_max_request_bytes`] now.
     #[must_use]
     pub fn queued_request_bytes(&self) -> usize {
@@ -98,6 +104,7 @@ impl Gate {
     ///
     /// In a minute, it logs at most 10 equal errors of one address, 100 errors of one address, and
     /// 1,000 in all. The next line says how many were `skipped`. Failed logins count separately.
+    /// A peer that just hangs up, as a TCP probe does, is logged only at the level DEBUG.
     ///
     /// When `shutdown` resolves, it closes the listener and [tells the tasks](Peer::stopping). It
     /// aborts those that remain after [`Limits::shutdown_grace`], and returns. Dropping the future
@@ -189,7 +196,9 @@ impl Gate {
     }
 
     fn log_error(&self, peer: SocketAddr, error: &io::Error) {
-        if let Some(SaslError::Rejected(rejected)) =
+        if is_hangup(error) {
+            debug!(%peer, cause = %error.kind(), "has left");
+        } else if let Some(SaslError::Rejected(rejected)) =
             error.get_ref().and_then(|it| it.downcast_ref())
         {
             let user = rejected.user().map(|user| format!("{user:.200}"));
@@ -231,6 +240,11 @@ impl Gate {
     pub(super) fn responses(&self) -> &Arc<Pool> {
         &self.0.responses
     }
+}
+
+fn is_hangup(error: &io::Error) -> bool {
+    use io::ErrorKind::{BrokenPipe, ConnectionReset, NotConnected, UnexpectedEof};
+    matches!(error.kind(), BrokenPipe | ConnectionReset | NotConnected | UnexpectedEof)
 }
 
 /// Counts a connection until it is dropped.

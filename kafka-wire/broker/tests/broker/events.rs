@@ -8,7 +8,7 @@ use std::sync::Once;
 use kafka_broker::{Broker, MemoryStore};
 use kafka_wire::ErrorCode as E;
 use kafka_wire::messages::*;
-use tokio::io::AsyncReadExt;
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::time::sleep;
 use tracing::field::Field;
@@ -227,13 +227,15 @@ async fn rebalances_and_timeouts_are_logged() {
     client.send(&consumer_join("c\n", "m\n", "orders"), 1).await;
     sleep(MINUTE).await;
     assert_logged(&[
-        r#"INFO a group rebalances group="g\n" generation=0"#,
+        r#"INFO a group rebalances group="g\n" generation=0 reason="a member has joined""#,
         r#"INFO a group has a new generation group="g\n" generation=1 members=1 protocol="p\n""#,
+        r#"INFO a group rebalances group="c\n" epoch=… reason="a member has joined or …"#,
         r#"INFO a group has a new assignment group="c\n" epoch=… members=1"#,
         r#"INFO a member has timed out group="g\n" member=…"#,
-        r#"INFO a group rebalances group="g\n" generation=1"#,
+        r#"INFO a group rebalances group="g\n" generation=1 reason="a member has timed out""#,
         r#"INFO a group has a new generation group="g\n" generation=2 members=0"#,
         r#"INFO a member has timed out group="c\n" member="m\n""#,
+        r#"INFO a group rebalances group="c\n" epoch=… reason="a member has left or timed out""#,
     ]);
 
     let writer = transactional(&mut client, "t\n").await;
@@ -323,4 +325,27 @@ async fn a_lost_lease_is_logged_once_and_not_for_each_connection() {
     };
     broker.server().serve(listener, clients).await;
     assert!(!lines().iter().any(|line| line.contains("closed")));
+}
+
+#[tokio::test]
+async fn a_client_that_leaves_is_counted_off_and_not_logged() {
+    let broker = with_orders(MemoryStore::new(), config()).await;
+    let until_connections = async |count| {
+        while broker.status().connections != count {
+            tokio::task::yield_now().await;
+        }
+    };
+    let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let address = listener.local_addr().unwrap();
+    lines();
+
+    let clients = async {
+        let mut stream = TcpStream::connect(address).await.unwrap();
+        stream.write_all(b"\0\0\0\x20half").await.unwrap();
+        until_connections(1).await;
+        drop(stream);
+        until_connections(0).await;
+    };
+    broker.server().serve(listener, clients).await;
+    assert_logged(&[]);
 }

@@ -71,6 +71,34 @@ async fn offsets_and_lag_are_unknown_until_a_partition_opens() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn the_oldest_transaction_counts_until_it_ends() {
+    let broker = with_orders(MemoryStore::new(), Clock::new().config(1, 1 << 20)).await;
+    let mut client = Client::of(&broker.server());
+    let mut writers = Vec::new();
+    for id in ["old", "young"] {
+        let writer = transactional(&mut client, id).await;
+        client.produce(&produce(FIRST, writer, Some(id), 1, &["a"])).await;
+        writers.push((id, writer));
+        sleep(10 * SECOND).await;
+    }
+
+    for ((id, writer), age) in writers.into_iter().zip([20, 11]) {
+        assert_eq!(broker.status().oldest_transaction.map(|it| it.as_secs()), Some(age));
+        after_end(&mut client, id, writer, true).await;
+        sleep(SECOND).await;
+    }
+    assert_eq!(broker.status().oldest_transaction, None);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_successor_has_a_higher_epoch_even_if_its_clock_is_behind() {
+    let store = MemoryStore::new();
+    let first = Broker::open(store.clone(), config()).await.unwrap();
+    let second = Broker::open(store, Clock::new().set_to(1).config(1, 1 << 20)).await.unwrap();
+    assert!(second.epoch() > first.epoch());
+}
+
+#[tokio::test(start_paused = true)]
 async fn bytes_wait_for_a_slow_store_and_are_cached_afterwards() {
     let probe = Probe::default();
     let broker = with_orders(probe.clone(), config()).await;

@@ -102,7 +102,7 @@ impl Classic {
             member.keep_alive(cx, &self.id);
         }
         if is_full(self.members.len().saturating_sub(1), cx.config.group_max_size) {
-            self.start_rebalance(cx);
+            self.start_rebalance(cx, "the group exceeds group.max.size");
         }
     }
 

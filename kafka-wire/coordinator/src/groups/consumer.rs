@@ -196,7 +196,7 @@ impl Consumer {
             leaving.iter().filter(|member| member.profile.legacy.is_some()).count();
         if self.legacy_members - legacy_leaving == staying && Self::may_downgrade(cx, staying) {
             let mut successor = self.downgrade(cx, self.epoch, ids);
-            successor.start_rebalance(cx);
+            successor.start_rebalance(cx, "the group has become a classic one");
             return Some(successor);
         }
 
@@ -205,7 +205,7 @@ impl Consumer {
                 self.drop_unused_pattern(cx, &member.profile.subscription.pattern);
             }
         }
-        self.refresh(cx, true);
+        self.refresh(cx, Some("a member has left or timed out"));
         if self.is_empty() {
             self.target_epoch = self.epoch;
             self.target_time = 0;
@@ -229,11 +229,17 @@ impl Consumer {
         })
     }
 
-    /// Starts a new epoch if the subscribed topics are not those of this one, or if `changed` is set.
-    fn refresh(&mut self, cx: &mut Context, changed: bool) {
+    /// Starts a new epoch if the subscribed topics are not those of this one, or for another `reason`.
+    fn refresh(&mut self, cx: &mut Context, reason: Option<&str>) {
         let hash = self.look_at_topics(cx);
-        if changed || hash != self.hash {
+        if reason.is_some() || hash != self.hash {
             self.epoch = self.epoch.saturating_add(1);
+            info!(
+                group = self.id.as_str(),
+                epoch = self.epoch,
+                reason = reason.unwrap_or("a subscribed topic has changed"),
+                "a group rebalances"
+            );
             self.hash = hash;
             self.store_epoch(cx);
             cx.review(&self.id);

@@ -11,11 +11,18 @@ use kafka_wire::{ErrorCode, KafkaString};
 
 use super::coordinator::Transactions;
 use super::requests::failed;
-use super::state::{STATUS_NAMES, Transaction};
+use super::state::{STATUS_NAMES, Status, Transaction};
 use crate::Timestamp;
 use crate::pattern::select;
 
 impl<T> Transactions<T> {
+    /// When the oldest open transaction began. A transaction is open until all its markers are written.
+    #[must_use]
+    pub fn oldest_start(&self) -> Option<Timestamp> {
+        let is_open = |status| matches!(status, Status::Ongoing | Status::Ending { .. });
+        self.by_id.values().filter(|state| is_open(state.status)).map(|state| state.started).min()
+    }
+
     pub(super) fn describe(
         &self,
         request: &DescribeTransactionsRequest,

@@ -122,7 +122,11 @@ impl Classic {
 
         self.members.update(cx, id, profile);
         self.park(cx, ticket, id);
-        self.rebalance(cx);
+        let reason = match unchanged {
+            true => "the leader has joined again",
+            false => "a member has changed its subscription",
+        };
+        self.rebalance(cx, reason);
     }
 
     fn has_room(&self, cx: &Context, id: &str) -> bool {
@@ -164,7 +168,7 @@ impl Classic {
         self.members.insert(cx, member);
         self.park(cx, ticket, id);
         cx.wait(&self.id, Wait::Session(id.clone()), FIRST_JOIN_TIMEOUT_MS);
-        self.rebalance(cx);
+        self.rebalance(cx, "a member has joined");
     }
 
     /// Lets a JoinGroup wait for the end of the join phase, in place of the member's earlier one.
@@ -197,7 +201,7 @@ impl Classic {
 
         if self.state != GroupState::Stable || self.vote(cx) != self.protocol {
             self.park(cx, ticket, id);
-            return self.rebalance(cx);
+            return self.rebalance(cx, "a static member has restarted");
         }
 
         self.store(cx);

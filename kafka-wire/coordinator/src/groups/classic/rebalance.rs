@@ -13,15 +13,15 @@ use super::{Classic, sync_error};
 
 impl Classic {
     /// Reacts to a change of the members: starts a rebalance, or ends the join phase if it can.
-    pub(super) fn rebalance(&mut self, cx: &mut Context) {
+    pub(super) fn rebalance(&mut self, cx: &mut Context, reason: &str) {
         if self.state != GroupState::PreparingRebalance {
-            self.start_rebalance(cx);
+            self.start_rebalance(cx, reason);
         } else if !self.from_empty {
             self.end_join_if_ready(cx);
         }
     }
 
-    pub(in crate::groups) fn start_rebalance(&mut self, cx: &mut Context) {
+    pub(in crate::groups) fn start_rebalance(&mut self, cx: &mut Context, reason: &str) {
         if self.state == GroupState::CompletingRebalance {
             for id in self.members.ids() {
                 let Some(member) = self.members.get_mut(&id) else { continue };
@@ -37,13 +37,13 @@ impl Classic {
         cx.cancel(&self.id, Wait::Sync);
         self.from_empty = self.state == GroupState::Empty;
         self.enter(cx, GroupState::PreparingRebalance);
-        info!(group = self.id.as_str(), generation = self.generation, "a group rebalances");
+        info!(group = self.id.as_str(), generation = self.generation, reason, "a group rebalances");
 
         let timeout = self.members.rebalance_timeout_ms();
         let delay = cx.config.group_initial_rebalance_delay_ms;
         self.delay_left_ms = if self.from_empty { timeout.saturating_sub(delay).max(0) } else { 0 };
         cx.wait(&self.id, Wait::Join, if self.from_empty { delay } else { timeout });
-        self.rebalance(cx);
+        self.rebalance(cx, reason);
     }
 
     fn end_join_if_ready(&mut self, cx: &mut Context) {
@@ -132,7 +132,7 @@ impl Classic {
                     info!(group = self.id.as_str(), member = id.as_str(), "a member has timed out");
                     self.members.remove(cx, &self.id, &id, ErrorCode::UNKNOWN_MEMBER_ID);
                 }
-                self.start_rebalance(cx);
+                self.start_rebalance(cx, "a member has not asked for its assignment");
             }
             // Nobody came back with an id that was handed out.
             Wait::Session(id) if self.pending.remove(&id).is_some() => self.end_join_if_ready(cx),
@@ -146,7 +146,7 @@ impl Classic {
                 }
                 info!(group = self.id.as_str(), member = id.as_str(), "a member has timed out");
                 self.members.remove(cx, &self.id, &id, ErrorCode::UNKNOWN_MEMBER_ID);
-                self.rebalance(cx);
+                self.rebalance(cx, "a member has timed out");
             }
             // Only consumer groups wait for these.
             Wait::Revocation(_) | Wait::JoinOf(_) | Wait::SyncOf(_) => {}

@@ -120,7 +120,7 @@ impl Classic {
     ) -> Vec<Result<(), ErrorCode>> {
         let results: Vec<_> = leaving.iter().map(|who| self.release(cx, who)).collect();
         if self.state != GroupState::Empty && results.iter().any(Result::is_ok) {
-            self.rebalance(cx);
+            self.rebalance(cx, "a member has left");
         }
         results
     }

@@ -99,7 +99,7 @@ impl Consumer {
         }
 
         if work > 0 {
-            self.refresh(cx, changed);
+            self.refresh(cx, changed.then_some("a pattern matches other topics"));
         }
     }
 

@@ -119,7 +119,8 @@ impl Consumer {
             None => Effect::default(),
         };
         if effect.needs_epoch || topics_changed {
-            self.refresh(cx, effect.needs_epoch);
+            let reason = "a member has joined or changed its subscription";
+            self.refresh(cx, effect.needs_epoch.then_some(reason));
         } else if effect.resubscribed {
             self.look_at_topics(cx);
         }
