@@ -4,12 +4,12 @@ use std::fmt::Display;
 use std::io::{self, IsTerminal, Write};
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
-use std::{mem, thread};
+use std::{env, mem, thread};
 
 #[cfg(unix)]
 use tokio::signal::unix::{Signal, SignalKind, signal};
 use tracing::Level;
-use tracing_subscriber::filter::Targets;
+use tracing_subscriber::filter::{LevelFilter, Targets};
 use tracing_subscriber::prelude::*;
 
 /// The most bytes that wait for a log's reader.
@@ -162,14 +162,32 @@ pub fn trace_to_stderr(level: Level) -> Log {
 
 /// The same with only the warnings and errors of the crates in `quiet`.
 pub fn trace_to_stderr_except(level: Level, quiet: &[&str]) -> Log {
+    let quiet = quiet.iter().map(|name| (*name, level.min(Level::WARN)));
+    trace(Targets::new().with_default(level).with_targets(quiet))
+}
+
+/// Same as [`trace_to_stderr`], but `RUST_LOG` can set other levels, as in `warn,kafka_broker=debug`.
+pub fn trace_as_asked(level: Level) -> Log {
+    let usual = Targets::new().with_default(level);
+    let asked = env::var("RUST_LOG").ok().filter(|text| !text.is_empty());
+    match asked.map_or_else(|| Ok(Targets::new()), |text| text.parse()) {
+        Ok(asked) if asked.default_level().is_some() => trace(asked),
+        Ok(asked) => trace(usual.with_targets(asked)),
+        Err(error) => {
+            let log = trace(usual);
+            tracing::warn!(%error, "ignores RUST_LOG; write a level, or TARGET=LEVEL");
+            log
+        }
+    }
+}
+
+fn trace(targets: Targets) -> Log {
     let log = Log::new(io::stderr());
     let writer = log.clone();
     let subscriber = tracing_subscriber::fmt()
-        .with_max_level(level)
+        .with_max_level(LevelFilter::TRACE)
         .with_writer(move || writer.clone())
         .with_ansi(io::stderr().is_terminal());
-    let quiet = quiet.iter().map(|name| (*name, Level::WARN));
-    let targets = Targets::new().with_default(level).with_targets(quiet);
     // A program that embeds this one keeps its own subscriber.
     let _ = subscriber.finish().with(targets).try_init();
     log

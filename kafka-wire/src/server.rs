@@ -305,7 +305,8 @@ impl Server {
             let wrapped =
                 Box::pin(timeout(config.gate.limits().authentication_timeout, wrap(stream, peer)));
             async move {
-                let (stream, mut peer) = wrapped.await.map_err(|_| Limit::AuthenticationTimeout)??;
+                let (stream, mut peer) =
+                    wrapped.await.map_err(|_| Limit::AuthenticationTimeout)??;
                 // A peer from `Peer::new` does not know of the listener's shutdown.
                 peer.stop = stop;
                 connection::serve(config, stream, peer).await

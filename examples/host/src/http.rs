@@ -1,28 +1,47 @@
 //! `--http`: probes and metrics, and the question that a standby asks there.
 
 use std::convert::Infallible;
+use std::fmt::Display;
 use std::future::pending;
 use std::io;
+use std::sync::Arc;
+use std::time::Duration;
 
 use examples::address::HostPort;
 use hyper::header::{ALLOW, CONTENT_TYPE, HeaderValue};
 use hyper::server::conn::http1;
 use hyper::service::service_fn;
-use hyper::{Method, Request, Response, StatusCode};
+use hyper::{Method, Request, Response, StatusCode, Uri};
 use hyper_util::rt::{TokioIo, TokioTimer};
 use kafka_broker::kafka_wire::server::{Gate, Limits};
-use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
-use tokio::sync::Mutex;
-use tokio::task::spawn_blocking;
+use tokio::sync::Semaphore;
+use tokio::time::timeout;
 use tracing::info;
 
-use crate::metrics;
+use crate::metrics::{self, Text};
 use crate::state::{Report, Role, State};
+
+mod body;
+
+use body::Body;
 
 /// Leaves the file descriptors to Kafka's clients.
 const MOST_CONNECTIONS: usize = 256;
 const LONGEST_ANSWER: u64 = 4096;
+/// What a connection holds for a client that does not read.
+const BUFFER: usize = 64 << 10;
+/// Each scrape holds a status of the broker. With two, one slow reader holds up nobody.
+const MOST_SCRAPES: usize = 2;
+const LONGEST_SCRAPE: Duration = Duration::from_secs(30);
+
+/// Clones share their limit on scrapes.
+#[derive(Clone)]
+pub(crate) struct Routes {
+    state: State,
+    turns: Arc<Semaphore>,
+}
 
 /// Serves until the process ends.
 pub(crate) async fn start(address: &str, state: State) -> Result<(), String> {
@@ -32,8 +51,9 @@ pub(crate) async fn start(address: &str, state: State) -> Result<(), String> {
 
     let mut limits = Limits::default();
     limits.max_connections = MOST_CONNECTIONS;
+    let routes = Routes::new(state);
     tokio::spawn(async move {
-        let serve = |stream, _| serve(stream, state.clone());
+        let serve = |stream, _| routes.clone().serve(stream);
         Gate::new(limits).accept(listener, pending(), serve).await;
     });
     Ok(())
@@ -51,48 +71,66 @@ pub(crate) async fn ask(address: &HostPort) -> io::Result<Report> {
     report.ok_or_else(|| io::Error::other(format!("{address} is not the --http of a broker")))
 }
 
-async fn serve(stream: TcpStream, state: State) -> io::Result<()> {
-    let service = service_fn(|request| answer(request, &state));
-    let mut http = http1::Builder::new();
-    http.timer(TokioTimer::new()).half_close(true);
-    // A client that leaves or speaks no HTTP is not worth a line in the log.
-    let _ = http.serve_connection(TokioIo::new(stream), service).await;
-    Ok(())
+impl Routes {
+    pub(crate) fn new(state: State) -> Self {
+        Self { state, turns: Arc::new(Semaphore::new(MOST_SCRAPES)) }
+    }
+
+    pub(crate) async fn serve(self, stream: impl AsyncRead + AsyncWrite + Unpin) -> io::Result<()> {
+        let service = service_fn(|request| self.answer(request));
+        let mut http = http1::Builder::new();
+        http.timer(TokioTimer::new()).half_close(true).max_buf_size(BUFFER);
+        // A client that leaves or speaks no HTTP is not worth a line in the log.
+        let _ = http.serve_connection(TokioIo::new(stream), service).await;
+        Ok(())
+    }
+
+    async fn answer<B>(&self, request: Request<B>) -> Result<Response<Body>, Infallible> {
+        let report = self.state.report();
+        let (status, body) = match request.uri().path() {
+            _ if ![Method::GET, Method::HEAD].contains(request.method()) => {
+                (StatusCode::METHOD_NOT_ALLOWED, line("use GET"))
+            }
+            "/ready" if report.role != Role::Serving => {
+                (StatusCode::SERVICE_UNAVAILABLE, line(report))
+            }
+            "/health" | "/ready" => (StatusCode::OK, line(report)),
+            "/metrics" => match wants_partitions(request.uri()) {
+                Some(has_partitions) => (StatusCode::OK, self.scrape(has_partitions).await),
+                None => {
+                    (StatusCode::BAD_REQUEST, line("write partitions=true or partitions=false"))
+                }
+            },
+            _ => (StatusCode::NOT_FOUND, line("there are /health, /ready and /metrics")),
+        };
+
+        let mut response = Response::new(body);
+        *response.status_mut() = status;
+        let plain = HeaderValue::from_static("text/plain; version=0.0.4; charset=utf-8");
+        response.headers_mut().insert(CONTENT_TYPE, plain);
+        response.headers_mut().insert(ALLOW, HeaderValue::from_static("GET, HEAD"));
+        Ok(response)
+    }
+
+    async fn scrape(&self, has_partitions: bool) -> Body {
+        let turn = Arc::clone(&self.turns).acquire_owned().await;
+        let (text, parts) = Text::new();
+        let role = self.state.report().role;
+        let written = metrics::write(text, role, self.state.served(), has_partitions);
+        tokio::spawn(async move {
+            let _turn = turn;
+            let _ = timeout(LONGEST_SCRAPE, written).await;
+        });
+        Body::Parts(parts)
+    }
 }
 
-async fn answer<B>(request: Request<B>, state: &State) -> Result<Response<String>, Infallible> {
-    let report = state.report();
-    let (status, body) = match request.uri().path() {
-        _ if ![Method::GET, Method::HEAD].contains(request.method()) => {
-            (StatusCode::METHOD_NOT_ALLOWED, "use GET\n".into())
-        }
-        "/ready" if report.role != Role::Serving => {
-            (StatusCode::SERVICE_UNAVAILABLE, format!("{report}\n"))
-        }
-        "/health" | "/ready" => (StatusCode::OK, format!("{report}\n")),
-        "/metrics" => match scrape(report.role, state).await {
-            Ok(text) => (StatusCode::OK, text),
-            Err(error) => (StatusCode::INTERNAL_SERVER_ERROR, format!("{error}\n")),
-        },
-        _ => (StatusCode::NOT_FOUND, "there are /health, /ready and /metrics\n".into()),
-    };
-
-    let mut response = Response::new(body);
-    *response.status_mut() = status;
-    let plain = HeaderValue::from_static("text/plain; version=0.0.4; charset=utf-8");
-    response.headers_mut().insert(CONTENT_TYPE, plain);
-    response.headers_mut().insert(ALLOW, HeaderValue::from_static("GET, HEAD"));
-    Ok(response)
+fn line(text: impl Display) -> Body {
+    Body::Whole(format!("{text}\n"))
 }
 
-/// Many partitions take long, so this runs on a thread where it delays no client and no probe.
-async fn scrape(role: Role, state: &State) -> io::Result<String> {
-    static ONE_AT_A_TIME: Mutex<()> = Mutex::const_new(());
-    let turn = ONE_AT_A_TIME.lock().await;
-    let broker = state.broker();
-    let text = spawn_blocking(move || {
-        let _turn = turn;
-        metrics::text(role, broker.map(|it| it.status()))
-    });
-    text.await?.map_err(io::Error::other)
+/// `None` if the parameter has an invalid value.
+fn wants_partitions(uri: &Uri) -> Option<bool> {
+    let mut parameters = uri.query().unwrap_or_default().split('&');
+    parameters.find_map(|it| it.strip_prefix("partitions=")).unwrap_or("true").parse().ok()
 }

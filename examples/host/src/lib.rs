@@ -6,7 +6,7 @@ use std::error::Error;
 use std::process::ExitCode;
 
 use examples::program;
-use examples::service::{Signals, trace_to_stderr};
+use examples::service::{Signals, trace_as_asked};
 use kafka_broker::Config;
 use tokio_util::sync::CancellationToken;
 
@@ -23,12 +23,16 @@ mod state;
 #[cfg(test)]
 mod tests;
 mod tls;
+mod traffic;
 
 pub use args::Args;
 pub use process::Opened;
 
 use election::Election;
 use process::Process;
+
+/// The version of this library, and of the `kafka-broker` in it.
+pub const VERSION: &str = env!("CARGO_PKG_VERSION");
 
 /// Why a program cannot start or go on.
 pub type Failure = Box<dyn Error>;
@@ -43,7 +47,8 @@ pub async fn run<O: Into<Opened>>(
     args: &Args,
     open: impl AsyncFn(Config) -> Result<O, Failure>,
 ) -> ExitCode {
-    let log = trace_to_stderr(tracing::Level::INFO);
+    let log = trace_as_asked(tracing::Level::INFO);
+    tracing::info!(version = VERSION, "{name} starts on kafka-broker");
     #[cfg(unix)]
     raise_file_limit();
     let result = until_signal(args, async |config| open(config).await.map(Into::into)).await;

@@ -9,6 +9,7 @@ use kafka_broker::kafka_wire::server::Server;
 use kafka_broker::{Broker, Config};
 use socket2::SockRef;
 use tokio::net::{TcpListener, TcpSocket, lookup_host};
+use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
 use tracing::{info, warn};
 
@@ -62,6 +63,11 @@ impl Listener {
     pub(crate) fn listen(&mut self) -> Result<TcpListener, String> {
         let socket = self.held.take().map_or_else(|| bind(self.address), Ok);
         socket.and_then(|socket| socket.listen(BACKLOG)).map_err(|error| self.about(&error))
+    }
+
+    /// The listener's name, and when its certificate expires. `None` without TLS.
+    pub(crate) fn expiry(&self) -> Option<(String, watch::Receiver<Option<i64>>)> {
+        Some((self.name.clone(), self.guard.tls.as_ref()?.expiry()))
     }
 
     /// Serves a clone of `server`, so that all listeners share its limits.

@@ -1,121 +1,206 @@
-//! The state of a process in Prometheus's format.
+//! The metrics of a process.
 
-use kafka_broker::Status;
-use prometheus::core::{Atomic, GenericCounterVec};
-use prometheus::{CounterVec, IntCounterVec, IntGaugeVec, Opts, Registry, Result, TextEncoder};
+use std::fs;
+use std::sync::Arc;
 
-use crate::state::Role;
+use kafka_broker::{GroupOffset, Status};
+use tokio::task::spawn_blocking;
 
-/// The metrics of one answer. The broker does the counting, so nothing is kept between answers.
-struct Metrics(Registry);
+use crate::VERSION;
+use crate::state::{Role, Served};
+use crate::traffic::{BOUNDS, Traffic};
 
-pub(crate) fn text(role: Role, status: Option<Status>) -> Result<String> {
-    let metrics = Metrics(Registry::new_custom(Some("kafka_broker".into()), None)?);
-    let roles = metrics.gauge("role", "1 for what the process is doing.", &["role"])?;
-    for each in Role::ALL {
-        roles.with_label_values(&[each.name()]).set((each == role).into());
+mod text;
+
+use text::Abandoned;
+pub(crate) use text::{Part, Text};
+
+/// Writes all metrics. The broker does the counting, so nothing is kept between answers.
+pub(crate) async fn write(
+    mut text: Text,
+    role: Role,
+    served: Option<Arc<Served>>,
+    has_partitions: bool,
+) -> Result<(), Abandoned> {
+    of_process(&mut text, role);
+    let Some(served) = served else { return text.finish().await };
+
+    // Many offsets take long, so this runs on a thread where it delays no client and no probe.
+    let broker = served.broker.clone();
+    let status = spawn_blocking(move || broker.status()).await.map_err(|_| Abandoned)?;
+
+    of_certificates(&mut text, &served);
+    of_requests(&mut text, &status);
+    of_store(&mut text, &status);
+    of_delays(&mut text, &status);
+    if let Some(traffic) = &served.traffic {
+        of_latencies(&mut text, traffic);
+        of_topics(&mut text, traffic).await?;
     }
-    if let Some(status) = status {
-        metrics.of_requests(&status)?;
-        metrics.of_store(&status)?;
-        metrics.of_housekeeping(&status)?;
-        metrics.of_offsets(&status)?;
+    of_groups(&mut text, &status).await?;
+    if has_partitions {
+        of_partitions(&mut text, &status).await?;
     }
-    TextEncoder::new().encode_to_string(&metrics.0.gather())
+    text.finish().await
 }
 
-impl Metrics {
-    fn of_requests(&self, status: &Status) -> Result<()> {
-        let requests: IntCounterVec = self.counter("requests_total", "Requests.", &["api"])?;
-        let help = "Requests with an error, by the first one.";
-        let errors: IntCounterVec =
-            self.counter("request_errors_total", help, &["api", "error"])?;
-        for (key, api) in &status.apis {
-            requests.with_label_values(&[key.to_string()]).inc_by(api.requests);
-            for (code, count) in &api.errors {
-                let name = code.name().map_or_else(|| code.to_string(), String::from);
-                errors.with_label_values(&[key.to_string(), name]).inc_by(*count);
-            }
-        }
+fn of_process(text: &mut Text, role: Role) {
+    text.gauge("kafka_broker_build_info", "1 for the version of kafka-broker.");
+    text.add(&[("version", &VERSION)], 1);
 
-        let help = "Bytes of requests (in) and of responses (out).";
-        let bytes: IntCounterVec = self.counter("network_bytes_total", help, &["direction"])?;
-        bytes.with_label_values(&["in"]).inc_by(status.bytes_in);
-        bytes.with_label_values(&["out"]).inc_by(status.bytes_out);
-        Ok(())
+    text.gauge("kafka_broker_role", "1 for what the process is doing.");
+    for each in Role::ALL {
+        text.add(&[("role", &each.name())], u8::from(each == role));
     }
 
-    fn of_store(&self, status: &Status) -> Result<()> {
-        let by = &["method"];
-        let calls: IntCounterVec = self.counter("store_calls_total", "Calls of the store.", by)?;
-        let failures: IntCounterVec = self.counter("store_failures_total", "Failed calls.", by)?;
-        let time: CounterVec = self.counter("store_seconds_total", "Time in calls.", by)?;
-        for (method, call) in &status.store {
-            calls.with_label_values(&[method]).inc_by(call.calls);
-            failures.with_label_values(&[method]).inc_by(call.failures);
-            time.with_label_values(&[method]).inc_by(call.time.as_secs_f64());
-        }
+    if let Some(bytes) = resident_bytes() {
+        text.gauge("process_resident_memory_bytes", "The memory of the process.").add(&[], bytes);
+    }
+}
 
-        let levels = [
-            (
-                "failing_logs",
-                "Logs that have failed in the last minute.",
-                status.failing_logs.len(),
-            ),
-            ("waiting_bytes", "Produced bytes that wait for the store.", status.waiting_bytes),
-            ("cached_bytes", "Bytes of records in memory.", status.cached_bytes),
-            ("request_bytes", "Memory of requests that are not answered.", status.request_bytes),
-            ("response_bytes", "Memory of responses that are not written.", status.response_bytes),
-        ];
-        for (name, help, level) in levels {
-            let gauge = self.gauge(name, help, &[])?;
-            gauge.with_label_values::<&str>(&[]).set(level.try_into().unwrap_or(i64::MAX));
+/// Only Linux has this file.
+fn resident_bytes() -> Option<u64> {
+    let status = fs::read_to_string("/proc/self/status").ok()?;
+    let line = status.lines().find_map(|line| line.strip_prefix("VmRSS:"))?;
+    let kibibytes: u64 = line.strip_suffix("kB")?.trim().parse().ok()?;
+    Some(kibibytes * 1024)
+}
+
+fn of_certificates(text: &mut Text, served: &Served) {
+    let help = "When a listener's certificate expires, as a Unix time.";
+    text.gauge("kafka_broker_certificate_expiry_timestamp_seconds", help);
+    for (listener, expiry) in &served.expiries {
+        if let Some(time) = *expiry.borrow() {
+            text.add(&[("listener", listener)], time);
         }
-        Ok(())
+    }
+}
+
+fn of_requests(text: &mut Text, status: &Status) {
+    text.gauge("kafka_broker_connections", "Open connections.").add(&[], status.connections);
+
+    text.counter("kafka_broker_requests_total", "Requests.");
+    for (key, api) in &status.apis {
+        text.add(&[("api", key)], api.requests);
     }
 
-    fn of_housekeeping(&self, status: &Status) -> Result<()> {
-        let help = "How late a task's next round is; 0 until it is late by three intervals.";
-        let overdue = self.gauge("overdue_seconds", help, &["task"])?;
-        for (task, late) in &status.overdue {
-            overdue.with_label_values(&[task]).set(late.as_secs().try_into().unwrap_or(i64::MAX));
+    text.counter("kafka_broker_request_errors_total", "Requests with an error, by the first one.");
+    for (key, api) in &status.apis {
+        for (code, count) in &api.errors {
+            let name = code.name().map_or_else(|| code.to_string(), String::from);
+            text.add(&[("api", key), ("error", &name)], count);
         }
-        Ok(())
     }
 
-    /// A partition has no offsets and no lag until something has opened it.
-    fn of_offsets(&self, status: &Status) -> Result<()> {
-        let by = &["topic", "partition"];
-        let starts = self.gauge("start_offset", "A partition's first offset.", by)?;
-        let ends = self.gauge("end_offset", "A partition's next offset.", by)?;
-        for it in &status.partitions {
-            let Some(offsets) = &it.offsets else { continue };
-            let labels = [it.topic.as_str(), &it.partition.to_string()];
-            starts.with_label_values(&labels).set(offsets.start);
-            ends.with_label_values(&labels).set(offsets.end);
+    let help = "Bytes of requests (in) and of responses (out).";
+    text.counter("kafka_broker_network_bytes_total", help);
+    text.add(&[("direction", &"in")], status.bytes_in);
+    text.add(&[("direction", &"out")], status.bytes_out);
+}
+
+fn of_store(text: &mut Text, status: &Status) {
+    text.counter("kafka_broker_store_calls_total", "Calls of the store.");
+    for (method, call) in &status.store {
+        text.add(&[("method", method)], call.calls);
+    }
+    text.counter("kafka_broker_store_failures_total", "Failed calls.");
+    for (method, call) in &status.store {
+        text.add(&[("method", method)], call.failures);
+    }
+    text.counter("kafka_broker_store_seconds_total", "Time in calls.");
+    for (method, call) in &status.store {
+        text.add(&[("method", method)], call.time.as_secs_f64());
+    }
+
+    let levels = [
+        ("failing_logs", "Logs that have failed in the last minute.", status.failing_logs.len()),
+        ("waiting_bytes", "Produced bytes that wait for the store.", status.waiting_bytes),
+        ("cached_bytes", "Bytes of records in memory.", status.cached_bytes),
+        ("request_bytes", "Memory of requests that are not answered.", status.request_bytes),
+        ("response_bytes", "Memory of responses that are not written.", status.response_bytes),
+    ];
+    for (name, help, level) in levels {
+        text.gauge(&format!("kafka_broker_{name}"), help).add(&[], level);
+    }
+}
+
+fn of_delays(text: &mut Text, status: &Status) {
+    let help = "How late a task's next round is; 0 until it is late by three intervals.";
+    text.gauge("kafka_broker_overdue_seconds", help);
+    for (task, late) in &status.overdue {
+        text.add(&[("task", task)], late.as_secs());
+    }
+
+    let help = "1 for a topic whose batches are refused, because its validator hangs.";
+    text.gauge("kafka_broker_validator_hangs", help);
+    for topic in &status.validator_hangs {
+        text.add(&[("topic", topic)], 1);
+    }
+
+    let help = "The age of the oldest open transaction; 0 without one.";
+    text.gauge("kafka_broker_oldest_transaction_seconds", help);
+    text.add(&[], status.oldest_transaction.unwrap_or_default().as_secs_f64());
+}
+
+fn of_latencies(text: &mut Text, traffic: &Traffic) {
+    let help = "The time from the start of a request until its response is ready.";
+    text.histogram("kafka_broker_request_duration_seconds", help);
+    for (key, latency) in traffic.latencies() {
+        for (bound, count) in BOUNDS.iter().zip(latency.within) {
+            text.add_part("_bucket", &[("api", &key), ("le", bound)], count);
         }
+        text.add_part("_bucket", &[("api", &key), ("le", &"+Inf")], latency.count);
+        text.add_part("_sum", &[("api", &key)], latency.seconds);
+        text.add_part("_count", &[("api", &key)], latency.count);
+    }
+}
 
-        let help = "Offsets between a group's commit and the partition's end.";
-        let lags = self.gauge("group_lag", help, &["group", "topic", "partition"])?;
-        for it in &status.group_offsets {
-            let Some(lag) = it.lag else { continue };
-            lags.with_label_values(&[&*it.group, &it.topic, &it.partition.to_string()]).set(lag);
+async fn of_topics(text: &mut Text, traffic: &Traffic) -> Result<(), Abandoned> {
+    let help = "Bytes of batches that producers have stored (in) and consumers have fetched (out).";
+    text.counter("kafka_broker_topic_bytes_total", help);
+    for (topic, bytes) in traffic.topics() {
+        text.add(&[("direction", &"in"), ("topic", &topic)], bytes.produced);
+        text.add(&[("direction", &"out"), ("topic", &topic)], bytes.fetched);
+        text.send_if_full().await?;
+    }
+    Ok(())
+}
+
+async fn of_groups(text: &mut Text, status: &Status) -> Result<(), Abandoned> {
+    text.gauge("kafka_broker_group_topic_lag", "The sum of a group's lags in a topic.");
+    let is_same = |a: &GroupOffset, b: &GroupOffset| a.group == b.group && a.topic == b.topic;
+    for offsets in status.group_offsets.chunk_by(is_same) {
+        let sum = offsets.iter().filter_map(|it| it.lag).reduce(i64::saturating_add);
+        if let Some((first, sum)) = offsets.first().zip(sum) {
+            text.add(&[("group", &first.group), ("topic", &first.topic)], sum);
+            text.send_if_full().await?;
         }
-        Ok(())
+    }
+    Ok(())
+}
+
+/// A partition has no offsets and no lag until something has opened it.
+async fn of_partitions(text: &mut Text, status: &Status) -> Result<(), Abandoned> {
+    text.gauge("kafka_broker_start_offset", "A partition's first offset.");
+    for it in &status.partitions {
+        let Some(offsets) = &it.offsets else { continue };
+        text.add(&[("partition", &it.partition), ("topic", &it.topic)], offsets.start);
+        text.send_if_full().await?;
     }
 
-    fn gauge(&self, name: &str, help: &str, labels: &[&str]) -> Result<IntGaugeVec> {
-        let gauge = IntGaugeVec::new(Opts::new(name, help), labels)?;
-        self.0.register(Box::new(gauge.clone())).map(|()| gauge)
+    text.gauge("kafka_broker_end_offset", "A partition's next offset.");
+    for it in &status.partitions {
+        let Some(offsets) = &it.offsets else { continue };
+        text.add(&[("partition", &it.partition), ("topic", &it.topic)], offsets.end);
+        text.send_if_full().await?;
     }
 
-    fn counter<N: Atomic + 'static>(
-        &self,
-        name: &str,
-        help: &str,
-        labels: &[&str],
-    ) -> Result<GenericCounterVec<N>> {
-        let counter = GenericCounterVec::new(Opts::new(name, help), labels)?;
-        self.0.register(Box::new(counter.clone())).map(|()| counter)
+    let help = "Offsets between a group's commit and the partition's end.";
+    text.gauge("kafka_broker_group_lag", help);
+    for it in &status.group_offsets {
+        let Some(lag) = it.lag else { continue };
+        text.add(&[("group", &it.group), ("partition", &it.partition), ("topic", &it.topic)], lag);
+        text.send_if_full().await?;
     }
+    Ok(())
 }

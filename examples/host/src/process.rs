@@ -1,10 +1,12 @@
 //! A process from its settings to its end: it stands by, opens the store, and serves.
 
 use std::future::pending;
+use std::sync::Arc;
 use std::{fmt, io};
 
 use futures_util::FutureExt;
 use futures_util::future::{LocalBoxFuture, join_all};
+use kafka_broker::kafka_wire::server::Server;
 use kafka_broker::{Broker, Config, ErrorKind};
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
@@ -16,7 +18,8 @@ use crate::election::{Election, PAUSE};
 use crate::first_user::FirstUser;
 use crate::listener::{self, Listener};
 use crate::security::Security;
-use crate::state::{Report, Role, State};
+use crate::state::{Report, Role, Served, State};
+use crate::traffic::Traffic;
 
 /// A broker that is ready to serve, with a task to run beside it.
 pub struct Opened {
@@ -29,6 +32,7 @@ pub(crate) struct Process {
     config: Config,
     listeners: Vec<Listener>,
     first_user: Option<FirstUser>,
+    has_metrics: bool,
     stop: CancellationToken,
 }
 
@@ -83,7 +87,8 @@ impl Process {
         config = security.configure(listener::describe(&listeners, config))?;
         config.check()?;
 
-        Ok(Self { state: State::new(args.lease()), config, listeners, first_user, stop })
+        let state = State::new(args.lease());
+        Ok(Self { state, config, listeners, first_user, has_metrics: args.http.is_some(), stop })
     }
 
     /// Owns the store whenever the other process does not.
@@ -151,17 +156,22 @@ impl Process {
             if let Some(user) = &self.first_user {
                 user.create(&broker).await?;
             }
-            let server = broker.server();
+            let traffic = self.has_metrics.then(Traffic::default);
+            let server = traffic.iter().cloned().fold(broker.server(), Server::with_outer_hook);
             let listeners = self.listeners.iter().zip(sockets);
-            let served =
+            let listening =
                 listeners.map(|(it, socket)| it.serve(socket, &broker, &server, &self.stop));
 
-            self.state.set(Role::Serving, Some(&broker));
+            let expiries = self.listeners.iter().filter_map(Listener::expiry).collect();
+            let served = Arc::new(Served { broker: broker.clone(), traffic, expiries });
+            self.state.set(Role::Serving, Some(&served));
             let beside = async {
-                self.stop.run_until_cancelled(task.then(|()| pending::<()>())).await;
-                self.state.set(Role::Stopping, Some(&broker));
+                let following = join_all(served.traffic.iter().map(|it| it.follow_topics(&broker)));
+                let tasks = async { tokio::join!(task, following, pending::<()>()) };
+                self.stop.run_until_cancelled(tasks).await;
+                self.state.set(Role::Stopping, Some(&served));
             };
-            tokio::join!(join_all(served), beside);
+            tokio::join!(join_all(listening), beside);
             Ok(())
         };
         broker.run(serving).await?
@@ -173,8 +183,14 @@ impl Process {
         &self,
         open: &impl AsyncFn(Config) -> Result<Opened, Failure>,
     ) -> Result<Opened, Failure> {
-        let state = self.state.clone();
-        let config = self.config.clone().with_progress(move || state.note_progress());
+        // The broker keeps the callback. After this start, a call of the store takes no lock for it.
+        let state = Arc::new(self.state.clone());
+        let starting = Arc::downgrade(&state);
+        let config = self.config.clone().with_progress(move || {
+            if let Some(state) = starting.upgrade() {
+                state.note_progress();
+            }
+        });
         tokio::select! {
             biased;
             opened = open(config) => opened,

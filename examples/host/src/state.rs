@@ -2,11 +2,14 @@
 
 use std::fmt;
 use std::str::FromStr;
+use std::sync::Arc;
 use std::time::Duration;
 
 use kafka_broker::Broker;
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep_until};
+
+use crate::traffic::Traffic;
 
 /// How long a start may show no progress. It is two of the store's timeouts.
 const LEAST_START_PATIENCE: Duration = Duration::from_secs(60);
@@ -34,6 +37,15 @@ pub(crate) struct Report {
     pub(crate) cluster_id: Option<String>,
 }
 
+/// The broker of a process that owns the store, with what else its probes and metrics show.
+pub(crate) struct Served {
+    pub(crate) broker: Broker,
+    /// `None` without `--http`.
+    pub(crate) traffic: Option<Traffic>,
+    /// The name of each listener with TLS, and the Unix time at which its certificate expires.
+    pub(crate) expiries: Vec<(String, watch::Receiver<Option<i64>>)>,
+}
+
 /// Clones share it.
 #[derive(Clone)]
 pub(crate) struct State {
@@ -46,7 +58,7 @@ pub(crate) struct State {
 #[derive(Clone)]
 struct Now {
     role: Role,
-    broker: Option<Broker>,
+    served: Option<Arc<Served>>,
     cluster_id: Option<String>,
     /// When the role has changed, or a call of the store has ended.
     progressed: Instant,
@@ -81,16 +93,16 @@ impl State {
         // While a start waits for its predecessor, it only checks its own lease.
         let start_patience = LEAST_START_PATIENCE.max(lease);
         let now =
-            Now { role: Role::Standby, broker: None, cluster_id: None, progressed: Instant::now() };
+            Now { role: Role::Standby, served: None, cluster_id: None, progressed: Instant::now() };
         Self { id: fastrand::u64(..), start_patience, now: watch::Sender::new(now) }
     }
 
-    pub(crate) fn set(&self, role: Role, broker: Option<&Broker>) {
-        let cluster_id = broker.map(|it| it.cluster_id().replace(char::is_whitespace, "_"));
+    pub(crate) fn set(&self, role: Role, served: Option<&Arc<Served>>) {
+        let cluster_id = served.map(|it| it.broker.cluster_id().replace(char::is_whitespace, "_"));
         let cluster_id = cluster_id.or_else(|| self.now.borrow().cluster_id.clone());
         self.now.send_replace(Now {
             role,
-            broker: broker.cloned(),
+            served: served.cloned(),
             cluster_id,
             progressed: Instant::now(),
         });
@@ -113,15 +125,15 @@ impl State {
         self.now.borrow().progressed + self.start_patience
     }
 
-    pub(crate) fn broker(&self) -> Option<Broker> {
-        self.now.borrow().broker.clone()
+    pub(crate) fn served(&self) -> Option<Arc<Served>> {
+        self.now.borrow().served.clone()
     }
 
     pub(crate) fn report(&self) -> Report {
-        let Now { role, broker, cluster_id, .. } = self.now.borrow().clone();
-        let role = match (role, broker) {
+        let Now { role, served, cluster_id, .. } = self.now.borrow().clone();
+        let role = match (role, served) {
             (Role::Starting, _) if Instant::now() > self.deadline() => Role::Stalled,
-            (Role::Serving, Some(broker)) if !broker.has_lease() => Role::CutOff,
+            (Role::Serving, Some(served)) if !served.broker.has_lease() => Role::CutOff,
             (role, _) => role,
         };
         Report { role, id: self.id, cluster_id }

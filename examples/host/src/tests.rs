@@ -9,6 +9,7 @@ use crate::process::Process;
 use crate::{Args, Failure};
 
 mod jaas;
+mod metrics;
 mod settings;
 mod standby;
 

@@ -16,6 +16,7 @@ use tokio_rustls::rustls::version::{TLS12, TLS13};
 use tokio_rustls::rustls::{ServerConfig, SupportedProtocolVersion};
 use tokio_rustls::server::TlsStream;
 use tracing::{error, warn};
+use x509_parser::parse_x509_certificate;
 
 mod explain;
 mod identity;
@@ -36,6 +37,7 @@ pub(crate) struct Tls {
     files: Arc<Mutex<Files>>,
     /// What the next handshake uses.
     acceptor: watch::Sender<TlsAcceptor>,
+    expiry: watch::Sender<Option<i64>>,
 }
 
 /// Each store has the last good contents of its file, so a bad key does not hold up a new trust store.
@@ -79,7 +81,13 @@ impl Tls {
         let mut files = Files { versions, keys, trust, has_warned: false };
         files.check_dates();
         let acceptor = watch::Sender::new(files.acceptor()?);
-        Ok(Self { files: Arc::new(Mutex::new(files)), acceptor })
+        let expiry = watch::Sender::new(files.expiry());
+        Ok(Self { files: Arc::new(Mutex::new(files)), acceptor, expiry })
+    }
+
+    /// The Unix time at which the certificate that is served expires.
+    pub(crate) fn expiry(&self) -> watch::Receiver<Option<i64>> {
+        self.expiry.subscribe()
     }
 
     /// The settings for the types of the stores, with the formats that their files have.
@@ -118,11 +126,13 @@ impl Tls {
     pub(crate) async fn refresh(&self) {
         let files = Arc::clone(&self.files);
         let acceptor = self.acceptor.clone();
+        let expiry = self.expiry.clone();
         let refreshed = spawn_blocking(move || {
             let mut files = files.lock().unwrap_or_else(PoisonError::into_inner);
             // A new acceptor has no sessions to resume, so it checks each client again.
             if files.reload() {
                 acceptor.send_replace(files.acceptor()?);
+                expiry.send_replace(files.expiry());
             }
             files.check_dates();
             Ok(())
@@ -140,6 +150,11 @@ impl Files {
         let has_new_trust = self.trust.as_mut().is_some_and(Store::reload);
         self.has_warned &= !has_new_keys;
         has_new_keys || has_new_trust
+    }
+
+    fn expiry(&self) -> Option<i64> {
+        let (_, own) = parse_x509_certificate(self.keys.value.cert.first()?).ok()?;
+        Some(own.validity().not_after.timestamp())
     }
 
     fn check_dates(&mut self) {

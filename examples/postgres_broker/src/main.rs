@@ -12,6 +12,7 @@ use postgres_broker::{Database, PostgresStore, copy_json_topics, with_json_topic
 /// A Kafka broker that keeps everything in PostgreSQL. A topic with the config sql.json=true accepts
 /// only JSON objects, and its committed records appear in the table kafka.records.
 #[derive(clap::Parser)]
+#[command(version = host::VERSION)]
 struct Args {
     /// postgres://USER@HOST:PORT/DATABASE, which must be empty at the first start. The password comes
     /// from PGPASSWORD. For TLS, add ?sslmode=verify-full&sslrootcert=FILE.

@@ -14,6 +14,7 @@ use url::Url;
 
 /// A Kafka broker that keeps everything in an object store.
 #[derive(clap::Parser)]
+#[command(version = host::VERSION)]
 struct Args {
     /// s3://bucket/prefix, with the usual AWS_* variables, or file:///folder.
     #[arg(long, value_name = "URL")]

@@ -11,6 +11,7 @@ use sqlite_broker::SqliteStore;
 
 /// A Kafka broker that keeps everything in one SQLite database.
 #[derive(clap::Parser)]
+#[command(version = host::VERSION)]
 struct Args {
     /// The database, which is created if it is missing.
     #[arg(long, value_name = "FILE")]
