@@ -115,23 +115,25 @@ impl Quota<'_> {
         self.wait_for_room(level, 0.0)
     }
 
-    /// The most bytes of records for a Fetch: those that an empty meter has room for.
+    /// The most bytes of records for a Fetch. They leave half the meter to the rest of the response
+    /// and to other readers.
     pub(crate) fn fetch_limit(&self) -> i32 {
-        self.room(0.0)
+        self.room(self.capacity / 2.0)
     }
 
-    /// Counts the response to a Fetch, if the meter has room for it.
+    /// Counts the response to a Fetch, if the meter has room for it. Returns how many milliseconds
+    /// the client must then wait, which is 0 unless the response is larger than the capacity.
     ///
     /// # Errors
-    /// The milliseconds until it has. The response must be withheld: its debt would stall all
+    /// The milliseconds until there is room. The response must be withheld: its debt would stall all
     /// readers that share the meter.
-    pub(crate) fn charge_fetch(&self, bytes: usize) -> Result<(), i32> {
+    pub(crate) fn charge_fetch(&self, bytes: usize) -> Result<i32, i32> {
         let mut table = self.meters.table.lock();
         if let wait @ 1.. = self.wait_for_room(self.level(&table), amount(bytes)) {
             return Err(wait);
         }
-        self.add(&mut table, amount(bytes));
-        Ok(())
+        let level = self.add(&mut table, amount(bytes));
+        Ok(self.wait_for_room(level, 0.0))
     }
 
     /// The most bytes of records for a ShareFetch: those that the meter has room for now, because
@@ -179,9 +181,12 @@ impl Quota<'_> {
         }
     }
 
-    /// More bytes than the capacity wait for an empty meter.
+    /// The milliseconds until a meter at `level` takes `bytes`.
     fn wait_for_room(&self, level: f64, bytes: f64) -> i32 {
-        self.time_to_drain(level + bytes.min(self.capacity) - self.capacity)
+        // A batch that is larger than the capacity never fits, so it goes into debt. It waits for a
+        // little room, so that small readers get their turn between two such debts.
+        let needed = if bytes > self.capacity { self.capacity / 100.0 } else { bytes };
+        self.time_to_drain(level + needed - self.capacity)
     }
 
     /// In whole milliseconds.

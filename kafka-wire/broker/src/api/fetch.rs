@@ -51,12 +51,17 @@ impl Handle<FetchRequest> for Broker {
 
         let (response, bytes, room) = wait_for_records(self, &mut request, context).await;
         let size = || response.encoded_len(context.version()).unwrap_or(0);
-        if let Some(Err(throttle_time_ms)) = quota.map(|quota| quota.charge_fetch(size())) {
-            let withheld = FetchResponse { throttle_time_ms, ..Default::default() };
-            return Ok(Answer::now(withheld).throttled(duration(throttle_time_ms)));
-        }
-        Ok(room.keep_for(Answer::now(response), bytes))
+        Ok(match quota.map_or(Ok(0), |quota| quota.charge_fetch(size())) {
+            Ok(wait) => room.keep_for(throttled(response, wait), bytes),
+            Err(wait) => throttled(FetchResponse::default(), wait),
+        })
     }
+}
+
+/// Tells the client to wait, and pauses its connection for that time.
+fn throttled(mut response: FetchResponse, wait_ms: i32) -> Answer<FetchResponse> {
+    response.throttle_time_ms = wait_ms;
+    Answer::now(response).throttled(duration(wait_ms))
 }
 
 /// Waits until there are as many bytes as the client wants, or until its time is up. Returns the

@@ -124,9 +124,7 @@ async fn a_client_that_ignores_the_throttle_time_has_to_wait() {
         .send(&produce("", id, batch(BatchOptions::new(), &[&"x".repeat(SIZE)])))
         .await
         .unwrap();
-    for _ in 0..2 {
-        consumer.send(&fetch(id, 0)).await.unwrap();
-    }
+    consumer.send(&fetch(id, 0)).await.unwrap();
     tokio::join!(assert_paused(producer), assert_paused(consumer));
 }
 
@@ -143,9 +141,9 @@ async fn a_consumer_gets_a_burst_and_then_nothing_until_it_has_waited() {
         let partitions = response.responses.iter().flat_map(|topic| &topic.partitions);
         (partitions.flat_map(values).count(), minutes(response.throttle_time_ms))
     };
-    assert_eq!([read("a").await, read("a").await, read("b").await], [(1, 0), (0, 20), (3, 0)]);
-    cluster.advance(Duration::from_secs(1230));
-    assert_eq!(read("a").await, (1, 0));
+    assert_eq!([read("a").await, read("a").await, read("b").await], [(1, 10), (0, 10), (3, 0)]);
+    cluster.advance(Duration::from_secs(630));
+    assert_eq!(read("a").await, (1, 20));
 }
 
 #[tokio::test]
@@ -168,7 +166,7 @@ async fn a_member_of_a_share_group_is_a_consumer() {
         topics: vec![FetchTopic { topic_id, partitions, ..Default::default() }],
         ..Default::default()
     };
-    for expected in [(0, 0), (1, 20), (0, 10)] {
+    for expected in [(0, 0), (1, 10), (0, 10)] {
         let mut member = named(&cluster, "a").await;
         let response = member.send(&fetch).await.unwrap();
         let acquired = response.responses[0].partitions[0].acquired_records.len();
