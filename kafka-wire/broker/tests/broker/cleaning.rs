@@ -2,6 +2,7 @@
 
 use bytes::Bytes;
 use kafka_broker::{Broker, MemoryStore, Record, Store};
+use kafka_wire::messages::DeleteGroupsRequest;
 use tokio::time::{Instant, sleep};
 
 use crate::probe::{Broken, Probe};
@@ -333,4 +334,38 @@ async fn an_aborted_offset_replaces_nothing_in_the_offsets_topic() {
     let records = broker.read_committed("__consumer_offsets", 0, 0, usize::MAX).await.unwrap();
     let mut keys = records.iter().map(|it| String::from_utf8_lossy(it.key.as_ref().unwrap()));
     assert!(records.len() < 100 && keys.any(|key| key.contains("kept")));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_deleted_group_stays_deleted_however_long_the_next_snapshot_takes() {
+    // With these spans, a snapshot is due after a hundred commits.
+    let (store, clock) = (MemoryStore::new(), Clock::new());
+    let on_day = |day: u8| {
+        let later = clock.set_to(clock.now() + i64::from(day) * 25 * 3_600_000);
+        later.config(day.into(), 100 * 256).set("offsets.topic.num.partitions", 1)
+    };
+    let commit_often = async |broker: &Broker, group: &str, count: i64| {
+        let mut client = Client::of(&broker.server());
+        for offset in 0..count {
+            client.send(&commit(group, ("orders", 0), offset), 9).await;
+        }
+        sleep(MINUTE).await;
+        client
+    };
+
+    let mut broker = with_orders(store.clone(), on_day(0)).await;
+    commit_often(&broker, "deleted", 1).await;
+    let mut client = commit_often(&broker, "busy", 110).await;
+    let request =
+        DeleteGroupsRequest { groups_names: vec!["deleted".into()], ..Default::default() };
+    assert!(!client.send(&request, 2).await.results[0].error_code.is_error());
+
+    // The snapshot has the group, so the log must keep the tombstone beyond its usual day.
+    for day in 1..5 {
+        commit_often(&broker, "busy", 10).await;
+        shut_down(broker).await;
+        broker = Broker::open(store.clone(), on_day(day)).await.unwrap();
+        let request = offset_fetch("deleted", ("orders", 0));
+        assert_eq!(fetched_offset(&Client::of(&broker.server()).send(&request, 7).await), Ok(-1));
+    }
 }

@@ -11,6 +11,7 @@ use kafka_wire::server::Server;
 use tokio::time::{Instant, sleep};
 
 use crate::probe::{Broken, Probe};
+use crate::remote::{Remote, TRIP};
 use crate::support::*;
 
 const FIRST: (&str, i32) = ("orders", 0);
@@ -86,6 +87,25 @@ async fn a_server_of_the_host_keeps_the_lease_too() {
     let mut client = Client::of(&Server::from_arc::<Own, _>(Arc::new(broker)));
     client.queue(&fetch(FIRST, 0, false), 12);
     assert!(client.receive::<FetchRequest>(12).await.is_none());
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_call_of_the_host_that_outlasts_the_lease_returns_no_records() {
+    let remote = Remote::default();
+    let first = with_orders(remote.clone(), config()).await;
+    first.append("orders", 0, &[value("a")]).await.unwrap();
+    shut_down(first).await;
+
+    // This broker's cache is empty, and its checks get no answer from now on.
+    let broker = Broker::open(remote.clone(), config()).await.unwrap();
+    broker.offsets("orders", 0).await.unwrap();
+    remote.set_delay(|method, log| match (method, log) {
+        (_, "metadata") => HOUR,
+        ("read", _) => 6 * SECOND,
+        _ => TRIP,
+    });
+    let error = broker.read("orders", 0, 0, 1000).await.unwrap_err();
+    assert!(error.to_string().contains("has no lease"), "{error}");
 }
 
 #[tokio::test(start_paused = true)]

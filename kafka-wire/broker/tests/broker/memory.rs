@@ -142,6 +142,25 @@ async fn a_full_budget_gives_empty_answers_until_stalled_consumers_are_closed() 
 }
 
 #[tokio::test(start_paused = true)]
+async fn all_fetches_that_wait_go_on_when_the_budget_has_room_again() {
+    let (server, _broker) =
+        with_backlog(3, MIB, limited(|it| it.server.queued_max_response_bytes = 8 * MIB)).await;
+    let streams = stalled(&server, 50).await;
+    let mut all = JoinSet::new();
+    for _ in 0..5 {
+        let mut reader = Client::of(&server);
+        all.spawn(async move { bytes_of(&reader.send(&fetch_all(), 12).await) });
+    }
+    sleep(CALL).await;
+    assert!(all.try_join_next().is_none());
+
+    drop(streams);
+    let began = Instant::now();
+    assert!(all.join_all().await.iter().all(|bytes| *bytes > 0));
+    assert!(began.elapsed() <= 2 * CALL);
+}
+
+#[tokio::test(start_paused = true)]
 async fn consumers_take_turns_with_a_budget_for_one_batch() {
     let (server, broker) =
         with_backlog(3, MIB, limited(|it| it.server.queued_max_response_bytes = 1)).await;

@@ -1,11 +1,15 @@
-//! A reader of `__consumer_offsets`, as a tool for lags is. It must find what OffsetFetch would answer.
+//! A reader of the topics of offsets and of transactions, as a monitor is. It must find what the
+//! coordinators have acknowledged.
 
 use std::sync::Arc;
 
+use kafka_broker::__testing::TRANSACTIONS_TOPIC;
 use kafka_coordinator::transactions::{OFFSETS_TOPIC, partition_for};
 use kafka_wire::ErrorCode;
 use kafka_wire::coordinator_record::CoordinatorRecord;
-use kafka_wire::messages::{OffsetCommitKey, OffsetCommitValue};
+use kafka_wire::messages::{
+    OffsetCommitKey, OffsetCommitValue, TransactionLogKey, TransactionLogValue,
+};
 use kafka_wire::records::{Decompressor, ReadCommitted};
 
 use super::history::ORDERS;
@@ -17,6 +21,8 @@ use crate::support::{Writer, commit, commit_in, end, fetch, fetched, init, resul
 const GROUP: &str = "mirror";
 const COMMITTED: i64 = 1;
 const ABORTED: i64 = 2;
+/// Kafka's number for the status of an open transaction.
+const ONGOING: i8 = 1;
 
 /// Commits an offset, and aborts another one for the same key after the topic may have been compacted.
 pub(super) async fn run(world: Arc<World>) {
@@ -35,13 +41,23 @@ pub(super) async fn run(world: Arc<World>) {
     world.pause(0..15_000).await;
     let _ = link.insist(&end(GROUP, writer, false), 5, |it| result(it.error_code, ())).await;
 
-    assert_eq!(last_offset(&mut link).await, Some(COMMITTED), "{OFFSETS_TOPIC} lacks a commit");
+    let offset = last(&mut link, OFFSETS_TOPIC, offset_in).await;
+    assert_eq!(offset, Some(COMMITTED), "{OFFSETS_TOPIC} lacks a commit");
+    let status = last(&mut link, TRANSACTIONS_TOPIC, status_in).await;
+    assert!(
+        status.is_some_and(|it| it != ONGOING),
+        "{TRANSACTIONS_TOPIC} has the status {status:?}"
+    );
 }
 
-/// The group's last committed offset in the topic.
-async fn last_offset(link: &mut Link) -> Option<i64> {
-    let place = (OFFSETS_TOPIC, partition_for(GROUP, 2));
-    let end = offset(link, place, -1).await;
+/// The last value that `find` finds in the committed records of `topic`.
+async fn last<T>(
+    link: &mut Link,
+    topic: &'static str,
+    find: fn(&CoordinatorRecord) -> Option<T>,
+) -> Option<T> {
+    let place = (topic, partition_for(GROUP, 2));
+    let mut end = offset(link, place, -1).await;
     let mut decompressor = Decompressor::default();
     let mut last = None;
     let mut next = 0;
@@ -49,6 +65,8 @@ async fn last_offset(link: &mut Link) -> Option<i64> {
         let read = |it| Some(fetched(it)).map(|it| result(it.error_code, it)).unwrap();
         let data = link.insist(&fetch(place, next, true), 12, read).await;
         let data = data.unwrap_or_else(|code: ErrorCode| panic!("{place:?} at {next}: {code}"));
+        // Compaction may have removed a record for one that is newer than the first end.
+        end = end.max(data.last_stable_offset);
 
         let aborted = data.aborted_transactions.iter().flatten();
         let mut filter = ReadCommitted::new(aborted.map(|it| (it.producer_id, it.first_offset)));
@@ -57,7 +75,7 @@ async fn last_offset(link: &mut Link) -> Option<i64> {
             next = batch.last_offset() + 1;
             if filter.reads(&batch, &mut decompressor).unwrap() {
                 let records = batch.records(&mut decompressor).unwrap().flatten();
-                last = records.filter_map(|it| offset_in(it.key?, it.value?)).last().or(last);
+                last = records.filter_map(|it| find(&decoded(it.key?, it.value?))).last().or(last);
             }
         }
         link.world.pause(1..if batches.is_empty() { 2000 } else { 10 }).await;
@@ -65,9 +83,16 @@ async fn last_offset(link: &mut Link) -> Option<i64> {
     last
 }
 
-fn offset_in(key: &[u8], value: &[u8]) -> Option<i64> {
-    let record =
-        CoordinatorRecord::from_bytes(&key.to_vec().into(), Some(&value.to_vec().into())).unwrap();
+fn decoded(key: &[u8], value: &[u8]) -> CoordinatorRecord {
+    CoordinatorRecord::from_bytes(&key.to_vec().into(), Some(&value.to_vec().into())).unwrap()
+}
+
+fn offset_in(record: &CoordinatorRecord) -> Option<i64> {
     record.decode_key::<OffsetCommitKey>().ok().filter(|key| key.group == GROUP)?;
     Some(record.decode_value::<OffsetCommitValue>().unwrap()?.offset)
+}
+
+fn status_in(record: &CoordinatorRecord) -> Option<i8> {
+    record.decode_key::<TransactionLogKey>().ok().filter(|key| key.transactional_id == GROUP)?;
+    Some(record.decode_value::<TransactionLogValue>().unwrap()?.transaction_status)
 }
