@@ -5,7 +5,6 @@ import argparse
 import json
 import os
 import re
-import shutil
 import subprocess
 import sys
 from pathlib import Path
@@ -253,6 +252,72 @@ FAULTS = [
         "if batch.is_control() {",
         "if batch.is_control() && !ON {",
     ),
+    (
+        "the cache keeps blocks that compaction has replaced",
+        "broker/src/log/handle.rs",
+        "self.storage.cache.lock().remove(self.id, last.offsets.end);",
+        "if !ON { self.storage.cache.lock().remove(self.id, last.offsets.end); }",
+    ),
+    (
+        "a start forgets that an earlier lease was longer",
+        "broker/src/metadata/ownership.rs",
+        "lease_ms: last.lease_ms.max(",
+        "lease_ms: (if ON { 0 } else { last.lease_ms }).max(",
+    ),
+    (
+        "an answer leaves while the lease has lapsed",
+        "src/server/connection.rs",
+        "ready!(lease.poll_valid(cx));",
+        "if !ON { ready!(lease.poll_valid(cx)); }",
+    ),
+    (
+        "a call of the host returns after the lease has lapsed",
+        "broker/src/host.rs",
+        "self.storage().confirm_lease().await.and(result)",
+        "if ON { result } else { self.storage().confirm_lease().await.and(result) }",
+    ),
+    (
+        "room for responses wakes only one of the fetches that wait",
+        "src/server/responses.rs",
+        "if has_waited && !self.is_full() {",
+        "if has_waited && !self.is_full() && !ON {",
+    ),
+    (
+        "a cursor repeats the first records of a batch",
+        "broker/src/cursor/rests.rs",
+        "Record::all_of(&batch, self.offset,",
+        "Record::all_of(&batch, if ON { 0 } else { self.offset },",
+    ),
+    (
+        "a read misses the transactions that were aborted within it",
+        "broker/src/log/wanted.rs",
+        "self.aborted(offset..",
+        "self.aborted(if ON { read.next } else { offset }..",
+    ),
+    (
+        "a batch overtakes one that the validator has put off",
+        "broker/src/api/produce.rs",
+        "if error.code.is_retriable() {",
+        "if error.code.is_retriable() && !ON {",
+    ),
+    (
+        "the compaction of a journal passes its snapshot",
+        "broker/src/cleaner/dirty.rs",
+        "(state.start, state.dirty_start(), state.covered,",
+        "(state.start, state.dirty_start(), if ON { state.end } else { state.covered },",
+    ),
+    (
+        "a trim removes the last entry of the index",
+        "broker/src/log/trim.rs",
+        "end.min(indexed - 1).max(0)",
+        "end.min(indexed - if ON { 0 } else { 1 }).max(0)",
+    ),
+    (
+        "a search of the index misses the newest time of a segment",
+        "broker/src/log/segment.rs",
+        "segment.max_timestamp = segment.max_timestamp.max(last.newest_timestamp);",
+        "if !ON { segment.max_timestamp = segment.max_timestamp.max(last.newest_timestamp); }",
+    ),
 ]
 
 # A coordinator resigns at its first failed write, so on one thread it has no later write to refuse.
@@ -292,17 +357,21 @@ def failing_test(tests, number):
 def build(folder):
     """Copies the repository, puts all faults in behind switches, and returns the path of the broker's tests."""
     names = subprocess.run(["git", "ls-files", "-z"], cwd=ROOT, capture_output=True, text=True, check=True).stdout
-    for name in filter(None, names.split("\0")):
-        (folder / name).parent.mkdir(parents=True, exist_ok=True)
-        shutil.copy2(ROOT / name, folder / name)
+    files = {name: (ROOT / name).read_bytes() for name in filter(None, names.split("\0"))}
 
     for number, (what, name, right, wrong) in enumerate(FAULTS):
-        path = folder / "kafka-wire" / name
-        text = path.read_text(encoding="utf-8")
+        text = files[f"kafka-wire/{name}"].decode()
         if text.count(right) != 1:
             sys.exit(f"{name} no longer has the place for the fault: {what}")
         switch = SWITCH.replace("NUMBER", str(number))
-        path.write_text(text.replace(right, wrong.replace("ON", switch)), encoding="utf-8")
+        files[f"kafka-wire/{name}"] = text.replace(right, wrong.replace("ON", switch)).encode()
+
+    # Cargo goes by the times of files, so a second run builds only the crates that have changed.
+    for name, contents in files.items():
+        path = folder / name
+        if not path.exists() or path.read_bytes() != contents:
+            path.parent.mkdir(parents=True, exist_ok=True)
+            path.write_bytes(contents)
 
     command = ["cargo", "build", "--locked", "--profile=simulation", "-p", "kafka-broker", "--no-default-features", "--test", "broker"]
     command.append("--message-format=json-render-diagnostics")
