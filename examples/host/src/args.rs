@@ -7,6 +7,8 @@ use examples::address::HostPort;
 use examples::settings::{Settings, pair};
 use kafka_broker::Config;
 
+use crate::declared::Declared;
+
 // A doc comment would replace the description of the program in its help.
 #[expect(missing_docs, missing_debug_implementations, reason = "a setting may be secret")]
 #[derive(clap::Args)]
@@ -63,11 +65,13 @@ impl Args {
         Some(id.to_string_lossy().trim().to_owned()).filter(|id| !id.is_empty())
     }
 
-    pub(crate) fn settings(&self) -> Result<Settings, String> {
+    pub(crate) fn settings(&self, declared: &Declared) -> Result<Settings, String> {
         // An error of clap would repeat the text, which may be a password.
         let flags = self.set.iter().map(|text| pair(text).map_err(|_| "--set takes KEY=VALUE"));
         let flags = flags.collect::<Result<Vec<_>, _>>()?;
-        Settings::read(self.properties.as_deref(), self.from_env, &flags, Config::explain_unknown)
+        let unknown =
+            |name: &str| Config::explain_unknown(name).filter(|_| !declared.has_setting(name));
+        Settings::read(self.properties.as_deref(), self.from_env, &flags, unknown)
     }
 }
 

@@ -94,7 +94,11 @@ impl Routes {
             "/ready" if report.role != Role::Serving => {
                 (StatusCode::SERVICE_UNAVAILABLE, line(report))
             }
-            "/health" | "/ready" => (StatusCode::OK, line(report)),
+            "/ready" => match self.unmet_condition() {
+                Some(why) => (StatusCode::SERVICE_UNAVAILABLE, line(format!("{report}\n{why}"))),
+                None => (StatusCode::OK, line(report)),
+            },
+            "/health" => (StatusCode::OK, line(report)),
             "/metrics" => match wants_partitions(request.uri()) {
                 Some(has_partitions) => (StatusCode::OK, self.scrape(has_partitions).await),
                 None => {
@@ -110,6 +114,10 @@ impl Routes {
         response.headers_mut().insert(CONTENT_TYPE, plain);
         response.headers_mut().insert(ALLOW, HeaderValue::from_static("GET, HEAD"));
         Ok(response)
+    }
+
+    fn unmet_condition(&self) -> Option<String> {
+        self.state.served()?.probes.conditions.iter().find_map(|check| check().err())
     }
 
     async fn scrape(&self, has_partitions: bool) -> Body {

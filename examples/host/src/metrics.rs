@@ -26,9 +26,14 @@ pub(crate) async fn write(
     let Some(served) = served else { return text.finish().await };
 
     // Many offsets take long, so this runs on a thread where it delays no client and no probe.
-    let broker = served.broker.clone();
-    let status = spawn_blocking(move || broker.status()).await.map_err(|_| Abandoned)?;
+    let shared = Arc::clone(&served);
+    let gathered = spawn_blocking(move || {
+        let own = Vec::from_iter(shared.probes.metrics.iter().map(|render| render()));
+        (shared.broker.status(), own)
+    });
+    let (status, own) = gathered.await.map_err(|_| Abandoned)?;
 
+    own.iter().for_each(|lines| text.add_lines(lines));
     of_certificates(&mut text, &served);
     of_requests(&mut text, &status);
     of_store(&mut text, &status);

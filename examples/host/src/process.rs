@@ -1,73 +1,54 @@
 //! A process from its settings to its end: it stands by, opens the store, and serves.
 
-use std::future::pending;
+use std::io;
 use std::sync::Arc;
-use std::{fmt, io};
 
-use futures_util::FutureExt;
-use futures_util::future::{LocalBoxFuture, join_all};
+use futures_util::future::join_all;
 use kafka_broker::kafka_wire::server::Server;
-use kafka_broker::{Broker, Config, ErrorKind};
+use kafka_broker::{Config, ErrorKind};
+use tokio::net::TcpListener;
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 use tracing::{error, info, warn};
 
 use crate::Failure;
 use crate::args::Args;
+use crate::declared::{Declared, Settings};
 use crate::election::{Election, PAUSE};
 use crate::first_user::FirstUser;
 use crate::listener::{self, Listener};
+use crate::opened::Opened;
 use crate::security::Security;
 use crate::state::{Report, Role, Served, State};
 use crate::traffic::Traffic;
 
-/// A broker that is ready to serve, with a task to run beside it.
-pub struct Opened {
-    broker: Broker,
-    task: LocalBoxFuture<'static, ()>,
-}
-
 pub(crate) struct Process {
     pub(crate) state: State,
+    pub(crate) settings: Settings,
     config: Config,
-    listeners: Vec<Listener>,
+    pub(crate) listeners: Vec<Listener>,
     first_user: Option<FirstUser>,
     has_metrics: bool,
     stop: CancellationToken,
 }
 
-impl Opened {
-    /// `task` runs while `broker` serves, and is dropped when that ends. If `task` returns, the broker
-    /// goes on. If it panics, the process ends.
-    pub fn new(broker: Broker, task: impl Future<Output = ()> + 'static) -> Self {
-        Self { broker, task: task.boxed_local() }
-    }
-}
-
-impl From<Broker> for Opened {
-    fn from(broker: Broker) -> Self {
-        Self::new(broker, async {})
-    }
-}
-
-impl fmt::Debug for Opened {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Opened").field("broker", &self.broker).finish_non_exhaustive()
-    }
-}
-
 impl Process {
     /// Checks all that does not need the store, so that a standby does not fail at its takeover.
-    pub(crate) async fn new(args: &Args, stop: CancellationToken) -> Result<Self, Failure> {
-        let mut settings = args.settings()?;
-        let wanted =
-            settings.strict_listeners(args.listen.as_deref(), args.advertise.as_deref())?;
+    pub(crate) async fn new(
+        args: &Args,
+        declared: &Declared,
+        stop: CancellationToken,
+    ) -> Result<Self, Failure> {
+        let mut given = args.settings(declared)?;
+        let settings = declared.settings(&given)?;
+        let mechanisms = declared.mechanisms(&settings)?;
+        let wanted = given.strict_listeners(args.listen.as_deref(), args.advertise.as_deref())?;
         let first_user = FirstUser::new(args, &wanted)?;
 
-        let mut security = Security::new(&settings);
+        let mut security = Security::new(&given, &settings.0);
         let mut listeners = Vec::new();
         for listener in wanted {
-            let guard = security.of_listener(&listener)?;
+            let guard = security.of_listener(&listener, &mechanisms)?;
             listeners.push(Listener::bind(listener, guard).await?);
         }
 
@@ -88,7 +69,15 @@ impl Process {
         config.check()?;
 
         let state = State::new(args.lease());
-        Ok(Self { state, config, listeners, first_user, has_metrics: args.http.is_some(), stop })
+        Ok(Self {
+            state,
+            settings,
+            config,
+            listeners,
+            first_user,
+            has_metrics: args.http.is_some(),
+            stop,
+        })
     }
 
     /// Owns the store whenever the other process does not.
@@ -148,33 +137,47 @@ impl Process {
         let sockets = sockets.collect::<Result<Vec<_>, _>>()?;
 
         let opened = self.stop.run_until_cancelled(self.start(open)).await;
-        let Some(Opened { broker, task }) = opened.transpose()? else { return Ok(()) };
+        let Some(opened) = opened.transpose()? else { return Ok(()) };
         // A later takeover follows no restore.
         self.config = self.config.clone().with_restored(false);
 
-        let serving = async {
-            if let Some(user) = &self.first_user {
-                user.create(&broker).await?;
-            }
-            let traffic = self.has_metrics.then(Traffic::default);
-            let server = traffic.iter().cloned().fold(broker.server(), Server::with_outer_hook);
-            let listeners = self.listeners.iter().zip(sockets);
-            let listening =
-                listeners.map(|(it, socket)| it.serve(socket, &broker, &server, &self.stop));
+        let broker = opened.broker.clone();
+        broker.run(self.serve(opened, sockets)).await?
+    }
 
-            let expiries = self.listeners.iter().filter_map(Listener::expiry).collect();
-            let served = Arc::new(Served { broker: broker.clone(), traffic, expiries });
-            self.state.set(Role::Serving, Some(&served));
-            let beside = async {
-                let following = join_all(served.traffic.iter().map(|it| it.follow_topics(&broker)));
-                let tasks = async { tokio::join!(task, following, pending::<()>()) };
-                self.stop.run_until_cancelled(tasks).await;
-                self.state.set(Role::Stopping, Some(&served));
-            };
-            tokio::join!(join_all(listening), beside);
-            Ok(())
+    /// After a signal, this returns when first the listeners and then the tasks have ended.
+    async fn serve(&self, opened: Opened, sockets: Vec<TcpListener>) -> Result<(), Failure> {
+        let Opened { broker, server, probes, tasks, stop: stop_tasks } = opened;
+        if let Some(user) = &self.first_user {
+            user.create(&broker).await?;
+        }
+
+        // As the outermost hook, it measures the program's hooks too.
+        let traffic = self.has_metrics.then(Traffic::default);
+        let server = traffic.iter().cloned().fold(server, Server::with_outer_hook);
+        let expiries = self.listeners.iter().filter_map(Listener::expiry).collect();
+        let served = Arc::new(Served { broker: broker.clone(), traffic, expiries, probes });
+        self.state.set(Role::Serving, Some(&served));
+
+        let listeners = self.listeners.iter().zip(sockets);
+        let listening =
+            listeners.map(|(it, socket)| it.serve(socket, &broker, &server, &self.stop));
+        let listening = async {
+            join_all(listening).await;
+            stop_tasks.cancel();
         };
-        broker.run(serving).await?
+        let following = join_all(served.traffic.iter().map(|it| it.follow_topics(&broker)));
+        let stopping = async {
+            self.stop.cancelled().await;
+            self.state.set(Role::Stopping, Some(&served));
+        };
+        tokio::join!(
+            self.stop.run_until_cancelled(following),
+            stopping,
+            listening,
+            join_all(tasks)
+        );
+        Ok(())
     }
 
     /// Calls `open`, and gives it up if it shows no progress. Its first sign of progress is the end of the

@@ -12,8 +12,10 @@ use kafka_broker::kafka_wire::sasl::{
 use kafka_broker::kafka_wire::server::Server;
 
 pub(crate) mod jaas;
+mod mechanism;
 mod plain;
 
+pub(crate) use mechanism::Mechanism;
 use plain::PlainByScram;
 
 pub(crate) const DEFAULT_MECHANISMS: &str = "SCRAM-SHA-256,SCRAM-SHA-512";
@@ -23,9 +25,12 @@ type PlainUsers = BTreeMap<String, SecretBytes>;
 
 pub(crate) struct Sasl {
     mechanisms: Vec<PasswordMechanism>,
+    /// The program's mechanisms that the listener offers.
+    own: Vec<Mechanism>,
     /// From JAAS. Without that, PLAIN has the users of the store.
     plain_users: Option<Arc<PlainUsers>>,
-    session_lifetime: Duration,
+    /// 0 means no limit.
+    longest_session_ms: u64,
 }
 
 /// The users of one listener.
@@ -38,18 +43,18 @@ impl Sasl {
     /// `get` returns the value of a setting for the listener.
     pub(crate) fn new<'a>(
         listener: &str,
+        declared: &[Mechanism],
         get: &mut impl FnMut(&str) -> Option<&'a str>,
     ) -> Result<Self, String> {
-        let names = get("sasl.enabled.mechanisms").unwrap_or(DEFAULT_MECHANISMS).split(',');
-        let mechanisms = names.map(|name| {
-            name.trim().parse().map_err(|_| {
-                format!(
-                    "unsupported {name:?} in sasl.enabled.mechanisms; write PLAIN, SCRAM-SHA-256 or \
-                     SCRAM-SHA-512"
-                )
-            })
-        });
-        let mechanisms: Vec<PasswordMechanism> = mechanisms.collect::<Result<_, _>>()?;
+        let mut mechanisms = Vec::<PasswordMechanism>::new();
+        let mut own = Vec::new();
+        for name in get("sasl.enabled.mechanisms").unwrap_or(DEFAULT_MECHANISMS).split(',') {
+            let name = name.trim();
+            match declared.iter().find(|it| it.name == name) {
+                Some(mechanism) => own.push(mechanism.clone()),
+                None => mechanisms.push(name.parse().map_err(|_| unsupported(name, declared))?),
+            }
+        }
 
         let mut plain_users = None;
         let mut has_jaas = false;
@@ -79,8 +84,9 @@ impl Sasl {
         let lifetime = lifetime.map_err(|_| "invalid connections.max.reauth.ms; write a number")?;
         Ok(Self {
             mechanisms,
+            own,
             plain_users: plain_users.map(Arc::new),
-            session_lifetime: Duration::from_millis(lifetime),
+            longest_session_ms: lifetime,
         })
     }
 
@@ -89,20 +95,25 @@ impl Sasl {
         let plain = self.plain_users.clone().unwrap_or_default();
         let passwords = Passwords::new(Users { plain, broker: broker.clone() })
             .with_mechanisms(self.mechanisms.iter().copied())
-            .with_session_lifetime(self.session_lifetime);
-        let server = server.with_sasl(passwords);
+            .with_session_lifetime(Duration::from_millis(self.longest_session_ms));
+        let mut server = server.with_sasl(passwords);
 
-        if self.plain_users.is_some() || !self.mechanisms.contains(&PasswordMechanism::Plain) {
-            return server;
+        let has_no_jaas =
+            self.plain_users.is_none() && self.mechanisms.contains(&PasswordMechanism::Plain);
+        let by_scram = has_no_jaas.then(|| Mechanism::new("PLAIN", PlainByScram(broker.clone())));
+        for mechanism in self.own.iter().chain(&by_scram) {
+            server = mechanism.offer(server, self.longest_session_ms);
         }
-        server.with_sasl_mechanism("PLAIN", PlainByScram::new(broker, self.session_lifetime))
+        server
     }
 
     pub(crate) fn has_users(&self, broker: &Broker) -> bool {
-        self.mechanisms.iter().any(|mechanism| match (mechanism, &self.plain_users) {
-            (PasswordMechanism::Plain, Some(users)) => !users.is_empty(),
-            _ => broker.has_users(),
-        })
+        // Only the program knows the users of its mechanisms.
+        !self.own.is_empty()
+            || self.mechanisms.iter().any(|mechanism| match (mechanism, &self.plain_users) {
+                (PasswordMechanism::Plain, Some(users)) => !users.is_empty(),
+                _ => broker.has_users(),
+            })
     }
 }
 
@@ -114,4 +125,12 @@ impl Credentials for Users {
     fn scram(&self, user: &str, hash: ScramHash) -> Option<ScramCredential> {
         self.broker.scram(user, hash)
     }
+}
+
+fn unsupported(name: &str, declared: &[Mechanism]) -> String {
+    let own: String = declared.iter().flat_map(|it| [it.name.as_str(), ", "]).collect();
+    format!(
+        "unsupported {name:?} in sasl.enabled.mechanisms; write {own}PLAIN, SCRAM-SHA-256 or \
+         SCRAM-SHA-512"
+    )
 }

@@ -6,7 +6,7 @@ use examples::settings::{Listener, Settings};
 use kafka_broker::Config;
 use tracing::warn;
 
-use crate::sasl::{self, Sasl};
+use crate::sasl::{self, Mechanism, Sasl};
 use crate::tls::Tls;
 
 mod verdict;
@@ -25,7 +25,7 @@ pub(crate) struct Security<'a> {
     /// The names of the listeners, in lower case.
     served: Vec<String>,
     /// What is in force for a setting that nobody has given, where Kafka's default is not.
-    defaults: BTreeMap<&'static str, &'static str>,
+    defaults: BTreeMap<&'a str, &'a str>,
 }
 
 /// What a listener checks before it serves a client.
@@ -35,12 +35,19 @@ pub(crate) struct Guard {
 }
 
 impl<'a> Security<'a> {
-    pub(crate) fn new(settings: &'a Settings) -> Self {
-        let defaults = [("sasl.enabled.mechanisms", sasl::DEFAULT_MECHANISMS)].into();
-        Self { settings, used: BTreeSet::new(), served: Vec::new(), defaults }
+    /// `declared` has the settings that the program applies itself, with their values.
+    pub(crate) fn new(settings: &'a Settings, declared: &'a BTreeMap<String, String>) -> Self {
+        let used = declared.keys().map(String::as_str).collect();
+        let mut defaults = BTreeMap::from([("sasl.enabled.mechanisms", sasl::DEFAULT_MECHANISMS)]);
+        defaults.extend(declared.iter().map(|(name, value)| (name.as_str(), value.as_str())));
+        Self { settings, used, served: Vec::new(), defaults }
     }
 
-    pub(crate) fn of_listener(&mut self, listener: &Listener) -> Result<Guard, String> {
+    pub(crate) fn of_listener(
+        &mut self,
+        listener: &Listener,
+        own: &[Mechanism],
+    ) -> Result<Guard, String> {
         let name = listener.name.as_str();
         let demands = listener.security;
         let prefix = format!("listener.name.{}.", name.to_lowercase());
@@ -55,9 +62,12 @@ impl<'a> Security<'a> {
 
         let about = |error| format!("the listener {name}: {error}");
         let tls = demands.tls.then(|| Tls::new(&mut get)).transpose().map_err(about)?;
-        let sasl = demands.sasl.then(|| Sasl::new(name, &mut get)).transpose().map_err(about)?;
+        let sasl =
+            demands.sasl.then(|| Sasl::new(name, own, &mut get)).transpose().map_err(about)?;
         self.served.push(name.to_lowercase());
-        self.defaults.extend(tls.iter().flat_map(Tls::types));
+        for (name, format) in tls.iter().flat_map(Tls::types) {
+            self.defaults.insert(name, format);
+        }
         Ok(Guard { tls, sasl })
     }
 

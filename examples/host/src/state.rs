@@ -23,7 +23,7 @@ pub(crate) enum Role {
     Serving,
     /// It has a broker, but that has lost its lease.
     CutOff,
-    /// It waits for the last requests, and then gives up its lease.
+    /// It waits for the last requests and for its tasks, and then gives up its lease.
     Stopping,
     Stopped,
 }
@@ -44,7 +44,17 @@ pub(crate) struct Served {
     pub(crate) traffic: Option<Traffic>,
     /// The name of each listener with TLS, and the Unix time at which its certificate expires.
     pub(crate) expiries: Vec<(String, watch::Receiver<Option<i64>>)>,
+    pub(crate) probes: Probes,
 }
+
+/// What the program adds to `/metrics` and to `/ready`.
+#[derive(Default)]
+pub(crate) struct Probes {
+    pub(crate) metrics: Vec<Probe<String>>,
+    pub(crate) conditions: Vec<Probe<Result<(), String>>>,
+}
+
+type Probe<T> = Box<dyn Fn() -> T + Send + Sync>;
 
 /// Clones share it.
 #[derive(Clone)]

@@ -6,20 +6,29 @@ use clap::Parser;
 use tokio_util::sync::CancellationToken;
 
 use crate::process::Process;
-use crate::{Args, Failure};
+use crate::{Args, Failure, Program};
 
+mod additions;
 mod jaas;
 mod metrics;
 mod settings;
 mod standby;
 
 #[derive(Parser)]
-struct Program {
+struct Flags {
     #[command(flatten)]
     host: Args,
 }
 
 async fn process(flags: &str, stop: &CancellationToken) -> Result<Process, Failure> {
-    let program = Program::try_parse_from(["program"].into_iter().chain(flags.split_whitespace()))?;
-    Process::new(&program.host, stop.clone()).await
+    process_of(&Program::new("program"), flags, stop).await
+}
+
+async fn process_of(
+    program: &Program,
+    flags: &str,
+    stop: &CancellationToken,
+) -> Result<Process, Failure> {
+    let flags = Flags::try_parse_from(["program"].into_iter().chain(flags.split_whitespace()))?;
+    Process::new(&flags.host, &program.declared, stop.clone()).await
 }

@@ -19,6 +19,8 @@ struct Args {
     #[arg(long, value_name = "URL")]
     url: String,
     #[command(flatten)]
+    topics: host::Topics,
+    #[command(flatten)]
     host: host::Args,
 }
 
@@ -32,6 +34,7 @@ async fn main() -> ExitCode {
     let open = async |config| {
         let database = Database::connect(&args.url).await?;
         let broker = Broker::open(PostgresStore::new(&database), with_json_topics(config)).await?;
+        args.topics.create(&broker).await?;
         Ok(Opened::new(broker.clone(), copy_json_topics(broker, database)))
     };
     host::run("postgres_broker", &args.host, open).await

@@ -24,6 +24,8 @@ struct Args {
     #[arg(value_parser = clap::value_parser!(u64).range(1..=5000))]
     flush_ms: u64,
     #[command(flatten)]
+    topics: host::Topics,
+    #[command(flatten)]
     host: host::Args,
 }
 
@@ -44,5 +46,6 @@ async fn open(args: &Args, config: Config) -> Result<Broker, Failure> {
         let store = SlateStore::connect(&args.store, options).await.map_err(with_url)?;
         Broker::open(store, config).await?
     };
+    args.topics.create(&broker).await?;
     Ok(broker)
 }

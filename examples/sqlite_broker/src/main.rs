@@ -17,6 +17,8 @@ struct Args {
     #[arg(long, value_name = "FILE")]
     data: PathBuf,
     #[command(flatten)]
+    topics: host::Topics,
+    #[command(flatten)]
     host: host::Args,
 }
 
@@ -31,7 +33,9 @@ async fn main() -> ExitCode {
         let store = SqliteStore::new(&args.data).await;
         let store = store.map_err(|error| format!("{}: {error}", args.data.display()))?;
         let config = config.with_described("log.dirs", std::path::absolute(&args.data)?.display());
-        Ok(Broker::open(store, config).await?)
+        let broker = Broker::open(store, config).await?;
+        args.topics.create(&broker).await?;
+        Ok(broker)
     };
     host::run("sqlite_broker", &args.host, open).await
 }

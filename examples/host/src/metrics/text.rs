@@ -69,6 +69,11 @@ impl Text {
         let _ = writeln!(line, " {value}");
     }
 
+    /// Adds whole metrics that have the format already.
+    pub(super) fn add_lines(&mut self, lines: &str) {
+        self.unsent.extend(lines.lines().flat_map(|line| [line, "\n"]));
+    }
+
     /// Call this in each loop whose length clients decide.
     pub(super) async fn send_if_full(&mut self) -> Result<(), Abandoned> {
         if self.unsent.len() < PART { Ok(()) } else { self.send().await }

@@ -2,7 +2,6 @@
 
 use std::hint::black_box;
 use std::sync::atomic::{AtomicU32, Ordering};
-use std::time::Duration;
 
 use kafka_broker::Broker;
 use kafka_broker::kafka_wire::sasl::{
@@ -21,19 +20,12 @@ static THREADS: Semaphore = Semaphore::const_new(2);
 static ITERATIONS: AtomicU32 = AtomicU32::new(ScramCredential::DEFAULT_ITERATIONS);
 
 #[derive(Clone)]
-pub(super) struct PlainByScram {
-    broker: Broker,
-    session_lifetime: Duration,
-}
+pub(super) struct PlainByScram(pub(super) Broker);
 
 impl PlainByScram {
-    pub(super) fn new(broker: &Broker, session_lifetime: Duration) -> Self {
-        Self { broker: broker.clone(), session_lifetime }
-    }
-
     async fn is_right(&self, user: &str, password: &str) -> bool {
         let thread = THREADS.acquire().await;
-        let credentials = HASHES.map(|hash| (hash, self.broker.scram(user, hash)));
+        let credentials = HASHES.map(|hash| (hash, self.0.scram(user, hash)));
         let password = password.to_owned();
         let checked = spawn_blocking(move || {
             // The hash goes on if its client leaves, so the permit stays with it.
@@ -62,12 +54,7 @@ impl AsyncMechanism for PlainByScram {
         if password.is_empty() || !self.is_right(user, password).await {
             return Err(Rejected::new("wrong user or password").with_user(user));
         }
-
-        let done = ServerStep::done(user);
-        Ok(match self.session_lifetime.as_millis().try_into() {
-            Ok(0) | Err(_) => done,
-            Ok(lifetime_ms) => done.with_lifetime_ms(lifetime_ms),
-        })
+        Ok(ServerStep::done(user))
     }
 }
 

@@ -19,7 +19,7 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt, DuplexStream, duplex};
 use tokio::time::{Instant, sleep};
 
 use crate::http::Routes;
-use crate::state::{Role, Served, State};
+use crate::state::{Probes, Role, Served, State};
 use crate::traffic::Traffic;
 
 const SECOND: Duration = Duration::from_secs(1);
@@ -57,8 +57,12 @@ impl Bench {
         let peer = Peer::new(([127, 0, 0, 1], 1).into());
         tokio::spawn(async move { server.serve_connection(theirs, peer).await });
 
-        let served =
-            Served { broker: broker.clone(), traffic: Some(traffic.clone()), expiries: Vec::new() };
+        let served = Served {
+            broker: broker.clone(),
+            traffic: Some(traffic.clone()),
+            expiries: Vec::new(),
+            probes: Probes::default(),
+        };
         let state = State::new(5 * SECOND);
         state.set(Role::Serving, Some(&Arc::new(served)));
         let followed = broker.clone();

@@ -1,0 +1,236 @@
+//! What a program adds. `examples/hosted_broker` tests a changed server and a metric.
+
+use std::cell::Cell;
+use std::future::pending;
+use std::rc::Rc;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
+use std::time::Duration;
+
+use kafka_broker::kafka_wire::messages::describe_configs::DescribeConfigsResource;
+use kafka_broker::kafka_wire::messages::{ApiVersionsRequest, DescribeConfigsRequest};
+use kafka_broker::kafka_wire::sasl::{Login, PasswordMechanism, Rejected, ServerStep};
+use kafka_broker::kafka_wire::server::AsyncMechanism;
+use kafka_broker::kafka_wire::tokio::Client;
+use kafka_broker::{Broker, Config, MemoryStore, Record};
+use tokio::io::{AsyncReadExt, AsyncWriteExt, duplex};
+use tokio::net::TcpStream;
+use tokio::time::{Instant, sleep};
+
+use super::*;
+use crate::http::Routes;
+use crate::state::{Role, State};
+use crate::{Opened, Topics};
+
+const SECOND: Duration = Duration::from_secs(1);
+const LISTEN: &str = "--listen=127.0.0.1:0";
+
+/// Takes anybody who has this password. The user's name is the session's lifetime in seconds.
+#[derive(Clone)]
+struct Shared(String);
+
+impl AsyncMechanism for Shared {
+    async fn step(&mut self, token: &[u8]) -> Result<ServerStep, Rejected> {
+        match str::from_utf8(token).unwrap().split('\0').collect::<Vec<_>>()[..] {
+            [_, user, password] if password == self.0 => {
+                Ok(ServerStep::done(user).with_lifetime_ms(user.parse::<u64>().unwrap() * 1000))
+            }
+            _ => Err(Rejected::new("wrong password")),
+        }
+    }
+}
+
+fn program() -> Program {
+    let is_given = |value: &str| if value.is_empty() { Err("write the password") } else { Ok(()) };
+    Program::new("acme")
+        .with_setting("acme.limit", "5", str::parse::<u8>)
+        .with_setting("acme.password", "", is_given)
+        .with_sasl_mechanism("PLAIN", |settings| Ok(Shared(settings.get("acme.password")?)))
+        .with_sasl_mechanism("ACME", |_| Ok(Shared(String::new())))
+}
+
+async fn start(flags: &str) -> Result<(Process, CancellationToken), Failure> {
+    let stop = CancellationToken::new();
+    Ok((process_of(&program(), flags, &stop).await?, stop))
+}
+
+async fn in_memory(config: Config) -> Result<Opened, Failure> {
+    Ok(Broker::open(MemoryStore::new(), config).await?.into())
+}
+
+/// Connects as soon as `process.own` has been polled.
+async fn connect(address: &str) -> Client<TcpStream> {
+    let mut client = Client::new(TcpStream::connect(address).await.unwrap(), None);
+    client.negotiate(&ApiVersionsRequest::default()).await.unwrap();
+    client
+}
+
+fn plain(user: &str, password: &str) -> Login {
+    Login::new(PasswordMechanism::Plain, user, password)
+}
+
+async fn get(state: &State, path: &str) -> String {
+    let (mut ours, theirs) = duplex(1024);
+    tokio::spawn(Routes::new(state.clone()).serve(theirs));
+    ours.write_all(format!("GET {path} HTTP/1.0\r\n\r\n").as_bytes()).await.unwrap();
+    let mut answer = String::new();
+    ours.read_to_string(&mut answer).await.unwrap();
+    answer
+}
+
+#[tokio::test]
+async fn a_declared_setting_is_checked_before_the_store_is_opened() {
+    let cases = [
+        ("", "acme.password is missing: write the password"),
+        ("--set=acme.password=a --set=acme.limit=secret", "invalid acme.limit: invalid digit"),
+        ("--set=acme.password=a --set=acme.passwort=secret", "acme.passwort"),
+    ];
+    for (flags, expected) in cases {
+        let error = start(&format!("{LISTEN} {flags}")).await.err().unwrap().to_string();
+        assert!(error.contains(expected) && !error.contains("secret"), "{flags}: {error}");
+    }
+
+    let applied = Program::new("acme").with_setting("super.users", "", str::parse::<String>);
+    let error = process_of(&applied, LISTEN, &CancellationToken::new()).await.err().unwrap();
+    assert!(error.to_string().contains("the broker applies super.users itself"), "{error}");
+}
+
+#[tokio::test]
+async fn only_the_program_sees_the_value_of_its_setting() {
+    let (mut process, stop) = start(&format!("{LISTEN} --set=acme.password=secret")).await.unwrap();
+    assert_eq!(process.settings.get::<u8>("acme.limit").unwrap(), 5);
+    assert_eq!(process.settings.get::<String>("acme.password").unwrap(), "secret");
+    assert!(process.settings.get::<String>("num.partitions").is_err());
+    assert!(!format!("{:?}", process.settings).contains("secret"));
+
+    let address = process.listeners[0].advertised.to_string();
+    let client = async {
+        let node = DescribeConfigsResource {
+            resource_type: 4,
+            resource_name: "1".into(),
+            configuration_keys: None,
+            ..Default::default()
+        };
+        let request = DescribeConfigsRequest {
+            resources: vec![node],
+            include_synonyms: true,
+            ..Default::default()
+        };
+        let described = format!("{:?}", connect(&address).await.send(&request).await.unwrap());
+        assert!(described.contains("acme.password") && !described.contains("\"secret\""));
+        stop.cancel();
+    };
+    tokio::join!(process.own(&in_memory), client).0.unwrap();
+}
+
+#[tokio::test]
+async fn a_mechanism_is_offered_where_it_is_enabled_and_obeys_the_limit_on_sessions() {
+    let settings = [
+        "listeners=SASL_PLAINTEXT://127.0.0.1:0,OTHER://127.0.0.1:0,PLAINTEXT://127.0.0.1:0",
+        "listener.security.protocol.map=\
+         SASL_PLAINTEXT:SASL_PLAINTEXT,OTHER:SASL_PLAINTEXT,PLAINTEXT:PLAINTEXT",
+        "sasl.enabled.mechanisms=PLAIN",
+        "listener.name.other.sasl.enabled.mechanisms=SCRAM-SHA-512,ACME",
+        "connections.max.reauth.ms=600000",
+        "acme.password=secret",
+    ];
+    let flags = settings.map(|it| format!("--set={it}")).join(" ");
+    let (mut process, stop) = start(&flags).await.unwrap();
+    let [own, other, open] = [0, 1, 2].map(|it| process.listeners[it].advertised.to_string());
+
+    let clients = async {
+        let login = async |user: &str, password: &str| {
+            connect(&own).await.authenticate(plain(user, password)).await
+        };
+        assert_eq!(login("60", "secret").await.unwrap(), Some(60 * SECOND));
+        assert_eq!(login("9000", "secret").await.unwrap(), Some(600 * SECOND));
+        assert!(login("60", "wrong").await.is_err());
+
+        let mut client = connect(&other).await;
+        assert!(client.authenticate(plain("60", "secret")).await.is_err());
+        assert_eq!(client.server_mechanisms(), ["SCRAM-SHA-512", "ACME"]);
+        connect(&open).await.send(&DescribeConfigsRequest::default()).await.unwrap();
+        stop.cancel();
+    };
+    tokio::join!(process.own(&in_memory), clients).0.unwrap();
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_condition_changes_only_the_answer_to_ready() {
+    let stop = CancellationToken::new();
+    let mut process = process(LISTEN, &stop).await.unwrap();
+    let state = process.state.clone();
+    let is_warm = Arc::new(AtomicBool::new(false));
+    let open = async |config| {
+        let is_warm = Arc::clone(&is_warm);
+        let check = move || is_warm.load(Relaxed).then_some(()).ok_or_else(|| "is cold".into());
+        Ok(in_memory(config).await?.with_readiness(check))
+    };
+
+    let probes = async {
+        sleep(SECOND).await;
+        let ready = get(&state, "/ready").await;
+        assert!(ready.contains(" 503 ") && ready.ends_with("\nis cold\n"), "{ready}");
+        let health = get(&state, "/health").await;
+        assert!(health.contains(" 200 ") && health.contains("\nserving "), "{health}");
+
+        is_warm.store(true, Relaxed);
+        assert!(get(&state, "/ready").await.contains(" 200 "));
+        stop.cancel();
+    };
+    tokio::join!(process.own(&open), probes).0.unwrap();
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_task_finishes_with_its_broker_or_is_dropped_at_its_limit() {
+    let stop = CancellationToken::new();
+    let mut process = process(LISTEN, &stop).await.unwrap();
+    let state = process.state.clone();
+    let appended = Rc::new(Cell::new(None));
+    let open = async |config| {
+        let broker = Broker::open(MemoryStore::new(), config).await?;
+        broker.create_topic("notes", 1, &[]).await?;
+        let appended = Rc::clone(&appended);
+        let opened = Opened::new(broker.clone(), pending()).with_task(20 * SECOND, |_| pending());
+        Ok(opened.with_task(10 * SECOND, async move |stop| {
+            stop.requested().await;
+            sleep(9 * SECOND).await;
+            appended.set(broker.append("notes", 0, &[Record::new(None, None)]).await.ok());
+        }))
+    };
+
+    let signal = async {
+        sleep(60 * SECOND).await;
+        assert_eq!(appended.get(), None);
+        stop.cancel();
+        let signalled = Instant::now();
+        sleep(15 * SECOND).await;
+        assert_eq!((appended.get(), state.report().role), (Some(0), Role::Stopping));
+        signalled
+    };
+    let (owned, signalled) = tokio::join!(process.own(&open), signal);
+    owned.unwrap();
+    assert_eq!(signalled.elapsed().as_secs(), 20);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_topic_of_the_flag_is_created_unless_it_exists() {
+    #[derive(Parser)]
+    struct Flags {
+        #[command(flatten)]
+        topics: Topics,
+    }
+    let parse = |topic: &str| Flags::try_parse_from(["program", "--topic", topic, "--topic=one"]);
+    for wrong in ["", "a b", "a:0", "a:many"] {
+        assert!(parse(wrong).is_err(), "{wrong}");
+    }
+
+    let broker = Broker::open(MemoryStore::new(), Config::new("localhost:9092")).await.unwrap();
+    for topic in ["a.b:3", "a.b:5"] {
+        parse(topic).unwrap().topics.create(&broker).await.unwrap();
+    }
+    let topics = broker.topics().await.unwrap();
+    let topics = Vec::from_iter(topics.iter().map(|it| (it.name.as_str(), it.partitions)));
+    assert_eq!(topics, [("a.b", 3), ("one", 1)]);
+    assert!(parse("a_b").unwrap().topics.create(&broker).await.is_err());
+}

@@ -1,0 +1,45 @@
+//! `--topic`, for the programs that want that flag.
+
+use std::num::NonZeroUsize;
+
+use kafka_broker::kafka_wire::ErrorCode;
+use kafka_broker::{Broker, Error, ErrorKind};
+
+// A doc comment would replace the description of the program in its help.
+#[expect(missing_docs, reason = "clap would show them")]
+#[derive(Debug, clap::Args)]
+#[group(id = "host-topics")]
+pub struct Topics {
+    /// Creates this topic, unless the store has it. It has one partition unless you give a number. May
+    /// be given again.
+    #[arg(long, value_name = "NAME[:PARTITIONS]", value_parser = topic)]
+    topic: Vec<(String, NonZeroUsize)>,
+}
+
+impl Topics {
+    /// Creates the topics of the flag `--topic`. A topic that exists keeps its partitions.
+    ///
+    /// # Errors
+    /// Same as [`Broker::create_topic`].
+    pub async fn create(&self, broker: &Broker) -> Result<(), Error> {
+        const EXISTS: ErrorKind = ErrorKind::Refused(ErrorCode::TOPIC_ALREADY_EXISTS);
+        for (name, partitions) in &self.topic {
+            let created = broker.create_topic(name, partitions.get(), &[]).await;
+            created.or_else(|error| if error.kind() == EXISTS { Ok(()) } else { Err(error) })?;
+        }
+        Ok(())
+    }
+}
+
+/// The broker checks a name too, but a standby would learn of that only at its takeover.
+fn topic(text: &str) -> Result<(String, NonZeroUsize), &'static str> {
+    let (name, partitions) = text.split_once(':').unwrap_or((text, "1"));
+    let is_legal = |byte: u8| byte.is_ascii_alphanumeric() || b"._-".contains(&byte);
+    if !(1..=249).contains(&name.len()) || !name.bytes().all(is_legal) || matches!(name, "." | "..")
+    {
+        return Err(
+            "write a name of 1 to 249 ASCII letters, digits, `.`, `_` and `-`, but not `.` or `..`",
+        );
+    }
+    Ok((name.into(), partitions.parse().map_err(|_| "write NAME:PARTITIONS, with 1 or more")?))
+}
