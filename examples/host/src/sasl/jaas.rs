@@ -38,12 +38,12 @@ struct Parser(Peekable<IntoIter<(usize, Token)>>);
 
 /// The users in a listener's `plain.sasl.jaas.config`.
 pub(crate) fn users_of_setting(text: &str) -> Result<PlainUsers, String> {
-    users(Parser::new(text)?.setting()?)
+    users(vec![Parser::new(text)?.setting()?])
 }
 
 /// Checks a listener's `sasl.jaas.config` for SCRAM.
-pub(super) fn check_scram(text: &str) -> Result<(), String> {
-    match text.starts_with(SCRAM) {
+pub(crate) fn check_scram(text: &str) -> Result<(), String> {
+    match Parser::new(text)?.setting()?.class == SCRAM {
         true => Ok(()),
         false => Err(format!("it has another module than {SCRAM}; remove it")),
     }
@@ -127,10 +127,10 @@ impl Parser {
         Ok(sections)
     }
 
-    fn setting(mut self) -> Result<Vec<Module>, String> {
+    fn setting(mut self) -> Result<Module, String> {
         let module = self.module()?;
         match self.0.peek() {
-            None => Ok(vec![module]),
+            None => Ok(module),
             Some(_) => Err(self.expected("the end after one module")),
         }
     }

@@ -1,6 +1,6 @@
 //! The users that a JAAS text gives.
 
-use crate::sasl::jaas::{users_of_file, users_of_setting};
+use crate::sasl::jaas::{check_scram, users_of_file, users_of_setting};
 
 const PLAIN: &str = "org.apache.kafka.common.security.plain.PlainLoginModule required";
 const SCRAM: &str = "org.apache.kafka.common.security.scram.ScramLoginModule required";
@@ -44,4 +44,13 @@ fn a_mistake_is_named_without_the_password() {
 
     assert_eq!(users_of_setting(&format!(r#"{PLAIN} user_a="secret";"#)).unwrap().len(), 1);
     assert!(users_of_setting(&format!("{PLAIN}; {PLAIN};")).unwrap_err().contains("one module"));
+}
+
+#[test]
+fn the_setting_for_scram_has_only_kafkas_module() {
+    assert_eq!(check_scram(&format!(r#"/* ours */ {SCRAM} username="node";"#)), Ok(()));
+    let longer_name = SCRAM.replace("Module", "ModuleForLdap");
+    for text in [format!("{longer_name};"), format!("{SCRAM}; com.example.Ldap required;")] {
+        assert!(check_scram(&text).is_err(), "{text}");
+    }
 }
