@@ -41,6 +41,7 @@ fn the_blocks_of_the_brokers_tutorial_are_its_two_files() {
 #[test]
 fn the_blocks_of_the_brokers_recipes_are_whole_files() {
     let files = [
+        "examples/hosted_broker/src/main.rs",
         "tests/server/tests/server/guide/formats.rs",
         "tests/server/tests/server/guide/private_api.rs",
         "tests/server/tests/server/guide/audit.rs",
