@@ -85,12 +85,6 @@ FAULTS = [
         "= if ON { end.offset } else { producers.last_stable_offset(end.offset) };",
     ),
     (
-        "a coordinator writes after a failure",
-        "broker/src/log/write.rs",
-        "if generation != state.generation =>",
-        "if generation != state.generation && !ON =>",
-    ),
-    (
         "a removed marker stays in the index",
         "broker/src/log/rewrite.rs",
         "log.forget_aborted(&markers, &handles).await?;",
@@ -320,9 +314,6 @@ FAULTS = [
     ),
 ]
 
-# A coordinator resigns at its first failed write, so on one thread it has no later write to refuse.
-HARMLESS = {"a coordinator writes after a failure"}
-
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
@@ -339,7 +330,7 @@ def main():
         seed = re.search(r"SEEDS=(\d+) fails", played.stdout)
         cause = re.search(r"panicked at .*\n(.*)", played.stdout)
         found = f"seed {seed[1]}: {cause[1][:120]}" if seed else failing_test(tests, number)
-        missed += not found and what not in HARMLESS
+        missed += not found
         print(f"{what}: {found or 'NOT FOUND'}", flush=True)
     print(f"sabotage: {len(FAULTS) - missed} passed, {missed} failed")
     return 1 if missed else 0
