@@ -227,7 +227,7 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
         self.paused_until.is_none()
             && self.in_flight.back().is_none_or(|newest| {
                 self.in_flight.len() < self.most_in_flight
-                    && (newest.is_done_and_open() || self.session.is_deferred())
+                    && (newest.lets_next_start() || self.session.is_deferred())
             })
     }
 
@@ -350,16 +350,18 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
                 meter.count(&asked, &outcome);
                 (meter, self.output.buffer.remaining())
             });
+            if let Ok(time @ 1..) = outcome.throttle_time_ms.try_into() {
+                self.pause(Duration::from_millis(time));
+            }
             if self.output.state != Writing::Open {
-                if outcome.closes() {
+                // A throttled client that has given up sends its further requests again.
+                let has_given_up = outcome.throttle_time_ms > 0 && asked.expects_response;
+                if outcome.closes() || has_given_up {
                     self.stop_reading(None);
                 }
                 continue;
             }
 
-            if let Ok(time @ 1..) = outcome.throttle_time_ms.try_into() {
-                self.pause(Duration::from_millis(time));
-            }
             if let Err(error) = outcome.write(&asked, &mut self.output.buffer) {
                 self.output.state = Writing::Closing;
                 self.stop_reading(Some(error));

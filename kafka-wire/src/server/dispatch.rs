@@ -166,9 +166,10 @@ impl<'a> InFlight<'a> {
         matches!(self.progress, Progress::Done(_))
     }
 
-    /// Whether it is done, and the connection stays open after it.
-    pub(super) fn is_done_and_open(&self) -> bool {
-        matches!(&self.progress, Progress::Done(outcome) if !outcome.closes())
+    /// Whether it is done, and neither closes nor pauses the connection.
+    pub(super) fn lets_next_start(&self) -> bool {
+        let Progress::Done(outcome) = &self.progress else { return false };
+        !outcome.closes() && outcome.throttle_time_ms == 0
     }
 
     /// The memory of the frame and of the decoded request.

@@ -130,7 +130,8 @@ impl<R> Answer<R> {
         Self { when: When::Later(Box::pin(future)), throttle_time_ms: 0, reservation: None }
     }
 
-    /// Throttles the client, as [`Outcome::throttled`](super::Outcome::throttled) does in a hook.
+    /// Throttles the client, as [`Outcome::throttled`](super::Outcome::throttled) does in a hook. If
+    /// `time` is a millisecond or more, the next request also waits for a [later](Self::later) answer.
     #[must_use]
     pub fn throttled(self, time: Duration) -> Self {
         Self { throttle_time_ms: throttle_millis(time), ..self }
@@ -138,7 +139,7 @@ impl<R> Answer<R> {
 
     /// Changes the response when it is ready. A handler that passes its request to another handler
     /// uses this on that one's answer. The answer keeps its throttle time, and a [later](Self::later)
-    /// one still lets the next request start.
+    /// one stays a later one.
     #[must_use]
     pub fn map<T>(self, change: impl FnOnce(R) -> T + Send + 'static) -> Answer<T>
     where

@@ -229,7 +229,10 @@ impl<'a, M: OwnedRequest, H: Handle<M>> Decoded<'a> for (M, &'a H) {
                 }
                 Err(refused) => return Outcome::refuse(refused),
             };
-            context.session.defer();
+            // The connection pauses when this answer leaves, and nothing may start until then.
+            if throttle_time_ms == 0 {
+                context.session.defer();
+            }
             let outcome = future.await.map_or_else(Outcome::refuse, Outcome::respond);
             outcome.with_throttle_time_ms(throttle_time_ms)
         })

@@ -21,6 +21,7 @@ mod invariants;
 mod lease;
 mod memory;
 mod probe;
+mod quotas;
 mod reading;
 mod remote;
 mod restores;

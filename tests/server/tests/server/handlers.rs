@@ -237,3 +237,25 @@ async fn a_throttled_answer_leaves_at_once_and_delays_the_next_request() {
         assert_eq!(start.elapsed(), Duration::from_millis(elapsed));
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn no_request_starts_while_a_throttled_answer_waits_for_its_turn() {
+    for how in ["slow down", "slow down later"] {
+        let (server, worker) = server();
+        let (mut client, _) = connect(&server);
+        client.send(&[work("later", 100), work(how, 300), work("", 0)]).await;
+        sleep(Duration::from_millis(390)).await;
+        assert_eq!(worker.started(), 2, "{how}");
+        assert_eq!(client.finish().await.ids().await, [0, 1, 2]);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_throttled_client_that_leaves_takes_its_further_requests_along() {
+    let (server, worker) = server();
+    let (mut client, served) = connect(&server);
+    client.send(&vec![work("slow down", 300); 10]).await;
+    drop(client);
+    served.result().await.unwrap_err();
+    assert_eq!(worker.started(), 2);
+}

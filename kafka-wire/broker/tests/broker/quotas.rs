@@ -1,0 +1,82 @@
+//! Quotas on a store that takes time. The test cluster's tests have the rules of the meters.
+
+use std::time::Duration;
+
+use kafka_broker::Broker;
+use kafka_wire::ErrorCode;
+use kafka_wire::messages::AlterClientQuotasRequest;
+use kafka_wire::messages::alter_client_quotas::{OpData, RequestEntityData, RequestEntryData};
+use tokio::time::{Instant, sleep, timeout};
+
+use crate::reading::fill;
+use crate::remote::Remote;
+use crate::support::*;
+
+/// The bytes of a batch, and the quota for a second. So a client may be ten batches ahead.
+const BATCH: u16 = 10_000;
+const SECOND: Duration = Duration::from_secs(1);
+
+/// A broker with the topic `orders`, whose clients all share one quota.
+async fn with_quota(key: &str, partitions: i32) -> Broker {
+    let config = Clock::new().config(1, 1 << 20).set("log.retention.ms", -1);
+    let broker = Broker::open(Remote::default(), config).await.unwrap();
+    broker.create_topic("orders", partitions.try_into().unwrap(), &[]).await.unwrap();
+
+    let any_user =
+        RequestEntityData { entity_type: "user".into(), entity_name: None, ..Default::default() };
+    let ops = vec![OpData { key: key.into(), value: BATCH.into(), ..Default::default() }];
+    let entries = vec![RequestEntryData { entity: vec![any_user], ops, ..Default::default() }];
+    let request = AlterClientQuotasRequest { entries, ..Default::default() };
+    let response = Client::of(&broker.server()).send(&request, 1).await;
+    assert_eq!(response.entries[0].error_code, ErrorCode::NONE);
+    broker
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_producer_that_never_waits_stores_what_its_quota_allows() {
+    for (acks, partitions) in [(-1, 1), (-1, 100), (0, 1), (0, 100)] {
+        let broker = with_quota("producer_byte_rate", partitions).await;
+        let mut client = Client::of(&broker.server());
+        for number in 0..300 {
+            let place = ("orders", number % partitions);
+            let mut request = produce(place, ANYBODY, None, 0, &[vec![0; BATCH.into()]]);
+            request.acks = acks;
+            client.queue(&request, 9);
+        }
+        let receive_all = async {
+            while client.receive::<kafka_wire::messages::ProduceRequest>(9).await.is_some() {}
+        };
+        assert!(timeout(150 * SECOND, receive_all).await.is_err());
+
+        let offsets = broker.status().partitions.into_iter().filter_map(|it| it.offsets);
+        let stored: i64 = offsets.map(|offsets| offsets.end).sum();
+        assert!((155..=161).contains(&stored), "{stored} with acks={acks} on {partitions}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn readers_with_a_backlog_do_not_stall_a_small_one() {
+    let broker = with_quota("consumer_byte_rate", 3).await;
+    fill(&broker, "orders", (3, 10), BATCH.into()).await;
+    broker.create_topic("small", 1, &[]).await.unwrap();
+    broker.append("small", 0, &[value("x")]).await.unwrap();
+
+    for partition in 0..3 {
+        let mut client = Client::of(&broker.server());
+        tokio::spawn(async move {
+            loop {
+                client.fetch(&fetch(("orders", partition), 0, false)).await;
+            }
+        });
+    }
+
+    let mut client = Client::of(&broker.server());
+    for _ in 0..40 {
+        sleep(SECOND).await;
+        let began = Instant::now();
+        while client.fetch(&fetch(("small", 0), 0, false)).await.error_code.is_error() {}
+        assert!(began.elapsed() <= SECOND / 2, "{:?}", began.elapsed());
+    }
+    let served = broker.status().bytes_out / u64::from(BATCH);
+    assert!((44..=51).contains(&served), "{served}");
+}
