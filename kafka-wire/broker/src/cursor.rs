@@ -184,7 +184,7 @@ async fn read_or_wait(
     // Compaction may have left no batch before the end.
     let offset = if read.size() == 0 { read.next } else { offset };
     let filter = read.filter();
-    Ok(Some(Rest::new(offset, read.into_bytes(), filter)))
+    Ok(Some(Rest::new(offset, read.into_records().into(), filter)))
 }
 
 /// A cut comes first, because the reader must drop the lost records even if retention has passed it since.

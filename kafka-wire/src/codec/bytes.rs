@@ -44,7 +44,8 @@ macro_rules! bytes {
 
                 #[inline(always)]
                 fn encode_in_room<'de>($value: &$rust, $writer: &mut Writer) -> bool {
-                    $writer.put_short::<4>($raw, $writer.is_flexible())
+                    // The length comes first, because `raw` may have to join long records.
+                    $value.len() < 0x7f && $writer.put_short::<4>($raw, $writer.is_flexible())
                 }
 
                 Methods { decode_flexible, encode_flexible, encode_in_room, ..Methods::VALUE }

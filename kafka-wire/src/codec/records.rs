@@ -2,6 +2,7 @@
 
 use alloc::vec::Vec;
 use core::fmt;
+use core::hash::{Hash, Hasher};
 
 use bytes::Bytes;
 
@@ -11,49 +12,119 @@ use crate::debug::Brief;
 use crate::error::{DecodeError, EncodeError};
 use crate::schema::{DefaultValue, FieldType};
 
+#[cfg(feature = "server")]
+mod parts;
+
 /// The encoded record batches of a field, sharing the message's bytes. Decoding the message does
 /// not parse them; `batches` does.
 ///
 /// Encoding: the length in bytes, an int32, or in flexible versions a uvarint of the length plus 1;
 /// then the batches. In a fetch response, the last batch may be incomplete.
-#[derive(Clone, Default, PartialEq, Eq, Hash)]
-pub struct Records(Bytes);
+#[derive(Clone)]
+pub struct Records(Held);
+
+#[derive(Clone)]
+enum Held {
+    Whole(Bytes),
+    #[cfg(feature = "server")]
+    Parts(alloc::sync::Arc<parts::Parts>),
+}
 
 impl Records {
     /// The bytes of the batches.
+    #[inline]
     #[must_use]
     pub fn as_bytes(&self) -> &Bytes {
-        &self.0
+        match &self.0 {
+            Held::Whole(bytes) => bytes,
+            #[cfg(feature = "server")]
+            Held::Parts(parts) => parts.joined(),
+        }
     }
 
     /// The size in bytes.
+    #[inline]
     #[must_use]
     pub fn len(&self) -> usize {
-        self.0.len()
+        match &self.0 {
+            Held::Whole(bytes) => bytes.len(),
+            #[cfg(feature = "server")]
+            Held::Parts(parts) => parts.len(),
+        }
     }
 
     /// Whether there are no bytes.
+    #[inline]
     #[must_use]
     pub fn is_empty(&self) -> bool {
-        self.0.is_empty()
+        self.len() == 0
+    }
+
+    /// The bytes of all `parts`, which are copied only if somebody reads them. This is for
+    /// `kafka-broker`.
+    #[cfg(feature = "server")]
+    #[doc(hidden)]
+    #[must_use]
+    pub fn __from_parts(mut parts: Vec<Bytes>) -> Self {
+        match parts.len() {
+            0 | 1 => parts.pop().unwrap_or_default().into(),
+            _ => Self(Held::Parts(parts::Parts::new(parts).into())),
+        }
+    }
+
+    #[inline(always)]
+    fn put(&self, writer: &mut Writer) {
+        match &self.0 {
+            Held::Whole(bytes) => writer.put_shared(bytes),
+            #[cfg(feature = "server")]
+            Held::Parts(parts) => writer.with_moved(|writer| parts.put(writer)),
+        }
+    }
+}
+
+impl Default for Records {
+    #[inline]
+    fn default() -> Self {
+        Bytes::new().into()
+    }
+}
+
+impl PartialEq for Records {
+    #[inline]
+    fn eq(&self, other: &Self) -> bool {
+        self.as_bytes() == other.as_bytes()
+    }
+}
+
+impl Eq for Records {}
+
+impl Hash for Records {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        self.as_bytes().hash(state);
     }
 }
 
 impl From<Bytes> for Records {
+    #[inline]
     fn from(bytes: Bytes) -> Self {
-        Self(bytes)
+        Self(Held::Whole(bytes))
     }
 }
 
 impl From<Vec<u8>> for Records {
     fn from(bytes: Vec<u8>) -> Self {
-        Self(bytes.into())
+        Bytes::from(bytes).into()
     }
 }
 
 impl From<Records> for Bytes {
+    #[inline]
     fn from(records: Records) -> Self {
-        records.0
+        match records.0 {
+            Held::Whole(bytes) => bytes,
+            #[cfg(feature = "server")]
+            Held::Parts(parts) => parts.joined().clone(),
+        }
     }
 }
 
@@ -89,7 +160,7 @@ impl<'a> From<&'a [u8]> for RecordsRef<'a> {
 
 impl fmt::Debug for Records {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "Records({})", Brief(&self.0))
+        write!(f, "Records({})", Brief(self.as_bytes()))
     }
 }
 
@@ -100,8 +171,8 @@ impl fmt::Debug for RecordsRef<'_> {
 }
 
 bytes! {
-    impl Records as Records = |bytes, reader| reader.share(bytes).map(Records),
-        |value, writer| (&value.0[..], writer.put_shared(&value.0));
+    impl Records as Records = |bytes, reader| reader.share(bytes).map(Records::from),
+        |value, writer| (value.as_bytes(), value.put(writer));
     impl RecordsRef<'de> as Records = |bytes, reader| Ok(RecordsRef(bytes)),
         |value, writer| (value.0, writer.put_bytes(value.0));
 }

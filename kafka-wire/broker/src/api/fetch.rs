@@ -257,7 +257,7 @@ impl<'a> Round<'a> {
         // As in Kafka, a partition that has more than was taken counts with its limit.
         self.available += read.size().max(if read.next < end { limit } else { 0 });
         data.aborted_transactions = self.only_committed.then(|| std::mem::take(&mut read.aborted));
-        data.records = Some(read.into_bytes().into());
+        data.records = Some(read.into_records());
         Ok(data)
     }
 

@@ -4,9 +4,9 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use bytes::Bytes;
-use kafka_wire::ErrorCode;
 use kafka_wire::messages::fetch::AbortedTransaction;
 use kafka_wire::records::{Batches, ReadCommitted, RecordBatch};
+use kafka_wire::{ErrorCode, Records};
 
 use super::PartitionLog;
 use crate::error::Error;
@@ -121,9 +121,9 @@ impl ReadBatches {
         kept
     }
 
-    /// The batches in one piece, which is a copy if they are of several blocks.
-    pub(crate) fn into_bytes(mut self) -> Bytes {
-        if self.parts.len() == 1 { self.parts.swap_remove(0) } else { self.parts.concat().into() }
+    /// The batches of several blocks are copied only if somebody asks for them in one piece.
+    pub(crate) fn into_records(self) -> Records {
+        Records::__from_parts(self.parts)
     }
 
     /// Adds a block's batches from `next` to `end`, as far as they fit into `max_bytes`. Returns whether

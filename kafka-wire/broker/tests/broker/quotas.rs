@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use kafka_broker::Broker;
 use kafka_wire::ErrorCode;
-use kafka_wire::messages::AlterClientQuotasRequest;
 use kafka_wire::messages::alter_client_quotas::{OpData, RequestEntityData, RequestEntryData};
+use kafka_wire::messages::{AlterClientQuotasRequest, ProduceRequest};
 use tokio::time::{Instant, sleep, timeout};
 
 use crate::reading::fill;
@@ -43,9 +43,7 @@ async fn a_producer_that_never_waits_stores_what_its_quota_allows() {
             request.acks = acks;
             client.queue(&request, 9);
         }
-        let receive_all = async {
-            while client.receive::<kafka_wire::messages::ProduceRequest>(9).await.is_some() {}
-        };
+        let receive_all = async { while client.receive::<ProduceRequest>(9).await.is_some() {} };
         assert!(timeout(150 * SECOND, receive_all).await.is_err());
 
         let offsets = broker.status().partitions.into_iter().filter_map(|it| it.offsets);

@@ -5,10 +5,11 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use kafka_broker::{Broker, Config, Limits, Record};
-use kafka_wire::ErrorCode as E;
 use kafka_wire::messages::fetch::{FetchPartition, PartitionData};
 use kafka_wire::messages::share_fetch::AcknowledgementBatch;
 use kafka_wire::messages::*;
+use kafka_wire::server::{Call, Context, Hook, Outcome};
+use kafka_wire::{ErrorCode as E, Records};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep};
 
@@ -487,4 +488,37 @@ async fn a_write_opens_its_log_before_the_thousand_of_a_consumer() {
     println!("a first write beside 1,000 opens takes {} round trips", trips(began));
     assert!(trips(began) <= 6);
     consumer.await.unwrap();
+}
+
+/// Replaces the records of a fetch by a copy of their bytes.
+struct Copying;
+
+impl Hook for Copying {
+    async fn around(&self, call: Call<'_>, _: &Context) -> Outcome {
+        let mut outcome = call.run().await;
+        let response = outcome.response_mut::<FetchResponse>().unwrap();
+        let records = response.responses[0].partitions[0].records.as_mut().unwrap();
+        let copy = Records::from(records.as_bytes().to_vec());
+        assert_eq!((&copy, copy.len()), (&*records, records.len()));
+        *records = copy;
+        outcome
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_hook_and_a_client_see_the_same_records_of_several_blocks() {
+    let broker = with_orders(Remote::default(), config()).await;
+    for size in [1, 5000, 10, 1024, 70_000] {
+        fill(&broker, "orders", (1, 1), size).await;
+    }
+
+    let request = fetch(FIRST, 0, false);
+    for version in [4, 12] {
+        let sent = fetched(Client::of(&broker.server()).send(&request, version).await);
+        let copied = Client::of(&broker.server().with_hook(Copying)).send(&request, version).await;
+        assert_eq!(sent, fetched(copied));
+        let records = sent.records.unwrap();
+        let offsets: Vec<_> = records.batches().map(|it| it.unwrap().base_offset()).collect();
+        assert_eq!(offsets, [0, 1, 2, 3, 4]);
+    }
 }

@@ -77,7 +77,7 @@ pub(super) async fn acquire(
         locks.acquire(group, led.id, wish, &offer, &settings)
     });
     let acquired = acquired.await.map_err(|_| NOT_STORED)?;
-    Ok(Found { bytes: batches_of(&read.into_bytes(), &acquired), acquired, end })
+    Ok(Found { bytes: batches_of(read.into_records().as_bytes(), &acquired), acquired, end })
 }
 
 /// The offsets of the batches that belong to aborted transactions. Unlike other consumers, the members
