@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::fmt;
+use std::sync::Arc;
 
 use kafka_wire::records::{__PlainRecords as PlainRecords, Record};
 use kafka_wire::server::Context;
@@ -63,7 +64,7 @@ pub trait Validator: Send + Sync + 'static {
 /// The records that a client wants to append to a partition.
 #[derive(Debug, Clone)]
 pub struct ProducedBatch {
-    pub(crate) topic: TopicInfo,
+    pub(crate) topic: Arc<TopicInfo>,
     pub(crate) partition: i32,
     pub(crate) records: PlainRecords,
 }

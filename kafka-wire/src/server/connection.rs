@@ -339,7 +339,7 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
                 self.most_in_flight -= 1;
                 self.extra_bytes -= front.bytes() + REQUEST_MEMORY;
             }
-            let Some(InFlight { asked, progress: Progress::Done(outcome), .. }) =
+            let Some(InFlight { asked, progress: Progress::Done(mut outcome), .. }) =
                 self.in_flight.pop_front()
             else {
                 break;
@@ -347,7 +347,7 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
 
             self.is_active = true;
             let metered = self.config.meter.as_deref().map(|meter| {
-                meter.count(&asked, &outcome);
+                meter.count(&asked, &mut outcome);
                 (meter, self.output.buffer.remaining())
             });
             if let Ok(time @ 1..) = outcome.throttle_time_ms.try_into() {

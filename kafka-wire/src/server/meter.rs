@@ -27,7 +27,7 @@ pub struct Meter {
 impl Meter {
     /// Out of line, so that a server without a meter pays only for a branch.
     #[inline(never)]
-    pub(super) fn count(&self, asked: &Asked<'_>, outcome: &Outcome) {
+    pub(super) fn count(&self, asked: &Asked<'_>, outcome: &mut Outcome) {
         let error = error_of(asked, outcome).unwrap_or(ErrorCode::NONE);
         *lock(&self.requests).entry((asked.api.api_key, error)).or_default() += 1;
         self.bytes_in.fetch_add(asked.frame.len() as u64, Relaxed);
@@ -39,7 +39,7 @@ impl Meter {
 }
 
 /// The responses on the path of records are read by type. The others are encoded, and read by schema.
-fn error_of(asked: &Asked<'_>, outcome: &Outcome) -> Option<ErrorCode> {
+fn error_of(asked: &Asked<'_>, outcome: &mut Outcome) -> Option<ErrorCode> {
     if let Some(refused) = outcome.refused() {
         Some(refused.code)
     } else if let Some(response) = outcome.response::<ProduceResponse>() {
@@ -59,7 +59,7 @@ fn error_of(asked: &Asked<'_>, outcome: &Outcome) -> Option<ErrorCode> {
         let schema = asked.api.response;
         let version = asked.version;
         // Without a body, the connection closes.
-        let Some(body) = outcome.body(version) else {
+        let Some(body) = outcome.encode(asked) else {
             return Some(ErrorCode::UNKNOWN_SERVER_ERROR);
         };
         let options = DecodeOptions::new();

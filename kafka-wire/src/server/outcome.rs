@@ -35,6 +35,8 @@ pub struct Outcome {
 
 enum Kind {
     Response(Box<Keyed<dyn AnyResponse>>),
+    /// A response after [`Outcome::encode`]. No hook sees this.
+    Encoded(Bytes),
     Refused(Refused),
     /// The frame that answers a raw token of SASL.
     Token(Bytes),
@@ -140,6 +142,16 @@ impl Outcome {
         keyed.response.body(version).ok()
     }
 
+    /// Same as [`body`](Self::body), and keeps the bytes for [`write`](Self::write).
+    pub(super) fn encode(&mut self, asked: &Asked<'_>) -> Option<Bytes> {
+        let Kind::Response(keyed) = &self.kind else { return None };
+        let body = keyed.response.body(asked.version).ok()?;
+        if asked.expects_response && keyed.api_key == asked.api.api_key {
+            self.kind = Kind::Encoded(body.clone());
+        }
+        Some(body)
+    }
+
     /// Appends the response, if one is expected. An error means that the connection must close.
     pub(super) fn write(self, asked: &Asked<'_>, out: &mut SendBuffer) -> io::Result<()> {
         let &Asked { api, version, correlation_id, .. } = asked;
@@ -148,6 +160,13 @@ impl Outcome {
             return self.check_unanswered(version);
         }
 
+        let frame_of = |mut body| {
+            // Only the schema knows where the throttle time goes.
+            if self.throttle_time_ms > 0 {
+                body = with_throttle_time(body, api.response, version, self.throttle_time_ms);
+            }
+            ResponseFrame::new(api.response, version, header.clone(), body)
+        };
         let frame = match self.kind {
             Kind::Close(error) => return Err(error),
             Kind::Token(frame) => {
@@ -164,12 +183,10 @@ impl Outcome {
             Kind::Response(keyed) if self.throttle_time_ms == 0 => {
                 return keyed.response.put(&header, version, out).map_err(unencodable);
             }
-            // Only the schema knows where the throttle time goes.
             Kind::Response(keyed) => {
-                let body = keyed.response.body(version).map_err(unencodable)?;
-                let body = with_throttle_time(body, api.response, version, self.throttle_time_ms);
-                Some(ResponseFrame::new(api.response, version, header, body))
+                Some(frame_of(keyed.response.body(version).map_err(unencodable)?))
             }
+            Kind::Encoded(body) => Some(frame_of(body)),
             // A refusal repeats the topics and partitions of its request.
             Kind::Refused(Refused { code, message }) => {
                 let options = DecodeOptions::new().with_frame_limit(usize::MAX);
@@ -209,6 +226,7 @@ impl fmt::Debug for Outcome {
         match &self.kind {
             Kind::Response(keyed) => write!(f, "Response({})", keyed.api_key),
             Kind::Refused(refused) => refused.fmt(f),
+            Kind::Encoded(_) => f.write_str("Encoded"),
             Kind::Token(_) => f.write_str("Token"),
             Kind::Close(error) => write!(f, "Close({error})"),
         }

@@ -57,6 +57,8 @@ impl Limits {
         limits.max_producers = self.max_producers;
         limits.max_groups = self.max_groups;
         limits.max_group_bytes = self.max_group_bytes;
+        // The store is in memory, so a cache would only index each block a second time.
+        limits.max_cached_bytes = 0;
         limits
     }
 }

@@ -172,10 +172,12 @@ impl Broker {
         response.responses.reserve_exact(request.topic_data.len());
         for (topic_number, topic) in request.topic_data.iter().enumerate() {
             let mut partition_responses = Vec::with_capacity(topic.partition_data.len());
+            let mut info = None;
             for (number, data) in topic.partition_data.iter().enumerate() {
                 let index = data.index;
                 let place = (topic_number, number);
-                let answer = match self.validate(request, context, topic, data, place).await {
+                let verdict = self.validate(request, context, topic, data, place, &mut info).await;
+                let answer = match verdict {
                     // The client sends it again, without the batches that had room.
                     Verdict::Accepted(valid) if valid.batch.size() > room && !all.is_empty() => {
                         refusal(index, postpone(&valid.log, &valid.batch))
@@ -208,6 +210,7 @@ impl Broker {
         (response, all)
     }
 
+    /// The partitions of a topic share `info`, which the host's validator gets.
     async fn validate(
         &self,
         request: &ProduceRequest,
@@ -215,14 +218,19 @@ impl Broker {
         topic: &TopicProduceData,
         data: &PartitionProduceData,
         place: (usize, usize),
+        info: &mut Option<Arc<TopicInfo>>,
     ) -> Verdict {
         let index = data.index;
         let admitted = {
             let state = self.state();
             admit(&state, request, context, topic, index).and_then(|(name, log)| {
                 let topic = state.topics.get(name)?;
-                let info = || Box::new(TopicInfo::new(topic, &state.configs));
-                let validator = self.0.validator.as_ref().map(|calls| (calls, info()));
+                let validator = self.0.validator.as_ref().map(|calls| {
+                    // The topic may have grown or been created again since the last partition.
+                    info.take_if(|info| info.id != topic.id || info.partitions <= index);
+                    let new = || Arc::new(TopicInfo::new(topic, &state.configs));
+                    (calls, Arc::clone(info.get_or_insert_with(new)))
+                });
                 Ok((name.clone(), Arc::clone(log), topic.rules, validator))
             })
         };
@@ -251,7 +259,7 @@ impl Broker {
         };
 
         let call = validator.zip(plain).map(|((calls, topic), records)| {
-            let batch = ProducedBatch { topic: *topic, partition: index, records };
+            let batch = ProducedBatch { topic, partition: index, records };
             // The other half is for the writes of the request's other batches.
             calls.start(batch, context, patience(request) / 2)
         });
