@@ -9,7 +9,7 @@ use std::sync::{Arc, OnceLock};
 use bytes::Bytes;
 use kafka_wire::logs::LogRecords;
 use kafka_wire::records::{Decompressor, RecordBatch};
-use kafka_wire::server::Context;
+use kafka_wire::server::{Context, Gate};
 use tokio::sync::Notify;
 use uuid::Uuid;
 
@@ -19,6 +19,7 @@ use self::partition::Partition;
 use self::records::{Change, Key};
 use self::state::State;
 use self::topics::{Topic, is_internal};
+use crate::access::quotas::PRODUCED;
 use crate::error::{Error, ErrorKind, Unreadable};
 use crate::log::journal::Journal;
 use crate::log::storage::Storage;
@@ -52,6 +53,8 @@ pub(crate) enum TopicEvent {
 pub(crate) struct Metadata {
     pub(crate) storage: Arc<Storage>,
     pub(crate) journal: Arc<Journal>,
+    /// The gate of all the broker's servers. It is here because it follows the quotas.
+    pub(crate) gate: Gate,
     visible: SharedLock<State>,
     /// The offset up to which `visible` has the log. Whoever holds this makes changes visible.
     published: Lock<i64>,
@@ -73,6 +76,7 @@ impl Metadata {
         let storage = Arc::clone(&empty.storage);
         let log = PartitionLog::new(&storage, LogName::own(METADATA), LogOffset::default(), 0);
         Arc::new(Self {
+            gate: Gate::new(storage.limits.server.clone()),
             storage,
             journal: Arc::new(Journal::new(log)),
             visible: SharedLock::new(Rank::Visible, empty),
@@ -285,6 +289,10 @@ impl Metadata {
             let change = Change::from_bytes(None, Some(&value))?.record;
             state.apply(&change)?;
             take_effect(&state, &change, &mut events);
+            if matches!(&change, Change::Quota(quota) if quota.key == PRODUCED) {
+                let throttles = state.quotas.values().any(|values| values.contains_key(PRODUCED));
+                self.gate.__set_small_buffers(throttles);
+            }
         }
         drop(state);
 

@@ -6,7 +6,6 @@ use std::time::Duration;
 use kafka_coordinator::Usage;
 use kafka_coordinator::groups::GroupConfig;
 use kafka_coordinator::transactions::{OFFSETS_TOPIC, TransactionConfig};
-use kafka_wire::server::Gate;
 use tokio::time::{Instant, sleep_until};
 use tracing::{info, warn};
 
@@ -187,7 +186,7 @@ impl Broker {
         config: &Config,
     ) -> Self {
         let usage = Usage::default();
-        let gate = Gate::new(metadata.storage.limits.server.clone());
+        let gate = metadata.gate.clone();
         let groups = Arc::new(groups_of(&metadata, groups, usage.clone()));
         let transactions =
             Arc::new(transactions_of(&metadata, transactions, producer_ids, &groups));

@@ -5,6 +5,7 @@ use std::future::poll_fn;
 use std::io;
 use std::net::{IpAddr, SocketAddr};
 use std::pin::pin;
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::sync::{Arc, Mutex};
 use std::task::{Poll, ready};
 use std::time::Duration;
@@ -12,6 +13,7 @@ use std::time::Duration;
 use ::tokio::net::{TcpListener, TcpStream};
 use ::tokio::task::JoinSet;
 use ::tokio::time::{Instant, timeout};
+use socket2::SockRef;
 use tracing::{debug, info, warn};
 
 use super::budget::{Budget, Charge, Share};
@@ -27,6 +29,8 @@ use crate::sasl::SaslError;
 /// The pause after a failed `accept`. It doubles with each further failure.
 const FIRST_PAUSE: Duration = Duration::from_millis(5);
 const LONGEST_PAUSE: Duration = Duration::from_secs(1);
+/// Kafka gives each socket 100 KiB, and Linux lets a buffer grow up to 32 MiB.
+const SMALL_RECEIVE_BUFFER: usize = 128 << 10;
 
 /// [`Limits`], and the connections and memory that count against them. Clones count together.
 ///
@@ -41,6 +45,7 @@ struct Usage {
     connections: Mutex<Connections>,
     budget: Arc<Budget>,
     responses: Arc<Pool>,
+    has_small_buffers: AtomicBool,
     /// Failed logins have their own limit, so that other errors cannot crowd them out.
     login_lines: LogLimit,
     closing_lines: LogLimit,
@@ -69,6 +74,7 @@ impl Gate {
             connections: Mutex::default(),
             budget,
             responses,
+            has_small_buffers: AtomicBool::new(false),
             login_lines: LogLimit::default(),
             closing_lines: LogLimit::default(),
         }))
@@ -96,6 +102,13 @@ impl Gate {
     #[must_use]
     pub fn queued_response_bytes(&self) -> usize {
         self.0.responses.used()
+    }
+
+    /// Whether new sockets get a small receive buffer. In a large one, the requests of a throttled
+    /// producer wait until it times out and sends them again. This is for `kafka-broker`.
+    #[doc(hidden)]
+    pub fn __set_small_buffers(&self, are_small: bool) {
+        self.0.has_small_buffers.store(are_small, Relaxed);
     }
 
     /// Runs the future that `serve` returns in a task for each connection, and logs its error. It
@@ -182,6 +195,9 @@ impl Gate {
         debug!(peer = %address, "connected");
         // A failure only makes answers slower.
         let _ = stream.set_nodelay(true);
+        if self.0.has_small_buffers.load(Relaxed) {
+            let _ = SockRef::from(&stream).set_recv_buffer_size(SMALL_RECEIVE_BUFFER);
+        }
 
         // Boxed, because an async block would have room for it twice.
         let served = Box::pin(serve(stream, peer));

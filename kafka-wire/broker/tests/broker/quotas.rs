@@ -6,6 +6,8 @@ use kafka_broker::Broker;
 use kafka_wire::ErrorCode;
 use kafka_wire::messages::alter_client_quotas::{OpData, RequestEntityData, RequestEntryData};
 use kafka_wire::messages::{AlterClientQuotasRequest, ProduceRequest};
+use tokio::net::{TcpListener, TcpSocket, TcpStream};
+use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep, timeout};
 
 use crate::reading::fill;
@@ -77,4 +79,32 @@ async fn readers_with_a_backlog_do_not_stall_a_small_one() {
     }
     let served = broker.status().bytes_out / u64::from(BATCH);
     assert!((44..=51).contains(&served), "{served}");
+}
+
+#[tokio::test]
+async fn only_a_producers_quota_makes_receive_buffers_small() {
+    let size_with = async |key| {
+        let server = with_quota(key, 1).await.server();
+        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let _client = TcpStream::connect(listener.local_addr().unwrap()).await.unwrap();
+
+        let (sizes, mut accepted) = mpsc::unbounded_channel();
+        let serving = server.serve_with_peer(listener, std::future::pending(), |stream, peer| {
+            let socket = TcpSocket::from_std_stream(stream.into_std().unwrap());
+            sizes.send(socket.recv_buffer_size().unwrap()).unwrap();
+            async { Ok((tokio::io::empty(), peer)) }
+        });
+        tokio::select! {
+            size = accepted.recv() => size.unwrap(),
+            () = serving => unreachable!(),
+        }
+    };
+
+    // Linux reports twice the size that was set.
+    let socket = TcpSocket::new_v4().unwrap();
+    let default = socket.recv_buffer_size().unwrap();
+    socket.set_recv_buffer_size(128 << 10).unwrap();
+    let small = socket.recv_buffer_size().unwrap();
+    assert_eq!(size_with("producer_byte_rate").await, small);
+    assert!(size_with("consumer_byte_rate").await != small || default == small);
 }
