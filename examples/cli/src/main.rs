@@ -6,6 +6,10 @@ use clap::{CommandFactory, Parser};
 use clap_complete::Shell;
 use examples::program;
 
+mod tool;
+
+use tool::{Tool, long_about};
+
 const EXAMPLES: &str = "\
 Examples:
   kafka-wire explain 00000010 0012 0000 00000007 0006 636c69656e74
@@ -20,18 +24,8 @@ Output has colors only on a terminal, and never if NO_COLOR is set.";
 #[command(name = "kafka-wire", version, after_help = EXAMPLES)]
 #[allow(clippy::large_enum_variant, reason = "there is one value")]
 enum Command {
-    /// Explain pasted bytes, files and captures, field by field
-    #[command(long_about = long_about::<explain::Args>())]
-    Explain(explain::Args),
-    /// Print and check log segments, indexes and snapshots
-    #[command(long_about = long_about::<dump_log::Args>())]
-    DumpLog(dump_log::Args),
-    /// Convert messages between bytes and Kafka's JSON
-    Convert(convert::Args),
-    /// Write Kafka's JSON schemas as annotated Rust
-    ImportSchema(import_schema::Args),
-    /// Report what a change of schemas breaks
-    Evolution(evolution::Args),
+    #[command(flatten)]
+    Tool(Tool),
     /// Write a site with a page for each of Kafka's messages
     Site(site::Args),
     /// Stand in front of a cluster: log, check, refuse and rename
@@ -54,20 +48,9 @@ enum Command {
     },
 }
 
-/// The program's own description, which a variant's doc comment would replace.
-fn long_about<Args: CommandFactory>() -> String {
-    let command = Args::command();
-    let about = command.get_long_about().or_else(|| command.get_about());
-    about.map(ToString::to_string).unwrap_or_default()
-}
-
 fn main() -> ExitCode {
     match program::parse() {
-        Command::Explain(args) => explain::run(args),
-        Command::DumpLog(args) => dump_log::run(args),
-        Command::Convert(args) => convert::run(args),
-        Command::ImportSchema(args) => import_schema::run(args),
-        Command::Evolution(args) => evolution::run(args),
+        Command::Tool(tool) => tool.run(),
         Command::Site(args) => site::run(args),
         Command::Proxy(args) => proxy::run(args),
         Command::Quorum(args) => quorum::run(args),

@@ -1,0 +1,41 @@
+//! The subcommands for schemas and bytes. `kafka-wire-tools` has only these.
+
+use std::process::ExitCode;
+
+use clap::{CommandFactory, Subcommand};
+
+#[derive(Subcommand)]
+#[allow(clippy::large_enum_variant, reason = "there is one value")]
+pub(crate) enum Tool {
+    /// Explain pasted bytes, files and captures, field by field
+    #[command(long_about = long_about::<explain::Args>())]
+    Explain(explain::Args),
+    /// Print and check log segments, indexes and snapshots
+    #[command(long_about = long_about::<dump_log::Args>())]
+    DumpLog(dump_log::Args),
+    /// Convert messages between bytes and Kafka's JSON
+    Convert(convert::Args),
+    /// Write Kafka's JSON schemas as annotated Rust
+    ImportSchema(import_schema::Args),
+    /// Report what a change of schemas breaks
+    Evolution(evolution::Args),
+}
+
+impl Tool {
+    pub(crate) fn run(self) -> ExitCode {
+        match self {
+            Self::Explain(args) => explain::run(args),
+            Self::DumpLog(args) => dump_log::run(args),
+            Self::Convert(args) => convert::run(args),
+            Self::ImportSchema(args) => import_schema::run(args),
+            Self::Evolution(args) => evolution::run(args),
+        }
+    }
+}
+
+/// The program's own description, which a variant's doc comment would replace.
+pub(crate) fn long_about<Args: CommandFactory>() -> String {
+    let command = Args::command();
+    let about = command.get_long_about().or_else(|| command.get_about());
+    about.map(ToString::to_string).unwrap_or_default()
+}

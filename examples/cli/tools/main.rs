@@ -1,0 +1,22 @@
+//! The command `kafka-wire-tools`: the subcommands of `kafka-wire` that need no broker to be built.
+
+use std::process::ExitCode;
+
+use clap::Parser;
+use examples::program;
+
+#[path = "../src/tool.rs"]
+mod tool;
+
+/// Tools for the schemas and bytes of Apache Kafka's protocol
+#[derive(Parser)]
+#[command(name = "kafka-wire-tools", version)]
+struct Args {
+    #[command(subcommand)]
+    tool: tool::Tool,
+}
+
+fn main() -> ExitCode {
+    let args: Args = program::parse();
+    args.tool.run()
+}
