@@ -322,6 +322,11 @@ def main():
     args = parser.parse_args()
     tests = build(args.folder)
 
+    # A failure counts for a fault only if the same build passes without it.
+    for arguments, seeds in (["nothing_acknowledged"], "0..200"), (["--skip", "nothing_acknowledged"], "0..4"):
+        environment = {**os.environ, "SABOTAGE": "", "SEEDS": seeds}
+        subprocess.run([tests, "--quiet", *arguments], cwd=ROOT / "kafka-wire/broker", env=environment, check=True)
+
     missed = 0
     for number, (what, *_) in enumerate(FAULTS):
         environment = {**os.environ, "SABOTAGE": str(number), "SEEDS": args.seeds, "RUST_BACKTRACE": "0"}
