@@ -12,6 +12,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 
 SWITCH = """bool::clone({
+    #[allow(unused_qualifications)]
     static IS_PLAYED: std::sync::OnceLock<bool> = std::sync::OnceLock::new();
     IS_PLAYED.get_or_init(|| std::env::var("SABOTAGE").is_ok_and(|it| it == "NUMBER"))
 })"""
