@@ -3,7 +3,7 @@
 use std::fmt;
 use std::sync::Arc;
 
-use kafka_wire::server::{__Meter, Context, Gate};
+use kafka_wire::server::{__Meter, Context};
 
 use crate::access::authorizer::{Operation, Target};
 use crate::access::quotas::Meters;
@@ -44,8 +44,6 @@ pub(crate) struct Parts {
     pub(crate) work: Work,
     pub(crate) validator: Option<Arc<Calls>>,
     pub(crate) rests: Lock<Rests>,
-    /// Counts the connections and the memory of all servers of this broker.
-    pub(crate) gate: Gate,
     pub(crate) meters: Meters,
     /// Counts the requests of the broker's servers.
     pub(crate) meter: Arc<__Meter>,

@@ -53,7 +53,7 @@ pub(crate) enum TopicEvent {
 pub(crate) struct Metadata {
     pub(crate) storage: Arc<Storage>,
     pub(crate) journal: Arc<Journal>,
-    /// The gate of all the broker's servers. It is here because it follows the quotas.
+    /// Counts the connections and the memory of all servers. It is here because it follows the quotas.
     pub(crate) gate: Gate,
     visible: SharedLock<State>,
     /// The offset up to which `visible` has the log. Whoever holds this makes changes visible.

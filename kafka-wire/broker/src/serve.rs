@@ -59,7 +59,7 @@ impl Broker {
         let server = Server::new::<Api, _>(self.clone())
             .with_features(supported.into(), finalized.collect(), 1)
             .__with_meter(Arc::clone(&self.0.meter))
-            .with_gate(self.0.gate.clone())
+            .with_gate(self.0.metadata.gate.clone())
             .with_identity(state.start.cluster_id.clone(), state.nodes.controller());
 
         let lease = &state.storage.lease;

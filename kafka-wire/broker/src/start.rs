@@ -186,7 +186,6 @@ impl Broker {
         config: &Config,
     ) -> Self {
         let usage = Usage::default();
-        let gate = metadata.gate.clone();
         let groups = Arc::new(groups_of(&metadata, groups, usage.clone()));
         let transactions =
             Arc::new(transactions_of(&metadata, transactions, producer_ids, &groups));
@@ -209,7 +208,6 @@ impl Broker {
             work,
             validator,
             rests: Lock::new(Rank::Leaf, Rests::new(config.limits.max_cached_bytes)),
-            gate,
             meters: Meters::default(),
             meter: Arc::default(),
             has_late_topics: config.testing.has_late_topics,

@@ -159,7 +159,7 @@ impl Controls {
     /// The gate of the broker's servers.
     #[must_use]
     pub fn gate(&self) -> kafka_wire::server::Gate {
-        self.broker.0.gate.clone()
+        self.broker.0.metadata.gate.clone()
     }
 
     /// The name of the topic with this id.
