@@ -106,6 +106,9 @@ impl Outcome {
 
     /// Throttles the client as Kafka does (KIP-219): the response leaves at once with `time` in its
     /// `ThrottleTimeMs`, if it has that field, and the connection starts no request for that long.
+    ///
+    /// If the handler has answered [later](super::Answer::later), further requests may have started.
+    /// [`Answer::throttled`](super::Answer::throttled) holds them back.
     pub fn throttled(self, time: Duration) -> Self {
         self.with_throttle_time_ms(throttle_millis(time))
     }
