@@ -8,7 +8,6 @@ import os
 import pathlib
 import statistics
 import tempfile
-import time
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 
@@ -16,7 +15,7 @@ from crashes import create
 from database import Postgres, install_postgres
 from distance import FarRelay, slow_sync
 from durable_speed import TunedKafka
-from programs import HERE, PYTHON, ending, optimized, run
+from programs import HERE, PYTHON, cpu_time, ending, optimized, run
 from stores import S3_BROKER, S3_PACKAGE, Brokers, install_seaweedfs, seaweedfs
 
 PARTITIONS = 16
@@ -91,8 +90,7 @@ def cpu(pid: int) -> float:
         ticks = pathlib.Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[13:15]
         ended = sum(map(int, ticks)) / os.sysconf("SC_CLK_TCK")
         children = pathlib.Path(f"/proc/{pid}/task/{pid}/children").read_text().split()
-        # Linux's id for the CPU clock of another process.
-        return time.clock_gettime(~pid << 3 | 2) + ended + sum(cpu(int(child)) for child in children)
+        return cpu_time(pid) + ended + sum(cpu(int(child)) for child in children)
     return 0
 
 

@@ -11,7 +11,7 @@ import time
 
 from broker import Kafka
 from crashes import ask, create
-from programs import check, ending, optimized, settled
+from programs import check, cpu_time, ending, optimized, settled
 from raw import Connection, batch, frame
 from stores import Brokers
 
@@ -56,13 +56,11 @@ def cpu_seconds(address: str, pid: int, producers: int, records: bytes) -> float
 
     settled(errors, lambda codes: codes == {0})
 
-    # Linux's id for the CPU clock of another process.
-    clock = ~pid << 3 | 2
-    before = time.clock_gettime(clock)
+    before = cpu_time(pid)
     with concurrent.futures.ThreadPoolExecutor(producers) as pool:
         count = BATCHES // producers
         list(pool.map(lambda index: produce_and_consume(address, topic, index, records, count), range(producers)))
-    return time.clock_gettime(clock) - before
+    return cpu_time(pid) - before
 
 
 def main() -> None:

@@ -69,6 +69,12 @@ def built(profile, program):
     return str(pathlib.Path(os.environ.get("CARGO_TARGET_DIR", ROOT / "target")) / profile / program)
 
 
+def cpu_time(pid):
+    """The seconds of CPU that a process has used, without its children."""
+    # Linux's id for the CPU clock of another process.
+    return time.clock_gettime(~pid << 3 | 2)
+
+
 def check(holds, text, kind=Failed):
     if not holds:
         raise kind(text)

@@ -13,7 +13,7 @@ from collections.abc import Callable, Iterator
 
 from broker import free_ports, wait_for
 from load import resident
-from programs import PYTHON, check, ending, optimized
+from programs import PYTHON, check, cpu_time, ending, optimized
 from raw import Connection, Message, batch, frame
 
 MOCK = """
@@ -35,17 +35,13 @@ class Server:
         self.connection.ask("Metadata", 9, Topics=[])
         self.topic, self.end = "", 0
 
-    def cpu(self) -> float:
-        # Linux's id for the CPU clock of another process.
-        return time.clock_gettime(~self.pid << 3 | 2)
-
     def measure(self, work: Callable[["Server"], None]) -> float:
         """Returns the server's seconds of CPU for `work` on a new topic."""
         self.topic = f"speed-{os.urandom(8).hex()}"
         self.connection.ask("Metadata", 9, Topics=[{"Name": self.topic}], AllowAutoTopicCreation=True)
-        self.end, before = 0, self.cpu()
+        self.end, before = 0, cpu_time(self.pid)
         work(self)
-        return self.cpu() - before
+        return cpu_time(self.pid) - before
 
     def produce(self, count: int, size: int, times: int) -> None:
         partitions = [{"Index": 0, "Records": records(count, size)}]
