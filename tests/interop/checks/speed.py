@@ -134,7 +134,7 @@ def main() -> None:
     starts = []
     for _ in range(given.times):
         with started(*ours, "--nodes", "3") as nodes:
-            starts.append((nodes.cpu() * 1000, resident(nodes.pid) / 1e6))
+            starts.append((cpu_time(nodes.pid) * 1000, resident(nodes.pid) / 1e6))
     print(
         "three nodes start and answer Metadata: {:.1f} ms, {:.1f} MB".format(
             *map(statistics.median, zip(*starts, strict=True))
