@@ -15,7 +15,9 @@ from raw import Connection, Message, batch
 from transactions import settled, until
 
 GAP, ACCEPT, RELEASE, REJECT, RENEW = range(5)
-UNKNOWN_SERVER_ERROR, INVALID_RECORD_STATE = -1, 121
+UNKNOWN_SERVER_ERROR = -1
+INVALID_REQUEST = 42
+INVALID_RECORD_STATE = 121
 GROUP = 32
 HOUR_MS = 3_600_000
 COMPACTED = {"cleanup.policy": "compact", "segment.ms": str(HOUR_MS), "min.cleanable.dirty.ratio": "0"}
@@ -48,6 +50,8 @@ class Partition:
     is_loaded: bool = False
     # Whether a restart keeps its state. Kafka stores `latest` only with the first acknowledgement.
     is_kept: bool = True
+    # The offsets that members held at the restart, and that nobody has acquired since.
+    forgotten: set[int] = dataclasses.field(default_factory=set)
 
 
 @dataclasses.dataclass
@@ -101,6 +105,8 @@ class Play:
     def resume(self, connection: Connection) -> None:
         """Goes on after the broker has been killed and started again."""
         self.ask = connection.ask
+        for partition in self.partitions:
+            partition.forgotten = {at for member in self.members for at in member.held[partition]}
         self.members = [Member(member.id) for member in self.members]
         self.join()
         for partition in self.partitions:
@@ -189,6 +195,9 @@ class Play:
         code = self.send("ShareAcknowledge", member, [partition], batches, IsRenewAck=renews)[0]["ErrorCode"]
         # Kafka fails on a batch that starts with finished records and ends after the last, if none is in flight.
         code = INVALID_RECORD_STATE if code == UNKNOWN_SERVER_ERROR else code
+        # Both refuse a record whose delivery a restart has forgotten, with different codes.
+        if code == INVALID_REQUEST and last in partition.forgotten:
+            code = INVALID_RECORD_STATE
         if not code:
             done = held & {at for at, kind in zip(range(first, last + 1), itertools.cycle(types)) if kind != RENEW}
             held -= done
@@ -260,6 +269,7 @@ class Play:
         for partition in partitions:
             partition.is_loaded = True
             member.held[partition] |= {at for index, at, _ in got if index == partition.index}
+            partition.forgotten -= member.held[partition]
         self.counts[len(self.lines)] += len(got)
         return {answer["ErrorCode"] for answer in answers}, got
 
