@@ -18,6 +18,7 @@ TABLE = ROOT / "kafka-wire/broker/src/configs/kafka.rs"
 TOPIC, BROKER, METRICS, GROUP = 2, 4, 16, 32
 SECTIONS = {"TOPIC": TOPIC, "BROKER": BROKER, "CLIENT_METRICS": METRICS, "GROUP": GROUP}
 SET, DELETE, APPEND, SUBTRACT = range(4)
+UNKNOWN_SERVER_ERROR = -1
 INVALID_REQUEST = 42
 
 STATIC = [
@@ -45,6 +46,8 @@ LOOSE = re.compile(
     r".*\.class|metric\.reporters|listeners|listener\.security\.protocol\.map|cordoned\.log\.dirs"
     r"|listener\.name\.\w+\.(?!max\.connections$|max\.connection\.creation\.rate|num\.network\.threads).*"
 )
+# These read-only lists have no default. Kafka throws a ClassCastException when a request edits them.
+REQUIRED_LISTS = ("controller.listener.names", "process.roles")
 # Values of a broker's configs that are stored, not only validated, because others inherit them or are checked
 # against them. None keeps Kafka from serving.
 INHERITED = {
@@ -189,6 +192,9 @@ class Game:
             is_loose = it["ResourceType"] == BROKER and any(LOOSE.fullmatch(one["Name"]) for one in it["Configs"])
             if is_loose and of_kafka[key(it)] == INVALID_REQUEST:
                 ours[key(it)] = INVALID_REQUEST
+            is_required = any(one["Name"] in REQUIRED_LISTS for one in it["Configs"])
+            if is_required and of_kafka[key(it)] == UNKNOWN_SERVER_ERROR and ours[key(it)] != 0:
+                ours[key(it)] = UNKNOWN_SERVER_ERROR
         self.compare((api, resources), of_kafka, ours)
 
         if not only_validate:
