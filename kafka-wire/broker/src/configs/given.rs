@@ -61,7 +61,8 @@ impl Given {
                 let config = config
                     .ok_or_else(|| invalid(format!("{name:.100} can only be set or deleted")))?;
                 let old = self.0.get(name).map_or(config.default, |old| Some(&old.written));
-                self.set(resource, name, &edited(old.unwrap_or_default(), operation, values));
+                let new = edited(resource, old.unwrap_or_default(), operation, values);
+                self.set(resource, name, &new);
             }
             (SET | APPEND | SUBTRACT, None) => {
                 return Err(invalid(format!("{name:.100} needs a value")));
@@ -106,7 +107,7 @@ impl Given {
     }
 }
 
-fn edited(list: &str, operation: i8, values: &str) -> String {
+fn edited(resource: Resource, list: &str, operation: i8, values: &str) -> String {
     let mut items: Vec<_> = list.split(',').filter(|item| !item.is_empty()).collect();
     // As in Kafka, commas at the end add no empty items.
     let is_all_commas = !values.is_empty() && values.bytes().all(|byte| byte == b',');
@@ -114,7 +115,11 @@ fn edited(list: &str, operation: i8, values: &str) -> String {
 
     if operation == APPEND {
         let mut known: HashSet<_> = items.iter().copied().collect();
-        items.extend(values.filter(|value| known.insert(value)));
+        items.extend(values.filter(|value| match resource {
+            // Kafka keeps a repeated new value in a broker's list, and then refuses that list.
+            Resource::Broker => !known.contains(value),
+            _ => known.insert(value),
+        }));
     } else {
         let mut unwanted: HashSet<_> = values.collect();
         items.retain(|item| !unwanted.remove(item));

@@ -14,16 +14,20 @@ use crate::support::*;
 const NODE: (i8, &str) = (4, "1");
 const ALL_NODES: (i8, &str) = (4, "");
 
-/// Sets each `NAME=VALUE` among the words of `changes`, and deletes each `NAME`. Returns the error's number.
+/// Sets each `NAME=VALUE` among the words of `changes`, appends each `NAME+=VALUE`, and deletes each
+/// `NAME`. Returns the error's number.
 pub(crate) async fn alter(
     client: &mut Client,
     (resource_type, name): (i8, &str),
     changes: &str,
 ) -> i16 {
     let configs = changes.split(' ').map(|change| match change.split_once('=') {
-        Some((name, value)) => {
-            AlterableConfig { name: name.into(), value: Some(value.into()), ..Default::default() }
-        }
+        Some((name, value)) => AlterableConfig {
+            name: name.trim_end_matches('+').into(),
+            config_operation: if name.ends_with('+') { 2 } else { 0 },
+            value: Some(value.into()),
+            ..Default::default()
+        },
         None => AlterableConfig { name: change.into(), config_operation: 1, ..Default::default() },
     });
     let resources = vec![AlterConfigsResource {
@@ -78,6 +82,8 @@ async fn changes_are_judged_by_the_values_that_would_count() {
         (NODE, "listener.name.plaintext.num.network.threads=50", 42),
         (NODE, "listener.name.plaintext.background.threads=2", 0),
         (NODE, "log.cleanup.policy=delete,delete", 42),
+        (NODE, "log.cleanup.policy+=compact,compact", 42),
+        (NODE, "log.cleanup.policy+=delete,delete", 0),
         (NODE, "min.insync.replicas", 40),
         (ALL_NODES, "min.insync.replicas", 40),
         (NODE, "log.cleaner.threads=2 log.cleaner.dedupe.buffer.size=2000000", 42),
