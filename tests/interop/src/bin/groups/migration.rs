@@ -26,6 +26,9 @@ const IDLE: &str =
 /// The order follows a hash, and those that come after the downgrade get a new session.
 const SAME_DEADLINE: &str =
     "listed: loaded members expire in another order around a downgrade (ends the history)";
+/// A static member returns with its old id and the new protocol. Kafka still awaits its SyncGroup.
+const STALE_TIMER: &str =
+    "listed: Kafka expires an upgraded member by its classic timer (ends the history)";
 
 const CLASSIC: &str = "GroupMetadataKey";
 /// `group.consumer.session.timeout.ms`.
@@ -131,6 +134,28 @@ pub fn explain_timers(steps: &[Value], difference: &Difference) -> Option<&'stat
         .any(|(key, sides)| is(key, CLASSIC, group) && sides.iter().flatten().any(has_members));
     let sessions_end = since_reload.is_some_and(|end| (end - ms + 1..=end).contains(&SESSION_MS));
     (downgrades && sessions_end).then_some(SAME_DEADLINE)
+}
+
+/// Accepts that only Kafka expires a member that has replaced a classic member of the same id.
+/// `kafka_log` ends before the step.
+pub fn explain_expiry(
+    step: &Value,
+    difference: &Difference,
+    kafka_log: &[Entry],
+) -> Option<&'static str> {
+    step.get("advance_ms")?;
+    let (key, _) = difference.records.iter().find(|(key, [theirs, ours])| {
+        key.starts_with(PROFILE) && theirs.len() == 1 && theirs[0][0].is_null() && ours.is_empty()
+    })?;
+    let is_confined = difference.answers[0] == difference.answers[1]
+        && difference.records.keys().all(|other| group_of(other) == group_of(key));
+
+    let records = kafka_log.iter().map(record).filter(|(other, _)| other == key);
+    let profiles = Vec::from_iter(records.map(|(_, value)| value));
+    // A replacement deletes the member, copies it, and then applies the request.
+    let [.., deleted, copy, new] = &profiles[..] else { return None };
+    let is_upgraded = deleted[0].is_null() && is_classic(copy) && !is_classic(new);
+    (is_confined && is_upgraded).then_some(STALE_TIMER)
 }
 
 /// Whether a target has a partition that the topic lacks.
