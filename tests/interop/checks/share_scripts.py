@@ -15,9 +15,7 @@ from raw import Connection, Message, batch
 from transactions import settled, until
 
 GAP, ACCEPT, RELEASE, REJECT, RENEW = range(5)
-UNKNOWN_SERVER_ERROR = -1
-INVALID_REQUEST = 42
-INVALID_RECORD_STATE = 121
+UNKNOWN_SERVER_ERROR, INVALID_RECORD_STATE = -1, 121
 GROUP = 32
 HOUR_MS = 3_600_000
 COMPACTED = {"cleanup.policy": "compact", "segment.ms": str(HOUR_MS), "min.cleanable.dirty.ratio": "0"}
@@ -50,8 +48,8 @@ class Partition:
     is_loaded: bool = False
     # Whether a restart keeps its state. Kafka stores `latest` only with the first acknowledgement.
     is_kept: bool = True
-    # The offsets that members held at the restart, and that nobody has acquired since.
-    forgotten: set[int] = dataclasses.field(default_factory=set)
+    # Whether members held records at the restart. These leave gaps in the state that Kafka loads.
+    has_lost_locks: bool = False
 
 
 @dataclasses.dataclass
@@ -106,7 +104,7 @@ class Play:
         """Goes on after the broker has been killed and started again."""
         self.ask = connection.ask
         for partition in self.partitions:
-            partition.forgotten = {at for member in self.members for at in member.held[partition]}
+            partition.has_lost_locks = any(member.held[partition] for member in self.members)
         self.members = [Member(member.id) for member in self.members]
         self.join()
         for partition in self.partitions:
@@ -175,8 +173,8 @@ class Play:
     def acknowledge(self, member: Member, partition: Partition) -> Any:
         """Acknowledges some of the records that the member holds, and sometimes others."""
         held = member.held[partition]
-        # Kafka judges the others by what it has last seen of the log.
-        may_err = partition.is_whole and partition.is_loaded
+        # Kafka judges the others by what it has last seen of the log, and by the gaps in its state.
+        may_err = partition.is_whole and partition.is_loaded and not partition.has_lost_locks
         if held and (self.random.random() < 0.85 or not may_err):
             first = last = self.random.choice([min(held), self.random.choice(sorted(held))])
             is_all = self.random.random() < 0.3
@@ -195,9 +193,6 @@ class Play:
         code = self.send("ShareAcknowledge", member, [partition], batches, IsRenewAck=renews)[0]["ErrorCode"]
         # Kafka fails on a batch that starts with finished records and ends after the last, if none is in flight.
         code = INVALID_RECORD_STATE if code == UNKNOWN_SERVER_ERROR else code
-        # Both refuse a record whose delivery a restart has forgotten, with different codes.
-        if code == INVALID_REQUEST and last in partition.forgotten:
-            code = INVALID_RECORD_STATE
         if not code:
             done = held & {at for at, kind in zip(range(first, last + 1), itertools.cycle(types)) if kind != RENEW}
             held -= done
@@ -269,7 +264,6 @@ class Play:
         for partition in partitions:
             partition.is_loaded = True
             member.held[partition] |= {at for index, at, _ in got if index == partition.index}
-            partition.forgotten -= member.held[partition]
         self.counts[len(self.lines)] += len(got)
         return {answer["ErrorCode"] for answer in answers}, got
 
