@@ -48,8 +48,6 @@ class Partition:
     is_loaded: bool = False
     # Whether a restart keeps its state. Kafka stores `latest` only with the first acknowledgement.
     is_kept: bool = True
-    # Whether members held records at the restart. These leave gaps in the state that Kafka loads.
-    has_lost_locks: bool = False
 
 
 @dataclasses.dataclass
@@ -103,8 +101,6 @@ class Play:
     def resume(self, connection: Connection) -> None:
         """Goes on after the broker has been killed and started again."""
         self.ask = connection.ask
-        for partition in self.partitions:
-            partition.has_lost_locks = any(member.held[partition] for member in self.members)
         self.members = [Member(member.id) for member in self.members]
         self.join()
         for partition in self.partitions:
@@ -173,8 +169,8 @@ class Play:
     def acknowledge(self, member: Member, partition: Partition) -> Any:
         """Acknowledges some of the records that the member holds, and sometimes others."""
         held = member.held[partition]
-        # Kafka judges the others by what it has last seen of the log, and by the gaps in its state.
-        may_err = partition.is_whole and partition.is_loaded and not partition.has_lost_locks
+        # Kafka judges the others by what it has last seen of the log, and by the gaps that a restart leaves.
+        may_err = partition.is_whole and partition.is_loaded and not self.has_restarted
         if held and (self.random.random() < 0.85 or not may_err):
             first = last = self.random.choice([min(held), self.random.choice(sorted(held))])
             is_all = self.random.random() < 0.3
