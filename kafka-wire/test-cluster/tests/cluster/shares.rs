@@ -233,6 +233,20 @@ async fn the_delivery_limit_counts_as_it_is_when_a_record_comes_back() {
 }
 
 #[tokio::test]
+async fn records_beyond_a_lowered_limit_do_not_travel_alone() {
+    let cluster = cluster();
+    let mut worker = Worker::join(&cluster, "a").await;
+    add_jobs(&cluster, 12).await;
+    for delivery in 1..=3 {
+        assert_eq!(worker.take(0).await, [(0, 11, delivery)]);
+        worker.acknowledge(&[(0, 11, RELEASE)]).await;
+    }
+
+    configure(&cluster, "share.delivery.count.limit", "3").await;
+    assert_eq!(worker.take(0).await, [(0, 2, 4)]);
+}
+
+#[tokio::test]
 async fn a_fetch_of_no_bytes_acquires_nothing() {
     let cluster = cluster();
     let mut worker = Worker::join(&cluster, "a").await;

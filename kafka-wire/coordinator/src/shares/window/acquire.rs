@@ -165,7 +165,8 @@ impl Taking<'_> {
         let mut share = None;
         let mut count = 0;
         for (first, run) in runs {
-            if limit > 2 && run.deliveries >= limit - 1 {
+            // As in Kafka, records beyond a limit that was lowered are only halved.
+            if limit > 2 && run.deliveries == limit - 1 {
                 most = most.min(1);
             } else if let Ok(halvings) = u32::try_from(run.deliveries - self.suspect_from()) {
                 let size = (run.batch.end - run.batch.start).checked_shr(halvings + 1).unwrap_or(0);
