@@ -133,7 +133,7 @@ pub fn play(line: &str, restarts: bool, counts: &mut Counts) -> Result<(), Strin
                 .or_else(|| migration::explain_assignor(step, &difference, &log, &broker.topics))
                 .or_else(|| migration::explain_target(step, &difference, &kafka_log))
                 .or_else(|| migration::explain_timers(&steps[..=at], &difference))
-                .or_else(|| migration::explain_expiry(step, &difference, &kafka_log[..before]))
+                .or_else(|| migration::explain_expiry(&steps[..=at], &difference))
                 .ok_or_else(|| failed(difference.describe(step)))?;
             *counts.entry(reason).or_default() += 1;
             return Ok(());
@@ -167,7 +167,8 @@ fn drain(groups: &mut Groups<usize>, steps: &[Value], ours: &mut Outcome) {
     }
 }
 
-fn kafka(step: &Value) -> Outcome {
+/// What Kafka did in a step.
+pub fn kafka(step: &Value) -> Outcome {
     let bytes = |value: &Value| hex::decode(text(value)).unwrap();
     let answer = |one: &Value| (number(&one["ticket"]) as usize, bytes(&one["hex"]));
     let entry = |one: &Value| {

@@ -9,7 +9,7 @@ use serde_json::Value;
 
 use crate::Counts;
 use crate::compare::{Difference, record};
-use crate::history::Entry;
+use crate::history::{Entry, kafka};
 use crate::parting::{EPOCH, PROFILE, TARGET, TARGET_EPOCH, group_of, is};
 
 /// Kafka looks for each member's subscription under the protocol of the last generation.
@@ -24,9 +24,8 @@ const INTERRUPTED: &str =
 const IDLE: &str =
     "listed: Kafka does not assign in a consumer group of classic members (ends the history)";
 /// The order follows a hash, and those that come after the downgrade get a new session.
-const SAME_DEADLINE: &str =
-    "listed: loaded members expire in another order around a downgrade (ends the history)";
-/// A static member returns with its old id and the new protocol. Kafka still awaits its SyncGroup.
+const SAME_DEADLINE: &str = "listed: loaded or upgraded members expire in another order around a downgrade (ends the history)";
+/// A classic member returns with its old id and the new protocol. Kafka still awaits its SyncGroup.
 const STALE_TIMER: &str =
     "listed: Kafka expires an upgraded member by its classic timer (ends the history)";
 
@@ -118,44 +117,57 @@ pub fn explain_target(
 
 /// Accepts another order of the sessions that end in the last of `steps`.
 pub fn explain_timers(steps: &[Value], difference: &Difference) -> Option<&'static str> {
-    let ms = steps.last()?["advance_ms"].as_i64()?;
     let group = group_of(difference.records.keys().next()?);
     let group = group.as_str()?;
     if difference.records.keys().any(|key| group_of(key) != group) {
         return None;
     }
 
-    let since_reload = steps.iter().rposition(|step| step["reload"] == true).map(|reload| {
-        steps[reload..].iter().filter_map(|step| step["advance_ms"].as_i64()).sum::<i64>()
-    });
+    // A reload or an upgrade starts the sessions of all members at once.
+    let is_upgrade = |(key, value): (String, Value)| is(&key, CLASSIC, group) && value[0].is_null();
+    let start = steps
+        .iter()
+        .rposition(|step| step["reload"] == true || records_of(step).any(is_upgrade))?;
     let downgrades = difference
         .records
         .iter()
         .any(|(key, sides)| is(key, CLASSIC, group) && sides.iter().flatten().any(has_members));
-    let sessions_end = since_reload.is_some_and(|end| (end - ms + 1..=end).contains(&SESSION_MS));
-    (downgrades && sessions_end).then_some(SAME_DEADLINE)
+    (downgrades && ends_in_last_step(&steps[start..], SESSION_MS)).then_some(SAME_DEADLINE)
 }
 
-/// Accepts that only Kafka expires a member that has replaced a classic member of the same id.
-/// `kafka_log` ends before the step.
-pub fn explain_expiry(
-    step: &Value,
-    difference: &Difference,
-    kafka_log: &[Entry],
-) -> Option<&'static str> {
-    step.get("advance_ms")?;
+/// Accepts that only Kafka expires a member of the new protocol, just when the time runs out that a
+/// JoinGroup of that member had left for its SyncGroup.
+pub fn explain_expiry(steps: &[Value], difference: &Difference) -> Option<&'static str> {
     let (key, _) = difference.records.iter().find(|(key, [theirs, ours])| {
         key.starts_with(PROFILE) && theirs.len() == 1 && theirs[0][0].is_null() && ours.is_empty()
     })?;
     let is_confined = difference.answers[0] == difference.answers[1]
         && difference.records.keys().all(|other| group_of(other) == group_of(key));
 
-    let records = kafka_log.iter().map(record).filter(|(other, _)| other == key);
-    let profiles = Vec::from_iter(records.map(|(_, value)| value));
-    // A replacement deletes the member, copies it, and then applies the request.
-    let [.., deleted, copy, new] = &profiles[..] else { return None };
-    let is_upgraded = deleted[0].is_null() && is_classic(copy) && !is_classic(new);
-    (is_confined && is_upgraded).then_some(STALE_TIMER)
+    let (_, earlier) = steps.split_last()?;
+    let (_, profile) =
+        earlier.iter().flat_map(records_of).filter(|(other, _)| other == key).last()?;
+    let is_due = earlier.iter().enumerate().any(|(at, step)| {
+        let is_named = key.contains(&step["json"]["memberId"].to_string());
+        let timeout_ms = step["json"]["rebalanceTimeoutMs"].as_i64();
+        step["request"] == "JoinGroupRequest"
+            && (is_named || records_of(step).any(|(other, _)| other == *key))
+            && timeout_ms.is_some_and(|ms| ends_in_last_step(&steps[at..], ms))
+    });
+    (is_confined && is_due && !is_classic(&profile)).then_some(STALE_TIMER)
+}
+
+/// Whether a timer that starts in the first of `steps` runs out in the last.
+fn ends_in_last_step(steps: &[Value], timeout_ms: i64) -> bool {
+    let duration = |step: &Value| step["advance_ms"].as_i64().unwrap_or(0);
+    let end: i64 = steps.iter().map(duration).sum();
+    let before = end - steps.last().map_or(0, duration);
+    (before + 1..=end).contains(&timeout_ms)
+}
+
+/// The keys and values that Kafka wrote in a step.
+fn records_of(step: &Value) -> impl Iterator<Item = (String, Value)> {
+    kafka(step).entries.into_iter().map(|entry| record(&entry))
 }
 
 /// Whether a target has a partition that the topic lacks.
