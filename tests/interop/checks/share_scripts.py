@@ -39,6 +39,7 @@ class Partition:
     topic_id: bytes
     index: int
     is_compacted: bool = False
+    start: int = 0
     end: int = 0
     # The first offset of each batch.
     batches: list[int] = dataclasses.field(default_factory=list)
@@ -70,6 +71,7 @@ class Play:
         # If the records that fill its window vanish, Kafka stalls. So a script either fills it or removes them.
         self.limits_locks = self.random.random() < 0.3
         self.has_restarted = False
+        self.configs: dict[str, str] = {}
         self.compactions = 0
         self.lines: list[str] = []
         # The number of records that each step has acquired.
@@ -184,6 +186,9 @@ class Play:
         count = self.random.choice([1, 1, max(1, last - first + 1)])
         types = self.random.choices([GAP, ACCEPT, RELEASE, REJECT, RENEW], [1, 5, 12, 2, 1], k=count)
         renews = RENEW in types and self.random.random() < 0.8
+        # We ignore deleted records at once. Kafka has yet to learn of them, so it refuses a forbidden renewal.
+        if first < partition.start and self.configs.get("share.renew.acknowledge.enable") == "false":
+            renews = False
 
         batches = [{"FirstOffset": first, "LastOffset": last, "AcknowledgeTypes": types}]
         code = self.send("ShareAcknowledge", member, [partition], batches, IsRenewAck=renews)[0]["ErrorCode"]
@@ -214,6 +219,7 @@ class Play:
     def configure(self, _member: Member, _partition: Partition) -> Any:
         name, value = self.random.choice(CHANGES + LOCKS * 3 * self.limits_locks)
         self.set_config(name, value)
+        self.configs[name] = value
         return name, value
 
     def compact(self, partition: Partition) -> Any:
@@ -232,7 +238,8 @@ class Play:
         ]
         topics = [{"Name": partition.topic, "Partitions": offsets}]
         answer = self.ask("DeleteRecords", 2, Topics=topics, TimeoutMs=60_000)
-        return "starts at", answer["Topics"][0]["Partitions"][0]["LowWatermark"]
+        partition.start = answer["Topics"][0]["Partitions"][0]["LowWatermark"]
+        return "starts at", partition.start
 
     def comparable(self) -> list[Partition]:
         return [it for it in self.partitions if it.is_kept or not self.has_restarted]
