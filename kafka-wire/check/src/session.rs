@@ -177,7 +177,12 @@ impl<'a> Session<'a> {
     pub(crate) fn send(&self, request: Request) -> Field {
         let mut patience = self.patience();
         loop {
-            let response = self.send_once(&request);
+            let mut response = self.send_once(&request);
+            // Kafka's wait for its followers can use up the time limit. A repeat deletes nothing more.
+            let timeout = response.value.error_among(&[ErrorCode::REQUEST_TIMED_OUT]);
+            if request.api == ApiKey::DELETE_RECORDS && timeout.is_some() {
+                response = self.send_once(&request);
+            }
             let Some(code) = response.value.error_among(TRANSIENT) else { return response };
 
             self.target.addresses().remove(&request.route);

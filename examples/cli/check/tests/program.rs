@@ -10,9 +10,9 @@ use kafka_check::{Options, Report, Verdict, Versions};
 use kafka_test_cluster::Cluster;
 use kafka_test_cluster::kafka_wire::blocking::Client;
 use kafka_test_cluster::kafka_wire::messages::{
-    CreatePartitionsRequest, CreateTopicsRequest, DeleteTopicsRequest, FetchRequest,
-    IncrementalAlterConfigsRequest, InitProducerIdRequest, JoinGroupRequest, ListGroupsRequest,
-    MetadataRequest, ProduceRequest, SyncGroupRequest,
+    CreatePartitionsRequest, CreateTopicsRequest, DeleteRecordsRequest, DeleteTopicsRequest,
+    FetchRequest, IncrementalAlterConfigsRequest, InitProducerIdRequest, JoinGroupRequest,
+    ListGroupsRequest, MetadataRequest, ProduceRequest, SyncGroupRequest,
 };
 use kafka_test_cluster::kafka_wire::{ApiKey, ErrorCode};
 
@@ -156,6 +156,19 @@ fn a_change_that_must_be_refused_is_only_validated() {
 
     assert_all_pass(&run(&cluster, &["topics/", "configs/", "existence"]));
     assert!([creations, growths, changes].iter().all(|fault| fault.fired() > 0));
+}
+
+#[test]
+fn a_deletion_of_records_may_time_out_once() {
+    for (timeouts, passes) in [(1, true), (2, false)] {
+        let cluster = cluster();
+        let deletions = cluster.fault::<DeleteRecordsRequest>().times(timeouts);
+        let fault = deletions.error(ErrorCode::REQUEST_TIMED_OUT);
+
+        let report = run(&cluster, &["deleted_batch_is_remembered"]);
+        assert_eq!(report.is_ok(), passes, "{report}");
+        assert_eq!(fault.fired(), timeouts);
+    }
 }
 
 #[test]
