@@ -179,8 +179,9 @@ impl<'a> Session<'a> {
         loop {
             let mut response = self.send_once(&request);
             // Kafka's wait for its followers can use up the time limit. A repeat deletes nothing more.
-            let timeout = response.value.error_among(&[ErrorCode::REQUEST_TIMED_OUT]);
-            if request.api == ApiKey::DELETE_RECORDS && timeout.is_some() {
+            if request.api == ApiKey::DELETE_RECORDS
+                && response.value.error_among(&[ErrorCode::REQUEST_TIMED_OUT]).is_some()
+            {
                 response = self.send_once(&request);
             }
             let Some(code) = response.value.error_among(TRANSIENT) else { return response };
