@@ -29,25 +29,32 @@ const SAME_DEADLINE: &str = "listed: loaded or upgraded members expire in anothe
 const STALE_TIMER: &str =
     "listed: Kafka expires an upgraded member by its classic timer (ends the history)";
 
+const UPGRADES: &str = "upgrades";
+const DOWNGRADES: &str = "downgrades";
+
 const CLASSIC: &str = "GroupMetadataKey";
 /// `group.consumer.session.timeout.ms`.
 const SESSION_MS: i64 = 45_000;
 
 /// Counts the groups with members that change their protocol in Kafka's records of one step.
 pub fn count(entries: &[Entry], counts: &mut Counts) {
+    for what in entries.windows(2).filter_map(conversion) {
+        *counts.entry(what).or_default() += 1;
+    }
+}
+
+/// The change of protocol that two records in a row show, if any.
+fn conversion(pair: &[Entry]) -> Option<&'static str> {
     let written = |entry: &Entry| match entry {
         Entry::Record(record, _) => Some((record.key[1], record.value.is_some())),
         Entry::Marker { .. } => None,
     };
-    for pair in entries.windows(2) {
-        let what = match (written(&pair[0]), written(&pair[1])) {
-            // The tombstone of a classic group, and the profile of a member.
-            (Some((2, false)), Some((5, true))) if is_classic(&record(&pair[1]).1) => "upgrades",
-            // The tombstone of a consumer group, and a classic group.
-            (Some((3, false)), Some((2, true))) if has_members(&record(&pair[1]).1) => "downgrades",
-            _ => continue,
-        };
-        *counts.entry(what).or_default() += 1;
+    match (written(&pair[0])?, written(&pair[1])?) {
+        // The tombstone of a classic group, and the profile of a member.
+        ((2, false), (5, true)) if is_classic(&record(&pair[1]).1) => Some(UPGRADES),
+        // The tombstone of a consumer group, and a classic group.
+        ((3, false), (2, true)) if has_members(&record(&pair[1]).1) => Some(DOWNGRADES),
+        _ => None,
     }
 }
 
@@ -124,10 +131,12 @@ pub fn explain_timers(steps: &[Value], difference: &Difference) -> Option<&'stat
     }
 
     // A reload or an upgrade starts the sessions of all members at once.
-    let is_upgrade = |(key, value): (String, Value)| is(&key, CLASSIC, group) && value[0].is_null();
-    let start = steps
-        .iter()
-        .rposition(|step| step["reload"] == true || records_of(step).any(is_upgrade))?;
+    let is_upgrade = |pair: &[Entry]| {
+        conversion(pair) == Some(UPGRADES) && is(&record(&pair[0]).0, CLASSIC, group)
+    };
+    let start = steps.iter().rposition(|step| {
+        step["reload"] == true || kafka(step).entries.windows(2).any(is_upgrade)
+    })?;
     let downgrades = difference
         .records
         .iter()
@@ -151,6 +160,7 @@ pub fn explain_expiry(steps: &[Value], difference: &Difference) -> Option<&'stat
         let is_named = key.contains(&step["json"]["memberId"].to_string());
         let timeout_ms = step["json"]["rebalanceTimeoutMs"].as_i64();
         step["request"] == "JoinGroupRequest"
+            && step["json"]["groupId"] == group_of(key)
             && (is_named || records_of(step).any(|(other, _)| other == *key))
             && timeout_ms.is_some_and(|ms| ends_in_last_step(&steps[at..], ms))
     });
