@@ -214,9 +214,16 @@ impl Server {
         })
     }
 
-    /// Sets the hook around every request, in place of all earlier ones.
+    /// Sets the hook that runs around every request. If the server already has hooks, this removes
+    /// them and logs a warning; use [`with_outer_hook`](Self::with_outer_hook) to keep them.
     #[must_use]
     pub fn with_hook(self, hook: impl Hook) -> Self {
+        if self.config.hook.is_some() {
+            tracing::warn!(
+                new_hook = std::any::type_name_of_val(&hook),
+                "with_hook removed the server's earlier hooks; use with_outer_hook to keep them"
+            );
+        }
         self.with(|config| config.hook = Some(Arc::new(hook)))
     }
 
