@@ -1,10 +1,14 @@
 //! Logs through `tracing`, which only the feature `server` has.
 
-/// `tracing::info!`, or a no-op. Pass a client's text as a `&str` field, so that it is escaped.
+/// `tracing::info!`, or a no-op. Log client-supplied text as `field = truncated(text)`, which bounds
+/// and escapes it.
 macro_rules! info {
     ($($event:tt)*) => {{
         #[cfg(feature = "server")]
-        tracing::info!($($event)*);
+        {
+            use kafka_wire::server::__truncated as truncated;
+            tracing::info!($($event)*);
+        }
     }};
 }
 

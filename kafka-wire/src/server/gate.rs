@@ -19,7 +19,7 @@ use tracing::{debug, info, warn};
 use super::budget::{Budget, Charge, Share};
 use super::lease::LeaseLost;
 use super::limits::{Limit, Limits};
-use super::log_limit::LogLimit;
+use super::log_limit::{LogLimit, truncated, truncated_to};
 use super::peer::{Peer, network_of};
 use super::responses::Pool;
 use super::sync::{Signal, lock};
@@ -212,19 +212,19 @@ impl Gate {
     }
 
     fn log_error(&self, peer: SocketAddr, error: &io::Error) {
+        // An error may quote text from the peer.
+        let text = || truncated_to(1000, &error.to_string()).replace(char::is_control, " ");
         if is_hangup(error) {
             debug!(%peer, cause = %error.kind(), "has left");
         } else if let Some(SaslError::Rejected(rejected)) =
             error.get_ref().and_then(|it| it.downcast_ref())
         {
-            let user = rejected.user().map(|user| format!("{user:.200}"));
+            let user = rejected.user().map(truncated);
             if let Some(line) = self.0.login_lines.admit(peer.ip(), &user) {
-                info!(%peer, user, %error, skipped = line.skipped, "closed");
+                info!(%peer, user, error = %text(), skipped = line.skipped, "closed");
             }
         } else if let Some(line) = self.0.closing_lines.admit(peer.ip(), error.to_string()) {
-            // An error may quote the peer.
-            let error = format!("{:.1000}", error.to_string()).replace(char::is_control, " ");
-            info!(%peer, %error, skipped = line.skipped, "closed");
+            info!(%peer, error = %text(), skipped = line.skipped, "closed");
         }
     }
 

@@ -65,3 +65,15 @@ impl LogLimit {
         Some(Line { skipped: Some(mem::take(&mut window.skipped)).filter(|count| *count > 0) })
     }
 }
+
+/// Truncates client-supplied text for a log message. The limit fits any valid topic name.
+#[must_use]
+pub fn truncated(text: &str) -> String {
+    truncated_to(250, text)
+}
+
+/// Keeps the first `max_chars` characters of `text`, and appends `...` if there were more.
+pub(super) fn truncated_to(max_chars: usize, text: &str) -> String {
+    let ellipsis = if text.chars().nth(max_chars).is_some() { "..." } else { "" };
+    format!("{text:.max_chars$}{ellipsis}")
+}

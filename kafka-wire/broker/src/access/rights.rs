@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use kafka_wire::ErrorCode;
-use kafka_wire::server::{__LogLimit, Context};
+use kafka_wire::server::{__LogLimit, __truncated as truncated, Context};
 use tracing::info;
 
 use crate::access::acls::{Acls, principal};
@@ -88,11 +88,11 @@ impl Rights {
             Target::Transaction(_) => "TransactionalId",
         };
         info!(
-            principal = format!("{:.250}", principal(context)),
+            principal = truncated(&principal(context)),
             %peer,
             ?operation,
             resource,
-            name = format!("{name:.250}"),
+            name = truncated(name),
             api = %context.header().request_api_key,
             skipped = line.skipped,
             "denied a request"

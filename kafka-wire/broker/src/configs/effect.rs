@@ -1,6 +1,7 @@
 //! Which configs change what the broker does. The others are stored and described, and the log names
 //! them when they are set.
 
+use kafka_wire::server::__truncated as truncated;
 use tracing::warn;
 
 use super::Configs;
@@ -84,8 +85,7 @@ impl Configs {
         };
         let changes = self.given(resource, owner).changes_to(new);
         let idle = changes.filter_map(|(name, value)| value.and(Some(name))).filter(is_idle);
-        let names =
-            idle.take(MOST_NAMES).map(|name| format!("{name:.100}").escape_debug().to_string());
+        let names = idle.take(MOST_NAMES).map(|name| truncated(name).escape_debug().to_string());
         let names = Vec::from_iter(names).join(", ");
         if names.is_empty() {
             return;
@@ -100,7 +100,7 @@ impl Configs {
         };
         match owner {
             "" => warn!("these settings of all nodes have no effect: {names}"),
-            _ => warn!("these settings of {kind} {owner:?} have no effect: {names}"),
+            _ => warn!("these settings of {kind} {:?} have no effect: {names}", truncated(owner)),
         }
     }
 }

@@ -1,7 +1,7 @@
 //! The settings about security. The program around the broker applies them at its start, so clients
 //! cannot change them.
 
-use kafka_wire::server::Refused;
+use kafka_wire::server::{__truncated as truncated, Refused};
 use tracing::warn;
 
 use super::Configs;
@@ -21,7 +21,7 @@ const NAMES: [&str; 6] = [
 impl Configs {
     /// Whether only the value from the start counts for this config of a broker.
     pub(super) fn is_locked(&self, name: &str) -> bool {
-        self.locks_security && is_about_security(name)
+        self.locks_security && is_startup_only(name)
     }
 
     /// Refuses a new value for a locked config. A stored one can be deleted.
@@ -42,7 +42,7 @@ impl Configs {
             for config in names.filter(|name| self.is_locked(name)) {
                 warn!(
                     node = node.as_str(),
-                    config = config.as_str(),
+                    config = truncated(config),
                     "a stored setting about security has no effect; give it at the start, and delete \
                      the stored one"
                 );
@@ -51,7 +51,7 @@ impl Configs {
     }
 }
 
-fn is_about_security(name: &str) -> bool {
+fn is_startup_only(name: &str) -> bool {
     let of_listener = name.strip_prefix(LISTENER).and_then(|rest| rest.split_once('.'));
     let name = of_listener.map_or(name, |(_, name)| name);
     // A listener's setting may start with a mechanism, as `plain.sasl.jaas.config` does.

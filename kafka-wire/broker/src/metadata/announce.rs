@@ -9,7 +9,7 @@ use kafka_wire::Base64Uuid;
 use kafka_wire::logs::LogRecords;
 use kafka_wire::messages::{ClientQuotaRecord, ConfigRecord, TopicRecord};
 use kafka_wire::records::{Decompressor, RecordBatch};
-use kafka_wire::server::Context;
+use kafka_wire::server::{__truncated as truncated, Context};
 use tracing::{Level, enabled, info};
 use uuid::Uuid;
 
@@ -39,7 +39,7 @@ macro_rules! changed {
     ($author:expr, $message:expr, $($field:tt)*) => {
         info!(
             $($field)*,
-            by = $author.map(|it| it.principal.as_str()),
+            by = $author.map(|it| truncated(&it.principal)),
             peer = $author.map(|it| tracing::field::display(it.peer)),
             "{}",
             $message
@@ -138,11 +138,11 @@ fn announce_one(
         }
         Change::Scram(it) => {
             let mechanism = scram(it.mechanism);
-            changed!(author, "set a password", user = it.name.as_str(), mechanism);
+            changed!(author, "set a password", user = truncated(&it.name), mechanism);
         }
         Change::RemoveScram(it) => {
             let mechanism = scram(it.mechanism);
-            changed!(author, "deleted a password", user = it.name.as_str(), mechanism);
+            changed!(author, "deleted a password", user = truncated(&it.name), mechanism);
         }
         _ => {}
     }
@@ -150,11 +150,11 @@ fn announce_one(
 
 fn announce_config(record: &ConfigRecord, author: Option<&Author>) {
     let Ok(resource) = Resource::of(record.resource_type) else { return };
-    let name = record.resource_name.as_str();
-    let config = record.name.as_str();
+    let name = truncated(&record.resource_name);
+    let config = truncated(&record.name);
     match record.value.as_deref() {
         Some(value) => {
-            let value = resource.may_log(config).then_some(value);
+            let value = resource.may_log(&record.name).then(|| truncated(value));
             changed!(author, "set a config", ?resource, name, config, value);
         }
         None => changed!(author, "deleted a config", ?resource, name, config),
@@ -162,7 +162,8 @@ fn announce_config(record: &ConfigRecord, author: Option<&Author>) {
 }
 
 fn announce_quota(record: &ClientQuotaRecord, author: Option<&Author>) {
-    let parts = record.entity.iter().map(|it| (&*it.entity_type, it.entity_name.as_deref()));
+    let parts =
+        record.entity.iter().map(|it| (&*it.entity_type, it.entity_name.as_deref().map(truncated)));
     let entity = BTreeMap::from_iter(parts);
     let quota = record.key.as_str();
     match record.remove {
@@ -176,12 +177,12 @@ fn announce_acl(acl: &Acl, message: &str, author: Option<&Author>) {
     changed!(
         author,
         message,
-        principal = acl.principal.as_str(),
-        host = acl.host.as_str(),
+        principal = truncated(&acl.principal),
+        host = truncated(&acl.host),
         allow = acl.permission == ALLOW,
         operation = word(OPERATIONS, acl.operation),
         resource = word(RESOURCES, acl.resource_type),
-        name = acl.name.as_str(),
+        name = truncated(&acl.name),
         prefixed = acl.pattern == PREFIXED
     );
 }

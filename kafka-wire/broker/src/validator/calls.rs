@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
-use kafka_wire::server::Context;
+use kafka_wire::server::{__truncated as truncated, Context};
 use kafka_wire::{ErrorCode, KafkaString};
 use tokio::sync::{Semaphore, SemaphorePermit};
 use tokio::time::Instant;
@@ -118,7 +118,7 @@ impl Calls {
         Ok(verdict.unwrap_or_else(|message| {
             let topic = batch.topic.name.as_str();
             let partition = batch.partition;
-            error!(topic, partition, panic = ?message, "the validator has panicked");
+            error!(topic, partition, panic = truncated(&message), "the validator has panicked");
             Err(failed())
         }))
     }

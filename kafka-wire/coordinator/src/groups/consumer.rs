@@ -235,7 +235,7 @@ impl Consumer {
         if reason.is_some() || hash != self.hash {
             self.epoch = self.epoch.saturating_add(1);
             info!(
-                group = self.id.as_str(),
+                group = truncated(&self.id),
                 epoch = self.epoch,
                 reason = reason.unwrap_or("a subscribed topic has changed"),
                 "a group rebalances"
@@ -275,7 +275,11 @@ impl Consumer {
     pub(super) fn time_out(&mut self, cx: &mut Context, wait: Wait) -> Option<Classic> {
         match wait {
             Wait::Session(id) | Wait::Revocation(id) | Wait::JoinOf(id) | Wait::SyncOf(id) => {
-                info!(group = self.id.as_str(), member = id.as_str(), "a member has timed out");
+                info!(
+                    group = truncated(&self.id),
+                    member = truncated(&id),
+                    "a member has timed out"
+                );
                 self.fence(cx, &[id].into())
             }
             // Only classic groups wait for these.

@@ -250,7 +250,7 @@ impl ShareState for ShareGroups {
 
     fn advance(&mut self, now: Timestamp) {
         while let Some((_, (group, member))) = self.sessions.pop(now) {
-            info!(group = group.as_str(), member = member.as_str(), "a member has timed out");
+            info!(group = truncated(&group), member = truncated(&member), "a member has timed out");
             self.remove_member(&group, &member);
         }
     }

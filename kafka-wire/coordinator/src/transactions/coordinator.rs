@@ -246,7 +246,7 @@ impl<T> Transactions<T> {
             let done = match self.by_id.get(&id).map(|state| state.status) {
                 Some(Status::Ongoing) => self.fence(now, &id).inspect(|()| {
                     info!(
-                        transactional_id = id.as_str(),
+                        transactional_id = truncated(id.as_str()),
                         "aborts a transaction that has timed out"
                     );
                 }),

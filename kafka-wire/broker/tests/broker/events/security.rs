@@ -74,6 +74,40 @@ async fn a_client_can_neither_flood_the_log_nor_hide_another() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn client_supplied_text_is_truncated() {
+    let config = Clock::new().config(1, 1 << 20).set("authorizer.class.name", "any");
+    let config = config.set("allow.everyone.if.no.acl.found", "true");
+    let broker = with_orders(MemoryStore::new(), config).await;
+    let long = "é".repeat(1000);
+    let mut client = client_of(&broker, &long, [10, 0, 0, 1]);
+    let protocol =
+        join_group::JoinGroupRequestProtocol { name: long.as_str().into(), ..Default::default() };
+    let join = JoinGroupRequest {
+        group_id: long.as_str().into(),
+        session_timeout_ms: 10_000,
+        rebalance_timeout_ms: 60_000,
+        protocol_type: "any".into(),
+        protocols: vec![protocol],
+        ..Default::default()
+    };
+    lines();
+
+    client.send(&join, 3).await;
+    client.send(&consumer_join(&format!("{long}c"), &long, "orders"), 1).await;
+    client.send(&share_join(&format!("{long}s"), "m", "orders"), 1).await;
+    client.send(&set_config(NODE, &long, "value"), 1).await;
+    client.send(&create_acl(&long), 3).await;
+    broker.set_user(&long, "secret").await.unwrap();
+    sleep(MINUTE).await;
+
+    let log = lines().join("\n");
+    assert!(!log.contains(&"é".repeat(251)), "{log}");
+    for field in ["group", "protocol", "member", "config", "name", "user"] {
+        assert!(log.contains(&format!(" {field}=\"{}...\"", "é".repeat(250))), "{field}: {log}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
 async fn changes_at_the_same_time_have_their_own_authors() {
     let broker = with_orders(MemoryStore::new(), config()).await;
     let mut ann = client_of(&broker, "ann", [10, 0, 0, 1]);

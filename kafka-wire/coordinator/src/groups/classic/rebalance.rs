@@ -37,7 +37,12 @@ impl Classic {
         cx.cancel(&self.id, Wait::Sync);
         self.from_empty = self.state == GroupState::Empty;
         self.enter(cx, GroupState::PreparingRebalance);
-        info!(group = self.id.as_str(), generation = self.generation, reason, "a group rebalances");
+        info!(
+            group = truncated(&self.id),
+            generation = self.generation,
+            reason,
+            "a group rebalances"
+        );
 
         let timeout = self.members.rebalance_timeout_ms();
         let delay = cx.config.group_initial_rebalance_delay_ms;
@@ -59,7 +64,7 @@ impl Classic {
         self.delay_left_ms = 0;
         let late = |member: &&Member| !member.is_joining() && member.profile.instance_id.is_none();
         for id in Vec::from_iter(self.members.iter().filter(late).map(|member| member.id.clone())) {
-            info!(group = self.id.as_str(), member = id.as_str(), "a member has timed out");
+            info!(group = truncated(&self.id), member = truncated(&id), "a member has timed out");
             self.members.remove(cx, &self.id, &id, ErrorCode::UNKNOWN_MEMBER_ID);
         }
 
@@ -78,10 +83,10 @@ impl Classic {
         self.protocol = self.vote(cx);
         self.read_subscriptions(cx);
         info!(
-            group = self.id.as_str(),
+            group = truncated(&self.id),
             generation = self.generation,
             members = self.members.len(),
-            protocol = self.protocol.as_deref(),
+            protocol = self.protocol.as_deref().map(truncated),
             "a group has a new generation"
         );
         if self.members.len() == 0 {
@@ -129,7 +134,11 @@ impl Classic {
             // Members that did not ask for their assignment are removed.
             Wait::Sync => {
                 for id in std::mem::take(&mut self.unsynced) {
-                    info!(group = self.id.as_str(), member = id.as_str(), "a member has timed out");
+                    info!(
+                        group = truncated(&self.id),
+                        member = truncated(&id),
+                        "a member has timed out"
+                    );
                     self.members.remove(cx, &self.id, &id, ErrorCode::UNKNOWN_MEMBER_ID);
                 }
                 self.start_rebalance(cx, "a member has not asked for its assignment");
@@ -144,7 +153,11 @@ impl Classic {
                     let timeout = member.profile.session_timeout_ms.max(1);
                     return cx.wait(&self.id, Wait::Session(id), timeout);
                 }
-                info!(group = self.id.as_str(), member = id.as_str(), "a member has timed out");
+                info!(
+                    group = truncated(&self.id),
+                    member = truncated(&id),
+                    "a member has timed out"
+                );
                 self.members.remove(cx, &self.id, &id, ErrorCode::UNKNOWN_MEMBER_ID);
                 self.rebalance(cx, "a member has timed out");
             }

@@ -46,7 +46,7 @@ impl Consumer {
         self.store_target_epoch(cx);
         self.charge_assignments(cx);
         info!(
-            group = self.id.as_str(),
+            group = truncated(&self.id),
             epoch = self.epoch,
             members = self.members.len(),
             "a group has a new assignment"

@@ -171,7 +171,7 @@ impl ShareGroups {
         if let Some(group) = self.groups.get_mut(id) {
             group.target = Some(target);
             info!(
-                group = id.as_str(),
+                group = truncated(id.as_str()),
                 members = group.members.len(),
                 "a group has a new assignment"
             );
