@@ -1,8 +1,8 @@
-//! Removes old records, by retention and by compaction. It looks at several partitions at a time, and
-//! opens those that no client has used since the start.
+//! Removes old records through retention and compaction. The cleaner processes several partitions
+//! concurrently, and opens any that no client has used since startup.
 //!
-//! Retention, the compaction of users' topics and that of the journals are three tasks.
-//! The first two meet only in a partition that has both.
+//! Retention, user topic compaction and journal compaction run as three separate tasks. The first
+//! two contend only for partitions that have both cleanup policies.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -41,12 +41,12 @@ use schedule::Schedule;
 const RETENTION_INTERVAL: &str = "log.retention.check.interval.ms";
 const COMPACTION_INTERVAL: &str = "log.cleaner.backoff.ms";
 
-/// The memory for keys has this many shares, and a pass of compaction takes at least one.
+/// The key map memory is split into this many shares. Each compaction pass takes at least one.
 const SHARES: u32 = 4;
-/// How long compaction leaves a partition alone whose records it cannot read.
+/// How long to pause compaction of a partition after finding corruption, in milliseconds.
 const DAMAGE_PAUSE: i64 = 3_600_000;
 
-/// A topic's id and a partition.
+/// Topic id and partition index.
 type PartitionKey = (Uuid, i32);
 
 pub(crate) struct Cleaner {
@@ -55,19 +55,20 @@ pub(crate) struct Cleaner {
     retention: Schedule,
     compaction: Schedule,
     journals: Schedule,
-    /// This only saves work, so a restart loses nothing with it.
+    /// Cached results that only save work, so it is safe to lose them on restart.
     progress: Lock<BTreeMap<PartitionKey, Progress>>,
 }
 
-/// What earlier rounds have learned of a partition.
+/// Per-partition results cached from earlier rounds.
 #[derive(Debug, Clone, Copy, Default)]
 struct Progress {
     oldest: Option<Oldest>,
     dirty: Option<Dirty>,
-    /// The start up to which the store was told to trim.
+    /// The log start offset of the last successful trim.
     trimmed: i64,
     paused_until: i64,
-    /// Whether retention has found a compaction at work, and has left the check to it.
+    /// Set if retention skipped the partition because it was being compacted. The compaction task
+    /// then runs the retention check.
     awaits_retention: bool,
 }
 
@@ -79,12 +80,12 @@ struct Task<S> {
     settings: S,
 }
 
-/// What a compacted partition needs.
+/// The work that is due for a compacted partition.
 #[derive(Clone, Copy)]
 enum Due {
-    /// A pass up to this place.
+    /// A compaction pass up to this offset.
     Pass(LogOffset),
-    /// Only a shorter index, because release 0.1.3 or an earlier one has compacted it.
+    /// Only shrink the index. Releases up to 0.1.3 compacted partitions without shrinking it.
     Shrink,
 }
 
@@ -121,13 +122,14 @@ impl Cleaner {
         [&self.retention, &self.compaction, &self.journals].map(|it| (it.task, it.overdue())).into()
     }
 
-    /// Does what is due by the broker's clock, after a test has advanced it.
+    /// Runs the rounds that are due after a test has advanced the broker's clock.
     pub(crate) async fn fire_timers(&self) {
         let round = async {
             let retains = self.retention.is_due();
             let compacts = self.compaction.is_due();
 
-            // Compaction comes first: after one that has stopped halfway, only the next knows the size.
+            // Compact first: after an interrupted pass, the log size is unknown until the next pass
+            // completes.
             if self.mode != Cleaning::OnCall && (compacts || retains) {
                 self.compact_all(Compaction::of).await;
             }
@@ -138,7 +140,7 @@ impl Cleaner {
         self.alone(round).await;
     }
 
-    /// Runs a round of compaction and of retention now.
+    /// Runs one compaction round and one retention round immediately.
     pub(crate) async fn clean(&self) {
         let round = async {
             self.compact_all(Compaction::of).await;
@@ -147,7 +149,7 @@ impl Cleaner {
         self.alone(round).await;
     }
 
-    /// Compacts a topic as if each active segment had just ended, however little is new.
+    /// Compacts a topic as if every active segment had just rolled, ignoring the dirty ratio.
     pub(crate) async fn compact_topic(&self, topic: &str) -> Result<(), Error> {
         let tasks =
             self.tasks(|configs, name| Compaction::of(configs, name).filter(|_| name == topic));
@@ -166,7 +168,7 @@ impl Cleaner {
         self.alone(round).await
     }
 
-    /// Runs a test's round while no other works on users' topics.
+    /// Runs a round requested by a test, excluding all other rounds on user topics.
     async fn alone<T>(&self, round: impl Future<Output = T>) -> T {
         self.compaction.turn.run(self.retention.turn.run(round)).await
     }
@@ -206,11 +208,11 @@ impl Cleaner {
             None => return Ok(()),
         };
 
-        // Each new offset may have another key.
+        // In the worst case, every new offset has a distinct key.
         let new_offsets = end.map_or(0, |end| end.offset - task.log.state().dirty_start().offset);
         let _shares = memory.acquire_many(task.settings.shares(new_offsets, SHARES)).await;
         let work = async {
-            // The records may have been deleted during the passes of other partitions.
+            // The records may have been deleted while other partitions were being compacted.
             let start = task.log.state().start;
             match due {
                 Due::Pass(end) if start.offset < end.offset => {
@@ -220,16 +222,16 @@ impl Cleaner {
                 Due::Shrink => self.shrink_index(task).await,
             }
         };
-        // Boxed, so that a partition that is not due has a small future.
+        // Boxed to keep the future small for partitions that are not due.
         Box::pin(task.log.cleaning.run(work)).await
     }
 
-    /// How far a partition of a user's topic is due to be compacted.
+    /// Returns the offset to compact a user partition up to, or `None` if compaction is not due.
     async fn due_end(&self, task: &Task<Compaction>) -> Result<Option<LogOffset>, Error> {
         if !task.log.can_replace().await? {
             return Ok(None);
         }
-        // A pass that has stopped halfway is finished first, because only its end has a known position.
+        // Finish an interrupted pass first, because only its end has a known byte position.
         task.log.load().await?;
         let half_compacted = task.log.state().half_compacted();
         if half_compacted.is_some() {
@@ -241,7 +243,8 @@ impl Cleaner {
         Ok(dirty.is_due(&task.log).then(|| dirty.end()))
     }
 
-    /// The same for a journal: as far as its snapshot reaches, so a start replays no compacted record.
+    /// Like `due_end`, for a journal. Compaction stops where the snapshot ends, so startup never
+    /// replays compacted records.
     async fn due_end_of_journal(
         &self,
         task: &Task<Compaction>,
@@ -251,7 +254,7 @@ impl Cleaner {
             return Ok(None);
         }
 
-        // So far, only a snapshot may know where the log starts.
+        // Until now, the log start offset may have been recorded only in a snapshot.
         let (topic_id, index) = task.key;
         let start = task.log.state().start;
         self.metadata.change(|draft| draft.set_log_start(topic_id, index, start)).await?;
@@ -266,7 +269,7 @@ impl Cleaner {
         partition.is_ok_and(|it| it.has_long_index && it.clean.offset > start.offset)
     }
 
-    /// Shrinks the index of the compacted part, and leaves its records as they are.
+    /// Shrinks the index of the compacted range without rewriting its records.
     async fn shrink_index(&self, task: &Task<Compaction>) -> Result<(), Error> {
         let log = &task.log;
         let clean = log.state().dirty_start();
@@ -289,7 +292,7 @@ impl Cleaner {
         let pass = Pass::plan(&task.log, &task.settings, end).await?;
         let clean = pass.end;
 
-        // The intent comes first, so that retention never trusts the old sizes, not even after a crash.
+        // Record the intent first, so that retention never trusts stale sizes, even after a crash.
         let begun = task.log.state().half_compacted();
         if begun.is_none_or(|begun| begun.offset < clean.offset) {
             let intent = || metadata.change(|draft| draft.set_rewritten(topic_id, index, clean));
@@ -307,7 +310,7 @@ impl Cleaner {
     }
 
     async fn retain_all(&self, cleaning: Cleaning) {
-        // The logs that are in use come first, because the others must be opened.
+        // Start with the loaded logs, because the others have to be opened first.
         let mut tasks = self.tasks(|configs, topic| Retention::of(configs, topic, cleaning));
         tasks.sort_by_cached_key(|task| task.log.loaded().is_err());
         self.for_each(tasks, |task| self.retain(task)).await;
@@ -319,7 +322,7 @@ impl Cleaner {
             .retain(|(id, index), _| state.topics.partition_by_id(*id, *index).is_ok());
     }
 
-    /// Checks a partition that retention has had to leave out, by the configs that it has now.
+    /// Runs a retention check that was deferred during compaction, using the current topic configs.
     async fn catch_up_on_retention(&self, Task { key, topic, log, .. }: Task<Compaction>) {
         self.note(key, |it| it.awaits_retention = false);
         let settings = Retention::of(&self.metadata.state().configs, &topic, self.mode);
@@ -329,7 +332,8 @@ impl Cleaner {
     }
 
     async fn retain(&self, task: Task<Retention>) {
-        // A compaction changes the sizes, and would have to begin again if the start moved.
+        // Do not overlap with compaction, which changes the sizes and would have to restart if the
+        // log start offset moved.
         match task.log.cleaning.try_run(self.move_start(&task)).await {
             None => self.note(task.key, |it| it.awaits_retention = true),
             Some(Ok(Some(start))) => self.trim(task.key, start, task.log).await,
@@ -338,7 +342,7 @@ impl Cleaner {
         }
     }
 
-    /// Deletes the segments that are due. Returns the log's start if that has moved.
+    /// Deletes the segments that exceed retention. Returns the new log start offset if it advanced.
     async fn move_start(&self, task: &Task<Retention>) -> Result<Option<i64>, Error> {
         let oldest = Oldest::find(&task.log, task.settings, self.progress(task.key).oldest).await?;
         self.note(task.key, |it| it.oldest = Some(oldest));
@@ -353,8 +357,8 @@ impl Cleaner {
         Ok(stored.await.ok().map(|()| start.offset))
     }
 
-    /// Frees the space before each start, whatever has moved it. A start is durable, so a trim that has
-    /// failed or crashed is repeated.
+    /// Frees the space before every log start offset, regardless of what advanced it. Start offsets
+    /// are durable, so a trim is retried after a failure or crash.
     async fn trim_all(&self) {
         let mut due = Vec::new();
         {
@@ -389,7 +393,7 @@ impl Cleaner {
         let _ = side_by_side(items, job).await;
     }
 
-    /// The partitions of each topic for which there are `settings`.
+    /// Returns a task for each partition of every topic for which `settings` returns `Some`.
     fn tasks<S: Copy>(&self, settings: impl Fn(&Configs, &str) -> Option<S>) -> Vec<Task<S>> {
         let state = self.metadata.state();
         let mut tasks = Vec::new();
@@ -414,7 +418,7 @@ impl Cleaner {
     }
 }
 
-/// It is no failure if the records, the topic or the broker have gone meanwhile.
+/// Logs a cleaner failure, unless the records or topic were deleted or the broker shut down.
 fn report<S>(message: &'static str, task: &Task<S>, error: &Error) {
     if !matches!(error.kind(), ErrorKind::Refused(_) | ErrorKind::Closed) {
         let (_, index) = task.key;

@@ -18,38 +18,40 @@ use crate::record::Record;
 
 pub(crate) mod rests;
 
-/// The bounds on one read of the log. The store returns whole blocks, so a smaller read saves nothing.
+/// Size limits for one log read. The store returns whole blocks, so smaller reads save nothing.
 const SMALLEST_READ: usize = 256 << 10;
 const LARGEST_READ: usize = 8 << 20;
 
-/// Returns each record of a partition once, as `read_committed` sees it.
-/// [`Broker::cursor_at`] creates it. Like a clone of the broker, it keeps the broker running.
+/// Reads each record of a partition once, with `read_committed` isolation.
+///
+/// Created by [`Broker::cursor_at`]. Like a `Broker` clone, a cursor keeps the broker running.
 pub struct Cursor {
     broker: Broker,
     topic_id: Uuid,
     partition: i32,
-    /// `None` before the first read from the start.
+    /// `None` if the cursor starts at the oldest record and has not read yet.
     position: Option<Position>,
-    /// For the rest of the last read.
+    /// Identifies this cursor's read-ahead buffer.
     ticket: Option<Ticket>,
 }
 
-/// What a [`Cursor`] has found.
+/// The records returned by one [`Cursor`] read.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Chunk {
-    /// The records, in the order of their offsets. There are none if the cursor has passed only aborted
-    /// records, the markers of transactions, or offsets that compaction has emptied.
+    /// The records, in offset order. Empty if the cursor advanced only past aborted records,
+    /// transaction markers or offsets removed by compaction.
     pub records: Vec<Record>,
     /// The offset of `next_position`.
     pub next_offset: i64,
-    /// Where to go on after these records. Store it together with them, or commit it afterwards.
+    /// The position to resume from. Store it together with the records, or commit it afterwards.
     pub next_position: Position,
 }
 
 impl Broker {
-    /// A cursor at `position` in a partition, or with `None` at its oldest record. It belongs to the
-    /// topic with this id, and never reads a later topic with the same name.
+    /// Creates a cursor at `position`, or at the partition's oldest record if `position` is `None`.
+    ///
+    /// The cursor is bound to the topic id, so it never reads a recreated topic with the same name.
     #[must_use]
     pub fn cursor_at(
         &self,
@@ -60,8 +62,10 @@ impl Broker {
         Cursor { broker: self.clone(), topic_id: topic.id, partition, position, ticket: None }
     }
 
-    /// Same as [`cursor_at`](Self::cursor_at), from an offset alone. If a restore has cut the log before
-    /// that offset, and the log has grown past it again, this cursor skips records without an error.
+    /// Like [`cursor_at`](Self::cursor_at), but takes an offset without a leader epoch.
+    ///
+    /// If a restore truncated the log below that offset and the log has since grown past it, this
+    /// cursor silently skips records.
     #[must_use]
     pub fn cursor(&self, topic: &TopicInfo, partition: i32, offset: Option<i64>) -> Cursor {
         self.cursor_at(topic, partition, offset.map(Position::without_epoch))
@@ -69,21 +73,21 @@ impl Broker {
 }
 
 impl Cursor {
-    /// Waits until the cursor can move on, and returns what it has passed; `None` once the topic is
-    /// deleted. It also waits while the store fails or the broker has no lease.
+    /// Waits until the cursor can advance and returns the next chunk, or `None` once the topic is
+    /// deleted. Keeps waiting while the store is failing or the broker has no lease.
     ///
-    /// The keys, values and headers have at most `max_bytes` after decompression, unless the first record
-    /// alone is larger. The broker keeps the rest of the read for the next call, within
-    /// [`max_cached_bytes`](crate::Limits::max_cached_bytes) for all cursors together.
+    /// The decompressed keys, values and headers total at most `max_bytes`, unless the first record
+    /// alone is larger. Any excess is buffered for the next call. The read-ahead buffers of all
+    /// cursors together are limited to [`max_cached_bytes`](crate::Limits::max_cached_bytes).
     ///
-    /// This is cancel safe: if you drop the future, the cursor has not moved.
+    /// This method is cancel safe: dropping the future does not advance the cursor.
     ///
     /// # Errors
-    /// `Refused(OFFSET_OUT_OF_RANGE)` if the log no longer has the cursor's position; [`Error::gap`] tells
-    /// why, and where to go on. Also if the topic lacks the partition, if a block is damaged, or if the
-    /// broker has stopped.
+    /// Returns `Refused(OFFSET_OUT_OF_RANGE)` if the cursor's position is no longer in the log;
+    /// [`Error::gap`] gives the reason and where to resume. Also fails if the partition does not
+    /// exist, a block is corrupt, or the broker has stopped.
     pub async fn next(&mut self, max_bytes: usize) -> Result<Option<Chunk>, Error> {
-        // A store in memory never waits, and other tasks need a turn.
+        // An in-memory store is always ready, so yield to avoid starving other tasks.
         consume_budget().await;
         let storage = Arc::clone(self.broker.storage());
         let kept = self.take_rest();
@@ -109,7 +113,7 @@ impl Cursor {
         self.broker.0.rests.lock().take(ticket)
     }
 
-    /// Returns the log, and the next batches if it `reads`.
+    /// Returns the log and, if `reads` is set, the next batches.
     async fn find(
         &self,
         reads: bool,
@@ -126,7 +130,7 @@ impl Cursor {
             match read_or_wait(&log, position, max_bytes).await {
                 Ok(None) => {}
                 Ok(read) => return Ok((log, read)),
-                // The topic or the oldest record has gone meanwhile.
+                // The topic or the oldest record was deleted during the read.
                 Err(_) if log.is_closed() => drop(self.log()?),
                 Err(_) if log.state().start.offset > start => {}
                 Err(error) => return Err(error),
@@ -156,7 +160,8 @@ impl Drop for Cursor {
     }
 }
 
-/// Reads the committed batches from `position` on. If there are none, waits until there may be some.
+/// Reads committed batches starting at `position`. If there are none, waits for the log to change
+/// and returns `None`.
 async fn read_or_wait(
     log: &Arc<PartitionLog>,
     position: Position,
@@ -187,7 +192,8 @@ async fn read_or_wait(
     Ok(Some(Rest::new(offset, read.into_records().into(), filter)))
 }
 
-/// A cut comes first, because the reader must drop the lost records even if retention has passed it since.
+/// Checks whether `position` is still in the log. Truncation takes precedence over deletion,
+/// because the reader must discard the lost records even if retention has since passed them.
 fn gap(log: &LogState, position: Position) -> Option<Gap> {
     let Position { offset, leader_epoch } = position;
     let start = position_at(log, log.start.offset);

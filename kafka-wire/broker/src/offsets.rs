@@ -1,4 +1,4 @@
-//! The host commits and reads a group's offsets, through the group's coordinator.
+//! Lets the application commit and fetch group offsets through the group coordinator.
 
 use kafka_coordinator::groups::{GroupRequest, GroupResponse};
 use kafka_wire::messages::offset_commit::*;
@@ -12,20 +12,20 @@ use crate::position::Position;
 
 /// The version of OffsetCommit and OffsetFetch that names topics by their ids.
 const TOPIC_IDS: ApiVersion = 10;
-/// The longest string of the protocol.
+/// The maximum length of a protocol string.
 const LONGEST_ID: usize = i16::MAX as usize;
 
 impl Broker {
-    /// Commits a group's offset in a partition, and returns when that is durable. Kafka's tools then
-    /// show the group and its lag.
+    /// Commits a group's offset for a partition, and returns once the commit is durable. Kafka's
+    /// tools then show the group and its lag.
     ///
     /// As for any group without members, the offset expires `offsets.retention.minutes` after its last
     /// commit, which is 7 days by default.
     ///
     /// # Errors
-    /// `Refused(UNKNOWN_TOPIC_ID)` if the topic is deleted, `Refused(UNKNOWN_MEMBER_ID)` if the group has
-    /// members, or Kafka's other refusals. After a failure of the store, the offset may have been
-    /// committed all the same.
+    /// Returns `Refused(UNKNOWN_TOPIC_ID)` if the topic was deleted, `Refused(UNKNOWN_MEMBER_ID)`
+    /// if the group has members, or any other error that Kafka returns for an offset commit. After
+    /// a store failure, the offset may still have been committed.
     pub async fn commit_offset(
         &self,
         group: &str,
@@ -36,8 +36,10 @@ impl Broker {
         self.commit_position(group, topic, partition, Position::without_epoch(offset)).await
     }
 
-    /// Same as [`commit_offset`](Self::commit_offset), with the leader epoch. A restore also takes a
-    /// group's commits back, so a copy outside the store must keep its position itself.
+    /// Like [`commit_offset`](Self::commit_offset), but also commits the leader epoch.
+    ///
+    /// Restoring a backup also rolls back committed offsets. If you copy records to another system,
+    /// store the position in that system.
     ///
     /// # Errors
     /// Same as `commit_offset`.
@@ -73,12 +75,12 @@ impl Broker {
         self.under_lease(commit).await
     }
 
-    /// The offset that a group has committed in a partition, if there is one. An offset in an open
-    /// transaction does not count.
+    /// Returns a group's committed offset for a partition, if any. Offsets in open transactions are
+    /// ignored.
     ///
     /// # Errors
-    /// `Refused(UNKNOWN_TOPIC_ID)` if the topic is deleted; or if it lacks the partition, or the store
-    /// fails.
+    /// Returns `Refused(UNKNOWN_TOPIC_ID)` if the topic was deleted. Also fails if the partition
+    /// does not exist or the store fails.
     pub async fn committed_offset(
         &self,
         group: &str,
@@ -88,7 +90,7 @@ impl Broker {
         Ok(self.committed_position(group, topic, partition).await?.map(|it| it.offset))
     }
 
-    /// Same as [`committed_offset`](Self::committed_offset), with the leader epoch.
+    /// Like [`committed_offset`](Self::committed_offset), but also returns the leader epoch.
     ///
     /// # Errors
     /// Same as `committed_offset`.
@@ -141,7 +143,8 @@ fn check(code: ErrorCode) -> Result<(), Error> {
     if code.is_error() { Err(failure(code)) } else { Ok(()) }
 }
 
-/// The host has no other coordinator to go to. One is missing only while its log fails.
+/// Maps coordinator availability errors to store errors. The application has no other coordinator
+/// to try, and a coordinator is unavailable only while its log is failing.
 fn failure(code: ErrorCode) -> Error {
     match code {
         ErrorCode::NOT_COORDINATOR

@@ -1,7 +1,9 @@
-//! A reader's place in a partition, and why it can be lost.
+//! Cursor positions, and the reasons why a position can become invalid.
 
-/// How far a [`Cursor`](crate::Cursor) has come. Store both fields: after a restore, new records reuse the
-/// offsets of lost ones, and only the epoch tells them apart.
+/// The position of a [`Cursor`](crate::Cursor) in a partition.
+///
+/// Store both fields: after a restore, new records reuse the offsets of lost records, and only the
+/// epoch distinguishes them.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Position {
     /// The next offset to read.
@@ -10,18 +12,18 @@ pub struct Position {
     pub leader_epoch: i32,
 }
 
-/// Why a cursor cannot go on from its position, and where a new one can. [`Error::gap`](crate::Error::gap)
-/// returns it.
+/// Why a cursor's position is no longer valid, and where a new cursor can resume. Returned by
+/// [`Error::gap`](crate::Error::gap).
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Gap {
     /// Retention or a client has deleted records that the cursor has not read. The partition now starts
     /// at this position.
     Deleted(Position),
-    /// The log has lost records that the cursor had passed, as after a restore. Drop what you have from
-    /// this offset on, because other records get those offsets.
+    /// The log was truncated, for example by a restore, and lost records that the cursor had
+    /// already read. Discard your data from this offset onward, because the offsets will be reused.
     ///
-    /// If the log cannot tell where it was cut, this is its start. That happens for a position after
-    /// the end that has no epoch, and for an epoch that is newer than the partition's.
+    /// If the truncation point is unknown, this is the start of the log. That happens if the cursor
+    /// was past the log end and had no epoch, or if its epoch is newer than the partition's.
     Cut(Position),
 }
 

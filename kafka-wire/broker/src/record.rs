@@ -1,4 +1,4 @@
-//! A record as the host sees it.
+//! The record type that the application reads and appends.
 
 use bytes::Bytes;
 use kafka_wire::DecodeError;
@@ -8,26 +8,27 @@ use kafka_wire::records::{Decompressor, ReadCommitted, RecordBatch};
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Record {
-    /// The offset. An append ignores it.
+    /// The record's offset. Ignored when appending.
     pub offset: i64,
-    /// Milliseconds since 1970. In an append, -1 stands for the present.
+    /// Milliseconds since the Unix epoch. When appending, -1 means the current time.
     pub timestamp: i64,
-    /// The key, unless it is null.
+    /// The key, or `None` if it is null.
     pub key: Option<Bytes>,
-    /// The value, unless it is null.
+    /// The value, or `None` if it is null.
     pub value: Option<Bytes>,
     /// The key and value of each header.
     pub headers: Vec<(Bytes, Option<Bytes>)>,
 }
 
 impl Record {
-    /// A record to append, without headers and with the present time.
+    /// Creates a record without headers. It is timestamped when it is appended.
     #[must_use]
     pub fn new(key: Option<Bytes>, value: Option<Bytes>) -> Self {
         Self { offset: -1, timestamp: -1, key, value, headers: Vec::new() }
     }
 
-    /// The records of a stored batch from `offset` on; none unless `filter` lets the batch through.
+    /// Decodes the records of a stored batch, starting at `offset`. Returns none if `filter`
+    /// excludes the batch.
     pub(crate) fn all_of(
         batch: &RecordBatch<'_>,
         offset: i64,

@@ -1,4 +1,4 @@
-//! Tools that know nothing of logs or metadata: time, locks, tasks and threads.
+//! Clock, lock, task and thread utilities that are independent of logs and metadata.
 
 pub(crate) mod clock;
 pub(crate) mod distinct;

@@ -1,4 +1,4 @@
-//! What a broker needs of its storage.
+//! The traits that a storage backend implements.
 
 use std::error::Error;
 use std::fmt;
@@ -12,62 +12,64 @@ pub(crate) mod contract;
 pub(crate) mod erased;
 pub(crate) mod memory;
 
-/// The name of the metadata's log. Whoever opens it in the highest epoch owns the store.
+/// The name of the metadata log. The process that opens it with the highest epoch owns the store.
 pub(crate) const METADATA: &str = "metadata";
-/// The most causes in the text of an error, in case its chain is a cycle.
+/// The maximum number of sources in an error message, in case the source chain is cyclic.
 const CAUSES: usize = 32;
 
-/// A set of append-only logs. Write the methods as `async fn`.
+/// A storage backend: a set of append-only logs. Implement the methods as `async fn`.
 ///
-/// A store knows no request, topic or record. [`check_store_with`](crate::check_store_with) tests it
-/// against the rules on this page and on that of [`Log`].
+/// A store knows nothing about requests, topics or records. Use the conformance test
+/// [`check_store_with`](crate::check_store_with) to check the rules documented here and on [`Log`].
 ///
-/// The broker calls different logs at the same time. It drops a call that takes longer than its
-/// timeout, and treats that call like one that [failed](StoreError::Failed). So does a panic.
+/// The broker calls different logs concurrently. It cancels a call that exceeds the store timeout.
+/// A call that times out or panics is treated as [failed](StoreError::Failed).
 ///
-/// No method may block its thread, not even before it first waits: that part can run under the lock of
-/// a coordinator. Give blocking work to another thread.
+/// Methods must never block the thread, even before their first `.await`, because that code can run
+/// under a coordinator lock. Move blocking work to another thread.
 ///
-/// The broker renews its lease by calling [`offsets`](Log::offsets) on a log of the kind
-/// [`Metadata`](LogKind::Metadata). That check must wait for no read, no write and no `open`, and not for
-/// the `offsets` that follows each `open` either, so give it a connection of its own. It must reach the
-/// server that takes the writes, because a replica may not know of a newer owner.
+/// The broker renews its lease by calling [`offsets`](Log::offsets) on a
+/// [`Metadata`](LogKind::Metadata) log. Use a dedicated connection for this call: it must not queue
+/// behind reads, writes, `open` calls or the `offsets` call that follows each `open`. It must also
+/// reach the primary server, because a replica may not know about a newer owner.
 ///
-/// A store may keep one epoch for all its logs. An `open` in a higher epoch then fences every handle of
-/// the lower ones.
+/// A store may use a single epoch for all its logs. An `open` with a higher epoch then fences every
+/// handle from a lower epoch.
 pub trait Store: Send + Sync + 'static {
     /// An open log.
     type Log: Log;
 
     /// Opens a log for a writer in `epoch`, or creates it with the offsets `0..0`.
     ///
-    /// The log keeps the highest epoch that it has seen, durably. Once this returns, no append or
-    /// replacement of an earlier handle can land, in any process: not even one that failed or was
-    /// dropped. That holds for handles of the same epoch too, because the broker opens a log again
-    /// after each failure.
+    /// The log must durably record the highest epoch it has seen. Once this returns, no append or
+    /// replacement through an earlier handle may take effect, in any process, even if that call
+    /// failed or was cancelled. This also applies to handles with the same epoch, because the
+    /// broker reopens a log after each failure.
     ///
     /// Do not wait for an earlier handle or for its locks, because its process may be frozen.
     ///
-    /// An epoch is below 2^63.
+    /// Epochs are always less than 2^63.
     ///
     /// # Errors
-    /// [`Fenced`](StoreError::Fenced) if the log has seen a higher epoch.
+    /// Returns [`Fenced`](StoreError::Fenced) if the log has seen a higher epoch.
     fn open(
         &self,
         name: &LogName,
         epoch: u64,
     ) -> impl Future<Output = Result<Self::Log, StoreError>> + Send;
 
-    /// Removes a log with its epoch. It is no error if the log does not exist.
+    /// Deletes a log and its epoch. Succeeds if the log does not exist.
     ///
-    /// This need not be atomic: the broker repeats it until it succeeds.
+    /// Deletion need not be atomic, because the broker retries until it succeeds.
     ///
     /// # Errors
-    /// If a part of the log may be left.
+    /// Returns an error if any part of the log may remain.
     fn delete(&self, name: &LogName) -> impl Future<Output = Result<(), StoreError>> + Send;
 
-    /// Ends the store's own tasks and connections. [`Broker::run`](crate::Broker::run) calls this last,
-    /// and waits for it as long as for a shutdown. A crash skips it, so no write may depend on it.
+    /// Shuts down the store's background tasks and connections.
+    ///
+    /// [`Broker::run`](crate::Broker::run) calls this last, and waits for up to the shutdown grace
+    /// period. It is not called after a crash, so durability must not depend on it.
     ///
     /// This method is optional.
     fn close(&self) -> impl Future<Output = ()> + Send {
@@ -75,60 +77,67 @@ pub trait Store: Send + Sync + 'static {
     }
 }
 
-/// An open log: [blocks](Block) with consecutive offsets. Write the methods as `async fn`.
+/// An open log: a sequence of [blocks](Block) with consecutive offsets. Implement the methods as
+/// `async fn`.
 ///
-/// The broker has one write in flight for each log: an `append`, a `trim` or a `replace`. Reads and
-/// `offsets` run beside it. After a write has failed, the broker writes only through a new handle.
+/// The broker has at most one write (`append`, `trim` or `replace`) in flight per log. `read` and
+/// `offsets` can run concurrently with it. After a failed write, the broker opens a new handle
+/// before writing again.
 ///
 /// # Errors
-/// Once the log was opened in a higher epoch, `offsets`, `append` and `replace` answer
-/// [`Fenced`](StoreError::Fenced). Once it was opened again in the same epoch, any error will do.
+/// Once the log has been opened with a higher epoch, `offsets`, `append` and `replace` must return
+/// [`Fenced`](StoreError::Fenced). If it was reopened with the same epoch, any error is acceptable.
 pub trait Log: Send + Sync + 'static {
-    /// The first offset of the first block, and the offset after the last block. When all blocks
-    /// are trimmed, the range is empty and keeps its end.
+    /// Returns the offset range from the start of the first block to the end of the last. If all
+    /// blocks have been trimmed, the range is empty but its end is unchanged.
     ///
-    /// The broker calls this once after `open`, and that call may answer from memory. Each later call
-    /// must reach the storage. The broker renews its lease with it, as [`Store`] describes.
+    /// The broker calls this once after `open`, and that call may return a cached value. Every
+    /// later call must reach the underlying storage, because the broker uses it to renew its lease;
+    /// see [`Store`].
     fn offsets(&self) -> impl Future<Output = Result<Range<i64>, StoreError>> + Send;
 
-    /// Stores all blocks or none, and returns when they are durable.
+    /// Appends the blocks atomically, and returns once they are durable.
     ///
-    /// There is at least one block, and the first starts at the log's end. Together they have at
-    /// most 8 MiB. Only a single record batch that is larger than that comes alone, as it is.
+    /// `blocks` is never empty and starts at the log's end offset. The total size is at most 8 MiB,
+    /// except that a larger record batch is appended alone and unsplit.
     ///
-    /// Refuse, with any error, an append that does not start at the log's end. The broker sends one
-    /// only if the storage has lost writes, as a restored backup has, and it then stops.
+    /// Return an error of any kind if the append does not start at the log's end offset. This
+    /// happens only if the storage has lost writes, for example after restoring a backup, and the
+    /// broker then stops.
     fn append(&self, blocks: &[Block]) -> impl Future<Output = Result<(), StoreError>> + Send;
 
-    /// Returns consecutive blocks as they were stored, from the one that has `offset`.
+    /// Returns consecutive blocks exactly as stored, starting with the block that contains
+    /// `offset`.
     ///
-    /// It returns at least that block, whatever its size. `max_bytes` says how much the broker
-    /// wants: return less, or the rest of the last append that you touch, if that is easier. At the
-    /// log's end, it returns no block.
+    /// Always return that first block, regardless of its size. `max_bytes` is a hint: you may
+    /// return less, or exceed it to finish the last append that you read from. At the log's end
+    /// offset, return no blocks.
     ///
-    /// If a `trim` removes that block meanwhile, any error or any later blocks will do.
+    /// If a concurrent `trim` removes the first block, you may return any error or any later
+    /// blocks.
     ///
-    /// If the storage has checksums of its own and withholds the bytes, answer
-    /// [`Damaged`](StoreError::Damaged). The broker then asks for single blocks, with a `max_bytes` of 1.
-    /// Such a read should touch no other block, because an operator can give up each offset that fails.
+    /// If the storage verifies its own checksums and will not return corrupt data, return
+    /// [`Damaged`](StoreError::Damaged). The broker then probes individual blocks with a
+    /// `max_bytes` of 1. A probe should not touch other blocks, because an operator can choose to
+    /// discard every offset that fails.
     fn read(
         &self,
         offset: i64,
         max_bytes: usize,
     ) -> impl Future<Output = Result<Vec<Block>, StoreError>> + Send;
 
-    /// Allows the store to remove the blocks that end at `offset` or before, from the oldest on.
-    /// `offset` is at most the log's end.
+    /// Allows the store to remove the blocks that end at or before `offset`, oldest first. `offset`
+    /// never exceeds the log's end offset.
     ///
-    /// This only frees space. A store may keep some of these blocks, and a trim that lands late,
-    /// even from a fenced handle, does no harm as long as the log keeps its epoch and its end.
+    /// Trimming only frees space, so a store may keep some of these blocks. A delayed trim is
+    /// harmless, even from a fenced handle, as long as the log keeps its epoch and end offset.
     fn trim(&self, offset: i64) -> impl Future<Output = Result<(), StoreError>> + Send;
 
-    /// Replaces stored blocks by others that cover the same offsets, all or none, and returns when
-    /// that is durable. A read beside it sees only the old blocks or only the new ones.
+    /// Atomically replaces stored blocks with blocks that cover the same offsets, and returns once
+    /// the change is durable. A concurrent read must see either only old blocks or only new ones.
     ///
-    /// The blocks are consecutive, and limited as for `append`. The first starts where a stored
-    /// block starts, and the last ends where one ends. Without blocks, it changes nothing.
+    /// The blocks are consecutive and have the same size limit as in `append`. Their range starts
+    /// and ends on stored block boundaries. An empty slice is a no-op.
     ///
     /// This method is optional. Without it, compacted topics keep all their records.
     fn replace(&self, blocks: &[Block]) -> impl Future<Output = Result<(), StoreError>> + Send {
@@ -140,13 +149,13 @@ pub trait Log: Send + Sync + 'static {
 /// Opaque bytes, and the offsets that they cover in their log.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Block {
-    /// At least one offset. The next block starts at the end of this range.
+    /// The offset range, which is never empty. The next block starts where it ends.
     pub offsets: Range<i64>,
-    /// The content. It has a checksum, which the broker checks.
+    /// The contents, including a checksum that the broker verifies.
     pub bytes: Bytes,
 }
 
-/// Leaves out the bytes, which may contain secrets.
+/// Omits the bytes, which may contain secrets.
 impl fmt::Debug for Block {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "Block({:?}, {} bytes)", self.offsets, self.bytes.len())
@@ -156,8 +165,9 @@ impl fmt::Debug for Block {
 /// The name of a log: 1 to 64 of the characters `a-z`, `0-9` and `-`. It is safe as a file name, as
 /// an object key and in SQL.
 ///
-/// It is made of a topic's id and a partition, never of a client's text. A topic that is created
-/// again has new logs. One name may be a prefix of another. [`kind`](Self::kind) says what a name means.
+/// Names are derived from topic ids and partition indexes, never from client-supplied text, so a
+/// recreated topic gets new logs. One name may be a prefix of another. Use [`kind`](Self::kind) to
+/// interpret a name.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct LogName(Arc<str>);
 
@@ -170,12 +180,12 @@ impl LogName {
         is_valid.then(|| Self::own(name))
     }
 
-    /// A name that this crate has made, and so is valid.
+    /// Wraps a name generated by this crate, without validating it.
     pub(crate) fn own(name: &str) -> Self {
         Self(name.into())
     }
 
-    /// Whether this is the log of the metadata, its index or its snapshots.
+    /// Whether this is the metadata log, its index or its snapshot log.
     pub(crate) fn is_of_metadata(&self) -> bool {
         self.0.starts_with(METADATA)
     }
@@ -185,7 +195,7 @@ impl LogName {
         self.0.ends_with("-index")
     }
 
-    /// What the log holds, so that a store can choose a table or a tier for it.
+    /// Returns what the log contains, so that a store can choose a table or storage tier for it.
     #[must_use]
     pub fn kind(&self) -> LogKind {
         let (owner, part) = match self.0.rsplit_once('-') {
@@ -214,7 +224,7 @@ impl LogName {
         }
     }
 
-    /// The name as text.
+    /// Returns the name as a string slice.
     #[must_use]
     pub fn as_str(&self) -> &str {
         &self.0
@@ -227,61 +237,66 @@ impl fmt::Display for LogName {
     }
 }
 
-/// What a [`LogName`] names. The logs of every kind must follow all rules of [`Store`] and [`Log`].
+/// The kind of log that a [`LogName`] refers to. The [`Store`] and [`Log`] rules apply to every
+/// kind.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub enum LogKind {
-    /// One of the logs with the topics, configs, ACLs and users. Each renewal of the lease calls one.
+    /// One of the logs that store topics, configs, ACLs and users. Lease renewal uses a log of this
+    /// kind.
     Metadata,
-    /// The records of a partition, also of an internal topic such as `__consumer_offsets`.
+    /// The records of a partition. Includes internal topics such as `__consumer_offsets`.
     Records {
         /// The topic's [id](crate::TopicInfo::id).
         topic_id: Uuid,
         /// The partition's index.
         partition: i32,
     },
-    /// The index of a partition, with a small block for about each MiB of its records.
+    /// The index log of a partition, with about one small block per MiB of records.
     Index {
         /// The topic's [id](crate::TopicInfo::id).
         topic_id: Uuid,
         /// The partition's index.
         partition: i32,
     },
-    /// The snapshots of the coordinator in a partition of an internal topic.
+    /// The coordinator snapshots for a partition of an internal topic.
     Snapshots {
         /// The topic's [id](crate::TopicInfo::id).
         topic_id: Uuid,
         /// The partition's index.
         partition: i32,
     },
-    /// A name that no broker uses, such as those of [`check_store`](crate::check_store).
+    /// A name that the broker never uses, such as a test log of
+    /// [`check_store`](crate::check_store).
     Other,
 }
 
-/// Why a call of a store did not succeed. `?` turns any error into [`Failed`](Self::Failed).
+/// An error returned by a store. The `?` operator converts any error into [`Failed`](Self::Failed).
 #[derive(Debug)]
 #[non_exhaustive]
 pub enum StoreError {
-    /// The call may or may not have taken effect. The broker opens the log again and looks.
+    /// The call may or may not have taken effect. The broker reopens the log to find out.
     Failed(Box<dyn Error + Send + Sync>),
     /// The log has a newer owner. The broker stops.
     Fenced,
-    /// The store lacks this optional method.
+    /// The store does not implement this optional method.
     Unsupported,
-    /// A [`read`](Log::read) has met data that is damaged for good, as a checksum error that repeats
-    /// shows. Never say this of a failure that a retry or a repair could end, such as a missing object or
-    /// a broken index: [`with_skip_damaged`](crate::Config::with_skip_damaged) gives the data up. From
-    /// any other method, it counts as [`Failed`](Self::Failed).
+    /// A [`read`](Log::read) found permanently corrupt data, such as a persistent checksum
+    /// mismatch.
+    ///
+    /// Never return this if a retry or repair could fix the failure, as with a missing object or a
+    /// broken index, because [`with_skip_damaged`](crate::Config::with_skip_damaged) discards the
+    /// data. If any other method returns it, it is treated as [`Failed`](Self::Failed).
     Damaged(Box<dyn Error + Send + Sync>),
 }
 
 impl StoreError {
-    /// Creates [`Failed`](Self::Failed) from a text or an error.
+    /// Creates [`Failed`](Self::Failed) from a message or an error.
     pub fn failed(cause: impl Into<Box<dyn Error + Send + Sync>>) -> Self {
         Self::Failed(cause.into())
     }
 
-    /// The text, and that of each cause which it does not have yet.
+    /// Formats the error with its source chain, omitting sources that the message already contains.
     pub(crate) fn with_causes(&self) -> String {
         let mut text = self.to_string();
         let (Self::Failed(error) | Self::Damaged(error)) = self else { return text };

@@ -1,9 +1,10 @@
-//! One pass of compaction. It learns the latest offset of each key in the dirty part, and then rewrites
-//! the log from its start, and shrinks its index. It reads each chunk while it works on the one before.
+//! A compaction pass. It maps each key in the dirty range to its latest offset, rewrites the log
+//! from the start, and shrinks the index. The next chunk is prefetched while the current one is
+//! processed.
 //!
-//! Replacements are stored in the order of their offsets, so a key's older records are gone before its
-//! tombstone can go. Each step outlasts a few failures of the store. After a crash, the next pass
-//! rewrites the same part again, and until then `retention.bytes` does not count that part.
+//! Replacements are written in offset order, so a key's older records are always removed before its
+//! tombstone. Each step retries a few store failures. After a crash, the next pass rewrites the
+//! same range; until then, that range does not count toward `retention.bytes`.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -21,21 +22,21 @@ use crate::log::{LogOffset, Original, PartitionLog, Replacement};
 use crate::runtime::work::is_light;
 use crate::store::Block;
 
-/// The bytes of one read.
+/// The read size, in bytes.
 const READ: usize = 4 << 20;
-/// The most bytes of a chunk to work on without another thread.
+/// Chunks larger than this many bytes are processed on a blocking thread.
 const LIGHT: usize = 1 << 20;
 
-/// Blocks of the log, and which of their batches are aborted.
+/// A run of log blocks, with a filter that identifies their aborted batches.
 struct Chunk {
-    /// None for offsets that are given up.
+    /// Empty for offsets that were skipped because of corruption.
     blocks: Vec<Block>,
     committed: ReadCommitted,
-    /// The offsets that were asked for and that the blocks have.
+    /// The part of the requested range that the blocks cover.
     offsets: Range<i64>,
 }
 
-/// A pass that knows its keys, and has not changed the log yet.
+/// A compaction pass that has built its key map but has not modified the log yet.
 pub(super) struct Pass<'a> {
     log: &'a Arc<PartitionLog>,
     original: Original,
@@ -44,7 +45,7 @@ pub(super) struct Pass<'a> {
 }
 
 impl<'a> Pass<'a> {
-    /// Learns the keys up to `end`, or as many as fit into memory.
+    /// Builds the key map up to `end`, or until the map is full.
     pub(super) async fn plan(
         log: &'a Arc<PartitionLog>,
         settings: &Compaction,
@@ -77,7 +78,7 @@ impl<'a> Pass<'a> {
         Ok(Self { log, original, filter, end })
     }
 
-    /// Rewrites the log, and returns its start with the position that it has now.
+    /// Rewrites the log. Returns the log start offset with its new byte position.
     pub(super) async fn rewrite(self) -> Result<LogOffset, Error> {
         let Self { log, original, mut filter, end } = self;
         let mut writer =
@@ -99,7 +100,7 @@ impl<'a> Pass<'a> {
     }
 }
 
-/// Stores what stays of each chunk.
+/// Writes the retained records of each chunk.
 struct Writer<'a> {
     log: &'a Arc<PartitionLog>,
     original: Original,
@@ -110,7 +111,7 @@ struct Writer<'a> {
 
 impl Writer<'_> {
     async fn write(&mut self, chunk: Chunk, filter: RecordFilter) -> Result<RecordFilter, Error> {
-        // Offsets that are given up have no block that could be replaced.
+        // Skipped offsets have no block to replace.
         if chunk.blocks.is_empty() {
             self.finish().await?;
             return Ok(filter);
@@ -125,7 +126,8 @@ impl Writer<'_> {
         let (filter, blocks) = visit(self.log, chunk, filter, apply).await?;
 
         for block in blocks {
-            // Only the first block may start earlier. No checksum covers the offsets of a block.
+            // Only the first block may start before `next`. Check this, because block offsets are
+            // not covered by a checksum.
             if block.original.offsets.start != next && next != self.original.start.offset {
                 return Err(Error::damaged(&self.log.name, next, "its block starts too early"));
             }
@@ -136,7 +138,7 @@ impl Writer<'_> {
         Ok(filter)
     }
 
-    /// Stores what the merger still has.
+    /// Flushes the merger.
     async fn finish(&mut self) -> Result<(), Error> {
         let rest = self.merger.finish();
         self.store(rest).await
@@ -148,7 +150,7 @@ impl Writer<'_> {
     }
 }
 
-/// Reads the first blocks of `offsets`; `None` if there are no offsets.
+/// Reads the first blocks of `offsets`. Returns `None` if the range is empty.
 async fn read(log: &PartitionLog, offsets: Range<i64>) -> Result<Option<Chunk>, Error> {
     let Range { start, end } = offsets;
     if start >= end {
@@ -166,7 +168,7 @@ async fn read(log: &PartitionLog, offsets: Range<i64>) -> Result<Option<Chunk>, 
     blocks.retain(|block| block.offsets.start < end);
     let offsets = start..blocks.last().map_or(end, |last| last.offsets.end).min(end);
 
-    // Records outside transactions need no read of the index.
+    // Only transactional records require an index read.
     let aborted = match blocks.iter().any(has_transactions) {
         true => storage.retry(|| log.aborted(offsets.clone())).await?,
         false => Vec::new(),
@@ -179,7 +181,7 @@ fn has_transactions(block: &Block) -> bool {
     Batches::new(&block.bytes).flatten().any(|batch| batch.is_transactional())
 }
 
-/// Runs `work` on a chunk without holding up the runtime.
+/// Runs `work` on a chunk without blocking the runtime.
 async fn visit<T: Send + 'static>(
     log: &PartitionLog,
     chunk: Chunk,

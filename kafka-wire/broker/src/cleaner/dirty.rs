@@ -1,4 +1,4 @@
-//! Finds how far a log may be compacted, and whether that is due.
+//! Finds the cleanable range of a log and decides whether compaction is due.
 
 use std::sync::Arc;
 
@@ -8,21 +8,21 @@ use super::policy::Compaction;
 use crate::error::Error;
 use crate::log::{LogOffset, PartitionLog, Segment};
 
-/// The segments after the compacted part that compaction may take.
+/// The uncompacted segments that are eligible for compaction.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Dirty {
     start: LogOffset,
-    /// The first segment that it may not take.
+    /// The first segment that is not eligible.
     next: Segment,
-    /// The lowest timestamp with which one of them starts.
+    /// The earliest first timestamp of any eligible segment.
     since: Option<Timestamp>,
-    /// What they were found with. They hold as long as these are the same.
+    /// This result is valid only while `settings` and `truncations` are unchanged.
     settings: Compaction,
     truncations: u64,
 }
 
 impl Dirty {
-    /// Goes on from what the last round has found, if that still holds.
+    /// Finds the dirty range, resuming from the previous round's result if it is still valid.
     pub(super) async fn find(
         log: &Arc<PartitionLog>,
         settings: &Compaction,
@@ -55,7 +55,7 @@ impl Dirty {
         self.next.start
     }
 
-    /// Whether enough of the log is dirty, or has been so for long enough.
+    /// Whether the log exceeds the minimum dirty ratio or the maximum compaction lag.
     #[allow(clippy::cast_precision_loss, reason = "a ratio")]
     pub(super) fn is_due(&self, log: &PartitionLog) -> bool {
         let dirty = self.end().position - self.start.position;
@@ -66,14 +66,14 @@ impl Dirty {
             || self.since.is_some_and(|since| since < deadline)
     }
 
-    /// Whether the next segment has records that are too new.
+    /// Whether the next segment has records newer than `min.compaction.lag.ms`.
     fn must_lag(&self, log: &PartitionLog) -> bool {
         let lag = self.settings.min_lag;
         lag > 0 && self.next.timestamp() > log.storage.clock.wall().saturating_sub(lag)
     }
 }
 
-/// How far compaction may go if a segment ends at the last stable offset.
+/// Returns the end of the cleanable range, as if a segment rolled at the last stable offset.
 pub(super) async fn end_of_all(
     log: &Arc<PartitionLog>,
     settings: &Compaction,
@@ -86,7 +86,7 @@ pub(super) async fn end_of_all(
     log.place_of(stable).await
 }
 
-/// How far a journal is due to be compacted.
+/// Returns the offset to compact a journal up to, or `None` if compaction is not due.
 pub(super) async fn end_of_journal(log: &PartitionLog) -> Result<Option<LogOffset>, Error> {
     let (start, dirty, covered, stable) = {
         let state = log.state();
@@ -100,8 +100,9 @@ pub(super) async fn end_of_journal(log: &PartitionLog) -> Result<Option<LogOffse
     }
     let end = if stable < covered.offset { log.place_of(stable).await? } else { covered };
 
-    // A pass rewrites the compacted part too, so it waits for half as many new bytes. It must not wait
-    // for more: a marker outlasts two passes, so each wait would leave more and make the next one longer.
+    // A pass also rewrites the clean range, so wait until the dirty range is half that size. The
+    // threshold must not be higher: markers survive two passes, so each wait would leave a larger
+    // clean range and lengthen the next wait.
     let is_due = 2 * (end.position - dirty.position) >= dirty.position - start.position;
     Ok(is_due.then_some(end))
 }

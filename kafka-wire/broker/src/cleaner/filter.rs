@@ -20,22 +20,24 @@ pub(super) struct RecordFilter {
     keys: Keys,
     max_keys: usize,
     now: Timestamp,
-    /// When the tombstones and markers may go that this pass is the first to find removable (KIP-534).
+    /// The delete horizon for tombstones and markers that first become removable in this pass
+    /// (KIP-534).
     horizon: Timestamp,
     last_batches: HashMap<i64, LastBatch>,
-    /// The producers with a batch since their last marker, which must stay as long as that batch does.
+    /// Producers that have a batch after their last marker. The next marker must be retained for as
+    /// long as that batch is.
     in_transaction: HashSet<i64>,
     decompressor: Decompressor,
 }
 
-/// The latest offset of each key, by a hash of 128 bits whose seeds no client knows.
+/// Maps each key to its latest offset. Keys are stored as 128-bit hashes with secret seeds.
 #[derive(Default)]
 struct Keys {
     seeds: [RandomState; 2],
     latest: HashMap<[u64; 2], i64>,
 }
 
-/// The batch of a producer that stays, if only as a header, because it has the sequence or the epoch.
+/// A producer's last batch. At least its header is retained, to preserve the sequence or epoch.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum LastBatch {
     Data { last_offset: i64 },
@@ -72,7 +74,7 @@ impl RecordFilter {
         self.keys.latest.len() >= self.max_keys
     }
 
-    /// Notes the keys of whole batches until it is full. Returns the offset that it has reached.
+    /// Adds keys to the map, batch by batch, until the map is full. Returns the offset reached.
     pub(super) fn learn(
         &mut self,
         blocks: &[Block],
@@ -96,7 +98,7 @@ impl RecordFilter {
         Ok(offsets.end)
     }
 
-    /// What stays of a block. Batches before `offsets` are deleted, and those after them untouched.
+    /// Filters a block. Batches before `offsets` are dropped, and later batches are left unchanged.
     pub(super) fn apply(
         &mut self,
         block: Block,
@@ -128,7 +130,7 @@ impl RecordFilter {
                 continue;
             }
 
-            // The header of a pass's last batch tells a consumer where to go on.
+            // Keep the header of the last batch in the pass, so that consumers can advance past it.
             filtered.remove(&batch, header_of(&batch)?);
             if self.is_last_of_producer(&batch) || batch.last_offset() + 1 == offsets.end {
                 filtered.keep_header();
@@ -137,7 +139,8 @@ impl RecordFilter {
         Ok(filtered)
     }
 
-    /// A marker gets its horizon when no batch of its transaction is left.
+    /// Filters a transaction marker. Its delete horizon is set once its transaction has no batches
+    /// left.
     fn filter_marker(&mut self, batch: &RecordBatch<'_>) -> Result<Vec<u8>, Unreadable> {
         let is_expired = self.is_expired(batch);
         let records = batch.records(&mut self.decompressor)?;
@@ -157,7 +160,7 @@ impl RecordFilter {
         Ok(builder.build()?)
     }
 
-    /// The batch with the latest record of each key; no bytes if it has none.
+    /// Keeps only the latest record of each key in a batch. Returns no bytes if no record remains.
     fn filter_records(&mut self, batch: &RecordBatch<'_>) -> Result<Vec<u8>, Unreadable> {
         let is_expired = self.is_expired(batch);
         let stays =
@@ -222,7 +225,7 @@ impl Keys {
     }
 }
 
-/// The batch without its records, its codec and its horizon.
+/// Returns the batch header without records, compression codec or delete horizon.
 fn header_of(batch: &RecordBatch<'_>) -> Result<[u8; 61], Unreadable> {
     let mut options = BatchOptions::new()
         .with_base_offset(batch.base_offset())

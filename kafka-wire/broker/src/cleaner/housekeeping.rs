@@ -1,4 +1,4 @@
-//! What the broker does from time to time, without a request.
+//! Periodic background maintenance.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicI64, Ordering::Relaxed};
@@ -16,7 +16,7 @@ const ROUND: Duration = Duration::from_secs(5);
 
 pub(crate) struct Housekeeping {
     metadata: Arc<Metadata>,
-    /// When the partitions next look for producers that have expired.
+    /// The time of the next check for expired producers.
     next_expiry: AtomicI64,
 }
 
@@ -34,13 +34,13 @@ impl Housekeeping {
             let until_expiry = duration(self.next_expiry.load(Relaxed) - storage.clock.steady());
             sleep(ROUND.min(until_expiry)).await;
 
-            // A write that has failed may have landed. The log reports its own failures.
+            // A failed write may still have been stored. The log reports its own failures.
             let _ = self.metadata.catch_up().await;
             let _ = producer_ids.refill(&self.metadata).await;
         }
     }
 
-    /// Does what is due by the broker's clock.
+    /// Expires idle producers if the check is due on the broker's clock.
     pub(crate) fn fire_timers(&self) {
         let clock = &self.metadata.storage.clock;
         if clock.steady() < self.next_expiry.load(Relaxed) {
@@ -53,7 +53,7 @@ impl Housekeeping {
         self.logs().iter().for_each(|log| log.expire_producers(clock.wall() - age));
     }
 
-    /// Starts to remove the logs of deleted topics. After a failure, the next round goes on.
+    /// Starts removing the logs of deleted topics. The next round retries after a failure.
     pub(crate) fn delete_logs(&self) {
         let deleted = Arc::clone(&self.metadata).delete_logs();
         let storage = Arc::clone(&self.metadata.storage);

@@ -1,7 +1,7 @@
-//! Joins what compaction leaves of blocks into new blocks, and those into replacements.
+//! Merges filtered blocks into larger blocks, and groups those into replacements.
 //!
-//! A block must end with a batch. Where that batch is removed, its header stays; joining the blocks
-//! makes such places rare.
+//! A block's last offset must belong to a batch, so if compaction removes that batch, its header is
+//! kept. Merging blocks makes these empty batches rare.
 
 use kafka_wire::records::RecordBatch;
 
@@ -9,19 +9,19 @@ use crate::log::storage::Tuning;
 use crate::log::{Replacement, Sizes};
 use crate::store::Block;
 
-/// The most bytes of a joined block. A block must hold a batch, so each can keep an empty one that
-/// Kafka would remove.
+/// The maximum size of a merged block. Every block must contain a batch, so each may retain an
+/// empty batch that Kafka would remove.
 const MAX_BLOCK: usize = 256 << 10;
-/// The most bytes that one replacement removes or stores, unless a single block is larger.
+/// The maximum number of bytes that one replacement removes or writes, unless one block is larger.
 const MAX_REPLACEMENT: usize = 4 << 20;
 
-/// What stays of a stored block.
+/// The retained contents of a stored block.
 pub(super) struct Filtered {
     pub(super) original: Block,
-    /// How many of the bytes are after the end of the pass.
+    /// The number of retained bytes beyond the end of the pass.
     pub(super) untouched: usize,
     bytes: Vec<u8>,
-    /// The header of the last batch, if that is removed.
+    /// The header of the last batch, if that batch was removed.
     header: Option<[u8; 61]>,
     markers: Vec<i64>,
 }
@@ -29,11 +29,11 @@ pub(super) struct Filtered {
 #[derive(Default)]
 pub(super) struct Merger {
     tuning: Tuning,
-    /// The blocks that the next replacement removes, and what it has so far.
+    /// The stored blocks that the pending `replacement` will overwrite.
     originals: Vec<Block>,
     replacement: Replacement,
     weight: usize,
-    /// The block that grows.
+    /// The block being built.
     open: Option<Filtered>,
     sizes: Sizes,
 }
@@ -53,7 +53,7 @@ impl Filtered {
         self.header = Some(header);
     }
 
-    /// Keeps the header of the last batch, if that is removed.
+    /// Keeps the header of the last batch if that batch was removed.
     pub(super) fn keep_header(&mut self) {
         self.bytes.extend(self.header.take().into_iter().flatten());
     }
@@ -64,7 +64,7 @@ impl Merger {
         Self { tuning, ..Self::default() }
     }
 
-    /// Adds the next block. Returns the replacement of earlier ones, if one is complete.
+    /// Adds the next block. If the pending replacement is full, returns it and starts another.
     pub(super) fn push(&mut self, mut next: Filtered) -> Option<Replacement> {
         let weight = next.bytes.len().max(next.original.bytes.len());
         let complete = if self.weight + weight > self.tuning.scale(MAX_REPLACEMENT) {
@@ -91,7 +91,7 @@ impl Merger {
         complete
     }
 
-    /// The replacement of the blocks since the last one; `None` if it would change nothing.
+    /// Takes the pending replacement. Returns `None` if it would change nothing.
     pub(super) fn finish(&mut self) -> Option<Replacement> {
         self.close_block();
         self.weight = 0;

@@ -1,4 +1,4 @@
-//! What a topic's configs say about retention and compaction.
+//! Retention and compaction settings, read from topic configs.
 
 use std::str::FromStr;
 
@@ -7,13 +7,13 @@ use crate::log::Roll;
 use crate::metadata::topics::is_internal;
 use crate::settings::Cleaning;
 
-/// The most memory that a key takes in a pass, which is while their table grows.
+/// Peak memory per key during a pass. The peak occurs while the hash table resizes.
 const KEY_BYTES: usize = 96;
 
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Retention {
     pub(super) roll: Roll,
-    /// A log keeps at least this many bytes, and the records of this many milliseconds.
+    /// The size limit, `retention.bytes`. `time` is the age limit, `retention.ms`.
     pub(super) bytes: Option<i64>,
     pub(super) time: Option<i64>,
 }
@@ -24,9 +24,9 @@ pub(super) struct Compaction {
     pub(super) min_dirty_ratio: f64,
     pub(super) min_lag: i64,
     pub(super) max_lag: i64,
-    /// How long tombstones and markers stay after the compaction that could first remove them.
+    /// How long tombstones and markers are retained after the pass that first finds them removable.
     pub(super) delete_retention: i64,
-    /// The memory for the keys of all passes that run side by side.
+    /// The key map memory shared by all concurrent passes, in bytes.
     key_bytes: usize,
 }
 
@@ -53,7 +53,7 @@ impl Retention {
 }
 
 impl Compaction {
-    /// `None` if the topic is not compacted, or is a journal, whose snapshots say when.
+    /// Returns `None` for uncompacted topics, and for journals, where snapshots trigger compaction.
     pub(super) fn of(configs: &Configs, topic: &str) -> Option<Self> {
         let is_compacted =
             !is_internal(topic) && TopicConfigs(configs, topic).has_policy("compact");
@@ -65,12 +65,12 @@ impl Compaction {
         is_internal(topic).then(|| Self::whatever_policy(configs, topic))
     }
 
-    /// The most keys that a pass learns.
+    /// The maximum number of keys in one pass.
     pub(super) fn max_keys(&self) -> usize {
         (self.key_bytes / KEY_BYTES).max(1)
     }
 
-    /// How many of `all` shares of the memory so many keys may take; at least one.
+    /// Returns the number of memory shares needed for `keys` keys, between 1 and `all`.
     pub(super) fn shares(&self, keys: i64, all: u32) -> u32 {
         let keys = usize::try_from(keys).unwrap_or(0);
         let shares = keys.saturating_mul(all as usize).div_ceil(self.max_keys());
@@ -103,7 +103,8 @@ impl TopicConfigs<'_> {
         self.read("cleanup.policy", |text| text.contains(policy))
     }
 
-    /// A value that is no number would delete records if it counted as 0. The table admits none.
+    /// Parses a numeric config. Validation rejects other values, but the fallback is -1 because 0
+    /// would delete records.
     fn number<N: FromStr + From<i8>>(&self, name: &str) -> N {
         self.read(name, |text| text.parse().unwrap_or_else(|_| N::from(-1)))
     }

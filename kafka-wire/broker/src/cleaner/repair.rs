@@ -1,4 +1,4 @@
-//! Finds the damaged blocks of all partitions, and gives them up. The journals do that when they load.
+//! Scans all user partitions and skips their corrupt blocks. Journals do this when they load.
 
 use std::sync::Arc;
 
@@ -62,7 +62,7 @@ async fn damage_of(log: &Arc<PartitionLog>) -> Result<Vec<Damage>, Error> {
             (state.start.offset, state.end.offset)
         };
         match log.find_damage(start..end).await {
-            // Retention has overtaken the search.
+            // Retention deleted records during the scan, so start over.
             Err(_) if log.state().start.offset > start => {}
             found => return found,
         }

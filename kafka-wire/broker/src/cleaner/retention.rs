@@ -6,16 +6,16 @@ use super::policy::Retention;
 use crate::error::Error;
 use crate::log::{LogOffset, LogState, PartitionLog, Roll, Segment};
 
-/// The oldest segment that stays.
+/// The oldest segment that retention keeps.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Oldest {
     segment: Segment,
-    /// What it was found with. It holds as long as these are the same.
+    /// The roll settings and truncation count. The result is valid only while both are unchanged.
     basis: (Roll, u64),
 }
 
 impl Oldest {
-    /// Goes on from what the last round has found, if that still holds.
+    /// Finds the segment, resuming from the previous round's result if it is still valid.
     pub(super) async fn find(
         log: &Arc<PartitionLog>,
         settings: Retention,
@@ -29,7 +29,7 @@ impl Oldest {
         let last = last.filter(|last| last.basis == basis && last.start() == start);
         let mut segment = last.map_or_else(|| Segment::new(start, settings.roll), |it| it.segment);
 
-        // As in Kafka, the active segment goes too when all of it is due.
+        // As in Kafka, the active segment is also deleted once all of it exceeds retention.
         let now = log.storage.clock.wall();
         loop {
             log.grow(&mut segment).await?;
@@ -53,7 +53,8 @@ impl Oldest {
     }
 }
 
-/// The bytes that a log has at least after `offset`. Those of a half-compacted part are not known.
+/// A lower bound on the log size after `offset`. A partially compacted range is excluded, because
+/// its size is unknown.
 fn bytes_after(log: &LogState, offset: LogOffset) -> i64 {
     let known = log.half_compacted().filter(|end| end.offset >= offset.offset);
     log.end.position - known.unwrap_or(offset).position

@@ -1,4 +1,4 @@
-//! When one of the cleaner's tasks has its rounds, and whether it is overdue.
+//! Schedules the rounds of a cleaner task and detects when it is overdue.
 
 use std::future::pending;
 use std::sync::Arc;
@@ -14,25 +14,27 @@ use crate::runtime::clock::duration;
 use crate::runtime::locks::Lock;
 use crate::runtime::sync::AsyncLock;
 
-/// As in Kafka, the first check of retention comes this many milliseconds after the start at the latest.
+/// The maximum delay from startup to the first round, in milliseconds. Matches Kafka's initial
+/// retention delay.
 const FIRST_ROUND: i64 = 30_000;
 /// The shortest pause between two rounds.
 const PAUSE: i64 = 10;
-/// A round is overdue when it is late by this many intervals, which count as a second at least.
+/// A round is overdue once it is this many intervals late. An interval counts as at least one
+/// second.
 const INTERVALS: u32 = 3;
-/// The time between two warnings of that.
+/// The interval between repeated warnings about an overdue task.
 const REMINDER: Duration = Duration::from_secs(300);
 
 pub(super) struct Schedule {
-    /// The task's name in the log and in the status.
+    /// The task name used in log messages and in the broker status.
     pub(super) task: &'static str,
-    /// The config with the time from the start of a round to that of the next.
+    /// The name of the config that sets the interval between the starts of two rounds.
     interval: &'static str,
     metadata: Arc<Metadata>,
     next: AtomicI64,
-    /// When the round began that is running. Nothing else can hold the next one up.
+    /// The start time of the current round. Only a running round can delay the next one.
     began: Lock<Option<Instant>>,
-    /// Whoever runs a round has this.
+    /// Held for the duration of a round.
     pub(super) turn: AsyncLock,
 }
 
@@ -53,7 +55,7 @@ impl Schedule {
         }
     }
 
-    /// Runs a round whenever the timer runs out, or `wake` is notified.
+    /// Runs a round whenever the timer expires or `wake` is notified.
     pub(super) async fn repeat<F: Future<Output = ()>>(
         &self,
         wake: Option<&Notify>,
@@ -80,7 +82,7 @@ impl Schedule {
         }
     }
 
-    /// Whether the timer has run out. If so, it starts again.
+    /// Returns whether the timer has expired, and restarts it if so.
     pub(super) fn is_due(&self) -> bool {
         let now = self.metadata.storage.clock.steady();
         let is_due = now >= self.next.load(Relaxed);
@@ -100,7 +102,7 @@ impl Schedule {
         running.saturating_sub(duration(self.interval()))
     }
 
-    /// Returns whether `wake` has ended the wait.
+    /// Waits for the timer or for `wake`. Returns `true` if `wake` was notified.
     async fn wait(&self, wake: Option<&Notify>) -> bool {
         let left = self.next.load(Relaxed) - self.metadata.storage.clock.steady();
         let woken = async {

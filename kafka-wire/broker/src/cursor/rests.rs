@@ -1,7 +1,8 @@
-//! What cursors have read and not yet returned.
+//! Read-ahead buffers: records that cursors have read but not yet returned.
 //!
-//! A rest only saves work: a cursor without one reads again from its position. So all rests share one
-//! bound, the oldest makes room, and no cursor waits for another.
+//! A buffer is only an optimization, because a cursor can always reread from its position. All
+//! buffers therefore share one memory limit, the oldest is evicted first, and no cursor waits for
+//! another.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -11,20 +12,20 @@ use kafka_wire::records::{Batches, Decompressor, ReadCommitted};
 
 use crate::record::Record;
 
-/// The rest of one read.
+/// The unconsumed records of one read.
 pub(super) struct Rest {
-    /// The rest of the last batch that was decoded.
+    /// The remaining records of the last decoded batch.
     decoded: VecDeque<Record>,
-    /// The offset after that batch.
+    /// The offset after the last decoded batch.
     offset: i64,
     batches: Bytes,
     filter: ReadCommitted,
-    /// The memory of `decoded` and of `batches` when they were whole.
+    /// The memory used by `decoded` and by `batches` before any of either was consumed.
     decoded_bytes: usize,
     read_bytes: usize,
 }
 
-/// The rests of all cursors of a broker, by the order of their arrival.
+/// The read-ahead buffers of all cursors, oldest first.
 pub(crate) struct Rests {
     by_ticket: BTreeMap<Ticket, Rest>,
     last_ticket: Ticket,
@@ -35,7 +36,7 @@ pub(crate) struct Rests {
 pub(super) type Ticket = u64;
 
 impl Rest {
-    /// The records of `batches` from `offset` on that `filter` lets through.
+    /// Buffers the records in `batches` that pass `filter`, starting at `offset`.
     pub(super) fn new(offset: i64, batches: Bytes, filter: ReadCommitted) -> Self {
         let read_bytes = batches.len();
         Self { decoded: VecDeque::new(), offset, batches, filter, decoded_bytes: 0, read_bytes }
@@ -49,8 +50,8 @@ impl Rest {
         self.decoded.is_empty() && self.batches.is_empty()
     }
 
-    /// Takes records up to `max_bytes`. What lies before a damaged batch is returned first, and the next
-    /// call fails.
+    /// Takes up to `max_bytes` of records. On reaching a corrupt batch, returns the records before
+    /// it and fails on the next call.
     pub(super) fn take(
         &mut self,
         max_bytes: usize,
@@ -76,7 +77,7 @@ impl Rest {
         Ok(records)
     }
 
-    /// Decodes the next batch. After an error, the offset has not moved.
+    /// Decodes the next batch. The offset does not advance on error.
     fn decode_batch(&mut self, decompressor: &mut Decompressor) -> Result<(), DecodeError> {
         let batches = self.batches.clone();
         let Some(batch) = Batches::new(&batches).next().transpose()? else {
@@ -103,8 +104,8 @@ impl Rests {
         Self { by_ticket: BTreeMap::new(), last_ticket: 0, bytes: 0, max_bytes }
     }
 
-    /// Keeps a rest at least until the next one arrives. So a cursor decodes even a batch above the
-    /// bound only once, if it is alone.
+    /// Stores a buffer, evicting older ones as needed. The newest buffer is always kept, so a lone
+    /// cursor decodes a batch only once even if it exceeds the limit.
     pub(super) fn keep(&mut self, rest: Rest) -> Ticket {
         self.bytes += rest.bytes();
         while self.bytes > self.max_bytes
@@ -122,14 +123,14 @@ impl Rests {
     }
 }
 
-/// A record without content counts too, so that a chunk cannot have any number of them.
+/// The payload size of a record. At least 1, to bound the number of empty records in a chunk.
 fn size(record: &Record) -> usize {
     let length = |bytes: &Option<Bytes>| bytes.as_ref().map_or(0, Bytes::len);
     let headers = record.headers.iter().map(|(key, value)| key.len() + length(value));
     (length(&record.key) + length(&record.value) + headers.sum::<usize>()).max(1)
 }
 
-/// What a record has allocated.
+/// The heap memory used by a record.
 fn memory(record: &Record) -> usize {
     size(record) + size_of_val(record.headers.as_slice())
 }

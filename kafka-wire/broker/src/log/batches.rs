@@ -9,8 +9,8 @@ use kafka_wire::{Codec, EncodeError, ErrorCode, KafkaMessage, version_prefixed};
 use crate::error::Error;
 use crate::store::Block;
 
-/// A batch of keyed records from `offset` on, in the transaction of `producer` if there is one.
-/// Without records, it has no bytes.
+/// Builds a batch of keyed records starting at `offset`. The batch is transactional if `producer`
+/// is set. Returns no bytes if `records` is empty.
 pub(crate) fn of_records<'a>(
     offset: i64,
     now: Timestamp,
@@ -29,8 +29,8 @@ pub(crate) fn of_records<'a>(
     builder.build().map_err(unwritable)
 }
 
-/// A block for these offsets with one record: no key, and as its value `message` after its version.
-/// As a batch, it has a checksum like every other block.
+/// Builds a block for `offsets` that contains one keyless record, whose value is the
+/// version-prefixed `message`. Wrapping it in a batch gives it a checksum like any other block.
 pub(crate) fn block_of<'de, M: KafkaMessage + Codec<'de>>(
     offsets: std::ops::Range<i64>,
     message: &M,
@@ -47,7 +47,7 @@ pub(crate) fn block_of<'de, M: KafkaMessage + Codec<'de>>(
     Ok(Block { bytes: exact(build().map_err(unwritable)?), offsets })
 }
 
-/// The message that [`block_of`] has put into a block; `None` if the block has other records.
+/// Decodes a block built by [`block_of`]. Returns `None` for any other block.
 pub(crate) fn message_of<M: KafkaMessage + for<'de> Codec<'de>>(
     block: &Block,
 ) -> Result<Option<M>, kafka_wire::DecodeError> {
@@ -62,7 +62,7 @@ pub(crate) fn message_of<M: KafkaMessage + for<'de> Codec<'de>>(
     version_prefixed::VersionPrefixed::from_bytes(&records.share(value))?.message().map(Some)
 }
 
-/// Bytes that keep no more memory than their length, which is what the budgets count.
+/// Converts to `Bytes` without spare capacity, because memory budgets count only the length.
 pub(crate) fn exact(bytes: Vec<u8>) -> Bytes {
     bytes.into_boxed_slice().into()
 }

@@ -1,25 +1,25 @@
-//! The blocks that were last written or read, of all logs.
+//! A cache of recently written or read blocks, shared by all logs.
 //!
-//! Logs are read in order, so a block is wanted soon after it arrives or not at all. The block that
-//! arrived first therefore goes first, whichever log it is in and however often it was used.
+//! Eviction is FIFO, regardless of log or hit count. Logs are read sequentially, so a block is
+//! needed either soon after it is cached or not at all.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
 
 use crate::store::Block;
 
-/// The memory of a block besides its bytes: its two entries, and its reference count.
+/// Memory overhead per block: two map entries and a reference count.
 const OVERHEAD: usize = 256;
 
-/// The number of an open log. A log that is opened again has a new one, and so starts without blocks.
+/// Identifies an open log. A reopened log gets a new id, so it starts with no cached blocks.
 pub(super) type LogId = u64;
 
-/// A log, and the end of a block in it.
+/// The log id and the block's end offset.
 type Key = (LogId, i64);
 
 #[derive(Debug)]
 pub(crate) struct Cache {
-    /// Each block with its number in `arrivals`.
+    /// Each block with its key in `arrivals`.
     blocks: BTreeMap<Key, (u64, Block)>,
     arrivals: BTreeMap<u64, Key>,
     next_number: u64,
@@ -33,26 +33,26 @@ impl Cache {
         Self { blocks, arrivals, next_number: 0, bytes: 0, max_bytes }
     }
 
-    /// The memory that the blocks take.
+    /// The memory used by cached blocks.
     pub(crate) fn bytes(&self) -> usize {
         self.bytes
     }
 
-    /// A number that no block and no log has.
+    /// Allocates a unique id for a block or a log.
     pub(super) fn new_number(&mut self) -> u64 {
         self.next_number += 1;
         self.next_number
     }
 
-    /// Consecutive blocks from the first of `offsets`, up to the one that reaches `max_bytes`. They
-    /// share their bytes with the cache.
+    /// Returns consecutive blocks from the start of `offsets`, up to and including the block that
+    /// reaches `max_bytes`. The bytes are not copied.
     pub(super) fn get(&self, log: LogId, offsets: &Range<i64>, max_bytes: usize) -> Vec<Block> {
         let mut found: Vec<Block> = Vec::new();
         let mut bytes = 0;
         for (_, (_, block)) in self.blocks.range((log, offsets.start + 1)..=(log, i64::MAX)) {
             let start = block.offsets.start;
             match found.last() {
-                // The first block does not count, because only its last offset may be wanted.
+                // Do not count the first block, because the reader may need only its last offset.
                 None if start <= offsets.start => {}
                 Some(last) if start == last.offsets.end && start < offsets.end => {
                     bytes += block.bytes.len();

@@ -1,7 +1,7 @@
-//! The damaged blocks of a log's records, and those that have been given up.
+//! Tracks the corrupt record blocks of a log, and the offsets skipped because of them.
 //!
-//! A block that is given up reads as a batch without records. It may have had a transaction's marker,
-//! so no read goes past it: a consumer would wait in vain for that marker.
+//! A skipped block reads as an empty batch. A single read never extends past it, because it may
+//! have contained a transaction marker that the consumer would wait for forever.
 
 use std::ops::Range;
 
@@ -16,32 +16,32 @@ use crate::store::Block;
 
 #[derive(Debug, Default)]
 pub(super) struct Damages {
-    /// The offsets that have been given up.
+    /// The offset ranges skipped because of corruption.
     skipped: Vec<Range<i64>>,
-    /// The damage after the index's last entry. The producers' state is a guess then, so the log takes
-    /// no write until that damage is given up or deleted.
+    /// Corruption after the last index entry. It makes the producer state unreliable, so the log
+    /// rejects writes until the corrupt range is skipped or deleted.
     unindexed: Vec<Unindexed>,
 }
 
 #[derive(Debug)]
 struct Unindexed {
     damage: Damage,
-    /// The first offset of the oldest transaction that may have ended in it.
+    /// The first offset of the oldest transaction that may have ended in the corrupt range.
     first_in_doubt: Option<i64>,
 }
 
 impl Damages {
-    /// Fails if the log takes no write.
+    /// Fails if unindexed corruption prevents writes.
     pub(super) fn check_writable(&self) -> Result<(), Error> {
         self.unindexed.first().map_or(Ok(()), |first| Err(first.damage.error()))
     }
 
-    /// Where `read_committed` stops at the latest.
+    /// An upper bound on the last stable offset.
     pub(super) fn stable_offset(&self) -> i64 {
         self.unindexed.iter().filter_map(|it| it.first_in_doubt).min().unwrap_or(i64::MAX)
     }
 
-    /// Forgets the damage that is given up, or that lies before `start`.
+    /// Stops tracking corruption that has been skipped or is before `start`.
     pub(super) fn heal(&mut self, start: i64) {
         self.skipped.retain(|skipped| skipped.end > start);
         self.unindexed.retain(|Unindexed { damage, .. }| {
@@ -52,13 +52,13 @@ impl Damages {
 }
 
 impl LogState {
-    /// The first offsets that are given up and that end after `offset`.
+    /// Returns the first skipped range that ends after `offset`.
     pub(crate) fn next_skipped(&self, offset: i64) -> Option<Range<i64>> {
         let later = self.damages.skipped.iter().filter(|skipped| skipped.end > offset);
         later.min_by_key(|skipped| skipped.start).cloned()
     }
 
-    /// Notes damage that a replay has reached.
+    /// Records corruption found during replay.
     pub(super) fn note_unindexed(&mut self, damage: Damage) {
         let first_in_doubt = abort_open_transactions(&mut self.producers, &damage.offsets);
         self.damages.unindexed.push(Unindexed { damage, first_in_doubt });
@@ -67,7 +67,7 @@ impl LogState {
 }
 
 impl PartitionLog {
-    /// Gives offsets up. The caller stores that.
+    /// Marks offsets as skipped. The caller must persist the change.
     pub(crate) fn skip(&self, offsets: impl IntoIterator<Item = Range<i64>>) {
         let state = &mut *self.state();
         state.damages.skipped.extend(offsets);
@@ -75,7 +75,7 @@ impl PartitionLog {
         state.readers.wake();
     }
 
-    /// Reads all of `offsets`, and returns the damage that is not given up yet.
+    /// Scans `offsets` and returns the corrupt ranges that have not been skipped yet.
     pub(crate) async fn find_damage(&self, offsets: Range<i64>) -> Result<Vec<Damage>, Error> {
         let mut found = Vec::new();
         let mut next = offsets.start;
@@ -93,7 +93,8 @@ impl PartitionLog {
         Ok(found)
     }
 
-    /// Lets `producers` learn from the batches of `offsets` in `blocks`, which may stand for `skipped`.
+    /// Replays the batches within `offsets` into `producers`. `blocks` may be a placeholder for the
+    /// `skipped` range.
     pub(super) fn replay_producers(
         &self,
         producers: &mut PartitionProducers,
@@ -105,7 +106,7 @@ impl PartitionLog {
             abort_open_transactions(producers, &skipped);
         }
 
-        // Compaction may have joined these batches with others in one block.
+        // Compaction may have merged these batches into a block with others.
         let batches = blocks.iter().flat_map(|block| Batches::new(&block.bytes));
         for batch in batches.flatten().filter(|batch| offsets.contains(&batch.last_offset())) {
             let replayed = producers.replay(&batch);
@@ -115,15 +116,15 @@ impl PartitionLog {
     }
 }
 
-/// A block for these offsets that has no record.
+/// Builds a block that covers `offsets` and contains no records.
 pub(super) fn placeholder(offsets: Range<i64>) -> Result<Block, Error> {
     let last = offsets.end - 1;
     let batch = BatchOptions::new().with_base_offset(last).empty_batch(last, -1);
     Ok(Block { offsets, bytes: batch.map_err(unwritable)?.to_vec().into() })
 }
 
-/// Ends all open transactions as if `lost` had their abort markers. Otherwise a producer's next commit
-/// would reveal records that were aborted. Returns the first offset of the oldest one.
+/// Aborts all open transactions as if their abort markers were in `lost`. Otherwise a producer's
+/// next commit could expose aborted records. Returns the first offset of the oldest transaction.
 fn abort_open_transactions(producers: &mut PartitionProducers, lost: &Range<i64>) -> Option<i64> {
     let mut open = producers.describe();
     open.retain(|producer| producer.current_txn_start_offset >= 0);
@@ -135,7 +136,7 @@ fn abort_open_transactions(producers: &mut PartitionProducers, lost: &Range<i64>
             coordinator_epoch: producer.coordinator_epoch,
             protocol: Protocol::V1,
         };
-        // It has the producer's own epochs, so it is not refused.
+        // Cannot fail, because the marker uses the producer's current epochs.
         let _ = producers.append_marker(&marker, offset.min(lost.end - 1), producer.last_timestamp);
     }
     open.iter().map(|producer| producer.current_txn_start_offset).min()

@@ -1,4 +1,5 @@
-//! Where each leader epoch of a log starts (KIP-320). The batches tell, and the index remembers it.
+//! The leader epoch cache: the start offset of each epoch (KIP-320). It is derived from the batches
+//! and persisted in the index.
 
 use kafka_wire::KafkaMessage;
 use kafka_wire::records::RecordBatch;
@@ -6,13 +7,13 @@ use kafka_wire::records::RecordBatch;
 #[derive(Debug)]
 pub(crate) struct Epochs {
     present: i32,
-    /// The most epochs in `starts`.
+    /// The maximum length of `starts`.
     limit: usize,
     /// The newest epochs that have records, in order.
     pub(super) starts: Vec<EpochStart>,
 }
 
-/// This is a stored format.
+/// The first offset of a leader epoch. Part of the storage format.
 #[derive(Debug, Clone, Copy, PartialEq, KafkaMessage)]
 pub(crate) struct EpochStart {
     epoch: i32,
@@ -28,14 +29,15 @@ impl Epochs {
         self.present
     }
 
-    /// Returns whether `epoch` is a new one.
+    /// Advances to `epoch`. Returns whether it is newer than the current epoch.
     pub(super) fn begin(&mut self, epoch: i32) -> bool {
         let is_new = epoch > self.present;
         self.present = self.present.max(epoch);
         is_new
     }
 
-    /// Learns from the log's next batch. No checksum covers its epoch, so one from the future is ignored.
+    /// Records the epoch of the next batch. The checksum does not cover the epoch, so values above
+    /// the current epoch are ignored.
     pub(super) fn note(&mut self, batch: &RecordBatch<'_>) {
         let epoch = batch.partition_leader_epoch();
         let last = self.starts.last();
@@ -45,17 +47,18 @@ impl Epochs {
         }
     }
 
-    /// Takes the epochs of an entry of the index. An entry of the first format has none: all was epoch 0.
+    /// Restores the epochs from an index entry. Entries in the original format have none, which
+    /// means that every record is in epoch 0.
     pub(super) fn restore(&mut self, starts: &[EpochStart]) {
         self.starts = if starts.is_empty() { vec![EpochStart::default()] } else { starts.into() };
     }
 
-    /// Forgets the epochs whose records are cut off.
+    /// Removes the epochs whose records were truncated.
     pub(super) fn truncate(&mut self, end_of_log: i64) {
         self.starts.retain(|start| start.offset < end_of_log);
     }
 
-    /// The newest epoch up to `epoch` that the log has, and the offset after it (KIP-279).
+    /// Returns the log's latest epoch at or below `epoch`, and that epoch's end offset (KIP-279).
     pub(crate) fn end_of(&self, epoch: i32, end_of_log: i64) -> Option<(i32, i64)> {
         if epoch == self.present {
             return Some((epoch, end_of_log));

@@ -1,4 +1,4 @@
-//! An open log of the store, whose reads are checked.
+//! A handle to an open store log that verifies and caches the blocks it reads.
 
 use std::ops::{Deref, Range};
 use std::pin::pin;
@@ -20,11 +20,11 @@ mod withheld;
 #[derive(Clone)]
 pub(crate) struct Handle {
     open: Arc<OpenLog>,
-    /// Whether its reads let those go first that a write waits for.
+    /// Whether reads have lower priority than reads that a write is waiting for.
     pub(super) yields: bool,
 }
 
-/// What the clones of a handle share.
+/// State shared by all clones of a handle.
 pub(crate) struct OpenLog {
     storage: Arc<Storage>,
     pub(crate) name: LogName,
@@ -33,24 +33,24 @@ pub(crate) struct OpenLog {
     reads: Lock<Reads>,
 }
 
-/// What a read of the store needs to know of other calls.
+/// State that store reads use for cache invalidation and read sizing.
 #[derive(Default, Clone, Copy)]
 struct Reads {
-    /// Counts the log's replacements. A read that overlaps the end of one may have the old blocks.
+    /// The number of finished replacements. If it changes during a read, the blocks may be stale.
     replacements: u64,
     /// The size of the last block that was read.
     block_size: usize,
 }
 
-/// What the store has at an offset.
+/// The result of reading the store at an offset.
 #[derive(Debug, Clone)]
 pub(crate) enum Stored {
-    /// At least one block. They end before any damage.
+    /// One or more valid blocks, ending before any corruption.
     Blocks(Vec<Block>),
     Damaged(Damage),
 }
 
-/// A block that is not what was written, or offsets without a block.
+/// A corrupt or missing block.
 #[derive(Debug, Clone)]
 pub(crate) struct Damage {
     pub(crate) log: LogName,
@@ -71,7 +71,7 @@ impl Handle {
         Ok((Self { open, yields: false }, offsets))
     }
 
-    /// Whether both come from the same `open`.
+    /// Whether both handles come from the same `open` call.
     pub(super) fn is(&self, other: &Self) -> bool {
         self.id == other.id
     }
@@ -80,7 +80,7 @@ impl Handle {
         self.storage.call("offsets", &self.name, self.log.offsets()).await
     }
 
-    /// Stores blocks, and caches them. Without blocks, this is a no-op.
+    /// Appends and caches blocks. A no-op if `blocks` is empty.
     pub(crate) async fn append(&self, blocks: &[Block]) -> Result<(), Error> {
         self.append_uncached(blocks).await?;
         self.storage.cache.lock().insert(self.id, blocks);
@@ -100,11 +100,12 @@ impl Handle {
         self.storage.call("trim", &self.name, self.log.trim(offset)).await
     }
 
-    /// Returns whether the store has this method.
+    /// Replaces stored blocks. Returns `false` if the store does not support replacement.
     pub(crate) async fn replace(&self, blocks: &[Block]) -> Result<bool, Error> {
         assert_consecutive(blocks);
         let replaced = self.storage.call("replace", &self.name, self.log.replace(blocks)).await;
-        // One that has failed can still land, but only until the log has a new handle.
+        // Invalidate on failure too: a failed replacement can take effect until the log is
+        // reopened.
         if let Some(last) = blocks.last() {
             let mut reads = self.reads.lock();
             reads.replacements += 1;
@@ -118,8 +119,8 @@ impl Handle {
             && !self.storage.cache.lock().get(self.id, &(offset..offset + 1), 0).is_empty()
     }
 
-    /// Reads at least the first block of `offsets`, which must be durable, and none after them. If the
-    /// cache has that block, this returns only cached blocks.
+    /// Reads one or more blocks from the start of `offsets`, which must be durable, and none beyond
+    /// the range. If the first block is cached, returns only cached blocks.
     pub(crate) async fn read(
         &self,
         offsets: Range<i64>,
@@ -129,17 +130,17 @@ impl Handle {
         if !cached.is_empty() {
             return Ok(Stored::Blocks(cached));
         }
-        // Boxed, so that a read of the cache has a small future.
+        // Boxed to keep the future small for cache hits.
         Box::pin(self.read_and_cache(offsets, max_bytes)).await
     }
 
     async fn read_and_cache(&self, offsets: Range<i64>, max_bytes: usize) -> Result<Stored, Error> {
         let before = *self.reads.lock();
-        // A store ends with the block that passes the limit. The reader would leave that block, and in
-        // a full cache it would be gone before the reader returns.
+        // Ask for one block less, because stores include the block that crosses the limit. The
+        // reader would not use that block, and a full cache would evict it before the next read.
         let max_bytes = max_bytes.saturating_sub(before.block_size).max(1);
 
-        // A store that answers at once is as good as the cache.
+        // Caching gains nothing if the store returns immediately.
         let mut read = pin!(self.read_store(offsets, max_bytes));
         if let Some(stored) = poll_once(read.as_mut()) {
             return stored;
@@ -164,7 +165,7 @@ impl Handle {
         let _turn = self.storage.turn_to_read(&self.name, self.yields).await;
         let mut read = self.call_read(offsets.start, max_bytes).await?;
         if read.is_err() {
-            // The damage may be in a later block.
+            // The corruption may be in a later block, so retry with only the first.
             read = self.call_read(offsets.start, 1).await?;
         }
         let mut blocks = match read {
@@ -186,15 +187,15 @@ impl Handle {
             return Ok(Stored::Damaged(self.damage(first.offsets.clone(), cause)));
         }
 
-        // The store may also show an append that is in flight.
+        // The store may also return blocks from an in-flight append.
         let good = blocks.iter().zip(blocks.iter().skip(1)).take_while(|(before, block)| {
             let start = block.offsets.start;
             start == before.offsets.end && start < offsets.end && self.verify(block).is_ok()
         });
         blocks.truncate(1 + good.count());
 
-        // Whoever keeps a block counts only its length. This copies the bytes if they share their buffer,
-        // and otherwise frees the rest of it.
+        // Memory accounting uses only a block's length. Copy the bytes if the buffer is shared;
+        // otherwise release its spare capacity.
         if self.storage.tuning.store_lends_slices {
             for block in &mut blocks {
                 block.bytes = exact(std::mem::take(&mut block.bytes).into());
@@ -207,8 +208,8 @@ impl Handle {
         self.storage.call("read", &self.name, self.log.read(offset, max_bytes)).await
     }
 
-    /// A block has whole batches in the order of their offsets, and the last one ends with it. A
-    /// batch's checksum does not cover its offset, so this checks the offsets too.
+    /// Checks that a block contains whole batches in offset order, and that the last batch ends
+    /// where the block does. Offsets need this check because batch checksums do not cover them.
     fn verify(&self, block: &Block) -> Result<(), String> {
         let mut next = block.offsets.start;
         for batch in Batches::new(&block.bytes).whole() {

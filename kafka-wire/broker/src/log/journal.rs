@@ -1,8 +1,9 @@
-//! A log from which state is loaded: the metadata, or a coordinator's.
+//! A journal: a log that is replayed to load the metadata or a coordinator's state.
 //!
-//! Its records have keys, and the last one of each key counts. From time to time those are copied to a
-//! snapshot, so a restart reads about as much as there is state. The log is then trimmed. But clients
-//! read the internal topics, so if the store can compact, those logs are left to the cleaner.
+//! Records are keyed, and the latest record for each key wins. Live records are periodically copied
+//! to a snapshot and the log is trimmed, so a restart reads roughly the size of the state. Because
+//! clients can read internal topics, the cleaner compacts those logs instead if the store supports
+//! compaction.
 
 use std::ops::{ControlFlow, Range};
 use std::sync::Arc;
@@ -28,7 +29,7 @@ use snapshots::{Snapshot, Snapshots};
 
 pub(crate) struct Journal {
     pub(crate) log: Arc<PartitionLog>,
-    /// Whoever reads or writes the snapshot has this.
+    /// Held while reading or writing the snapshot.
     snapshotting: AsyncLock,
     snapshot_bytes: AtomicUsize,
 }
@@ -38,7 +39,7 @@ impl Journal {
         Self { log, snapshotting: AsyncLock::default(), snapshot_bytes: AtomicUsize::new(0) }
     }
 
-    /// The name of the snapshots of the log `name`.
+    /// Returns the name of the snapshot log for the journal `name`.
     pub(crate) fn snapshots(name: &LogName) -> LogName {
         LogName::own(&format!("{name}-snapshot"))
     }
@@ -56,7 +57,7 @@ impl Journal {
             }
 
             let (snapshots, last) = self.last_snapshot().await?;
-            // The batches stand for their blocks, which are no more than they.
+            // Use the batch count as an upper bound on the block count.
             let batches = self.replay(&snapshots, last, end.offset, apply).await?;
             self.log.state().uncovered_blocks = batches;
             Ok(end)
@@ -75,10 +76,10 @@ impl Journal {
         Ok(self.log.push(Job::of_built(batch, Some(generation))))
     }
 
-    /// Starts a snapshot of the records before `offset`, if the log has outgrown the last one. Writes
-    /// go on meanwhile.
+    /// Starts a background snapshot of the records before `offset` if the log has outgrown the
+    /// previous snapshot. Writes are not blocked.
     pub(crate) fn compact_if_due(self: &Arc<Self>, offset: i64) {
-        // Each snapshot gives the index an entry, which has all producers.
+        // Every snapshot adds an index entry, whose size grows with the number of producers.
         let producers = self.log.state().producers.len();
         let span_bytes = span_bytes(&self.log.storage.tuning, producers);
         let due = self.snapshot_bytes.load(Relaxed).max(span_bytes);
@@ -95,13 +96,13 @@ impl Journal {
                     journal.log.name.as_str(),
                     error,
                 );
-                // The next try waits until the log has grown again.
+                // Retry only after the log has grown further.
                 journal.snapshot_bytes.store(journal.uncovered_weight() + span_bytes, Relaxed);
             }
         });
     }
 
-    /// Applies the log's batches of these offsets.
+    /// Calls `apply` on each batch in `offsets`.
     pub(crate) async fn read(
         &self,
         offsets: Range<i64>,
@@ -116,8 +117,8 @@ impl Journal {
         failure.await?.map_or(Ok(()), Err)
     }
 
-    /// What a start would read after the snapshot, in bytes. A span's number of blocks weighs at least
-    /// as much as its bytes.
+    /// Estimates the cost, in bytes, of replaying the log after the snapshot. Many small blocks are
+    /// expensive too, so `span_blocks` blocks count as at least `span_bytes`.
     fn uncovered_weight(&self) -> usize {
         let state = self.log.state();
         let tuning = self.log.storage.tuning;
@@ -125,17 +126,17 @@ impl Journal {
         bytes.max(state.uncovered_blocks.saturating_mul(tuning.span_bytes / tuning.span_blocks))
     }
 
-    /// Tells the log of a durable snapshot.
+    /// Updates the log state to reflect a durable snapshot.
     fn cover(&self, covered: LogOffset, log_start: Option<LogOffset>) {
         let start = log_start.unwrap_or(covered);
-        // At the same offset, the log knows the position that compaction has left.
+        // If the offsets are equal, keep the log's byte position, which accounts for compaction.
         if start.offset > self.log.state().start.offset {
             self.log.set_start(start);
         }
 
         let mut state = self.log.state();
         state.covered = covered;
-        // An entry that was rebuilt from trimmed or compacted records does not know its position.
+        // An index entry rebuilt from trimmed or compacted records has no reliable byte position.
         state.end.position = state.end.position.max(covered.position);
     }
 
@@ -154,7 +155,8 @@ impl Journal {
         Ok((snapshots, last))
     }
 
-    /// Applies a snapshot, and the log's batches from there up to `end`. Returns their number.
+    /// Applies a snapshot and the log batches after it, up to `end`. Returns the number of log
+    /// batches.
     async fn replay(
         &self,
         snapshots: &Snapshots,
@@ -207,7 +209,8 @@ impl Journal {
         self.cover(covered, log_start);
         let storage = &self.log.storage;
         if log_start.is_some() {
-            // So the next start reads no record that the snapshot has, not even a damaged one.
+            // Checkpoint so that the next startup reads no record covered by the snapshot,
+            // including corrupt ones.
             storage.retry(|| self.log.checkpoint()).await?;
             storage.snapshot_taken.notify_one();
         } else {
@@ -216,7 +219,8 @@ impl Journal {
         snapshots.trim().await
     }
 
-    /// Gives up all damage before `end`. A new snapshot makes that last, and the log starts after it.
+    /// Skips all corruption before `end`. To make this permanent, writes a new snapshot and moves
+    /// the log start past it.
     async fn skip_damage(&self, end: i64) -> Result<(), Error> {
         let (snapshots, mut last) = self.last_snapshot().await?;
         let start = self.log.state().start.offset;
@@ -238,7 +242,7 @@ impl Journal {
         }
         self.log.skip(in_log.into_iter().map(|damage| damage.offsets));
 
-        // An earlier try may have given offsets up, and have failed before its snapshot.
+        // An earlier attempt may have skipped offsets and then failed before writing its snapshot.
         if in_snapshot.is_empty() && self.log.state().next_skipped(0).is_none() {
             return Ok(());
         }

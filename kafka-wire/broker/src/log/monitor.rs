@@ -1,4 +1,4 @@
-//! Counts the calls of the store, remembers which logs fail, and logs failures without a flood.
+//! Store call metrics, tracking of failing logs, and rate-limited failure logging.
 
 use std::collections::{BTreeMap, HashMap};
 use std::fmt::Display;
@@ -13,23 +13,24 @@ use crate::error::{Error, ErrorKind, one_line};
 use crate::runtime::locks::Lock;
 use crate::store::LogName;
 
-/// How long a failure counts, and the time in which one kind of event is logged at most `BURST` times.
+/// How long a log is reported as failing. Also the rate limit window, in which each message is
+/// logged at most `BURST` times.
 const MINUTE: Duration = Duration::from_secs(60);
 const BURST: u32 = 5;
 
 const METHODS: [&str; 7] = ["open", "delete", "offsets", "append", "read", "trim", "replace"];
-/// Stands for the method if a log has failed although the store has not, as after damage.
+/// The method name for failures that no store call caused, such as corruption.
 const NO_METHOD: &str = "";
 
-/// The calls of one method of the store.
+/// Call statistics for one store method.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct CallStatus {
-    /// The calls that have ended.
+    /// The number of completed calls.
     pub calls: u64,
-    /// Those that have failed, panicked or timed out.
+    /// The number of calls that failed, panicked or timed out.
     pub failures: u64,
-    /// The time of all these calls together.
+    /// The total duration of all completed calls.
     pub time: Duration,
 }
 
@@ -52,11 +53,11 @@ struct Failure {
     logged_at: Option<Instant>,
 }
 
-/// How often one kind of event has been logged since a time.
+/// A fixed-window rate limiter for one log message.
 struct Rate {
     since: Instant,
     logged: u32,
-    /// The events that were left out since the last one in the log.
+    /// The number of events suppressed since the message was last logged.
     suppressed: u64,
 }
 
@@ -72,7 +73,7 @@ impl Monitor {
         recent.map(|(log, failure)| (log.clone(), failure.error.clone())).collect()
     }
 
-    /// Notes a topic's name, or with `None` that its logs are gone.
+    /// Registers a topic name. Pass `None` once the topic's logs are deleted.
     pub(crate) fn name_topic(&self, id: Uuid, name: Option<&str>) {
         let topics = &mut self.0.lock().topics;
         match name {
@@ -87,7 +88,7 @@ impl Monitor {
         Some((self.0.lock().topics.get(&id)?.clone(), partition))
     }
 
-    /// Notes the end of a call of the store.
+    /// Records a completed store call.
     pub(crate) fn called(
         &self,
         method: &'static str,
@@ -104,7 +105,8 @@ impl Monitor {
         let is_mended = |failure: &Failure| failure.method == method || method == "delete";
         if let Some(error) = error {
             drop(seen);
-            // The broker may have fenced that handle itself. Otherwise it stops, and says why.
+            // Do not log fencing here. Either the broker fenced its own handle, or it is about to
+            // stop and report the reason.
             if error.kind() != ErrorKind::Fenced {
                 self.fail(method, log, error);
             }
@@ -117,14 +119,15 @@ impl Monitor {
         }
     }
 
-    /// Notes that a log cannot be read or written. A failed call of the store is known already.
+    /// Records that a log cannot be read or written. Ignores store call failures, which are already
+    /// recorded.
     pub(crate) fn failed(&self, log: &LogName, error: &Error) {
         if matches!(error.kind(), ErrorKind::Damaged | ErrorKind::NewerFormat) {
             self.fail(NO_METHOD, log, error);
         }
     }
 
-    /// Logs a failure that may repeat, in the broker's own work on a topic or a log.
+    /// Logs a rate-limited warning about background work on a topic or log.
     pub(crate) fn warn(&self, message: &'static str, of: &str, error: impl Display) {
         let admitted = self.0.lock().admit(message);
         if let Some(suppressed) = admitted {
@@ -132,7 +135,7 @@ impl Monitor {
         }
     }
 
-    /// Logs the failures of one log once a minute.
+    /// Records a failure, and reports it at most once per minute for each log.
     fn fail(&self, method: &'static str, log: &LogName, error: &Error) {
         const MESSAGE: &str = "a log fails";
         let mut seen = self.0.lock();
@@ -154,7 +157,8 @@ impl Monitor {
 }
 
 impl Seen {
-    /// `None` if this event is one too many. Otherwise, how many were left out before it, if any.
+    /// Returns `None` if the message is rate limited. Otherwise returns the number of events
+    /// suppressed before it, if any.
     fn admit(&mut self, message: &'static str) -> Option<Option<u64>> {
         let since = Instant::now();
         let rate = self.rates.entry(message).or_insert(Rate { since, logged: 0, suppressed: 0 });

@@ -12,11 +12,11 @@ use super::{Handles, PartitionLog};
 use crate::error::{Error, ErrorKind};
 use crate::store::Block;
 
-/// The bytes of the index to read at a time, when one entry is not enough.
+/// The index read size, in bytes, when more than one entry is needed.
 const ENTRIES: usize = 64 << 10;
 
 impl PartitionLog {
-    /// Shows `visit` each batch that has some of `offsets`, until it breaks with a value.
+    /// Calls `visit` on each batch that overlaps `offsets`, until it breaks with a value.
     pub(crate) async fn scan<T>(
         &self,
         offsets: Range<i64>,
@@ -25,7 +25,7 @@ impl PartitionLog {
         self.scan_with(Stored::blocks, offsets, visit).await
     }
 
-    /// The same for a caller that only measures the log. A damaged block counts as one without records.
+    /// Like `scan`, but treats corrupt blocks as empty. For callers that only measure the log.
     pub(super) async fn measure<T>(
         &self,
         offsets: Range<i64>,
@@ -60,7 +60,7 @@ impl PartitionLog {
         Ok(None)
     }
 
-    /// The aborted transactions that reach into `offsets`, in the order of their markers.
+    /// Returns the aborted transactions that overlap `offsets`, in marker order.
     pub(crate) async fn aborted(
         &self,
         offsets: Range<i64>,
@@ -70,10 +70,10 @@ impl PartitionLog {
         let mut max_bytes = 1;
         loop {
             {
-                // The producers know the transactions that have ended in the open span.
+                // Transactions that ended in the open span are still in the producer state.
                 let state = self.state();
                 if next >= state.spans.open.start_offset {
-                    // They forget those before the start.
+                    // The producer state drops transactions before the log start offset.
                     if offsets.start < state.start.offset {
                         return Err(ErrorCode::OFFSET_OUT_OF_RANGE.into());
                     }
@@ -83,7 +83,7 @@ impl PartitionLog {
             }
 
             for span in self.spans_from(next, max_bytes).await? {
-                // The span starts before `next` if it has just been joined with the last one.
+                // The span starts before `next` if it was just merged with its predecessor.
                 let ended = span.aborted.iter().filter(|it| it.marker_offset >= next);
                 aborted.extend(ended.filter(|it| it.first_offset < offsets.end).map(|it| {
                     let producer_id = it.producer_id;
@@ -99,7 +99,8 @@ impl PartitionLog {
         }
     }
 
-    /// Durable blocks from the one that has `offset`, which must be before the log's end.
+    /// Reads durable blocks, starting with the one that contains `offset`. `offset` must be below
+    /// the log end offset.
     pub(crate) async fn blocks(&self, offset: i64, max_bytes: usize) -> Result<Vec<Block>, Error> {
         let blocks = self.stored(offset, max_bytes).await?.blocks();
         if let Err(error) = &blocks {
@@ -108,7 +109,7 @@ impl PartitionLog {
         blocks
     }
 
-    /// The next step of a long read, which outlasts a few failures.
+    /// Reads the next blocks of a long scan, retrying a few times on failure.
     pub(super) async fn next_stored(&self, offsets: Range<i64>) -> Result<Stored, Error> {
         let is_last = offsets.end - offsets.start == 1;
         let max_bytes = if is_last { 1 } else { self.storage.tuning.span_bytes };
@@ -122,7 +123,7 @@ impl PartitionLog {
         let stored = stored.map_err(|error| self.failed_read(&records, offset, error))?;
         if let Stored::Damaged(damage) = &stored {
             self.check_readable(offset)?;
-            // If the last records are missing, the store may have gone back in time.
+            // If the last records are missing, the store may have been rolled back.
             if damage.offsets.end == end {
                 self.reopen(&records);
             }
@@ -130,8 +131,8 @@ impl PartitionLog {
         Ok(stored)
     }
 
-    /// Reads records from the store, up to the next offsets that are given up. For those offsets
-    /// themselves, it returns a placeholder.
+    /// Reads records from the store, up to the next skipped range. Returns a placeholder if the
+    /// read starts in a skipped range.
     async fn read_stored(
         &self,
         records: &Handle,
@@ -154,8 +155,8 @@ impl PartitionLog {
         Ok(stored)
     }
 
-    /// The same for a reader that learns the state of the producers. Damage makes that state a guess, so
-    /// one bad read is not enough.
+    /// Like `read_stored`, but rereads once to confirm corruption. Used to rebuild producer state,
+    /// which corruption makes unreliable.
     pub(super) async fn read_for_replay(
         &self,
         records: &Handle,
@@ -168,19 +169,19 @@ impl PartitionLog {
         }
     }
 
-    /// Whether the cache has the block with `offset`.
+    /// Whether the block that contains `offset` is cached.
     pub(crate) fn is_cached(&self, offset: i64) -> bool {
         self.state().handles.as_ref().is_some_and(|handles| handles.records.is_cached(offset))
     }
 
-    /// The handles for readers.
+    /// Returns low-priority handles for readers.
     pub(super) fn handles(&self) -> Result<Handles, Error> {
         let mut handles = self.state().handles.clone().ok_or(ErrorCode::NOT_LEADER_OR_FOLLOWER)?;
         (handles.records.yields, handles.index.yields) = (true, true);
         Ok(handles)
     }
 
-    /// Reports a read that has failed, and opens the log again if the store is at fault.
+    /// Reports a failed read, and reopens the log if the store caused the failure.
     pub(super) fn failed_read(&self, handle: &Handle, offset: i64, error: Error) -> Error {
         if let Err(code) = self.check_readable(offset) {
             return code.into();
@@ -192,7 +193,8 @@ impl PartitionLog {
         error
     }
 
-    /// A read is no failure of the store if its records were deleted meanwhile.
+    /// Fails if `offset` is no longer in the log. This distinguishes concurrent deletion from store
+    /// failure.
     fn check_readable(&self, offset: i64) -> Result<(), ErrorCode> {
         let state = self.state();
         if state.is_closed() {

@@ -1,7 +1,8 @@
-//! What the consumers of a log share: its reads in flight, and the news of its appends.
+//! Single-flight reads and append notifications for the consumers of a log.
 //!
-//! A read that waits for the store is a task of the log. Those who wait for it get its result. If they
-//! have all gone, its blocks still end in the cache, and its error is kept for the next consumer.
+//! A read that has to wait for the store runs as a task owned by the log, and all waiters share its
+//! result. If every waiter is cancelled, the read still fills the cache, and any error is saved for
+//! the next consumer.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock, Weak};
@@ -16,11 +17,11 @@ use crate::error::Error;
 use crate::runtime::sync::{Boxed, catching, poll_once};
 use crate::store::LogName;
 
-/// A log with this many reads drops those that nobody waits for, before it starts another.
+/// Once a log has this many reads, starting another cancels those that have no waiters.
 const CROWDED: usize = 16;
 
-/// A waiting consumer: each appended byte in its partitions adds a permit. It is closed when the
-/// consumer must read again whatever was appended.
+/// Wakes a waiting consumer. Each byte appended to its partitions adds a permit. Closing the
+/// semaphore forces the consumer to read again, regardless of how much was appended.
 pub(crate) type AppendedBytes = Semaphore;
 
 #[derive(Default)]
@@ -29,7 +30,7 @@ pub(super) struct Readers {
     reads: BTreeMap<ReadId, Arc<SharedRead>>,
 }
 
-/// Consumers share a read if they agree in these.
+/// The single-flight key: consumers with equal keys share a read.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct ReadId {
     offset: i64,
@@ -39,24 +40,25 @@ pub(crate) struct ReadId {
 
 /// A read that has been started.
 pub(crate) enum Read {
-    /// It has not needed to wait.
+    /// The read completed immediately.
     Done(Result<ReadBatches, Error>),
     Shared(Arc<SharedRead>),
 }
 
-/// A read that has waited for the store. Its task ends when this is dropped.
+/// A read that had to wait for the store. Dropping it aborts its task.
 pub(crate) struct SharedRead {
     pub(crate) id: ReadId,
     pub(crate) began: Instant,
     result: OnceLock<Result<ReadBatches, Error>>,
-    /// Wakes in order, so a simulation repeats; tokio's `watch` would wake at random.
+    /// `Notify` wakes waiters in order, which keeps simulations deterministic. tokio's `watch`
+    /// wakes them in random order.
     has_ended: Notify,
     task: AbortHandle,
 }
 
 impl PartitionLog {
-    /// Counts the bytes that are appended from now on, for a consumer that has found this node to lead
-    /// the log in `epoch`. Returns where the consumer's records end so far.
+    /// Subscribes `appended` to future appends. `epoch` is the leader epoch in which the consumer
+    /// saw this node as leader. Returns the end offset currently visible to the consumer.
     pub(crate) fn watch(
         &self,
         epoch: i32,
@@ -64,7 +66,7 @@ impl PartitionLog {
         appended: &Arc<AppendedBytes>,
     ) -> i64 {
         let mut state = self.state();
-        // If the leader has moved or the topic has gone since then, the consumer must not sleep.
+        // The consumer must not sleep if the leader has since changed or the topic was deleted.
         match state.epochs.present() == epoch && !state.is_closed() {
             true => state.readers.push(appended),
             false => appended.close(),
@@ -72,7 +74,7 @@ impl PartitionLog {
         state.visible_end(only_committed)
     }
 
-    /// Opens the log if need be, and reads whole batches.
+    /// Reads whole batches, opening the log if necessary.
     pub(crate) async fn read(self: &Arc<Self>, wanted: Wanted) -> Result<ReadBatches, Error> {
         match self.start_read(wanted) {
             Read::Done(result) => result,
@@ -80,8 +82,8 @@ impl PartitionLog {
         }
     }
 
-    /// Same as [`read`](Self::read), without waiting. The read may be that of another consumer, who
-    /// wants more or fewer bytes.
+    /// Like [`read`](Self::read), but does not wait. May join another consumer's read, which can
+    /// have a different size limit.
     pub(crate) fn start_read(self: &Arc<Self>, wanted: Wanted) -> Read {
         let id = self.read_id(&wanted);
         if let Some(read) = self.state().readers.join(&id) {
@@ -105,7 +107,7 @@ impl PartitionLog {
         read: Boxed<'static, Result<ReadBatches, Error>>,
     ) -> Arc<SharedRead> {
         let readers = &mut self.state().readers;
-        // Another thread may have been faster.
+        // Another thread may have started the same read.
         if let Some(other) = readers.join(&id) {
             return other;
         }
@@ -133,7 +135,7 @@ impl PartitionLog {
         let result =
             result.unwrap_or_else(|why| Err(self.storage.stop_after_panic("a read", &why)));
 
-        // The lock comes first, because `share` holds it until `shared` exists.
+        // Lock before upgrading: `share` holds the lock until `shared` is initialized.
         let readers = &mut self.state().readers;
         let Some(shared) = shared.upgrade() else { return };
         let is_awaited = Arc::strong_count(&shared) > 2;
@@ -146,7 +148,7 @@ impl PartitionLog {
 }
 
 impl Readers {
-    /// Tells the waiting consumers of appended bytes.
+    /// Notifies waiting consumers that `size` bytes were appended.
     pub(super) fn count_appended(&mut self, size: usize) {
         self.waiting.retain(|it| it.upgrade().map(|it| it.add_permits(size)).is_some());
     }
@@ -156,13 +158,13 @@ impl Readers {
         self.waiting.drain(..).filter_map(|it| it.upgrade()).for_each(|it| it.close());
     }
 
-    /// Keeps later consumers from the reads so far, whose blocks the log may no longer have.
+    /// Prevents consumers from joining existing reads, whose blocks may be stale.
     pub(super) fn forget_reads(&mut self) {
         self.reads.clear();
     }
 
     fn push(&mut self, appended: &Arc<AppendedBytes>) {
-        // Only before the vector grows, so that a consumer does not check all others each time.
+        // Prune only when the vector is full, to amortize the scan.
         if self.waiting.len() == self.waiting.capacity() {
             self.waiting.retain(|it| it.strong_count() > 0);
         }
@@ -171,13 +173,13 @@ impl Readers {
 
     fn join(&mut self, id: &ReadId) -> Option<Arc<SharedRead>> {
         let read = self.reads.get(id)?;
-        // An error that was kept is reported once.
+        // A saved error is reported only once.
         if read.result().is_some() { self.reads.remove(id) } else { Some(Arc::clone(read)) }
     }
 }
 
 impl Read {
-    /// The result, if the read has ended.
+    /// The result, if the read has completed.
     pub(crate) fn result(&self) -> Option<&Result<ReadBatches, Error>> {
         match self {
             Self::Done(result) => Some(result),
@@ -187,7 +189,7 @@ impl Read {
 }
 
 impl SharedRead {
-    /// The result, if the read has ended.
+    /// The result, if the read has completed.
     pub(crate) fn result(&self) -> Option<&Result<ReadBatches, Error>> {
         self.result.get()
     }

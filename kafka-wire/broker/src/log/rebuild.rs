@@ -1,4 +1,4 @@
-//! Reads an entry of a log's index. A damaged one is made again from the records, so nothing is lost.
+//! Reads index entries. A corrupt entry is rebuilt from the records, so no data is lost.
 
 use kafka_coordinator::transactions::PartitionProducers;
 use kafka_wire::records::Batches;
@@ -11,7 +11,7 @@ use super::{Handles, LogOffset, PartitionLog, bytes};
 use crate::error::Error;
 
 impl PartitionLog {
-    /// The stored entry for the span that has `offset`.
+    /// Reads the index entry for the span that contains `offset`.
     pub(super) async fn entry_at(&self, handles: &Handles, offset: i64) -> Result<Span, Error> {
         match handles.index.read(offset..offset + 1, 1).await? {
             Stored::Blocks(blocks) => Span::decode(&handles.index.name, &blocks),
@@ -45,7 +45,8 @@ impl PartitionLog {
             let offsets = end.offset..damage.offsets.end;
             let (blocks, skipped) =
                 match self.read_for_replay(&handles.records, offsets.clone()).await? {
-                    // The search for damage gives these offsets up, but only once the log is open.
+                    // The corruption scan will skip these offsets, but it cannot run until the log
+                    // is open.
                     Stored::Damaged(lost) if self.storage.skips_damage => {
                         (vec![placeholder(lost.offsets.clone())?], Some(lost.offsets))
                     }
@@ -67,7 +68,7 @@ impl PartitionLog {
         Ok(span)
     }
 
-    /// The entry that ends where the damage starts, if that entry and the records after it are stored.
+    /// Returns the entry just before the corrupt range, if it and the records after it still exist.
     async fn entry_before(
         &self,
         handles: &Handles,
@@ -81,7 +82,7 @@ impl PartitionLog {
         }
         match handles.index.read(start - 1..start, 1).await? {
             Stored::Blocks(blocks) => {
-                // If the damage has passed, a compaction may have joined the two entries.
+                // If the corruption was transient, compaction may have merged the two entries.
                 let before = Span::decode(&handles.index.name, &blocks)?;
                 Ok(Some(before).filter(|before| before.end_offset == start))
             }

@@ -1,4 +1,4 @@
-//! Opens a log, at first and after each failure, and reads what memory lacks.
+//! Opens a log on first use and after each failure, and brings its in-memory state up to date.
 
 use std::ops::Range;
 use std::time::Duration;
@@ -12,7 +12,7 @@ use crate::error::{Error, ErrorKind};
 use crate::runtime::sync::within;
 use crate::store::{Block, LogName};
 
-/// Both logs of the store, and the offsets that they have.
+/// The open record and index logs, with their offset ranges.
 pub(super) struct Opened {
     pub(super) handles: Handles,
     pub(super) stored: Range<i64>,
@@ -20,7 +20,8 @@ pub(super) struct Opened {
 }
 
 impl PartitionLog {
-    /// Asks the storage whether this log has a newer owner, or has lost records. This waits for no write.
+    /// Asks the store whether this log has a newer owner or has lost records. Bypasses the write
+    /// queue.
     pub(crate) async fn check_owner(&self, limit: Duration) -> Result<(), Error> {
         let records = self.handles()?.records;
         let known = self.end_offset();
@@ -34,7 +35,7 @@ impl PartitionLog {
         }
     }
 
-    /// Opens the log again after a read has failed, unless that read had an older handle.
+    /// Reopens the log after a failed read, unless the read used a stale handle.
     pub(super) fn reopen(&self, failed: &Handle) {
         {
             let mut state = self.state();
@@ -60,7 +61,8 @@ impl PartitionLog {
             self.check_end(&opened.handles.records, known, opened.stored.end)?;
             self.check_end(&opened.handles.index, known_index, opened.indexed.end)?;
         }
-        // Only a log that knows nothing needs its last entry. After a failure, it has newer state.
+        // Only the first load needs the last index entry. After a failure, the state in memory is
+        // newer.
         if known < opened.indexed.end {
             self.restore(&opened.handles, opened.indexed.end).await?;
         }
@@ -78,7 +80,8 @@ impl PartitionLog {
         Ok(Opened { handles: Handles { records, index }, stored, indexed })
     }
 
-    /// Readers get the new handle at once, because the old one may have stopped working.
+    /// Opens the record log or the index. Readers switch to the new handle immediately, because the
+    /// old one may no longer work.
     async fn open_part(
         &self,
         name: LogName,
@@ -91,7 +94,7 @@ impl PartitionLog {
         Ok((handle, offsets))
     }
 
-    /// Stops the broker if the store has lost a write that it had confirmed.
+    /// Stops the broker if the store has lost an acknowledged write.
     fn check_end(&self, part: &Handle, known: i64, stored: i64) -> Result<(), Error> {
         if stored < known && !self.is_closed() {
             self.storage.stop(Error::went_back(&part.name, known, stored));
@@ -99,7 +102,7 @@ impl PartitionLog {
         self.storage.check_running()
     }
 
-    /// Takes the state at the end of the index from its last entry.
+    /// Restores the log state from the last index entry.
     pub(super) async fn restore(&self, handles: &Handles, end: i64) -> Result<(), Error> {
         let span = self.entry_at(handles, end - 1).await?;
 
@@ -110,7 +113,7 @@ impl PartitionLog {
         Ok(())
     }
 
-    /// Reads on from the end that memory knows, and makes the log writable.
+    /// Replays the records after the in-memory end offset, and makes the log writable.
     pub(super) async fn resume(&self, opened: Opened) -> Result<(), Error> {
         self.state().spans.stored(opened.indexed.end);
         let end = self.fill_lost_end(&opened.handles.records, opened.stored.end).await?;
@@ -130,8 +133,9 @@ impl PartitionLog {
         Ok(())
     }
 
-    /// Returns the end of the records. If the index or the metadata knows of later ones, those are lost.
-    /// Their offsets then get a damaged block, which is given up like any other.
+    /// Returns the end offset of the records. If the index or metadata refers to later offsets, the
+    /// tail of the log was lost. When skipping corruption is enabled, the gap is filled with a
+    /// corrupt block, which is then skipped like any other.
     async fn fill_lost_end(&self, records: &Handle, stored: i64) -> Result<i64, Error> {
         let known = {
             let state = self.state();
@@ -152,8 +156,8 @@ impl PartitionLog {
         Ok(known)
     }
 
-    /// Reads the first of the records that memory does not know: those after the last entry, or a write
-    /// that has landed although it failed.
+    /// Replays the next blocks that are missing from the in-memory state: either records after the
+    /// last index entry, or a write that was stored despite failing.
     async fn replay(&self, records: &Handle, offsets: Range<i64>) -> Result<(), Error> {
         let stored = self.read_for_replay(records, offsets.clone()).await?;
 

@@ -1,7 +1,7 @@
-//! Replaces blocks of a log by compacted ones.
+//! Replaces log blocks with their compacted versions.
 //!
-//! Only blocks that the index covers are replaced, so a restart never replays one. Their entries keep
-//! the old sizes; positions in the compacted part count back from its end.
+//! Only indexed blocks are replaced, so a restart never replays a compacted block. Index entries
+//! keep the original sizes; byte positions in the compacted range count back from its end.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
@@ -16,15 +16,15 @@ use crate::error::Error;
 use crate::log::batches::block_of;
 use crate::store::Block;
 
-/// Blocks that take the place of stored ones.
+/// New blocks that replace stored blocks.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Replacement {
     pub(crate) blocks: Vec<Block>,
-    /// The offsets of the markers that they no longer have, in order.
+    /// The sorted offsets of the transaction markers that this replacement removes.
     pub(crate) markers: Vec<i64>,
 }
 
-/// The log that replacements are made from.
+/// The log state when a rewrite began, used to detect concurrent trims and truncations.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Original {
     pub(crate) start: LogOffset,
@@ -32,17 +32,17 @@ pub(crate) struct Original {
 }
 
 impl PartitionLog {
-    /// Notes where the compacted part ends. The caller has stored that.
+    /// Sets the end of the compacted range. The caller must have persisted it.
     pub(crate) fn set_clean(&self, clean: LogOffset) {
         self.state().clean = clean;
     }
 
-    /// Notes how far a compaction is going to rewrite the log. The caller has stored that.
+    /// Sets the end of the range that compaction will rewrite. The caller must have persisted it.
     pub(crate) fn set_rewritten(&self, end: LogOffset) {
         self.state().rewritten = end;
     }
 
-    /// Whether the store has the optional method.
+    /// Whether the store implements the optional `Log::replace` method.
     pub(crate) async fn can_replace(self: &Arc<Self>) -> Result<bool, Error> {
         if let Some(known) = self.storage.can_replace.get() {
             return Ok(*known);
@@ -58,7 +58,7 @@ impl PartitionLog {
         Ok(answer)
     }
 
-    /// Prepares the replacement of the blocks that start before `end`.
+    /// Prepares to replace the blocks that start before `end`.
     pub(crate) async fn begin_rewrite(self: &Arc<Self>, end: i64) -> Result<Original, Error> {
         let index = move |log: Arc<Self>, handles: Handles| async move {
             log.index_up_to(end, &handles).await.map(drop)
@@ -70,7 +70,7 @@ impl PartitionLog {
         Ok(Original { start: state.start, truncations: state.truncations })
     }
 
-    /// Stores a replacement. It can be repeated, and is refused if the log has lost its blocks meanwhile.
+    /// Writes a replacement. Idempotent, but fails if the blocks were since trimmed or truncated.
     pub(crate) async fn replace(
         self: &Arc<Self>,
         original: Original,
@@ -86,7 +86,7 @@ impl PartitionLog {
         self.rewrite_from(original, start, replace).await
     }
 
-    /// Runs `replace` in the place of a write, unless the log has lost the block at `start`.
+    /// Runs `replace` on the write queue, unless the block at `start` was trimmed or truncated.
     pub(super) async fn rewrite_from<F: Future<Output = Result<bool, Error>> + Send + 'static>(
         self: &Arc<Self>,
         original: Original,
@@ -109,8 +109,9 @@ impl PartitionLog {
         }
     }
 
-    /// Removes the aborted transactions with these markers from the index. A consumer that is told of
-    /// one and never meets its marker would skip all later transactions of that producer.
+    /// Removes the aborted transactions with these markers from the index. Otherwise a consumer
+    /// would learn of an aborted transaction, never see its marker, and skip all later transactions
+    /// from that producer.
     async fn forget_aborted(&self, markers: &[i64], handles: &Handles) -> Result<(), Error> {
         let mut next = 0;
         for &marker in markers {
@@ -118,7 +119,8 @@ impl PartitionLog {
                 continue;
             }
             let index = &handles.index;
-            // A damaged entry is made from the records each time, so it has only their markers.
+            // A corrupt entry is always rebuilt from the records, so it lists only markers that
+            // still exist.
             let Stored::Blocks(entry) = index.read(marker..marker + 1, 1).await? else { continue };
             let mut span = Span::decode(&index.name, &entry)?;
             next = span.end_offset;
@@ -131,7 +133,7 @@ impl PartitionLog {
         Ok(())
     }
 
-    /// Runs work with an answer in the place of a write.
+    /// Runs `question` on the write queue and returns its result.
     async fn ask<F: Future<Output = Result<bool, Error>> + Send + 'static>(
         self: &Arc<Self>,
         question: impl FnOnce(Arc<Self>, Handles) -> F + Send + 'static,

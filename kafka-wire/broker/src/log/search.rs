@@ -1,4 +1,4 @@
-//! Finds batches by time and by position, through the index.
+//! Uses the index to look up batches by timestamp and by byte position.
 
 use std::ops::ControlFlow::{Break, Continue};
 use std::ops::Range;
@@ -10,8 +10,8 @@ use super::{LogOffset, PartitionLog, bytes};
 use crate::error::Error;
 
 impl PartitionLog {
-    /// The first batch of `offsets` that has a record as new as `timestamp`, and the offset after it.
-    /// Nothing is decompressed.
+    /// Returns the first batch in `offsets` with a record at or after `timestamp`, and the offset
+    /// after that batch. Does not decompress.
     pub(crate) async fn batch_since(
         &self,
         timestamp: Timestamp,
@@ -31,7 +31,7 @@ impl PartitionLog {
             }
         }
 
-        // The first span has it, unless the newest record so far is a deleted one.
+        // The match is in the first span, unless the running maximum came from a deleted record.
         while low < offsets.end {
             let span = self.span_at(low).await?;
             if span.max_timestamp >= timestamp {
@@ -50,7 +50,8 @@ impl PartitionLog {
         Ok(None)
     }
 
-    /// The highest timestamp of the batches from the log's start on; -1 if there is none.
+    /// Returns the highest batch timestamp from the log start offset onward, or -1 if there is
+    /// none.
     pub(crate) async fn max_timestamp(&self) -> Result<Timestamp, Error> {
         let (start, dirty, end) = {
             let state = self.state();
@@ -60,7 +61,8 @@ impl PartitionLog {
             (state.start.offset, state.dirty_start().offset, state.end.offset)
         };
 
-        // The newest record may be gone. Up to the first dirty span, entries count removed records.
+        // The newest record may have been removed. Index entries up to the first dirty span still
+        // reflect removed records, so scan that range.
         let mut newest = -1;
         let mut next = if dirty < end { self.span_at(dirty).await?.end_offset } else { end };
         let first_spans = self.scan::<()>(start..next, |batch| {
@@ -78,7 +80,7 @@ impl PartitionLog {
         Ok(newest)
     }
 
-    /// The place of an offset from the log's start to its end.
+    /// Returns the byte position of `offset`, which must be within the log.
     pub(crate) async fn place_of(&self, offset: i64) -> Result<LogOffset, Error> {
         let (start, dirty, end) = {
             let state = self.state();
@@ -88,7 +90,7 @@ impl PartitionLog {
             return Ok(end);
         }
 
-        // In the compacted part, the positions of the index no longer hold.
+        // Index positions are stale in the compacted range.
         let span = self.span_at(offset).await?.start();
         let LogOffset { offset: from, mut position } = match offset < dirty.offset {
             true => start,
@@ -103,8 +105,8 @@ impl PartitionLog {
         Ok(LogOffset { offset, position })
     }
 
-    /// The first place between two batches that lies `size` bytes or more after the log's start; or
-    /// else its end.
+    /// Returns the first batch boundary at least `size` bytes after the log start, or the log end
+    /// if there is none.
     pub(crate) async fn place_after(&self, size: usize) -> Result<LogOffset, Error> {
         let (start, end) = {
             let state = self.state();

@@ -1,7 +1,8 @@
-//! Finds where Kafka would end each segment of a log. Retention and compaction take whole segments.
+//! Computes where Kafka would roll each log segment. Retention and compaction operate on whole
+//! segments.
 //!
-//! Nothing about segments is stored: they follow from the batches and the topic's configs. A search
-//! of the index skips the spans that cannot end one.
+//! Segments are not stored; they are derived from the batches and the topic configs. An index
+//! search skips spans that cannot contain a segment boundary.
 
 use std::ops::ControlFlow::{self, Break, Continue};
 
@@ -12,26 +13,26 @@ use super::span::Span;
 use super::{LogOffset, PartitionLog, bytes};
 use crate::error::Error;
 
-/// When a new segment starts: with the batch that would pass one of these bounds.
+/// Segment limits. A batch that would exceed either limit starts a new segment.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Roll {
     pub(crate) bytes: i64,
-    /// The milliseconds from the timestamp of the segment's first batch to that of another.
+    /// The maximum time between the segment's first batch and a later batch, in milliseconds.
     pub(crate) time: i64,
 }
 
-/// A segment, as far as it has been seen.
+/// The part of a segment that has been scanned so far.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Segment {
     pub(crate) start: LogOffset,
     pub(crate) end: LogOffset,
-    /// The timestamp of its first batch that has one.
+    /// The first valid batch timestamp in the segment.
     pub(crate) first_timestamp: Option<Timestamp>,
     /// Whether another segment follows it.
     pub(crate) is_rolled: bool,
     roll: Roll,
     max_timestamp: Timestamp,
-    /// When it was last seen to have grown.
+    /// When the segment was last observed to grow.
     modified: Timestamp,
 }
 
@@ -56,7 +57,7 @@ impl Segment {
         self.start.offset == self.end.offset
     }
 
-    /// The time from which its age counts.
+    /// The timestamp from which the segment's age is measured.
     pub(crate) fn timestamp(&self) -> Timestamp {
         if self.max_timestamp >= 0 { self.max_timestamp } else { self.modified }
     }
@@ -66,7 +67,7 @@ impl Segment {
         end_position - self.start.position <= self.roll.bytes && age <= self.roll.time
     }
 
-    /// Whether it takes all of `span`, as far as the span's entry can tell.
+    /// Whether the index entry shows that all of `span` fits in this segment.
     fn takes(&self, span: &Span) -> bool {
         self.first_timestamp.is_some()
             && span.start_offset >= self.start.offset
@@ -90,7 +91,7 @@ impl Segment {
 }
 
 impl PartitionLog {
-    /// Extends a segment up to the next one, or to where the log ends now.
+    /// Extends a segment until it rolls or reaches the current log end.
     pub(crate) async fn grow(&self, segment: &mut Segment) -> Result<(), Error> {
         let (clean, end) = {
             let state = self.state();
@@ -102,7 +103,8 @@ impl PartitionLog {
             let from = segment.end.offset;
             segment.modified = self.storage.clock.wall();
 
-            // The index has the sizes from before compaction, which has ended with a segment.
+            // Scan the compacted range, because its sizes in the index are stale. The range always
+            // ends at a segment boundary.
             if from < clean.offset {
                 if self.measure(from..clean.offset, |batch| segment.add(batch)).await?.is_none() {
                     segment.end = clean;
@@ -131,7 +133,7 @@ impl PartitionLog {
         Ok(())
     }
 
-    /// Extends a segment by all whole spans that it takes, in a logarithmic number of reads.
+    /// Extends a segment by all whole spans that fit, in a logarithmic number of reads.
     async fn skip_spans(&self, segment: &mut Segment, end: i64) -> Result<(), Error> {
         let from = segment.end.offset;
         if segment.is_empty() {
@@ -143,8 +145,8 @@ impl PartitionLog {
             return Ok(());
         }
 
-        // The log's end comes first, because memory has its span. Then the strides grow from the
-        // segment's start, so that a short segment in a long log takes few reads.
+        // Probe the log end first, because its span is in memory. Then search exponentially from
+        // the segment start, so that a short segment in a long log needs few reads.
         let mut low = from;
         let mut high = end;
         let mut probe = end;
@@ -162,7 +164,8 @@ impl PartitionLog {
             probe = low.saturating_add(stride).min(low.midpoint(high));
         }
 
-        // If the newest record so far is in an earlier segment, only a walk finds that of this one.
+        // If the running maximum timestamp belongs to an earlier segment, finding this segment's
+        // maximum requires a linear scan.
         if let Some(last) = last
             && (last.newest_offset >= segment.start.offset
                 || last.newest_timestamp <= segment.max_timestamp)

@@ -1,8 +1,8 @@
-//! Shrinks the index of a log's compacted part, by joining entries until each has about a MiB again.
+//! Shrinks the index of a compacted range by merging entries until each covers about 1 MiB again.
 //!
-//! A joined entry says what its parts have said together, so it has the same format, and any mix of old
-//! and new entries is a right index. It keeps their aborted transactions although the records are gone:
-//! a fetch may have read those records just before they were replaced.
+//! A merged entry has the same format and meaning as the entries it replaces, so any mix of old and
+//! new entries is a valid index. It keeps their aborted transactions even though the records are
+//! gone, because a fetch may have read those records just before they were replaced.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -14,15 +14,15 @@ use super::{Handles, LogOffset, Original, PartitionLog, bytes};
 use crate::error::Error;
 use crate::store::{Block, LogName};
 
-/// The bytes of entries that one step reads and replaces.
+/// The number of index bytes read and replaced per step.
 const STEP: usize = 2 << 20;
 
-/// The end of each block of a compacted part, with the bytes up to there.
+/// The end offset and cumulative size of each block in a compacted range.
 #[derive(Debug, Default)]
 pub(crate) struct Sizes(Vec<LogOffset>);
 
 impl Sizes {
-    /// Notes the next block.
+    /// Adds the next block.
     pub(crate) fn push(&mut self, end_offset: i64, size: usize) {
         self.0.push(LogOffset { offset: end_offset, position: self.total() + bytes(size) });
     }
@@ -31,7 +31,7 @@ impl Sizes {
         self.up_to(i64::MAX)
     }
 
-    /// The bytes of the blocks that end at `offset` or before.
+    /// The total size of the blocks that end at or before `offset`.
     fn up_to(&self, offset: i64) -> i64 {
         let count = self.0.partition_point(|end| end.offset <= offset);
         self.0.iter().take(count).next_back().map_or(0, |end| end.position)
@@ -39,7 +39,7 @@ impl Sizes {
 }
 
 impl PartitionLog {
-    /// Reads records only for their sizes. Damage counts as nothing.
+    /// Reads the blocks in `offsets` to measure them. Corrupt blocks count as zero bytes.
     pub(crate) async fn sizes(&self, offsets: Range<i64>) -> Result<Sizes, Error> {
         let mut sizes = Sizes::default();
         let mut next = offsets.start;
@@ -57,7 +57,7 @@ impl PartitionLog {
         Ok(sizes)
     }
 
-    /// Shrinks the entries up to `end`, before which the log is compacted to `sizes`.
+    /// Merges the index entries up to `end`. `sizes` gives the block sizes after compaction.
     pub(crate) async fn shrink_index(
         self: &Arc<Self>,
         original: Original,
@@ -69,13 +69,14 @@ impl PartitionLog {
         let end = end.min(storage.retry(|| self.start_of_last_entries(next)).await?);
         let [_, index] = Self::parts(&self.name);
 
-        // The last entry of a step may have room for the first ones of the next.
+        // Carry over the last entry of each step, because it may merge with the entries that
+        // follow.
         let mut carried = None;
         while next < end {
             let read = || self.entries(next..end, storage.tuning.scale(STEP));
             let mut entries = match storage.retry(read).await? {
                 Stored::Blocks(entries) => entries,
-                // It stays as it is, because a store can replace only the blocks that it has.
+                // Leave a corrupt entry alone, because a store can replace only blocks that exist.
                 Stored::Damaged(damage) => {
                     next = damage.offsets.end;
                     carried = None;
@@ -95,8 +96,9 @@ impl PartitionLog {
         Ok(())
     }
 
-    /// Where the last two stored entries start; at least `start`. They keep all producers: a restart
-    /// takes them from the last entry, or if that is damaged, from the one before.
+    /// Returns the start offset of the last two stored entries, or `start` if that is higher. These
+    /// entries keep the full producer state: a restart loads it from the last entry, or from the
+    /// previous one if the last is corrupt.
     async fn start_of_last_entries(&self, start: i64) -> Result<i64, Error> {
         let mut offset = self.state().spans.stored_end();
         for _ in 0..2 {
@@ -118,7 +120,7 @@ impl PartitionLog {
     }
 }
 
-/// Joins neighbours as long as their records have at most `max_bytes`, and drops their idle producers.
+/// Merges adjacent entries that cover at most `max_bytes` together, and drops their idle producers.
 fn join(
     index: &LogName,
     entries: &[Block],

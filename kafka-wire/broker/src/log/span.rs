@@ -1,7 +1,8 @@
-//! The index of a log: one entry for each span of about a MiB, or of 256 small appends.
+//! The log index. Each entry describes a span: about 1 MiB of records, or 256 small appends.
 //!
-//! The index is a log of the store whose blocks have the offsets of their spans. So the store finds the
-//! entry for an offset, both logs are trimmed at the same offset, and memory holds only the last entries.
+//! The index is itself a store log, and each of its blocks has the offset range of its span. This
+//! lets the store look up the entry for an offset, lets both logs be trimmed at the same offset,
+//! and keeps only the latest entries in memory.
 
 use std::collections::VecDeque;
 use std::ops::Range;
@@ -20,13 +21,14 @@ use crate::error::Error;
 use crate::log::batches::{block_of, message_of, unwritable};
 use crate::store::{Block, LogName};
 
-/// A span has at least this many bytes for each producer, so that the index stays below a tenth of
-/// the records: a producer takes up to 276 bytes in an entry.
+/// The minimum span size per producer. A producer takes up to 276 bytes per entry, so this keeps
+/// the index below a tenth of the record size.
 const BYTES_PER_PRODUCER: usize = 3 << 10;
-/// Small appends get less room: for each so many producers, a span takes its number of blocks again.
+/// A span's block limit grows by `span_blocks` for every this many producers, which bounds the
+/// index overhead of small appends.
 const PRODUCERS_PER_SPAN: usize = 16;
 
-/// Whole appends of a log, and what was true at their end. This is a stored format.
+/// An index entry: a run of whole appends and the log state at its end. Part of the storage format.
 #[derive(Debug, Clone, KafkaMessage)]
 #[kafka(data, versions = "0", flexible = "0+")]
 pub(crate) struct Span {
@@ -37,8 +39,8 @@ pub(crate) struct Span {
     /// The highest timestamp in the span.
     #[kafka(default = -1)]
     pub(crate) max_timestamp: i64,
-    /// The highest timestamp from the log's first record on, which never decreases, and the first
-    /// offset of the first batch that has it.
+    /// The running maximum timestamp since the log's first record. `newest_offset` is the base
+    /// offset of the first batch with this timestamp.
     #[kafka(default = -1)]
     pub(crate) newest_timestamp: i64,
     pub(crate) newest_offset: i64,
@@ -46,8 +48,8 @@ pub(crate) struct Span {
     pub(crate) stable_offset: i64,
     /// The transactions whose abort markers are in the span.
     pub(crate) aborted: Vec<AbortedTransaction>,
-    /// Kafka's snapshot of the producers. An entry in memory lacks it, and a shrunk one has only
-    /// those with an open transaction.
+    /// The producer state, in Kafka's snapshot format. Empty for in-memory entries. Shrunk entries
+    /// keep only producers with an open transaction.
     pub(crate) producers: Bytes,
     /// The log's leader epochs.
     #[kafka(tagged = 0)]
@@ -63,14 +65,14 @@ pub(crate) struct AbortedTransaction {
 
 #[derive(Debug, Default)]
 pub(super) struct Spans {
-    /// The span that grows. Only its start and its timestamps are set.
+    /// The span being appended to. Only its start and timestamps are set.
     pub(super) open: Span,
     pub(super) open_blocks: usize,
-    /// The spans before it whose entries are not stored yet.
+    /// Closed spans whose entries are not stored yet.
     recent: VecDeque<Span>,
     /// The entries that are not stored yet.
     pub(super) unwritten: Vec<Block>,
-    /// The last span whose stored entry was found damaged.
+    /// The span most recently rebuilt because its stored entry was corrupt.
     pub(super) rebuilt: Option<Span>,
 }
 
@@ -92,15 +94,15 @@ impl Span {
         }
     }
 
-    /// Removes the aborted transactions that end with one of these sorted markers. Returns whether
-    /// there was one.
+    /// Removes the aborted transactions that end at one of the sorted `markers`. Returns whether
+    /// any were removed.
     pub(super) fn forget_aborted(&mut self, markers: &[i64]) -> bool {
         let before = self.aborted.len();
         self.aborted.retain(|it| markers.binary_search(&it.marker_offset).is_err());
         self.aborted.len() < before
     }
 
-    /// One span for this one and the next.
+    /// Merges this span with the next.
     pub(super) fn joined_with(mut self, mut next: Self) -> Self {
         self.aborted.append(&mut next.aborted);
         Self {
@@ -112,8 +114,8 @@ impl Span {
         }
     }
 
-    /// Keeps only the producers with an open transaction. If the next entry is damaged, they tell
-    /// where its aborted transactions have begun.
+    /// Keeps only producers with an open transaction. Rebuilding a corrupt next entry needs them to
+    /// find where its aborted transactions began.
     pub(super) fn forget_idle_producers(&mut self, index: &LogName) -> Result<(), Error> {
         let mut snapshot = self.snapshot(index)?;
         snapshot.producer_entries.retain(|entry| entry.current_txn_first_offset >= 0);
@@ -125,13 +127,13 @@ impl Span {
         Self { start_offset: start.offset, start_position: start.position, ..Self::default() }
     }
 
-    /// The span that follows this one, while it is empty.
+    /// Returns an empty span that starts where this one ends.
     pub(super) fn successor(&self) -> Self {
         let Self { newest_timestamp, newest_offset, .. } = *self;
         Self { newest_timestamp, newest_offset, ..Self::starting_at(self.end()) }
     }
 
-    /// Learns from the span's next batch.
+    /// Updates the span's timestamps with its next batch.
     pub(super) fn note(&mut self, batch: &RecordBatch<'_>) {
         let timestamp = batch.max_timestamp();
         self.max_timestamp = self.max_timestamp.max(timestamp);
@@ -141,7 +143,7 @@ impl Span {
         }
     }
 
-    /// The whole entry for this span, which takes the aborted transactions from `producers`.
+    /// Completes the entry for this span, moving the aborted transactions out of `producers`.
     pub(super) fn closed_at(
         &self,
         end: LogOffset,
@@ -167,7 +169,7 @@ impl Span {
         })
     }
 
-    /// Loads what was true at the end of this entry of the log `index`.
+    /// Restores the producer state and leader epochs as of the end of this span.
     pub(super) fn restore(
         &self,
         index: &LogName,
@@ -192,9 +194,9 @@ fn encode(snapshot: &ProducerSnapshot) -> Result<Bytes, Error> {
     Ok(bytes.into())
 }
 
-/// The bytes of records that justify an entry with so many producers.
+/// Returns the target span size in bytes for the given number of producers.
 pub(super) fn span_bytes(tuning: &Tuning, producers: usize) -> usize {
-    // A simulation's small spans scale the other bounds too.
+    // Scale down for the small spans that simulations use.
     let per_producer = BYTES_PER_PRODUCER.min(tuning.span_bytes / 256);
     tuning.span_bytes.max(producers * per_producer)
 }
@@ -217,7 +219,7 @@ impl Spans {
         self.unwritten.first().map_or(self.open.start_offset, |first| first.offsets.start)
     }
 
-    /// Notes that the store has the entries up to `offset`.
+    /// Marks the entries up to `offset` as stored.
     pub(super) fn stored(&mut self, offset: i64) {
         self.unwritten.retain(|entry| entry.offsets.end > offset);
         self.recent.retain(|span| span.end_offset > offset);
@@ -225,7 +227,7 @@ impl Spans {
 }
 
 impl LogState {
-    /// Ends the open span at the log's end. The next write stores its entry.
+    /// Closes the open span at the log end offset. The next write stores its entry.
     pub(super) fn close_span(&mut self) -> Result<(), Error> {
         if self.spans.open.start_offset == self.end.offset {
             return Ok(());
@@ -239,7 +241,8 @@ impl LogState {
         Ok(())
     }
 
-    /// The open span up to the log's end. Its aborted transactions are still with the producers.
+    /// Returns the open span up to the log end. Its aborted transactions are still in the producer
+    /// state.
     fn open_span(&self) -> Span {
         Span {
             end_offset: self.end.offset,
@@ -259,7 +262,7 @@ impl LogState {
 }
 
 impl PartitionLog {
-    /// The span that has `offset`.
+    /// Returns the span that contains `offset`.
     pub(crate) async fn span_at(&self, offset: i64) -> Result<Span, Error> {
         let in_memory = self.state().span_in_memory(offset);
         if let Some(span) = in_memory {
@@ -270,7 +273,8 @@ impl PartitionLog {
         span.map_err(|error| self.failed_read(&handles.index, offset, error))
     }
 
-    /// The span that has `offset`, and the later ones whose entries a read of `max_bytes` returns.
+    /// Returns the span that contains `offset` and its successors, reading about `max_bytes` of the
+    /// index.
     pub(super) async fn spans_from(
         &self,
         offset: i64,

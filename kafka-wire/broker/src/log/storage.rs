@@ -1,4 +1,4 @@
-//! The user's store in one epoch: its calls with their timeouts and retries, and the end of the broker.
+//! Wraps the store for one epoch, adding call timeouts, retries and broker shutdown.
 
 use std::fmt::Display;
 use std::ops::Range;
@@ -21,22 +21,24 @@ use crate::runtime::sync::{back_off, catching, start, within};
 use crate::store::erased::{AnyLog, AnyStore, Call};
 use crate::store::{LogName, StoreError};
 
-/// How many of the store's logs open at a time. One request can name thousands.
+/// The maximum number of store logs being opened concurrently. One request can name thousands.
 const OPENINGS: usize = 256;
-/// How many partitions open for readers at a time. Each has two logs, so this leaves room for writers.
+/// The maximum number of partitions being opened concurrently for readers. Each has two logs, so
+/// this leaves some capacity for writers.
 const LOADS: usize = 96;
-/// How often a step of a long job is tried, which takes about two seconds.
+/// The maximum number of attempts per step of a long job. Together they take about two seconds.
 const TRIES: u32 = 8;
-/// A call that has failed, or whose process has ended, is assumed to land within this time or never.
+/// A call that failed, or whose process exited, is assumed to take effect within this time or
+/// never.
 const LATEST_ARRIVAL: Duration = Duration::from_secs(60);
 const SPAN: usize = 1 << 20;
 const SPAN_BLOCKS: usize = 256;
 const EPOCHS: usize = 100;
 
-/// Hears that a call of the store has ended.
+/// A callback invoked whenever a store call completes.
 pub(crate) type Progress = Arc<dyn Fn() + Send + Sync>;
 
-/// The store in one epoch, and what all its logs share.
+/// The store in one epoch, with the state shared by all its logs.
 pub(crate) struct Storage {
     store: Arc<dyn AnyStore>,
     pub(crate) epoch: u64,
@@ -47,19 +49,19 @@ pub(crate) struct Storage {
     pub(crate) lease: Arc<OwnerLease>,
     pub(crate) monitor: Monitor,
     progress: Option<Progress>,
-    /// A permit for each byte that may wait to be stored.
+    /// Write queue capacity across all logs, with one permit per byte.
     pub(crate) room: Arc<Semaphore>,
     pub(crate) cache: Lock<Cache>,
-    /// The number of producers that all logs remember.
+    /// The total number of producers tracked by all logs.
     pub(crate) producers: AtomicUsize,
     /// Whether the store can replace blocks, once that is known.
     pub(super) can_replace: OnceLock<bool>,
-    /// Wakes the cleaner when a journal has more records that it may compact.
+    /// Wakes the cleaner when a snapshot makes more journal records eligible for compaction.
     pub(crate) snapshot_taken: Notify,
     openings: Semaphore,
     pub(super) loads: Arc<Semaphore>,
     reads: Semaphore,
-    /// Reads that yield wait here first, so the queue of `reads` is short for the others.
+    /// Low-priority reads acquire this first, which keeps the `reads` queue short for other reads.
     yielding_reads: Semaphore,
     /// When an `open` last ended with an unknown outcome.
     open_in_doubt: Lock<Option<Instant>>,
@@ -77,20 +79,22 @@ pub(crate) struct StorageSettings {
     pub(crate) progress: Option<Progress>,
 }
 
-/// How the logs do their work. Only tests differ from the defaults.
+/// Internal log parameters. Only tests override the defaults.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Tuning {
-    /// The bytes of a log after which it gets an entry in its index, or a journal a snapshot.
+    /// The number of appended bytes that triggers an index entry or a journal snapshot.
     pub(crate) span_bytes: usize,
-    /// The same in blocks. A small append is one block, and can take a store one request to read.
+    /// Like `span_bytes`, in blocks. Each small append is a block and can cost one store request to
+    /// read.
     pub(crate) span_blocks: usize,
-    /// How many leader epochs a log remembers. Each start of the broker adds one, if it writes to the log.
+    /// The number of leader epochs that a log tracks. Each broker run that writes to the log adds
+    /// one.
     pub(crate) epochs: usize,
     /// Whether a block that is read may be a slice of a larger buffer.
     pub(crate) store_lends_slices: bool,
-    /// Whether a read computes the checksums. That is most of a fetch's work in a debug build.
+    /// Whether reads verify checksums, which dominates fetch time in debug builds.
     pub(crate) verifies_checksums: bool,
-    /// Whether compaction stays on its caller's thread, for a caller that blocks the runtime.
+    /// Whether compaction runs on the calling thread. Needed if the caller blocks the runtime.
     pub(crate) compacts_inline: bool,
 }
 
@@ -113,7 +117,7 @@ impl Tuning {
         (self.span_bytes, self.span_blocks) = (bytes, (bytes / 256).clamp(4, SPAN_BLOCKS));
     }
 
-    /// A bound on bytes, made as much smaller as the spans are. So a simulation reaches all bounds.
+    /// Scales a byte limit in proportion to the span size, so that simulations reach every limit.
     pub(crate) fn scale(&self, bytes: usize) -> usize {
         (bytes / 1024).saturating_mul(self.span_bytes) / (SPAN / 1024)
     }
@@ -156,14 +160,14 @@ impl Storage {
 
     /// Opens a log in this epoch, and returns it with its offsets.
     ///
-    /// Only here does `Fenced` stop the broker. Any other call may get it from a handle that the
-    /// broker has superseded itself, so that call leads here first.
+    /// This is the only call where `Fenced` stops the broker. Other calls may be fenced because the
+    /// broker itself reopened the log, so they trigger a reopen to find out.
     pub(super) async fn open(
         &self,
         name: &LogName,
     ) -> Result<(Arc<dyn AnyLog>, Range<i64>), Error> {
-        // The metadata waits for no other log, because the lease depends on it. The others need the
-        // lease: without it, this could create a log that a successor has deleted.
+        // Metadata logs bypass the concurrency limit, because the lease depends on them. Other logs
+        // require the lease, or this could recreate a log that a new owner has deleted.
         let mut _opening = None;
         if !name.is_of_metadata() {
             _opening = Some(self.openings.acquire().await);
@@ -177,13 +181,14 @@ impl Storage {
             _ => {}
         }
 
-        // Still in the turn, or thousands of these calls could queue up before the lease's.
+        // Keep holding the permit, or thousands of these calls could queue ahead of a lease
+        // renewal.
         let log = log?;
         let offsets = self.call("offsets", name, log.offsets()).await?;
         Ok((log, offsets))
     }
 
-    /// Waits until one more read may be in flight. The metadata waits for no other log.
+    /// Acquires the permits for one store read. Metadata logs bypass the limit.
     pub(super) async fn turn_to_read(
         &self,
         name: &LogName,
@@ -200,22 +205,22 @@ impl Storage {
         self.call("delete", name, self.store.delete(name)).await
     }
 
-    /// The produced bytes that have room in the queues of the logs.
+    /// The number of produced bytes admitted to the write queues of all logs.
     pub(crate) fn waiting_bytes(&self) -> usize {
         self.limits.max_waiting_bytes.min(Semaphore::MAX_PERMITS) - self.room.available_permits()
     }
 
-    /// Notes that an `open` may be under way whose outcome nobody will learn.
+    /// Records that an `open` call with an unknown outcome may be in flight.
     pub(crate) fn doubt_opens(&self) {
         *self.open_in_doubt.lock() = Some(Instant::now());
     }
 
-    /// Whether such an `open` may still land, and create a log again that was deleted.
+    /// Whether an in-doubt `open` could still take effect and recreate a deleted log.
     pub(crate) fn may_open_late(&self) -> bool {
         self.open_in_doubt.lock().is_some_and(|since| since.elapsed() < LATEST_ARRIVAL)
     }
 
-    /// Succeeds if no successor has answered a client so far.
+    /// Confirms the lease, which guarantees that no new owner has responded to a client yet.
     pub(crate) async fn confirm_lease(&self) -> Result<(), Error> {
         if self.lease.confirm().await {
             return Ok(());
@@ -225,7 +230,7 @@ impl Storage {
         Err(Error::new(ErrorKind::Store, text))
     }
 
-    /// Repeats a step of a long job a few times, so that one failure of the store does not undo the job.
+    /// Retries a step a few times, so that one store failure does not abort a long job.
     pub(crate) async fn retry<T, F: Future<Output = Result<T, Error>>>(
         &self,
         step: impl FnMut() -> F,
@@ -233,7 +238,7 @@ impl Storage {
         self.retry_within(TRIES, self.limits.store_timeout, step).await
     }
 
-    /// Repeats a step with back-off, as long as the store fails and tries and time are left.
+    /// Retries a step with backoff on store failures, until `tries` or `time` is exhausted.
     pub(crate) async fn retry_within<T, F: Future<Output = Result<T, Error>>>(
         &self,
         tries: u32,
@@ -253,12 +258,12 @@ impl Storage {
                 }
                 result => return result,
             }
-            // Never at once, because the failure has started to open the log again.
+            // Always sleep, because the failure has triggered a reopen of the log.
             Box::pin(sleep(back_off(failures + 1))).await;
         }
     }
 
-    /// Repeats a step for as long as the store fails, and ends it when the broker stops.
+    /// Retries a step indefinitely on store failures, and cancels it when the broker stops.
     pub(crate) async fn until_served<T, F: Future<Output = Result<T, Error>>>(
         &self,
         step: impl FnMut() -> F,
@@ -277,7 +282,7 @@ impl Storage {
         self.on_stop.notify_waiters();
     }
 
-    /// Stops the broker after a panic. A restart from the logs is safe, and going on is not.
+    /// Stops the broker after a panic. Restarting from the logs is safe; continuing is not.
     pub(crate) fn stop_after_panic(&self, task: impl Display, message: &str) -> Error {
         let why = Error::new(ErrorKind::Panicked, format!("{task} has panicked: {message}"));
         error!("{why}");
@@ -285,7 +290,7 @@ impl Storage {
         why
     }
 
-    /// Lets the store end its own work, once.
+    /// Closes the store, at most once.
     pub(crate) async fn close(&self) {
         if !self.is_closed.swap(true, Relaxed) {
             within(self.limits.server.shutdown_grace, catching(self.store.close())).await;
@@ -306,7 +311,7 @@ impl Storage {
         }
     }
 
-    /// Runs one of the broker's own tasks until the broker stops.
+    /// Spawns a background task that runs until the broker stops.
     pub(crate) fn spawn(
         self: &Arc<Self>,
         name: &'static str,
@@ -315,7 +320,7 @@ impl Storage {
         tokio::spawn(Arc::clone(self).supervise(name, task));
     }
 
-    /// The same, beginning on this thread.
+    /// Like `spawn`, but polls the task on the current thread first.
     pub(crate) fn start(
         self: &Arc<Self>,
         name: &'static str,
@@ -324,7 +329,7 @@ impl Storage {
         start(Arc::clone(self).supervise(name, task));
     }
 
-    /// Ends a task when the broker stops, and stops the broker if the task panics.
+    /// Cancels a task when the broker stops, and stops the broker if the task panics.
     pub(crate) async fn supervise(self: Arc<Self>, name: &str, task: impl Future<Output = ()>) {
         tokio::select! {
             biased;

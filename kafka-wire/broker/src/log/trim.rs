@@ -1,4 +1,4 @@
-//! Moves a log's start, and frees the space before it.
+//! Advances the log start offset and frees the space before it.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -7,13 +7,13 @@ use super::handle::{Handle, Stored};
 use super::{Handles, LogOffset, PartitionLog};
 use crate::error::Error;
 
-/// The most spans in one step of a trim, which bounds both its bytes and its appends.
+/// The maximum number of spans trimmed per step, which bounds both bytes and appends.
 const STEP: usize = 16;
-/// The bytes of the index to read for a step.
+/// The number of index bytes read per step.
 const ENTRIES: usize = STEP << 10;
 
 impl PartitionLog {
-    /// Hides the records before `start`. The caller has stored that.
+    /// Hides the records before `start`. The caller must have persisted the new start.
     pub(crate) fn set_start(&self, start: LogOffset) {
         let mut state = self.state();
         if start.offset > state.start.offset {
@@ -27,9 +27,9 @@ impl PartitionLog {
         }
     }
 
-    /// Lets the store remove what lies before the start. Writes go on between the steps.
+    /// Trims the store up to the log start offset, in steps that interleave with writes.
     pub(crate) async fn trim(self: &Arc<Self>) -> Result<(), Error> {
-        // On a full disk, the appends that wait can succeed only after a step.
+        // Jump the queue: on a full disk, pending appends can succeed only after a trim.
         let step = || self.work_first(Box::new(|log, handles| Box::pin(log.trim_some(handles))));
         loop {
             let before = self.state().trimmed;
@@ -47,18 +47,18 @@ impl PartitionLog {
             let state = self.state();
             (state.trimmed, state.start.offset)
         };
-        // A restart replays the records after the last entry, so they can go only after another.
+        // A restart replays the records after the last index entry, so index them before trimming.
         let indexed = self.index_up_to(start, &handles).await?;
         let end = end_of_step(&handles.index, trimmed..start.min(indexed)).await?;
 
         handles.records.trim(end).await?;
-        // The last entry stays, because it has the producers.
+        // Keep the last entry, because it contains the producer state.
         handles.index.trim(end.min(indexed - 1).max(0)).await?;
         self.state().trimmed = end.max(trimmed);
         Ok(())
     }
 
-    /// Gives all records an entry in the index, so that the next start reads none of them.
+    /// Indexes all records, so that the next startup has nothing to replay.
     pub(crate) async fn checkpoint(self: &Arc<Self>) -> Result<(), Error> {
         if self.state().handles.is_none() {
             return Ok(());
@@ -86,7 +86,7 @@ impl PartitionLog {
     }
 }
 
-/// Where the first step of a trim of `offsets` ends.
+/// Returns the end offset of the first step in trimming `offsets`.
 async fn end_of_step(index: &Handle, offsets: Range<i64>) -> Result<i64, Error> {
     if offsets.is_empty() {
         return Ok(offsets.end);

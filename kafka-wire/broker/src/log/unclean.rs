@@ -1,4 +1,5 @@
-//! Cuts records off a log's end, for the test cluster's unclean elections. No store is asked to do that.
+//! Truncates a log to simulate unclean elections in the test cluster. Stores do not need to support
+//! truncation.
 
 use std::sync::Arc;
 
@@ -10,7 +11,7 @@ use crate::error::Error;
 use crate::store::memory::MemoryStore;
 
 impl PartitionLog {
-    /// Drops the batches from the one with `offset` on, and loads the log again from the rest.
+    /// Removes the batch that contains `offset` and all later batches, then reloads the log.
     pub(crate) async fn truncate(
         self: &Arc<Self>,
         store: MemoryStore,
@@ -46,7 +47,7 @@ impl PartitionLog {
         self.work(Box::new(move |log, _| Box::pin(cut(log)))).await.map(drop)
     }
 
-    /// Loads a log whose last entry, or whose records after that entry, may be trimmed.
+    /// Reloads a log. Its last index entry, or the records after that entry, may have been trimmed.
     async fn reload(&self) -> Result<(), Error> {
         let opened = self.open().await?;
         if opened.indexed.is_empty() {

@@ -1,4 +1,4 @@
-//! A consumer's read, from the opening of the log to the list of aborted transactions.
+//! A consumer read: opens the log, reads batches and lists aborted transactions.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -11,34 +11,35 @@ use kafka_wire::{ErrorCode, Records};
 use super::PartitionLog;
 use crate::error::Error;
 
-/// How many offsets after its records a read lists aborted transactions for. Kafka lists them up to
-/// the next entry of its index, which has one for every 4 KiB: that is 60 of the smallest batches.
+/// A read also lists aborted transactions for this many offsets past its records. Kafka lists them
+/// up to its next index entry, and its 4 KiB index interval fits 60 minimum-size batches.
 const ABORTED_BEYOND: i64 = 60;
 
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Wanted {
     pub(crate) offset: i64,
     pub(crate) only_committed: bool,
-    /// The first batch is read whatever its size (KIP-74).
+    /// The size limit. The first batch is returned even if it is larger (KIP-74).
     pub(crate) max_bytes: usize,
-    /// A store may return less than it has. The read goes on until it has this many bytes.
+    /// The read continues until it has this many bytes, because stores may return short reads.
     pub(crate) min_bytes: usize,
 }
 
-/// Whole batches.
+/// The whole batches returned by a read.
 #[derive(Debug, Clone)]
 pub(crate) struct ReadBatches {
-    /// One for each block. A whole block is not copied.
+    /// One part per block. Whole blocks are not copied.
     parts: Vec<Bytes>,
     size: usize,
     /// The offset after the batches.
     pub(crate) next: i64,
-    /// For `only_committed`, the aborted transactions that reach into the batches, and maybe later ones.
+    /// With `only_committed`, the aborted transactions that overlap the batches, and possibly later
+    /// ones.
     pub(crate) aborted: Vec<AbortedTransaction>,
 }
 
 impl Wanted {
-    /// No log has this offset, so the read only opens the log.
+    /// A read that only opens the log, because no log contains this offset.
     pub(crate) const OPEN: Self =
         Self { offset: i64::MAX, only_committed: false, max_bytes: 0, min_bytes: 0 };
 }
@@ -55,7 +56,7 @@ impl PartitionLog {
             if offset < state.start.offset {
                 return Err(ErrorCode::OFFSET_OUT_OF_RANGE.into());
             }
-            // A read ends with offsets that are given up, which may have had a transaction's marker.
+            // Stop after a skipped range, because it may have contained a transaction marker.
             let skipped = state.next_skipped(offset).map_or(i64::MAX, |skipped| skipped.end);
             state.visible_end(only_committed).min(skipped)
         };
@@ -64,7 +65,7 @@ impl PartitionLog {
         while read.next < end {
             let blocks = match self.blocks(read.next, max_bytes.saturating_sub(read.size)).await {
                 Ok(blocks) => blocks,
-                // The next read meets the error, so that the records before it are delivered.
+                // Deliver the records read so far. The next read reports the error.
                 Err(_) if read.size > 0 => break,
                 Err(error) => return Err(error),
             };
@@ -75,10 +76,10 @@ impl PartitionLog {
         }
 
         if only_committed && read.size > 0 {
-            // Records outside transactions need no list, which saves a read of the index.
+            // Skip the index read if there are no transactional records.
             let is_indexed = self.state().is_indexed(offset);
             if !is_indexed || read.batches().any(|batch| batch.is_transactional()) {
-                // Boxed, so that other reads have a small future.
+                // Boxed to keep the future small for other reads.
                 read.aborted = Box::pin(self.aborted(offset..read.next + ABORTED_BEYOND)).await?;
             }
         }
@@ -87,12 +88,12 @@ impl PartitionLog {
 }
 
 impl ReadBatches {
-    /// No batches, at `offset`.
+    /// An empty result at `offset`.
     pub(crate) fn none(offset: i64) -> Self {
         Self { parts: Vec::new(), size: 0, next: offset, aborted: Vec::new() }
     }
 
-    /// The bytes of the batches.
+    /// The total size of the batches, in bytes.
     pub(crate) fn size(&self) -> usize {
         self.size
     }
@@ -101,7 +102,7 @@ impl ReadBatches {
         self.parts.iter().flat_map(|part| Batches::new(part).flatten())
     }
 
-    /// Tells which of the batches `read_committed` sees.
+    /// Returns the `read_committed` filter for these batches.
     pub(crate) fn filter(&self) -> ReadCommitted {
         ReadCommitted::new(self.aborted.iter().map(|it| (it.producer_id, it.first_offset)))
     }
@@ -121,13 +122,13 @@ impl ReadBatches {
         kept
     }
 
-    /// The batches of several blocks are copied only if somebody asks for them in one piece.
+    /// Converts to `Records`. The parts are copied only if a caller needs a contiguous buffer.
     pub(crate) fn into_records(self) -> Records {
         Records::__from_parts(self.parts)
     }
 
-    /// Adds a block's batches from `next` to `end`, as far as they fit into `max_bytes`. Returns whether
-    /// the next block may follow.
+    /// Adds a block's batches from `next` to `end` while they fit in `max_bytes`. Returns whether
+    /// the whole block was consumed.
     fn push(&mut self, block: &Bytes, end: i64, max_bytes: usize) -> bool {
         let mut from = 0;
         let mut to = 0;
@@ -151,7 +152,8 @@ impl ReadBatches {
     }
 }
 
-/// Copies a part that is not the whole, so that an answer keeps only what it counts.
+/// Returns a range of `bytes`. A partial range is copied, so that a response never retains more
+/// memory than it accounts for.
 pub(crate) fn part_of(bytes: &Bytes, range: Range<usize>) -> Bytes {
     let part = bytes.slice(range);
     if part.len() < bytes.len() { Bytes::copy_from_slice(&part) } else { part }

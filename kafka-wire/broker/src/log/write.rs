@@ -1,4 +1,4 @@
-//! The queue of a log, and its driver, which has one write in flight at a time.
+//! Group commit: a log's write queue, and the driver that keeps one write in flight at a time.
 
 use std::sync::Arc;
 
@@ -15,28 +15,28 @@ use crate::log::batches::{exact, unwritable};
 use crate::runtime::sync::{Boxed, back_off, catching, start};
 use crate::store::Block;
 
-/// The most bytes of an append and of a block, unless a single batch is larger.
+/// The maximum size of an append and of a block, unless a single batch is larger.
 const MAX_APPEND: usize = 8 << 20;
 const MAX_BLOCK: usize = 256 << 10;
-/// The size of a marker's batch.
+/// The size of a transaction marker batch, in bytes.
 const MARKER: usize = 78;
 
-/// Something to append.
+/// A queued write.
 pub(crate) enum Job {
-    /// A client's batch. It keeps its room in the queue until it is durable.
+    /// A client batch. It holds its queue capacity until it is durable.
     Produce { batch: ValidatedBatch, verification: Option<Verification>, room: QueueRoom },
-    /// The end of a transaction.
+    /// A transaction marker.
     Marker(Marker),
-    /// A batch that the broker has built. It gets its offset when it leaves the queue.
+    /// A batch built by the broker. Its offset is assigned when it is dequeued.
     Append { batch: Vec<u8>, unless_failed_since: Option<Generation> },
-    /// Writes nothing, and is answered when all earlier jobs are durable.
+    /// Writes nothing, and completes once all earlier jobs are durable.
     Barrier { unless_failed_since: Option<Generation> },
 }
 
-/// Room for waiting bytes, in one log and in all.
+/// Reserved write queue capacity: a per-log permit and a broker-wide permit.
 pub(crate) type QueueRoom = [OwnedSemaphorePermit; 2];
 
-/// Other work on the store's logs, which runs in the place of a write.
+/// A maintenance operation that is serialized with writes through the queue.
 pub(super) type Maintenance =
     Box<dyn FnOnce(Arc<PartitionLog>, Handles) -> Boxed<'static, Result<(), Error>> + Send>;
 
@@ -47,7 +47,7 @@ pub(super) enum QueueEntry {
 
 type Sender = oneshot::Sender<Result<Appended, Error>>;
 
-/// Where a batch is. For one that its producer has repeated, this is the original.
+/// The result of an append. For a duplicate batch, it describes the original.
 #[derive(Debug, Clone, Copy, Default)]
 pub(crate) struct Appended {
     pub(crate) offset: i64,
@@ -57,7 +57,7 @@ pub(crate) struct Appended {
     pub(crate) generation: Generation,
 }
 
-/// The result of something in a log's queue.
+/// A handle for awaiting the result of a queued operation.
 pub(crate) struct Receipt {
     pub(crate) log: Arc<PartitionLog>,
     result: oneshot::Receiver<Result<Appended, Error>>,
@@ -69,25 +69,26 @@ enum Step {
     Maintenance(Handles, Maintenance, Sender),
 }
 
-/// One append.
+/// The queued jobs combined into one append.
 #[derive(Default)]
 struct Gathered {
     blocks: Vec<Block>,
-    /// Entries of the index, for earlier appends.
+    /// Index entries for earlier appends.
     entries: Vec<Block>,
-    /// The offsets of transactions that the broker has written, which no check has shown the producers.
+    /// Transactional offset commits built by the broker. They bypass the producer check, so they
+    /// still have to be applied to the producer state.
     unchecked: Vec<Vec<u8>>,
     answers: Vec<(Sender, Result<Appended, Error>, Option<QueueRoom>)>,
 }
 
 impl PartitionLog {
-    /// Room in the queue for a batch of this size, if there is some.
+    /// Reserves queue capacity for `size` bytes if it is available immediately.
     pub(crate) fn try_room(&self, size: usize) -> Option<QueueRoom> {
         let [(here, some), (all, more)] = self.permits(size);
         Some([here.try_acquire_many_owned(some).ok()?, all.try_acquire_many_owned(more).ok()?])
     }
 
-    /// Waits until there is such room.
+    /// Reserves queue capacity for `size` bytes, waiting if necessary.
     pub(crate) async fn room(&self, size: usize) -> Option<QueueRoom> {
         let [(here, some), (all, more)] = self.permits(size);
         Some([here.acquire_many_owned(some).await.ok()?, all.acquire_many_owned(more).await.ok()?])
@@ -99,18 +100,19 @@ impl PartitionLog {
             (&self.room, limits.max_waiting_bytes_per_log),
             (&self.storage.room, limits.max_waiting_bytes),
         ];
-        // A batch above a limit waits until it is alone.
+        // A batch that exceeds a limit takes all permits, so it waits for an empty queue.
         bounds
             .map(|(room, limit)| (Arc::clone(room), size.min(limit).try_into().unwrap_or(u32::MAX)))
     }
 
-    /// Gives a job its place in the order of the log. This does not call the store, so the caller may
-    /// hold a lock: the write starts with [`drive`](Self::drive) or [`Receipt::wait`].
+    /// Enqueues a job, which fixes its order in the log. This does not call the store, so the
+    /// caller may hold a lock. Call [`drive`](Self::drive) or [`Receipt::wait`] to start the write.
     pub(crate) fn push(self: &Arc<Self>, job: Job) -> Receipt {
         self.enqueue(|sender| QueueEntry::Append(job, sender))
     }
 
-    /// Waits until the log is open and all earlier writes have ended. Returns its end and generation.
+    /// Waits until the log is open and earlier writes have completed. Returns the log end offset
+    /// and generation.
     pub(crate) async fn settle(self: &Arc<Self>) -> Result<Appended, Error> {
         self.work(Box::new(|_, _| Box::pin(async { Ok(()) }))).await
     }
@@ -119,7 +121,8 @@ impl PartitionLog {
         self.enqueue(|sender| QueueEntry::Maintenance(work, sender)).wait().await
     }
 
-    /// Same as `work`, ahead of all that waits. A failed write refuses whatever is queued after it.
+    /// Like `work`, but at the front of the queue, because a failed write rejects everything behind
+    /// it.
     pub(super) async fn work_first(self: &Arc<Self>, work: Maintenance) -> Result<Appended, Error> {
         let (sender, result) = oneshot::channel();
         self.state().queue.push_front(QueueEntry::Maintenance(work, sender));
@@ -132,7 +135,8 @@ impl PartitionLog {
         Receipt { log: Arc::clone(self), result }
     }
 
-    /// Works through the queue, unless somebody does. It uses this thread until the store waits.
+    /// Starts the driver unless it is already running. It runs on this thread until a store call is
+    /// pending.
     pub(crate) fn drive(self: &Arc<Self>) {
         let mut state = self.state();
         if !state.is_driven && (!state.queue.is_empty() || state.must_reopen()) {
@@ -155,7 +159,7 @@ impl PartitionLog {
     async fn take_steps(self: &Arc<Self>) {
         while let Some(step) = self.next_step() {
             let result = match step {
-                // Boxed, so that an append has a small future.
+                // Boxed to keep the future small for appends.
                 Step::Recover => Box::pin(self.recover()).await,
                 Step::Write(handles, gathered) => self.write(&handles, gathered).await,
                 Step::Maintenance(handles, work, sender) => {
@@ -209,7 +213,8 @@ impl PartitionLog {
         step
     }
 
-    /// Checks the jobs from `first` on, and gives them their offsets.
+    /// Combines queued jobs, starting with `first`, into one append. Validates them and assigns
+    /// offsets.
     fn gather(&self, state: &mut LogState, mut first: Option<QueueEntry>) -> Gathered {
         let mut gathered =
             Gathered { entries: state.unwritten_entries().into(), ..Gathered::default() };
@@ -249,7 +254,7 @@ impl PartitionLog {
         gathered
     }
 
-    /// Adds a job's batch to `block`, unless it is refused or repeated.
+    /// Adds a job's batch to `block`, unless it is rejected or is a duplicate.
     fn stage(
         &self,
         state: &mut LogState,
@@ -274,7 +279,7 @@ impl PartitionLog {
                         batch.put(&mut block.bytes);
                         state.appended(offset, batch.max_timestamp())
                     }
-                    // The answer waits for this append, which may have the original.
+                    // Respond only after this append, because it may contain the original batch.
                     Checked::Repeated { base_offset, max_timestamp, .. } => {
                         Appended { is_repeat: true, ..state.appended(base_offset, max_timestamp) }
                     }
@@ -356,13 +361,14 @@ impl PartitionLog {
             if let Err(error) = &result {
                 self.storage.monitor.failed(&self.name, error);
             }
-            // Whoever waited may have gone.
+            // The receiver may have been dropped.
             let _ = sender.send(stored.clone().and(result));
         }
         stored.and(indexed)
     }
 
-    /// Gives up the handles and all that waits. Returns the pause before the next try.
+    /// Marks the log for reopening and fails all queued jobs. Returns the backoff before the next
+    /// attempt.
     fn fail(&self, error: &Error) -> std::time::Duration {
         self.storage.monitor.failed(&self.name, error);
         let now = self.storage.clock.wall();
@@ -383,7 +389,7 @@ async fn both<A, B>(first: impl Future<Output = A>, second: impl Future<Output =
     tokio::join!(first, second)
 }
 
-/// A block that grows.
+/// A block being built.
 struct OpenBlock {
     offsets: std::ops::Range<i64>,
     bytes: Vec<u8>,
@@ -400,17 +406,18 @@ impl OpenBlock {
 }
 
 impl LogState {
-    /// A log that has failed opens at once, to learn what has landed and whether it is fenced.
+    /// A failed log is reopened immediately, to find out what was stored and whether it is fenced.
     fn must_reopen(&self) -> bool {
         self.health == Health::Unopened && self.handles.is_some()
     }
 
-    /// The entries for the next write. None is stored while the producers' state is a guess.
+    /// The index entries for the next write. Empty while corruption makes the producer state
+    /// unreliable.
     fn unwritten_entries(&self) -> &[Block] {
         if self.damages.check_writable().is_ok() { &self.spans.unwritten } else { &[] }
     }
 
-    /// Keeps a producer's later batches from overtaking one that is refused.
+    /// Prevents a producer's later batches from overtaking a rejected batch.
     fn postpone(&mut self, job: &Job, now: Timestamp) {
         if let Job::Produce { batch, .. } = job {
             self.producers.postpone(batch, now);
@@ -427,7 +434,7 @@ impl LogState {
         }
     }
 
-    /// The size of a block that starts with `size` bytes and takes what fits from the queue.
+    /// Predicts the size of a block that starts with `size` bytes and is filled from the queue.
     fn next_block_size(&self, mut size: usize, max_block: usize) -> usize {
         for entry in &self.queue {
             match entry {
@@ -450,7 +457,7 @@ impl LogState {
 }
 
 impl Job {
-    /// The job for what a builder has made. Without records, a builder makes no bytes.
+    /// Creates a job from a batch builder's output. Empty output becomes a barrier.
     pub(crate) fn of_built(batch: Vec<u8>, unless_failed_since: Option<Generation>) -> Self {
         match batch.is_empty() {
             true => Self::Barrier { unless_failed_since },
@@ -469,7 +476,7 @@ impl Job {
 }
 
 impl Receipt {
-    /// The result, if it is there.
+    /// Takes the result if it is ready.
     pub(crate) fn take(&mut self) -> Option<Result<Appended, Error>> {
         self.result.try_recv().ok()
     }

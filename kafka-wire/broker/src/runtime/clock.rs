@@ -1,4 +1,4 @@
-//! The broker's sources of time and of ids. A simulation replaces both, so that its history repeats.
+//! The broker's clock and id generator. Simulations replace both to be deterministic.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicI64, AtomicU64, Ordering::Relaxed};
@@ -7,7 +7,7 @@ use std::time::{Duration, Instant, SystemTime};
 use kafka_coordinator::Timestamp;
 use uuid::Uuid;
 
-/// The time of a simulation, and the seed of its ids.
+/// A simulated time source and a seed for ids.
 pub(crate) type Simulated = (Arc<dyn Fn() -> Timestamp + Send + Sync>, u64);
 
 pub(crate) struct Clock {
@@ -24,12 +24,12 @@ impl Clock {
         Self { started, simulated, ahead: AtomicI64::new(0), ids: AtomicU64::new(0) }
     }
 
-    /// The time for timers, which ignores steps of the system's clock.
+    /// Monotonic time, for timers. Unaffected by system clock adjustments.
     pub(crate) fn steady(&self) -> Timestamp {
         self.read(|| self.started.0 + milliseconds(self.started.1.elapsed()))
     }
 
-    /// The time for records, whose timestamps clients take from their own clocks.
+    /// Wall-clock time, comparable with the record timestamps that clients set.
     pub(crate) fn wall(&self) -> Timestamp {
         self.read(system_time)
     }
@@ -56,7 +56,7 @@ fn system_time() -> Timestamp {
     milliseconds(SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default())
 }
 
-/// Converts milliseconds; negative means none.
+/// Converts milliseconds to a `Duration`. Negative values become zero.
 pub(crate) fn duration(milliseconds: impl Into<i64>) -> Duration {
     Duration::from_millis(milliseconds.into().try_into().unwrap_or_default())
 }

@@ -1,10 +1,10 @@
-//! Items that a request names more than once.
+//! Deduplicates the items of a request.
 
 use std::collections::{HashMap, HashSet};
 use std::hash::Hash;
 
-/// Keeps the first item with each key. A request that names one thing many times gets one answer,
-/// and costs no more than its own bytes.
+/// Keeps the first item for each key, so that repeating an item in a request cannot amplify the
+/// work or the response.
 pub(crate) fn distinct<'a, T: 'a, K: Eq + Hash>(
     items: impl IntoIterator<Item = &'a T>,
     key: impl Fn(&'a T) -> K,
@@ -19,8 +19,8 @@ pub(crate) fn repeated<K: Copy + Eq + Hash>(keys: impl IntoIterator<Item = K>) -
     keys.into_iter().filter(|key| !seen.insert(*key)).collect()
 }
 
-/// Keeps the last entry for each partition of a request, as Kafka's maps do. `split` gives a topic's key
-/// and its entries; a topic may come several times.
+/// Keeps the last entry for each partition in a request, as Kafka does. `split` returns a topic's
+/// key and entries. A topic may appear more than once.
 pub(crate) fn keep_last<T, K: Eq + Hash, P>(
     topics: &mut Vec<T>,
     split: impl Fn(&mut T) -> (K, &mut Vec<P>),

@@ -1,4 +1,5 @@
-//! The time for which this process may answer, because no successor does.
+//! The ownership lease: the period in which this process may respond to clients because no new
+//! owner can.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -13,7 +14,7 @@ use super::locks::{Lock, Rank};
 use super::sync::Boxed;
 
 pub(crate) struct OwnerLease {
-    /// Zero if the lease is turned off. It is always valid then.
+    /// Zero disables the lease, which makes it always valid.
     pub(crate) length: Duration,
     clock: Arc<Clock>,
     term: Lock<Term>,
@@ -21,7 +22,8 @@ pub(crate) struct OwnerLease {
     lost: Notify,
 }
 
-/// A time on two clocks. The steady one may stand while the machine sleeps, and the other can be set back.
+/// A reading of both clocks. The monotonic clock may pause during suspend, and the wall clock can
+/// be set back.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Moment {
     steady: Instant,
@@ -30,11 +32,12 @@ pub(crate) struct Moment {
 
 #[derive(Debug, Clone, Copy)]
 enum Term {
-    /// The last successful check began then. If that is a lease ago, answers wait for the next one.
+    /// The start time of the last successful check. One lease period later, responses are held
+    /// until the next successful check.
     Since(Moment),
-    /// No check has succeeded for a while, so clients are sent away until one does.
+    /// No check has succeeded recently, so clients are disconnected until one does.
     Lost,
-    /// The broker answers no more.
+    /// The broker has permanently stopped responding.
     Ended,
 }
 
@@ -52,7 +55,8 @@ impl OwnerLease {
         Moment { steady: Instant::now(), wall: self.clock.wall() }
     }
 
-    /// Notes the success of a check that `began` then. Returns whether the lease had been lost.
+    /// Renews the lease after a successful check that started at `began`. Returns whether it had
+    /// been lost.
     pub(crate) fn renew(&self, began: Moment) -> bool {
         let mut term = self.term.lock();
         let was_lost = match *term {
@@ -66,7 +70,8 @@ impl OwnerLease {
         was_lost
     }
 
-    /// Sends the clients away until the next renewal. Returns whether that is news.
+    /// Marks the lease as lost, disconnecting clients until it is renewed. Returns whether it was
+    /// held.
     pub(crate) fn lose(&self) -> bool {
         let mut term = self.term.lock();
         let was_held = matches!(*term, Term::Since(_));
@@ -77,13 +82,13 @@ impl OwnerLease {
         was_held
     }
 
-    /// Gives the lease up for good.
+    /// Releases the lease permanently.
     pub(crate) fn end(&self) {
         *self.term.lock() = Term::Ended;
         self.lost.notify_waiters();
     }
 
-    /// Whether the lease is valid now, or is renewed before it is lost.
+    /// Waits until the lease is either valid or lost. Returns `true` if it is valid.
     pub(crate) async fn confirm(&self) -> bool {
         self.is_valid()
             || tokio::select! {

@@ -1,48 +1,49 @@
-//! The broker's locks, and the order in which a thread takes them. Debug builds check that order.
+//! Ranked locks. Debug builds check the lock order.
 
 use std::cell::Cell;
 use std::ops::{Deref, DerefMut};
 use std::sync::{Mutex, MutexGuard, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
 
-/// The order of the locks. A thread takes a lock only if all that it holds come earlier here, so it
-/// never holds two of one rank.
+/// The lock order. A thread may acquire a lock only if every lock it holds has an earlier rank, so
+/// it never holds two locks of the same rank.
 ///
-/// Each coordinator has locks of its own, in `kafka-coordinator`. They come after `Published`, and a
-/// coordinator is never called under `Ahead` or a later lock.
+/// Coordinators have separate locks in `kafka-coordinator`, which rank after `Published`. Never
+/// call a coordinator while holding `Ahead` or a later lock.
 #[derive(Debug, Clone, Copy)]
 pub enum Rank {
-    /// How far the metadata's log is visible. Its holder tells logs and coordinators of each change.
+    /// The published offset of the metadata log. Held while notifying logs and coordinators of
+    /// changes.
     Published,
     /// The coordinators of one kind.
     Coordinators,
-    /// The metadata with the changes that are not durable yet.
+    /// The metadata, including changes that are not durable yet.
     Ahead,
     /// The share sessions of all nodes.
     ShareSessions,
-    /// The metadata that clients see. A second read can wait for a writer that waits for the first.
+    /// The metadata that clients see. Recursive read locking can deadlock with a waiting writer.
     Visible,
     /// The state of one log.
     Log,
-    /// Any lock under which no other is taken, apart from the cache's.
+    /// Any lock under which only the cache lock may be acquired.
     Leaf,
-    /// The cache of blocks. Whoever drops an open log takes it, under any lock.
+    /// The block cache. Dropping an open log acquires it, which can happen under any other lock.
     Cache,
 }
 
-/// A mutex with a rank. A panic under it does not poison it.
+/// A ranked mutex that ignores poisoning.
 #[derive(Debug)]
 pub struct Lock<T> {
     rank: Rank,
     mutex: Mutex<T>,
 }
 
-/// The same for many readers.
+/// A ranked reader-writer lock that ignores poisoning.
 pub(crate) struct SharedLock<T> {
     rank: Rank,
     lock: RwLock<T>,
 }
 
-/// A lock that this thread holds.
+/// The guard of a ranked lock.
 #[derive(Debug)]
 pub struct Held<G> {
     guard: G,
@@ -57,20 +58,20 @@ thread_local! {
     static RANKS: Cell<u32> = const { Cell::new(0) };
 }
 
-/// Keeps a rank's bit set.
+/// Marks a rank as held until dropped.
 #[derive(Debug)]
 struct Mark(Rank);
 
 impl<T> Lock<T> {
-    /// Creates a lock that is free.
+    /// Creates an unlocked mutex.
     pub fn new(rank: Rank, value: T) -> Self {
         Self { rank, mutex: Mutex::new(value) }
     }
 
-    /// Waits for the lock.
+    /// Blocks until the lock is acquired.
     ///
     /// # Panics
-    /// In a debug build, if this thread holds a lock of this rank or of a later one.
+    /// Panics in debug builds if this thread already holds a lock of the same or a later rank.
     #[track_caller]
     pub fn lock(&self) -> Held<MutexGuard<'_, T>> {
         let _mark = Mark::new(self.rank);
@@ -82,7 +83,7 @@ impl<T> Lock<T> {
     }
 }
 
-/// A [leaf](Rank::Leaf).
+/// Creates a lock with [leaf](Rank::Leaf) rank.
 impl<T: Default> Default for Lock<T> {
     fn default() -> Self {
         Self::new(Rank::Leaf, T::default())

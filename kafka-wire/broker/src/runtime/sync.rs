@@ -1,4 +1,4 @@
-//! Ways to run futures that cost nothing if the store answers at once.
+//! Future combinators that avoid tasks and timers when the store returns immediately.
 
 use std::future::poll_fn;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -11,20 +11,21 @@ use tokio::sync::Notify;
 use tokio::task::{JoinHandle, unconstrained};
 use tokio::time::timeout;
 
-/// How many partitions one job of housekeeping works on at a time. Clients keep half of the reads.
+/// The number of partitions that a housekeeping job processes concurrently. This leaves half of the
+/// store read permits for clients.
 const SIDE_BY_SIDE: usize = 32;
 
-/// Each crate that awaits an `async fn` compiles it again, with all that it awaits or spawns. A function
-/// that returns this type is compiled once, here.
+/// A boxed future, used to reduce compile time. An `async fn`, and everything it awaits or spawns,
+/// is recompiled in each crate that awaits it. A function that returns this type is compiled once.
 pub(crate) type Boxed<'a, T> = Pin<Box<dyn Future<Output = T> + Send + 'a>>;
 
-/// A future that has been started. Dropping this does not stop it.
+/// A running or completed future. Dropping this handle does not cancel it.
 pub(crate) enum Started<T> {
     Done(T),
     Running(JoinHandle<T>),
 }
 
-/// Runs a future on this thread until it first waits, and the rest in a task.
+/// Polls a future once on this thread, and spawns it if it is still pending.
 pub(crate) fn start<T: Send + 'static>(
     future: impl Future<Output = T> + Send + 'static,
 ) -> Started<T> {
@@ -35,9 +36,9 @@ pub(crate) fn start<T: Send + 'static>(
     }
 }
 
-/// Runs a future until it first waits. Nothing wakes it until it is polled again.
+/// Polls a future once with a no-op waker. If it is pending, the caller must poll it again.
 pub(crate) fn poll_once<F: Future>(future: Pin<&mut F>) -> Option<F::Output> {
-    // Without tokio's budget, which would make it wait although everything is ready.
+    // Opt out of tokio's cooperative budget, which could make a ready future yield.
     match pin!(unconstrained(future)).poll(&mut Context::from_waker(Waker::noop())) {
         Poll::Ready(output) => Some(output),
         Poll::Pending => None,
@@ -45,7 +46,7 @@ pub(crate) fn poll_once<F: Future>(future: Pin<&mut F>) -> Option<F::Output> {
 }
 
 impl<T> Started<T> {
-    /// The output; `None` if the task has panicked.
+    /// Waits for the output. Returns `None` if the task panicked.
     pub(crate) async fn finish(self) -> Option<T> {
         match self {
             Self::Done(output) => Some(output),
@@ -54,7 +55,7 @@ impl<T> Started<T> {
     }
 }
 
-/// Gives up on a future after `limit`. One that is ready needs no timer.
+/// Runs a future with a timeout. No timer is created if the future is immediately ready.
 pub(crate) async fn within<T>(limit: Duration, future: impl Future<Output = T>) -> Option<T> {
     let mut future = pin!(future);
     match poll_fn(|task| Poll::Ready(future.as_mut().poll(task))).await {
@@ -63,8 +64,8 @@ pub(crate) async fn within<T>(limit: Duration, future: impl Future<Output = T>) 
     }
 }
 
-/// Runs a job for each item in this task, several at a time. After a failure it starts no more, lets
-/// the others end, and returns the first error.
+/// Runs `job` for each item in the current task, with bounded concurrency. After a failure, starts
+/// no new jobs, waits for the running ones and returns the first error.
 pub(crate) async fn side_by_side<T, E, F: Future<Output = Result<(), E>>>(
     items: Vec<T>,
     job: impl Fn(T) -> F,
@@ -97,7 +98,7 @@ pub(crate) async fn side_by_side<T, E, F: Future<Output = Result<(), E>>>(
     .await
 }
 
-/// Turns a panic of a future into its message.
+/// Catches a panic in a future and returns the panic message as an error.
 pub(crate) async fn catching<T>(future: impl Future<Output = T>) -> Result<T, String> {
     let mut future = pin!(future);
     poll_fn(|task| match caught(|| future.as_mut().poll(task)) {
@@ -107,7 +108,7 @@ pub(crate) async fn catching<T>(future: impl Future<Output = T>) -> Result<T, St
     .await
 }
 
-/// The same for a function.
+/// Catches a panic in a closure and returns the panic message as an error.
 pub(crate) fn caught<T>(work: impl FnOnce() -> T) -> Result<T, String> {
     catch_unwind(AssertUnwindSafe(work)).map_err(|panic| {
         let text = panic.downcast_ref::<String>().map(String::as_str);
@@ -115,7 +116,7 @@ pub(crate) fn caught<T>(work: impl FnOnce() -> T) -> Result<T, String> {
     })
 }
 
-/// The pause after this many failures in a row: none after the first, and at most two seconds.
+/// Exponential backoff after consecutive failures: zero after the first, and capped at two seconds.
 pub(crate) fn back_off(failures: u32) -> Duration {
     match failures {
         0 | 1 => Duration::ZERO,
@@ -123,17 +124,18 @@ pub(crate) fn back_off(failures: u32) -> Duration {
     }
 }
 
-/// Lets one future run at a time.
+/// An async lock that runs one future at a time.
 ///
-/// Unlike tokio's mutex, it never reserves the lock for a future that waits. So a thread that blocks
-/// for it, as the test cluster's may, cannot wait for a task of its own.
+/// Unlike tokio's mutex, it is unfair: it never hands the lock to a waiting future. A thread that
+/// blocks on it, as in the test cluster, therefore cannot deadlock with a waiter on the same
+/// thread.
 #[derive(Debug, Default)]
 pub(crate) struct AsyncLock {
     is_taken: AtomicBool,
     freed: Notify,
 }
 
-/// Frees the lock when it is dropped.
+/// Releases the lock when dropped.
 struct Taken<'a>(&'a AsyncLock);
 
 impl Drop for Taken<'_> {
@@ -152,7 +154,7 @@ impl AsyncLock {
         unconstrained(future).await
     }
 
-    /// Runs a future unless another one runs.
+    /// Runs a future, or returns `None` if the lock is held.
     pub(crate) async fn try_run<T>(&self, future: impl Future<Output = T>) -> Option<T> {
         if self.is_taken.swap(true, Ordering::SeqCst) {
             return None;

@@ -1,5 +1,4 @@
-//! Work that may take long, such as decompression. It runs off the runtime's threads, a few pieces
-//! at a time.
+//! Runs CPU-intensive work, such as decompression, on blocking threads with bounded concurrency.
 
 use std::collections::HashMap;
 use std::net::IpAddr;
@@ -14,11 +13,11 @@ use tokio::task::spawn_blocking;
 
 use super::locks::Lock;
 
-/// The most bytes to read on a thread of the runtime.
+/// The maximum number of bytes to process on a runtime worker thread.
 const LIGHT: usize = 1 << 20;
 
-/// The threads for such work. The clients of one address get half of them, so that other clients do
-/// not wait for everything that one address requests.
+/// A pool for CPU-intensive work. Each client IP address can use at most half of the threads, so it
+/// cannot starve other clients.
 #[derive(Debug)]
 pub struct Work {
     threads: Arc<Semaphore>,
@@ -31,7 +30,7 @@ impl Work {
         Self::with_threads(available_parallelism().map_or(2, usize::from).max(2))
     }
 
-    /// Shares this many threads.
+    /// Creates a pool that uses up to `count` threads.
     #[must_use]
     pub fn with_threads(count: usize) -> Self {
         Self {
@@ -41,11 +40,11 @@ impl Work {
         }
     }
 
-    /// Runs `work` in the turn of `address`, or at once if it is `light`. Work that has started keeps
-    /// its thread, even if nobody waits for it anymore.
+    /// Runs `work` within the thread limit for `address`, or inline if `light` is set. Once
+    /// started, the work occupies its thread even if the caller is cancelled.
     ///
     /// # Errors
-    /// If `work` panics.
+    /// Fails if `work` panics on a pool thread.
     pub async fn run<T: Send + 'static>(
         &self,
         address: IpAddr,
@@ -74,7 +73,7 @@ impl Work {
     }
 }
 
-/// Whether records are few and uncompressed, so that reading them takes hardly any time.
+/// Whether the records are small and uncompressed, and therefore cheap to process inline.
 pub(crate) fn is_light(records: &Bytes) -> bool {
     records.len() <= LIGHT
         && Batches::new(records)

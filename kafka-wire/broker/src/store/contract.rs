@@ -1,4 +1,4 @@
-//! Tests a store against the rules of its traits.
+//! Conformance tests for store implementations.
 
 use std::fmt::{self, Debug};
 use std::time::Duration;
@@ -14,7 +14,8 @@ mod sequences;
 
 use case::{Case, Finding, Processes};
 
-/// A rule of [`Store`] or [`Log`](crate::Log) that a store breaks, and what showed it.
+/// A conformance test failure: the violated [`Store`] or [`Log`](crate::Log) rule and the observed
+/// behavior.
 #[derive(Clone, PartialEq, Eq)]
 pub struct BrokenRule {
     rule: &'static str,
@@ -25,9 +26,11 @@ pub struct BrokenRule {
 #[derive(Debug, Clone)]
 #[non_exhaustive]
 pub struct CheckOptions {
-    /// How long the test of one rule may take: a minute. A store that hangs breaks that rule.
+    /// The time limit for testing one rule. A timeout counts as a violation. Defaults to one
+    /// minute.
     pub timeout: Duration,
-    /// At how many moments each race is run, and each call is dropped: 16. A round writes up to 6 MB.
+    /// The number of timings tried for each race and cancellation test. Each round writes up to 6
+    /// MB. Defaults to 16.
     pub rounds: u32,
 }
 
@@ -37,15 +40,15 @@ impl Default for CheckOptions {
     }
 }
 
-/// Tests a store against all rules of [`Store`] and [`Log`](crate::Log), and returns those that it
-/// breaks. The runtime needs timers.
+/// Runs the conformance tests for [`Store`] and [`Log`](crate::Log), and returns every violated
+/// rule. The tokio runtime must have timers enabled.
 ///
-/// `first` and `second` stand for two processes: give them the same storage, and as little else in
-/// common as you can. The test writes to logs with new names, and deletes them. It cannot see whether
-/// a write survives a loss of power.
+/// `first` and `second` simulate two processes. They must use the same underlying storage and
+/// should share as little else as possible. The tests create uniquely named logs and delete them
+/// afterwards. They cannot check that writes survive a power failure.
 ///
-/// Give the test a storage of its own. Its epochs rise to 2^62, so on a store with one epoch for all
-/// logs they would depose any broker for good.
+/// Use dedicated storage. The tests raise the epoch to 2^62, which would permanently fence every
+/// broker on a store that has a single epoch for all logs.
 ///
 /// ```
 /// use kafka_broker::{CheckOptions, MemoryStore, check_store_with};
@@ -65,17 +68,17 @@ pub async fn check_store_with<S: Store>(
     check(first, second, Some(options)).await
 }
 
-/// Same as [`check_store_with`] in 8 rounds, without a timeout, and so without timers. It also leaves out
-/// the rule that an append is refused unless it starts at the log's end.
+/// Like [`check_store_with`], but with 8 rounds and no timeout, so it does not need timers. It does
+/// not check that an append at the wrong offset is rejected.
 ///
 /// # Errors
-/// The first rule that the store breaks. A call that fails without a reason breaks the rule that it
-/// was made for.
+/// Returns the first violated rule. An unexpected store error counts as a violation of the rule
+/// being tested.
 pub async fn check_store<S: Store>(first: &S, second: &S) -> Result<(), BrokenRule> {
     check(first, second, None).await.into_iter().next().map_or(Ok(()), Err)
 }
 
-/// Without options, this ends at the first broken rule.
+/// Runs the tests. If `options` is `None`, stops at the first violation.
 async fn check<S: Store>(first: &S, second: &S, options: Option<&CheckOptions>) -> Vec<BrokenRule> {
     let processes = Processes::new(first, second);
     let rounds = options.map_or(8, |options| options.rounds.max(1));
@@ -139,7 +142,7 @@ impl fmt::Display for BrokenRule {
     }
 }
 
-/// The text alone, because that is what `unwrap` prints.
+/// Same as `Display`, so that `unwrap` prints a readable message.
 impl Debug for BrokenRule {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         fmt::Display::fmt(self, f)

@@ -1,4 +1,4 @@
-//! A store in memory.
+//! An in-memory store.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::ops::Range;
@@ -10,11 +10,11 @@ use kafka_wire::server::__lock as lock;
 
 use crate::store::{Block, Log, LogName, Store, StoreError};
 
-/// The memory of a block besides its bytes: its entry, its reference count and the allocator's.
+/// Memory overhead per block: its entry, reference count and allocator metadata.
 const OVERHEAD: usize = 128;
 
-/// A store in memory, without a limit. Clones share the logs, so a test can start a broker again
-/// on what an earlier one stored.
+/// An unbounded in-memory store. Clones share the same logs, so a test can restart a broker on
+/// existing data.
 #[derive(Debug, Clone, Default)]
 pub struct MemoryStore {
     logs: Arc<Mutex<BTreeMap<LogName, Arc<Mutex<Stored>>>>>,
@@ -25,7 +25,7 @@ pub struct MemoryStore {
 #[derive(Debug)]
 pub struct MemoryLog {
     stored: Arc<Mutex<Stored>>,
-    /// How often the log had been opened, with this handle.
+    /// The log's open count when this handle was created.
     opening: u64,
     used: Arc<AtomicUsize>,
 }
@@ -39,20 +39,20 @@ struct Stored {
 }
 
 impl MemoryStore {
-    /// Creates a store without logs.
+    /// Creates an empty store.
     #[must_use]
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// The estimated memory of all blocks, in bytes.
+    /// Returns the estimated memory usage of all blocks, in bytes.
     #[must_use]
     pub fn size(&self) -> usize {
         self.used.load(Relaxed)
     }
 
-    /// Removes the batches from the one with `offset` on, as a replica that lags lacks them. Returns
-    /// the log's new end.
+    /// Removes the batch that contains `offset` and all later batches, to simulate a lagging
+    /// replica. Returns the new end offset.
     pub(crate) fn truncate(&self, name: &LogName, offset: i64) -> i64 {
         let Some(stored) = lock(&self.logs).get(name).cloned() else { return 0 };
         let mut stored = lock(&stored);
@@ -61,7 +61,7 @@ impl MemoryStore {
         let cut = stored.blocks.split_off(kept);
         self.used.fetch_sub(size(&cut), Relaxed);
 
-        // The first block that goes may start with batches that stay.
+        // The first removed block may begin with batches that must be kept.
         if let Some(Block { offsets, bytes }) = cut.front() {
             let batches = Batches::new(bytes).flatten().take_while(|it| it.last_offset() < offset);
             let (length, end) =
@@ -98,7 +98,7 @@ impl Store for MemoryStore {
     async fn delete(&self, name: &LogName) -> Result<(), StoreError> {
         if let Some(stored) = lock(&self.logs).remove(name) {
             let mut stored = lock(&stored);
-            // Its handles stop working.
+            // Fence the existing handles.
             stored.openings += 1;
             self.used.fetch_sub(size(&std::mem::take(&mut stored.blocks)), Relaxed);
         }
@@ -107,7 +107,7 @@ impl Store for MemoryStore {
 }
 
 impl MemoryLog {
-    /// The log, unless it has been opened again.
+    /// Locks the log, or returns `Fenced` if it has been reopened.
     fn own(&self) -> Result<MutexGuard<'_, Stored>, StoreError> {
         let stored = lock(&self.stored);
         if stored.openings == self.opening { Ok(stored) } else { Err(StoreError::Fenced) }

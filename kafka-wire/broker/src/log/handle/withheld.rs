@@ -1,4 +1,5 @@
-//! Finds how far the damage reaches that a store reports. Without the block, its offsets are not known.
+//! Probes for the extent of corruption reported by a store. The store does not return a corrupt
+//! block, so its offset range is unknown.
 
 use std::ops::Range;
 
@@ -6,24 +7,25 @@ use super::Handle;
 use crate::error::Error;
 
 impl Handle {
-    /// The offsets that the store calls damaged, as it has just done for `offset`.
+    /// Returns the corrupt range that contains `offset`, which the store just reported as corrupt.
     pub(super) async fn withheld_at(&self, offset: i64) -> Result<Range<i64>, Error> {
         let stored = self.storage.retry(|| self.offsets()).await?;
         let end = stored.end.max(offset + 1);
 
-        // An entry is made again from the one before it, and nothing is lost if the search jumps over one.
+        // An index entry is rebuilt from its predecessor, so search backward too. Jumping over a
+        // valid entry loses no data.
         if self.name.is_index() {
             let before = self.first_readable(offset, stored.start.min(offset) - 1, 2).await?;
             return Ok(before + 1..self.first_readable(offset, end, 2).await?);
         }
 
-        // A skip is for good, so each offset that it gives up must have failed by itself.
+        // Skipping is permanent, so probe every offset individually before skipping it.
         let growth = if self.storage.skips_damage { 1 } else { 2 };
         Ok(offset..self.first_readable(offset, end, growth).await?)
     }
 
-    /// Goes from `damaged` towards `limit`, in steps that grow by the factor `growth`. Returns the
-    /// readable offset next to the last damaged one, or else `limit`.
+    /// Searches from `damaged` toward `limit`, multiplying the step by `growth` each time. Returns
+    /// the readable offset adjacent to the corrupt range, or `limit` if there is none.
     async fn first_readable(
         &self,
         mut damaged: i64,

@@ -1,4 +1,4 @@
-//! The records of a journal that still count.
+//! The live records of a journal.
 
 use std::collections::{BTreeMap, HashMap};
 
@@ -8,15 +8,15 @@ use kafka_wire::records::{ControlRecordType, Decompressor, RecordBatch};
 
 use crate::error::Unreadable;
 
-/// The last record of each key, and the records of open transactions, in the order of the log. That
-/// order matters: a commit does not replace a record that was written after the transaction's.
+/// The latest record for each key, plus the records of open transactions, in log order. Order
+/// matters because committing a transaction must not overwrite a record that was written later.
 #[derive(Debug, Default)]
 pub(super) struct Latest {
-    /// Each record by its number in the log, with its producer while its transaction is open.
+    /// Records by sequence number. The producer is set while the record's transaction is open.
     records: BTreeMap<u64, (Option<Producer>, Record)>,
     count: u64,
     by_key: HashMap<Bytes, Numbers>,
-    /// The numbers of each producer's records in its open transaction.
+    /// The sequence numbers of the records in each producer's open transaction.
     open: HashMap<i64, Vec<u64>>,
 }
 
@@ -36,7 +36,7 @@ impl Latest {
                 continue;
             }
 
-            // Copies, so that a record does not keep its whole block.
+            // Copy, so that one record does not keep its whole block alive.
             let key = Bytes::copy_from_slice(record.key.unwrap_or_default());
             let record = Record { key, value: record.value.map(Bytes::copy_from_slice) };
             self.put(record, batch.is_transactional().then_some(producer));
@@ -44,7 +44,8 @@ impl Latest {
         Ok(())
     }
 
-    /// The records in order, as runs of one producer and of about `max_bytes`.
+    /// Splits the records, in order, into runs that share a producer and have up to about
+    /// `max_bytes`.
     pub(super) fn runs(&self, max_bytes: usize) -> Vec<(Option<Producer>, Vec<&Record>)> {
         let mut runs: Vec<(Option<Producer>, Vec<&Record>)> = Vec::new();
         let mut size = 0;

@@ -1,4 +1,5 @@
-//! The log of a journal's snapshots. Each snapshot ends with a block without which it does not count.
+//! The log that stores a journal's snapshots. A snapshot is valid only once its footer block is
+//! written.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -13,7 +14,7 @@ use crate::log::handle::{Damage, Handle, Stored};
 use crate::log::storage::Storage;
 use crate::store::{Block, LogName};
 
-/// The bytes of a block of a snapshot, and of an append, unless a single record is larger.
+/// The maximum size of a snapshot block and of an append, unless a single record is larger.
 const BLOCK: usize = 256 << 10;
 const APPEND: usize = 4 << 20;
 
@@ -27,22 +28,22 @@ pub(super) struct Snapshots {
 pub(super) struct Snapshot {
     pub(super) blocks: Vec<Block>,
     pub(super) damage: Vec<Damage>,
-    /// The offset up to which it has the journal's records.
+    /// The snapshot covers the journal up to this offset.
     pub(super) covered: LogOffset,
-    /// Where the journal's log starts, if it keeps records that the snapshot covers.
+    /// The journal's log start offset, if the journal retains records that the snapshot covers.
     pub(super) log_start: Option<LogOffset>,
 }
 
-/// The last block of a snapshot. This is a stored format.
+/// The footer block of a snapshot. Part of the storage format.
 #[derive(Debug, KafkaMessage)]
 #[kafka(data, versions = "0", flexible = "0+")]
 struct SnapshotEnd {
-    /// Where the snapshot starts in its own log.
+    /// The snapshot's first offset in the snapshot log.
     first_offset: i64,
-    /// The place in the journal's log up to which it has the records.
+    /// The snapshot covers the journal up to this offset.
     end_offset: i64,
     end_position: i64,
-    /// Where the journal's log starts; -1 if it is trimmed up to this snapshot.
+    /// The journal's log start offset, or -1 if the journal is trimmed up to this snapshot.
     #[kafka(tagged = 0, default = -1)]
     start_offset: i64,
     #[kafka(tagged = 1)]
@@ -59,7 +60,8 @@ impl Snapshots {
         &self.handle.name
     }
 
-    /// The last complete snapshot. Damage in another one does not matter, and neither does a late trim.
+    /// Reads the latest complete snapshot. Tolerates corruption in other snapshots and delayed
+    /// trims.
     pub(super) async fn last(&mut self) -> Result<Snapshot, Error> {
         let mut last = None;
         let mut since = Snapshot::default();
@@ -85,7 +87,7 @@ impl Snapshots {
             }
         }
 
-        // If the only snapshot ends with damage, that may have been its last block.
+        // If the only snapshot ends in a corrupt block, that block may have been its footer.
         let has_lost_its_end = since.damage.last().is_some_and(|last| last.offsets.end >= next);
         Ok(last.or_else(|| has_lost_its_end.then_some(since)).unwrap_or_default())
     }
@@ -128,12 +130,12 @@ impl Snapshots {
         Ok(total)
     }
 
-    /// Lets the store remove all that it had when it was opened.
+    /// Trims everything that the snapshot log contained when it was opened.
     pub(super) async fn trim(&self) -> Result<(), Error> {
         self.handle.trim(self.offsets.end).await
     }
 
-    /// Reads from `offset` on. After a failure, it opens the log again and goes on where it was.
+    /// Reads from `offset`. On failure, reopens the log and retries at the same offset.
     async fn read(&mut self, offset: i64) -> Result<Stored, Error> {
         let offsets = offset..self.offsets.end;
         let size = self.storage.tuning.scale(APPEND);
@@ -153,7 +155,7 @@ impl Snapshots {
 
 impl Snapshot {
     fn ended_by(mut self, end: &SnapshotEnd) -> Self {
-        // The blocks before its start are those of a snapshot that was never completed.
+        // Earlier blocks belong to a snapshot that was never completed.
         self.blocks.retain(|block| block.offsets.start >= end.first_offset);
         self.damage.retain(|damage| damage.offsets.end > end.first_offset);
         let covered = LogOffset { offset: end.end_offset, position: end.end_position };

@@ -1,4 +1,4 @@
-//! The test of one rule: its log, its epochs, and what it expects of blocks.
+//! The fixture and assertions for one conformance test.
 
 use std::fmt::Debug;
 use std::ops::Range;
@@ -18,8 +18,8 @@ impl From<StoreError> for Finding {
     }
 }
 
-/// Two processes that take over from each other. Epochs only rise, and only the newest owner deletes,
-/// because a store may have one epoch for all logs.
+/// Two simulated processes that alternate as owner. Epochs only increase, and only the current
+/// owner deletes logs, because a store may have a single epoch for all logs.
 pub(super) struct Processes<'a, S> {
     first: &'a S,
     second: &'a S,
@@ -60,7 +60,7 @@ impl<'a, S: Store> Case<'a, S> {
         self.processes.epoch.load(Relaxed)
     }
 
-    /// Makes the other process the owner, in an epoch that is so much higher.
+    /// Makes the other process the owner and increases the epoch by `step`.
     pub(super) fn hand_over(&self, step: u64) {
         self.processes.second_owns.fetch_not(Relaxed);
         self.processes.epoch.fetch_add(step, Relaxed);
@@ -90,7 +90,7 @@ impl<'a, S: Store> Case<'a, S> {
     }
 }
 
-/// Blocks between these bounds. The bytes of each are its own, and are not text.
+/// Creates blocks with the given boundaries, each with unique binary contents.
 pub(super) fn blocks(bounds: &[i64]) -> Vec<Block> {
     let block = |offsets: Range<i64>| {
         let bytes = [offsets.start.to_be_bytes(), offsets.end.to_be_bytes(), [0xff; 8]].concat();

@@ -1,4 +1,4 @@
-//! Runs a call up to some moment of its life, without the runtime's timers.
+//! Pauses a call at a chosen point, without using runtime timers.
 
 use std::future::poll_fn;
 use std::pin::{Pin, pin};
@@ -8,18 +8,18 @@ use std::time::Duration;
 
 use tokio::sync::oneshot;
 
-/// The longest wait, so that a slow store's test ends soon.
+/// Caps each wait, to keep the tests short on slow stores.
 const LONGEST: Duration = Duration::from_millis(500);
 
 #[derive(Debug, Clone, Copy)]
 pub(super) enum Moment {
-    /// The call has waited so many times, as for the answers to its statements.
+    /// After the call has returned `Pending` this many times, for example once per SQL statement.
     Waits(u32),
-    /// So much time has passed, which also finds the middle of a single statement.
+    /// After this much time, which can also interrupt a single statement.
     After(Duration),
 }
 
-/// Moments all over a call that takes about `time`.
+/// Returns pause points spread across a call that takes about `time`.
 pub(super) fn moments(rounds: u32, time: Duration) -> impl Iterator<Item = Moment> {
     (0..rounds).map(move |round| match round % 2 {
         0 => Moment::Waits(1 + round / 2),
@@ -28,7 +28,7 @@ pub(super) fn moments(rounds: u32, time: Duration) -> impl Iterator<Item = Momen
 }
 
 impl Moment {
-    /// Returns the call's output if it ends before this moment.
+    /// Polls `call` up to this point. Returns its output if it completes first.
     pub(super) async fn run<F: Future>(self, mut call: Pin<&mut F>) -> Option<F::Output> {
         let (mut waits, mut timer) = match self {
             Self::Waits(waits) => (waits, None),
@@ -45,7 +45,7 @@ impl Moment {
         .await
     }
 
-    /// Starts `second` at this moment of `first`, and waits for both.
+    /// Starts `second` when `first` reaches this point, and waits for both.
     pub(super) async fn race<A, B>(
         self,
         first: impl Future<Output = A>,
@@ -62,10 +62,10 @@ impl Moment {
     }
 }
 
-/// Resolves after `time`, or after [`LONGEST`].
+/// Resolves after `time`, capped at [`LONGEST`].
 pub(super) fn sleep(time: Duration) -> oneshot::Receiver<()> {
     let (sender, receiver) = oneshot::channel();
-    // Without a thread, the sender is dropped and nobody waits.
+    // If spawning fails, the sender is dropped and the receiver resolves immediately.
     let _ = thread::Builder::new().spawn(move || {
         thread::sleep(time.min(LONGEST));
         let _ = sender.send(());

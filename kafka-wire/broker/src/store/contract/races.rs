@@ -1,4 +1,4 @@
-//! The rules about calls that overlap or are dropped. Each is tested at many moments, with large blocks.
+//! Conformance tests for concurrent and cancelled calls. Each uses large blocks and many timings.
 
 use std::ops::Range;
 use std::pin::pin;
@@ -8,7 +8,7 @@ use super::case::{Case, Finding, equal, is_fenced, read_all};
 use super::moments::{moments, sleep};
 use crate::store::{Block, Log, Store, StoreError};
 
-/// The blocks of one write, and the bytes of each.
+/// The number of blocks per write, and the size of each block.
 const BLOCKS: i64 = 6;
 const SIZE: usize = 256 << 10;
 
@@ -20,7 +20,7 @@ impl<S: Store> Case<'_, S> {
             let more = large(start..start + BLOCKS, 1);
             let appended = moment.run(pin!(log.append(&more))).await;
 
-            // The broker opens the log again itself, or a successor does.
+            // Either the same broker or a new owner reopens the log.
             log = if round % 4 < 2 { self.open().await? } else { self.take_over().await? };
             let end = log.offsets().await?.end;
             let _ = sleep(time * 2).await;
@@ -63,7 +63,7 @@ impl<S: Store> Case<'_, S> {
                 }
             };
 
-            // An open may fail in a race, and the broker then repeats it.
+            // A racing open may fail; the broker would retry it.
             let higher = match higher {
                 Err(StoreError::Failed(_)) => self.open().await?,
                 higher => higher?,
@@ -124,7 +124,7 @@ impl<S: Store> Case<'_, S> {
         Ok(())
     }
 
-    /// Opens the log with large blocks in it, and returns how long their append has taken.
+    /// Opens the log and appends large blocks. Also returns how long the append took.
     async fn timed(&self) -> Result<(S::Log, Duration), Finding> {
         let log = self.open().await?;
         let blocks = large(0..BLOCKS, 0);
@@ -140,7 +140,7 @@ impl<S: Store> Case<'_, S> {
         }
     }
 
-    /// Checks that an append is stored whole or not at all, as the `end` at the next open has shown.
+    /// Checks that an append was atomic and is consistent with the `end` seen by the next open.
     async fn check_append(
         &self,
         log: &S::Log,
@@ -154,7 +154,7 @@ impl<S: Store> Case<'_, S> {
         }
         equal("the end some time after that open", end, log.offsets().await?.end)?;
 
-        // The new handle goes on from there.
+        // The new handle must be able to append at that offset.
         let mut expected = if end == start { Vec::new() } else { blocks.to_vec() };
         let next = Block { offsets: end..end + 1, bytes: vec![0xff].into() };
         log.append(std::slice::from_ref(&next)).await?;

@@ -1,4 +1,4 @@
-//! The rules that one call after another can test.
+//! Conformance tests that use only sequential calls.
 
 use super::case::{Case, Finding, blocks, equal, has, is_fenced, read_all};
 use crate::store::{Block, Log, LogName, Store, StoreError};
@@ -44,7 +44,7 @@ impl<S: Store> Case<'_, S> {
     }
 
     pub(super) async fn old_epoch(&self) -> Result<(), Finding> {
-        // The epoch counts even if its owner has appended nothing.
+        // The epoch must be recorded even if its owner has appended nothing.
         let log = self.take_over().await?;
         for epoch in [4, self.epoch() - 1] {
             is_fenced(
@@ -53,7 +53,7 @@ impl<S: Store> Case<'_, S> {
             )?;
         }
 
-        // The refused open has not disturbed the owner.
+        // The rejected open must not affect the owner.
         log.append(&blocks(&[0, 1])).await?;
         has(&log, 0, &[0, 1]).await
     }
@@ -102,7 +102,7 @@ impl<S: Store> Case<'_, S> {
         log.trim(9).await?;
         has(&log, 9, &[4, 10]).await?;
 
-        // The log says where it starts.
+        // The reported start offset must match the first block.
         let start = log.offsets().await?.start;
         let first = log.read(start, 1).await?.first().map(|block| block.offsets.start);
         equal("the start of the first block", Some(start), first)?;
