@@ -41,7 +41,7 @@ async fn the_table_of_apis_has_those_that_are_advertised() {
     let entries = rows.flat_map(|row| row.split('|').nth(2).unwrap().split(','));
     let listed = entries.map(|entry| entry.split_whitespace().next().unwrap().to_owned());
     assert_eq!(BTreeSet::from_iter(listed), advertised);
-    assert!(section.contains(&format!("answers {} APIs", advertised.len())));
+    assert!(section.contains(&format!("supports {} APIs", advertised.len())));
 }
 
 #[tokio::test(start_paused = true)]
