@@ -1,7 +1,7 @@
-//! When a standby takes over.
+//! Failure detection: decides when a standby takes over.
 //!
-//! This is a guess, and no consensus. Only the store's fence decides who owns it, so a wrong guess costs
-//! a takeover and nothing else.
+//! This is a heuristic, not consensus. The store enforces ownership through fencing, so a wrong
+//! decision costs only an unnecessary failover.
 
 use std::convert::Infallible;
 use std::io;
@@ -12,26 +12,26 @@ use tracing::{error, info, warn};
 
 use crate::state::{Report, Role, State};
 
-/// The pause between two questions to the other process.
+/// The interval at which a standby polls its peer.
 pub(crate) const PAUSE: Duration = Duration::from_millis(200);
-/// The same while this process owns the store.
+/// The poll interval while this process owns the store.
 const OWNERS_PAUSE: Duration = Duration::from_secs(2);
 const ANSWER_TIME: Duration = Duration::from_secs(1);
-/// One late answer must not start a takeover.
+/// The minimum failover timeout. A single late response must not cause a failover.
 const LEAST_PATIENCE: Duration = Duration::from_secs(2);
 const LONGEST_BACKOFF: Duration = Duration::from_secs(900);
 
 pub(crate) struct Election<A> {
-    /// Asks the other process what it is doing.
+    /// Requests the peer's status.
     ask: A,
-    /// How long the other process may give no sign that it owns the store.
+    /// How long to wait for a sign that the peer owns the store before taking over.
     usual_patience: Duration,
-    /// The same, but longer after this process was deposed by one that it cannot see.
+    /// The current failover timeout. It grows each time an unreachable peer fences this process.
     patience: Duration,
-    /// Whether the other process is known to have served, and the id of its cluster if it has told that.
+    /// Whether the peer is known to have served clients.
     pub(crate) has_other_served: bool,
     others_cluster: Option<String>,
-    /// The two different cluster ids that were logged last.
+    /// The last pair of mismatched cluster ids that was logged.
     logged: Option<[String; 2]>,
 }
 
@@ -48,7 +48,7 @@ impl<A: AsyncFn() -> io::Result<Report>> Election<A> {
         }
     }
 
-    /// Waits until the process with this `state` should take the store.
+    /// Waits until this process should take over the store.
     pub(crate) async fn until_turn(&mut self, state: &State) -> Result<(), &'static str> {
         let id = state.id;
         let mut waited = Duration::ZERO;
@@ -61,7 +61,9 @@ impl<A: AsyncFn() -> io::Result<Report>> Election<A> {
 
             let is_turn = match &answer {
                 Ok(other) if other.id == id => {
-                    return Err("--standby names this process; give the --http of the other one");
+                    return Err(
+                        "--standby names this process; set it to the other process's --http address",
+                    );
                 }
                 Ok(Report { role: Role::Starting | Role::Serving | Role::Stopping, .. }) => {
                     waited = Duration::ZERO;
@@ -73,19 +75,20 @@ impl<A: AsyncFn() -> io::Result<Report>> Election<A> {
             };
             if is_turn {
                 match answer {
-                    Ok(other) => info!(other = other.role.name(), "takes the store"),
-                    Err(error) => warn!(%error, "takes the store: the other process is silent"),
+                    Ok(other) => info!(other = other.role.name(), "taking over the store"),
+                    Err(error) => warn!(%error, "peer is not responding; taking over the store"),
                 }
                 return Ok(());
             }
 
             sleep(PAUSE).await;
-            // The time for which this process was frozen says nothing about the other.
+            // Time during which this process was suspended does not count against the peer.
             waited += began.elapsed().min(ANSWER_TIME + PAUSE);
         }
     }
 
-    /// Goes on asking while this process owns the store, because the other one may own another store.
+    /// Keeps polling while this process owns the store, to detect a peer that uses a different
+    /// store.
     pub(crate) async fn watch(&mut self, state: &State) -> Infallible {
         loop {
             sleep(OWNERS_PAUSE).await;
@@ -93,7 +96,7 @@ impl<A: AsyncFn() -> io::Result<Report>> Election<A> {
         }
     }
 
-    /// Asks the other process, and compares its cluster with that of this one.
+    /// Polls the peer, and logs an error if its cluster id differs from ours.
     async fn hear(&mut self, state: &State) -> io::Result<Report> {
         let answer = timeout(ANSWER_TIME, (self.ask)()).await;
         let answer = answer.unwrap_or_else(|_| Err(io::ErrorKind::TimedOut.into()));
@@ -116,13 +119,13 @@ impl<A: AsyncFn() -> io::Result<Report>> Election<A> {
         answer
     }
 
-    /// Backs off until the other process answers. It has taken the store, so its silence may only mean
-    /// that the two cannot see each other.
+    /// Backs off until the peer responds again. The peer has just taken over the store, so it is
+    /// alive, and its silence may only mean a network partition.
     pub(crate) fn note_fence(&mut self) {
         self.patience = (self.patience * 4).min(LONGEST_BACKOFF).max(self.usual_patience);
     }
 
-    /// Waits long enough after a failed start for the other process to try.
+    /// After a failed startup, waits long enough for the peer to try.
     pub(crate) async fn give_way(&self) {
         sleep(self.usual_patience * 2).await;
     }

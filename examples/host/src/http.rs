@@ -1,4 +1,5 @@
-//! `--http`: probes and metrics, and the question that a standby asks there.
+//! The `--http` endpoint for health probes and metrics, and the client that a standby polls it
+//! with.
 
 use std::convert::Infallible;
 use std::fmt::Display;
@@ -27,30 +28,31 @@ mod body;
 
 use body::Body;
 
-/// Leaves the file descriptors to Kafka's clients.
-const MOST_CONNECTIONS: usize = 256;
-const LONGEST_ANSWER: u64 = 4096;
-/// What a connection holds for a client that does not read.
+/// Keeps most file descriptors available for Kafka clients.
+const MAX_CONNECTIONS: usize = 256;
+const MAX_RESPONSE_BYTES: u64 = 4096;
+/// The maximum buffer size per connection, which bounds the memory that a stalled client holds.
 const BUFFER: usize = 64 << 10;
-/// Each scrape holds a status of the broker. With two, one slow reader holds up nobody.
-const MOST_SCRAPES: usize = 2;
-const LONGEST_SCRAPE: Duration = Duration::from_secs(30);
+/// Limits concurrent scrapes, because each holds a broker status snapshot. Allowing two means that
+/// one slow scraper blocks no others.
+const MAX_SCRAPES: usize = 2;
+const SCRAPE_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// Clones share their limit on scrapes.
+/// The HTTP routes. Clones share the limit on concurrent scrapes.
 #[derive(Clone)]
 pub(crate) struct Routes {
     state: State,
     turns: Arc<Semaphore>,
 }
 
-/// Serves until the process ends.
+/// Starts the HTTP server, which runs until the process exits.
 pub(crate) async fn start(address: &str, state: State) -> Result<(), String> {
     let about = |error| format!("--http {address}: {error}");
     let listener = TcpListener::bind(address).await.map_err(about)?;
-    info!("serves probes and metrics at http://{}", listener.local_addr().map_err(about)?);
+    info!("serving probes and metrics at http://{}", listener.local_addr().map_err(about)?);
 
     let mut limits = Limits::default();
-    limits.max_connections = MOST_CONNECTIONS;
+    limits.max_connections = MAX_CONNECTIONS;
     let routes = Routes::new(state);
     tokio::spawn(async move {
         let serve = |stream, _| routes.clone().serve(stream);
@@ -59,28 +61,28 @@ pub(crate) async fn start(address: &str, state: State) -> Result<(), String> {
     Ok(())
 }
 
-/// Asks the process at `address` what it is doing.
+/// Requests the status of the process at `address`.
 pub(crate) async fn ask(address: &HostPort) -> io::Result<Report> {
     let mut stream = TcpStream::connect((address.host.as_str(), address.port)).await?;
-    // In HTTP/1.0, the body is all that follows the head.
+    // HTTP/1.0 has no chunked encoding, so the body is everything after the headers.
     stream.write_all(format!("GET /health HTTP/1.0\r\nHost: {address}\r\n\r\n").as_bytes()).await?;
     let mut answer = String::new();
-    stream.take(LONGEST_ANSWER).read_to_string(&mut answer).await?;
+    stream.take(MAX_RESPONSE_BYTES).read_to_string(&mut answer).await?;
 
     let report = answer.split_once("\r\n\r\n").and_then(|(_, body)| body.parse().ok());
-    report.ok_or_else(|| io::Error::other(format!("{address} is not the --http of a broker")))
+    report.ok_or_else(|| io::Error::other(format!("{address} is not a broker's --http address")))
 }
 
 impl Routes {
     pub(crate) fn new(state: State) -> Self {
-        Self { state, turns: Arc::new(Semaphore::new(MOST_SCRAPES)) }
+        Self { state, turns: Arc::new(Semaphore::new(MAX_SCRAPES)) }
     }
 
     pub(crate) async fn serve(self, stream: impl AsyncRead + AsyncWrite + Unpin) -> io::Result<()> {
         let service = service_fn(|request| self.answer(request));
         let mut http = http1::Builder::new();
         http.timer(TokioTimer::new()).half_close(true).max_buf_size(BUFFER);
-        // A client that leaves or speaks no HTTP is not worth a line in the log.
+        // Disconnects and malformed requests are not worth logging.
         let _ = http.serve_connection(TokioIo::new(stream), service).await;
         Ok(())
     }
@@ -127,7 +129,7 @@ impl Routes {
         let written = metrics::write(text, role, self.state.served(), has_partitions);
         tokio::spawn(async move {
             let _turn = turn;
-            let _ = timeout(LONGEST_SCRAPE, written).await;
+            let _ = timeout(SCRAPE_TIMEOUT, written).await;
         });
         Body::Parts(parts)
     }
@@ -137,7 +139,7 @@ fn line(text: impl Display) -> Body {
     Body::Whole(format!("{text}\n"))
 }
 
-/// `None` if the parameter has an invalid value.
+/// Parses the `partitions` query parameter. Returns `None` if its value is invalid.
 fn wants_partitions(uri: &Uri) -> Option<bool> {
     let mut parameters = uri.query().unwrap_or_default().split('&');
     parameters.find_map(|it| it.strip_prefix("partitions=")).unwrap_or("true").parse().ok()

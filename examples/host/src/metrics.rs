@@ -1,4 +1,4 @@
-//! The metrics of a process.
+//! Renders the `/metrics` response.
 
 use std::fs;
 use std::sync::Arc;
@@ -15,7 +15,7 @@ mod text;
 use text::Abandoned;
 pub(crate) use text::{Part, Text};
 
-/// Writes all metrics. The broker does the counting, so nothing is kept between answers.
+/// Writes all metrics. The broker owns the counters, so no state is kept between scrapes.
 pub(crate) async fn write(
     mut text: Text,
     role: Role,
@@ -25,7 +25,8 @@ pub(crate) async fn write(
     of_process(&mut text, role);
     let Some(served) = served else { return text.finish().await };
 
-    // Many offsets take long, so this runs on a thread where it delays no client and no probe.
+    // Collecting many offsets is slow, so use a blocking thread to avoid delaying clients and
+    // probes.
     let shared = Arc::clone(&served);
     let gathered = spawn_blocking(move || {
         let own = Vec::from_iter(shared.probes.metrics.iter().map(|render| render()));
@@ -63,7 +64,7 @@ fn of_process(text: &mut Text, role: Role) {
     }
 }
 
-/// Only Linux has this file.
+/// The resident set size. Available only on Linux.
 fn resident_bytes() -> Option<u64> {
     let status = fs::read_to_string("/proc/self/status").ok()?;
     let line = status.lines().find_map(|line| line.strip_prefix("VmRSS:"))?;
@@ -184,7 +185,7 @@ async fn of_groups(text: &mut Text, status: &Status) -> Result<(), Abandoned> {
     Ok(())
 }
 
-/// A partition has no offsets and no lag until something has opened it.
+/// Writes per-partition metrics. Offsets and lag are unknown until the partition's log is opened.
 async fn of_partitions(text: &mut Text, status: &Status) -> Result<(), Abandoned> {
     text.gauge("kafka_broker_start_offset", "A partition's first offset.");
     for it in &status.partitions {

@@ -1,4 +1,4 @@
-//! A program from its first line in the log to its exit code.
+//! The application entry point: logging, signal handling and the exit code.
 
 use std::fmt::{self, Display};
 use std::process::ExitCode;
@@ -17,7 +17,8 @@ use crate::opened::Opened;
 use crate::process::Process;
 use crate::{Failure, VERSION, http};
 
-/// A program with settings or SASL mechanisms of its own. Without them, [`run`](crate::run) is enough.
+/// A broker application with custom settings or SASL mechanisms. If you need neither, use
+/// [`run`](crate::run).
 #[must_use]
 pub struct Program {
     name: String,
@@ -25,20 +26,22 @@ pub struct Program {
 }
 
 impl Program {
-    /// The log and the last error have the program's `name`.
+    /// Creates an application. `name` appears in the log and in fatal error messages.
     pub fn new(name: &str) -> Self {
         Self { name: name.into(), declared: Declared::default() }
     }
 
-    /// Declares a setting, which operators give like Kafka's: in `server.properties`, with `--set`, or
-    /// for `acme.limit` in the variable `KAFKA_ACME_LIMIT`. Read it with [`Settings::get`].
+    /// Declares a custom setting, which you read with [`Settings::get`]. Operators set it like any
+    /// Kafka setting: in `server.properties`, with `--set`, or in an environment variable, such as
+    /// `KAFKA_ACME_LIMIT` for `acme.limit`.
     ///
-    /// If `check` refuses the value, the process does not start, also as a standby. To require a
-    /// setting, give it a `default` that `check` refuses.
+    /// If `check` rejects the value, the process fails to start, even as a standby. To make a
+    /// setting required, give it a `default` that `check` rejects.
     ///
-    /// Under a prefix of your own, the value may be secret: the log and DescribeConfigs show only the
-    /// name. Keep the value out of the error of `check`. You can also declare a setting of Kafka's that
-    /// the broker lacks, such as `sasl.oauthbearer.jwks.endpoint.url`, which is then described as in Kafka.
+    /// A setting with a custom prefix can hold a secret, because the log and DescribeConfigs show
+    /// only its name. Do not include the value in the error from `check`. You can also declare a
+    /// Kafka setting that the broker does not implement, such as
+    /// `sasl.oauthbearer.jwks.endpoint.url`. DescribeConfigs then reports it as Kafka does.
     pub fn with_setting<T, E: Display>(
         mut self,
         name: &str,
@@ -49,11 +52,11 @@ impl Program {
         self
     }
 
-    /// Lets `sasl.enabled.mechanisms` name a mechanism, such as `OAUTHBEARER`. Only the listeners that
-    /// name it offer it, and there it replaces a built-in one of that name. `connections.max.reauth.ms`
-    /// bounds its sessions too.
+    /// Registers a SASL mechanism, such as `OAUTHBEARER`. A listener offers it only if its
+    /// `sasl.enabled.mechanisms` lists `name`. It replaces any built-in mechanism with that name,
+    /// and `connections.max.reauth.ms` also applies to its sessions.
     ///
-    /// `make` is called once, when the process starts.
+    /// `make` is called once, at startup.
     pub fn with_sasl_mechanism<M: AsyncMechanism>(
         mut self,
         name: &str,
@@ -70,7 +73,7 @@ impl Program {
         open: impl AsyncFn(Config, &Settings) -> Result<O, Failure>,
     ) -> ExitCode {
         let log = trace_as_asked(Level::INFO);
-        info!(version = VERSION, "{} starts on kafka-broker", self.name);
+        info!(version = VERSION, "starting {} on kafka-broker", self.name);
         #[cfg(unix)]
         raise_file_limit();
         let result = self.until_signal(args, open).await;
@@ -114,13 +117,14 @@ impl fmt::Debug for Program {
     }
 }
 
-/// Each connection takes a file, and the usual soft limit is 1,024. Java and Go raise it too.
+/// Raises the soft limit on open files, as Java and Go do. It is usually 1,024, and each connection
+/// needs a file descriptor.
 #[cfg(unix)]
 fn raise_file_limit() {
     use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 
     let limit = getrlimit(Resource::Nofile);
     if let Err(error) = setrlimit(Resource::Nofile, Rlimit { current: limit.maximum, ..limit }) {
-        info!(%error, files = limit.current, "cannot raise the limit of open files");
+        info!(%error, files = limit.current, "cannot raise the open file limit");
     }
 }

@@ -1,4 +1,4 @@
-//! What a process is doing, for its probes and for the other process.
+//! The process state that is reported to health probes and to the peer.
 
 use std::fmt;
 use std::str::FromStr;
@@ -11,43 +11,43 @@ use tokio::time::{Instant, sleep_until};
 
 use crate::traffic::Traffic;
 
-/// How long a start may show no progress. It is two of the store's timeouts.
+/// The minimum time without progress before startup aborts: twice the store timeout.
 const LEAST_START_PATIENCE: Duration = Duration::from_secs(60);
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Role {
     Standby,
     Starting,
-    /// Its start shows no progress, and has blocked the thread that would give it up.
+    /// Startup is making no progress, and is blocking the thread that would abort it.
     Stalled,
     Serving,
-    /// It has a broker, but that has lost its lease.
+    /// The broker is running but has lost its lease.
     CutOff,
-    /// It waits for the last requests and for its tasks, and then gives up its lease.
+    /// The process is waiting for in-flight requests and tasks before it releases its lease.
     Stopping,
     Stopped,
 }
 
-/// What one process tells the other. As text, it is a word for each field.
+/// The status that a process reports to its peer. The text form has one word per field.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Report {
     pub(crate) role: Role,
     pub(crate) id: u64,
-    /// The cluster that the process serves, or has served last.
+    /// The cluster that the process is serving, or served last.
     pub(crate) cluster_id: Option<String>,
 }
 
-/// The broker of a process that owns the store, with what else its probes and metrics show.
+/// The running broker, and the other data sources for probes and metrics.
 pub(crate) struct Served {
     pub(crate) broker: Broker,
     /// `None` without `--http`.
     pub(crate) traffic: Option<Traffic>,
-    /// The name of each listener with TLS, and the Unix time at which its certificate expires.
+    /// The name of each TLS listener, and its certificate's expiry as a Unix timestamp.
     pub(crate) expiries: Vec<(String, watch::Receiver<Option<i64>>)>,
     pub(crate) probes: Probes,
 }
 
-/// What the program adds to `/metrics` and to `/ready`.
+/// The application's additions to `/metrics` and `/ready`.
 #[derive(Default)]
 pub(crate) struct Probes {
     pub(crate) metrics: Vec<Probe<String>>,
@@ -56,10 +56,10 @@ pub(crate) struct Probes {
 
 type Probe<T> = Box<dyn Fn() -> T + Send + Sync>;
 
-/// Clones share it.
+/// A shared handle to the process state.
 #[derive(Clone)]
 pub(crate) struct State {
-    /// Random. Of two standbys, the one with the lower id starts.
+    /// A random tiebreaker: if both processes are on standby, the one with the lower id starts.
     pub(crate) id: u64,
     pub(crate) start_patience: Duration,
     now: watch::Sender<Now>,
@@ -70,7 +70,7 @@ struct Now {
     role: Role,
     served: Option<Arc<Served>>,
     cluster_id: Option<String>,
-    /// When the role has changed, or a call of the store has ended.
+    /// The time of the last role change or completed store call.
     progressed: Instant,
 }
 
@@ -100,7 +100,8 @@ impl Role {
 
 impl State {
     pub(crate) fn new(lease: Duration) -> Self {
-        // While a start waits for its predecessor, it only checks its own lease.
+        // While startup waits for the previous broker's lease, its only store calls are lease
+        // checks.
         let start_patience = LEAST_START_PATIENCE.max(lease);
         let now =
             Now { role: Role::Standby, served: None, cluster_id: None, progressed: Instant::now() };
@@ -124,7 +125,7 @@ impl State {
         }
     }
 
-    /// Resolves when a start has shown no progress for too long.
+    /// Resolves when startup has made no progress for too long.
     pub(crate) async fn until_stalled(&self) {
         while Instant::now() < self.deadline() {
             sleep_until(self.deadline()).await;
@@ -151,7 +152,7 @@ impl State {
 }
 
 impl Report {
-    /// Whether the process shows that the cluster exists. Release 0.1.3 does not tell its id.
+    /// Whether this report proves that the cluster exists. Release 0.1.3 reports no cluster id.
     pub(crate) fn has_served(&self) -> bool {
         self.cluster_id.is_some()
             || matches!(self.role, Role::Serving | Role::CutOff | Role::Stopping)
@@ -168,7 +169,7 @@ impl fmt::Display for Report {
 impl FromStr for Report {
     type Err = ();
 
-    /// Skips further words, which a later version may add.
+    /// Ignores trailing words, which a later version may add.
     fn from_str(text: &str) -> Result<Self, ()> {
         let mut words = text.split_whitespace();
         let name = words.next();

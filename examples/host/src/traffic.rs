@@ -1,4 +1,5 @@
-//! A hook that measures what the broker's status lacks: the latency of requests, and the bytes of topics.
+//! A hook that measures request latency and bytes per topic, which the broker status does not
+//! include.
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -12,16 +13,16 @@ use kafka_broker::kafka_wire::{ApiKey, KafkaString, Records};
 use kafka_broker::{Broker, TopicInfo};
 use tokio::time::Instant;
 
-/// The upper bounds of the buckets of latency, in seconds.
+/// The upper bounds of the latency histogram buckets, in seconds.
 pub(crate) const BOUNDS: [f64; 10] = [0.001, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 1.0, 5.0, 30.0];
 
-/// Clones count together.
+/// The traffic counters, shared between clones.
 #[derive(Clone, Default)]
 pub(crate) struct Traffic(Arc<Mutex<Counts>>);
 
 #[derive(Clone, Copy, Default)]
 pub(crate) struct Latency {
-    /// The requests that took at most each of the [`BOUNDS`].
+    /// The cumulative request count for each of the [`BOUNDS`].
     pub(crate) within: [u64; BOUNDS.len()],
     pub(crate) count: u64,
     pub(crate) seconds: f64,
@@ -36,13 +37,14 @@ pub(crate) struct TopicBytes {
 #[derive(Default)]
 struct Counts {
     latencies: BTreeMap<ApiKey, Latency>,
-    /// Only a request that succeeds adds an entry, so a client cannot invent topics.
+    /// Only successful requests add entries, so clients cannot grow this map with nonexistent
+    /// topics.
     bytes: HashMap<TopicKey, TopicBytes>,
-    /// The name and the id of each topic that exists.
+    /// The name and id of each existing topic.
     topics: Vec<(KafkaString, Uuid)>,
 }
 
-/// Older versions of a request give a topic's name, and newer ones its id.
+/// Older request versions identify a topic by name, and newer versions by id.
 #[derive(Clone, PartialEq, Eq, Hash)]
 enum TopicKey {
     /// A `KafkaString` would keep the request's frame in memory.
@@ -54,7 +56,7 @@ enum TopicKey {
 type Batches = HashMap<(TopicKey, i32), u64>;
 
 impl Traffic {
-    /// Learns the names of topics and forgets deleted topics, until the broker stops.
+    /// Tracks topic creation and deletion until the broker stops.
     pub(crate) async fn follow_topics(&self, broker: &Broker) {
         let mut known = Vec::new();
         while let Ok(topics) = broker.topics_changed(&known).await {
@@ -67,7 +69,7 @@ impl Traffic {
         self.counts().latencies.clone()
     }
 
-    /// The bytes of each topic but the internal ones, sorted by name.
+    /// The byte counts of all non-internal topics, sorted by name.
     pub(crate) fn topics(&self) -> Vec<(KafkaString, TopicBytes)> {
         let counts = self.counts();
         let sums = counts.topics.iter().map(|(name, id)| {

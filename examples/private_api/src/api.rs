@@ -3,10 +3,9 @@
 
 use kafka_wire::{ErrorCode, KafkaMessage, KafkaString};
 
-/// Asks for the sizes of topics.
+/// Requests the sizes of topics.
 ///
-/// The API key is far above Kafka's keys, which count up from 0, so that a later Kafka does not
-/// take it.
+/// Kafka assigns API keys upwards from 0, so a high key avoids collisions with future releases.
 #[derive(Debug, Clone, PartialEq, KafkaMessage)]
 #[kafka(request, api_key = 30000, versions = "0-1", flexible = "0+", response = TopicSizesResponse)]
 pub(crate) struct TopicSizesRequest {
@@ -36,7 +35,7 @@ pub(crate) struct TopicSize {
 mod tests {
     use super::*;
 
-    /// `schemas/` has the schemas of clients and servers in use.
+    /// `schemas/` contains the schemas that deployed clients and servers use.
     #[test]
     fn old_peers_understand_us() {
         kafka_wire::evolution::assert_compatible(

@@ -1,9 +1,9 @@
-//! A private API beside Kafka's own: `cargo run -p private_api` serves both on a free port of this
-//! machine, and calls both.
+//! A private API alongside Kafka's APIs. `cargo run -p private_api` serves both on a free local
+//! port and calls them.
 //!
-//! `api.rs` has the messages, and `server.rs` has their handlers. Nothing else differs
-//! from Kafka's own APIs: the server advertises the private API, both sides agree on its version, and
-//! its errors name the field.
+//! `api.rs` defines the messages, and `server.rs` their handlers. A private API works like any
+//! other: the server advertises it, the client negotiates its version, and codec errors name the
+//! field.
 
 use std::error::Error;
 use std::io::{self, Write};
@@ -34,7 +34,7 @@ async fn main() -> Result<(), Box<dyn Error>> {
     Ok(())
 }
 
-/// Asks the server, and returns its answers as text.
+/// Queries the server and formats its responses.
 async fn ask(stream: impl AsyncRead + AsyncWrite + Unpin) -> Result<String, ClientError> {
     let mut client = Client::new(stream, Some("private_api".into()));
     client.negotiate(&ApiVersionsRequest::default()).await?;

@@ -18,7 +18,7 @@ enum Request {
 /// The topics: name, bytes, records.
 const TOPICS: [(&str, i64, i64); 2] = [("orders", 47_110, 815), ("payments", 2_048, 16)];
 
-/// Answers from [`TOPICS`].
+/// Serves requests from [`TOPICS`].
 struct Store;
 
 pub(crate) fn server() -> Server {

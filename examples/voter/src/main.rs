@@ -1,5 +1,5 @@
-//! Answers EndQuorumEpoch as a voter of a KRaft quorum does (KIP-595), and logs its place among the
-//! leader's successors. It holds no elections.
+//! Handles EndQuorumEpoch like a KRaft voter (KIP-595), and logs its rank among the leader's
+//! preferred successors. It does not run elections.
 //!
 //! `cargo run -p voter -- --listen 127.0.0.1:9093 --node-id 2 --cluster-id ID`
 
@@ -15,7 +15,7 @@ use tracing::{Level, info};
 
 const TOPIC: &str = "__cluster_metadata";
 
-/// Answers EndQuorumEpoch as a voter of a KRaft quorum does.
+/// Handles EndQuorumEpoch like a voter in a KRaft quorum.
 #[derive(clap::Parser)]
 struct Args {
     /// The address to listen on.
@@ -37,7 +37,7 @@ enum Api {
 
 struct Voter {
     args: Args,
-    /// The newest epoch that this voter knows, and its leader.
+    /// The latest known epoch and its leader id.
     known: Mutex<(i32, i32)>,
 }
 
@@ -66,8 +66,8 @@ impl Handle<EndQuorumEpochRequest> for Voter {
             ErrorCode::INVALID_REQUEST
         } else {
             *known = (ended.leader_epoch, ended.leader_id);
-            // Version 0 names successors, and version 1 candidates. The first one would start an
-            // election at once, and each later one would wait longer.
+            // Version 0 lists successors, and version 1 lists candidates. In Kafka, the first
+            // starts an election immediately, and the others back off according to their rank.
             let candidates = ended.preferred_candidates.iter().map(|it| it.candidate_id);
             let mut successors = ended.preferred_successors.iter().copied().chain(candidates);
             let place = successors.position(|id| id == self.args.node_id).map(|index| index + 1);

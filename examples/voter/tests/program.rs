@@ -1,4 +1,4 @@
-//! Sends EndQuorumEpoch to the program, from `quorum` and from a client.
+//! Sends EndQuorumEpoch to the voter binary, from `quorum` and from a client.
 #![allow(clippy::indexing_slicing, clippy::unwrap_used, reason = "tests fail by panicking")]
 
 use std::future::pending;
@@ -75,7 +75,7 @@ async fn accepts_the_request_of_quorum_and_refuses_wrong_ones() {
         "--cluster-id=c",
         "--wait=0.1",
     ]);
-    // It ends with an error, because no election follows.
+    // `quorum` exits with an error, because no election follows.
     tokio::task::spawn_blocking(|| quorum::run(args)).await.unwrap();
 
     let mut client = Client::new(TcpStream::connect(("127.0.0.1", port)).await.unwrap(), None);

@@ -1,4 +1,4 @@
-//! The body of an answer: a short text, or metrics while they are written.
+//! An HTTP response body: either a short string or streamed metrics.
 
 use std::pin::Pin;
 use std::task::{Context, Poll, ready};
@@ -27,7 +27,8 @@ impl hyper::body::Body for Body {
             Self::Parts(parts) => match ready!(parts.poll_recv(cx)) {
                 Some(Part::Lines(text)) => text,
                 Some(Part::End) => return Poll::Ready(None),
-                // This breaks the connection, so that the scraper takes no part for the whole.
+                // Aborts the connection, so that the scraper cannot mistake partial output for a
+                // full response.
                 None => return Poll::Ready(Some(Err("the metrics are incomplete"))),
             },
         };

@@ -1,33 +1,33 @@
-//! Prometheus's text format, written in parts that wait for their reader.
+//! Streams the Prometheus text format in chunks, with backpressure.
 
 use std::fmt::{self, Display, Write};
 use std::mem;
 
 use tokio::sync::mpsc;
 
-/// The bytes of a part, apart from its last lines.
+/// A chunk is sent once it reaches this many bytes.
 const PART: usize = 32 << 10;
 
-/// The labels of a series, each with its name.
+/// The labels of a series, as name-value pairs.
 type Labels<'a> = &'a [(&'a str, &'a dyn Display)];
 
 pub(crate) struct Text {
     unsent: String,
-    /// The name of the metric that was begun last.
+    /// The name of the current metric.
     metric: String,
     parts: mpsc::Sender<Part>,
 }
 
-/// A text that has no `End` is incomplete.
+/// A chunk of output. A stream that closes without `End` is incomplete.
 pub(crate) enum Part {
     Lines(String),
     End,
 }
 
-/// The text cannot be completed, usually because its reader has gone.
+/// The output cannot be completed, usually because the scraper has disconnected.
 pub(crate) struct Abandoned;
 
-/// Escapes the value of a label.
+/// Escapes a label value.
 struct Escaped<'a>(&'a mut String);
 
 impl Text {
@@ -48,7 +48,7 @@ impl Text {
         self.begin("histogram", name, help)
     }
 
-    /// Adds a series to the metric that was begun last.
+    /// Adds a series to the current metric.
     pub(super) fn add(&mut self, labels: Labels<'_>, value: impl Display) {
         self.add_part("", labels, value);
     }
@@ -69,12 +69,12 @@ impl Text {
         let _ = writeln!(line, " {value}");
     }
 
-    /// Adds whole metrics that have the format already.
+    /// Adds complete, preformatted metrics.
     pub(super) fn add_lines(&mut self, lines: &str) {
         self.unsent.extend(lines.lines().flat_map(|line| [line, "\n"]));
     }
 
-    /// Call this in each loop whose length clients decide.
+    /// Sends the chunk if it is full. Call this in every loop whose length clients control.
     pub(super) async fn send_if_full(&mut self) -> Result<(), Abandoned> {
         if self.unsent.len() < PART { Ok(()) } else { self.send().await }
     }

@@ -1,4 +1,4 @@
-//! What a scraper reads.
+//! Tests the `/metrics` endpoint.
 
 use std::future::pending;
 use std::sync::Arc;
@@ -75,14 +75,14 @@ impl Bench {
         self.broker.topic(name).await.unwrap()
     }
 
-    /// Lets `group` be `lag` records behind in a partition that was empty.
+    /// Gives `group` a lag of `lag` records in a previously empty partition.
     async fn fall_behind(&self, group: &str, topic: &TopicInfo, partition: i32, lag: usize) {
         let records = vec![Record::new(None, None); lag];
         self.broker.append(&topic.name, partition, &records).await.unwrap();
         self.broker.commit_offset(group, topic, partition, 0).await.unwrap();
     }
 
-    /// Version 13 gives the topic's id, and earlier ones its name.
+    /// Version 13 identifies the topic by id, and earlier versions by name.
     async fn produce(&mut self, topic: &TopicInfo, index: i32, version: i16) -> ErrorCode {
         let data = PartitionProduceData { index, records: Some(batch()), ..Default::default() };
         let data = TopicProduceData {
@@ -110,7 +110,7 @@ impl Bench {
         ours
     }
 
-    /// The series whose names start with `kafka_broker_` and `name`, without these two.
+    /// The series whose names start with `kafka_broker_{name}`, with that prefix removed.
     async fn series(&self, path: &str, name: &str) -> Vec<String> {
         let answer = read(self.ask(path, "1.0").await).await;
         let name = format!("kafka_broker_{name}");
