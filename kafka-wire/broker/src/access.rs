@@ -1,4 +1,4 @@
-//! Who may log in, who may do what, and how much.
+//! Authentication, authorization and quotas.
 
 pub(crate) mod acls;
 pub(crate) mod authorizer;

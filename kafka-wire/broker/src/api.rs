@@ -1,4 +1,4 @@
-//! The requests that the broker answers, one file for each API or for a few related ones.
+//! Request handlers, with one file per API or group of related APIs.
 
 use kafka_wire::messages::*;
 use kafka_wire::server::Refused;
@@ -6,7 +6,8 @@ use kafka_wire::{ErrorCode, KafkaMessage};
 
 use crate::error::{Error, ErrorKind};
 
-/// Implements `Handle` by an `async fn(&Broker, request, &Context) -> Result<response, Refused>`.
+/// Implements `Handle` using an
+/// `async fn(&Broker, request, &Context) -> Result<response, Refused>`.
 macro_rules! answers {
     ($request:ty => $answer:expr) => {
         impl kafka_wire::server::Handle<$request> for crate::broker::Broker {
@@ -22,7 +23,8 @@ macro_rules! answers {
     };
 }
 
-/// The same by a `fn(&State, request, &Context)`, for a request that only reads the metadata.
+/// Implements `Handle` using a `fn(&State, request, &Context)`, for requests that only read
+/// metadata.
 macro_rules! reads {
     ($request:ty => $answer:expr) => {
         answers!($request => async |broker: &crate::broker::Broker, request, context| {
@@ -31,7 +33,8 @@ macro_rules! reads {
     };
 }
 
-/// The same by a `fn(&mut Draft, request, &Context)`. The answer is sent when all changes are durable.
+/// Implements `Handle` using a `fn(&mut Draft, request, &Context)`. The response is sent once all
+/// metadata changes are durable.
 macro_rules! changes {
     ($request:ty => $answer:expr) => {
         answers!($request => async |broker: &crate::broker::Broker, request, context| {
@@ -79,7 +82,7 @@ mod write_txn_markers;
 /// The isolation level of Fetch and ListOffsets that hides open and aborted transactions.
 const READ_COMMITTED: i8 = 1;
 
-/// The server answers ApiVersions and the SASL requests itself.
+/// The supported APIs. The server layer handles ApiVersions and SASL requests itself.
 #[derive(Debug, KafkaMessage)]
 #[kafka(requests)]
 #[allow(clippy::large_enum_variant, reason = "the server decodes each request by itself")]
@@ -154,8 +157,8 @@ pub(crate) enum Api {
     AlterClientQuotas(AlterClientQuotasRequest),
 }
 
-/// The refusal after a write of the metadata has failed. It may have landed, as after a timeout in Kafka.
-/// The cause is in the broker's log, and not for clients.
+/// The error response for a failed metadata write. As with a timeout in Kafka, the write may still
+/// have taken effect. The cause is logged but not sent to clients.
 fn not_stored(error: Error) -> Refused {
     match error.kind() {
         ErrorKind::Refused(code) => explained(code),
@@ -165,7 +168,7 @@ fn not_stored(error: Error) -> Refused {
     }
 }
 
-/// The code for a partition in a version of Produce or Fetch that may lack `KAFKA_STORAGE_ERROR`.
+/// Downgrades `KAFKA_STORAGE_ERROR` for Produce and Fetch versions that predate it.
 fn for_version(code: ErrorCode, has_storage_error: bool) -> ErrorCode {
     match code {
         ErrorCode::KAFKA_STORAGE_ERROR if !has_storage_error => ErrorCode::NOT_LEADER_OR_FOLLOWER,
@@ -173,7 +176,7 @@ fn for_version(code: ErrorCode, has_storage_error: bool) -> ErrorCode {
     }
 }
 
-/// The error code and text of a result; no error for `Ok`.
+/// Extracts the error code and message from a result. `Ok` maps to no error.
 fn error_of<T>(result: Result<T, Refused>) -> Refused {
     explained(result.err().unwrap_or_default())
 }
@@ -182,12 +185,12 @@ fn invalid_request(text: &str) -> Refused {
     Refused::new(ErrorCode::INVALID_REQUEST, text)
 }
 
-/// The refusal for something that a request names twice, and so does nothing to.
+/// The error for a resource that appears twice in a request. The resource is left unchanged.
 fn twice() -> Refused {
     invalid_request("the request names it more than once")
 }
 
-/// Gives an error without a text the name of its code, because clients show the text.
+/// Fills in a missing error message from the code's name, because clients display the message.
 fn explained(refused: impl Into<Refused>) -> Refused {
     let Refused { code, message } = refused.into();
     let name =

@@ -1,4 +1,4 @@
-//! The broker and its parts.
+//! The broker handle and its components.
 
 use std::fmt;
 use std::sync::Arc;
@@ -22,14 +22,15 @@ use crate::runtime::work::Work;
 use crate::store::memory::MemoryStore;
 use crate::validator::calls::Calls;
 
-/// A Kafka broker on a [`Store`](crate::Store). Clones share it, and it stops when the last one is dropped.
+/// A Kafka broker backed by a [`Store`](crate::Store). Clones refer to the same broker, which stops
+/// when the last clone is dropped.
 ///
-/// It implements [`Handle`](kafka_wire::server::Handle) for each request that it serves, so a handler
-/// of your own can pass a request on to it.
+/// `Broker` implements [`Handle`](kafka_wire::server::Handle) for every request that it serves, so
+/// custom handlers can delegate to it.
 #[derive(Clone)]
 pub struct Broker(pub(crate) Arc<Parts>);
 
-/// Stops the tasks on a storage when it is dropped: with the broker, or with a start that is given up.
+/// A guard that stops the background tasks when the broker is dropped or startup is aborted.
 pub(crate) struct Running(pub(crate) Arc<Storage>);
 
 pub(crate) struct Parts {
@@ -45,17 +46,19 @@ pub(crate) struct Parts {
     pub(crate) validator: Option<Arc<Calls>>,
     pub(crate) rests: Lock<Rests>,
     pub(crate) meters: Meters,
-    /// Counts the requests of the broker's servers.
+    /// Request metrics, shared by all of the broker's servers.
     pub(crate) meter: Arc<__Meter>,
-    /// Whether a topic is missing from the Metadata answer that creates it, as in Kafka.
+    /// Whether an auto-created topic is reported as unknown in the Metadata response that creates
+    /// it, as in Kafka.
     pub(crate) has_late_topics: bool,
     pub(crate) may_append_to_internal_topics: bool,
-    /// The test cluster's store, and how much memory it may take.
+    /// The test cluster's store and its memory limit.
     pub(crate) memory: Option<(MemoryStore, usize)>,
 }
 
 impl Broker {
-    /// Lets the answers of a request's connection leave only under the lease, whichever server has it.
+    /// Ensures that this connection sends responses only while the lease is valid, even on a custom
+    /// server.
     pub(crate) fn answer_under_lease(&self, context: &Context) {
         let lease = &self.storage().lease;
         if !lease.is_off() {
@@ -63,14 +66,14 @@ impl Broker {
         }
     }
 
-    /// The metadata as clients see it. Do not call a coordinator while you hold it.
+    /// Locks the client-visible metadata. Do not call a coordinator while holding the guard.
     #[track_caller]
     pub(crate) fn state(&self) -> Shared<'_, State> {
         self.0.metadata.state()
     }
 
-    /// Opens the logs of these partitions, as far as they exist and the request's node leads them, and
-    /// the client may do `operation` to their topics.
+    /// Opens the logs of the given partitions. Skips partitions that do not exist, that this node
+    /// does not lead, or on which the client may not perform `operation`.
     pub(crate) async fn load_logs(
         &self,
         context: &Context,

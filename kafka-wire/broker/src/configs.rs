@@ -1,4 +1,4 @@
-//! The configs of topics, brokers and other resources: what is given, and what follows from it.
+//! Configs of topics, brokers and other resources: explicitly set values and effective values.
 
 use std::collections::BTreeMap;
 use std::str::FromStr;
@@ -33,12 +33,12 @@ pub(crate) use limits::set_limit;
 pub(crate) use table::Resource;
 pub(crate) use values::Values;
 
-/// Kafka's numbers for where the value of a broker's config comes from.
+/// Wire values of the broker config sources.
 const OF_NODE: i8 = 2;
 const CLUSTER_WIDE: i8 = 3;
 const STATIC: i8 = 4;
 
-/// What a topic's configs mean for its partitions.
+/// The per-partition rules derived from a topic's configs.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Rules {
     pub(crate) validation: ValidationOptions,
@@ -50,24 +50,25 @@ pub(crate) struct Rules {
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Configs {
-    /// What the cluster was started with, for all nodes (the empty name) and for single ones.
+    /// Static configs from startup, by node. The empty name applies to all nodes.
     fixed: BTreeMap<KafkaString, Given>,
-    /// What clients have set. The broker with the empty name holds the cluster-wide defaults.
+    /// Dynamic configs set by clients. The broker with the empty name holds the cluster-wide
+    /// defaults.
     dynamic: BTreeMap<Resource, BTreeMap<KafkaString, Given>>,
-    /// The memory of `dynamic`.
+    /// The memory used by `dynamic`.
     bytes: usize,
-    /// The name of the node whose own configs take effect. With several nodes, it is empty.
+    /// The node whose per-node configs take effect. Empty if there are several nodes.
     only_node: KafkaString,
-    /// Whether clients cannot change the settings about security. The test cluster takes them, as
+    /// Whether dynamic changes to security settings are rejected. The test cluster accepts them, as
     /// Kafka does.
     pub(crate) locks_security: bool,
-    /// The host's own configs of topics.
+    /// Custom topic configs declared by the application.
     declared: Vec<Declared>,
-    /// What a topic has unless it sets something else.
+    /// The effective default of each topic config.
     pub(crate) topic_defaults: Arc<Values>,
 }
 
-/// Why a broker cannot start with a config of this name, if it cannot.
+/// Returns an error message if `name` is not a recognized static broker config.
 pub(crate) fn unknown(name: &str) -> Option<String> {
     let is_known = table::is_foreign(name) || Resource::Broker.find(name).is_some();
     (!is_known).then(|| Resource::Broker.unknown(name))
@@ -76,7 +77,7 @@ pub(crate) fn unknown(name: &str) -> Option<String> {
 static NOTHING: Given = Given(BTreeMap::new());
 
 impl Configs {
-    /// Sets a broker's config at the start, for the node with this name or for all ("").
+    /// Validates and sets a static broker config for `node`, or for all nodes if `node` is empty.
     pub(crate) fn fix(&mut self, node: &str, name: &str, value: &str) -> Result<(), Refused> {
         if !table::is_foreign(name) {
             check::value(Resource::Broker, name, value)?;
@@ -89,7 +90,8 @@ impl Configs {
         self.fixed.entry(node.into()).or_default().set(Resource::Broker, name, value);
     }
 
-    /// Ends the start. Like Kafka's, a new cluster has `min.insync.replicas` as a cluster-wide default.
+    /// Finishes static configuration. As in Kafka, a new cluster has a cluster-wide default for
+    /// `min.insync.replicas`.
     pub(crate) fn start(&mut self, only_node: Option<i32>) {
         self.only_node = only_node.map(|id| id.to_string().into()).unwrap_or_default();
         let value = self.text(MIN_IN_SYNC).to_owned();
@@ -100,7 +102,7 @@ impl Configs {
         self.dynamic.get(&resource).and_then(|all| all.get(name)).unwrap_or(&NOTHING)
     }
 
-    /// Sets or removes a value that has been checked.
+    /// Sets or removes an already validated value.
     pub(crate) fn apply(&mut self, record: &ConfigRecord) -> Result<(), Refused> {
         let resource = Resource::of(record.resource_type)?;
         self.put(resource, &record.resource_name, &record.name, record.value.as_deref());
@@ -125,12 +127,12 @@ impl Configs {
         }
     }
 
-    /// The resources of one kind on which something is set.
+    /// The names of the resources of this type that have dynamic configs.
     pub(crate) fn names(&self, resource: Resource) -> Vec<&KafkaString> {
         self.dynamic.get(&resource).map(|all| all.keys().collect()).unwrap_or_default()
     }
 
-    /// What is set for a node, with its source; an earlier layer wins.
+    /// A node's config layers with their sources, highest precedence first.
     fn layers(&self, node: &str) -> [(&Given, i8); 4] {
         let fixed = |node| self.fixed.get(node).unwrap_or(&NOTHING);
         let (dynamic, own) = match node {
@@ -141,8 +143,8 @@ impl Configs {
         [(dynamic, OF_NODE), (cluster_wide, CLUSTER_WIDE), (own, STATIC), (fixed(""), STATIC)]
     }
 
-    /// The values that are set on a node for any of these synonyms, with their names and sources. The
-    /// first one counts.
+    /// Returns the name, value and source of each synonym that is set for a node, highest
+    /// precedence first.
     fn of_node<'a, 'n>(
         &'a self,
         node: &str,
@@ -155,17 +157,17 @@ impl Configs {
         })
     }
 
-    /// The value of a broker's config for the whole cluster, unless it has only its default.
+    /// The cluster's value for a broker config, if it is explicitly set.
     pub(crate) fn if_set<N: FromStr>(&self, name: &str) -> Option<N> {
         self.of_node(&self.only_node, &[name]).next()?.1.used.parse().ok()
     }
 
-    /// The value of a node's config, unless it has only its default.
+    /// A node's value for a broker config, if it is explicitly set.
     pub(crate) fn set_on(&self, node: &str, name: &str) -> Option<KafkaString> {
         self.of_node(node, &[name]).next().map(|(_, entry, _)| entry.used.clone())
     }
 
-    /// The value of a broker's config for the whole cluster.
+    /// The cluster's effective value for a broker config.
     pub(crate) fn text(&self, name: &str) -> &str {
         self.effective(Resource::Broker, &NOTHING, name)
     }
@@ -204,19 +206,20 @@ impl Configs {
         }
     }
 
-    /// Whether a topic or the broker has set a config of topics.
+    /// Whether a topic config is explicitly set, either on the topic or through a broker synonym.
     pub(crate) fn is_set_for_topic(&self, topic: &str, name: &str) -> bool {
         let synonyms = Resource::Topic.find(name).map_or(&[][..], |config| config.synonyms);
         self.given(Resource::Topic, topic).0.contains_key(name)
             || self.of_node(&self.only_node, synonyms).next().is_some()
     }
 
-    /// The value of a group's config.
+    /// The effective value of a group config.
     pub(crate) fn of_group(&self, group: &str, name: &str) -> &str {
         self.effective(Resource::Group, self.given(Resource::Group, group), name)
     }
 
-    /// The value that counts for a resource that has `given`, in its normal form. Null is empty.
+    /// The normalized effective value for a resource with the overrides in `given`. Null is
+    /// returned as an empty string.
     pub(crate) fn effective<'a>(
         &'a self,
         resource: Resource,

@@ -1,5 +1,5 @@
-//! What the program around the broker can do without a socket. Nothing here is authorized, and each result,
-//! a refusal too, is given only under the lease.
+//! The in-process API for the application that embeds the broker. These calls bypass authorization.
+//! Every result, including a rejection, is returned only while the lease is valid.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -20,14 +20,15 @@ use crate::metadata::info::TopicInfo;
 use crate::metadata::topics::is_internal;
 use crate::record::Record;
 
-/// The bytes of one read of a log.
+/// The maximum size of one log read, in bytes.
 const READ: usize = 1 << 20;
 
 impl Broker {
     /// Creates a topic with configs, such as `("cleanup.policy", "compact")`.
     ///
     /// # Errors
-    /// `Refused(TOPIC_ALREADY_EXISTS)`, Kafka's other refusals, or a failure of the store.
+    /// Returns `Refused(TOPIC_ALREADY_EXISTS)`, any other error that Kafka returns for topic
+    /// creation, or a store error.
     pub async fn create_topic(
         &self,
         name: &str,
@@ -43,10 +44,10 @@ impl Broker {
         self.under_lease(async { Ok(created.await??) }).await.map(drop)
     }
 
-    /// The topics, sorted by name, without Kafka's internal ones.
+    /// Returns all topics except Kafka's internal topics, sorted by name.
     ///
     /// # Errors
-    /// If the broker has stopped or has no lease.
+    /// Fails if the broker has stopped or has no lease.
     pub async fn topics(&self) -> Result<Vec<TopicInfo>, Error> {
         let topics = async {
             let state = self.state();
@@ -56,10 +57,11 @@ impl Broker {
         self.under_lease(topics).await
     }
 
-    /// The topic with this name, which may be an internal one.
+    /// Looks up a topic by name, including internal topics.
     ///
     /// # Errors
-    /// `Refused(UNKNOWN_TOPIC_OR_PARTITION)`; or if the broker has stopped or has no lease.
+    /// Returns `Refused(UNKNOWN_TOPIC_OR_PARTITION)` if the topic does not exist. Also fails if the
+    /// broker has stopped or has no lease.
     pub async fn topic(&self, name: &str) -> Result<TopicInfo, Error> {
         let topic = async {
             let state = self.state();
@@ -68,13 +70,16 @@ impl Broker {
         self.under_lease(topic).await
     }
 
-    /// Waits until the [`topics`](Self::topics) differ from `known`, and returns all of them. Pass the
-    /// last result, or at first an empty list: then you miss no topic, partition or config that lasts.
+    /// Waits until the [`topics`](Self::topics) differ from `known`, and returns the full list.
     ///
-    /// It also waits while the broker has no lease.
+    /// To watch for changes, pass an empty list first and the previous result after that. You will
+    /// see every topic, partition and config change, unless it is overwritten before you observe
+    /// it.
+    ///
+    /// This method keeps waiting while the broker has no lease.
     ///
     /// # Errors
-    /// If the broker has stopped.
+    /// Fails if the broker has stopped.
     pub async fn topics_changed(&self, known: &[TopicInfo]) -> Result<Vec<TopicInfo>, Error> {
         let changed = || async {
             loop {
@@ -89,11 +94,12 @@ impl Broker {
         self.storage().until_served(changed).await
     }
 
-    /// Stores a user for SCRAM-SHA-256 and SCRAM-SHA-512, or changes the password. The store gets only
-    /// salted hashes. Deriving them takes this thread some milliseconds.
+    /// Creates a SCRAM-SHA-256 and SCRAM-SHA-512 user, or changes the user's password. Only salted
+    /// hashes are stored. Deriving them blocks the calling thread for several milliseconds.
     ///
     /// # Errors
-    /// If the name is empty or has more than 1,000 bytes, if there are 10,000 users, or if the store fails.
+    /// Fails if the name is empty or longer than 1,000 bytes, the limit of 10,000 users is reached,
+    /// or the store fails.
     pub async fn set_user(&self, name: &str, password: &str) -> Result<(), Error> {
         if name.is_empty() {
             return Err(
@@ -113,12 +119,12 @@ impl Broker {
         self.under_lease(stored).await?
     }
 
-    /// Appends records as one batch, and returns the offset of the first when they are durable. The
-    /// topic's limits on sizes, keys and timestamps do not apply.
+    /// Appends records as one batch, and returns its base offset once it is durable. The topic's
+    /// size, key and timestamp restrictions do not apply.
     ///
     /// # Errors
-    /// If the partition does not exist or is internal, or if the store fails. After a failure of the
-    /// store, the records may have been appended all the same.
+    /// Fails if the partition does not exist, the topic is internal, or the store fails. After a
+    /// store failure, the records may still have been appended.
     pub async fn append(
         &self,
         topic: &str,
@@ -156,10 +162,10 @@ impl Broker {
         Ok(log.push(Job::of_built(batch, None)).wait().await?.offset)
     }
 
-    /// The offset of a partition's oldest record, and the one after its newest.
+    /// Returns the range from a partition's log start offset to its log end offset.
     ///
     /// # Errors
-    /// If the partition does not exist, or if the store fails.
+    /// Fails if the partition does not exist or the store fails.
     pub async fn offsets(&self, topic: &str, partition: i32) -> Result<Range<i64>, Error> {
         let offsets = async {
             let log = self.log(topic, partition)?;
@@ -170,11 +176,13 @@ impl Broker {
         self.under_lease(offsets).await
     }
 
-    /// The records from `offset` on, as `read_uncommitted` sees them: also those of aborted and open
-    /// transactions. It stops after about `max_bytes`, and returns no record only at the log's end.
+    /// Reads about `max_bytes` of records starting at `offset`, with `read_uncommitted` isolation.
+    /// The result includes records from aborted and open transactions, and is empty only at the end
+    /// of the log.
     ///
     /// # Errors
-    /// `Refused(OFFSET_OUT_OF_RANGE)`; or if the partition does not exist, or the store fails.
+    /// Returns `Refused(OFFSET_OUT_OF_RANGE)` if `offset` is outside the log. Also fails if the
+    /// partition does not exist or the store fails.
     pub async fn read(
         &self,
         topic: &str,
@@ -186,8 +194,8 @@ impl Broker {
         self.under_lease(records).await
     }
 
-    /// Same as [`read`](Self::read), as `read_committed` sees the records. To follow a partition, use a
-    /// [`cursor`](Self::cursor): it waits, and reads aborted records only once.
+    /// Like [`read`](Self::read), but with `read_committed` isolation. To tail a partition, use a
+    /// [`cursor`](Self::cursor), which waits for new records and scans aborted records only once.
     ///
     /// # Errors
     /// Same as `read`.
@@ -202,7 +210,8 @@ impl Broker {
         self.under_lease(records).await
     }
 
-    /// The check afterwards counts, because the process may be paused at any time before it.
+    /// Confirms the lease before and after `call`. The second check is essential, because the
+    /// process can be paused at any point before it.
     pub(crate) async fn under_lease<T>(
         &self,
         call: impl Future<Output = Result<T, Error>>,
@@ -235,7 +244,7 @@ async fn read(
     let mut records = Vec::new();
     let mut next = offset;
     let mut size = 0;
-    // An unclean election can take the end back.
+    // An unclean election can move the end offset backward.
     let has_more = |next| next < end.min(log.state().visible_end(only_committed));
     while has_more(next) && (size < max_bytes || records.is_empty()) {
         let max_bytes = max_bytes.saturating_sub(size).min(READ);

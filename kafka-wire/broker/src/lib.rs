@@ -33,7 +33,8 @@ pub use access::authorizer::{Authorizer, Operation, Target};
 pub use broker::Broker;
 pub use cursor::{Chunk, Cursor};
 pub use error::{Error, ErrorKind};
-/// The server, the messages and the `bytes` that this crate's API uses.
+/// Re-export of `kafka_wire`, which provides the server, message and `bytes` types used in this
+/// API.
 pub use kafka_wire;
 pub use limits::Limits;
 pub use log::monitor::CallStatus;

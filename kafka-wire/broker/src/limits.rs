@@ -1,48 +1,52 @@
-//! The limits on what clients may take, and on how long the store may take.
+//! Resource limits and timeouts.
 
 use std::time::Duration;
 
 use kafka_wire::records::{Decompressor, RecordsOptions};
 use kafka_wire::server;
 
-/// The limits of a broker, for [`Config::with_limits`](crate::Config::with_limits).
+/// Resource limits and timeouts, set with [`Config::with_limits`](crate::Config::with_limits).
 #[derive(Debug, Clone)]
 #[non_exhaustive]
 pub struct Limits {
-    /// Connections, requests, responses and their timeouts. Two defaults differ from a server's:
-    /// `max_connections_per_ip` is 10,000, because a proxy gives all clients one address, and
-    /// `max_in_flight_produce_bytes` is 16 MiB.
+    /// Connection, request and response limits and timeouts. Two defaults differ from a plain
+    /// server: `max_connections_per_ip` is 10,000, because clients behind a proxy share one
+    /// address, and `max_in_flight_produce_bytes` is 16 MiB.
     pub server: server::Limits,
-    /// The decompressed size of one batch: 64 MiB.
+    /// The maximum decompressed size of a batch. Defaults to 64 MiB.
     pub max_batch_bytes: usize,
-    /// The partitions of all topics but the internal ones: 100,000.
+    /// The maximum total number of partitions, excluding internal topics. Defaults to 100,000.
     pub max_partitions: usize,
-    /// The idempotent producers that a partition remembers: 10,000. Beyond it, the partition forgets
-    /// the one that has been silent for longest.
+    /// The maximum number of idempotent producers tracked per partition. Above this limit, the
+    /// least recently active producer is evicted. Defaults to 10,000.
     pub max_producers: usize,
-    /// Groups, with members or with committed offsets: 100,000.
+    /// The maximum number of groups that have members or committed offsets. Defaults to 100,000.
     pub max_groups: usize,
-    /// The memory for all groups and the members of share groups: 256 MiB.
+    /// The memory limit for all groups, including share group members. Defaults to 256 MiB.
     pub max_group_bytes: usize,
-    /// The produced bytes that wait to be stored in one log: 16 MiB. Beyond it, a request waits for
-    /// room until its own timeout.
+    /// The maximum number of produced bytes queued for one log. When the queue is full, a request
+    /// waits until there is space or it times out. Defaults to 16 MiB.
     pub max_waiting_bytes_per_log: usize,
-    /// The same for all logs together: 256 MiB. As many decompressed bytes may wait for a
-    /// [`Validator`](crate::Validator), and a quarter more for the topics on which it hangs.
-    pub max_waiting_bytes: usize,
-    /// The memory for the blocks that were last written or read, of all logs together: 64 MiB. A read
-    /// that a fetch has given up ends there, so a slow store needs room for some.
+    /// The maximum number of produced bytes queued across all logs. Defaults to 256 MiB.
     ///
-    /// All [cursors](crate::Cursor) together may keep as much again of what they have read ahead.
+    /// The same limit applies separately to decompressed bytes waiting for a
+    /// [`Validator`](crate::Validator), plus 25% for topics on which the validator has timed out.
+    pub max_waiting_bytes: usize,
+    /// The size of the block cache shared by all logs. Defaults to 64 MiB. Reads that outlive their
+    /// fetch request deliver their blocks to this cache, so leave space for them if the store is
+    /// slow.
+    ///
+    /// The same limit applies separately to the combined read-ahead buffers of all
+    /// [cursors](crate::Cursor).
     pub max_cached_bytes: usize,
-    /// The reads of the store in flight, apart from those of the metadata: 64.
+    /// The maximum number of concurrent store reads, excluding metadata reads. Defaults to 64.
     pub max_store_reads: usize,
-    /// How long a call of the store may take: 30 seconds.
+    /// The timeout for each store call. Defaults to 30 seconds.
     pub store_timeout: Duration,
-    /// How long a start repeats a step in which the store fails: 60 seconds.
+    /// How long each startup step is retried while the store is failing. Defaults to 60 seconds.
     pub start_timeout: Duration,
-    /// How long a call of the [`Validator`](crate::Validator) may take: 10 seconds. After a longer one,
-    /// the topic's batches are refused until the validator answers again.
+    /// The timeout for each [`Validator`](crate::Validator) call. After a timeout, the topic's
+    /// batches are rejected until the validator recovers. Defaults to 10 seconds.
     pub validator_timeout: Duration,
     /// `fetch.max.bytes`.
     pub(crate) max_fetch_bytes: i32,
@@ -78,12 +82,12 @@ impl Limits {
     }
 }
 
-/// The most entries in each of the tables of ACLs, users, quotas and configs, and the most bytes of
-/// a name in them.
+/// The maximum number of entries in each of the ACL, user, quota and config tables, and the maximum
+/// name length in bytes.
 const ENTRIES: usize = 10_000;
 const NAME: usize = 1000;
 
-/// Checks that a table with `entries` may take one more with these names.
+/// Checks that an entry with these names can be added to a table that has `entries` entries.
 pub(crate) fn check_room<'a>(
     entries: usize,
     names: impl IntoIterator<Item = &'a str>,

@@ -1,7 +1,8 @@
-//! The metadata log, and the two states that follow from it.
+//! The metadata log, and the two in-memory states derived from it.
 //!
-//! A change is decided on the state that is *ahead*, which has all changes on their way to the log.
-//! Clients see the *visible* state, which only the log changes. After a failed write, the log wins.
+//! Changes are validated against the *ahead* state, which includes pending writes. Clients see the
+//! *visible* state, which is updated only from the log. After a failed write, the log is the source
+//! of truth.
 
 use std::collections::BTreeSet;
 use std::sync::{Arc, OnceLock};
@@ -39,10 +40,11 @@ pub(crate) mod records;
 pub(crate) mod state;
 pub(crate) mod topics;
 
-/// The most topics whose logs are deleted side by side, and which one change then forgets.
+/// The maximum number of deleted topics whose logs are removed concurrently and then dropped in one
+/// metadata change.
 const DELETED_TOGETHER: usize = 256;
 
-/// Hears of the topics that were created, grown or deleted, in the order of the log.
+/// A callback for topic creation, expansion and deletion, invoked in log order.
 type Listener = Box<dyn Fn(&[TopicEvent]) + Send + Sync>;
 
 pub(crate) enum TopicEvent {
@@ -53,25 +55,27 @@ pub(crate) enum TopicEvent {
 pub(crate) struct Metadata {
     pub(crate) storage: Arc<Storage>,
     pub(crate) journal: Arc<Journal>,
-    /// Counts the connections and the memory of all servers. It is here because it follows the quotas.
+    /// Connection and memory accounting for all servers. It lives here because quota changes
+    /// reconfigure it.
     pub(crate) gate: Gate,
     visible: SharedLock<State>,
-    /// The offset up to which `visible` has the log. Whoever holds this makes changes visible.
+    /// The log offset up to which `visible` is current. Held while publishing changes.
     published: Lock<i64>,
-    /// With the generation of the log from which it was copied; `None` if it must be copied again.
+    /// The state including pending writes, and the log generation in which it was copied from
+    /// `visible`. `None` if it must be copied again.
     ahead: Lock<Option<(State, Generation)>>,
     authors: Authors,
     copying: AsyncLock,
     deleting: AsyncLock,
-    /// The deleted topics whose logs are gone, unless a late `open` creates one again.
+    /// Deleted topics whose logs were removed but could be recreated by an in-doubt `open`.
     deleted_once: Lock<BTreeSet<Uuid>>,
     pub(crate) listener: OnceLock<Listener>,
-    /// Wakes whoever waits for a change.
+    /// Notified whenever a change becomes visible.
     pub(crate) changed: Notify,
 }
 
 impl Metadata {
-    /// The metadata of a store, which is `empty` until it is loaded.
+    /// Creates the metadata with the initial state `empty`. Call `load` to populate it.
     pub(crate) fn new(empty: State) -> Arc<Self> {
         let storage = Arc::clone(&empty.storage);
         let log = PartitionLog::new(&storage, LogName::own(METADATA), LogOffset::default(), 0);
@@ -99,20 +103,21 @@ impl Metadata {
         Ok(())
     }
 
-    /// What clients see.
+    /// Locks the client-visible state for reading.
     #[track_caller]
     pub(crate) fn state(&self) -> Shared<'_, State> {
         self.visible.read()
     }
 
-    /// Runs `work` while no change becomes visible.
+    /// Runs `work` while blocking the publication of changes.
     pub(crate) fn paused<R>(&self, work: impl FnOnce() -> R) -> R {
         let _published = self.published.lock();
         work()
     }
 
-    /// Stores what `decide` writes, all or none, and returns its result when clients can see that.
-    /// A result without a write waits too, because it may rest on changes that are not durable yet.
+    /// Atomically stores the changes made by `decide`, and returns its result once they are
+    /// visible. Waits even if nothing was written, because the result may depend on pending
+    /// changes.
     pub(crate) fn change<R>(
         &self,
         decide: impl FnOnce(&mut Draft<'_>) -> R,
@@ -120,7 +125,7 @@ impl Metadata {
         self.store_change(None, decide)
     }
 
-    /// Same as [`change`](Self::change), and the log names the sender of this request.
+    /// Like [`change`](Self::change), but attributes the change to the client in the audit log.
     pub(crate) fn change_for<R>(
         &self,
         context: &Context,
@@ -137,7 +142,7 @@ impl Metadata {
         self.refresh().await?;
         let (result, receipt) = {
             let mut ahead = self.ahead.lock();
-            // Taken, so that an error or a panic leaves no half of a change behind.
+            // Take the state, so that an error or panic cannot leave a partial change behind.
             let lost = || Error::new(ErrorKind::Store, "an earlier change has failed");
             let (mut state, generation) = ahead.take().ok_or_else(lost)?;
 
@@ -161,16 +166,17 @@ impl Metadata {
         Ok(result)
     }
 
-    /// Makes all that the log has visible. After a failed write, that may be more than was answered.
+    /// Publishes everything in the log. After a failed write, this may include unacknowledged
+    /// changes.
     pub(crate) async fn catch_up(&self) -> Result<(), Error> {
         let end = self.journal.log.state().end.offset;
         loop {
             let start = *self.published.lock();
             let read = self.journal.read(start..end, |batch| {
-                // Others catch up at the same time.
+                // Other tasks may be catching up concurrently.
                 let mut published = self.published.lock();
                 if batch.base_offset() >= *published {
-                    // Half of a change may be visible after a panic, so that is more than one call's failure.
+                    // A panic may leave a partial change visible, so it must stop the broker.
                     caught(|| self.publish(batch)).map_err(|message| {
                         self.storage.stop_after_panic("a change of the metadata", &message)
                     })??;
@@ -183,15 +189,15 @@ impl Metadata {
             let published = *self.published.lock();
             self.journal.compact_if_due(published);
             match read {
-                // Another caller may have been faster, and have trimmed the log under this read.
+                // Another caller may have caught up first and trimmed the log during this read.
                 Err(_) if published > start => {}
                 read => return read,
             }
         }
     }
 
-    /// Removes the logs of deleted topics from the store. After a failure or a crash, the next call
-    /// goes on.
+    /// Removes the logs of deleted topics from the store. The next call resumes after a failure or
+    /// crash.
     pub(crate) async fn delete_logs(self: Arc<Self>) -> Result<(), Error> {
         if self.deleting.is_taken() {
             return Ok(());
@@ -221,7 +227,8 @@ impl Metadata {
         self.deleting.run(delete).await
     }
 
-    /// While an `open` may land late, a topic's logs are deleted once. Afterwards they are deleted again.
+    /// Returns the next topics whose logs should be deleted. While an `open` is in doubt, each
+    /// topic is returned once; it is returned again when that window has passed.
     fn next_to_delete(&self) -> Option<Vec<Topic>> {
         let is_sure = !self.storage.may_open_late();
         let is_due = |topic: &&Topic| is_sure || !self.deleted_once.lock().contains(&topic.id);
@@ -232,7 +239,7 @@ impl Metadata {
 
     async fn delete_logs_of(&self, partition: Partition, is_journal: bool) -> Result<(), Error> {
         if let Some(log) = partition.log_in_use() {
-            // A closed log refuses this when its last write has ended.
+            // Wait for the last write to finish. The log is closed, so an error is expected.
             let _ = log.settle().await;
         }
         let name = partition.log_name();
@@ -243,7 +250,7 @@ impl Metadata {
         Ok(())
     }
 
-    /// Copies the visible state to the one that is ahead, if a write has failed since the last copy.
+    /// Resets the ahead state from the visible state if a write has failed since the last reset.
     async fn refresh(&self) -> Result<(), Error> {
         let is_fresh = || {
             let generation = self.journal.log.state().generation;
@@ -263,13 +270,13 @@ impl Metadata {
             }
             Ok(())
         };
-        // Boxed, because every change has this future in its own.
+        // Boxed, because this future is embedded in the future of every change.
         Box::pin(self.copying.run(copy)).await
     }
 
-    /// Applies a durable batch to the visible state, and tells the logs and the listener.
+    /// Applies a durable batch to the visible state, and notifies the logs and the listener.
     fn publish(&self, batch: &RecordBatch<'_>) -> Result<(), Unreadable> {
-        // The listener is set after the load, which repeats old changes.
+        // Do not log changes replayed at startup. The listener is set only after loading.
         if self.listener.get().is_some() {
             announce::announce(&self.state(), batch, &self.authors);
         }
@@ -278,7 +285,7 @@ impl Metadata {
         let mut state = self.visible.write();
         for record in batch.records(&mut Decompressor::default())? {
             let record = record?;
-            // A copy, so that what the state keeps of a record does not keep its block.
+            // Copy, so that the state does not keep the whole block alive.
             let Some(value) = record.value.map(Bytes::copy_from_slice) else {
                 if let Some(id) = Key::removed_topic(record.key.unwrap_or_default()) {
                     state.topics.removed.remove(&id);
@@ -304,7 +311,7 @@ impl Metadata {
     }
 }
 
-/// Tells the logs of a change that `state` has, and notes what the coordinators must hear.
+/// Propagates an applied change to the logs, and collects events for the coordinators.
 fn take_effect(state: &State, change: &Change, events: &mut Vec<TopicEvent>) {
     let log = |id: Uuid, index: i32| state.topics.partition_by_id(id, index).ok()?.log_in_use();
     match change {
@@ -316,7 +323,7 @@ fn take_effect(state: &State, change: &Change, events: &mut Vec<TopicEvent>) {
 
             let name = state.topics.name_of(record.topic_id);
             let topic = name.and_then(|name| state.topics.get(name).ok());
-            // One event stands for all partitions of a topic.
+            // Coalesce the partitions of a topic into one event.
             events
                 .pop_if(|last| matches!(last, TopicEvent::Put(last) if last.id == record.topic_id));
             events.extend(topic.map(|topic| TopicEvent::Put(topic.for_groups())));

@@ -1,4 +1,4 @@
-//! ACLs: which of them a filter matches, and what they allow.
+//! ACL storage, filtering and evaluation.
 
 use std::collections::{BTreeMap, HashMap};
 
@@ -15,21 +15,21 @@ mod index;
 pub(crate) use hosts::Hosts;
 use index::{AclRule, Index, Principals};
 
-/// Kafka's numbers for patterns and permissions. `ANY` is for filters, in every field.
+/// Wire values of pattern types and permission types. `ANY` is the wildcard for every filter field.
 pub(crate) const ANY: i8 = 1;
 const MATCH: i8 = 2;
 pub(crate) const LITERAL: i8 = 3;
 pub(crate) const PREFIXED: i8 = 4;
 pub(crate) const DENY: i8 = 2;
 pub(crate) const ALLOW: i8 = 3;
-/// The operation that stands for all others.
+/// The operation that matches every other operation.
 const ALL: i8 = 2;
 
 const EVERYBODY: &str = "User:*";
-/// Stands for the names of topics, or the ends of names, that no ACL spells out.
+/// A placeholder topic name, or name suffix, that no ACL mentions.
 const UNNAMED: &str = "\0";
 
-/// An ACL, with Kafka's numbers. With `Option<&str>` for its texts, it is a filter.
+/// An ACL, with enum fields as wire values. With `Text = Option<&str>`, it is an ACL filter.
 #[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Acl<Text = KafkaString> {
     pub(crate) resource_type: i8,
@@ -48,11 +48,11 @@ pub(crate) struct Acls {
     /// Each ACL with its id in the metadata.
     pub(crate) all: BTreeMap<Acl, Uuid>,
     pub(crate) by_id: HashMap<Uuid, Acl>,
-    /// The same ACLs, by the types of their resources and patterns.
+    /// The same ACLs, indexed by resource type and pattern type.
     pub(crate) indexes: BTreeMap<(i8, i8), Index>,
     pub(crate) is_enforced: bool,
     pub(crate) super_users: Vec<String>,
-    /// Whether everybody may use a resource without ACLs.
+    /// The value of `allow.everyone.if.no.acl.found`.
     pub(crate) is_open: bool,
 }
 
@@ -80,7 +80,8 @@ impl From<&AccessControlEntryRecord> for Acl {
 }
 
 impl AclRule {
-    /// Whoever may use a resource may describe it too. A denial implies nothing.
+    /// Whether the rule applies to `operation`. Permission to use a resource implies permission to
+    /// describe it; deny rules have no such implication.
     fn is_about(&self, operation: Operation) -> bool {
         use Operation::*;
         let implied_by: &[Operation] = match operation {
@@ -94,7 +95,7 @@ impl AclRule {
 }
 
 impl Filter<'_> {
-    /// The type and the name of the resource, if the filter matches only one.
+    /// The resource type and name, if the filter selects a single resource.
     pub(crate) fn resource(&self) -> Option<(i8, &str)> {
         let name = self.name.filter(|_| self.resource_type != ANY && self.pattern != MATCH);
         Some((self.resource_type, name?))
@@ -144,7 +145,7 @@ impl Acls {
         &'a self,
         filter: &'a Filter<'_>,
     ) -> impl Iterator<Item = (&'a Acl, &'a Uuid)> {
-        // The ACLs of one resource are neighbours. The default comes before all.
+        // The ACLs of one resource are adjacent in the map, and `Acl::default()` sorts first.
         let resource = filter.resource();
         let (resource_type, name) = resource.unwrap_or_default();
         let first = Acl { resource_type, name: name.into(), ..Acl::default() };
@@ -179,7 +180,7 @@ impl Authorizer for Acls {
             return self.is_open;
         }
 
-        // One rule must allow it, and none may deny it.
+        // At least one rule must allow the operation, and none may deny it.
         let mut rules = patterns
             .flat_map(|pattern| [pattern.get(principal.as_str()), pattern.get(EVERYBODY)])
             .flatten()

@@ -1,33 +1,37 @@
-//! The trait that decides who may do what.
+//! The authorization trait.
 
 use kafka_wire::ErrorCode;
 use kafka_wire::server::Context;
 
-/// The name of the only resource of the type `Cluster`.
+/// The name of the singleton `Cluster` resource.
 pub(crate) const CLUSTER: &str = "kafka-cluster";
 
-/// Decides who may do what, for [`Config::with_authorizer`](crate::Config::with_authorizer). The
-/// broker asks what Kafka asks for each request.
+/// Custom authorization, installed with
+/// [`Config::with_authorizer`](crate::Config::with_authorizer). For each request, the broker checks
+/// the same permissions as Kafka.
 ///
-/// Without one, the broker enforces Kafka's ACLs if `authorizer.class.name` is set, and otherwise
-/// allows everything.
+/// Without a custom authorizer, the broker enforces Kafka ACLs if `authorizer.class.name` is set,
+/// and otherwise allows everything.
 ///
-/// The broker holds a lock while it asks. Answer from memory, and do not call the broker.
+/// The broker holds a lock while calling these methods. Decide from in-memory state, and do not
+/// call back into the broker.
 pub trait Authorizer: Send + Sync + 'static {
-    /// Whether the sender of a request may do `operation` to `target`.
+    /// Returns whether the client may perform `operation` on `target`.
     fn allows(&self, context: &Context, operation: Operation, target: Target<'_>) -> bool;
 
-    /// Whether the sender may do `operation` to at least one topic. A producer without the right
-    /// [`IdempotentWrite`](Operation::IdempotentWrite) gets its id if it may write to one (KIP-679).
+    /// Returns whether the client may perform `operation` on at least one topic. A producer without
+    /// the [`IdempotentWrite`](Operation::IdempotentWrite) permission still gets a producer id if
+    /// it may write to any topic (KIP-679).
     ///
-    /// By default, the answer is yes: an id alone lets nobody write.
+    /// The default implementation returns `true`, because a producer id alone grants no write
+    /// access.
     fn allows_some_topic(&self, context: &Context, operation: Operation) -> bool {
         let _ = (context, operation);
         true
     }
 }
 
-/// Kafka's operations, with its numbers.
+/// A Kafka ACL operation. The discriminants are the wire values.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Operation {
@@ -41,9 +45,9 @@ pub enum Operation {
     Delete,
     /// Add partitions; change leaders, ACLs and users.
     Alter,
-    /// See that something exists, and its state.
+    /// List a resource and view its state.
     Describe,
-    /// Send the requests of brokers.
+    /// Send inter-broker requests.
     ClusterAction,
     /// Read configs and quotas.
     DescribeConfigs,
@@ -53,7 +57,7 @@ pub enum Operation {
     IdempotentWrite,
 }
 
-/// What an operation is done to.
+/// The resource that an operation is performed on.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Target<'a> {
@@ -68,7 +72,8 @@ pub enum Target<'a> {
 }
 
 impl Target<'_> {
-    /// The resource's type and name, and the error for a client that may not use it.
+    /// Returns the resource type, the resource name and the error code for an authorization
+    /// failure.
     pub(crate) fn parts(&self) -> (i8, &str, ErrorCode) {
         match self {
             Self::Topic(name) => (2, name, ErrorCode::TOPIC_AUTHORIZATION_FAILED),

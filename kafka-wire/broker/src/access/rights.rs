@@ -1,4 +1,5 @@
-//! Asks the host's authorizer, or else the ACLs, turns the answers into Kafka's codes, and logs denials.
+//! Checks permissions against the custom authorizer or the ACLs, maps denials to Kafka error codes,
+//! and logs them.
 
 use std::sync::Arc;
 
@@ -12,7 +13,7 @@ use crate::access::authorizer::{Authorizer, Operation, Target};
 #[derive(Clone, Default)]
 pub(crate) struct Rights {
     pub(crate) acls: Acls,
-    /// With this, ACLs are stored and have no effect.
+    /// The custom authorizer. If set, ACLs are stored but not enforced.
     pub(crate) custom: Option<Arc<dyn Authorizer>>,
     denials: Arc<__LogLimit>,
 }
@@ -22,7 +23,7 @@ impl Rights {
         Self { acls, custom, denials: Arc::default() }
     }
 
-    /// Checks that the sender of a request may do `operation` to `target`, and logs a denial.
+    /// Checks that the client may perform `operation` on `target`. Denials are logged.
     pub(crate) fn check(
         &self,
         context: &Context,
@@ -37,7 +38,8 @@ impl Rights {
         Err(error)
     }
 
-    /// The same without a line in the log: to filter a list, or where another right does as well.
+    /// Like `check`, but does not log. Use it to filter lists, or when another permission would
+    /// also suffice.
     pub(crate) fn allows(
         &self,
         context: &Context,
@@ -47,8 +49,8 @@ impl Rights {
         self.authorizer().allows(context, operation, target)
     }
 
-    /// Checks that the sender may be an idempotent producer: it needs that right, or the right to
-    /// write to some topic (KIP-679).
+    /// Checks that the client may produce idempotently, which requires `IdempotentWrite` or write
+    /// access to at least one topic (KIP-679).
     pub(crate) fn check_idempotent(&self, context: &Context) -> Result<(), ErrorCode> {
         let operation = Operation::IdempotentWrite;
         if self.allows(context, operation, Target::Cluster)
@@ -60,12 +62,12 @@ impl Rights {
         Err(ErrorCode::CLUSTER_AUTHORIZATION_FAILED)
     }
 
-    /// The bit field of the operations that the sender may do, if it `is_asked` for (KIP-430).
+    /// Returns the authorized operations bit field, if the client requested it (KIP-430).
     pub(crate) fn operations(&self, context: &Context, target: Target<'_>, is_asked: bool) -> i32 {
         if !is_asked {
             return i32::MIN;
         }
-        // Whoever may not describe the cluster learns nothing of it.
+        // Reveal nothing to a client that may not describe the cluster.
         if target == Target::Cluster && !self.allows(context, Operation::Describe, target) {
             return 0;
         }

@@ -1,4 +1,4 @@
-//! The users that may log in.
+//! SASL user credentials.
 
 use std::collections::BTreeMap;
 
@@ -7,9 +7,9 @@ use kafka_wire::{KafkaString, SecretBytes};
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Users {
-    /// For PLAIN. They are never stored.
+    /// PLAIN passwords. These are never persisted.
     pub(crate) passwords: BTreeMap<KafkaString, SecretBytes>,
-    /// For SCRAM, by user and by Kafka's number of the mechanism.
+    /// SCRAM credentials, keyed by user and mechanism id.
     pub(crate) scram: BTreeMap<KafkaString, BTreeMap<i8, ScramCredential>>,
 }
 

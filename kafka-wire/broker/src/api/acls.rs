@@ -15,19 +15,20 @@ use crate::metadata::draft::Draft;
 use crate::metadata::records::Change;
 use crate::metadata::state::State;
 
-/// Kafka's highest numbers for a type of resource and for an operation, and that of the cluster.
+/// Wire values of the last resource type, the last operation and the cluster resource type.
 const LAST_RESOURCE: i8 = 7;
 const LAST_OPERATION: i8 = 15;
 const CLUSTER_RESOURCE: i8 = 4;
 
-/// The most filters of one DeleteAcls that name no single resource. Each of them reads all ACLs.
+/// The maximum number of filters per DeleteAcls request that do not select a single resource. Each
+/// requires a full scan.
 const WIDE_FILTERS: usize = 1000;
 
 changes!(CreateAclsRequest => create);
 reads!(DescribeAclsRequest => describe);
 changes!(DeleteAclsRequest => delete);
 
-/// DescribeAcls and DeleteAcls give a filter in fields of the same names.
+/// Builds a filter from a DescribeAcls or DeleteAcls request. Both use the same field names.
 macro_rules! filter {
     ($fields:expr) => {
         checked(Filter {
@@ -161,7 +162,8 @@ fn delete(
         return Err(too_much());
     }
 
-    // Each filter reports all that it matches, also what another one deletes. Such repeats are charged.
+    // Each filter reports all its matches, including ACLs that another filter deletes. These
+    // duplicates count against the request's memory limit.
     let mut room = context.memory_limit();
     let mut deleted = BTreeSet::new();
     let mut filter_results = Vec::new();

@@ -13,10 +13,10 @@ use crate::limits::check_room;
 use crate::metadata::draft::Draft;
 use crate::runtime::distinct::{distinct, repeated};
 
-/// A config's name, what to do to it, and the value.
+/// A config name, operation and value.
 type Alteration<'a> = (&'a KafkaString, i8, Option<&'a str>);
 
-/// The two APIs have types of the same names and fields.
+/// Implements the handler for either API. Their types have the same names and fields.
 macro_rules! alters {
     ($api:ident, $request:ident, $response:ident, replaces: $replaces:literal, $operation:expr) => {
         answers!($api::$request => async |broker: &Broker, request: $api::$request, context| {
@@ -63,7 +63,7 @@ fn operation(config: &incremental::AlterableConfig) -> i8 {
     config.config_operation
 }
 
-/// Makes all changes or none.
+/// Applies the changes to one resource atomically.
 fn alter(
     state: &mut Draft<'_>,
     context: &Context,
@@ -81,7 +81,7 @@ fn alter(
 
     let resource = find(state, context, Operation::AlterConfigs, resource_type, name)?;
     if resource == Resource::Broker {
-        // Kafka looks at other names only after the operations.
+        // For other resource types, Kafka validates the name only after the operations.
         check_owner(state, context, resource, name)?;
     }
 
@@ -109,7 +109,8 @@ fn alter(
     Ok(())
 }
 
-/// Kafka needs one value for the whole cluster (KIP-966). It refuses even to delete what a node lacks.
+/// Requires a single cluster-wide `min.insync.replicas` (KIP-966). Like Kafka, this rejects even
+/// the deletion of a per-node value that is not set.
 fn check_min_in_sync(
     node: &str,
     changes: &[Alteration<'_>],

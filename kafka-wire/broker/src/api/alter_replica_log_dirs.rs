@@ -1,4 +1,4 @@
-//! AlterReplicaLogDirs. A node has one folder, so a replica can only stay where it is.
+//! AlterReplicaLogDirs. Each node has a single log directory, so replicas never move.
 
 use std::collections::BTreeMap;
 
@@ -18,7 +18,7 @@ fn answer(
 ) -> Result<AlterReplicaLogDirsResponse, Refused> {
     let allowed = state.rights.check(context, Operation::Alter, Target::Cluster);
 
-    // The last folder that is named for a partition counts.
+    // If a partition is listed under several directories, the last one wins.
     let mut topics = BTreeMap::<_, BTreeMap<_, _>>::new();
     for folder in &request.dirs {
         let is_known = folder.path == state.configs.text("log.dirs");

@@ -13,7 +13,8 @@ use crate::metadata::state::State;
 use crate::metadata::topics::METADATA_TOPIC;
 use crate::runtime::distinct::{distinct, repeated};
 
-/// The most partitions of one request, as in Kafka. It bounds the answer too, which has each topic's configs.
+/// The maximum number of partitions per request, as in Kafka. This also bounds the response, which
+/// lists each topic's configs.
 const MAX_PARTITIONS: usize = 10_000;
 
 changes!(CreateTopicsRequest => answer);
@@ -71,7 +72,7 @@ fn create(
     for config in &topic.configs {
         given.change(Resource::Topic, &config.name, SET, config.value.as_deref())?;
     }
-    // Kafka reports a mistake in the configs before one in the layout.
+    // Kafka reports config errors before partition and replica errors.
     state.configs.check(Resource::Topic, &topic.name, &given)?;
 
     let layout = layout(state, topic)?;
@@ -98,7 +99,7 @@ fn create(
 
 fn layout(state: &Draft<'_>, topic: &CreatableTopic) -> Result<Layout, Refused> {
     if topic.assignments.is_empty() {
-        // -1 asks for the default. Other negative numbers are as invalid as 0.
+        // -1 selects the default. Other negative values are rejected like 0.
         let or = |number: i32, default| {
             if number == -1 { default } else { number.try_into().unwrap_or(0) }
         };

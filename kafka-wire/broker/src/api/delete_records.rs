@@ -1,4 +1,5 @@
-//! DeleteRecords. The new start is recorded in the metadata first; the store frees the space afterwards.
+//! DeleteRecords. The new log start offset is written to the metadata first; the store frees the
+//! space afterwards.
 
 use std::sync::Arc;
 
@@ -14,12 +15,12 @@ use crate::metadata::topics::is_internal;
 use crate::runtime::distinct::keep_last;
 use crate::runtime::sync::start;
 
-/// The offset that stands for all records.
+/// The sentinel offset that deletes all records.
 const END: i64 = -1;
 
 answers!(DeleteRecordsRequest => answer);
 
-/// A partition, and where it shall start.
+/// A partition and its new log start offset.
 struct Deletion {
     topic_id: Uuid,
     index: i32,

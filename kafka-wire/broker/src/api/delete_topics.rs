@@ -13,7 +13,7 @@ use crate::metadata::draft::Draft;
 use crate::metadata::state::State;
 use crate::runtime::distinct::{distinct, repeated};
 
-/// The first version that knows `TOPIC_DELETION_DISABLED`.
+/// The first version that supports `TOPIC_DELETION_DISABLED`.
 const DISABLED: ApiVersion = 3;
 
 answers!(DeleteTopicsRequest => delete_all);
@@ -58,7 +58,7 @@ fn answer(
     });
     let results: Vec<_> = results.collect();
 
-    // A topic that comes by its name and by its id gets one answer, and stays.
+    // A topic requested both by name and by id gets a single error and is not deleted.
     let found = results.iter().filter(|(_, found)| found.is_ok());
     let found_twice = repeated(found.map(|(result, _)| result.topic_id));
     let mut answered = HashSet::new();
@@ -75,8 +75,8 @@ fn answer(
     Ok(DeleteTopicsResponse { responses, ..Default::default() })
 }
 
-/// Returns the name of a topic that the client may delete. `result` has the name or the id that the
-/// client gave, and gets the other one if the client may know it.
+/// Resolves a topic and checks that the client may delete it. `result` contains the requested name
+/// or id; the other is filled in if the client is authorized to see it.
 fn find(
     state: &State,
     context: &Context,
@@ -89,7 +89,7 @@ fn find(
     let name = result.name.clone().unwrap_or_default();
     let name = state.topics.name(&name, result.topic_id)?.clone();
 
-    // The right to delete on the cluster stands for both rights on every topic.
+    // Delete permission on the cluster implies Describe and Delete on every topic.
     let may = |operation| match state.rights.allows(context, Operation::Delete, Target::Cluster) {
         true => Ok(()),
         false => state.rights.check(context, operation, Target::Topic(&name)),

@@ -8,7 +8,7 @@ use super::explained;
 use crate::access::authorizer::Target;
 use crate::metadata::state::State;
 
-/// The types of endpoints.
+/// Endpoint types.
 const BROKERS: i8 = 1;
 const CONTROLLERS: i8 = 2;
 

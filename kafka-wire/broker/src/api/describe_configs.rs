@@ -11,13 +11,13 @@ use crate::configs::{Described, Resource};
 use crate::metadata::state::State;
 use crate::metadata::topics::check_name;
 
-/// What a config or a synonym counts besides its texts.
+/// The bytes charged per config or synonym, in addition to its strings.
 const ENTRY: usize = 16;
 
 reads!(DescribeConfigsRequest => answer);
 
-/// The cluster's size bounds one description of each topic and node. A client can ask for the rest any
-/// number of times, so the request's memory bounds that.
+/// The first description of each topic or node is free, because the cluster size bounds those.
+/// Duplicates and other resources are unbounded, so they count against the request's memory limit.
 fn answer(
     state: &State,
     request: DescribeConfigsRequest,
@@ -58,7 +58,7 @@ fn bytes(config: &DescribeConfigsResourceResult) -> usize {
     all.map(|(name, value)| ENTRY + name.len() + value.as_deref().map_or(0, str::len)).sum()
 }
 
-/// Checks that the client may do `operation` to a resource.
+/// Resolves the resource type and checks that the client may perform `operation` on the resource.
 pub(super) fn find(
     state: &State,
     context: &Context,
@@ -76,7 +76,7 @@ pub(super) fn find(
     Ok(resource)
 }
 
-/// Checks that this node answers for a resource of that name.
+/// Checks that the resource name is valid and that this node is responsible for it.
 pub(super) fn check_owner(
     state: &State,
     context: &Context,
@@ -109,7 +109,7 @@ fn describe(
     }
     check_owner(state, context, resource, name)?;
 
-    // Like null, an empty list asks for all.
+    // An empty list, like null, requests all configs.
     let keys: HashSet<&str> =
         asked.configuration_keys.iter().flatten().map(|key| key.as_str()).collect();
     let configs = state.configs.describe(resource, name, |it| keys.is_empty() || keys.contains(it));

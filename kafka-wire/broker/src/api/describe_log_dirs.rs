@@ -1,4 +1,4 @@
-//! DescribeLogDirs. Each node shows one folder, with the partitions of which it is a replica.
+//! DescribeLogDirs. Each node reports one log directory that contains all its replicas.
 
 use std::collections::HashSet;
 use std::sync::Arc;
@@ -36,7 +36,7 @@ async fn answer(
             topics.flat_map(|topic| topic.partitions.iter().filter(move |it| is_shown(topic, it)));
         shown.map(|partition| Arc::clone(partition.log(&state.storage))).collect()
     };
-    // A log that does not open shows no bytes.
+    // A log that fails to open is reported as empty.
     load_all(logs).await;
 
     let state = broker.state();
@@ -55,7 +55,7 @@ async fn answer(
         }
     });
 
-    // A store does not tell how much room it has.
+    // Stores do not report their capacity, so it is known only for the test cluster.
     let room = |(store, total): &(crate::store::memory::MemoryStore, usize)| {
         (number(*total), number(total.saturating_sub(store.size())))
     };

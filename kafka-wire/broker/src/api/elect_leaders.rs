@@ -10,7 +10,7 @@ use crate::metadata::draft::Draft;
 use crate::metadata::partition::NO_LEADER;
 use crate::metadata::records::Change;
 
-/// The types of elections.
+/// Election types.
 const PREFERRED: i8 = 0;
 const UNCLEAN: i8 = 1;
 
@@ -66,7 +66,7 @@ fn elect(
     let partition = state.topics.partition(topic, index)?;
     let preferred = partition.replicas.first().copied().unwrap_or(NO_LEADER);
     match election_type {
-        // Any replica that runs is in sync, and has been elected already.
+        // Every running replica is in sync, so one would already have been elected.
         UNCLEAN if partition.leader == NO_LEADER => Err(ErrorCode::ELIGIBLE_LEADERS_NOT_AVAILABLE),
         PREFERRED if partition.leader != preferred && state.nodes.is_running(preferred) => {
             state.write(Change::Partition(partition.led_by(preferred)));

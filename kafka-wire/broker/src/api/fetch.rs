@@ -25,7 +25,7 @@ use crate::runtime::distinct::keep_last;
 mod nearest;
 mod partition;
 
-/// The first versions that know `KAFKA_STORAGE_ERROR`, Zstandard, and the new leader (KIP-951).
+/// The first versions that support `KAFKA_STORAGE_ERROR`, Zstandard and leader hints (KIP-951).
 const STORAGE_ERROR: ApiVersion = 6;
 const ZSTD: ApiVersion = 10;
 const NEW_LEADER: ApiVersion = 16;
@@ -58,14 +58,14 @@ impl Handle<FetchRequest> for Broker {
     }
 }
 
-/// Tells the client to wait, and pauses its connection for that time.
+/// Sets the throttle time, and pauses the connection for that long.
 fn throttled(mut response: FetchResponse, wait_ms: i32) -> Answer<FetchResponse> {
     response.throttle_time_ms = wait_ms;
     Answer::now(response).throttled(duration(wait_ms))
 }
 
-/// Waits until there are as many bytes as the client wants, or until its time is up. Returns the
-/// response, the bytes of its records, and their memory.
+/// Long-polls until `min_bytes` are available or `max_wait_ms` expires. Returns the response, the
+/// size of its records and their memory reservation.
 async fn wait_for_records(
     broker: &Broker,
     request: &mut FetchRequest,
@@ -77,7 +77,8 @@ async fn wait_for_records(
     loop {
         let room = AnswerRoom::reserve(context, most_bytes, reads.deadline).await;
         request.max_bytes = room.limit(max_bytes);
-        // With any memory at all, the first batch is returned whatever the limits (KIP-74).
+        // If any memory was reserved, return the first batch even if it exceeds the limits
+        // (KIP-74).
         reads.begin_round(size(request.max_bytes).max(room.has_any().into()));
 
         let mut round = Round::new(broker, request, context);
@@ -116,19 +117,19 @@ fn size(bytes: i32) -> usize {
     usize::try_from(bytes).unwrap_or_default()
 }
 
-/// As in Kafka, a fetch never waits for more than it may get in all.
+/// Caps `min_bytes` at `max_bytes`, as Kafka does.
 fn min_bytes(request: &FetchRequest) -> usize {
     size(request.min_bytes.min(request.max_bytes))
 }
 
-/// The most that a fetch can get, apart from a first batch that exceeds its limits.
+/// The maximum record bytes in the response, not counting an oversized first batch.
 fn most_bytes(request: &FetchRequest) -> usize {
     let partitions = request.topics.iter().flat_map(|topic| &topic.partitions);
     let limits = partitions.map(|asked| size(asked.partition_max_bytes));
     limits.fold(0, usize::saturating_add).min(size(request.max_bytes))
 }
 
-/// One look at all partitions.
+/// One attempt to read all requested partitions.
 struct Round<'a> {
     broker: &'a Broker,
     request: &'a FetchRequest,
@@ -138,7 +139,8 @@ struct Round<'a> {
     bytes: usize,
     /// The bytes that count towards `min_bytes`.
     available: usize,
-    /// Whether waiting adds nothing: the request names no partition, or the client must act on one.
+    /// Whether to respond immediately, because the request is empty or a partition requires client
+    /// action.
     is_final: bool,
 }
 
@@ -146,9 +148,9 @@ struct Round<'a> {
 struct Started {
     log: Arc<PartitionLog>,
     read: Read,
-    /// Where its records ended before the read.
+    /// The visible end offset before the read.
     end: i64,
-    /// The follower that the client is to read from instead.
+    /// The preferred read replica to redirect the client to.
     preferred: Option<i32>,
 }
 
@@ -193,7 +195,7 @@ impl<'a> Round<'a> {
         Ok(Started { log, read, end, preferred })
     }
 
-    /// Gives the room of the answer to the records that have arrived, in the order of the request.
+    /// Fills the response from the completed reads, in request order, up to its size limit.
     fn answer(
         &mut self,
         started: Vec<Result<Started, ErrorCode>>,
@@ -224,7 +226,8 @@ impl<'a> Round<'a> {
         Started { log, read, end, preferred }: Started,
         reads: &mut Reads,
     ) -> Result<PartitionData, ErrorCode> {
-        // The read comes first, so that the offsets in the answer are not older than its records.
+        // Take the read result first, so that the reported offsets are at least as new as the
+        // records.
         let read = reads.take(read);
         let mut data = partition::without_records(&log, asked, self.only_committed)?;
         if data.diverging_epoch.end_offset >= 0 {
@@ -232,7 +235,7 @@ impl<'a> Round<'a> {
             return Ok(data);
         }
 
-        // A read that has not ended is no error: the client just asks again.
+        // A pending read is not an error; the client simply fetches again.
         let Some(read) = read else { return Ok(data) };
         let read = read.map_err(|error| error.code())?;
         if let Some(preferred_read_replica) = preferred {
@@ -243,7 +246,7 @@ impl<'a> Round<'a> {
         let limit = size(asked.partition_max_bytes);
         let room = limit.min(size(self.request.max_bytes).saturating_sub(self.bytes));
         let mut read = read.limited_to(room);
-        // Only the answer's first batch may exceed the limits.
+        // Only the first batch of the response may exceed the limits.
         if read.size() > room && self.bytes > 0 {
             read = ReadBatches::none(asked.fetch_offset);
         }
@@ -254,7 +257,8 @@ impl<'a> Round<'a> {
         }
 
         self.bytes += read.size();
-        // As in Kafka, a partition that has more than was taken counts with its limit.
+        // As in Kafka, a partition with more data available counts its full limit toward
+        // `min_bytes`.
         self.available += read.size().max(if read.next < end { limit } else { 0 });
         data.aborted_transactions = self.only_committed.then(|| std::mem::take(&mut read.aborted));
         data.records = Some(read.into_records());
@@ -278,7 +282,7 @@ impl<'a> Round<'a> {
             ..Default::default()
         };
 
-        // If the leader has changed, the answer says to which node.
+        // If the leader has changed, include the new leader in the response.
         let state = self.broker.state();
         let name = state.topics.name(&topic.topic, topic.topic_id);
         if matches!(code, ErrorCode::NOT_LEADER_OR_FOLLOWER | ErrorCode::FENCED_LEADER_EPOCH)
@@ -306,7 +310,8 @@ impl<'a> Round<'a> {
     }
 }
 
-/// Returns the partition's log, with the leader epoch in which this node was found to lead it.
+/// Checks authorization and leadership. Returns the log and the leader epoch at the time of the
+/// check.
 fn admit(
     state: &State,
     context: &Context,
@@ -314,7 +319,7 @@ fn admit(
     topic: &FetchTopic,
     asked: &FetchPartition,
 ) -> Result<(Arc<PartitionLog>, i32), ErrorCode> {
-    // A replica needs the right of a broker, and then none on the topic.
+    // Replica fetches require ClusterAction instead of topic permissions.
     let replica = request.replica_id.max(request.replica_state.replica_id);
     if replica >= 0 {
         let allowed = state.rights.check(context, Operation::ClusterAction, Target::Cluster);

@@ -12,7 +12,7 @@ use crate::metadata::state::State;
 use crate::metadata::topics::TRANSACTIONS_TOPIC;
 use crate::runtime::distinct::distinct;
 
-/// The types of keys.
+/// Coordinator key types.
 const GROUP: i8 = 0;
 const TRANSACTION: i8 = 1;
 
@@ -30,7 +30,7 @@ async fn answer(
     let is_allowed =
         |key: &KafkaString| admit(&broker.state(), context, key, request.key_type).is_ok();
     if request.coordinator_keys.iter().any(is_allowed) {
-        // Without the topic, each key gets its own error.
+        // If the topic cannot be created, the error is reported per key below.
         let _ = match request.key_type {
             GROUP => broker.0.groups.need_topic().await,
             _ => broker.0.transactions.need_topic().await,
@@ -50,13 +50,13 @@ async fn answer(
 
     let mut response = response.for_version(context.version());
     if context.version() < SEVERAL_KEYS && !response.error_code.is_error() {
-        // Kafka's text for no error.
+        // Kafka sends this message on success.
         response.error_message = Some("NONE".into());
     }
     Ok(response)
 }
 
-/// Checks that the client may ask for a key, and returns the internal topic that has it.
+/// Authorizes the lookup of a key, and returns the internal topic for its type.
 fn admit(
     state: &State,
     context: &Context,

@@ -1,4 +1,4 @@
-//! The requests of the group coordinators: each goes to the one that has its group.
+//! Routes group requests to the coordinator that owns the group.
 
 use std::mem::take;
 
@@ -18,7 +18,8 @@ use crate::broker::Broker;
 /// The first version of OffsetFetch with several groups.
 const SEVERAL_GROUPS: ApiVersion = 8;
 
-/// Requests about one group, some with their code for the id of a share group.
+/// Implements handlers for single-group requests. The optional error code is returned if the id
+/// belongs to a share group.
 macro_rules! for_one {
     ($($request:ty $(=> $code:ident)?),*) => {$(
         impl Handle<$request> for Broker {
@@ -41,8 +42,8 @@ for_one!(
     OffsetDeleteRequest
 );
 
-/// Defines the function that answers a request about several groups. Each coordinator gets its part of
-/// the list `$asked`, and the answers join in the list `$answered`.
+/// Defines the handler for a multi-group request. It splits the `$asked` list by coordinator and
+/// merges the results into `$answered`.
 macro_rules! for_several {
     ($name:ident: $request:ty, $asked:ident => $answered:ident, $id:expr) => {
         async fn $name(
@@ -72,8 +73,8 @@ for_several!(describe_consumers: ConsumerGroupDescribeRequest, group_ids => grou
 for_several!(delete_others: DeleteGroupsRequest, groups_names => results, |id| id);
 for_several!(fetch_offsets: OffsetFetchRequest, groups => groups, |group| &group.group_id);
 
-/// Answers a request that describes groups. A coordinator shows all operations, if it shows any; this
-/// leaves those that the client may do.
+/// Implements a handler that describes groups. When authorized operations are requested, the
+/// coordinator reports all of them, so this narrows them to the client's permissions.
 macro_rules! describes {
     ($request:ty => $describe:ident) => {
         answers!($request => async |broker: &Broker, request, context| {
@@ -138,7 +139,7 @@ async fn ask<R: TryFrom<GroupResponse, Error = ErrorCode>>(
     broker.0.groups.get(index).await?.call(request, context).await?.try_into()
 }
 
-/// A group that the other coordinators do not know may be a share group.
+/// Deletes groups. An id that the group coordinator does not know is retried as a share group.
 async fn delete(
     broker: &Broker,
     request: DeleteGroupsRequest,
@@ -154,7 +155,7 @@ async fn delete(
     Ok(response)
 }
 
-/// Each coordinator lists the groups that the request's node has.
+/// Collects this node's groups from all coordinators.
 async fn list(
     broker: &Broker,
     request: ListGroupsRequest,

@@ -20,7 +20,7 @@ fn answer(
     if types.iter().any(|number| Resource::of(*number).is_err()) {
         return Err(ErrorCode::UNSUPPORTED_VERSION.into());
     }
-    // Version 0 lists only the subscriptions to clients' metrics.
+    // Version 0 lists only client metrics subscriptions.
     let resources = Resource::ALL.into_iter().filter(|resource| match context.version() {
         0 => *resource == Resource::ClientMetrics,
         _ => types.is_empty() || types.contains(&(*resource as i8)),

@@ -17,10 +17,11 @@ use crate::metadata::topics::{Topic, check_name, is_internal};
 use crate::runtime::distinct::distinct;
 use crate::runtime::sync::within;
 
-/// How long the answer waits for new topics. The topics that exist must not wait for a slow store.
+/// The timeout for automatic topic creation, so that a slow store does not block metadata for
+/// existing topics.
 const PATIENCE: Duration = Duration::from_secs(5);
 
-/// The first version in which a client may ask by id, although 10 and 11 have the field.
+/// The first version that supports lookup by topic id, although versions 10 and 11 have the field.
 const BY_ID: ApiVersion = 12;
 
 answers!(MetadataRequest => answer);
@@ -36,7 +37,7 @@ async fn answer(
         {
             return Err(invalid_request("this version asks for topics only by name"));
         }
-        // As in Kafka, one id makes all names count for nothing.
+        // As in Kafka, names are ignored if any topic is requested by id.
         if has_ids {
             topics.retain(|asked| !asked.topic_id.is_nil());
             topics.iter_mut().for_each(|asked| asked.name = None);
@@ -55,7 +56,7 @@ async fn answer(
             });
             refusals.collect()
         });
-        // After a failure, the topics are unknown, and the client asks again.
+        // On failure, the topics are reported as unknown and the client retries.
         refusals =
             within(PATIENCE, Box::pin(create)).await.and_then(Result::ok).unwrap_or_default();
     }
@@ -85,7 +86,7 @@ fn is_creating(state: &State, request: &MetadataRequest) -> bool {
     request.allow_auto_topic_creation && state.configs.is_on("auto.create.topics.enable")
 }
 
-/// Why the answer lacks topics that the request was to create.
+/// Error codes from automatic topic creation, by topic name.
 type Refusals<'a> = HashMap<&'a KafkaString, ErrorCode>;
 
 fn describe(
@@ -158,7 +159,8 @@ fn find(
         }
     };
 
-    // A client that may know of a topic learns its rights even if there is none.
+    // A client with Describe permission gets its authorized operations even if the topic does not
+    // exist.
     let is_asked = request.include_topic_authorized_operations;
     Ok(MetadataResponseTopic {
         error_code,

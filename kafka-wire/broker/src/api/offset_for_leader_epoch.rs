@@ -15,7 +15,7 @@ async fn answer(
     request: OffsetForLeaderEpochRequest,
     context: &Context,
 ) -> Result<OffsetForLeaderEpochResponse, Refused> {
-    // A broker needs no rights on the topics.
+    // Brokers need no topic permissions.
     let is_broker =
         broker.state().rights.allows(context, Operation::ClusterAction, Target::Cluster);
     let allowed = request.topics.iter().map(|of| match is_broker {

@@ -1,5 +1,5 @@
-//! Produce. The handler returns when each batch has its place in its log's queue, and answers when all are
-//! durable. So a connection's requests keep their order, and yet share a write.
+//! Produce. The handler returns once every batch is queued, and the response is sent once they are
+//! durable. Pipelined requests therefore stay in order but can share a group commit.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -31,35 +31,35 @@ use crate::runtime::work::is_light;
 use crate::validator::calls::Call;
 use crate::validator::{BatchError, ProducedBatch};
 
-/// The first versions that know `KAFKA_STORAGE_ERROR` and the new leader (KIP-951).
+/// The first versions that support `KAFKA_STORAGE_ERROR` and leader hints (KIP-951).
 const STORAGE_ERROR: ApiVersion = 4;
 const NEW_LEADER: ApiVersion = 10;
 
-/// The shortest and the longest wait for a write, whatever a client requests.
+/// The range that the request timeout is clamped to.
 const SHORTEST: Duration = Duration::from_secs(1);
 const LONGEST: Duration = Duration::from_secs(120);
 
-/// The least memory of the error for one record, with its text and its encoding.
+/// The minimum memory charged per record error, including its message and encoded form.
 const RECORD_ERROR: usize = 256;
 
-/// A valid batch on its way to its log.
+/// A validated batch that is not queued yet.
 struct Valid {
-    /// The numbers of its topic and its partition in the request, and so in the response.
+    /// The positions of the topic and partition in the request and response arrays.
     place: (usize, usize),
     topic: KafkaString,
     index: i32,
     log: Arc<PartitionLog>,
     batch: ValidatedBatch,
-    /// What the transaction's coordinator has allowed.
+    /// The result of verification by the transaction coordinator.
     verified: Result<Option<Verification>, ErrorCode>,
-    /// The unfinished call of the host's validator.
+    /// The pending call to the application's validator.
     call: Option<Call>,
 }
 
-/// What the checks have found for one partition of a request.
+/// The validation result for one partition.
 enum Verdict {
     Accepted(Valid),
-    /// The records break a rule of the format or of the topic.
+    /// The records violate the batch format or the topic's configs.
     Invalid(ValidationError),
     /// The client may not write to this partition on this node.
     Failed(ErrorCode),
@@ -96,7 +96,7 @@ impl Handle<ProduceRequest> for Broker {
         response.throttle_time_ms = throttle_time_ms;
         if is_transactional {
             let id = request.transactional_id.as_deref().unwrap_or_default();
-            // Boxed, so that other requests have a small future.
+            // Boxed to keep the future small for non-transactional requests.
             Box::pin(self.verify_all(id, &mut valid, context)).await;
         }
 
@@ -138,7 +138,8 @@ fn patience(request: &ProduceRequest) -> Duration {
     duration(request.timeout_ms).clamp(SHORTEST, LONGEST)
 }
 
-/// Returns whether the request has a transactional batch.
+/// Authorizes the transactional id if the request has a transactional batch. Returns whether it has
+/// one.
 fn authorize_transaction(
     broker: &Broker,
     request: &ProduceRequest,
@@ -167,7 +168,8 @@ impl Broker {
     ) -> (ProduceResponse, Vec<Valid>) {
         let mut response = ProduceResponse::default();
         let mut all = Vec::with_capacity(1);
-        // A topic's own codec can make batches far larger than they came, and so can their errors.
+        // Recompression and per-record errors can use far more memory than the request, so limit
+        // them.
         let mut room = context.memory_limit().max(self.storage().limits.max_waiting_bytes_per_log);
         response.responses.reserve_exact(request.topic_data.len());
         for (topic_number, topic) in request.topic_data.iter().enumerate() {
@@ -178,7 +180,7 @@ impl Broker {
                 let place = (topic_number, number);
                 let verdict = self.validate(request, context, topic, data, place, &mut info).await;
                 let answer = match verdict {
-                    // The client sends it again, without the batches that had room.
+                    // Over budget. The client retries this batch without the ones that fit.
                     Verdict::Accepted(valid) if valid.batch.size() > room && !all.is_empty() => {
                         refusal(index, postpone(&valid.log, &valid.batch))
                     }
@@ -204,13 +206,14 @@ impl Broker {
             });
         }
         if self.0.validator.is_some() {
-            // Boxed, so that other brokers have a small future.
+            // Boxed to keep the future small when there is no validator.
             all = Box::pin(keep_accepted(all, &mut response, room)).await;
         }
         (response, all)
     }
 
-    /// The partitions of a topic share `info`, which the host's validator gets.
+    /// Validates one partition's records. `info` caches the validator's `TopicInfo` across the
+    /// partitions of a topic.
     async fn validate(
         &self,
         request: &ProduceRequest,
@@ -243,7 +246,7 @@ impl Broker {
         let version = context.version();
         let now = self.storage().clock.wall();
         let mut decompressor = self.storage().limits.decompressor();
-        // The topic's own codec is expensive even for uncompressed records.
+        // Compressing with the topic's codec is expensive even if the input is uncompressed.
         let light = !rules.has_codec && is_light(records.as_bytes());
         let options = rules.validation;
         let reads = validator.is_some();
@@ -260,7 +263,7 @@ impl Broker {
 
         let call = validator.zip(plain).map(|((calls, topic), records)| {
             let batch = ProducedBatch { topic, partition: index, records };
-            // The other half is for the writes of the request's other batches.
+            // Leave half of the timeout for writing the request's other batches.
             calls.start(batch, context, patience(request) / 2)
         });
         Verdict::Accepted(Valid { place, topic, index, log, batch, verified: Ok(None), call })
@@ -302,7 +305,7 @@ impl Broker {
     }
 }
 
-/// Makes the checks that do not need the records, and returns the topic's name and the log.
+/// Runs the checks that do not depend on the records. Returns the topic name and the log.
 fn admit<'a>(
     state: &'a State,
     request: &ProduceRequest,
@@ -329,7 +332,8 @@ fn admit<'a>(
     Ok((name, partition.log(&state.storage)))
 }
 
-/// Waits for the host's validator. Returns the batches that it accepts, and answers for the others.
+/// Waits for the application's validator. Returns the accepted batches, and adds errors to the
+/// response for the rest.
 async fn keep_accepted(
     all: Vec<Valid>,
     response: &mut ProduceResponse,
@@ -374,8 +378,8 @@ fn refused_by_host(error: BatchError, valid: &Valid) -> PartitionProduceResponse
     }
 }
 
-/// Waits for room in the log's queue, and starts the write. The request's `deadline` is set when it
-/// first waits.
+/// Waits for write queue capacity (backpressure), then starts the write. Sets `deadline` the first
+/// time the request has to wait.
 async fn enqueue(
     valid: Valid,
     patience: Duration,
@@ -397,7 +401,8 @@ async fn enqueue(
     Ok(Queued { place, receipt, has_append_time })
 }
 
-/// Refuses a batch for now, and keeps its producer's later batches from overtaking it.
+/// Rejects a batch with a retriable error, and prevents the producer's later batches from
+/// overtaking it.
 fn postpone(log: &PartitionLog, batch: &ValidatedBatch) -> ErrorCode {
     log.with_producers(|producers| producers.postpone(batch, log.storage.clock.wall()));
     ErrorCode::REQUEST_TIMED_OUT
@@ -422,7 +427,8 @@ fn report(
         Ok(appended) => {
             answer.base_offset = appended.offset;
             answer.log_start_offset = appended.log_start;
-            // For a repeat, Kafka gives the original's time whatever its type.
+            // For a duplicate, Kafka returns the original timestamp regardless of the timestamp
+            // type.
             let has_time = has_append_time || appended.is_repeat;
             answer.log_append_time_ms = if has_time { appended.max_timestamp } else { -1 };
         }
@@ -432,7 +438,7 @@ fn report(
     }
 }
 
-/// Keeps as many errors of single records as there is `room` for.
+/// Drops the per-record errors that do not fit in the `room` memory budget.
 fn fitted(mut answer: PartitionProduceResponse, room: &mut usize) -> PartitionProduceResponse {
     answer.record_errors.retain(|error| {
         let text = error.batch_index_error_message.as_deref().map_or(0, str::len);
@@ -453,7 +459,8 @@ fn refusal(index: i32, error_code: ErrorCode) -> PartitionProduceResponse {
     }
 }
 
-/// The answer for a partition that is refused at once. If another node leads it, it says which.
+/// Builds the response for a partition rejected before validation, with a leader hint if another
+/// node leads it.
 fn failed(
     state: &State,
     context: &Context,

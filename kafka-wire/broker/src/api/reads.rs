@@ -1,7 +1,8 @@
-//! The reads that one Fetch or ShareFetch has started or joined, and how long it waits for them.
+//! Tracks the log reads of one Fetch or ShareFetch request, and decides how long to wait for them.
 //!
-//! A request works in rounds. It starts reads, waits for them, and takes what has arrived. If that is
-//! too little, it waits for news, and begins the next round.
+//! A request runs in rounds. Each round starts or joins reads, waits, and collects the completed
+//! ones. If there is not enough data, the request waits for an append or a pending read and starts
+//! another round.
 
 use std::collections::BTreeMap;
 use std::future::poll_fn;
@@ -17,25 +18,25 @@ use crate::log::readers::{AppendedBytes, Read, ReadId, SharedRead};
 use crate::log::{PartitionLog, ReadBatches, Wanted};
 use crate::runtime::clock::duration;
 
-/// A read that is older than this is late. It holds up no other partition.
+/// A read that takes longer than this is slow, and no longer delays other partitions.
 const PATIENCE: Duration = Duration::from_millis(500);
-/// The longest wait, whatever a client requests.
+/// The upper limit on `max_wait_ms`.
 const LONGEST: Duration = Duration::from_secs(60);
 
 pub(super) struct Reads {
     began: Instant,
-    /// When the request's `max_wait_ms` ends.
+    /// When the request's `max_wait_ms` expires.
     pub(super) deadline: Instant,
     round_began: Instant,
-    /// Counts from the start of the round, so that nothing is missed between reading and waiting.
+    /// Bytes appended since the round began, so that no wakeup is lost between reading and waiting.
     pub(super) appended: Arc<AppendedBytes>,
-    /// The bytes of the answer that no records have taken yet.
+    /// The remaining response budget, in bytes.
     room: usize,
-    /// The bytes that this round expects from the store. Late reads do not count.
+    /// The bytes that this round expects from pending store reads, excluding slow reads.
     expected: usize,
     /// This round's reads whose results have not been taken.
     running: BTreeMap<ReadId, Arc<SharedRead>>,
-    /// The same of the last round. The cache may not have their blocks.
+    /// Reads carried over from the previous round, because their blocks may not be cached.
     earlier: BTreeMap<ReadId, Arc<SharedRead>>,
 }
 
@@ -54,7 +55,7 @@ impl Reads {
         }
     }
 
-    /// Begins a round for an answer with up to `room` bytes of records.
+    /// Starts a round with a response budget of `room` record bytes.
     pub(super) fn begin_round(&mut self, room: usize) {
         self.round_began = Instant::now();
         self.appended = Arc::new(AppendedBytes::new(0));
@@ -63,10 +64,10 @@ impl Reads {
         self.earlier = std::mem::take(&mut self.running);
     }
 
-    /// Starts or joins a read, of as many bytes as the answer has room for. Without room, it only opens
-    /// the log.
+    /// Starts or joins a read, limited to the remaining response budget. If the budget is
+    /// exhausted, only opens the log.
     pub(super) fn start(&mut self, log: &Arc<PartitionLog>, mut wanted: Wanted) -> Read {
-        // The store is not asked for more than one answer holds, but cached records cost it nothing.
+        // Request at most one response's worth of data from the store. Cache hits are exempt.
         let is_free = self.expected == 0 || log.is_cached(wanted.offset);
         let room = if is_free { self.room } else { self.room.saturating_sub(self.expected) };
         wanted.max_bytes = wanted.max_bytes.min(room);
@@ -89,18 +90,18 @@ impl Reads {
         read
     }
 
-    /// Waits until each read has ended or is late, and at most [`PATIENCE`] in each round.
+    /// Waits until every read has completed or become slow, for at most [`PATIENCE`] per round.
     pub(super) async fn wait(&self) {
         for read in self.running.values() {
             let late = read.began.min(self.round_began) + PATIENCE;
             if read.result().is_none() && Instant::now() < late {
-                // Boxed, so that a fetch from the cache has a small future.
+                // Boxed to keep the future small for cache hits.
                 let _ = Box::pin(timeout_at(late, read.wait())).await;
             }
         }
     }
 
-    /// The result of a read; `None` if it has not ended.
+    /// Takes the result of a read, or returns `None` if it is still pending.
     pub(super) fn take(&mut self, read: Read) -> Option<Result<ReadBatches, Error>> {
         match read {
             Read::Done(result) => Some(result),
@@ -112,13 +113,13 @@ impl Reads {
         }
     }
 
-    /// Whether an answer with `bytes` of records is empty although a read may still bring some.
+    /// Whether the response is empty (`bytes` is 0) but a pending read may still fill it.
     pub(super) fn may_fill(&self, bytes: usize) -> bool {
         bytes == 0 && !self.running.is_empty()
     }
 
-    /// How long an answer with `bytes` of records waits for more. Even a client that does not want to
-    /// wait must be there when a late read ends, or it would depend on the cache.
+    /// The deadline for a response that has `bytes` of records. An empty response waits for slow
+    /// reads even if `max_wait_ms` is 0; otherwise the client's progress would depend on the cache.
     pub(super) fn end(&self, bytes: usize) -> Instant {
         match self.may_fill(bytes) {
             true => self.deadline.max(self.began + PATIENCE),
@@ -126,7 +127,7 @@ impl Reads {
         }
     }
 
-    /// Waits until `missing` bytes are appended, until a read ends, or until `end`.
+    /// Waits until `missing` bytes are appended, a read completes, or `end` is reached.
     pub(super) async fn wait_for_news(&mut self, missing: usize, end: Instant) {
         self.earlier.clear();
         let mut reads: Vec<_> = self.running.values().map(|read| Box::pin(read.wait())).collect();

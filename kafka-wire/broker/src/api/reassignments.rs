@@ -1,5 +1,5 @@
-//! AlterPartitionReassignments and ListPartitionReassignments. All nodes share one log, so a
-//! reassignment is complete at once.
+//! AlterPartitionReassignments and ListPartitionReassignments. All nodes share one log, so
+//! reassignments complete immediately.
 
 use kafka_wire::ErrorCode;
 use kafka_wire::messages::alter_partition_reassignments::*;

@@ -1,21 +1,22 @@
-//! The memory for the records of an answer, which Fetch and ShareFetch reserve before they read.
+//! The response memory budget, which Fetch and ShareFetch reserve before reading records.
 
 use kafka_wire::server::{__Reservation, Answer, Context};
 use tokio::select;
 use tokio::time::{Instant, sleep_until};
 
-/// A part of `queued_max_response_bytes`, or nothing. A fetch holds none while it waits for appends.
+/// An optional reservation from `queued_max_response_bytes`. A fetch releases it while waiting for
+/// appends.
 #[derive(Default)]
 pub(super) struct AnswerRoom {
     reservation: Option<__Reservation>,
-    /// The most bytes of records, if that is less than the fetch wants.
+    /// The number of bytes granted, if less than requested.
     limit: Option<usize>,
 }
 
 impl AnswerRoom {
-    /// Reserves up to `wanted` bytes. While all memory is taken, it waits until `end`.
+    /// Reserves up to `wanted` bytes. If no memory is available, waits until `end` at the latest.
     pub(super) async fn reserve(context: &Context, wanted: usize, end: Instant) -> Self {
-        // Lazy and boxed, because there is nearly always room.
+        // Lazy and boxed, because memory is almost always available.
         let given_up = async {
             Box::pin(async {
                 select! {
@@ -34,17 +35,17 @@ impl AnswerRoom {
         }
     }
 
-    /// Whether the answer may have a batch, whatever its size.
+    /// Whether any memory was reserved, which allows a first batch of any size.
     pub(super) fn has_any(&self) -> bool {
         self.reservation.is_some()
     }
 
-    /// What this leaves of a request's `max_bytes`.
+    /// Caps `max_bytes` at the granted size.
     pub(super) fn limit(&self, max_bytes: i32) -> i32 {
         self.limit.and_then(|limit| limit.try_into().ok()).unwrap_or(i32::MAX).min(max_bytes)
     }
 
-    /// Keeps the `bytes` of an answer's records reserved until they are written.
+    /// Keeps `bytes` reserved until the response is written.
     pub(super) fn keep_for<R>(self, answer: Answer<R>, bytes: usize) -> Answer<R> {
         match self.reservation {
             Some(reservation) => answer.__holding(reservation, bytes),

@@ -1,11 +1,11 @@
-//! Requests that name several ids, each of which may have another coordinator.
+//! Splits requests whose ids may belong to different coordinators.
 
 use std::collections::BTreeMap;
 
 use crate::metadata::state::State;
 
-/// Sorts the items of a request by the partition of the internal `topic` that has their ids. A request
-/// without items goes to the first partition.
+/// Groups request items by the partition of the internal `topic` that owns their id. An empty
+/// request is routed to partition 0.
 pub(super) fn by_partition<T>(
     state: &State,
     topic: &str,

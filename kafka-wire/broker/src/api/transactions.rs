@@ -1,4 +1,4 @@
-//! The requests of the transaction coordinators: who may send them, and to which node.
+//! Authorizes transaction requests and routes them to their coordinators.
 
 use std::mem::take;
 use std::ops::Range;
@@ -30,8 +30,8 @@ answers!(EndTxnRequest => end);
 answers!(DescribeTransactionsRequest => describe);
 answers!(ListTransactionsRequest => list);
 
-/// Asks the coordinator whether each write may open a transaction in its partition. All have one
-/// transactional id.
+/// Asks the coordinator whether each write may open a transaction in its partition. All writes must
+/// have the same transactional id.
 pub(super) async fn verify(broker: &Broker, writes: &[Write<'_>]) -> Vec<Result<(), ErrorCode>> {
     let Some(first) = writes.first() else { return Vec::new() };
     match broker.0.transactions.of(first.transactional_id).await {
@@ -50,7 +50,8 @@ async fn admit(broker: &Broker, context: &Context, id: &str) -> Result<i32, Erro
     Ok(state.topics.partition_of(TRANSACTIONS_TOPIC, id))
 }
 
-/// Any node tells a client that the empty id is invalid.
+/// Checks that this node coordinates `id`. An empty id passes, so that any node can report it as
+/// invalid.
 fn check_node(state: &State, context: &Context, id: &str) -> Result<(), ErrorCode> {
     if id.is_empty() { Ok(()) } else { state.check_coordinator(context, TRANSACTIONS_TOPIC, id) }
 }
@@ -71,7 +72,7 @@ async fn ask<R: TryFrom<TransactionResponse>>(
     response.try_into().map_err(|_| ErrorCode::UNKNOWN_SERVER_ERROR.into())
 }
 
-/// Asks a coordinator that has no state, for a request that needs none and so need not wait for a log.
+/// Handles a stateless request with a temporary empty coordinator, which avoids waiting for a log.
 fn ask_nobody<R: TryFrom<TransactionResponse>>(
     broker: &Broker,
     request: impl Into<TransactionRequest>,
@@ -139,7 +140,8 @@ async fn add_partitions(
     Ok(response)
 }
 
-/// The answer to a client that may not write to one of its topics. No partition is added then.
+/// Builds the error response if the client may not write to one of the topics. In that case no
+/// partition is added.
 fn refuse_topics(
     state: &State,
     request: &AddPartitionsToTxnRequest,
@@ -228,7 +230,7 @@ async fn list(
     request: ListTransactionsRequest,
     context: &Context,
 ) -> Result<ListTransactionsResponse, Refused> {
-    // This answer has all that is to say about the filters.
+    // An empty coordinator is enough to validate the filters.
     let mut response: ListTransactionsResponse =
         ask_nobody(broker, request.clone(), context, 0..0)?;
     if response.error_code.is_error() {

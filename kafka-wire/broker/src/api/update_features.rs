@@ -1,4 +1,4 @@
-//! UpdateFeatures. The levels are fixed at the start, so only an update to the present level succeeds.
+//! UpdateFeatures. Feature levels are fixed at startup, so only no-op updates succeed.
 
 use kafka_wire::ErrorCode;
 use kafka_wire::messages::update_features::*;
@@ -8,7 +8,7 @@ use crate::access::authorizer::{Operation, Target};
 use crate::configs::features::features;
 use crate::metadata::state::State;
 
-/// The types of updates: an upgrade, a safe downgrade and an unsafe one.
+/// The upgrade types: upgrade, safe downgrade and unsafe downgrade.
 const TYPES: [i8; 3] = [1, 2, 3];
 
 reads!(UpdateFeaturesRequest => answer);

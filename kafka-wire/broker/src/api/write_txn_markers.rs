@@ -1,4 +1,4 @@
-//! WriteTxnMarkers, by which an operator aborts a transaction that hangs (KIP-664).
+//! WriteTxnMarkers, which operators use to abort hanging transactions (KIP-664).
 
 use kafka_coordinator::transactions::{Marker, OFFSETS_TOPIC};
 use kafka_wire::ErrorCode;

@@ -1,4 +1,4 @@
-//! Which configs Kafka refuses, alone or together.
+//! Validates configs, individually and in combination, using Kafka's rules.
 
 use kafka_wire::ErrorCode;
 use kafka_wire::server::Refused;
@@ -9,12 +9,12 @@ use super::{Configs, NOTHING};
 
 mod broker;
 
-/// The longest value, in bytes, as in Kafka.
+/// The maximum length of a value in bytes, as in Kafka.
 const LONGEST: usize = 32_767;
-/// The memory for all configs that clients have set.
+/// The memory limit for all dynamic configs.
 const MEMORY: usize = 64 << 20;
 
-/// What a client's metrics can be matched by.
+/// The keys that a client metrics subscription can match on.
 const SELECTORS: [&str; 6] = [
     "client_id",
     "client_instance_id",
@@ -33,7 +33,7 @@ pub(super) fn value(resource: Resource, name: &str, written: &str) -> Result<(),
 }
 
 impl Configs {
-    /// Checks that the resource called `owner` may have `new` in place of its configs.
+    /// Validates `new` as the replacement for all configs of the resource named `owner`.
     pub(crate) fn check(
         &self,
         resource: Resource,
@@ -46,7 +46,8 @@ impl Configs {
             format!("a name or value may have at most {LONGEST} bytes")
         })?;
 
-        // Kafka takes each step for all configs before the next, which decides the error's code.
+        // Like Kafka, run each check on all configs before the next check. The order determines the
+        // error code.
         let check_values =
             || changed().try_for_each(|(name, it)| value(resource, name, &it.written));
         match resource {
@@ -93,7 +94,7 @@ impl Configs {
             "streams.assignor.name" => {
                 self.text("group.streams.assignors").split(',').any(|known| *used == known)
             }
-            // The normal form has each tag once.
+            // Normalization removes duplicate tags, so a different count reveals them.
             "streams.rack.aware.assignment.tags" => {
                 written.matches(',').count() == used.matches(',').count()
             }
@@ -103,7 +104,8 @@ impl Configs {
         used.parse().map_or(Ok(()), |number| self.check_bounds(&format!("group.{name}"), number))
     }
 
-    /// `group.TYPE.min.NAME` and `group.TYPE.max.NAME` bound `group.TYPE.NAME`, where they exist.
+    /// Checks `group.TYPE.NAME` against `group.TYPE.min.NAME` and `group.TYPE.max.NAME`, if they
+    /// exist.
     fn check_bounds(&self, name: &str, number: i64) -> Result<(), Refused> {
         let parts = name.strip_prefix("group.").and_then(|rest| rest.split_once('.'));
         let Some((kind, rest)) = parts else { return Ok(()) };
@@ -152,7 +154,7 @@ fn require(holds: bool, text: impl FnOnce() -> String) -> Result<(), Refused> {
     if holds { Ok(()) } else { Err(invalid(text())) }
 }
 
-/// Gives a refusal the code that Kafka has for most mistakes in a broker's configs.
+/// Changes the error code to `INVALID_REQUEST`, which Kafka uses for most broker config errors.
 fn as_request(refused: Refused) -> Refused {
     Refused { code: ErrorCode::INVALID_REQUEST, ..refused }
 }

@@ -1,4 +1,4 @@
-//! The configs of topics that the host declares beside Kafka's.
+//! Custom topic configs declared by the application.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -14,7 +14,7 @@ use super::table::Resource;
 use super::{Configs, check};
 use crate::runtime::sync::caught;
 
-/// The most names in the warning about stored values.
+/// The maximum number of names in the warning about stale stored values.
 const MOST_NAMES: usize = 200;
 
 type Check = dyn Fn(&str) -> Result<(), String> + Send + Sync;
@@ -46,7 +46,7 @@ impl fmt::Debug for Declared {
 }
 
 impl Configs {
-    /// Adds a config of topics, before the start ends.
+    /// Registers a custom topic config. Must be called during startup.
     pub(crate) fn declare(&mut self, config: &Declared) -> Result<(), Refused> {
         let name = &config.name;
         let is_legal = |byte: u8| byte.is_ascii_alphanumeric() || b"._-".contains(&byte);
@@ -66,7 +66,7 @@ impl Configs {
         self.declared.iter().find(|config| config.name == name)
     }
 
-    /// Checks the name and the value of a topic's config, whether it is Kafka's or the host's.
+    /// Validates the name and value of a built-in or custom topic config.
     pub(super) fn check_topic_value(&self, name: &str, entry: &Entry) -> Result<(), Refused> {
         match self.declared(name) {
             Some(config) => config.check(&entry.used),
@@ -78,8 +78,8 @@ impl Configs {
         }
     }
 
-    /// Logs the stored configs of topics that this start does not declare, or whose values it would
-    /// refuse. They stay, so that a start by an older program loses nothing.
+    /// Warns about stored topic configs that are no longer declared or that fail validation. They
+    /// are kept, so that rolling back the application loses nothing.
     pub(crate) fn name_undeclared(&self) {
         let topics = self.dynamic.get(&Resource::Topic).into_iter().flat_map(|all| all.values());
         let stale = topics.flat_map(|given| &given.0).filter(|(name, entry)| {

@@ -1,4 +1,4 @@
-//! What clients are told of configs: values, where they come from, and what they fall back to.
+//! Describes configs to clients: their values, sources and synonyms.
 
 use std::collections::BTreeSet;
 
@@ -10,10 +10,10 @@ use super::row::{Definition, Mode};
 use super::table::{Resource, of_listener};
 use super::{CLUSTER_WIDE, Configs, STATIC};
 
-/// Kafka's number for a value that nobody has set.
+/// The config source for a default value.
 const DEFAULT: i8 = 5;
 
-/// A name, its value unless that is null or secret, and Kafka's number for its source.
+/// A name, value and config source. The value is `None` if it is null or sensitive.
 type Synonym = (KafkaString, Option<KafkaString>, i8);
 
 #[derive(Debug, Default)]
@@ -21,22 +21,23 @@ pub(crate) struct Described {
     pub(crate) name: KafkaString,
     pub(crate) value: Option<KafkaString>,
     pub(crate) source: i8,
-    /// The values that it has or falls back to; the first one counts.
+    /// The value and its fallbacks, highest precedence first.
     pub(crate) synonyms: Vec<Synonym>,
-    /// Kafka's number for the type, or 0 for a name that no table has.
+    /// The wire value of the config type, or 0 for an unknown config.
     pub(crate) kind: i8,
     pub(crate) is_read_only: bool,
     pub(crate) is_sensitive: bool,
 }
 
-/// Whether the value of a broker's config is hidden. An unknown one may be a plugin's password.
+/// Whether a broker config's value must be hidden. Unknown configs are hidden because they may be
+/// plugin passwords.
 pub(crate) fn is_sensitive(name: &str) -> bool {
     let config = Resource::Broker.find(name).or_else(|| of_listener(name));
     config.is_none_or(|config| config.kind == Kind::Password)
 }
 
 impl Configs {
-    /// The configs of the resource called `owner` for which `is_asked` holds, sorted by name.
+    /// Describes the configs of the resource `owner` that `is_asked` selects, sorted by name.
     pub(crate) fn describe(
         &self,
         resource: Resource,
@@ -65,8 +66,8 @@ impl Configs {
         described.collect()
     }
 
-    /// The configs of a new topic. Unlike DescribeConfigs, CreateTopics shows what was set as it was
-    /// written, and names the source of a value that comes from hours or minutes.
+    /// Describes the configs of a new topic. Unlike DescribeConfigs, CreateTopics returns values
+    /// without normalizing them, and reports the source of values converted from hours or minutes.
     pub(crate) fn describe_new(&self, given: &Given) -> impl Iterator<Item = Described> {
         let configs = Resource::Topic.definitions();
         let configs = configs.filter(|it| it.is_listed() || given.0.contains_key(it.name));
@@ -86,7 +87,7 @@ impl Configs {
         of_kafka.chain(self.declared.iter().map(|it| self.describe_declared(given, &it.name)))
     }
 
-    /// A config of topics that the host declares, or that it has declared at an earlier start.
+    /// Describes a custom topic config, which may have been declared only in an earlier run.
     fn describe_declared(&self, given: &Given, name: &str) -> Described {
         let own = given.0.get(name).map(|entry| (&entry.used, source(Resource::Topic)));
         let default = self.declared(name).map(|config| (&config.default, DEFAULT));
@@ -116,7 +117,7 @@ impl Configs {
             synonyms.iter_mut().for_each(|(_, value, _)| *value = None);
         }
 
-        // A synonym that a client has set hides the value from the start.
+        // A dynamically set synonym hides the static value.
         let hidden = config.filter(|config| {
             let first = self.of_node(node, config.synonyms).next();
             first.is_some_and(|(other, _, source)| other != name && source != STATIC)
@@ -126,7 +127,7 @@ impl Configs {
             None => synonyms.first().and_then(|(_, value, _)| value.clone()),
         };
 
-        // Kafka parses only what a node lists.
+        // Kafka normalizes only the configs that a node lists by default.
         let parsed = config.filter(|config| config.is_listed() && !node.is_empty());
         let normal = parsed.zip(written.as_ref()).and_then(|(config, it)| config.parse(it));
         Described {
@@ -149,7 +150,7 @@ impl Configs {
 
         let own = given.0.get(name);
         let value = match self.effective(resource, given, name) {
-            // Kafka parses only what it lists.
+            // Kafka normalizes only the configs that it lists by default.
             _ if !config.is_listed() => own.map(|entry| entry.written.clone()),
             "" if config.default.is_none() => synonyms.first().and_then(|it| it.1.clone()),
             value => Some(value.into()),
@@ -166,7 +167,7 @@ impl Configs {
         Described { name: name.into(), value, source, synonyms, kind, ..Described::default() }
     }
 
-    /// The values of `names` on a node and their defaults, from the first one that is called `name` on.
+    /// Returns a node's values and defaults for `names`, starting at the first entry for `name`.
     fn synonyms(&self, node: &str, name: &str, names: &[&str]) -> Vec<Synonym> {
         let set = self.of_node(node, names).map(|(name, Entry { written, .. }, source)| {
             (KafkaString::from(name), Some(written.clone()), source)
@@ -177,7 +178,7 @@ impl Configs {
             .filter_map(|config| Some((config.name.into(), Some(config.default?.into()), DEFAULT)));
 
         let mut all: Vec<_> = set.chain(defaults).skip_while(|(it, ..)| it != name).collect();
-        // A node's own setting replaces that of all nodes.
+        // A per-node setting overrides the setting for all nodes.
         all.dedup_by(|(name, _, source), (other, _, other_source)| {
             name == other && source == other_source
         });
@@ -189,7 +190,7 @@ fn first_source(synonyms: &[Synonym]) -> i8 {
     synonyms.first().map_or(DEFAULT, |(.., source)| *source)
 }
 
-/// Kafka's number for a value that a client has set on such a resource.
+/// The config source for a dynamic config on this resource type.
 fn source(resource: Resource) -> i8 {
     match resource {
         Resource::Topic => 1,

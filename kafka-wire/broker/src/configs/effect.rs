@@ -1,5 +1,5 @@
-//! Which configs change what the broker does. The others are stored and described, and the log names
-//! them when they are set.
+//! The configs that affect broker behavior. Other configs are stored and described, and setting one
+//! logs a warning.
 
 use kafka_wire::server::__truncated as truncated;
 use tracing::warn;
@@ -8,7 +8,7 @@ use super::Configs;
 use super::given::Given;
 use super::table::Resource;
 
-/// Besides those that `Config` reads only at the start.
+/// Broker configs that take effect, in addition to those that `Config` reads only at startup.
 const OF_BROKER: &[&str] = &[
     "allow.everyone.if.no.acl.found",
     "authorizer.class.name",
@@ -33,7 +33,7 @@ const OF_BROKER: &[&str] = &[
     "transaction.state.log.num.partitions",
 ];
 
-/// The configs of topics. Their synonyms take effect through them.
+/// Topic configs that take effect, along with their broker synonyms.
 const OF_TOPICS: &[&str] = &[
     "cleanup.policy",
     "compression.type",
@@ -53,7 +53,7 @@ const OF_TOPICS: &[&str] = &[
     "segment.ms",
 ];
 
-/// The configs of groups. Their synonyms take effect through them, and so do their bounds.
+/// Group configs that take effect, along with their broker synonyms and min/max bounds.
 const OF_GROUPS: &[&str] = &[
     "consumer.assignment.interval.ms",
     "consumer.heartbeat.interval.ms",
@@ -68,16 +68,16 @@ const OF_GROUPS: &[&str] = &[
     "share.session.timeout.ms",
 ];
 
-/// The most names in one warning. A client can make up any names for a node.
+/// The maximum number of names per warning, because clients can set arbitrary names on a node.
 const MOST_NAMES: usize = 200;
 
 impl Configs {
-    /// Logs the configs that `new` sets on a resource in vain.
+    /// Warns about the configs that `new` sets but that have no effect.
     pub(crate) fn name_idle(&self, resource: Resource, owner: &str, new: &Given) {
         let is_idle = |name: &&str| match resource {
             Resource::Topic => !OF_TOPICS.contains(name) && self.declared(name).is_none(),
             Resource::Group => !OF_GROUPS.contains(name),
-            // Several nodes are one broker, which follows what is set for all.
+            // Multiple nodes share one broker, which applies only cluster-wide configs.
             Resource::Broker => {
                 !(has_effect(name) && (owner.is_empty() || self.only_node == owner))
             }
@@ -105,7 +105,7 @@ impl Configs {
     }
 }
 
-/// Whether a broker's config takes effect.
+/// Whether a broker config takes effect.
 pub(crate) fn has_effect(name: &str) -> bool {
     let of_topics = OF_TOPICS.iter().filter_map(|name| Resource::Topic.find(name));
     let of_groups = OF_GROUPS.iter().filter_map(|name| Resource::Group.find(name));

@@ -1,8 +1,8 @@
-//! The features of the cluster (KIP-584). Their levels are fixed at the start.
+//! Cluster features (KIP-584). Their levels are fixed at startup.
 
 use crate::configs::Configs;
 
-/// Each feature's name, its lowest and highest level, and the cluster's level.
+/// Returns each feature's name and its minimum, maximum and finalized level.
 pub(crate) fn features(configs: &Configs) -> [(&'static str, i16, i16, i16); 4] {
     [
         ("group.version", 0, 1, 1),

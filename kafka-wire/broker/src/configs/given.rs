@@ -1,4 +1,4 @@
-//! The configs that were set on one resource.
+//! The configs explicitly set on one resource.
 
 use std::collections::{BTreeMap, HashSet};
 
@@ -16,7 +16,7 @@ const SUBTRACT: i8 = 3;
 
 pub(crate) const MIN_IN_SYNC: &str = "min.insync.replicas";
 
-/// The memory of an entry besides its texts.
+/// Memory overhead per entry, excluding its strings.
 const ENTRY: usize = 128;
 
 #[derive(Debug, Clone, Default)]
@@ -24,14 +24,14 @@ pub(crate) struct Given(pub(super) BTreeMap<KafkaString, Entry>);
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Entry {
-    /// What the log stores.
+    /// The raw value, as stored in the metadata log.
     pub(super) written: KafkaString,
-    /// In its normal form, and in milliseconds if it stands for a config that has them.
+    /// The normalized value. Synonyms of millisecond configs are converted to milliseconds.
     pub(super) used: KafkaString,
 }
 
 impl Given {
-    /// Checks nothing; creating the topic does.
+    /// Collects topic configs. They are validated later, when the topic is created.
     pub(crate) fn of_topic<'a>(
         configs: impl IntoIterator<Item = (&'a str, &'a str)>,
     ) -> Result<Self, Refused> {
@@ -42,8 +42,7 @@ impl Given {
         Ok(given)
     }
 
-    /// Sets a config, removes it, or adds values to a list or removes them. `Configs::check` judges the
-    /// result.
+    /// Applies a set, delete, append or subtract operation. `Configs::check` validates the result.
     pub(crate) fn change(
         &mut self,
         resource: Resource,
@@ -55,7 +54,7 @@ impl Given {
             (DELETE, _) => drop(self.0.remove(name)),
             (SET, Some(value)) => self.set(resource, name, value),
             (APPEND | SUBTRACT, Some(values)) => {
-                // Kafka edits no lists of groups or of clients' metrics.
+                // Kafka does not support append or subtract for group and client metrics configs.
                 let has_lists = matches!(resource, Resource::Topic | Resource::Broker);
                 let config = resource.find(name).filter(|it| has_lists && it.kind == Kind::List);
                 let config = config
@@ -75,8 +74,8 @@ impl Given {
         Ok(())
     }
 
-    /// Takes any name and value, so that a log opens whichever rules it was written under. It copies
-    /// them, so that a config does not keep the bytes of its request.
+    /// Sets a config without validation, so that logs written under other rules still load. The
+    /// strings are copied to avoid retaining the request buffer.
     pub(super) fn set(&mut self, resource: Resource, name: &str, written: &str) {
         let normal = resource.find(name).and_then(|config| config.parse(written));
         let used = normal.unwrap_or_else(|| trim(written).into());
@@ -84,20 +83,20 @@ impl Given {
         self.0.insert(name.into(), Entry { written: written.into(), used: used.into() });
     }
 
-    /// The configs in which `new` differs from these, with their new values.
+    /// Returns the configs that differ in `new`, with their new values.
     pub(crate) fn changes_to<'a>(
         &'a self,
         new: &'a Self,
     ) -> impl Iterator<Item = (&'a str, Option<&'a KafkaString>)> {
         let removed = self.0.keys().filter(|name| !new.0.contains_key(*name));
-        // The log may lack the cluster's first value of this one.
+        // Always include `min.insync.replicas`, because its initial value may not be in the log.
         let set = (new.0.iter())
             .filter(|(name, entry)| self.0.get(*name) != Some(entry) || *name == MIN_IN_SYNC);
         let set = set.map(|(name, entry)| (name.as_str(), Some(&entry.written)));
         removed.map(|name| (name.as_str(), None)).chain(set)
     }
 
-    /// The memory of one config, or 0 if it is not set.
+    /// The memory used by one config, or 0 if it is not set.
     pub(super) fn bytes_of(&self, name: &str) -> usize {
         self.0.get(name).map_or(0, |it| ENTRY + name.len() + it.written.len() + it.used.len())
     }
@@ -109,14 +108,15 @@ impl Given {
 
 fn edited(resource: Resource, list: &str, operation: i8, values: &str) -> String {
     let mut items: Vec<_> = list.split(',').filter(|item| !item.is_empty()).collect();
-    // As in Kafka, commas at the end add no empty items.
+    // As in Kafka, trailing commas do not add empty items.
     let is_all_commas = !values.is_empty() && values.bytes().all(|byte| byte == b',');
     let values = values.trim_end_matches(',').split(',').filter(|_| !is_all_commas);
 
     if operation == APPEND {
         let mut known: HashSet<_> = items.iter().copied().collect();
         items.extend(values.filter(|value| match resource {
-            // Kafka keeps a repeated new value in a broker's list, and then refuses that list.
+            // For broker configs, Kafka keeps duplicates among the appended values and then rejects
+            // the list.
             Resource::Broker => !known.contains(value),
             _ => known.insert(value),
         }));
@@ -127,7 +127,8 @@ fn edited(resource: Resource, list: &str, operation: i8, values: &str) -> String
     items.join(",")
 }
 
-/// The value of a broker's config that gives a topic a time. Any negative retention means forever.
+/// Converts a broker-level retention or roll time to milliseconds. Any negative retention means
+/// forever.
 fn in_milliseconds(name: &str, number: &str) -> Option<i64> {
     let unit = match name {
         "log.retention.hours" | "log.roll.hours" | "log.roll.jitter.hours" => 3_600_000,

@@ -1,13 +1,13 @@
-//! The types of configs, and their legal values.
+//! Config types and value constraints.
 
 use std::collections::HashSet;
 
 use super::offset_reset::OffsetReset;
 
-/// The end of a range that only the type bounds.
+/// The upper bound of a range that is limited only by its type.
 pub(super) const MAX: i64 = i64::MAX;
 
-/// The types, with Kafka's numbers.
+/// A config type. The discriminants are the wire values.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Kind {
     Boolean = 1,
@@ -21,25 +21,25 @@ pub(crate) enum Kind {
     Password = 9,
 }
 
-/// Which values of its type a config takes.
+/// A constraint on a config's value.
 #[derive(Debug, Clone, Copy)]
 pub(crate) enum Rule {
     Any,
-    /// Whole numbers in one of these inclusive ranges.
+    /// Integers in one of these inclusive ranges.
     In(&'static [(i64, i64)]),
     Between(f64, f64),
     OneOf(&'static [&'static str]),
     AnyCase(&'static [&'static str]),
-    /// A list in which an item counts once. If no values are given here, any but the empty one are legal.
+    /// A deduplicated list of these values. If the slice is empty, any non-empty item is allowed.
     SetOf(&'static [&'static str]),
     /// `*`, or a list of `PARTITION:NODE`.
     Replicas,
-    /// Where a share group starts to read.
+    /// A share group offset reset policy.
     Reset,
 }
 
 impl Kind {
-    /// The value as Kafka shows it after parsing, if it is legal.
+    /// Normalizes a value as Kafka does. Returns `None` if it is invalid.
     pub(super) fn parse(self, rule: Rule, written: &str) -> Option<String> {
         let text = trim(written);
         match self {
@@ -63,7 +63,7 @@ impl Kind {
         }
     }
 
-    /// The legal values, for an error's text.
+    /// Describes the valid values, for error messages.
     pub(super) fn expected(self, rule: Rule) -> String {
         match (self, rule) {
             (Self::Boolean, _) => "true or false".into(),
@@ -94,12 +94,12 @@ impl Kind {
     }
 }
 
-/// Removes what Java counts as blank.
+/// Trims whitespace and control characters, like Java's `String.trim`.
 pub(super) fn trim(text: &str) -> &str {
     text.trim_matches(|char| char <= ' ')
 }
 
-/// Reads and writes a number as Java does.
+/// Parses and formats a double as Java does.
 fn double(rule: Rule, text: &str) -> Option<String> {
     let number: f64 = match text.trim_start_matches(['+', '-']) {
         "NaN" | "Infinity" => text.parse().ok()?,

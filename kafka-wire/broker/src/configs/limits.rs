@@ -1,5 +1,5 @@
-//! The limits that Kafka has as configs. A config sets its limit at the start, and each limit is
-//! described as it is in force.
+//! Maps between Kafka configs and broker limits. Configs set limits at startup, and DescribeConfigs
+//! reports the limits in effect.
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;
@@ -21,12 +21,12 @@ const QUEUED: &str = "queued.max.request.bytes";
 const LOGIN: &str = "sasl.server.max.receive.size";
 const FAILED_LOGIN: &str = "connection.failed.authentication.delay.ms";
 
-/// What a request may have besides one batch of `message.max.bytes`.
+/// Headroom for request overhead on top of one batch of `message.max.bytes`.
 const REQUEST_MARGIN: usize = 64 << 10;
-/// The length prefix of a frame, which counts in the queue but not in the limit of a request.
+/// The size of a frame's length prefix. It counts toward the queue limit but not the request limit.
 const SIZE: usize = 4;
 
-/// Sets one of the server's limits to a value that has been checked. Returns whether `name` is one.
+/// Sets a server limit from a validated value. Returns whether `name` is a server limit.
 pub(crate) fn set_limit(server: &mut server::Limits, name: &str, value: &str) -> bool {
     let number = value.parse().unwrap_or(usize::MAX);
     // A negative time means never.
@@ -34,11 +34,11 @@ pub(crate) fn set_limit(server: &mut server::Limits, name: &str, value: &str) ->
     match name {
         CONNECTIONS => server.max_connections = number,
         PER_IP => server.max_connections_per_ip = number,
-        // `agree_with` reads this one, because that can fail.
+        // Parsing can fail, so `agree_with` handles this config.
         OVERRIDES if !value.is_empty() => {}
         IDLE => server.connections_max_idle = time,
         REQUEST => server.socket_request_max_bytes = number,
-        // Kafka's default, -1, is in many files and must not lift the bound on memory.
+        // Many config files contain Kafka's default of -1, which must not disable the memory limit.
         QUEUED if matches!(number, 0 | usize::MAX) => {}
         QUEUED => server.queued_max_request_bytes = number,
         LOGIN => server.sasl_server_max_receive_size = number,
@@ -49,7 +49,8 @@ pub(crate) fn set_limit(server: &mut server::Limits, name: &str, value: &str) ->
 }
 
 impl Configs {
-    /// Completes `limits` after [`set_limit`], and sets each config that would describe another value.
+    /// Finalizes `limits` after [`set_limit`], and updates the configs to match the limits in
+    /// effect.
     pub(crate) fn agree_with(&mut self, limits: &mut Limits) -> Result<(), Refused> {
         limits.max_fetch_bytes = self.number("fetch.max.bytes");
         self.fit_requests(&mut limits.server);
@@ -84,7 +85,8 @@ impl Configs {
         Ok(())
     }
 
-    /// Makes room for a batch of `message.max.bytes`, and for a request of `socket.request.max.bytes`.
+    /// Raises the limits to fit a batch of `message.max.bytes` and a request of
+    /// `socket.request.max.bytes`.
     fn fit_requests(&self, server: &mut server::Limits) {
         let batch = self.if_set::<usize>("message.max.bytes");
         let batch = batch.map(|bytes| bytes.saturating_add(REQUEST_MARGIN));
@@ -96,7 +98,7 @@ impl Configs {
     }
 }
 
-/// Kafka also takes the names of hosts, which the broker would have to look up.
+/// Parses `IP:COUNT` pairs. Unlike Kafka, this rejects hostnames, which would require DNS lookups.
 fn parse_overrides(list: &str) -> Result<BTreeMap<IpAddr, usize>, Refused> {
     let parse = |item: &str| {
         let (host, most) = item.rsplit_once(':')?;

@@ -4,7 +4,7 @@
 pub(crate) enum OffsetReset {
     Earliest,
     Latest,
-    /// At the first record that is at most this many milliseconds old.
+    /// Start at the first record that is at most this many milliseconds old.
     Age(i64),
 }
 
@@ -19,7 +19,7 @@ impl OffsetReset {
     }
 }
 
-/// Reads a duration of ISO 8601, as far as Java does: `PnDTnHnMn.nS`.
+/// Parses the ISO 8601 duration subset that Java supports: `PnDTnHnMn.nS`.
 fn milliseconds(text: &str) -> Option<i64> {
     let text = text.strip_prefix('P').filter(|rest| !rest.is_empty() && !rest.ends_with('T'))?;
     let (days, mut time) = text.split_once('T').unwrap_or((text, ""));

@@ -1,16 +1,16 @@
-//! The facts about one config.
+//! The definition of one config.
 
 use super::kind::{Kind, Rule};
 
 /// When and where a config can be set.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Mode {
-    /// Only at the start.
+    /// Can be set only at startup.
     ReadOnly,
     Dynamic,
-    /// A client can set it for one node, but not for all.
+    /// Can be set dynamically per node, but not cluster-wide.
     PerNode,
-    /// Kafka takes it only from clients.
+    /// Kafka accepts it only as a dynamic config.
     OnlyDynamic,
 }
 
@@ -21,7 +21,7 @@ pub(crate) struct Definition {
     pub(crate) rule: Rule,
     pub(crate) mode: Mode,
     pub(crate) default: Option<&'static str>,
-    /// The broker's configs that give its value; an earlier one wins.
+    /// The broker configs that supply its value, highest precedence first.
     pub(crate) synonyms: &'static [&'static str],
     is_internal: bool,
 }
@@ -45,12 +45,12 @@ impl Definition {
         Self { is_internal: true, ..self }
     }
 
-    /// Whether clients see it although nobody has set it.
+    /// Whether the config is described even when it is not set.
     pub(crate) fn is_listed(&self) -> bool {
         !self.is_internal && self.mode != Mode::OnlyDynamic
     }
 
-    /// The value as Kafka shows it after parsing, if it is legal.
+    /// Normalizes a value as Kafka does. Returns `None` if it is invalid.
     pub(super) fn parse(&self, written: &str) -> Option<String> {
         self.kind.parse(self.rule, written)
     }

@@ -1,5 +1,4 @@
-//! The settings about security. The program around the broker applies them at its start, so clients
-//! cannot change them.
+//! Security settings. The application applies them at startup, so clients cannot change them.
 
 use kafka_wire::server::{__truncated as truncated, Refused};
 use tracing::warn;
@@ -8,7 +7,7 @@ use super::Configs;
 use super::given::{Given, invalid};
 use super::table::{LISTENER, Resource};
 
-/// Besides the names with the word `ssl` or `sasl`.
+/// Security settings whose names do not contain `ssl` or `sasl`.
 const NAMES: [&str; 6] = [
     "connections.max.reauth.ms",
     "listener.security.protocol.map",
@@ -19,12 +18,12 @@ const NAMES: [&str; 6] = [
 ];
 
 impl Configs {
-    /// Whether only the value from the start counts for this config of a broker.
+    /// Whether this broker config is locked to its startup value.
     pub(super) fn is_locked(&self, name: &str) -> bool {
         self.locks_security && is_startup_only(name)
     }
 
-    /// Refuses a new value for a locked config. A stored one can be deleted.
+    /// Rejects new values for locked configs. Deleting a stored value is allowed.
     pub(super) fn check_locked(&self, owner: &str, new: &Given) -> Result<(), Refused> {
         let mut changes = self.given(Resource::Broker, owner).changes_to(new);
         match changes.find(|(name, value)| value.is_some() && self.is_locked(name)) {
@@ -35,7 +34,7 @@ impl Configs {
         }
     }
 
-    /// Logs the locked configs that an earlier version has stored.
+    /// Warns about locked configs that an earlier version stored.
     pub(crate) fn name_locked(&self) {
         for node in self.names(Resource::Broker) {
             let names = self.given(Resource::Broker, node).0.keys();

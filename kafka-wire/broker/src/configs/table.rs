@@ -1,4 +1,4 @@
-//! The kinds of things that have configs, and which configs each has.
+//! Config resource types and their config definitions.
 
 use kafka_wire::ErrorCode;
 use kafka_wire::server::Refused;
@@ -10,7 +10,7 @@ use super::kind::Rule::{self, Any, In, OneOf, SetOf};
 use super::row::Mode::{Dynamic, ReadOnly};
 use super::row::{Definition, row};
 
-/// With Kafka's numbers.
+/// A config resource type. The discriminants are the wire values.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Resource {
     Topic = 2,
@@ -22,8 +22,8 @@ pub(crate) enum Resource {
 
 const INTERNAL_PARTITIONS: Rule = In(&[(1, 10_000)]);
 
-/// The configs of a broker that Kafka's table lacks or has otherwise, sorted by name: our defaults, and
-/// the ranges that Kafka checks elsewhere.
+/// Additions to and overrides of Kafka's broker config table, sorted by name. They cover our own
+/// defaults and ranges that Kafka validates elsewhere.
 #[rustfmt::skip]
 static OWN: &[Definition] = &[
     row("allow.everyone.if.no.acl.found", Boolean, Any, ReadOnly, Some("false")).internal(),
@@ -42,10 +42,10 @@ static OWN: &[Definition] = &[
 const LEVELS: &[&str] = &["FATAL", "ERROR", "WARN", "INFO", "DEBUG", "TRACE"];
 static LOGGER: &[Definition] = &[row("root", Text, OneOf(LEVELS), Dynamic, Some("INFO"))];
 
-/// How the name of one listener's config begins.
+/// The prefix of per-listener configs.
 pub(super) const LISTENER: &str = "listener.name.";
 
-/// How the names begin that belong to a listener, to a plugin, or to an older Kafka.
+/// Prefixes of configs that belong to a listener, a plugin or an older Kafka version.
 const FOREIGN: [&str; 6] = [
     "config.providers.",
     "group.share.enable",
@@ -65,7 +65,7 @@ impl Resource {
         Self::ALL.into_iter().find(|resource| *resource as i8 == number).ok_or_else(unknown)
     }
 
-    /// The configs of such a resource.
+    /// The config definitions for this resource type.
     pub(super) fn definitions(self) -> impl Iterator<Item = &'static Definition> {
         let (own, of_kafka) = self.tables();
         own.iter().chain(of_kafka.iter().filter(move |config| search(own, config.name).is_none()))
@@ -76,17 +76,17 @@ impl Resource {
         search(own, name).or_else(|| search(of_kafka, name))
     }
 
-    /// Whether a config's value is known to be no secret. That of a plugin or of the host may be one.
+    /// Whether a config's value is safe to log. Plugin and custom configs may contain secrets.
     pub(crate) fn may_log(self, name: &str) -> bool {
         self.find(name).is_some_and(|config| config.kind != Password)
     }
 
-    /// The text for a name that such a resource does not have, with the nearest one that it has.
+    /// Builds the error message for an unknown config, suggesting the closest known name.
     pub(super) fn unknown(self, name: &str) -> String {
         self.unknown_among(name, [].into_iter())
     }
 
-    /// The same for a resource that also has the configs `more`.
+    /// Like `unknown`, but also considers the names in `more`.
     pub(super) fn unknown_among<'a>(
         self,
         name: &str,
@@ -113,7 +113,7 @@ impl Resource {
     }
 }
 
-/// Whether a `server.properties` may have this name although no table has it.
+/// Whether this name is allowed in `server.properties` despite having no definition.
 pub(super) fn is_foreign(name: &str) -> bool {
     FOREIGN.iter().any(|start| name.starts_with(start))
 }

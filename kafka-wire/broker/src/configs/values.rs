@@ -1,4 +1,4 @@
-//! The values that count for a topic, as its host sees them.
+//! Effective topic config values, as exposed to the application.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -8,7 +8,7 @@ use kafka_wire::KafkaString;
 use super::table::Resource;
 use super::{Configs, NOTHING};
 
-/// The values of configs in their normal form, by name.
+/// Normalized config values, by name.
 pub(crate) type Values = BTreeMap<KafkaString, KafkaString>;
 
 impl Configs {
@@ -18,7 +18,7 @@ impl Configs {
         given.map(|(name, entry)| (name.clone(), entry.used.clone())).collect()
     }
 
-    /// Notes what a topic has unless it sets something else.
+    /// Recomputes the effective topic config defaults.
     pub(super) fn update_topic_defaults(&mut self) {
         let names = Resource::Topic.definitions().filter(|it| it.is_listed()).map(|it| it.name);
         let value = |name| self.effective(Resource::Topic, &NOTHING, name).into();

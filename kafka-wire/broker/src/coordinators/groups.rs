@@ -1,4 +1,4 @@
-//! The group coordinators' host: their log, their topics, and who may reach them.
+//! Connects group coordinators to their logs, topic metadata and authorization.
 
 use std::io;
 use std::sync::{Arc, Weak};
@@ -28,7 +28,7 @@ pub(crate) struct GroupKind {
 
 struct HostOfGroups(Arc<StateLog>);
 
-/// The configs that clients have set on groups, or for all of them.
+/// Provides per-group and cluster-wide config overrides to the coordinator.
 #[derive(Debug)]
 struct Overrides(Weak<Metadata>);
 
@@ -42,7 +42,7 @@ pub(crate) fn groups_of(
 }
 
 impl GroupCoordinators {
-    /// Tells all coordinators of changed topics.
+    /// Notifies all coordinators of topic changes.
     pub(crate) fn hear(&self, events: &[TopicEvent]) {
         for service in self.services() {
             service.with(|groups, _| {
@@ -56,7 +56,8 @@ impl GroupCoordinators {
         }
     }
 
-    /// Ends a transaction's offsets in `log`, the partition `index`.
+    /// Commits or aborts a transaction's offsets by writing a marker to `log`, which is partition
+    /// `index`.
     pub(crate) async fn write_marker(
         &self,
         log: &Arc<PartitionLog>,
@@ -64,7 +65,8 @@ impl GroupCoordinators {
         marker: Marker,
     ) -> Result<(), Error> {
         let service = self.get(index).await?;
-        // Under the service's lock, so that the marker has the same place in memory as in the log.
+        // Do both under the service lock, so that memory and the log see the marker in the same
+        // order.
         let receipt = service.with(|groups, _| {
             (!groups.has_resigned()).then(|| {
                 groups.apply_marker(&marker);
@@ -74,7 +76,7 @@ impl GroupCoordinators {
 
         let written = receipt.ok_or(ErrorCode::NOT_COORDINATOR)?.wait().await;
         if written.is_err() {
-            // Memory has a marker that the log lacks.
+            // The marker was applied in memory but may not be in the log, so reload.
             self.unload(index);
         }
         written.map(drop)
@@ -92,7 +94,8 @@ impl CoordinatorKind for GroupKind {
     }
 
     async fn load(&self, state_log: &StateLog, service: &GroupService) -> Result<(), Error> {
-        // Dropped first, so that the old groups do not count against the limits beside the new ones.
+        // Drop the old groups first, so that they do not count against the limits during the
+        // reload.
         let mut none = Groups::new(self.config.clone(), 0);
         none.resign();
         service.replace(none);
@@ -105,7 +108,7 @@ impl CoordinatorKind for GroupKind {
             let topics: Vec<_> =
                 state_log.metadata.state().topics.by_name.values().map(Topic::for_groups).collect();
             topics.into_iter().for_each(|topic| groups.put_topic(topic));
-            // A crash can fall between the deletion of a topic and that of its offsets.
+            // The broker may have crashed between deleting a topic and deleting its offsets.
             groups.delete_stale_offsets();
             service.replace(groups);
         });
@@ -138,7 +141,7 @@ impl GroupHost for HostOfGroups {
         let (on_group, on_topic) = operations(api);
         match resource {
             Resource::Group(id) => {
-                // Whoever may describe the cluster sees all groups in the list.
+                // Describe permission on the cluster makes all groups visible in ListGroups.
                 let may_see = |target| state.rights.allows(context, Describe, target);
                 if api != ApiKey::LIST_GROUPS {
                     state.rights.check(context, on_group, Target::Group(id))?;
@@ -157,7 +160,7 @@ impl GroupHost for HostOfGroups {
     }
 }
 
-/// The operations that a request needs on its groups and on its topics.
+/// Returns the group permission and the topic permission that an API requires.
 fn operations(api: ApiKey) -> (Operation, Operation) {
     match api {
         ApiKey::OFFSET_COMMIT | ApiKey::TXN_OFFSET_COMMIT => (Read, Read),
@@ -167,7 +170,7 @@ fn operations(api: ApiKey) -> (Operation, Operation) {
         | ApiKey::LIST_GROUPS
         | ApiKey::DESCRIBE_GROUPS
         | ApiKey::CONSUMER_GROUP_DESCRIBE => (Describe, Describe),
-        // The requests of members.
+        // Group membership requests.
         _ => (Read, Describe),
     }
 }

@@ -1,4 +1,4 @@
-//! Keeps a coordinator loaded from its log: at first, after a failure, and after it has moved.
+//! Loads a coordinator from its log, and reloads it after a failure or a leader change.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -17,7 +17,7 @@ use crate::metadata::Metadata;
 use crate::runtime::locks::{Lock, Rank};
 use crate::runtime::sync::{AsyncLock, back_off, start, within};
 
-/// How long a request waits for its coordinator. Then its client is told to try again.
+/// How long a request waits for its coordinator before failing with a retriable error.
 const PATIENCE: Duration = Duration::from_secs(5);
 
 /// A kind of coordinator, with its settings.
@@ -25,7 +25,7 @@ pub(crate) trait CoordinatorKind: Send + Sync + Sized + 'static {
     const TOPIC: &'static str;
     type Service: Clone + Send + Sync + 'static;
 
-    /// A service whose coordinator has resigned.
+    /// Creates a service in the resigned state.
     fn service(&self, state_log: &Arc<StateLog>) -> Self::Service;
 
     /// Loads a coordinator through [`StateLog::replay`], and puts it into the service.
@@ -52,7 +52,7 @@ pub(crate) struct Coordinators<K: CoordinatorKind> {
     pub(crate) kind: Arc<K>,
     pub(super) metadata: Arc<Metadata>,
     slots: Lock<BTreeMap<i32, Arc<Slot<K>>>>,
-    /// The journal of each partition, which all kinds in one topic share.
+    /// The journal of each partition, shared by all coordinator kinds that use the topic.
     journals: Arc<Lock<BTreeMap<i32, Arc<Journal>>>>,
 }
 
@@ -66,7 +66,7 @@ struct Slot<K: CoordinatorKind> {
 }
 
 impl StateLog {
-    /// Applies all that is stored. Writes are accepted from then on, until one fails.
+    /// Replays all stored batches. Writes are then accepted until one fails.
     pub(crate) async fn replay(
         &self,
         apply: impl FnMut(&RecordBatch<'_>) -> Result<(), Unreadable>,
@@ -99,7 +99,7 @@ impl<K: CoordinatorKind> Coordinators<K> {
         }
     }
 
-    /// The coordinators of another kind, whose records are in the same topic.
+    /// Creates coordinators of another kind that share this topic and its journals.
     pub(crate) fn beside<O: CoordinatorKind>(&self, kind: O) -> Coordinators<O> {
         Coordinators {
             journals: Arc::clone(&self.journals),
@@ -126,7 +126,7 @@ impl<K: CoordinatorKind> Coordinators<K> {
         let create = self.metadata.change(|draft| draft.create_by_default(K::TOPIC));
         match within(PATIENCE, Box::pin(create)).await {
             Some(Ok(Ok(()))) => Ok(()),
-            // The write has failed, or a client has taken a colliding name.
+            // The write failed, or a client created a topic with a colliding name.
             _ => Err(ErrorCode::COORDINATOR_NOT_AVAILABLE),
         }
     }
@@ -142,7 +142,7 @@ impl<K: CoordinatorKind> Coordinators<K> {
     pub(crate) async fn get(&self, index: i32) -> Result<K::Service, ErrorCode> {
         let slot = self.slot(index)?;
         if !slot.is_loaded() {
-            // A load goes on even if this request gives up.
+            // Loading continues even if this request times out.
             if !slot.loading.is_taken() {
                 let load = Arc::clone(&slot).load();
                 self.metadata
@@ -163,19 +163,19 @@ impl<K: CoordinatorKind> Coordinators<K> {
         self.slots.lock().keys().copied().collect()
     }
 
-    /// Their services, whether they are loaded or not.
+    /// The services of all coordinators, including those that are not loaded.
     pub(crate) fn services(&self) -> Vec<K::Service> {
         self.slots.lock().values().map(|slot| slot.service.clone()).collect()
     }
 
-    /// Makes the next request load a partition's coordinator again.
+    /// Forces the next request to reload a partition's coordinator.
     pub(crate) fn unload(&self, index: i32) {
         if let Some(slot) = self.slots.lock().get(&index) {
             *slot.epoch.lock() = None;
         }
     }
 
-    /// Ends all coordinators, because their topic is deleted.
+    /// Stops all coordinators. Called when their topic is deleted.
     pub(crate) fn clear(&self) {
         let slots = std::mem::take(&mut *self.slots.lock());
         self.journals.lock().clear();
@@ -212,7 +212,7 @@ impl<K: CoordinatorKind> Coordinators<K> {
 }
 
 impl<K: CoordinatorKind> Slot<K> {
-    /// Whether the coordinator's state is that of its log, under the present leader.
+    /// Whether the coordinator was loaded in the log's current leader epoch and generation.
     fn is_loaded(&self) -> bool {
         let epoch = *self.epoch.lock();
         let log = self.state_log.journal.log.state();
@@ -225,7 +225,8 @@ impl<K: CoordinatorKind> Slot<K> {
             if self.is_loaded() {
                 return Ok(());
             }
-            // First, so that the old coordinator writes nothing after what the new one reads.
+            // Resign first, so that the old coordinator cannot write after the new one has read the
+            // log.
             *self.epoch.lock() = None;
             K::resign(&self.service);
 
@@ -237,8 +238,8 @@ impl<K: CoordinatorKind> Slot<K> {
         self.loading.run(load).await
     }
 
-    /// Runs the timers and writes, and loads the coordinator again after each failure. Nobody may ask
-    /// for it, and yet it must complete its transactions.
+    /// Drives timers and writes, and reloads the coordinator after each failure. Reloading is eager
+    /// because transactions must complete even if no request arrives.
     async fn supervise(self: Arc<Self>) {
         let monitor = &self.state_log.metadata.storage.monitor;
         let mut failures = 0;

@@ -1,4 +1,5 @@
-//! Share sessions: the partitions that a member fetches from a node, and the number of its next request.
+//! Share sessions, which track the partitions that a member fetches from a node and its next
+//! request epoch.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Weak};
@@ -10,7 +11,7 @@ use kafka_wire::{ErrorCode, KafkaString};
 use crate::metadata::Metadata;
 use crate::runtime::locks::{Lock, Rank};
 
-/// The epochs of a request that opens a session, and of one that closes it.
+/// The request epochs that open and close a session.
 pub(crate) const OPEN: i32 = 0;
 pub(crate) const CLOSE: i32 = -1;
 
@@ -26,15 +27,15 @@ pub(crate) struct ShareSessions {
 struct Session {
     next_epoch: i32,
     partitions: BTreeSet<PartitionId>,
-    /// The first partition that gave records to the last fetch that got any.
+    /// The first partition that returned records in the last non-empty fetch.
     served: Option<PartitionId>,
     /// The coordinator that has the member's locks.
     locks: ShareService<SharePartitions>,
-    /// The connection that has opened it.
+    /// The connection that opened the session.
     connection: Weak<Lock<SessionsOfConnection>>,
 }
 
-/// The sessions that a connection has opened. They end with it.
+/// The sessions opened by a connection. They are closed when it disconnects.
 #[derive(Default)]
 struct SessionsOfConnection {
     sessions: Weak<ShareSessions>,
@@ -50,7 +51,8 @@ impl ShareSessions {
         }
     }
 
-    /// Opens a session in place of the member's old one, unless the node has `limit` others.
+    /// Opens a session, replacing the member's previous one. Fails if the node already has `limit`
+    /// other sessions.
     pub(crate) fn open(
         self: &Arc<Self>,
         context: &Context,
@@ -77,7 +79,7 @@ impl ShareSessions {
         Ok(())
     }
 
-    /// Counts a request of an open session.
+    /// Validates and advances the session epoch.
     pub(crate) fn next(&self, key: (i32, &Owner), epoch: i32) -> Result<(), ErrorCode> {
         self.with(key, |session| match epoch {
             CLOSE => Ok(()),
@@ -89,8 +91,8 @@ impl ShareSessions {
         })?
     }
 
-    /// Changes the partitions of a session, and returns them in the order for its next fetch. So those
-    /// that have records take turns at being the first.
+    /// Updates a session's partitions and returns them in fetch order. The order rotates, so that
+    /// partitions with records are served round-robin.
     pub(crate) fn change_partitions(
         &self,
         key: (i32, &Owner),
@@ -105,7 +107,7 @@ impl ShareSessions {
         })
     }
 
-    /// Notes the first partition that has given records to a fetch, unless the session has ended.
+    /// Records the first partition that returned records. A no-op if the session is closed.
     pub(crate) fn set_served(&self, key: (i32, &Owner), id: PartitionId) {
         let _ = self.with(key, |session| session.served = Some(id));
     }
@@ -121,7 +123,7 @@ impl ShareSessions {
         });
         let Some(Session { mut partitions, locks, .. }) = session else { return };
 
-        // What the member holds in a partition that has moved belongs to its session on the new leader.
+        // Locks in a partition that has moved belong to the member's session on the new leader.
         partitions.retain(|&(topic, index)| {
             let state = self.metadata.state();
             state.topics.partition_by_id(topic, index).is_ok_and(|it| it.leader == node)
@@ -148,7 +150,7 @@ impl ShareSessions {
 impl Drop for SessionsOfConnection {
     fn drop(&mut self) {
         let Self { sessions, node, owners } = &*self;
-        // The release is a write, which may need a task.
+        // Releasing records is a write, which may need a runtime to spawn a task.
         let (Some(sessions), Ok(_)) = (sessions.upgrade(), tokio::runtime::Handle::try_current())
         else {
             return;

@@ -1,5 +1,5 @@
-//! The hosts of share groups: their members live beside the other groups, and the state of their
-//! partitions in a topic of its own. Both are found by the group's id.
+//! Connects share coordinators to their logs. Membership is stored with the other groups, and
+//! partition state in a dedicated topic. Both are partitioned by group id.
 
 use std::collections::BTreeSet;
 use std::io;
@@ -33,11 +33,11 @@ pub(crate) struct Shares {
 /// Makes the empty state into which a log is replayed.
 pub(crate) struct ShareKind<S>(Box<dyn Fn() -> S + Send + Sync>);
 
-/// A state machine with its place in the broker.
+/// A share state machine and the internal topic that stores it.
 pub(crate) trait StoredShareState: ShareState {
     const TOPIC: &'static str;
 
-    /// Ends the replay.
+    /// Called when replay is complete.
     fn loaded(&mut self, state: &State);
 }
 
@@ -54,8 +54,8 @@ impl Shares {
         }
     }
 
-    /// Whether there may be share groups. Their topic is created before the first one, so a broker
-    /// without it spends nothing on them.
+    /// Whether any share groups can exist. The state topic is created before the first group, so a
+    /// broker without that topic skips all share group work.
     pub(crate) fn are_in_use(&self) -> bool {
         let state = self.metadata.state();
         [SHARES_TOPIC, OFFSETS_TOPIC].iter().all(|topic| state.topics.get(topic).is_ok())
@@ -75,8 +75,8 @@ impl Shares {
         self.groups.of(id).await?.call(|groups, _| groups.members(id)).await
     }
 
-    /// Applies a group's changed configs to the records that its members hold. Only a coordinator that
-    /// is loaded has any.
+    /// Applies a group's new configs to its acquired records. Only loaded coordinators have
+    /// acquired records.
     pub(crate) fn reconfigure(&self, group: &str) {
         for service in self.partitions.services() {
             let _ = service.with(|partitions, _| {
@@ -96,7 +96,7 @@ impl Shares {
         }
     }
 
-    /// Ends the sessions and locks that have run out by the broker's clock.
+    /// Expires the sessions and locks that are due on the broker's clock.
     pub(crate) async fn fire_timers(&self) {
         self.groups.fire_timers().await;
         self.partitions.fire_timers().await;
@@ -128,7 +128,7 @@ pub(crate) fn share_settings(state: &State, group: &str) -> ShareSettings {
     settings
 }
 
-/// Lets a group know all partitions that these topics have.
+/// Registers all current partitions of these topics with a group.
 pub(crate) fn subscribe(
     partitions: &mut SharePartitions,
     state: &State,
@@ -144,7 +144,7 @@ pub(crate) fn subscribe(
     }
 }
 
-/// Lets a group forget the topics that have been deleted. Call it whenever the group may learn of others.
+/// Removes a group's state for deleted topics. Call this whenever topics may be added to the group.
 pub(crate) fn forget_deleted(partitions: &mut SharePartitions, state: &State, group: &str) {
     partitions.delete(group, |(topic, index)| state.topics.partition_by_id(topic, index).is_err());
 }
@@ -189,7 +189,7 @@ impl<S: StoredShareState> CoordinatorKind for ShareKind<S> {
 }
 
 fn replay(state: &mut impl ShareState, batch: &RecordBatch<'_>) -> Result<(), Unreadable> {
-    // Only the offsets of other groups are written in transactions.
+    // Transactional batches contain only offset commits from other group types.
     if batch.is_transactional() {
         return Ok(());
     }

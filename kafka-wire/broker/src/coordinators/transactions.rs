@@ -1,4 +1,4 @@
-//! The transaction coordinators' host: their log, their producer ids, and the way of their markers.
+//! Connects transaction coordinators to their logs, producer id allocation and marker writes.
 
 use std::io;
 use std::ops::Range;
@@ -22,9 +22,9 @@ use crate::metadata::Metadata;
 use crate::metadata::producer_ids::ProducerIds;
 use crate::metadata::topics::TRANSACTIONS_TOPIC;
 
-/// How many ids a coordinator takes at a time.
+/// The number of producer ids that a coordinator allocates at a time.
 const BLOCK: i64 = 1000;
-/// How often a start after a restore looks whether its writes have ended.
+/// The polling interval while fencing producers after a restore.
 const PAUSE: Duration = Duration::from_millis(20);
 
 pub(crate) type TransactionCoordinators = Coordinators<TransactionKind>;
@@ -57,13 +57,14 @@ pub(crate) fn transactions_of(
 }
 
 impl TransactionCoordinators {
-    /// Fences all producers after a restore. It fails if a coordinator gets no further within `patience`.
+    /// Fences all producers after a restore. Fails if a coordinator makes no progress for
+    /// `patience`.
     pub(crate) async fn fence_all(&self, patience: Duration) -> Result<(), Error> {
         for service in self.services() {
             let mut fewest = usize::MAX;
             let mut progressed = Instant::now();
             loop {
-                // A coordinator that has failed is loaded again, into the same service.
+                // A failed coordinator is reloaded into the same service.
                 let left = service.with(|transactions, now| transactions.fence_all(now));
                 if left == 0 {
                     break;
@@ -100,16 +101,17 @@ impl CoordinatorKind for TransactionKind {
 
     async fn load(&self, state_log: &StateLog, service: &TransactionService) -> Result<(), Error> {
         let mut config = self.config.clone();
-        // The topic may be older than the setting.
+        // Use the actual partition count, because the setting may have changed since the topic was
+        // created.
         if let Ok(offsets) = state_log.metadata.state().topics.get(OFFSETS_TOPIC) {
             config.offsets_partitions = offsets.count();
         }
 
-        // Partitions refuse the markers of a coordinator from before a restart or a move.
+        // The epoch lets partitions reject markers sent before a restart or leader change.
         let epoch = state_log.journal.log.state().epochs.present();
         let mut transactions = Transactions::with_usage(config, epoch, 0..0, &self.usage);
         let replay = state_log.replay(|batch| {
-            // WriteTxnMarkers can name any partition, and a marker means nothing in this one.
+            // WriteTxnMarkers can target any partition, but markers have no meaning in this topic.
             if batch.is_control() {
                 return Ok(());
             }
@@ -153,7 +155,7 @@ impl TransactionHost for HostOfTransactions {
             });
         }
 
-        // Started now, so that all partitions of the transaction write at the same time.
+        // Start the write now, so that all of the transaction's markers are written concurrently.
         let receipt = log.push(Job::Marker(marker));
         log.drive();
         Write::later(async { settled(receipt.wait().await.map(drop)) })
@@ -172,7 +174,7 @@ impl TransactionHost for HostOfTransactions {
     }
 }
 
-/// A partition that is deleted, or that has a newer marker, needs this one no longer.
+/// Treats a marker write as successful if the partition was deleted or has a newer marker.
 fn settled(written: Result<(), Error>) -> io::Result<()> {
     const NEEDLESS: [ErrorCode; 3] = [
         ErrorCode::UNKNOWN_TOPIC_OR_PARTITION,

@@ -1,4 +1,5 @@
-//! Logs the changes of the metadata. A client's text is always a field, and a secret never is.
+//! Audit logging for metadata changes. Client-supplied text appears only in structured fields, and
+//! secrets are never logged.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::net::SocketAddr;
@@ -19,13 +20,13 @@ use crate::access::acls::{ALLOW, Acl, PREFIXED, principal};
 use crate::configs::Resource;
 use crate::runtime::locks::Lock;
 
-/// Kafka's names for the numbers in an ACL.
+/// Kafka's names for ACL resource types and operations, in wire value order.
 const RESOURCES: &str = "Unknown Any Topic Group Cluster TransactionalId DelegationToken User";
 const OPERATIONS: &str = "Unknown Any All Read Write Create Delete Alter Describe ClusterAction \
     DescribeConfigs AlterConfigs IdempotentWrite CreateTokens DescribeTokens TwoPhaseCommit";
 
-/// The clients whose changes are on their way to the log, in its order. A batch is known by the value
-/// of its first record, because it gets its offset only when it is written.
+/// The clients that made the pending changes, in log order. Batches are identified by their first
+/// record's value, because offsets are not assigned until the write.
 #[derive(Default)]
 pub(super) struct Authors(Lock<VecDeque<(Bytes, Author)>>);
 
@@ -55,7 +56,8 @@ impl Authors {
         }
     }
 
-    /// Call it when all that has reached the log has been announced.
+    /// Discards the authors of failed writes. Call this only after every stored change has been
+    /// logged.
     pub(super) fn forget_lost(&self) {
         self.0.lock().clear();
     }
@@ -79,7 +81,7 @@ pub(super) fn announce(state: &State, batch: &RecordBatch<'_>, authors: &Authors
     }
     let changes = values.filter_map(|value| Change::from_slices(None, Some(value)).ok());
 
-    // A topic's partitions follow its record, and get no lines of their own.
+    // Summarize partition records as a count per topic instead of logging each one.
     let mut counts = BTreeMap::new();
     let mut others = Vec::new();
     for change in changes {

@@ -1,4 +1,4 @@
-//! Changes of the metadata while they are decided: checks, and the records that follow from them.
+//! Validates metadata changes and builds their records.
 
 use std::ops::{Deref, Range};
 
@@ -24,16 +24,17 @@ use crate::metadata::topics::{
     METADATA_TOPIC, SHARES_TOPIC, TRANSACTIONS_TOPIC, check_name, is_internal,
 };
 
-/// The most partitions of an internal topic. They do not count against the limit of all others.
+/// The maximum number of partitions in an internal topic. They do not count toward
+/// `max_partitions`.
 const MAX_INTERNAL_PARTITIONS: usize = 10_000;
 
-/// The metadata with all changes that are on their way to the log. Clients do not see it.
+/// A metadata transaction. It sees all pending changes, and is not visible to clients.
 pub(crate) struct Draft<'a> {
     state: &'a mut State,
     records: Result<Vec<Record>, Error>,
 }
 
-/// Where new partitions go.
+/// The replica placement for new partitions.
 #[derive(Debug)]
 pub(crate) enum Layout {
     /// The cluster places `partitions` partitions with `replicas` replicas each.
@@ -43,7 +44,7 @@ pub(crate) enum Layout {
 }
 
 impl Layout {
-    /// The numbers of partitions and of replicas.
+    /// Returns the partition count and replication factor.
     pub(crate) fn size(&self) -> (usize, usize) {
         match self {
             Self::Count { partitions, replicas } => (*partitions, *replicas),
@@ -65,12 +66,12 @@ impl<'a> Draft<'a> {
         Self { state, records: Ok(Vec::new()) }
     }
 
-    /// The records to store, all or none.
+    /// Returns the records, which must be stored atomically.
     pub(crate) fn finish(self) -> Result<Vec<Record>, Error> {
         self.records
     }
 
-    /// Makes a change that has been checked.
+    /// Applies an already validated change.
     pub(crate) fn write(&mut self, change: Change) {
         let Ok(records) = &mut self.records else { return };
         if let Err(error) = change.encode(records).and_then(|()| Ok(self.state.apply(&change)?)) {
@@ -78,7 +79,7 @@ impl<'a> Draft<'a> {
         }
     }
 
-    /// The layout of a topic whose client leaves it to the cluster.
+    /// The layout given by the default partition count and replication factor.
     pub(crate) fn default_layout(&self) -> Layout {
         let partitions = self.configs.number("num.partitions");
         Layout::Count { partitions, replicas: self.configs.number("default.replication.factor") }
@@ -130,7 +131,7 @@ impl<'a> Draft<'a> {
         }
     }
 
-    /// Creates a topic that the broker or a client's Metadata request needs, unless it exists.
+    /// Auto-creates a topic for internal use or for a Metadata request, unless it already exists.
     pub(crate) fn create_by_default(&mut self, name: &str) -> Result<(), Refused> {
         if self.topics.get(name).is_ok() {
             return Ok(());
@@ -146,7 +147,7 @@ impl<'a> Draft<'a> {
             }
         };
 
-        // Any node can coordinate.
+        // Replicate to every node, so that any node can be the coordinator.
         let layout = Layout::Count {
             partitions: self.configs.number(count),
             replicas: self.nodes.all.len(),
@@ -181,12 +182,12 @@ impl<'a> Draft<'a> {
         }
     }
 
-    /// Makes the next partition go to the first node, as in a new cluster.
+    /// Resets round-robin placement to the first node, as in a new cluster.
     pub(crate) fn restart_placing(&mut self) {
         self.state.nodes.placed = 0;
     }
 
-    /// Adds partitions in a layout that has been checked.
+    /// Adds partitions using an already validated layout.
     pub(crate) fn grow_topic(&mut self, name: &str, layout: Layout) {
         let Ok((id, first)) = self.topics.get(name).map(|topic| (topic.id, topic.count())) else {
             return;
@@ -212,7 +213,7 @@ impl<'a> Draft<'a> {
         self.write(Change::Partition(record));
     }
 
-    /// Deletes a topic with its configs, and returns its id. Its logs and offsets go afterwards.
+    /// Deletes a topic and its configs, and returns its id. Its logs and offsets are removed later.
     pub(crate) fn delete_topic(&mut self, name: &str) -> Result<Uuid, ErrorCode> {
         let topic_id = self.topics.get(name)?.id;
         self.write(Change::RemoveTopic(RemoveTopicRecord { topic_id, ..Default::default() }));
@@ -220,7 +221,7 @@ impl<'a> Draft<'a> {
         Ok(topic_id)
     }
 
-    /// Forgets a deleted topic, because its logs are gone.
+    /// Removes a deleted topic's remaining metadata once its logs are gone.
     pub(crate) fn forget_topic(&mut self, id: Uuid) {
         let (Some(topic), Ok(records)) = (self.state.topics.removed.remove(&id), &mut self.records)
         else {
@@ -236,7 +237,8 @@ impl<'a> Draft<'a> {
         records.extend([Key::Topic(id), Key::Removed(id)].map(Key::tombstone));
     }
 
-    /// Deletes the records of a partition before `start`, unless it starts later or is deleted.
+    /// Advances the log start offset. A no-op if the partition was deleted or is already at or past
+    /// `start`.
     pub(crate) fn set_log_start(&mut self, topic_id: Uuid, partition_id: i32, start: LogOffset) {
         let partition = self.topics.partition_by_id(topic_id, partition_id);
         if partition.is_ok_and(|partition| partition.start.offset < start.offset) {
@@ -244,7 +246,7 @@ impl<'a> Draft<'a> {
         }
     }
 
-    /// Records where a partition starts. Only an unclean election moves that back.
+    /// Sets the log start offset unconditionally. Only an unclean election moves it backward.
     pub(crate) fn move_log_start(&mut self, topic_id: Uuid, partition_id: i32, start: LogOffset) {
         let LogOffset { offset, position } = start;
         self.write(Change::LogStart(LogStartRecord { topic_id, partition_id, offset, position }));
@@ -263,7 +265,7 @@ impl<'a> Draft<'a> {
         }
     }
 
-    /// Gives up damaged offsets of a partition.
+    /// Permanently skips corrupt offsets in a partition.
     pub(crate) fn skip(&mut self, topic_id: Uuid, partition_id: i32, offsets: &[Range<i64>]) {
         let Ok(partition) = self.topics.partition_by_id(topic_id, partition_id) else { return };
         let mut ranges = partition.skipped.clone();
@@ -272,8 +274,9 @@ impl<'a> Draft<'a> {
         self.write(Change::Skipped(SkippedRecord { topic_id, partition_id, ranges }));
     }
 
-    /// Records that a partition and its index are compacted up to `clean`, and the position that its start
-    /// has now. If the start has moved meanwhile, its position is not known, and the next pass must find it.
+    /// Records that a partition and its index are compacted up to `clean`, along with the new byte
+    /// position of `start`. A no-op if the log start has moved, because its position is then
+    /// unknown until the next pass.
     pub(crate) fn set_compacted(
         &mut self,
         topic_id: Uuid,

@@ -1,4 +1,4 @@
-//! A topic as the host sees it.
+//! Topic metadata exposed to the application.
 
 use std::fmt;
 use std::sync::Arc;
@@ -9,7 +9,7 @@ use uuid::Uuid;
 use super::topics::Topic;
 use crate::configs::{Configs, Values};
 
-/// A topic at one moment, with its id, its partitions and its configs.
+/// A snapshot of a topic's id, partition count and configs.
 #[derive(Clone, PartialEq, Eq)]
 pub struct TopicInfo {
     /// The topic's name.
@@ -19,7 +19,7 @@ pub struct TopicInfo {
     /// The number of partitions. Their indexes are `0..partitions`.
     pub partitions: i32,
     set: Values,
-    /// All topics share these.
+    /// The config defaults, shared by all topics.
     defaults: Arc<Values>,
 }
 
@@ -34,8 +34,8 @@ impl TopicInfo {
         }
     }
 
-    /// The value of a config, such as `retention.ms`: the topic's own, or else the default. `None` if
-    /// topics have no such config.
+    /// Returns the effective value of a config such as `retention.ms`: the topic's override, or
+    /// else the default. Returns `None` if there is no such topic config.
     #[must_use]
     pub fn config(&self, name: &str) -> Option<&str> {
         self.set.get(name).or_else(|| self.defaults.get(name)).map(KafkaString::as_str)
@@ -47,7 +47,7 @@ impl TopicInfo {
     }
 }
 
-/// Leaves out the defaults.
+/// Omits the default configs.
 impl fmt::Debug for TopicInfo {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("TopicInfo")

@@ -1,4 +1,4 @@
-//! The nodes, and where new partitions go.
+//! Cluster nodes and replica placement.
 
 use std::fmt;
 
@@ -11,7 +11,7 @@ use crate::runtime::distinct::repeated;
 #[derive(Debug, Clone)]
 pub(crate) struct Node {
     pub(crate) id: i32,
-    /// What clients are told, unless their listener is one of `named`.
+    /// The advertised endpoint for listeners that are not in `named`.
     default: Endpoint,
     pub(crate) named: Vec<Endpoint>,
     pub(crate) rack: Option<KafkaString>,
@@ -32,7 +32,7 @@ pub(crate) struct Nodes {
     pub(crate) all: Vec<Node>,
     /// Whether consumers are sent to a replica in their rack.
     pub(crate) selects_by_rack: bool,
-    /// The number of placed partitions, which take turns on the nodes.
+    /// The number of partitions placed so far, for round-robin placement.
     pub(crate) placed: usize,
 }
 
@@ -42,7 +42,7 @@ impl Node {
         Self { id, default, named: Vec::new(), rack: None, is_running: true }
     }
 
-    /// Where the client of a request reaches this node.
+    /// The endpoint to advertise to the client that sent this request.
     pub(crate) fn endpoint(&self, context: &Context) -> &Endpoint {
         let name = context.listener().rsplit('/').next().unwrap_or_default();
         let named = self.named.iter().find(|it| it.listener.eq_ignore_ascii_case(name));
@@ -79,7 +79,8 @@ impl Nodes {
         self.all.iter().find(|node| node.id == id)
     }
 
-    /// The node that got a request. With several nodes, a listener is called `ID` or `ID/NAME`.
+    /// The node that received a request. In a multi-node cluster, listeners are named `ID` or
+    /// `ID/NAME`.
     pub(crate) fn of(&self, context: &Context) -> i32 {
         match &self.all[..] {
             [only] => only.id,
@@ -95,22 +96,22 @@ impl Nodes {
         self.running().any(|node| node.id == id)
     }
 
-    /// Every node serves the controller's requests. Clients are told of this one.
+    /// The node advertised as the controller, although every node handles controller requests.
     pub(crate) fn controller(&self) -> i32 {
         self.running().next().map_or(-1, |node| node.id)
     }
 
-    /// The first of `replicas` that runs.
+    /// The first running node in `replicas`.
     pub(crate) fn leader_among(&self, replicas: &[i32]) -> i32 {
         replicas.iter().copied().find(|id| self.is_running(*id)).unwrap_or(NO_LEADER)
     }
 
-    /// Splits replicas into those that run, and so are in sync, and the others.
+    /// Splits replicas into in-sync (running) and offline replicas.
     pub(crate) fn in_sync(&self, replicas: &[i32]) -> (Vec<i32>, Vec<i32>) {
         replicas.iter().partition(|id| self.is_running(**id))
     }
 
-    /// The replicas of the next partition.
+    /// Assigns replicas for the next partition, round-robin.
     pub(crate) fn place(&mut self, replicas: usize) -> Vec<i32> {
         let first = self.placed % self.all.len();
         self.placed += 1;

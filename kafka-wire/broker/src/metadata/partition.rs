@@ -19,19 +19,19 @@ pub(crate) const NO_LEADER: i32 = -1;
 pub(crate) struct Partition {
     pub(crate) topic_id: Uuid,
     pub(crate) index: i32,
-    /// The nodes that can lead it; the first one is preferred.
+    /// The replica nodes. The first is the preferred leader.
     pub(crate) replicas: Vec<i32>,
     pub(crate) leader: i32,
     pub(crate) epoch: i32,
-    /// Where its records start, as the metadata has it.
+    /// The log start offset recorded in the metadata.
     pub(crate) start: LogOffset,
-    /// Where its compacted part ends.
+    /// The end of the compacted range.
     pub(crate) clean: LogOffset,
-    /// Whether that part still has the index from before its compaction.
+    /// Whether the index of the compacted range has not been shrunk yet.
     pub(crate) has_long_index: bool,
-    /// How far a compaction has begun to rewrite it.
+    /// The end of the range that compaction has started to rewrite.
     pub(crate) rewritten: LogOffset,
-    /// The damaged offsets that have been given up.
+    /// The offset ranges skipped because of corruption.
     pub(crate) skipped: Vec<SkippedOffsets>,
     log: OnceLock<Arc<PartitionLog>>,
 }
@@ -53,7 +53,8 @@ impl Partition {
         }
     }
 
-    /// Checks that `node` leads the partition, in the epoch that the client knows; -1 is any epoch.
+    /// Checks that `node` is the leader and that the client's `epoch` is current. -1 matches any
+    /// epoch.
     pub(crate) fn check_leader(&self, node: i32, epoch: i32) -> Result<(), ErrorCode> {
         let is_checked = epoch != -1 && self.replicas.contains(&node);
         match epoch.cmp(&self.epoch) {
@@ -68,7 +69,8 @@ impl Partition {
         LogName::own(&format!("{}-{}", self.topic_id.simple(), self.index))
     }
 
-    /// The log. Ask only the visible metadata for it, never a draft.
+    /// Returns the log, creating it on first use. Call this only on the visible metadata, never on
+    /// a draft.
     pub(crate) fn log(&self, storage: &Arc<Storage>) -> &Arc<PartitionLog> {
         self.log.get_or_init(|| {
             let log = PartitionLog::new(storage, self.log_name(), self.start, self.epoch);
@@ -79,12 +81,12 @@ impl Partition {
         })
     }
 
-    /// The log, if anybody has asked for it.
+    /// Returns the log if it has been used since startup.
     pub(crate) fn log_in_use(&self) -> Option<&Arc<PartitionLog>> {
         self.log.get()
     }
 
-    /// The record of this partition as it is.
+    /// Builds a metadata record from the partition's current state.
     pub(crate) fn record(&self) -> PartitionRecord {
         PartitionRecord {
             partition_id: self.index,
@@ -98,7 +100,7 @@ impl Partition {
         }
     }
 
-    /// The record of this partition under `leader`, in a new epoch.
+    /// Builds a metadata record that makes `leader` the leader in a new epoch.
     pub(crate) fn led_by(&self, leader: i32) -> PartitionRecord {
         PartitionRecord { leader, leader_epoch: self.epoch + 1, ..self.record() }
     }

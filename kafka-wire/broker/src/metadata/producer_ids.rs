@@ -1,4 +1,4 @@
-//! The producer ids that this start has reserved, and has not given out yet.
+//! The pool of producer ids that this process has reserved but not yet assigned.
 
 use std::ops::Range;
 
@@ -14,7 +14,7 @@ impl ProducerIds {
         Self(Lock::new(Rank::Leaf, reserved))
     }
 
-    /// Up to `count` ids. A client that gets none tries again.
+    /// Takes up to `count` ids. If the pool is empty, the client retries.
     pub(crate) fn take(&self, count: i64) -> Range<i64> {
         let mut left = self.0.lock();
         let taken = left.start..left.end.min(left.start + count);
@@ -22,7 +22,7 @@ impl ProducerIds {
         taken
     }
 
-    /// Reserves more when half are gone, so that no producer waits for the metadata's log.
+    /// Reserves more ids once half are used, so that producers never wait for a metadata write.
     pub(crate) async fn refill(&self, metadata: &Metadata) -> Result<(), Error> {
         let left = self.0.lock().clone();
         if left.end - left.start < PRODUCER_IDS / 2 {

@@ -1,7 +1,7 @@
-//! The records of the metadata log: Kafka's where it has one, and some of our own.
+//! Metadata log records. Kafka's record types are used where they exist.
 //!
-//! Kafka's metadata records have no key. Here each has one, so that the metadata is compacted like a
-//! coordinator's log. A record that removes something is followed by a tombstone for its key.
+//! Unlike in Kafka, every record has a key, so the metadata log can be compacted like a coordinator
+//! log. A removal record is followed by a tombstone for its key.
 
 use bytes::{BufMut, Bytes};
 use kafka_coordinator::Record;
@@ -13,7 +13,8 @@ use uuid::Uuid;
 use crate::error::Error;
 use crate::log::batches::unwritable;
 
-/// A change of the metadata. Any other type or version is from a newer broker, and stops the start.
+/// A metadata change. Any other record type or version comes from a newer broker and causes startup
+/// to fail.
 #[derive(Debug, Clone, KafkaMessage)]
 #[kafka(records)]
 pub(crate) enum Change {
@@ -35,35 +36,38 @@ pub(crate) enum Change {
     Quota(ClientQuotaRecord),
 }
 
-/// A broker has won the store. This record's version marks the format of the whole store.
+/// Written when a broker claims the store. This record's version is the format version of the whole
+/// store.
 #[derive(Debug, Clone, KafkaMessage)]
 #[kafka(metadata, api_key = 10_000, versions = "0-1", flexible = "0+", log = "__cluster_metadata")]
 pub(crate) struct StartRecord {
     /// The epoch in which the broker opens its logs.
     pub(crate) epoch: i64,
-    /// The number of starts, with this one.
+    /// The number of startups, including this one.
     pub(crate) starts: i32,
     pub(crate) cluster_id: KafkaString,
-    /// The lowest leader epoch of all partitions from this start on.
+    /// The minimum leader epoch of every partition from this startup onward.
     #[kafka(versions = "1+")]
     pub(crate) leader_epoch: i32,
-    /// How long this broker, or one before it, may still answer once it is fenced. A clean stop sets 0.
+    /// How long this or an earlier broker may keep responding after it is fenced. A clean shutdown
+    /// sets it to 0.
     #[kafka(versions = "1+")]
     pub(crate) lease_ms: i64,
-    /// Whether a setting has given the cluster its id. Release 0.1.3 skips this field, and drops it.
+    /// Whether the cluster id was explicitly configured. Release 0.1.3 ignores this field and does
+    /// not preserve it.
     #[kafka(versions = "1+", tagged = 0)]
     pub(crate) is_named: bool,
 }
 
-/// The records of a partition before an offset are deleted.
+/// Sets a partition's log start offset.
 #[derive(Debug, Clone, KafkaMessage)]
 #[kafka(metadata, api_key = 10_001, versions = "0", flexible = "0+", log = "__cluster_metadata")]
 pub(crate) struct LogStartRecord {
     pub(crate) topic_id: Uuid,
     pub(crate) partition_id: i32,
     pub(crate) offset: i64,
-    /// The bytes that were ever appended before the batch that has the offset, and those that
-    /// compaction has removed after it.
+    /// The total bytes ever appended before the batch that contains the offset, plus the bytes that
+    /// compaction removed after it.
     pub(crate) position: i64,
 }
 
@@ -75,7 +79,8 @@ pub(crate) struct CompactedRecord {
     pub(crate) partition_id: i32,
     pub(crate) offset: i64,
     pub(crate) position: i64,
-    /// Whether the index has been shrunk too. Release 0.1.3 does not do that, and skips this field.
+    /// Whether the index was also shrunk. Release 0.1.3 does not shrink indexes and ignores this
+    /// field.
     #[kafka(tagged = 0)]
     pub(crate) is_index_shrunk: bool,
 }
@@ -90,7 +95,7 @@ pub(crate) struct RewrittenRecord {
     pub(crate) position: i64,
 }
 
-/// All offsets of a partition that were damaged and have been given up.
+/// All offset ranges of a partition that were skipped because of corruption.
 #[derive(Debug, Clone, KafkaMessage)]
 #[kafka(metadata, api_key = 10_022, versions = "0", flexible = "0+", log = "__cluster_metadata")]
 pub(crate) struct SkippedRecord {
@@ -105,7 +110,7 @@ pub(crate) struct SkippedOffsets {
     pub(crate) end: i64,
 }
 
-/// What a record is about. The first byte of a key tells the kind, and is a stored format.
+/// A record key. The first encoded byte identifies the variant and is part of the storage format.
 #[derive(Debug, Clone, Copy)]
 pub(crate) enum Key<'a> {
     Start,
@@ -125,12 +130,12 @@ pub(crate) enum Key<'a> {
     Quota(&'a ClientQuotaRecord),
 }
 
-/// The version in which a start is recorded. An older broker refuses the store because of it.
+/// The `StartRecord` version to write. Brokers that predate it reject the store.
 const FORMAT: i16 = 1;
 const REMOVED: u8 = 6;
 
 impl Change {
-    /// The record, and a tombstone if it removes something for good.
+    /// Encodes the record, followed by a tombstone if it permanently removes something.
     pub(crate) fn encode(&self, records: &mut Vec<Record>) -> Result<(), Error> {
         let (key, is_removal) = match self {
             Self::Start(_) => (Key::Start, false),
@@ -142,7 +147,7 @@ impl Change {
             Self::Compacted(it) => (Key::Compacted(it.topic_id, it.partition_id), false),
             Self::Rewritten(it) => (Key::Rewritten(it.topic_id, it.partition_id), false),
             Self::Skipped(it) => (Key::Skipped(it.topic_id, it.partition_id), false),
-            // Its tombstones follow when its logs are deleted.
+            // The topic's tombstones are written once its logs are deleted.
             Self::RemoveTopic(topic) => (Key::Removed(topic.topic_id), false),
             Self::Config(config) => (Key::Config(config), config.value.is_none()),
             Self::Acl(acl) => (Key::Acl(acl.id), false),
@@ -165,7 +170,7 @@ impl Key<'_> {
         Record { key: self.to_bytes(), value: None }
     }
 
-    /// The topic whose logs are deleted, if `key` is that of such a tombstone.
+    /// Returns the topic id if `key` is an encoded `Removed` key.
     pub(crate) fn removed_topic(key: &[u8]) -> Option<Uuid> {
         Uuid::from_slice(key.strip_prefix(&[REMOVED])?).ok()
     }
@@ -199,7 +204,8 @@ impl Key<'_> {
     }
 }
 
-/// Each text with an end that UTF-8 never has, and that tells null from empty.
+/// Concatenates strings using terminator bytes that never occur in UTF-8 and that distinguish null
+/// from empty.
 fn texts<'a>(texts: impl IntoIterator<Item = Option<&'a KafkaString>>) -> Vec<u8> {
     let mut bytes = Vec::new();
     for text in texts {

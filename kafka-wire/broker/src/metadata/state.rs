@@ -17,7 +17,7 @@ use crate::metadata::partition::NO_LEADER;
 use crate::metadata::records::{Change, StartRecord};
 use crate::metadata::topics::{Topic, Topics};
 
-/// The name of a quota's owner for each type; `None` is the default for all names.
+/// A quota entity: a name for each entity type. `None` is the default entity.
 pub(crate) type Entity = BTreeMap<KafkaString, Option<KafkaString>>;
 
 /// The first producer id of a new cluster.
@@ -26,9 +26,9 @@ const FIRST_PRODUCER_ID: i64 = 1000;
 #[derive(Clone)]
 pub(crate) struct State {
     pub(crate) storage: Arc<Storage>,
-    /// The last start of a broker.
+    /// The most recent broker startup.
     pub(crate) start: StartRecord,
-    /// No broker has given out a producer id from this one on.
+    /// The lowest producer id that no broker has reserved.
     pub(crate) next_producer_id: i64,
     pub(crate) nodes: Nodes,
     pub(crate) topics: Topics,
@@ -59,12 +59,12 @@ impl State {
         }
     }
 
-    /// The log of a partition, whoever leads it.
+    /// Returns a partition's log without checking leadership.
     pub(crate) fn log(&self, topic: &str, index: i32) -> Result<&Arc<PartitionLog>, ErrorCode> {
         Ok(self.topics.partition(topic, index)?.log(&self.storage))
     }
 
-    /// The log of a partition that the request's node leads, in the `epoch` that the client knows.
+    /// Returns a partition's log after checking that this node leads it in the client's `epoch`.
     pub(crate) fn led_log(
         &self,
         context: &Context,
@@ -77,7 +77,7 @@ impl State {
         Ok(partition.log(&self.storage))
     }
 
-    /// Checks that the request's node coordinates an id of this internal topic.
+    /// Checks that this node is the coordinator for `id` in the given internal topic.
     pub(crate) fn check_coordinator(
         &self,
         context: &Context,
@@ -90,9 +90,10 @@ impl State {
         }
     }
 
-    /// Changes this state, and nothing else: logs and coordinators hear only of what is durable.
+    /// Applies a change without side effects. Logs and coordinators are notified only once it is
+    /// durable.
     ///
-    /// It fails only for a kind of resource that this version does not know.
+    /// Fails only if the change has an unknown config resource type.
     pub(crate) fn apply(&mut self, change: &Change) -> Result<(), Refused> {
         match change {
             Change::Start(start) => {
@@ -165,7 +166,7 @@ impl State {
         partition.leader = record.leader;
         partition.epoch = record.leader_epoch.max(self.start.leader_epoch);
 
-        // A broker that is alone leads all that the store has, even if `node.id` has changed.
+        // A single-node broker leads every partition, even if `node.id` has changed.
         if let [only] = &self.nodes.all[..]
             && record.leader != NO_LEADER
         {

@@ -1,4 +1,4 @@
-//! The topics, and how they are found.
+//! The topic table and its lookups.
 
 use std::collections::{BTreeMap, HashMap};
 
@@ -19,9 +19,9 @@ pub(crate) const SHARES_TOPIC: &str = "__share_group_state";
 pub(crate) struct Topics {
     pub(crate) by_name: BTreeMap<KafkaString, Topic>,
     by_id: HashMap<Uuid, KafkaString>,
-    /// The names by the form in which `.` and `_` are the same, as in the names of Kafka's metrics.
+    /// Topic names keyed by their metric name, in which `.` and `_` collide.
     by_metric: HashMap<String, KafkaString>,
-    /// The partitions of all topics but the internal ones.
+    /// The total number of partitions, excluding internal topics.
     pub(crate) partitions: usize,
     /// The deleted topics whose logs are still in the store.
     pub(crate) removed: BTreeMap<Uuid, Topic>,
@@ -36,7 +36,8 @@ pub(crate) struct Topic {
 }
 
 impl Topics {
-    /// The name of a topic that a request gives by id, as newer versions do, or else by name.
+    /// Resolves a topic name from `id`, or returns `name` if `id` is nil, as in older request
+    /// versions.
     pub(crate) fn name<'a>(
         &'a self,
         name: &'a KafkaString,
@@ -59,7 +60,7 @@ impl Topics {
         partition.ok_or(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION)
     }
 
-    /// A partition of a topic that is given by its id.
+    /// Looks up a partition by topic id.
     pub(crate) fn partition_by_id(&self, id: Uuid, index: i32) -> Result<&Partition, ErrorCode> {
         self.partition(self.by_id.get(&id).ok_or(ErrorCode::UNKNOWN_TOPIC_ID)?, index)
     }
@@ -68,12 +69,12 @@ impl Topics {
         self.by_name.values().flat_map(|topic| &topic.partitions)
     }
 
-    /// The topic whose name differs from `name` at most in `.` and `_`.
+    /// Returns the topic whose name equals `name` when `.` and `_` are treated as the same.
     pub(crate) fn colliding(&self, name: &str) -> Option<&KafkaString> {
         self.by_metric.get(&name.replace('.', "_"))
     }
 
-    /// The partition of an internal topic that has a group id or a transactional id.
+    /// The partition of an internal topic that owns a group id or transactional id.
     pub(crate) fn partition_of(&self, topic: &str, id: &str) -> i32 {
         partition_for(id, self.get(topic).map_or(1, Topic::count))
     }
@@ -94,8 +95,8 @@ impl Topics {
         self.by_name.insert(topic.name.clone(), topic);
     }
 
-    /// A partition that a record is about. If the topic lacks it, the topic grows: a snapshot has its
-    /// partitions in the order of their last changes.
+    /// Returns a partition, extending the topic if necessary. Partitions can arrive out of order,
+    /// because snapshots list them by last modification.
     pub(crate) fn grown_to(&mut self, id: Uuid, index: i32) -> Option<&mut Partition> {
         let topic = self.by_name.get_mut(self.by_id.get(&id)?)?;
         for missing in topic.count()..=index {
@@ -121,7 +122,7 @@ impl Topic {
         self.partitions.len().try_into().unwrap_or(i32::MAX)
     }
 
-    /// What the group coordinator knows of it.
+    /// The group coordinator's view of this topic.
     pub(crate) fn for_groups(&self) -> groups::Topic {
         groups::Topic { name: self.name.clone(), id: self.id, partitions: self.count() }
     }

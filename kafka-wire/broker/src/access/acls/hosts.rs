@@ -1,19 +1,19 @@
-//! The clients' addresses that an ACL is about.
+//! The client addresses that an ACL applies to.
 
 use std::net::IpAddr;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Hosts {
     All,
-    /// The addresses that begin with so many bits of this one.
+    /// A CIDR range: an address and a prefix length.
     Range(IpAddr, u32),
-    /// A name, which Kafka stores and never looks up.
+    /// A hostname. Kafka stores hostnames but never resolves them, so this matches no client.
     Nobody,
 }
 
 impl Hosts {
-    /// Reads `*`, an address, a range such as `10.0.0.0/8`, or a name. Returns `None` for a text that
-    /// Kafka refuses.
+    /// Parses `*`, an IP address, a CIDR range such as `10.0.0.0/8`, or a hostname. Returns `None`
+    /// for input that Kafka rejects.
     pub(crate) fn parse(text: &str) -> Option<Self> {
         let Some((first, bits)) = text.split_once('/') else {
             return match text {

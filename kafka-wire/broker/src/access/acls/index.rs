@@ -1,4 +1,4 @@
-//! Finds the ACLs of a resource and a principal without reading any others.
+//! An index for looking up ACLs by resource and principal without a full scan.
 
 use std::collections::BTreeMap;
 
@@ -15,14 +15,14 @@ pub(super) struct AclRule {
     pub(super) is_allowed: bool,
 }
 
-/// The rules for one name, by their principals and ids.
+/// The rules for one resource name, keyed by principal and ACL id.
 pub(super) type Principals = BTreeMap<KafkaString, BTreeMap<Uuid, AclRule>>;
 
-/// The ACLs of one type of resource and one type of pattern.
+/// The ACLs for one resource type and pattern type.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Index {
     names: BTreeMap<KafkaString, Principals>,
-    /// How many rules have a name of each length.
+    /// The number of rules for each resource name length.
     lengths: BTreeMap<usize, usize>,
 }
 
@@ -60,7 +60,7 @@ impl Index {
         self.names.get(name)
     }
 
-    /// The rules for each name with which `name` begins.
+    /// The rules for every prefix of `name`.
     pub(super) fn prefixes_of(&self, name: &str) -> impl Iterator<Item = &Principals> {
         self.lengths.range(..=name.len()).filter_map(|(length, _)| self.get(name.get(..*length)?))
     }

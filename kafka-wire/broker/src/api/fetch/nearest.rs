@@ -10,7 +10,8 @@ use crate::metadata::state::State;
 /// The first version of Fetch that has the client's rack.
 const RACK: ApiVersion = 11;
 
-/// The node as which the request's node answers: the leader, if it is a follower that may serve consumers.
+/// The node id to use for the leadership check. A follower that may serve consumers acts as the
+/// leader.
 pub(super) fn acting_node(state: &State, context: &Context, partition: &Partition) -> i32 {
     let node = state.nodes.of(context);
     let follows = partition.leader != NO_LEADER && partition.replicas.contains(&node);
@@ -21,7 +22,7 @@ pub(super) fn acting_node(state: &State, context: &Context, partition: &Partitio
     }
 }
 
-/// The follower to which the leader sends a consumer.
+/// Returns the preferred read replica that the leader redirects a consumer to, if any.
 pub(super) fn preferred(
     state: &State,
     context: &Context,

@@ -1,11 +1,12 @@
-//! What a fetch says of one partition.
+//! The per-partition part of a Fetch response.
 
 use kafka_wire::ErrorCode;
 use kafka_wire::messages::fetch::{EpochEndOffset, FetchPartition, PartitionData};
 
 use crate::log::{LogState, PartitionLog};
 
-/// The answer without records. The offsets of a log that is still opening are -1, which clients ignore.
+/// Builds the partition response without records. While the log is opening, its offsets are
+/// reported as -1, which clients ignore.
 pub(super) fn without_records(
     log: &PartitionLog,
     asked: &FetchPartition,
@@ -29,8 +30,8 @@ pub(super) fn without_records(
     Ok(data)
 }
 
-/// Checks the client's position. If the log has lost records that the client has read, returns where
-/// the two part (KIP-595).
+/// Validates the fetch position. If the log has lost records that the client already read, returns
+/// the point of divergence (KIP-595).
 fn divergence(log: &LogState, asked: &FetchPartition) -> Result<Option<EpochEndOffset>, ErrorCode> {
     if asked.last_fetched_epoch >= 0 && asked.fetch_offset >= log.start.offset {
         let end = log.epochs.end_of(asked.last_fetched_epoch, log.end.offset);

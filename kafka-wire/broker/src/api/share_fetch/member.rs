@@ -1,4 +1,4 @@
-//! The sender of a ShareFetch or a ShareAcknowledge, and what it may reach.
+//! The member that sent a ShareFetch or ShareAcknowledge request, and its partition access checks.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -15,10 +15,10 @@ use crate::coordinators::share_sessions::Owner;
 use crate::coordinators::share_settings;
 use crate::log::{PartitionLog, Wanted};
 
-/// Kafka's longest member id.
+/// The maximum member id length, as in Kafka.
 const MAX_MEMBER_ID: usize = 36;
 
-/// The code for a partition whose share state cannot be stored. Clients try again.
+/// The retriable error returned when a partition's share state cannot be stored.
 pub(super) const NOT_STORED: ErrorCode = ErrorCode::KAFKA_STORAGE_ERROR;
 
 pub(super) type Acknowledgements = BTreeMap<PartitionId, Vec<AcknowledgementBatch>>;
@@ -28,7 +28,7 @@ pub(super) struct Member<'a> {
     pub(super) context: &'a Context,
     pub(super) settings: ShareSettings,
     pub(super) only_committed: bool,
-    /// The coordinator that has the partitions of its group.
+    /// The coordinator that manages the group's share partitions.
     pub(super) locks: ShareService<SharePartitions>,
     node: i32,
     owner: Owner,
@@ -80,13 +80,15 @@ impl<'a> Member<'a> {
         (self.node, &self.owner)
     }
 
-    /// Checks that a partition exists. Only a member that may read the topic learns that it does not.
+    /// Checks that a partition exists. A missing partition is revealed only to members that may
+    /// read the topic.
     pub(super) fn find(&self, id: PartitionId) -> Result<(), ErrorCode> {
         let exists = self.broker.state().topics.partition_by_id(id.0, id.1).is_ok();
         if exists { Ok(()) } else { self.led(id).map(drop) }
     }
 
-    /// Opens the logs of these partitions, all at the same time. Leaves out those that are late.
+    /// Opens the partitions' logs concurrently. Logs that are slow to open are omitted from the
+    /// result.
     pub(super) async fn open(
         &self,
         ids: &[PartitionId],
@@ -112,7 +114,7 @@ impl<'a> Member<'a> {
         if all.is_empty() {
             return Vec::new();
         }
-        // No log needs to be open, because the metadata knows where it starts.
+        // The logs need not be open, because their start offsets are in the metadata.
         let partitions: Vec<_> = all.keys().map(|&id| (id, self.led(id))).collect();
         let (group, member) = &self.owner;
         let codes = self.locks.call(|locks, _| {
@@ -131,7 +133,7 @@ impl<'a> Member<'a> {
         codes.await.unwrap_or_else(|_| all.keys().map(|id| (*id, NOT_STORED)).collect())
     }
 
-    /// Tells the coordinator what has become of a partition's log.
+    /// Updates the coordinator with the partition's leader epoch and log start offset.
     pub(super) fn follow(&self, locks: &mut SharePartitions, led: &Led) {
         let start = led.log.state().start.offset;
         locks.follow_log(self.group(), led.id, led.epoch, start);

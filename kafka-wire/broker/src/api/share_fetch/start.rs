@@ -1,4 +1,4 @@
-//! Where a share group starts in the partitions that are new to it.
+//! Initializes a share group's start offset in partitions that it has not consumed before.
 
 use std::collections::BTreeMap;
 
@@ -11,8 +11,8 @@ use crate::configs::offset_reset::OffsetReset;
 use crate::coordinators::subscribe;
 use crate::runtime::work::is_light;
 
-/// Lets the group start in those partitions where it has not, and waits until that is durable. A
-/// partition in which it cannot start gets an error.
+/// Initializes any missing start offsets and waits until they are durable. Failures are reported
+/// per partition in `opened`.
 pub(super) async fn start(
     member: &Member<'_>,
     opened: &mut [(PartitionId, Result<Led, ErrorCode>)],
@@ -39,18 +39,19 @@ pub(super) async fn start(
     }
 }
 
-/// Stores all starts in one write.
+/// Stores all start offsets in one write.
 async fn store(member: &Member<'_>, offsets: &BTreeMap<PartitionId, i64>) -> Result<(), ErrorCode> {
     let broker = member.broker;
     let group = member.group();
-    // Kafka has no better code for a partition that no heartbeat has prepared.
+    // Kafka has no specific error code for a partition that no heartbeat has initialized.
     let members = broker.0.shares.members(group).await.map_err(|_| NOT_STORED)?;
     members.ok_or(ErrorCode::UNKNOWN_SERVER_ERROR)?;
 
     let started = member.locks.call(|locks, _| {
         subscribe(locks, &broker.state(), group, offsets.keys().map(|id| id.0).collect());
         for (&id, &offset) in offsets {
-            // The partition may be an added one, or another member may have been faster.
+            // The offset may be set already, if the partition was newly added or another member won
+            // the race.
             if locks.progress(group, id).is_none() {
                 locks.start_at(group, id, offset);
             }
@@ -59,7 +60,7 @@ async fn store(member: &Member<'_>, offsets: &BTreeMap<PartitionId, i64>) -> Res
     started.await.map_err(|_| NOT_STORED)
 }
 
-/// The offset that the group's `share.auto.offset.reset` gives.
+/// Resolves the group's `share.auto.offset.reset` policy to an offset.
 async fn reset_offset(member: &Member<'_>, led: &Led) -> Result<i64, ErrorCode> {
     let broker = member.broker;
     let group = member.group();
@@ -79,7 +80,7 @@ async fn reset_offset(member: &Member<'_>, led: &Led) -> Result<i64, ErrorCode> 
     })
 }
 
-/// The first of `offsets` whose record is as new as `timestamp`.
+/// Returns the first offset in `offsets` whose record is at or after `timestamp`.
 async fn offset_since(
     member: &Member<'_>,
     led: &Led,

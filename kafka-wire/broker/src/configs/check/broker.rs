@@ -1,4 +1,4 @@
-//! Which changes of a broker's configs Kafka refuses.
+//! Validates dynamic broker config changes using Kafka's rules.
 
 use std::collections::BTreeMap;
 
@@ -12,18 +12,19 @@ use crate::configs::table::{LISTENER, Resource, of_listener};
 use crate::configs::{Configs, NOTHING};
 use crate::runtime::distinct::repeated;
 
-/// What a client can set for a listener of all nodes at once.
+/// Listener configs that can be set cluster-wide.
 const OF_ALL_LISTENERS: [&str; 3] =
     ["max.connection.creation.rate", "max.connections", "num.network.threads"];
-/// How the names of keys and certificates begin. A client can set them only for a listener.
+/// Prefixes of key, keystore and truststore configs. Clients can set these only per listener.
 const STORES: [&str; 3] = ["ssl.key.", "ssl.keystore.", "ssl.truststore."];
 
-/// A retention without end, and a local retention that is as long as the whole.
+/// Sentinels for unlimited retention, and for local retention that equals total retention.
 const FOREVER: i64 = -1;
 const WHOLE: i64 = -2;
 
 impl Configs {
-    /// Checks the values that would count if `owner`, a node or all (""), had `new`.
+    /// Validates the effective values that result from applying `new` to the node `owner`, or to
+    /// all nodes if `owner` is empty.
     pub(super) fn check_broker(&self, owner: &str, new: &Given) -> Result<(), Refused> {
         self.check_locked(owner, new)?;
 
@@ -35,14 +36,15 @@ impl Configs {
             after.check_step(&before, name)?;
         }
 
-        // A start is more lenient, and a rule that it has broken does not block other changes.
+        // Startup validation is more lenient, so a rule that is already violated does not block
+        // other changes.
         [Self::check_times, Self::check_tiers, Self::check_cleaner, Self::check_addresses]
             .into_iter()
             .filter(|rule| rule(&before).is_ok())
             .try_for_each(|rule| rule(&after))
     }
 
-    /// Checks the times that topics inherit, in whichever unit they are given.
+    /// Validates the durations that topics inherit, in whichever unit they were set.
     pub(crate) fn check_times(&self) -> Result<(), Refused> {
         require(self.inherited("retention.ms") != 0, || {
             "the time of retention cannot be 0; write -1 to keep records".into()
@@ -53,7 +55,7 @@ impl Configs {
         })
     }
 
-    /// The configs of a node, with `given` in place of what clients have set on `owner`.
+    /// Returns a node's configs with the dynamic configs of `owner` replaced by `given`.
     fn with(&self, owner: &str, given: &Given) -> Self {
         let node = if owner.is_empty() { self.only_node.as_str() } else { owner };
         let mut dynamic: BTreeMap<_, _> =
@@ -64,7 +66,7 @@ impl Configs {
         Self { fixed: self.fixed.clone(), dynamic, only_node: node.into(), ..Self::default() }
     }
 
-    /// Checks a number that differs from the one that counted `before`.
+    /// Validates a change to a numeric config against its effective value in `before`.
     fn check_step(&self, before: &Self, name: &str) -> Result<(), Refused> {
         let listened = || of_listener(name).filter(|it| OF_ALL_LISTENERS.contains(&it.name));
         let Some(config) = Resource::Broker.find(name).or_else(listened) else { return Ok(()) };
@@ -87,7 +89,7 @@ impl Configs {
         }
     }
 
-    /// Kafka checks the retention of tiered storage even if it has none.
+    /// Validates tiered storage retention. Kafka does this even when tiered storage is disabled.
     fn check_tiers(&self) -> Result<(), Refused> {
         ["ms", "bytes"].into_iter().try_for_each(|unit| {
             let [whole, local, lag] = ["retention", "local.retention", "remote.copy.lag"]
@@ -130,13 +132,13 @@ impl Configs {
         })
     }
 
-    /// The number that a topic has for a config that it does not set.
+    /// The numeric value that a topic inherits if it does not override the config.
     fn inherited(&self, name: &str) -> i64 {
         self.effective(Resource::Topic, &NOTHING, name).parse().unwrap_or_default()
     }
 }
 
-/// Checks that a client may set this name on `owner`, and to this value.
+/// Checks that a client may set this config to this value on `owner`.
 fn check_written(owner: &str, name: &str, written: &str) -> Result<(), Refused> {
     let own = Resource::Broker.find(name);
     require(own.is_none_or(|config| config.mode != Mode::ReadOnly), || {
@@ -155,7 +157,8 @@ fn check_written(owner: &str, name: &str, written: &str) -> Result<(), Refused> 
         format!("{name:.100} can be set only for a single node")
     })?;
 
-    // Kafka takes names that it does not know, because a plugin may. It skips the providers too.
+    // Kafka accepts unknown names because plugins may use them. It does not validate
+    // `config.providers` either.
     let Some(config) = config.filter(|_| name != "config.providers") else { return Ok(()) };
     value(Resource::Broker, config.name, written)?;
     let is_set = matches!(config.rule, Rule::SetOf(_)) && own.is_some();
