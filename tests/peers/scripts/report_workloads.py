@@ -18,7 +18,6 @@ icount = keyed("icount-*.tsv", "instructions")
 ns = keyed("timing-*.tsv", "median_ns")
 paired = keyed("timing-*.tsv", "ratio_to_hand_borrowed")
 calls = keyed("allocs.tsv", "calls")
-asked = keyed("allocs.tsv", "bytes")
 workloads = [f[1] for f in lines("verify.tsv") if f[0] == "workload"] if has("verify.tsv") else []
 # Whether every workload was measured in every way.
 complete = bool(workloads) and all(
@@ -100,32 +99,8 @@ def beside_libraries():
     table(["", "ours", "best library", "ours to it", "of times", "`hand/bytes` to it"], rows)
 
 
-def performance():
-    for workload in workloads:
-        for op in OPS:
-            base = value(icount, workload, "hand/borrowed", op)
-            if base is None and value(icount, workload, "ours", op) is None:
-                continue
-            line(f"### `{workload}`, {op}")
-            line()
-            rows = []
-            for peer in peers:
-                i = value(icount, workload, peer, op)
-                if i is None:
-                    continue
-                # The ratio of a round includes the clone.
-                apart = op == "encode" and (workload, peer) in clones
-                rows.append([
-                    f"`{peer}`" + (" less its clone" if apart else ""),
-                    num(i), ratio(i, base), num(value(ns, workload, peer, op)),
-                    "–" if apart else ratio(paired.get((workload, peer, op)), 1),
-                    num(value(calls, workload, peer, op)), num(value(asked, workload, peer, op))])
-            table(["", "instructions", "× `hand/borrowed`", "ns", "× in a round", "allocations",
-                   "bytes asked for"], rows)
-
-
 def agreement():
-    line("Everyone reads each frame and writes it again.")
+    line("Every implementation decodes and re-encodes each frame.")
     line()
     differences = [f for f in lines("verify.tsv") if f[0] == "differs" and f[1] in workloads]
     if differences:
