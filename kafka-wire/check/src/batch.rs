@@ -1,4 +1,4 @@
-//! Record batches to produce, valid or not, and fetched batches as fields.
+//! Builds valid and invalid record batches, and exposes fetched batches as fields.
 
 use std::time::{SystemTime, UNIX_EPOCH};
 
@@ -11,7 +11,7 @@ use crate::field::Field;
 use crate::stop::fail;
 use crate::value::{ToValue, Value, fields};
 
-// Where the fields of a batch's header start.
+// Byte offsets of the batch header fields.
 pub(crate) const LENGTH: usize = 8;
 pub(crate) const CRC: usize = 17;
 pub(crate) const ATTRIBUTES: usize = 21;
@@ -20,7 +20,7 @@ pub(crate) const MAX_TIMESTAMP: usize = 35;
 pub(crate) const BASE_SEQUENCE: usize = 53;
 pub(crate) const RECORDS_COUNT: usize = 57;
 
-/// Milliseconds since 1970. Retention would remove records with a fixed time.
+/// Milliseconds since the Unix epoch. Retention would delete records with a hard-coded timestamp.
 pub(crate) fn now() -> i64 {
     let time = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
     i64::try_from(time.as_millis()).unwrap_or(i64::MAX)
@@ -63,14 +63,15 @@ pub(crate) fn record(
     builder.build().expect("a valid batch")
 }
 
-/// A batch of one record whose value has `size` bytes that no codec shrinks.
+/// A batch of one record whose value has `size` incompressible bytes.
 pub(crate) fn large(size: usize) -> Vec<u8> {
     let random = std::iter::repeat_with(|| uuid::Uuid::new_v4().into_bytes());
     let value: Vec<u8> = random.flatten().take(size).collect();
     record(Some(b"large"), Some(&value), &[])
 }
 
-/// Overwrites a part of a batch. The checksum is valid again, unless that part is the checksum.
+/// Overwrites part of a batch and recomputes the checksum, unless the checksum itself is
+/// overwritten.
 pub(crate) fn patched(mut batch: Vec<u8>, at: usize, part: &[u8]) -> Vec<u8> {
     batch.get_mut(at..at + part.len()).expect("a part of the batch").copy_from_slice(part);
     if at == CRC {

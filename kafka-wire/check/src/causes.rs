@@ -4,9 +4,9 @@ use std::cmp::Reverse;
 
 use crate::outcome::{Failure, Outcome};
 
-/// A way to fail, and the checks that failed in this way.
+/// A failure cause and the checks that it affects.
 pub(crate) struct Cause<'a> {
-    /// The failure of the first check, which stands for all.
+    /// The first check's failure, as a representative example.
     pub(crate) example: &'a Failure,
     pub(crate) outcomes: Vec<&'a Outcome>,
 }
@@ -27,8 +27,8 @@ pub(crate) fn causes<'a>(outcomes: impl Iterator<Item = &'a Outcome>) -> Vec<Cau
     found.into_iter().map(|(_, cause)| cause).collect()
 }
 
-/// The words of a failure without those that differ between checks. Indexes, versions, offsets, ids
-/// and the checks' names all contain a digit.
+/// Normalizes a failure message by dropping the words that vary between checks. Indexes, versions,
+/// offsets, ids and generated names all contain a digit.
 fn pattern(text: &str) -> Vec<&str> {
     let words = text.split(|each: char| !each.is_alphanumeric() && !matches!(each, '_' | '-'));
     words.filter(|word| !word.contains(|each: char| each.is_ascii_digit())).collect()

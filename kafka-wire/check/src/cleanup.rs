@@ -9,12 +9,13 @@ use crate::steps::topics::{delete_topic, metadata};
 use crate::stop::{self, Stop, fail};
 use crate::value::fields;
 
-/// Returns the topics and groups that are left although the broker has an API to remove them.
+/// Deletes the check's topics and groups. Returns those that remain even though the broker has an
+/// API to delete them.
 pub(crate) fn clean_up(t: &Session<'_>) -> Vec<String> {
     t.is_cleaning.set(true);
     let names = t.names.take();
 
-    // An open transaction keeps its group alive, so it goes first.
+    // End transactions first, because an open transaction keeps its group alive.
     let mut left = Vec::new();
     for kind in [Kind::Transaction, Kind::Group, Kind::Topic] {
         for (_, name) in names.iter().filter(|(each, _)| *each == kind) {

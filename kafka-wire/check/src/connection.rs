@@ -1,4 +1,4 @@
-//! Frames on a socket, under a time limit. A check may send any bytes here.
+//! Sends and receives frames with timeouts. Checks can also send arbitrary bytes.
 
 use std::cell::RefCell;
 use std::io::{self, ErrorKind, Read, Write};
@@ -17,10 +17,10 @@ use crate::request::Request;
 use crate::stop::{fail, late};
 use crate::value::Value;
 
-/// No answer to a check is nearly as large; garbage often announces more.
+/// Far above any legitimate response size. Garbage often decodes as a larger size.
 const MAX_FRAME_BYTES: usize = 64 << 20;
 
-/// The requests and responses of a check, one for each line.
+/// A check's requests and responses, one per line.
 pub(crate) type Exchange = Rc<RefCell<Vec<String>>>;
 
 pub(crate) struct Connection {
@@ -29,7 +29,7 @@ pub(crate) struct Connection {
     exchange: Exchange,
     pub(crate) client_id: Option<String>,
     pub(crate) next_correlation_id: i32,
-    /// The bytes after the last field of the last response.
+    /// Number of bytes after the last field of the latest response.
     pub(crate) trailing_bytes: usize,
 }
 
@@ -39,12 +39,12 @@ pub(crate) struct Call {
     pub(crate) api: ApiKey,
     pub(crate) version: i16,
     correlation_id: i32,
-    /// How long the request allows the broker to hold it.
+    /// How long the request allows the broker to delay its response.
     allowed: Duration,
 }
 
 impl Connection {
-    /// Connects and logs in.
+    /// Connects and authenticates.
     pub(crate) fn open(
         address: &str,
         options: &Options,
@@ -134,7 +134,7 @@ impl Connection {
         self.finish(call)
     }
 
-    /// Reads the next response, which must answer `call`.
+    /// Reads the next response, which must correspond to `call`.
     pub(crate) fn finish(&mut self, call: Call) -> Field {
         let Call { api, version, correlation_id, allowed } = call;
         let about = format!("{} v{version}", name(api));
@@ -151,7 +151,7 @@ impl Connection {
         let schema = messages::response_schema(api).expect("an API of Kafka");
         let decode = |bytes| Tree::response(schema, bytes, version, &DecodeOptions::new());
         let tree = decode(frame.as_slice());
-        // Clients ignore bytes after the last field, so only one rule minds them.
+        // Clients ignore trailing bytes, so only one rule checks for them.
         let (used, trailing) = frame.split_at(tree.read().min(frame.len()));
         self.trailing_bytes = trailing.len();
         let value = match tree.to_value().or_else(|error| decode(used).to_value().or(Err(error))) {
@@ -169,7 +169,7 @@ impl Connection {
         !peeked.is_err_and(|error| is_timeout(&error))
     }
 
-    /// Expects that the broker closes the connection without an answer.
+    /// Asserts that the broker closes the connection without responding.
     #[track_caller]
     pub(crate) fn closes(&mut self) {
         let expected = "expected that the broker closes the connection";
@@ -236,7 +236,7 @@ fn broken(what: &str, error: &io::Error, limit: Duration) -> ! {
     }
 }
 
-/// A socket whose reads share one deadline, so that a trickle of bytes cannot hold a check.
+/// A socket whose reads share one deadline, so that a trickle of bytes cannot stall a check.
 struct Limited<'a> {
     stream: &'a TcpStream,
     deadline: Instant,

@@ -1,6 +1,6 @@
-//! A part of a response that knows its path, and what a check can expect of it.
+//! A response field with its path, and assertions on it.
 //!
-//! An expectation of a field that the response's version lacks holds.
+//! An assertion passes if the field is absent from the response's version.
 
 use kafka_wire::ErrorCode;
 
@@ -13,7 +13,7 @@ pub(crate) struct Field {
     pub(crate) value: Value,
 }
 
-/// Ways to the parts.
+/// Accessors.
 impl Field {
     /// The field `name` of this struct.
     pub(crate) fn get(&self, name: &str) -> Self {
@@ -113,7 +113,7 @@ impl Field {
     }
 }
 
-/// Expectations. Each fails the check unless it holds.
+/// Assertions. A failed assertion fails the check.
 impl Field {
     #[track_caller]
     pub(crate) fn is(&self, name: &str, expected: impl ToValue) -> Self {
@@ -148,7 +148,7 @@ impl Field {
         self.is("error_code", code)
     }
 
-    /// For errors among which the protocol leaves a choice.
+    /// Asserts that the error is one of `codes`, for cases where the protocol allows several.
     #[track_caller]
     pub(crate) fn error_in(&self, codes: &[ErrorCode]) -> Self {
         if !codes.contains(&self.code()) {
@@ -158,7 +158,7 @@ impl Field {
         self.clone()
     }
 
-    /// For a request that must fail, with a code on which no client relies.
+    /// Asserts that the request failed, for cases where clients do not rely on a specific code.
     #[track_caller]
     pub(crate) fn refused(&self) -> Self {
         if self.code() == ErrorCode::NONE {
@@ -172,7 +172,7 @@ impl Field {
         self.equals_value(&expected.to_value());
     }
 
-    /// This array has these elements, in any order.
+    /// Asserts that this array has the expected elements, in any order.
     #[track_caller]
     pub(crate) fn holds(&self, expected: impl ToValue) {
         let sorted = |mut value| {
@@ -193,13 +193,13 @@ impl Field {
         }
     }
 
-    /// No element of this array has `value` in its field `key`.
+    /// Asserts that no element of this array has `value` in its `key` field.
     #[track_caller]
     pub(crate) fn lacks(&self, key: &str, value: impl ToValue) {
         self.count_is(key, &value, 0);
     }
 
-    /// This array has `expected` elements; null has none.
+    /// Asserts that this array has `expected` elements. Null counts as empty.
     #[track_caller]
     pub(crate) fn has_len(&self, expected: usize) -> Self {
         let found = self.elements().len();

@@ -19,7 +19,7 @@ pub struct Options {
     pub(crate) jobs: usize,
 }
 
-/// The versions in which a check runs, among those that it concerns and the broker advertises.
+/// Which API versions to test, among those that a check applies to and the broker advertises.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Versions {
@@ -32,7 +32,8 @@ pub enum Versions {
 }
 
 impl Options {
-    /// All checks in all versions, against the cluster of the broker at `HOST:PORT`.
+    /// Creates options that run all checks in all versions, using the bootstrap broker at
+    /// `HOST:PORT`.
     pub fn new(address: &str) -> Self {
         Self {
             address: address.to_owned(),
@@ -46,20 +47,20 @@ impl Options {
         }
     }
 
-    /// Logs in on each connection.
+    /// Authenticates every connection with these SASL credentials.
     pub fn login(mut self, mechanism: PasswordMechanism, user: &str, password: &str) -> Self {
         self.login = Some((mechanism, user.to_owned(), password.to_owned()));
         self
     }
 
-    /// Runs only the checks whose name contains `pattern`, in which `*` stands for any text. Each
-    /// further call adds checks. The whole name of a check selects only that check.
+    /// Runs only the checks whose name contains `pattern`, where `*` is a wildcard. Repeated calls
+    /// add to the selection. A full check name selects only that check.
     pub fn only(mut self, pattern: &str) -> Self {
         self.only.push(pattern.to_owned());
         self
     }
 
-    /// Accepts the failures of these checks. `list` has a name on each line; `#` starts a comment.
+    /// Marks checks as expected failures. `list` has one name per line, and `#` starts a comment.
     pub fn known(mut self, list: &str) -> Self {
         let names = list.lines().filter_map(|line| line.split('#').next()).map(str::trim);
         self.known.extend(names.filter(|name| !name.is_empty()).map(str::to_owned));
@@ -72,27 +73,29 @@ impl Options {
         self
     }
 
-    /// Judges by this release of Kafka, such as 3.9: skips the rules that only later releases keep.
+    /// Tests against the behavior of this Kafka release, such as 3.9, by skipping rules introduced
+    /// later.
     pub fn kafka(mut self, major: u32, minor: u32) -> Self {
         self.kafka = Some((major, minor));
         self
     }
 
-    /// Sets how long a check waits for one answer or state: 20 seconds by default, at most an hour.
-    /// The time that a request allows the broker, such as its rebalance timeout, is added.
+    /// Sets how long a check waits for a response or state change: 20 seconds by default, and at
+    /// most an hour. Any wait that the request itself allows, such as its rebalance timeout, is
+    /// added to this.
     pub fn timeout(mut self, timeout: Duration) -> Self {
         self.timeout = timeout.clamp(Duration::from_millis(1), Duration::from_secs(3600));
         self
     }
 
-    /// Sets how many checks run at a time: 16 by default, at least 1.
+    /// Sets how many checks run concurrently: 16 by default, and at least 1.
     pub fn jobs(mut self, jobs: usize) -> Self {
         self.jobs = jobs.max(1);
         self
     }
 }
 
-// Leaves out the password.
+// Omits the password.
 impl fmt::Debug for Options {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let mut options = f.debug_struct("Options");

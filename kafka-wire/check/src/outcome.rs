@@ -8,7 +8,7 @@ use crate::rule::Rule;
 pub struct Outcome {
     /// The rule that was checked.
     pub rule: &'static Rule,
-    /// Whether the broker keeps the rule.
+    /// Whether the broker follows the rule.
     pub verdict: Verdict,
     /// The versions in which the check passed, ascending.
     pub passed: Vec<i16>,
@@ -18,7 +18,7 @@ pub struct Outcome {
     pub leftovers: Vec<String>,
 }
 
-/// Whether a broker keeps a rule.
+/// Whether a broker follows a rule.
 #[derive(Debug, Clone)]
 pub enum Verdict {
     /// The check passed in each version in which it applies.
@@ -35,11 +35,12 @@ pub enum Verdict {
 pub struct Failure {
     /// The version of the rule's API.
     pub version: i16,
-    /// The field with the expected and the found value, or what happened instead of an answer.
+    /// The failure message: the field with its expected and actual values, or why there was no
+    /// response.
     pub text: String,
-    /// The file and line of the expectation in this crate.
+    /// The file and line of the failed assertion in this crate.
     pub source: String,
-    /// The requests and responses up to the failure, one in each element.
+    /// The requests and responses leading up to the failure, one per element.
     pub exchange: Vec<String>,
     /// The setup step that failed, such as `creating a topic`. The rule itself was then not checked.
     pub setup: Option<&'static str>,
@@ -47,8 +48,8 @@ pub struct Failure {
 }
 
 impl Outcome {
-    /// The failure that says most: of the newest version that broke the rule, or else of the newest
-    /// version whose setup failed.
+    /// The most informative failure: the newest version that violated the rule or, if none did, the
+    /// newest version whose setup failed.
     #[must_use]
     pub fn failure(&self) -> Option<&Failure> {
         let Verdict::Fail(failures) = &self.verdict else { return None };

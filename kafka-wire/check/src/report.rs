@@ -1,4 +1,4 @@
-//! The results of a run, and their text.
+//! Collects and formats the results of a run.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -6,27 +6,27 @@ use std::fmt;
 use crate::causes::{Cause, causes};
 use crate::outcome::{Failure, Outcome, Verdict};
 
-/// The results of a run. `{}` prints the broken rules, the skips, the failures by cause and a table
-/// by area; `{:#}` adds the exchange of each failure.
+/// The results of a run. `{}` prints the violated rules, skipped checks, failures by cause and a
+/// summary per area. `{:#}` adds the requests and responses of each failure.
 #[derive(Debug, Clone)]
 #[non_exhaustive]
 #[must_use]
 pub struct Report {
-    /// One for each check, in the order of [`rules`](crate::rules()).
+    /// One outcome per check, in the order of [`rules`](crate::rules()).
     pub outcomes: Vec<Outcome>,
 }
 
 impl Report {
-    /// Whether each failure is a known difference.
+    /// Returns `true` if there are no failures other than known differences.
     #[must_use]
     pub fn is_ok(&self) -> bool {
         self.outcomes.iter().all(|each| each.is_known || !matches!(each.verdict, Verdict::Fail(_)))
     }
 
-    /// Prints the report, for a test.
+    /// Asserts that the run succeeded, and prints the report.
     ///
     /// # Panics
-    /// Unless [`is_ok`](Self::is_ok).
+    /// Panics if [`is_ok`](Self::is_ok) returns `false`.
     #[track_caller]
     pub fn assert_ok(&self) {
         assert!(self.is_ok(), "the broker differs from Kafka\n{self}");

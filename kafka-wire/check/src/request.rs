@@ -1,4 +1,4 @@
-//! A request that has no version yet, and the node that it goes to.
+//! A version-independent request and its destination node.
 
 use kafka_wire::{ApiKey, ErrorCode, VersionRange};
 
@@ -14,15 +14,16 @@ pub(crate) struct Request {
     pub(crate) versions: VersionRange,
     /// Whether the request only prepares a check, and so ignores the version under test.
     pub(crate) is_setup: bool,
-    /// Whether the rule is that the broker answers before the time that the request allows.
+    /// Whether the broker must respond without using the wait time that the request allows.
     pub(crate) is_prompt: bool,
-    /// An error that the check provokes, although it usually means that the operator forbids something.
+    /// An error that the check triggers on purpose, and that would otherwise skip it as not
+    /// permitted.
     pub(crate) provoked: Option<ErrorCode>,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub(crate) enum Route {
-    /// The broker that the user named.
+    /// The bootstrap broker.
     Bootstrap,
     Address(String),
     Controller,
@@ -56,7 +57,7 @@ impl Request {
         Self { route, ..self }
     }
 
-    /// Sets the field `name` wherever the request has it, or else at the top.
+    /// Sets every existing field called `name`, or adds it at the top level if there is none.
     pub(crate) fn with(self, name: &'static str, value: impl ToValue) -> Self {
         self.with_value(name, value.to_value())
     }
@@ -90,8 +91,9 @@ impl Request {
         Self { provoked: Some(code), ..self }
     }
 
-    /// For a change that the broker must refuse. If the broker accepts it, no cleanup may be able to
-    /// undo it: Kafka with ZooKeeper never deletes a topic on an unknown broker.
+    /// Makes the request validate-only. Use this for changes that the broker should reject, because
+    /// cleanup may be unable to undo them. For example, Kafka with ZooKeeper never deletes a topic
+    /// assigned to an unknown broker.
     pub(crate) fn dry_run(self) -> Self {
         self.with("validate_only", true)
     }

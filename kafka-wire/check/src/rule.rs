@@ -18,14 +18,14 @@ pub struct Rule {
 }
 
 impl Rule {
-    /// The area and the claim, such as `fetch/first_batch_ignores_limits`.
+    /// The rule's full name, including its area, such as `fetch/first_batch_ignores_limits`.
     #[must_use]
     pub fn name(&self) -> String {
         format!("{}/{}", self.area(), self.function)
     }
 
-    /// The major and minor number of the first Kafka that keeps the rule, with KRaft and with
-    /// ZooKeeper. `None` if no release from 2.8 on is known to break it.
+    /// The major and minor version of the first Kafka release that follows the rule in both KRaft
+    /// and ZooKeeper mode. `None` if no release since 2.8 is known to violate it.
     #[must_use]
     pub fn since(&self) -> Option<(u32, u32)> {
         self.since.first().copied()
@@ -37,7 +37,7 @@ impl Rule {
         self.doc.trim()
     }
 
-    /// The name of the API in whose versions the check runs.
+    /// The name of the API under test.
     #[must_use]
     pub fn api(&self) -> &'static str {
         connection::name(self.api)
@@ -47,7 +47,7 @@ impl Rule {
         self.module.rsplit("::").next().unwrap_or_default()
     }
 
-    /// The versions that the rule concerns.
+    /// The API versions that the rule applies to.
     pub(crate) fn range(&self) -> VersionRange {
         let written = if self.versions.is_empty() { "0+" } else { self.versions };
         self.api.versions().intersect(written.parse().expect("a range such as 4+ or 0-3"))

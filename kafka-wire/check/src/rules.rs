@@ -44,7 +44,7 @@ pub(crate) const AREAS: &[&[crate::rule::Rule]] = &[
     corners::RULES,
 ];
 
-/// What the modules of rules use.
+/// Common imports for the rule modules.
 mod prelude {
     pub(super) use std::time::{Duration, Instant};
 

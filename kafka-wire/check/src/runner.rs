@@ -18,19 +18,20 @@ use crate::rules::AREAS;
 use crate::session::{Session, Target};
 use crate::stop::{self, Stop};
 
-/// How often a check starts if its setup is disturbed. A broken rule is never tried again.
+/// Maximum attempts after transient setup failures. A rule violation is never retried.
 const ATTEMPTS: u32 = 3;
 
 /// Runs the checks.
 ///
 /// # Errors
-/// If no broker answers, the login fails, or a pattern or a known name matches no check.
+/// Fails if the broker does not respond, authentication fails, or a pattern or known difference
+/// matches no check.
 pub fn run(options: &Options) -> io::Result<Report> {
     run_with(options, &AtomicBool::new(false), &mut |_| {})
 }
 
-/// Runs the checks, and calls `progress` as each ends. Once `interrupted` is set, the running
-/// checks remove what they created, and the report has only those that had ended.
+/// Runs the checks, and calls `progress` as each one finishes. If `interrupted` is set, running
+/// checks clean up and stop, and the report contains only the completed checks.
 ///
 /// # Errors
 /// Same as [`run`].
@@ -74,10 +75,10 @@ pub fn run_with(
     Ok(Report { outcomes: outcomes.into_iter().flatten().collect() })
 }
 
-/// The rules that `options` select. This needs no broker.
+/// Returns the rules that `options` selects, without contacting a broker.
 ///
 /// # Errors
-/// If a pattern or a known name matches no check.
+/// Fails if a pattern or known difference matches no check.
 pub fn rules(options: &Options) -> io::Result<Vec<&'static Rule>> {
     let all: Vec<_> = AREAS.iter().copied().flatten().map(|rule| (rule.name(), rule)).collect();
     let is_name = |text: &str| all.iter().any(|(name, _)| name == text);
@@ -105,7 +106,7 @@ fn matches(pattern: &str, name: &str) -> bool {
     pattern.split('*').try_fold(name, |rest, part| Some(rest.split_once(part)?.1)).is_some()
 }
 
-/// Asks for the broker's versions, in the version of ApiVersions that every broker has.
+/// Queries the supported API versions, using the ApiVersions version that every broker accepts.
 fn advertised(options: &Options) -> io::Result<SupportedVersions> {
     let oldest = [(ApiKey::API_VERSIONS, VersionRange::new(0, 0))].into_iter().collect();
     let never = AtomicBool::new(false);
@@ -181,7 +182,7 @@ fn check(target: &Target<'_>, rule: &'static Rule) -> Option<Outcome> {
             }
         }
 
-        // The older versions would each take the time limit too.
+        // Skip the older versions, because each would also time out.
         if is_late {
             break;
         }
@@ -195,7 +196,8 @@ fn check(target: &Target<'_>, rule: &'static Rule) -> Option<Outcome> {
     Some(Outcome { rule, verdict, passed, is_known, leftovers })
 }
 
-/// A coordinator that moves or reloads answers the waiting members with one of these errors.
+/// Whether the failure is an error that waiting members get when their coordinator moves or
+/// reloads.
 fn makes_clients_start_again(result: &Result<(), Stop>) -> bool {
     let errors =
         ["got NOT_COORDINATOR", "got COORDINATOR_NOT_AVAILABLE", "got REBALANCE_IN_PROGRESS"];

@@ -17,7 +17,7 @@ use crate::request::{Request, Route, request};
 use crate::stop::{self, Stop, late, skip};
 use crate::value::{EMPTY, fields};
 
-/// After these errors, a client looks for the right node and asks again.
+/// Errors after which a client looks up the node again and retries.
 const TRANSIENT: &[ErrorCode] = &[
     ErrorCode::LEADER_NOT_AVAILABLE,
     ErrorCode::NOT_LEADER_OR_FOLLOWER,
@@ -31,7 +31,7 @@ const TRANSIENT: &[ErrorCode] = &[
     ErrorCode::THROTTLING_QUOTA_EXCEEDED,
 ];
 
-/// With these errors, the operator forbids what the check needs.
+/// Errors that mean the broker's configuration or ACLs do not permit the check.
 const FORBIDDEN: &[ErrorCode] = &[
     ErrorCode::TOPIC_AUTHORIZATION_FAILED,
     ErrorCode::GROUP_AUTHORIZATION_FAILED,
@@ -40,17 +40,17 @@ const FORBIDDEN: &[ErrorCode] = &[
     ErrorCode::TOPIC_DELETION_DISABLED,
     ErrorCode::POLICY_VIOLATION,
     ErrorCode::GROUP_MAX_SIZE_REACHED,
-    // The checks keep to these limits if the broker tells them.
+    // Checks stay within these limits if the broker reports them.
     ErrorCode::INVALID_SESSION_TIMEOUT,
     ErrorCode::INVALID_TRANSACTION_TIMEOUT,
 ];
 
-/// What all checks of a run share.
+/// State shared by all checks in a run.
 pub(crate) struct Target<'a> {
     pub(crate) options: &'a Options,
     pub(crate) advertised: SupportedVersions,
     pub(crate) interrupted: &'a AtomicBool,
-    /// The settings of the first broker, read when a check first needs one.
+    /// The first broker's settings, loaded lazily.
     pub(crate) settings: OnceLock<HashMap<String, String>>,
     /// Set after each node was asked for a first producer id.
     pub(crate) first_producer_ids: OnceLock<()>,
@@ -73,13 +73,13 @@ impl<'a> Target<'a> {
         }
     }
 
-    /// Where the routes led when they were last looked up.
+    /// The cached address of each route.
     pub(crate) fn addresses(&self) -> MutexGuard<'_, HashMap<Route, String>> {
         self.addresses.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-/// What a name is for, and so how it is removed.
+/// The kind of resource that a name refers to, which determines how it is cleaned up.
 #[derive(Clone, Copy, PartialEq)]
 pub(crate) enum Kind {
     Topic,
@@ -92,7 +92,7 @@ pub(crate) struct Session<'a> {
     api: ApiKey,
     /// The version under test. Requests of other APIs have their newest version.
     pub(crate) version: i16,
-    /// The start of all names, and the client id.
+    /// The prefix of all generated names. Also used as the client id.
     pub(crate) prefix: String,
     pub(crate) names: RefCell<Vec<(Kind, String)>>,
     pub(crate) exchange: Exchange,
@@ -102,7 +102,7 @@ pub(crate) struct Session<'a> {
     idle: RefCell<HashMap<String, Connection>>,
 }
 
-/// A setup step, which lasts as long as this value.
+/// A guard that marks a setup step as active until it is dropped.
 pub(crate) struct Step<'a> {
     current: &'a Cell<Option<&'static str>>,
     outer: Option<&'static str>,
@@ -117,7 +117,7 @@ impl Drop for Step<'_> {
     }
 }
 
-/// A request that waits on a connection of its own.
+/// An in-flight request on a dedicated connection.
 pub(crate) struct Pending {
     pub(crate) connection: Connection,
     call: Call,
@@ -144,11 +144,12 @@ impl<'a> Session<'a> {
         }
     }
 
-    /// Runs a part that serves the whole run, with a client of its own. Its failure fails no check.
+    /// Runs setup that all checks share, in a separate session. A failure there does not fail any
+    /// check.
     pub(crate) fn aside(&self, part: &mut dyn FnMut(&Self)) {
         let prefix = "kafka-check-setup".to_owned();
         let session = Self { prefix, ..Self::new(self.target, ApiKey(-1), 0) };
-        // A cleanup goes on after an interruption.
+        // Cleanup continues after an interruption.
         if let Err(Stop::Interrupted) = stop::catch(&mut || part(&session))
             && !self.is_cleaning.get()
         {
@@ -156,12 +157,13 @@ impl<'a> Session<'a> {
         }
     }
 
-    /// Starts a setup step, such as `creating a topic`. Its failure is not the fault of the rule.
+    /// Starts a setup step, such as `creating a topic`. A failure during the step reports the check
+    /// as blocked.
     pub(crate) fn step(&self, name: &'static str) -> Step<'_> {
         Step { current: &self.step, outer: self.step.replace(Some(name)) }
     }
 
-    /// A fresh name. Whatever has this name is removed after the check.
+    /// Generates a unique name, and registers the resource for cleanup after the check.
     pub(crate) fn name(&self, kind: Kind) -> String {
         self.name_ending(kind, "")
     }
@@ -173,12 +175,13 @@ impl<'a> Session<'a> {
         name
     }
 
-    /// Sends a request and returns its response. Retries what every client retries.
+    /// Sends a request and returns its response, retrying transient errors as any client would.
     pub(crate) fn send(&self, request: Request) -> Field {
         let mut patience = self.patience();
         loop {
             let mut response = self.send_once(&request);
-            // Kafka's wait for its followers can use up the time limit. A repeat deletes nothing more.
+            // Kafka can time out waiting for its followers. The deletion is idempotent, so retrying
+            // is safe.
             if request.api == ApiKey::DELETE_RECORDS
                 && response.value.error_among(&[ErrorCode::REQUEST_TIMED_OUT]).is_some()
             {
@@ -197,7 +200,7 @@ impl<'a> Session<'a> {
         let version = self.version_of(request);
         let address = self.address(&request.route);
 
-        // A connection that fails is not put back.
+        // A failed connection is not returned to the pool.
         let idle = self.idle.borrow_mut().remove(&address);
         let mut connection = idle.unwrap_or_else(|| self.connect(&request.route));
         connection.client_id = Some(self.client_id().to_owned());
@@ -223,8 +226,8 @@ impl<'a> Session<'a> {
         if self.is_cleaning.get() { "kafka-check-cleanup" } else { &self.prefix }
     }
 
-    /// Repeats `part` until its expectations hold. Use it for a state that Kafka reaches after its
-    /// answer, and judge the contents outside.
+    /// Retries `part` until its assertions pass. Use it to wait for a state that Kafka reaches
+    /// after responding, and assert on the contents outside the closure.
     pub(crate) fn eventually(&self, part: &dyn Fn() -> Field) -> Field {
         let mut patience = self.patience();
         let step = self.step.get();
@@ -262,7 +265,7 @@ impl<'a> Session<'a> {
         if is_under_test && usable.contains(self.version) { self.version } else { usable.max() }
     }
 
-    /// Metadata without topics, but in version 0, where an empty list asks for all topics.
+    /// Fetches Metadata without topics. In version 0, the empty list returns all topics instead.
     pub(crate) fn cluster(&self) -> Field {
         self.send(request!(METADATA { topics: EMPTY }).setup())
     }
@@ -273,7 +276,8 @@ impl<'a> Session<'a> {
         brokers.iter().map(|broker| Route::Address(address_of(broker))).collect()
     }
 
-    /// The answer of FindCoordinator for one key, in either layout.
+    /// The FindCoordinator result for one key, from either the single or the batched response
+    /// layout.
     pub(crate) fn coordinator(&self, key_type: i32, key: &str) -> Field {
         let find = request!(FIND_COORDINATOR { key, key_type, coordinator_keys: [key] });
         let response = self.send(find.since(i16::from(key_type != 0)));
@@ -316,8 +320,8 @@ impl<'a> Session<'a> {
     }
 }
 
-/// Growing pauses between attempts, up to the time limit. The limit counts from the first pause,
-/// because the first attempt may have been allowed more.
+/// Retry backoff with a deadline. The timeout starts at the first pause, because the first attempt
+/// may have been allowed to take longer.
 pub(crate) struct Patience {
     limit: Duration,
     deadline: Option<Instant>,

@@ -1,4 +1,4 @@
-//! What several checks do: valid requests for a check to vary, and the states that it starts from.
+//! Shared fixtures: valid requests that checks modify, and the states that they start from.
 
 pub(crate) mod groups;
 pub(crate) mod logs;

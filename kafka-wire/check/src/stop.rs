@@ -3,13 +3,13 @@
 use std::panic::{self, AssertUnwindSafe, Location};
 
 pub(crate) enum Stop {
-    /// The broker broke the rule.
+    /// The broker violated the rule.
     Wrong(String, &'static Location<'static>),
-    /// The broker let the time limit pass.
+    /// The broker timed out.
     Late(String, &'static Location<'static>),
     /// The rule does not apply to this broker.
     Skip(String),
-    /// The user ended the run.
+    /// The user interrupted the run.
     Interrupted,
 }
 
@@ -33,7 +33,7 @@ pub(crate) fn skip(reason: &str) -> ! {
     Stop::Skip(reason.to_owned()).raise()
 }
 
-/// Runs a part of a check. A panic is a bug of this crate; it fails only that check.
+/// Runs part of a check. A panic indicates a bug in this crate, and fails only that check.
 pub(crate) fn catch(part: &mut dyn FnMut()) -> Result<(), Stop> {
     panic::catch_unwind(AssertUnwindSafe(part)).map_err(|payload| {
         match payload.downcast::<Stop>() {

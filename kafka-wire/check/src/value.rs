@@ -1,4 +1,4 @@
-//! The untyped values of requests and responses. With them, one check serves all versions.
+//! Dynamically typed request and response values, which let one check cover all versions.
 
 use std::fmt;
 use std::time::Duration;
@@ -188,7 +188,7 @@ impl Value {
 
 impl fmt::Display for Value {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        /// Longer bytes and arrays would bury the message.
+        /// Longer byte strings and arrays are truncated to keep messages readable.
         const SHOWN: usize = 40;
 
         match self {

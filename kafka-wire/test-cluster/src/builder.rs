@@ -33,7 +33,7 @@ const MOST_NODES: usize = 100;
 
 type Pairs = Vec<(String, String)>;
 
-/// The settings of a [`Cluster`]. Mistakes in them are reported by [`start`](Self::start).
+/// Builder for a [`Cluster`]. Invalid settings are reported by [`start`](Self::start).
 #[must_use]
 pub struct Builder {
     nodes: usize,
@@ -41,7 +41,7 @@ pub struct Builder {
     racks: Vec<String>,
     listen: String,
     advertise: Option<(String, u16)>,
-    /// If there are any, they replace the one of `listen` and `advertise`.
+    /// If not empty, these replace the listener defined by `listen` and `advertise`.
     listeners: Vec<Listener>,
     configs: Pairs,
     topics: Vec<Topic>,
@@ -61,15 +61,16 @@ pub struct Builder {
 }
 
 impl Cluster {
-    /// Starts one node without topics. A topic is created when a client first asks for it.
+    /// Starts a single node with no topics. Topics are auto-created when a client first requests
+    /// them.
     ///
     /// # Errors
-    /// If it cannot listen on loopback.
+    /// Fails if the node cannot listen on loopback.
     pub fn start() -> io::Result<Self> {
         Self::builder().start()
     }
 
-    /// Begins the settings of a cluster.
+    /// Returns a builder for a custom cluster.
     pub fn builder() -> Builder {
         Builder::new()
     }
@@ -102,32 +103,32 @@ impl Builder {
         }
     }
 
-    /// Sets the number of nodes, from 1 to 100. Their ids count up from 1. Topics get up to three
-    /// replicas, unless `default.replication.factor` or their client says otherwise.
+    /// Sets the number of nodes, from 1 to 100. Node ids start at 1. Topics get up to three
+    /// replicas, unless `default.replication.factor` or the client overrides that.
     pub fn nodes(self, nodes: usize) -> Self {
         Self { nodes, ..self }
     }
 
-    /// Gives the nodes these racks in turn, as their `broker.rack`. A consumer with `client.rack` then
-    /// reads from a replica in its rack (KIP-392).
+    /// Assigns these racks to the nodes round-robin, as their `broker.rack`. A consumer with
+    /// `client.rack` then reads from a replica in its rack (KIP-392).
     pub fn racks(self, racks: &[&str]) -> Self {
         Self { racks: racks.iter().map(|rack| (*rack).into()).collect(), ..self }
     }
 
-    /// For the program `broker`, and outside the promise of compatibility: the id of the first node.
-    /// Only `Cluster::address` still counts from 1.
+    /// Sets the id of the first node; `Cluster::address` still counts from 1. Unstable, for the
+    /// `broker` binary only.
     #[doc(hidden)]
     pub fn __first_node_id(self, first_id: i32) -> Self {
         Self { first_id, ..self }
     }
 
-    /// For the program `broker` too: all listeners. The first has the bootstrap servers.
+    /// Sets all listeners. The first provides the bootstrap servers. For the `broker` binary only.
     #[doc(hidden)]
     pub fn __listeners(self, listeners: Vec<Listener>) -> Self {
         Self { listeners, ..self }
     }
 
-    /// For the program `broker` too: runs the cleaner where a config asks for it.
+    /// Runs the log cleaner where a config explicitly enables it. For the `broker` binary only.
     #[doc(hidden)]
     pub fn __cleaning_if_set(self) -> Self {
         Self { cleaning: Cleaning::IfSet, ..self }
@@ -145,26 +146,27 @@ impl Builder {
         self
     }
 
-    /// Makes a topic that a Metadata request creates appear only in the next answer. The first one has
+    /// Delays an auto-created topic until the next Metadata response. The first response reports
     /// `UNKNOWN_TOPIC_OR_PARTITION`, as in Kafka.
     pub fn late_topics(self) -> Self {
         Self { has_late_topics: true, ..self }
     }
 
-    /// Sets a config of all nodes, by its name in Kafka's `server.properties`. Any value for
-    /// `authorizer.class.name` makes the cluster enforce its ACLs.
+    /// Sets a config on all nodes, by its name in Kafka's `server.properties`. Setting
+    /// `authorizer.class.name` to any value enables ACL enforcement.
     pub fn config(mut self, key: &str, value: impl fmt::Display) -> Self {
         self.configs.push((key.into(), value.to_string()));
         self
     }
 
-    /// Adds a user who can log in with PLAIN, SCRAM-SHA-256 and SCRAM-SHA-512. With any user, all
-    /// clients must log in.
+    /// Adds a user who can authenticate with PLAIN, SCRAM-SHA-256 and SCRAM-SHA-512. Once there is
+    /// a user, all clients must authenticate.
     pub fn user(self, name: &str, password: &str) -> Self {
         self.user_with(name, password, &PasswordMechanism::ALL)
     }
 
-    /// Adds a user who can log in with these mechanisms. The cluster offers those of all its users.
+    /// Adds a user who can authenticate with the given mechanisms. The cluster enables every
+    /// mechanism that any user has.
     pub fn user_with(
         mut self,
         name: &str,
@@ -187,19 +189,21 @@ impl Builder {
         Self { tls: Some(Tls::new), ..self }
     }
 
-    /// Ends each login after this much real time, unless its client logs in again (KIP-368).
+    /// Expires SASL sessions after this much real time, unless the client re-authenticates
+    /// (KIP-368).
     pub fn session_lifetime(self, lifetime: Duration) -> Self {
         Self { session: Some(lifetime), ..self }
     }
 
-    /// Serves an API only up to `version`, as an older Kafka does. With -1, it is not served.
+    /// Limits an API to `version` and below, to emulate an older Kafka. -1 disables the API.
     pub fn max_version(mut self, api: ApiKey, version: ApiVersion) -> Self {
         self.max_versions.push((api, version));
         self
     }
 
-    /// Serves the requests of your own enum `A` too, on all nodes and with faults. An API that the
-    /// cluster has is replaced. `Context::listener` tells the handler the id of its node.
+    /// Serves the APIs of your request enum `A` on all nodes, overriding built-in APIs with the
+    /// same key. Faults also apply to them. The handler can get its node id from
+    /// `Context::listener`.
     pub fn apis<A: ServedBy<H> + 'static, H: Send + Sync + 'static>(
         mut self,
         handler: Arc<H>,
@@ -208,42 +212,42 @@ impl Builder {
         self
     }
 
-    /// Lets retention by time and compaction run by the cluster's clock, as in Kafka. Without this,
-    /// they run only in [`Cluster::clean_logs`] and [`Cluster::compact`].
+    /// Runs time-based retention and compaction automatically on the cluster's clock, as in Kafka.
+    /// By default, they run only in [`Cluster::clean_logs`] and [`Cluster::compact`].
     pub fn log_cleaning(self) -> Self {
         Self { cleaning: Cleaning::Always, ..self }
     }
 
-    /// Sets the limits on what clients may take.
+    /// Sets the resource limits.
     pub fn limits(self, limits: Limits) -> Self {
         Self { limits, ..self }
     }
 
-    /// Makes node 1 listen on `HOST:PORT`, and the other nodes on the ports after it. With port 0,
-    /// each takes a free one.
+    /// Makes node 1 listen on `HOST:PORT`, and the other nodes on consecutive ports. With port 0,
+    /// each node picks a free port.
     pub fn listen(self, address: &str) -> Self {
         Self { listen: address.into(), ..self }
     }
 
-    /// Tells clients to reach node 1 at this address, and the other nodes on the ports after it.
+    /// Sets the advertised address of node 1. The other nodes advertise consecutive ports.
     pub fn advertise(self, host: &str, port: u16) -> Self {
         Self { advertise: Some((host.into(), port)), ..self }
     }
 
-    /// Sets the id that the cluster tells its clients. Kafka's ids are 16 bytes in base64.
+    /// Sets the cluster id reported to clients. Kafka's ids are 16 bytes in base64.
     pub fn cluster_id(self, id: &str) -> Self {
         Self { cluster_id: id.into(), ..self }
     }
 
-    /// Passes each line of the [transcript](Cluster::transcript) to `log`, which must not block or call
-    /// the cluster. A request has its line when it is answered, and another before that if it meets a
-    /// fault.
+    /// Passes each line of the [transcript](Cluster::transcript) to `log`, which must not block or
+    /// call the cluster. A request is logged when its response is ready, and also earlier if it
+    /// triggers a fault.
     pub fn log(self, log: impl Fn(&str) + Send + Sync + 'static) -> Self {
         Self { log: Some(Box::new(log)), ..self }
     }
 
-    /// Serves HTTP at [`Cluster::control_url`]: faults, nodes and the clock as JSON, and a page that shows
-    /// topics, groups and requests.
+    /// Enables the HTTP control server at [`Cluster::control_url`]. It has a JSON API for faults,
+    /// nodes and the clock, and a dashboard of topics, groups and requests.
     #[cfg(feature = "control")]
     pub fn control(self, control: Control) -> Self {
         Self { control: Some(control), ..self }
@@ -252,7 +256,7 @@ impl Builder {
     /// Starts the cluster. It accepts connections when this returns.
     ///
     /// # Errors
-    /// If a setting or a topic is invalid, or a node cannot listen.
+    /// Fails if a setting or topic is invalid, or if a node cannot listen.
     pub fn start(mut self) -> io::Result<Cluster> {
         if !(1..=MOST_NODES).contains(&self.nodes) {
             return Err(invalid(format!("expected 1 to {MOST_NODES} nodes, found {}", self.nodes)));
@@ -373,7 +377,7 @@ impl Builder {
         let mut defaults = vec![("group.initial.rebalance.delay.ms", 0)];
         defaults
             .extend((self.nodes > 1).then_some(("default.replication.factor", self.nodes.min(3))));
-        // The second protocol of transactions needs these versions.
+        // Version 2 of the transaction protocol requires these API versions.
         let needed = [(ApiKey::PRODUCE, 12), (ApiKey::END_TXN, 5), (ApiKey::TXN_OFFSET_COMMIT, 5)];
         let is_old = needed.iter().any(|(api, version)| !self.versions(*api).contains(*version));
         defaults.extend(is_old.then_some(("transaction.version", 1)));
@@ -388,7 +392,7 @@ impl Builder {
         }
     }
 
-    /// Without users, the server stays as it is.
+    /// Enables SASL on `server` if any users are configured.
     fn with_sasl(&self, server: Server, broker: &Broker) -> Server {
         if self.mechanisms.is_empty() {
             return server;
@@ -401,7 +405,7 @@ impl Builder {
     }
 }
 
-/// Leaves out the users' passwords, and the configs' values, which may be secret too.
+/// Omits passwords, and config values because they may also be secret.
 impl fmt::Debug for Builder {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let mut fields = f.debug_struct("Builder");

@@ -1,4 +1,4 @@
-//! The handle that a test holds: its addresses, nodes, leaders and coordinators.
+//! The `Cluster` handle: addresses, nodes, leaders and coordinators.
 
 use std::fmt::{self, Display};
 use std::net::SocketAddr;
@@ -32,12 +32,12 @@ pub use groups::Member;
 pub(crate) use records::Part;
 pub use records::Record;
 
-/// The lines of the transcript that a wait shows when it times out.
+/// Number of transcript lines shown when a wait times out.
 const NEAREST: usize = 10;
 
 /// A running cluster. Dropping it closes its connections and frees its ports.
 ///
-/// Its methods work from any thread, inside or outside a runtime, and their effect is there when
+/// Its methods can be called from any thread, inside or outside a runtime, and take effect before
 /// they return.
 ///
 /// # Panics
@@ -45,7 +45,7 @@ const NEAREST: usize = 10;
 /// panics if anything has panicked on its thread, such as a fault's closure. If the test panics, the
 /// cluster prints the end of its [transcript](Self::transcript).
 pub struct Cluster {
-    /// The URL and the thread of the control server. First, so that it ends before the rest.
+    /// The control server's URL and thread. Declared first so that it is dropped first.
     #[cfg(feature = "control")]
     control: Option<(String, Runtime)>,
     controls: Controls,
@@ -54,7 +54,7 @@ pub struct Cluster {
     ports: Arc<Mutex<Vec<Port>>>,
     crashes: Crashes,
     runtime: Runtime,
-    /// Last, so that the thread has ended when it is dropped.
+    /// Declared last so that it is dropped after the cluster's thread has exited.
     _verdict: Option<Verdict>,
 }
 
@@ -80,7 +80,7 @@ impl Cluster {
         }
     }
 
-    /// The addresses of all nodes with commas between them, for a client's `bootstrap.servers`.
+    /// The comma-separated addresses of all nodes, for a client's `bootstrap.servers`.
     #[must_use]
     pub fn bootstrap_servers(&self) -> String {
         self.bootstrap_servers.clone()
@@ -108,8 +108,9 @@ impl Cluster {
         lock(&self.ports).iter().find_map(|port| Some(port.node.tls.as_ref()?.certificate.clone()))
     }
 
-    /// Stops a node: its connections close, and new ones are refused. It leaves the metadata at once, and
-    /// other replicas take over what it leads and coordinates. No state is lost.
+    /// Stops a node, closing its connections and refusing new ones. The node is removed from the
+    /// metadata immediately, and its partitions and coordinators fail over to other replicas. No
+    /// state is lost.
     #[track_caller]
     pub fn stop_node(&self, node: i32) {
         self.with_ports(node, Port::close);
@@ -128,7 +129,8 @@ impl Cluster {
         self.crashes.add(node, listed_for);
     }
 
-    /// Starts a stopped or crashed node on its old port. It leads the partitions that had no leader.
+    /// Restarts a stopped or crashed node on the same port. It takes over its leaderless
+    /// partitions.
     #[track_caller]
     pub fn start_node(&self, node: i32) {
         expect(self.try_start_node(node), format_args!("start node {node}"));
@@ -157,16 +159,17 @@ impl Cluster {
         expect(self.controls.leader(topic, partition), format_args!("find {topic}-{partition}"))
     }
 
-    /// Makes a running node the leader of a partition, in a new leader epoch. If it is not a replica,
-    /// it replaces the last one.
+    /// Makes a running node the leader of a partition, in a new leader epoch. If the node is not a
+    /// replica, it replaces the last replica.
     #[track_caller]
     pub fn move_leader(&self, topic: &str, partition: i32, node: i32) {
         let moved = self.elect(topic, partition, node, None);
         expect(moved, format_args!("move {topic}-{partition} to node {node}"));
     }
 
-    /// Same as [`move_leader`](Self::move_leader), for a node that lacks the batches from the one
-    /// with `end_offset` on. They are lost, so a client that has read them meets a diverging epoch.
+    /// Simulates an unclean leader election. Like [`move_leader`](Self::move_leader), but also
+    /// drops the batch that contains `end_offset` and all later ones. A client that has read them
+    /// sees a diverging epoch.
     #[track_caller]
     pub fn elect_unclean(&self, topic: &str, partition: i32, node: i32, end_offset: i64) {
         let moved = self.elect(topic, partition, node, Some(end_offset));
@@ -185,15 +188,15 @@ impl Cluster {
         self.leader(TRANSACTIONS_TOPIC, self.partition_of(TRANSACTIONS_TOPIC, transactional_id))
     }
 
-    /// Makes a running node the coordinator of a group, and of the others in its partition of
-    /// `__consumer_offsets`. The groups keep their members.
+    /// Moves a group's coordinator to a running node. All groups in the same partition of
+    /// `__consumer_offsets` move with it, and keep their members.
     #[track_caller]
     pub fn move_group_coordinator(&self, group: &str, node: i32) {
         self.move_leader(OFFSETS_TOPIC, self.partition_of(OFFSETS_TOPIC, group), node);
     }
 
-    /// Makes a running node the coordinator of a transactional id, and of the others in its partition
-    /// of `__transaction_state`. Open transactions go on.
+    /// Moves a transactional id's coordinator to a running node. All ids in the same partition of
+    /// `__transaction_state` move with it, and open transactions continue.
     #[track_caller]
     pub fn move_transaction_coordinator(&self, transactional_id: &str, node: i32) {
         self.move_leader(
@@ -203,26 +206,29 @@ impl Cluster {
         );
     }
 
-    /// Begins a fault for requests of the type `M`.
+    /// Returns a builder that injects a fault into requests of type `M`.
     pub fn fault<M: Request + 'static>(&self) -> FaultBuilder<M> {
         FaultBuilder::new(self.interceptor.rules(), &self.runtime.handle, Some(M::API_KEY))
     }
 
-    /// Begins a fault for requests of all types.
+    /// Returns a builder that injects a fault into requests of any type.
     pub fn fault_any(&self) -> FaultBuilder<AnyRequest> {
         FaultBuilder::new(self.interceptor.rules(), &self.runtime.handle, None)
     }
 
-    /// The requests of the type `M` that have arrived, oldest first, including those that met a fault.
-    /// The cluster keeps [the latest 16 MiB](crate::Limits::max_recorded_bytes) of all types.
+    /// Returns the received requests of type `M`, oldest first, including those that triggered a
+    /// fault. The cluster keeps [the latest 16 MiB](crate::Limits::max_recorded_bytes) across all
+    /// types.
     #[must_use]
     pub fn requests<M: Request + for<'de> Codec<'de>>(&self) -> Vec<Received<M>> {
         self.interceptor.requests()
     }
 
-    /// The latest 4,096 events, one on each line and oldest first: each request with its time, node,
-    /// client, names, error codes and faults; why each connection closed; and what the test did to nodes,
-    /// leaders and the clock. It has no records and no secrets. The format may change in any release.
+    /// Returns the latest 4,096 events, one per line and oldest first.
+    ///
+    /// The transcript lists each request with its time, node, client, resource names, error codes
+    /// and faults. It also shows why connections closed, and the test's changes to nodes, leaders
+    /// and the clock. It contains no records or secrets. The format may change in any release.
     #[must_use]
     pub fn transcript(&self) -> String {
         self.events().lines(ENTRIES, |_| true)
@@ -268,7 +274,7 @@ impl Cluster {
         call(&self.runtime.handle, future)
     }
 
-    /// Does `work` on a node's port of each listener.
+    /// Runs `work` on the node's port for each listener.
     #[track_caller]
     fn with_ports<R>(&self, node: i32, work: impl FnMut(&mut Port) -> R) -> Vec<R> {
         let exists = self.interceptor.scene().nodes.contains(&node).then_some(());
@@ -283,7 +289,7 @@ impl fmt::Debug for Cluster {
     }
 }
 
-/// A mistake in a test fails it, at the line of the test.
+/// Unwraps `result`, reporting a panic at the calling line of the test.
 #[track_caller]
 fn expect<T>(result: Result<T, impl Display>, what: fmt::Arguments<'_>) -> T {
     match result {

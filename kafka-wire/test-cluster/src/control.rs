@@ -1,4 +1,4 @@
-//! Lets tests in any language control the cluster over HTTP and JSON, and shows it on a page.
+//! The control server: a JSON-over-HTTP API for tests in any language, and a dashboard.
 
 use std::convert::Infallible;
 use std::future::pending;
@@ -44,7 +44,7 @@ use state::{Render, State};
 const BODY_BYTES: usize = 1 << 20;
 /// How long a client may take to send a body.
 const PATIENCE: Duration = Duration::from_secs(30);
-/// How long a connection that has been answered discards the rest of its request.
+/// How long to keep draining a request after its response has been sent.
 const LINGER: Duration = Duration::from_secs(2);
 
 /// The settings of the control server, for [`Builder::control`](crate::Builder::control).
@@ -56,26 +56,26 @@ pub struct Control {
 }
 
 impl Control {
-    /// Listens on `HOST:PORT`; port 0 picks a free port. Beyond loopback, it needs a token.
+    /// Listens on `HOST:PORT`; port 0 picks a free port. A non-loopback address requires a token.
     pub fn new(address: &str) -> Self {
         Self { address: address.into(), token: None, render: page::plain_frames }
     }
 
-    /// Makes each request show this token: as `Authorization: Bearer`, or in a browser as the password
-    /// of any user.
+    /// Requires this token on every request, either as `Authorization: Bearer` or, in a browser, as
+    /// the password with any user name.
     pub fn token(self, token: &str) -> Self {
         Self { token: Some(token.into()), ..self }
     }
 
-    /// Makes the page of a request with `render`, from its title and the trees of its frames, whose
-    /// secrets are zeros. `render` returns HTML, and must escape all text. By default, the bytes and the
-    /// trees are plain text.
+    /// Sets the renderer for request detail pages. `render` receives the title and the frame trees,
+    /// with secrets zeroed. It returns HTML, and must escape all text. By default, bytes and trees
+    /// are shown as plain text.
     pub fn frames(self, render: fn(&str, &[Tree<'_>]) -> String) -> Self {
         Self { render, ..self }
     }
 
-    /// Serves on a thread of its own, because some of the cluster's methods wait for the cluster's
-    /// thread. Returns the URL.
+    /// Starts the server and returns its URL. It needs a dedicated thread because some cluster
+    /// methods block on the cluster's thread.
     pub(crate) fn start(self, cluster: Cluster, hosts: &[String]) -> io::Result<(String, Runtime)> {
         let given = self.address.clone();
         self.listen(cluster, hosts).map_err(|error| {
@@ -108,7 +108,7 @@ impl Control {
     }
 }
 
-/// Leaves out the token.
+/// Omits the token.
 impl fmt::Debug for Control {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Control").field("address", &self.address).finish_non_exhaustive()
@@ -125,10 +125,11 @@ impl Server {
         let service = service_fn(|request| Arc::clone(&self).respond(request));
         let mut http = http1::Builder::new();
         http.timer(TokioTimer::new()).half_close(true);
-        // A client that leaves or speaks no HTTP is not worth a line in the log.
+        // Disconnects and invalid HTTP are not worth logging.
         let _ = http.serve_connection(TokioIo::new(&mut stream), service).await;
 
-        // Closing with unread bytes would reset the connection before the client reads its refusal.
+        // Closing with unread bytes would reset the connection before the client reads the error
+        // response.
         let _ = timeout(LINGER, tokio::io::copy(&mut stream, &mut tokio::io::sink())).await;
         Ok(())
     }

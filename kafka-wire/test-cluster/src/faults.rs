@@ -1,4 +1,4 @@
-//! Sets faults, and counts how often they fire.
+//! The fault injection API.
 
 use std::fmt;
 use std::marker::PhantomData;
@@ -28,19 +28,19 @@ pub(crate) use rules::{Rules, node};
 
 /// The `times` of a fault that fires until it is removed.
 const ALWAYS: usize = usize::MAX;
-/// The requests that a wait shows when it times out.
+/// Number of requests shown when a wait times out.
 const NEAREST: usize = 5;
 
-/// Stands for all types of requests in [`Cluster::fault_any`](crate::Cluster::fault_any).
+/// Marker type that matches every request, for [`Cluster::fault_any`](crate::Cluster::fault_any).
 #[derive(Debug)]
 pub enum AnyRequest {}
 
-/// Chooses requests, then says what happens to them. The last call sets the fault and returns its
-/// [`Fault`].
+/// Builds a fault from request filters and an action. Calling an action method installs the fault
+/// and returns its [`Fault`] handle.
 ///
-/// A fault fires once unless you say otherwise. It applies to a whole request: an error goes to all
-/// partitions in it. If several faults choose a request, only the oldest fires. A
-/// delay or throttle that fires [`always`](Self::always) lets the next fault fire too.
+/// A fault fires once by default. It applies to the whole request, so an error is reported for all
+/// its partitions. If several faults match a request, only the oldest fires, except that a delay or
+/// throttle with [`always`](Self::always) also lets the next fault fire.
 #[must_use = "end with what happens, such as `.error(code)`"]
 pub struct FaultBuilder<M> {
     rules: Arc<Rules>,
@@ -52,7 +52,7 @@ pub struct FaultBuilder<M> {
     request: PhantomData<fn(M)>,
 }
 
-/// A fault that has been set. It stays when this handle is dropped.
+/// A handle to an installed fault. Dropping the handle does not remove the fault.
 #[derive(Debug, Clone)]
 pub struct Fault {
     runtime: Handle,
@@ -79,31 +79,32 @@ impl<M> FaultBuilder<M> {
         self
     }
 
-    /// Chooses only requests to this node.
+    /// Matches only requests to this node.
     pub fn node(mut self, node: i32) -> Self {
         self.choice.node = Some(node);
         self
     }
 
-    /// Chooses only requests that name this topic, by name or by id.
+    /// Matches only requests that refer to this topic, by name or by id.
     pub fn topic(mut self, topic: &str) -> Self {
         self.choice.topic = Some(topic.into());
         self
     }
 
-    /// Chooses only requests that name this partition, of the chosen topic if there is one.
+    /// Matches only requests that refer to this partition, within the selected topic if there is
+    /// one.
     pub fn partition(mut self, partition: i32) -> Self {
         self.choice.partition = Some(partition);
         self
     }
 
-    /// Chooses only requests that name this group.
+    /// Matches only requests that refer to this group.
     pub fn group(mut self, group: &str) -> Self {
         self.choice.group = Some(group.into());
         self
     }
 
-    /// Chooses only requests that name this transactional id.
+    /// Matches only requests that refer to this transactional id.
     pub fn transactional_id(mut self, id: &str) -> Self {
         self.choice.transactional_id = Some(id.into());
         self
@@ -119,36 +120,39 @@ impl<M> FaultBuilder<M> {
         self.times(ALWAYS)
     }
 
-    /// Lets the request take effect first, so that only its answer is wrong, late or lost.
+    /// Processes the request before the fault fires, so that only the response is wrong, late or
+    /// lost.
     pub fn after_effect(self) -> Self {
         Self { is_after: true, ..self }
     }
 
-    /// Answers with an error code, in the place where Kafka puts that code. It skips a Metadata, Fetch,
-    /// ShareFetch or ShareAcknowledge request without topics, unless the code is one of the whole request.
-    /// `INVALID_RECORD_STATE` skips a ShareFetch without acknowledgements.
+    /// Responds with an error code, in the field where Kafka reports that code.
+    ///
+    /// The fault skips Metadata, Fetch, ShareFetch and ShareAcknowledge requests without topics,
+    /// unless the code is a top-level error. `INVALID_RECORD_STATE` also skips ShareFetch requests
+    /// without acknowledgements.
     pub fn error(mut self, code: ErrorCode) -> Fault {
         self.conditions
             .push(Box::new(move |call, context| errors::has_place(call, context.version(), code)));
         self.set(&format!("error {code}"), false, move |_| Action::Error(code))
     }
 
-    /// Closes the connection instead of answering.
+    /// Closes the connection instead of responding.
     pub fn close(self) -> Fault {
         self.set("close", false, |_| Action::Replace(Outcome::close()))
     }
 
-    /// Answers neither this request nor later ones of its connection, and keeps the connection open.
+    /// Stops responding on the connection, starting with this request, but keeps it open.
     pub fn silence(self) -> Fault {
         self.set("silence", false, |_| Action::Silence)
     }
 
-    /// Serves the request after this much real time.
+    /// Delays the request by this much real time.
     pub fn delay(self, time: Duration) -> Fault {
         self.set(&format!("delay {time:?}"), true, move |_| Action::Delay(time))
     }
 
-    /// Answers with this throttle time, and serves the connection's next request only after it.
+    /// Responds with this throttle time, and mutes the connection for that long.
     pub fn throttle(self, time: Duration) -> Fault {
         self.after_effect().set(&format!("throttle {time:?}"), true, move |_| {
             Action::Edit(Box::new(move |outcome| outcome.throttled(time)))
@@ -192,13 +196,13 @@ impl<M: Request + 'static> FaultBuilder<M>
 where
     M::Response: Codec<'static> + Send + 'static,
 {
-    /// Chooses only requests for which `condition` holds.
+    /// Matches only requests for which `condition` returns true.
     pub fn when(mut self, condition: impl Fn(&M) -> bool + Send + 'static) -> Self {
         self.conditions.push(Box::new(move |call, _| call.request().is_some_and(&condition)));
         self
     }
 
-    /// Answers with the response that `respond` makes.
+    /// Sends the response that `respond` returns.
     pub fn respond(self, respond: impl Fn(&M) -> M::Response + Send + 'static) -> Fault {
         self.when(|_| true).set("respond", false, move |call| {
             Action::Replace(
@@ -228,13 +232,14 @@ impl<M> fmt::Debug for FaultBuilder<M> {
 }
 
 impl Fault {
-    /// How often it has fired. A fault after the effect counts once the effect is there.
+    /// Returns how many times the fault has fired. An `after_effect` fault is counted once the
+    /// request has taken effect.
     #[must_use]
     pub fn fired(&self) -> usize {
         *self.state.fired.borrow()
     }
 
-    /// Waits until it has fired this many times.
+    /// Waits until the fault has fired this many times.
     pub fn wait(&self, times: usize) -> Wait<()> {
         let mut fired = self.state.fired.subscribe();
         let fault = self.clone();
@@ -251,7 +256,7 @@ impl Fault {
         })
     }
 
-    /// Stops it from firing again.
+    /// Removes the fault, so that it does not fire again.
     pub fn remove(&self) {
         self.state.left.store(0, Relaxed);
     }
@@ -269,24 +274,25 @@ impl Fault {
         rules.active().into_iter().map(handle).collect()
     }
 
-    /// Its number, what it does, and to which requests.
+    /// Describes the fault's id, action and filters.
     pub(crate) fn summary(&self) -> String {
         format!("{} for {}", self.state.name, self.state.choice)
     }
 
-    /// How often it may still fire; `None` for always.
+    /// Number of remaining firings, or `None` if unlimited.
     #[cfg(feature = "control")]
     pub(crate) fn left(&self) -> Option<usize> {
         Some(self.state.left.load(Relaxed)).filter(|left| *left < ALWAYS / 2)
     }
 
-    /// Why it does not fire, if that is known.
+    /// The reason why the fault does not fire, if known.
     pub(crate) fn warning(&self) -> Option<String> {
         let never = self.state.mistake.as_ref().map(|why| format!("it can never fire: {why}"));
         never.or_else(|| self.state.choice.missing(&self.scene))
     }
 
-    /// Its name, its warning, and the latest requests of its API, or else of any API.
+    /// Describes the fault for a timeout message, with its warning and the latest requests for its
+    /// API (or for any API if there are none).
     fn explain(&self) -> String {
         let summary = self.summary();
         let choice = &self.state.choice;

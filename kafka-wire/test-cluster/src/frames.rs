@@ -1,4 +1,4 @@
-//! The bytes of the latest requests and of their answers, for the control server.
+//! Retains recent request and response frames for the control server.
 
 use std::collections::BTreeMap;
 use std::sync::Mutex;
@@ -14,9 +14,9 @@ use crate::sync::lock;
 
 /// The largest frame that is kept.
 pub(crate) const FRAME_BYTES: usize = 64 << 10;
-/// The memory for all frames.
+/// Memory limit for all retained frames.
 const ALL_BYTES: usize = 16 << 20;
-/// What a pair takes besides its frames.
+/// Memory overhead per pair, excluding the frames.
 const OVERHEAD: usize = 256;
 
 #[derive(Default)]
@@ -24,12 +24,12 @@ pub(crate) struct Frames(Mutex<Kept>);
 
 #[derive(Default)]
 struct Kept {
-    /// By their numbers in the transcript.
+    /// Keyed by transcript entry number.
     pairs: BTreeMap<u64, Pair>,
     bytes: usize,
 }
 
-/// Two frames as they are, with their secrets. A frame that is not kept is empty.
+/// An unredacted request and response. A frame that was not retained is empty.
 #[derive(Clone)]
 pub(crate) struct Pair {
     pub(crate) api: RequestApi,
@@ -86,7 +86,8 @@ impl Pair {
         OVERHEAD + self.request.len() + self.response.len()
     }
 
-    /// The frame that the server sends, but for the throttle time that a fault adds to it.
+    /// Encodes the response frame as the server sends it, except for any throttle time added by a
+    /// fault.
     fn response_frame(&self, outcome: &Outcome) -> Option<Bytes> {
         let RequestApi { schema, response, .. } = self.api;
         if outcome.response().is_some_and(|fetched| records_in(fetched) > FRAME_BYTES) {

@@ -1,4 +1,4 @@
-//! What happens around each request: it is recorded, enters the transcript, and may meet a fault.
+//! The server hook that records each request, adds it to the transcript and applies faults.
 
 use std::collections::VecDeque;
 use std::sync::{Arc, Mutex};
@@ -21,11 +21,11 @@ use crate::transcript::{Connection, Exchange, kept};
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Received<M> {
-    /// The node that got it.
+    /// The id of the node that received the request.
     pub node: i32,
-    /// The version in which it was sent.
+    /// The request's API version.
     pub version: ApiVersion,
-    /// The client id of its header.
+    /// The client id from the request header.
     pub client_id: Option<String>,
     /// The request.
     pub request: M,
@@ -135,7 +135,7 @@ impl Interceptor {
         self.0.frames.get()
     }
 
-    /// Forgets all faults and requests.
+    /// Clears all faults and recorded requests.
     pub(crate) fn clear(&self) {
         self.0.rules.clear();
         self.scene().transcript.clear();

@@ -1,33 +1,34 @@
-//! The limits on what clients may take.
+//! Resource limits.
 
 use kafka_wire::server;
 
-/// What all clients of a cluster together may take, for [`Builder::limits`](crate::Builder::limits).
+/// Resource limits shared by all clients of a cluster. See
+/// [`Builder::limits`](crate::Builder::limits).
 #[derive(Debug, Clone)]
 #[non_exhaustive]
 pub struct Limits {
-    /// Connections, requests and their timeouts, for all nodes together. The defaults are a
-    /// [broker's](kafka_broker::Limits::server).
+    /// Connection and request limits and timeouts, shared by all nodes. Defaults to the [broker's
+    /// limits](kafka_broker::Limits::server).
     pub server: server::Limits,
-    /// The decompressed size of one batch: 64 MiB.
+    /// Maximum decompressed size of a batch. Default: 64 MiB.
     pub max_batch_bytes: usize,
-    /// The partitions of all topics but the internal ones: 100,000.
+    /// Maximum number of partitions, excluding internal topics. Default: 100,000.
     pub max_partitions: usize,
-    /// The memory for the records of all partitions: 1 GiB. Beyond it, the largest partition drops
-    /// its oldest records.
+    /// Maximum memory for the records of all partitions. When it is exceeded, the largest partition
+    /// drops its oldest records. Default: 1 GiB.
     pub max_log_bytes: usize,
-    /// The bytes that one partition keeps: no limit. Beyond it, the partition drops its oldest
-    /// records, whatever its topic's retention is.
+    /// Maximum bytes per partition. When it is exceeded, the partition drops its oldest records
+    /// regardless of the topic's retention. Default: unlimited.
     pub max_partition_bytes: usize,
-    /// The idempotent producers that a partition remembers: 1,000. Beyond it, the partition forgets
-    /// the one that has been silent for longest.
+    /// Maximum number of idempotent producers tracked per partition. The least recently active is
+    /// evicted first. Default: 1,000.
     pub max_producers: usize,
-    /// Groups, with members or with committed offsets: 10,000.
+    /// Maximum number of groups with members or committed offsets. Default: 10,000.
     pub max_groups: usize,
-    /// The memory for all groups: 64 MiB.
+    /// Maximum memory for all groups. Default: 64 MiB.
     pub max_group_bytes: usize,
-    /// The memory for [the requests that arrived](crate::Cluster::requests): 16 MiB. Beyond it, the
-    /// oldest ones are dropped.
+    /// Maximum memory for [recorded requests](crate::Cluster::requests). The oldest are dropped
+    /// first. Default: 16 MiB.
     pub max_recorded_bytes: usize,
 }
 

@@ -1,4 +1,4 @@
-//! Where the nodes listen, and what their clients are told.
+//! Listen addresses and advertised addresses.
 
 use std::io;
 use std::net::{SocketAddr, ToSocketAddrs};
@@ -8,18 +8,19 @@ use tracing::{info, warn};
 
 use crate::sockets::bind;
 
-/// For the program `broker`, and outside the promise of compatibility: a listener that all nodes have.
+/// A listener on every node. Unstable, for the `broker` binary only.
 #[derive(Debug, Clone)]
 pub struct Listener {
-    /// If it is empty, the name is that of the protocol.
+    /// The listener name. If empty, the security protocol's name is used.
     pub name: String,
-    /// The first node's `HOST:PORT`. The other nodes take the ports after it.
+    /// The first node's `HOST:PORT`. The other nodes use consecutive ports.
     pub listen: String,
-    /// The same for what clients are told. Port 0 stands for the port that a node listens on.
+    /// The first node's advertised address; the others use consecutive ports. Port 0 means the port
+    /// that the node listens on.
     pub advertise: Option<(String, u16)>,
-    /// Whether clients must log in.
+    /// Whether clients must authenticate.
     pub has_sasl: bool,
-    /// Whether clients must speak TLS.
+    /// Whether clients must use TLS.
     pub has_tls: bool,
 }
 
@@ -32,12 +33,12 @@ pub(crate) struct Bound {
 pub(crate) struct Socket {
     pub(crate) socket: TcpSocket,
     pub(crate) address: SocketAddr,
-    /// The host and port at which clients reach it.
+    /// The advertised host and port.
     pub(crate) advertised: (String, u16),
 }
 
-/// Only the first listener must succeed. A file for containers often has another one on a name that
-/// this machine does not have.
+/// Binds the listeners. Only the first must succeed, because configs written for containers often
+/// have another listener on a hostname that does not exist locally.
 pub(crate) fn bind_all(listeners: Vec<Listener>, nodes: usize) -> io::Result<Vec<Bound>> {
     let mut all: Vec<Bound> = Vec::new();
     for listener in listeners {
@@ -94,7 +95,7 @@ impl Listener {
         [Ok(socket)].into_iter().chain(rest).collect()
     }
 
-    /// The socket of the node that comes `number` after the first.
+    /// Binds the socket for the node with zero-based index `number`.
     fn socket(&self, first: SocketAddr, number: u16, others: &[Bound]) -> io::Result<Socket> {
         let socket = bind(SocketAddr::new(first.ip(), after(first.port(), number)?))?;
         let address = socket.local_addr()?;
@@ -137,7 +138,7 @@ impl Socket {
     }
 }
 
-/// Port 0 stays, so that each node takes a free one.
+/// Adds `number` to `port`. Port 0 is unchanged, so that each node picks a free port.
 fn after(port: u16, number: u16) -> io::Result<u16> {
     let later = if port == 0 { Some(0) } else { port.checked_add(number) };
     later.ok_or_else(|| invalid("the nodes need ports above 65535"))

@@ -1,4 +1,4 @@
-//! Keeps the records within the cluster's bounds on memory.
+//! Enforces the memory limits on stored records.
 
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 
@@ -12,7 +12,7 @@ use crate::transcript::Transcript;
 pub(crate) struct Bounds {
     total: usize,
     per_partition: usize,
-    /// The least memory since the last look at all partitions.
+    /// The lowest memory usage since the last scan of all partitions.
     at_last_look: AtomicUsize,
 }
 
@@ -25,17 +25,17 @@ impl Bounds {
         }
     }
 
-    /// Drops the oldest records, if something has been appended beyond a bound.
+    /// Drops the oldest records if appends have exceeded a limit.
     pub(crate) async fn enforce(&self, controls: &Controls, transcript: &Transcript) {
         let used = controls.memory();
         let grown = used.saturating_sub(self.at_last_look.fetch_min(used, Relaxed));
-        // A partition may pass its bound by this much, so that not each request looks at all of them.
+        // Let a partition exceed its limit by this much, to avoid a full scan on every request.
         let slack = (self.per_partition / 8).min(1 << 20);
         if used <= self.total && (used <= self.per_partition || grown < slack) {
             return;
         }
 
-        // Boxed, so that a request has a small future.
+        // Boxed to keep the request's future small.
         for Dropped { topic, partition, start } in
             Box::pin(controls.make_room(self.per_partition)).await
         {

@@ -1,4 +1,4 @@
-//! What the hook, the faults and the control server know of their cluster.
+//! Cluster state shared by the hook, the faults and the control server.
 
 use std::ops::RangeInclusive;
 use std::panic::RefUnwindSafe;
@@ -8,7 +8,7 @@ use kafka_wire::requests::RequestApi;
 
 use crate::transcript::Transcript;
 
-/// The name of a topic, the number of its partitions, and its configs.
+/// A topic's name, partition count and configs.
 pub(crate) type Topic = (String, usize, Vec<(String, String)>);
 
 #[derive(Debug)]
@@ -22,11 +22,11 @@ pub(crate) struct Scene {
     pub(crate) topics: Vec<Topic>,
 }
 
-/// Keeps `Fault` unwind safe. All that it shares is behind locks.
+/// Keeps `Fault` unwind safe. All shared state is behind locks.
 impl RefUnwindSafe for Scene {}
 
 impl Scene {
-    /// If there is no such node, the error says which there are.
+    /// Checks that a node exists. The error lists the valid ids.
     pub(crate) fn check_node(&self, node: i32) -> Result<i32, String> {
         let first = self.nodes.start();
         let last = self.nodes.end();

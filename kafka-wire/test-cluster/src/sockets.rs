@@ -16,14 +16,14 @@ use crate::sync::block_on;
 use crate::tls::Tls;
 use crate::transcript::Transcript;
 
-/// A runtime on a thread of its own. Dropping it ends all its tasks and closes their sockets.
+/// A runtime on a dedicated thread. Dropping it cancels its tasks and closes their sockets.
 #[derive(Debug)]
 pub(crate) struct Runtime {
     pub(crate) handle: Handle,
     running: Option<(oneshot::Sender<()>, JoinHandle<()>)>,
 }
 
-/// What serves the connections of a node.
+/// Serves a node's connections.
 #[derive(Debug, Clone)]
 pub(crate) struct Node {
     pub(crate) id: i32,
@@ -34,12 +34,12 @@ pub(crate) struct Node {
     pub(crate) transcript: Transcript,
 }
 
-/// The address of a node, whether it runs or not.
+/// A node's port, which stays bound while the node is stopped.
 #[derive(Debug)]
 pub(crate) struct Port {
     pub(crate) node: Node,
     pub(crate) address: SocketAddr,
-    /// While the node is stopped: keeps the port from others, and refuses connections.
+    /// Reserves the port and refuses connections while the node is stopped.
     reserved: Option<TcpSocket>,
     serving: Option<task::JoinHandle<()>>,
 }
@@ -54,7 +54,7 @@ impl Runtime {
         Ok(Self { handle, running: Some((stop, thread)) })
     }
 
-    /// The same runtime, which goes on when this is dropped.
+    /// Returns a non-owning handle, which does not stop the runtime when dropped.
     #[cfg(feature = "control")]
     pub(crate) fn borrowed(&self) -> Self {
         Self { handle: self.handle.clone(), running: None }
@@ -65,7 +65,7 @@ impl Drop for Runtime {
     fn drop(&mut self) {
         if let Some((stop, thread)) = self.running.take() {
             drop(stop);
-            // A fault's closure may hold the last reference, and a thread cannot wait for itself.
+            // A fault's closure may hold the last reference, and a thread cannot join itself.
             if thread.thread().id() != thread::current().id() {
                 drop(thread.join());
             }
@@ -75,18 +75,18 @@ impl Drop for Runtime {
 
 pub(crate) fn bind(address: SocketAddr) -> io::Result<TcpSocket> {
     let socket = if address.is_ipv4() { TcpSocket::new_v4() } else { TcpSocket::new_v6() }?;
-    // Connections that have just ended must not block the port. On Windows, they never do.
+    // Connections in `TIME_WAIT` must not block the port. On Windows, they never do.
     socket.set_reuseaddr(cfg!(unix))?;
     socket.bind(address)?;
     Ok(socket)
 }
 
 impl Node {
-    /// Serves a connection, and tells the transcript why it has closed.
+    /// Serves a connection, and records in the transcript why it closed.
     async fn serve(self, stream: TcpStream, peer: Peer) -> io::Result<()> {
         let address = peer.address();
         let result = match &self.tls {
-            // Boxed, so that a connection without TLS has no room for it.
+            // Boxed so that plaintext connections do not pay for the size of the TLS future.
             Some(tls) => Box::pin(self.serve_tls(tls, stream, peer)).await,
             None => self.server.serve_connection(stream, peer).await,
         };
@@ -115,7 +115,7 @@ impl Port {
         self.serving.is_some()
     }
 
-    /// Accepts connections from the return on.
+    /// Starts listening. Clients can connect as soon as this returns.
     pub(crate) fn open(&mut self, runtime: &Handle) -> io::Result<()> {
         if self.is_open() {
             return Ok(());

@@ -1,7 +1,7 @@
-//! What the transcript keeps of a request and of its answer.
+//! Summarizes requests and responses for the transcript.
 //!
-//! Produce, Fetch and Metadata are frequent or large, so they are read as structs. All other APIs are
-//! read by their schemas.
+//! Produce, Fetch and Metadata are frequent or large, so they are accessed as typed structs. All
+//! other APIs are inspected through their schemas.
 
 use kafka_broker::__testing::Controls;
 use kafka_wire::inspect::{Content, Tree};
@@ -15,9 +15,9 @@ use uuid::Uuid;
 use crate::faults::Names;
 use crate::transcript::{Subject, kept};
 
-/// The names that are kept of one request.
+/// Maximum number of names kept per request.
 const SUBJECTS: usize = 8;
-/// A larger message is not read by its schema, because its tree takes many times its size.
+/// Size limit for schema-based inspection, because a tree is many times larger than its message.
 const MOST_BYTES: usize = 256 << 10;
 
 pub(crate) fn subjects(
@@ -51,7 +51,7 @@ pub(crate) fn subjects(
     all.take(SUBJECTS).collect()
 }
 
-/// The error codes of an answer, each once; `None` if the connection closes instead.
+/// The distinct error codes in a response, or `None` if the connection is closed instead.
 pub(crate) fn errors(
     outcome: &Outcome,
     schema: &'static MessageSchema,

@@ -9,8 +9,8 @@ pub(crate) use kafka_wire::server::__lock as lock;
 use tokio::runtime::Handle;
 use tokio::task::unconstrained;
 
-/// Calls the broker from any thread, the cluster's own too. Its store is ready at once, so the call
-/// runs on this thread, and needs the cluster's runtime only for the tasks that it leaves behind.
+/// Calls the broker from any thread, including the cluster's. The in-memory store never waits, so
+/// the call runs on this thread, and needs the cluster's runtime only for the tasks that it spawns.
 pub(crate) fn call<F: Future>(runtime: &Handle, future: F) -> F::Output {
     let _inside = runtime.enter();
     block_on(future)

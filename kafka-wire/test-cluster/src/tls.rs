@@ -1,4 +1,4 @@
-//! TLS with a certificate that is made at the start.
+//! TLS with a certificate generated at startup.
 
 pub(crate) use imp::Tls;
 
@@ -29,7 +29,8 @@ mod imp {
             names.insert(0, "localhost".into());
             let (certificate, key) = self_signed(names).map_err(io::Error::other)?;
             let key = PrivateKeyDer::Pkcs8(key.serialize_der().into());
-            // Named, because the program under test may have compiled in another provider too.
+            // Select the provider explicitly, because the application under test may link another
+            // one.
             let config =
                 ServerConfig::builder_with_provider(crypto::ring::default_provider().into())
                     .with_safe_default_protocol_versions()
@@ -71,7 +72,7 @@ mod imp {
     }
 }
 
-/// Without the feature, there is no such value.
+/// Uninhabited stand-in for builds without the `tls` feature.
 #[cfg(not(feature = "tls"))]
 mod imp {
     use tokio::net::TcpStream;

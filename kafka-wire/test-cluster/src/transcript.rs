@@ -1,4 +1,4 @@
-//! What has happened in the cluster, in order: requests, closed connections and the test's own acts.
+//! The cluster's event log: requests, closed connections and actions taken by the test.
 
 use std::collections::VecDeque;
 use std::fmt;
@@ -10,14 +10,14 @@ use kafka_wire::{ApiKey, ApiVersion, ErrorCode, KafkaString};
 
 use crate::sync::lock;
 
-/// The entries that are kept.
+/// Maximum number of retained entries.
 pub(crate) const ENTRIES: usize = 4096;
-/// The bytes that are kept of a name that a client has sent.
+/// Client-supplied names are truncated to this many bytes.
 const NAME_BYTES: usize = 255;
-/// How far back a closed connection looks for its client's id.
+/// Number of entries to search for the client id of a closed connection.
 const LOOK_BACK: usize = 256;
 
-/// Gets each line as it happens.
+/// A callback that receives each line as it is logged.
 pub(crate) type Sink = Box<dyn Fn(&str) + Send + Sync>;
 
 #[derive(Clone)]
@@ -38,7 +38,7 @@ struct Entries {
 #[derive(Clone)]
 pub(crate) struct Entry {
     pub(crate) number: u64,
-    /// Real time since the start.
+    /// Real time since startup.
     pub(crate) time: Duration,
     pub(crate) event: Event,
 }
@@ -58,18 +58,18 @@ pub(crate) struct Connection {
     pub(crate) client_id: KafkaString,
 }
 
-/// A request and its answer. It has only names and codes, and so no secret.
+/// A summary of a request and its response. It holds only names and codes, never secrets.
 #[derive(Clone)]
 pub(crate) struct Exchange {
     pub(crate) api: ApiKey,
     pub(crate) version: ApiVersion,
     pub(crate) subjects: Vec<(Subject, KafkaString)>,
     pub(crate) faults: Vec<Arc<str>>,
-    /// The error codes of the answer, each once; `None` without an answer.
+    /// The distinct error codes in the response, or `None` if there is no response.
     pub(crate) errors: Option<Vec<ErrorCode>>,
 }
 
-/// What a name in a request stands for.
+/// The kind of resource that a name in a request refers to.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Subject {
     Topic,
@@ -82,7 +82,8 @@ impl Transcript {
         Self(Arc::new(Shared { start: Instant::now(), sink, entries: Mutex::default() }))
     }
 
-    /// Adds a request when it arrives, and returns its number. The sink gets it with each update.
+    /// Adds a request on arrival and returns its entry number. The sink is called on each later
+    /// update.
     pub(crate) fn begin(&self, connection: Connection, exchange: Exchange) -> u64 {
         self.push(Event::Request(connection, exchange))
     }
@@ -118,7 +119,7 @@ impl Transcript {
         self.add(Event::Note(text.to_string()));
     }
 
-    /// The last `count` entries that are wanted, oldest first.
+    /// The last `count` entries that match `is_wanted`, oldest first.
     pub(crate) fn last(&self, count: usize, is_wanted: impl Fn(&Entry) -> bool) -> Vec<Entry> {
         let entries = lock(&self.0.entries);
         let wanted = entries.latest.iter().rev().filter(|entry| is_wanted(entry));
@@ -171,7 +172,7 @@ impl Entry {
 
 #[cfg(feature = "control")]
 impl Exchange {
-    /// Whether the answer has an error, or a fault has kept it back so far.
+    /// Whether the response contains an error, or a fault has withheld it so far.
     pub(crate) fn has_failed(&self) -> bool {
         self.errors.as_ref().map_or(!self.faults.is_empty(), |errors| !errors.is_empty())
     }
@@ -239,7 +240,7 @@ pub(crate) fn api_name(api: ApiKey) -> String {
     api.name().map_or_else(|| format!("API {}", api.0), Into::into)
 }
 
-/// A short copy of a name, which shares no memory with its request.
+/// Returns a truncated copy of a name, which does not keep the request's buffer alive.
 pub(crate) fn kept(name: &str) -> KafkaString {
     let start = (0..=name.len().min(NAME_BYTES)).rev().find_map(|end| name.get(..end));
     start.unwrap_or_default().into()

@@ -1,4 +1,5 @@
-//! The end of a test: a panic on the cluster's thread fails it, and a failed one gets the transcript.
+//! Propagates panics from the cluster's thread to the test, and prints the transcript if the test
+//! fails.
 
 use std::cell::OnceCell;
 use std::sync::{Arc, Once, OnceLock};
@@ -8,7 +9,7 @@ use tokio::runtime::Handle;
 
 use crate::transcript::Transcript;
 
-/// The lines of the transcript that a failed test prints.
+/// Number of transcript lines printed when a test fails.
 const LINES: usize = 40;
 
 thread_local! {
@@ -16,7 +17,7 @@ thread_local! {
     static WITNESS: OnceCell<Witness> = const { OnceCell::new() };
 }
 
-/// Speaks when it is dropped, which must be after the cluster's thread has ended.
+/// A drop guard that reports failures. It must be dropped after the cluster's thread has exited.
 pub(crate) struct Verdict(Witness);
 
 #[derive(Clone)]
@@ -41,7 +42,7 @@ impl Verdict {
     }
 }
 
-/// Both tokio and the server catch the panics of what they run, so only a hook sees them all.
+/// Installs a panic hook. Both tokio and the server catch panics, so only a hook sees them all.
 fn add_hook() {
     let previous = panic::take_hook();
     panic::set_hook(Box::new(move |info| {

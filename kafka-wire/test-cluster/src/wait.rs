@@ -1,4 +1,4 @@
-//! Waits for something in the cluster, from async code or from a thread that blocks.
+//! Waits for a condition in the cluster, from async or blocking code.
 
 use std::fmt;
 use std::pin::Pin;
@@ -10,21 +10,21 @@ use crate::sync::block_on;
 
 type Boxed<T> = Pin<Box<dyn Future<Output = T> + Send>>;
 
-/// Waits until something has happened in the cluster. Either `.await` it, on any runtime, or call
+/// A wait for a condition in the cluster. Either `.await` it on any runtime, or call
 /// [`blocking`](Self::blocking).
 #[must_use = "write `.await` or `.blocking()` to wait"]
 pub struct Wait<T> {
     runtime: Handle,
     until: Boxed<T>,
-    /// Says what was expected and what the state is.
+    /// Describes the expected condition and the current state.
     describe: Box<dyn FnOnce() -> String + Send>,
-    /// Says what has led there, in several lines.
+    /// Describes the events leading up to a timeout, on multiple lines.
     details: Box<dyn FnOnce() -> String + Send>,
     timeout: Duration,
 }
 
-/// A [`Wait`] has ended before what it waited for. The text says what the state was. `Debug`, which
-/// `unwrap` prints, adds the nearest requests.
+/// The error returned when a [`Wait`] ends before its condition is met. The message describes the
+/// last state. The `Debug` output, which `unwrap` prints, adds the most relevant requests.
 #[derive(Clone, PartialEq, Eq)]
 pub struct TimedOut {
     text: String,
@@ -50,15 +50,16 @@ impl<T: Send + 'static> Wait<T> {
         Self { details: Box::new(details), ..self }
     }
 
-    /// Gives up after this much real time, instead of 30 seconds.
+    /// Sets the timeout, in real time. The default is 30 seconds.
     pub fn timeout(self, timeout: Duration) -> Self {
         Self { timeout, ..self }
     }
 
-    /// Blocks this thread. In an async test, that would stop a client on the same thread too.
+    /// Blocks the current thread until the condition is met. In an async test, this also blocks any
+    /// client on the same thread, so use `.await` there.
     ///
     /// # Errors
-    /// If the time is up, or the cluster has been dropped.
+    /// Fails if the timeout expires or the cluster is dropped.
     pub fn blocking(self) -> Result<T, TimedOut> {
         block_on(self.into_future())
     }
@@ -70,7 +71,8 @@ impl<T: Send + 'static> IntoFuture for Wait<T> {
 
     fn into_future(self) -> Self::IntoFuture {
         let Self { runtime, until, describe, details, timeout } = self;
-        // On the cluster's runtime, because the caller's may have no timers, or a paused clock.
+        // Use the cluster's runtime, because the caller's may have timers disabled or a paused
+        // clock.
         let task = runtime.spawn(async move { tokio::time::timeout(timeout, until).await });
         Box::pin(async move {
             let text = match task.await {

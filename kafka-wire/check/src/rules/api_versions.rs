@@ -28,7 +28,7 @@ rules!(
         t.send(api_versions()).ok().get("api_keys").holds(oldest);
     }
 
-    /// A version from the future gets UNSUPPORTED_VERSION in version 0, with ApiVersions' own range (KIP-511).
+    /// A version that is too new gets a version 0 response with UNSUPPORTED_VERSION and the ApiVersions range (KIP-511).
     #[api(API_VERSIONS, "3")]
     fn future_version_is_answered_in_version_0(t: &Session) {
         let response =
@@ -37,7 +37,7 @@ rules!(
         response.get("api_keys").find("api_key", ApiKey::API_VERSIONS.0).is("max_version", newest);
     }
 
-    /// After UNSUPPORTED_VERSION, the client can ask again on the same connection.
+    /// After UNSUPPORTED_VERSION, the client can retry on the same connection.
     #[api(API_VERSIONS)]
     fn connection_survives_a_future_version(t: &Session) {
         let mut connection = t.connect(&Route::Bootstrap);

@@ -34,7 +34,7 @@ rules!(
         t.send(t.outsider().join()).ok().is_not("member_id", "");
     }
 
-    /// A join with an id that the group did not give out gets UNKNOWN_MEMBER_ID.
+    /// A join with a member id that the group did not issue gets UNKNOWN_MEMBER_ID.
     #[api(JOIN_GROUP)]
     fn join_needs_a_known_id(t: &Session) {
         t.send(t.member().stranger().join()).error(E::UNKNOWN_MEMBER_ID);
@@ -99,7 +99,7 @@ rules!(
         followed.is("leader", &leader.id).get("members").has_len(0);
     }
 
-    /// A follower that joins again unchanged gets the current generation, without a rebalance.
+    /// A follower that rejoins unchanged gets the current generation, without a rebalance.
     #[api(JOIN_GROUP)]
     fn unchanged_follower_causes_no_rebalance(t: &Session) {
         let (leader, follower) = t.stable_pair();
@@ -107,14 +107,14 @@ rules!(
         t.send(leader.heartbeat()).ok();
     }
 
-    /// A leader that joins again starts a new generation, so that it can assign anew.
+    /// A leader that rejoins starts a new generation, so that it can reassign partitions.
     #[api(JOIN_GROUP)]
     fn leader_can_start_a_rebalance(t: &Session) {
         let leader = t.member();
         t.send(leader.join()).ok().is("generation_id", leader.generation + 1);
     }
 
-    /// A member that does not join again within the rebalance timeout is left out (KIP-62).
+    /// A member that does not rejoin within the rebalance timeout is removed (KIP-62).
     #[api(JOIN_GROUP, "1+")]
     fn slow_member_is_left_out(t: &Session) {
         let client = t.outsider();
@@ -159,7 +159,7 @@ rules!(
         t.send(t.joined().sync(&[])).ok().is("assignment", bytes(""));
     }
 
-    /// A SyncGroup of another generation gets ILLEGAL_GENERATION.
+    /// A SyncGroup with the wrong generation gets ILLEGAL_GENERATION.
     #[api(SYNC_GROUP)]
     fn sync_needs_the_generation(t: &Session) {
         let member = t.joined();
@@ -167,7 +167,7 @@ rules!(
             .error(E::ILLEGAL_GENERATION);
     }
 
-    /// A SyncGroup of an unknown member gets UNKNOWN_MEMBER_ID.
+    /// A SyncGroup from an unknown member gets UNKNOWN_MEMBER_ID.
     #[api(SYNC_GROUP)]
     fn sync_needs_a_known_member(t: &Session) {
         t.send(t.member().stranger().sync(&[])).error(E::UNKNOWN_MEMBER_ID);
@@ -200,7 +200,7 @@ rules!(
         t.send(first.heartbeat()).error(E::REBALANCE_IN_PROGRESS);
     }
 
-    /// A heartbeat of another generation gets ILLEGAL_GENERATION.
+    /// A heartbeat with the wrong generation gets ILLEGAL_GENERATION.
     #[api(HEARTBEAT)]
     fn heartbeat_needs_the_generation(t: &Session) {
         let member = t.member();
@@ -208,7 +208,7 @@ rules!(
             .error(E::ILLEGAL_GENERATION);
     }
 
-    /// A heartbeat of an unknown member gets UNKNOWN_MEMBER_ID.
+    /// A heartbeat from an unknown member gets UNKNOWN_MEMBER_ID.
     #[api(HEARTBEAT)]
     fn heartbeat_needs_a_known_member(t: &Session) {
         t.send(t.member().stranger().heartbeat()).error(E::UNKNOWN_MEMBER_ID);
@@ -237,7 +237,7 @@ rules!(
         t.send(follower.join()).ok().is("leader", &follower.id);
     }
 
-    /// A LeaveGroup of an unknown member gets UNKNOWN_MEMBER_ID.
+    /// A LeaveGroup from an unknown member gets UNKNOWN_MEMBER_ID.
     #[api(LEAVE_GROUP)]
     fn leaving_needs_a_known_member(t: &Session) {
         t.left(t.member().stranger().leave()).error(E::UNKNOWN_MEMBER_ID);

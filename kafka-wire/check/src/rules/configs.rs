@@ -3,7 +3,7 @@
 use super::prelude::*;
 
 rules!(
-    /// A config that was given at creation is described, with the topic as its source.
+    /// A config set at creation is described with the topic as its source.
     #[api(DESCRIBE_CONFIGS)]
     fn given_config_is_described(t: &Session) {
         t.config(&configured(t), RETENTION)
@@ -12,7 +12,7 @@ rules!(
             .is("is_sensitive", false);
     }
 
-    /// A config that was not given is described too, with another source.
+    /// A config that was not set is also described, with a different source.
     #[api(DESCRIBE_CONFIGS)]
     fn default_is_described(t: &Session) {
         t.config(&t.partition_with_defaults().topic, "cleanup.policy")
@@ -28,7 +28,7 @@ rules!(
         t.send(describe).one("results").ok().get("configs").each("name").equals([RETENTION]);
     }
 
-    /// The first synonym of a config is the value in force (KIP-226).
+    /// The first synonym of a config is the value in effect (KIP-226).
     #[api(DESCRIBE_CONFIGS)]
     fn first_synonym_is_in_force(t: &Session) {
         let result =
@@ -42,7 +42,7 @@ rules!(
             .is("source", FROM_TOPIC);
     }
 
-    /// Synonyms are left out unless they are asked for.
+    /// Synonyms are omitted unless requested.
     #[api(DESCRIBE_CONFIGS)]
     fn synonyms_are_omitted_unless_asked_for(t: &Session) {
         t.config(&configured(t), RETENTION).get("synonyms").has_len(0);
@@ -83,7 +83,7 @@ rules!(
         t.config(&topic, RETENTION).is("value", TWO_HOURS);
     }
 
-    /// DELETE brings back the default.
+    /// DELETE restores the default.
     #[api(INCREMENTAL_ALTER_CONFIGS)]
     fn delete_restores_the_default(t: &Session) {
         let topic = configured(t);
@@ -107,7 +107,7 @@ rules!(
         t.eventually(&|| t.config(&topic, "cleanup.policy").is("value", "delete"));
     }
 
-    /// APPEND to a config that is no list gets INVALID_CONFIG.
+    /// APPEND to a config that is not a list gets INVALID_CONFIG.
     #[api(INCREMENTAL_ALTER_CONFIGS)]
     #[since(3, 3)]
     fn append_needs_a_list(t: &Session) {

@@ -73,7 +73,7 @@ rules!(
             .is("topic_id", partition.topic_id);
     }
 
-    /// A partition goes to a second member only after the first member has given it up.
+    /// A partition is assigned to a second member only after the first member has revoked it.
     #[api(CONSUMER_GROUP_HEARTBEAT)]
     fn partition_is_revoked_before_it_moves(t: &Session) {
         let (mut first, partition) = consumer(t);
@@ -104,7 +104,7 @@ rules!(
             .error(E::FENCED_MEMBER_EPOCH);
     }
 
-    /// A heartbeat of an unknown member gets UNKNOWN_MEMBER_ID.
+    /// A heartbeat from an unknown member gets UNKNOWN_MEMBER_ID.
     #[api(CONSUMER_GROUP_HEARTBEAT)]
     fn heartbeat_needs_a_known_member(t: &Session) {
         t.send(heartbeat(&consumer(t).0.stranger())).error(E::UNKNOWN_MEMBER_ID);
@@ -156,7 +156,7 @@ rules!(
         t.result(commit).error_in(&[E::STALE_MEMBER_EPOCH, E::FENCED_MEMBER_EPOCH]);
     }
 
-    /// An OffsetFetch of an unknown member gets UNKNOWN_MEMBER_ID.
+    /// An OffsetFetch from an unknown member gets UNKNOWN_MEMBER_ID.
     #[api(OFFSET_FETCH, "9+")]
     fn offset_fetch_needs_a_known_member(t: &Session) {
         let (member, partition) = consumer(t);
@@ -197,13 +197,13 @@ rules!(
             .holds([0, 1]);
     }
 
-    /// ConsumerGroupDescribe answers a classic group with GROUP_ID_NOT_FOUND, so that tools fall back.
+    /// ConsumerGroupDescribe returns GROUP_ID_NOT_FOUND for a classic group, so that tools fall back.
     #[api(CONSUMER_GROUP_DESCRIBE)]
     fn classic_group_is_not_found(t: &Session) {
         describe(t, &t.member()).error(E::GROUP_ID_NOT_FOUND);
     }
 
-    /// ListGroups gives such a group the type `consumer`.
+    /// ListGroups reports a consumer group with the type `consumer`.
     #[api(LIST_GROUPS, "5+")]
     fn group_is_listed_with_its_type(t: &Session) {
         let (member, _) = consumer(t);

@@ -1,10 +1,10 @@
-//! Requests that few clients send: entries given twice, limits that contradict each other, the ids of
-//! replicas, and the administration of folders and features.
+//! Edge cases that few clients trigger: duplicate entries, conflicting limits, replica ids, and log
+//! directory and feature administration.
 
 use super::prelude::*;
 
 rules!(
-    /// Of a partition that a Produce names twice, only the last batch is written.
+    /// If a Produce lists a partition twice, only the last batch is written.
     #[api(PRODUCE)]
     fn partition_twice_is_written_once(t: &Session) {
         let partition = t.partition();
@@ -13,7 +13,7 @@ rules!(
         t.ends_at(&partition, 2);
     }
 
-    /// Of a partition that a Fetch names twice, the last offset counts.
+    /// If a Fetch lists a partition twice, the last offset is used.
     #[api(FETCH)]
     fn partition_twice_is_fetched_once(t: &Session) {
         let partition = t.filled(1);
@@ -72,7 +72,7 @@ rules!(
         super::fetch::expect_wait(t, fetch.with("min_bytes", 6000)).batches().at(0);
     }
 
-    /// A fetch with the id of a broker that is no replica gets NOT_LEADER_OR_FOLLOWER.
+    /// A fetch with the id of a broker that is not a replica gets NOT_LEADER_OR_FOLLOWER.
     #[api(FETCH, "4-14")]
     #[since(3, 3)]
     fn unknown_replica_is_refused(t: &Session) {
@@ -80,7 +80,7 @@ rules!(
         answer.one("responses.partitions").error(E::NOT_LEADER_OR_FOLLOWER);
     }
 
-    /// A later epoch of the session 0 gets FETCH_SESSION_ID_NOT_FOUND.
+    /// An incremental fetch with session id 0 gets FETCH_SESSION_ID_NOT_FOUND.
     #[api(FETCH, "7+")]
     fn session_0_does_not_exist(t: &Session) {
         t.send(request!(FETCH { session_epoch: 1 })).error(E::FETCH_SESSION_ID_NOT_FOUND);
@@ -94,7 +94,7 @@ rules!(
         t.send(create.dry_run()).one("topics").error(E::TOPIC_ALREADY_EXISTS);
     }
 
-    /// A topic that a deletion names once by its name and once by its id gets INVALID_REQUEST, and stays.
+    /// A deletion that lists a topic once by name and once by id gets INVALID_REQUEST, and the topic remains.
     #[api(DELETE_TOPICS, "6+")]
     #[since(4, 0)]
     fn topic_by_name_and_by_id_stays(t: &Session) {
@@ -143,7 +143,7 @@ rules!(
         }
     }
 
-    /// A search by time goes by the records of a compressed batch, whatever its header claims.
+    /// A timestamp lookup uses the record timestamps in a compressed batch, regardless of its header.
     #[api(LIST_OFFSETS)]
     fn search_ignores_a_false_max_timestamp(t: &Session) {
         let partition = t.partition_with(&[CREATE_TIME]);
@@ -159,7 +159,7 @@ rules!(
         t.result(partition.list_offsets(time + 1)).ok().is("offset", -1);
     }
 
-    /// The answer to a repeated batch has the original's timestamp as its time of appending.
+    /// The response to a duplicate batch reports the original's timestamp as the log append time.
     #[api(PRODUCE)]
     fn repeat_has_the_originals_time(t: &Session) {
         let partition = t.partition_with(&[CREATE_TIME]);
@@ -169,10 +169,10 @@ rules!(
         t.append(&partition, batch).is("log_append_time_ms", stored);
     }
 
-    /// A move to a folder that the broker lacks gets LOG_DIR_NOT_FOUND (KIP-113).
+    /// A move to an unknown log directory gets LOG_DIR_NOT_FOUND (KIP-113).
     #[api(ALTER_REPLICA_LOG_DIRS)]
     fn unknown_folder_is_refused(t: &Session) {
-        // The API cannot only validate, so the partition is one that no broker could move.
+        // This API has no validate-only mode, so use a partition that does not exist.
         let first = t.partition().beyond();
         let topics = [fields! { name: first.topic, partitions: [first.index] }];
         let dirs = [fields! { path: format!("/{}", t.prefix), topics: topics }];
@@ -180,7 +180,7 @@ rules!(
         answer.one("results.partitions").error(E::LOG_DIR_NOT_FOUND);
     }
 
-    /// A level for a feature that no broker has gets INVALID_UPDATE_VERSION (KIP-584).
+    /// Updating an unknown feature gets INVALID_UPDATE_VERSION (KIP-584).
     #[api(UPDATE_FEATURES, "2+")]
     fn unknown_feature_is_refused(t: &Session) {
         let feature_updates = [fields! { feature: t.prefix, max_version_level: 1 }];

@@ -99,7 +99,7 @@ rules!(
         t.polled(fetch).batches().at(0).is("base_offset", 0);
     }
 
-    /// After the first batch, a partition's limit holds.
+    /// The partition size limit applies after the first batch.
     #[api(FETCH)]
     fn partition_limit_holds(t: &Session) {
         t.polled(t.backlog(2, 1000).fetch(0).with("partition_max_bytes", 1500))
@@ -107,13 +107,13 @@ rules!(
             .has_len(1);
     }
 
-    /// After the first batch, the response's limit holds.
+    /// The response size limit applies after the first batch.
     #[api(FETCH)]
     fn response_limit_holds(t: &Session) {
         t.polled(t.backlog(2, 1000).fetch(0).with("max_bytes", 1500)).batches().has_len(1);
     }
 
-    /// The response's limit is spent in the order of the request's partitions (KIP-74).
+    /// The response is filled in the order of the request's partitions (KIP-74).
     #[api(FETCH)]
     fn partitions_are_served_in_request_order(t: &Session) {
         t.needs("fetch.max.bytes", 1500);
@@ -126,7 +126,7 @@ rules!(
         results.find("partition_index", low.index).ok().batches().has_len(0);
     }
 
-    /// The batch that may exceed the limits is that of the first partition with records (KIP-74).
+    /// Only the first partition with records may return a batch that exceeds the limits (KIP-74).
     #[api(FETCH)]
     fn empty_partition_does_not_use_the_exception(t: &Session) {
         let (empty, full) = t.neighbors();
@@ -226,7 +226,7 @@ rules!(
         t.send(fetch).error(E::FETCH_SESSION_ID_NOT_FOUND);
     }
 
-    /// A broker declines a session, or else remembers the session's partitions (KIP-227).
+    /// A broker that accepts a fetch session remembers its partitions (KIP-227).
     #[api(FETCH, "7+")]
     fn session_remembers_its_partitions(t: &Session) {
         let partition = t.partition();
@@ -236,7 +236,7 @@ rules!(
         });
     }
 
-    /// A broker declines a session, or else refuses a wrong epoch with INVALID_FETCH_SESSION_EPOCH.
+    /// A broker that accepts a fetch session rejects a wrong epoch with INVALID_FETCH_SESSION_EPOCH.
     #[api(FETCH, "7+")]
     fn session_checks_its_epoch(t: &Session) {
         with_session(t, &t.partition(), &|next| {
@@ -244,13 +244,13 @@ rules!(
         });
     }
 
-    /// A broker declines a session, or else lets a fetch that names no partition wait for the session's.
+    /// If the broker accepts a fetch session, a fetch that lists no partitions waits on the session's partitions.
     #[api(FETCH, "7+")]
     fn idle_session_waits(t: &Session) {
         with_session(t, &t.partition(), &|next| drop(waited(t, next)));
     }
 
-    /// A broker declines a session, or else tells the watermark of a partition that joins it, even without records.
+    /// A broker that accepts a fetch session reports the watermark of an added partition, even without records.
     #[api(FETCH, "7+")]
     fn session_reports_an_added_partition(t: &Session) {
         let (first, added) = t.neighbors();
@@ -261,7 +261,7 @@ rules!(
         });
     }
 
-    /// A broker declines a session, or else drops the partitions that the client forgets.
+    /// A broker that accepts a fetch session removes the partitions that the client marks as forgotten.
     #[api(FETCH, "7+")]
     fn session_forgets_partitions(t: &Session) {
         let partition = t.partition();
@@ -273,7 +273,7 @@ rules!(
     }
 );
 
-/// Lets a fetch wait beyond the time limit, so that its check fails if it does wait.
+/// Sets a wait longer than the check's timeout, so that the check fails if the fetch waits.
 pub(super) fn endless(t: &Session<'_>, fetch: Request) -> Request {
     fetch.with("max_wait_ms", t.target.options.timeout * 2).prompt()
 }
@@ -289,7 +289,7 @@ pub(super) fn expect_wait(t: &Session<'_>, fetch: Request) -> Field {
     waited(t, fetch).one("responses.partitions").ok()
 }
 
-/// Only the lower bound is a rule: a busy broker answers late.
+/// Asserts only a minimum wait, because a busy broker may respond late.
 fn waited(t: &Session<'_>, fetch: Request) -> Field {
     let start = Instant::now();
     let response = t.send(fetch.with("max_wait_ms", 150)).ok();

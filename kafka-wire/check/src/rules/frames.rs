@@ -23,7 +23,7 @@ rules!(
         }
     }
 
-    /// A request may arrive in pieces, also within its size.
+    /// A request may arrive in fragments, even within its size prefix.
     #[api(API_VERSIONS)]
     fn request_may_arrive_in_pieces(t: &Session) {
         let mut connection = t.connect(&Route::Bootstrap);
@@ -35,7 +35,7 @@ rules!(
         connection.finish(call).ok();
     }
 
-    /// Requests that arrive in one packet are all answered, in order.
+    /// Requests that arrive in one packet all get responses, in order.
     #[api(API_VERSIONS)]
     fn requests_may_share_a_packet(t: &Session) {
         let mut connection = t.connect(&Route::Bootstrap);
@@ -47,7 +47,7 @@ rules!(
         }
     }
 
-    /// A quick request is answered after a waiting request that precedes it.
+    /// The response to a fast request does not overtake an earlier request that is still waiting.
     #[api(FETCH)]
     fn responses_keep_their_order(t: &Session) {
         let partition = t.partition();

@@ -28,7 +28,7 @@ rules!(
     /// A group that waits for its leader's assignment is CompletingRebalance.
     #[api(DESCRIBE_GROUPS)]
     fn group_completes_its_rebalance(t: &Session) {
-        // Kafka describes a group once it is replicated, for which only a SyncGroup waits.
+        // Kafka describes only replicated group state, and only SyncGroup waits for replication.
         let leader = t.member();
         t.send(leader.join()).ok();
         described(t, &leader.group).ok().is("group_state", "CompletingRebalance");
@@ -75,7 +75,7 @@ rules!(
             .is("group_type", "classic");
     }
 
-    /// A filter of states selects groups (KIP-518).
+    /// ListGroups can filter by state (KIP-518).
     #[api(LIST_GROUPS, "4+")]
     fn states_select_groups(t: &Session) {
         let member = t.member();
@@ -83,7 +83,7 @@ rules!(
         listed(t, &member, "states_filter", "Empty").lacks("group_id", &member.group);
     }
 
-    /// A filter of types selects groups (KIP-848).
+    /// ListGroups can filter by type (KIP-848).
     #[api(LIST_GROUPS, "5+")]
     fn types_select_groups(t: &Session) {
         let member = t.member();

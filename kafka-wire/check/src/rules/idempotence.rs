@@ -3,7 +3,7 @@
 use super::prelude::*;
 
 rules!(
-    /// Each idempotent producer gets an id of its own, with epoch 0.
+    /// Each idempotent producer gets a unique id, with epoch 0.
     #[api(INIT_PRODUCER_ID)]
     fn each_producer_gets_a_new_id(t: &Session) {
         let first = t.idempotent();
@@ -11,7 +11,7 @@ rules!(
         second.at_least("producer_id", 0).is_not("producer_id", first.id).is("producer_epoch", 0);
     }
 
-    /// A repeated batch gets its first offset again, and is stored once.
+    /// A duplicate batch gets its original offset, and is stored once.
     #[api(PRODUCE)]
     fn retry_is_stored_once(t: &Session) {
         let (partition, producer) = started(t);
@@ -21,7 +21,7 @@ rules!(
         t.ends_at(&partition, 5);
     }
 
-    /// Each of the last five batches is recognized when it is repeated.
+    /// A duplicate of any of the last five batches is detected.
     #[api(PRODUCE)]
     fn five_batches_are_remembered(t: &Session) {
         let (partition, producer) = started(t);
@@ -31,7 +31,7 @@ rules!(
         }
     }
 
-    /// A repeated batch that is older than the last five is not stored again.
+    /// A duplicate batch that is older than the last five is not stored again.
     #[api(PRODUCE)]
     fn forgotten_batch_is_not_stored_again(t: &Session) {
         let (partition, producer) = started(t);
@@ -44,7 +44,7 @@ rules!(
         t.ends_at(&partition, 8);
     }
 
-    /// A repeated batch is recognized after its records were deleted (KIP-360).
+    /// A duplicate batch is detected even after its records were deleted (KIP-360).
     #[api(PRODUCE)]
     fn deleted_batch_is_remembered(t: &Session) {
         let (partition, producer) = started(t);
@@ -53,7 +53,7 @@ rules!(
         t.append(&partition, producer.batch(0, 3)).is("base_offset", 0);
     }
 
-    /// A gap gets OUT_OF_ORDER_SEQUENCE_NUMBER, and the sequence goes on after the last stored record.
+    /// A gap gets OUT_OF_ORDER_SEQUENCE_NUMBER, and the sequence continues after the last stored record.
     #[api(PRODUCE)]
     fn gap_is_refused(t: &Session) {
         let (partition, producer) = started(t);
@@ -81,7 +81,7 @@ rules!(
         t.append(&t.filled(1), t.idempotent().batch(7, 1)).is("base_offset", 1);
     }
 
-    /// After the largest int32, the sequence goes on at 0.
+    /// The sequence wraps around to 0 after the largest int32.
     #[api(PRODUCE)]
     fn sequence_wraps_around(t: &Session) {
         let partition = t.filled(1);
@@ -90,7 +90,7 @@ rules!(
         t.append(&partition, producer.batch(0, 1)).is("base_offset", 3);
     }
 
-    /// A producer may raise its epoch and start again at sequence 0 (KIP-360).
+    /// A producer may bump its epoch and restart at sequence 0 (KIP-360).
     #[api(PRODUCE)]
     fn new_epoch_starts_at_zero(t: &Session) {
         let (partition, producer) = started(t);

@@ -23,7 +23,7 @@ rules!(
         t.result(t.filled(5).list_offsets(EARLIEST)).ok().is("offset", 0).is("timestamp", -1);
     }
 
-    /// A time finds the first record at or after it, also inside a batch, with that record's timestamp (KIP-79).
+    /// A timestamp lookup returns the first record at or after that time, with its timestamp, even inside a batch (KIP-79).
     #[api(LIST_OFFSETS)]
     fn time_finds_the_next_record(t: &Session) {
         let (partition, start) = timed(t, Compression::NONE, [0, 10, 20, 30]);
@@ -32,21 +32,21 @@ rules!(
         search(11).is("offset", 2).is("timestamp", start + 20);
     }
 
-    /// A search by time looks inside compressed batches.
+    /// A timestamp lookup searches inside compressed batches.
     #[api(LIST_OFFSETS)]
     fn search_looks_inside_compressed_batches(t: &Session) {
         let (partition, start) = timed(t, Compression::GZIP, [0, 10, 20, 30]);
         t.result(partition.list_offsets(start + 30)).ok().is("offset", 3);
     }
 
-    /// Among unordered timestamps, a search finds the first record that is late enough.
+    /// With out-of-order timestamps, a lookup finds the first record at or after the requested time.
     #[api(LIST_OFFSETS)]
     fn search_finds_the_lowest_offset(t: &Session) {
         let (partition, start) = timed(t, Compression::NONE, [0, 30, 10, 20]);
         t.result(partition.list_offsets(start + 10)).ok().is("offset", 1);
     }
 
-    /// With LogAppendTime, a search goes by the time of appending, whatever the producer wrote.
+    /// With LogAppendTime, a lookup uses the append time rather than the producer's timestamp.
     #[api(LIST_OFFSETS)]
     fn search_uses_the_append_time(t: &Session) {
         let partition = t.partition_with(&[("message.timestamp.type", "LogAppendTime")]);
@@ -55,7 +55,7 @@ rules!(
         t.result(partition.list_offsets(time)).ok().is("offset", 0).is("timestamp", time);
     }
 
-    /// The time 0 is a time, and finds the first record.
+    /// Timestamp 0 has no special meaning, and finds the first record.
     #[api(LIST_OFFSETS)]
     fn time_zero_finds_the_first_record(t: &Session) {
         let (partition, start) = timed(t, Compression::NONE, [0, 10, 20, 30]);
@@ -90,7 +90,7 @@ rules!(
         t.result(t.filled(5).list_offsets(-4)).ok().is("offset", 0);
     }
 
-    /// ListOffsets answers an unknown topic or partition with UNKNOWN_TOPIC_OR_PARTITION.
+    /// ListOffsets returns UNKNOWN_TOPIC_OR_PARTITION for an unknown topic or partition.
     #[api(LIST_OFFSETS)]
     fn unknown_partition_has_no_offsets(t: &Session) {
         for partition in [t.missing_partition(), t.partition().beyond()] {
@@ -124,7 +124,7 @@ rules!(
         .error(E::UNKNOWN_LEADER_EPOCH);
     }
 
-    /// DeleteRecords moves the start of the log to its offset, also inside a batch (KIP-107).
+    /// DeleteRecords moves the log start offset to the requested offset, even inside a batch (KIP-107).
     #[api(DELETE_RECORDS)]
     fn deletion_moves_the_start(t: &Session) {
         let partition = t.filled(5);
@@ -138,7 +138,7 @@ rules!(
         t.result(t.filled(5).delete_records(-1)).ok().is("low_watermark", 5);
     }
 
-    /// The start of the log never moves back.
+    /// The log start offset never decreases.
     #[api(DELETE_RECORDS)]
     fn start_never_moves_back(t: &Session) {
         t.result(shortened(t).delete_records(1)).ok().is("low_watermark", 3);
@@ -165,7 +165,7 @@ rules!(
             .error(E::POLICY_VIOLATION);
     }
 
-    /// After all records are deleted, offsets go on where they were.
+    /// After all records are deleted, offsets continue from the previous end offset.
     #[api(PRODUCE)]
     fn offsets_continue_after_deletion(t: &Session) {
         let partition = t.filled(5);
@@ -189,7 +189,7 @@ rules!(
             .find("offset", 3);
     }
 
-    /// A search by time does not find deleted records.
+    /// A timestamp lookup does not find deleted records.
     #[api(LIST_OFFSETS)]
     fn search_skips_deleted_records(t: &Session) {
         t.result(shortened(t).list_offsets(0)).ok().is("offset", 3);
@@ -215,7 +215,7 @@ rules!(
             .is("leader_epoch", -1);
     }
 
-    /// OffsetForLeaderEpoch answers an unknown partition with UNKNOWN_TOPIC_OR_PARTITION.
+    /// OffsetForLeaderEpoch returns UNKNOWN_TOPIC_OR_PARTITION for an unknown partition.
     #[api(OFFSET_FOR_LEADER_EPOCH)]
     fn unknown_partition_has_no_epochs(t: &Session) {
         t.result(epoch_end(&t.partition().beyond(), 0)).error(E::UNKNOWN_TOPIC_OR_PARTITION);

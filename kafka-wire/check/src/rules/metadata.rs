@@ -26,7 +26,7 @@ rules!(
         }
     }
 
-    /// Every node answers at its advertised address, with the same cluster id.
+    /// Every node responds at its advertised address, with the same cluster id.
     #[api(METADATA, "2+")]
     fn nodes_agree_on_the_cluster_id(t: &Session) {
         let id = t.cluster().get("cluster_id");
@@ -134,7 +134,7 @@ rules!(
         t.send(request!(METADATA { topics: [&topic, &topic] })).one("topics").ok();
     }
 
-    /// An unknown topic does not spoil the answer for a known topic.
+    /// An unknown topic does not affect the result for a known topic.
     #[api(METADATA, "4+")]
     fn errors_are_for_each_topic(t: &Session) {
         let known = t.partition().topic;
@@ -146,7 +146,7 @@ rules!(
         topics.find("name", unknown).error(E::UNKNOWN_TOPIC_OR_PARTITION);
     }
 
-    /// Each topic has an id of its own, which is not zero (KIP-516).
+    /// Each topic has a unique, nonzero id (KIP-516).
     #[api(METADATA, "10+")]
     fn topics_have_distinct_ids(t: &Session) {
         let first = t.partition();
@@ -155,7 +155,7 @@ rules!(
         topic.is_not("topic_id", Uuid::nil()).is_not("topic_id", second.topic_id);
     }
 
-    /// A topic can be asked for by its id.
+    /// A topic can be requested by id.
     #[api(METADATA, "12+")]
     fn topic_is_found_by_id(t: &Session) {
         let partition = t.partition();
@@ -204,7 +204,7 @@ rules!(
         }
     }
 
-    /// Each key of a batched lookup gets an answer (KIP-699).
+    /// Each key in a batched lookup gets a result (KIP-699).
     #[api(FIND_COORDINATOR, "4+")]
     fn each_key_gets_a_coordinator(t: &Session) {
         let keys = ["a", "b", "c"].map(|end| format!("{}{end}", t.prefix));
@@ -255,7 +255,7 @@ rules!(
         second.one("topics.partitions").is("partition_index", 2);
     }
 
-    /// DescribeTopicPartitions answers an unknown topic with UNKNOWN_TOPIC_OR_PARTITION.
+    /// DescribeTopicPartitions returns UNKNOWN_TOPIC_OR_PARTITION for an unknown topic.
     #[api(DESCRIBE_TOPIC_PARTITIONS)]
     fn unknown_topic_has_no_page(t: &Session) {
         let ask =

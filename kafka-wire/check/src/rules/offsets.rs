@@ -71,7 +71,7 @@ rules!(
         t.committed(&client, &partition).is("committed_offset", 4);
     }
 
-    /// A commit of another generation gets ILLEGAL_GENERATION, and is not stored.
+    /// A commit with the wrong generation gets ILLEGAL_GENERATION, and is not stored.
     #[api(OFFSET_COMMIT)]
     fn commit_needs_the_generation(t: &Session) {
         let partition = t.partition();
@@ -83,7 +83,7 @@ rules!(
         t.committed(&member, &partition).is("committed_offset", -1);
     }
 
-    /// A commit of an unknown member gets UNKNOWN_MEMBER_ID.
+    /// A commit from an unknown member gets UNKNOWN_MEMBER_ID.
     #[api(OFFSET_COMMIT)]
     fn commit_needs_a_known_member(t: &Session) {
         t.result(t.member().stranger().commit(&t.partition(), 1)).error(E::UNKNOWN_MEMBER_ID);
@@ -163,7 +163,7 @@ rules!(
         let other = t.outsider();
         let groups =
             [&other.group, &client.group].map(|group| fields! { group_id: group, topics: NULL });
-        // The other group may have another coordinator, which is no reason to ask again.
+        // The other group may have a different coordinator, so do not retry on its error.
         let results =
             t.send_once(&client.fetch_offset(&partition).with("groups", groups)).get("groups");
         results.find("group_id", other.group).get("topics").has_len(0);
@@ -200,7 +200,7 @@ rules!(
         t.send(t.outsider().delete_offset(&t.partition())).error(E::GROUP_ID_NOT_FOUND);
     }
 
-    /// A group with members lets go of the offsets of a topic that no member subscribes to.
+    /// A non-empty group allows deleting the offsets of a topic that no member subscribes to.
     #[api(OFFSET_DELETE)]
     fn unsubscribed_offset_can_be_deleted(t: &Session) {
         let partition = t.partition();
@@ -221,7 +221,7 @@ rules!(
         t.committed(&member, &partition).is("committed_offset", 3);
     }
 
-    /// OffsetDelete for a group whose members are no consumers gets NON_EMPTY_GROUP.
+    /// OffsetDelete for a group whose members are not consumers gets NON_EMPTY_GROUP.
     #[api(OFFSET_DELETE)]
     fn other_protocol_keeps_its_offsets(t: &Session) {
         let (client, partition) = t.group_with_offset();

@@ -47,7 +47,7 @@ rules!(
         t.ends_at(&partition, 2);
     }
 
-    /// A write with acks=1 is answered with its offset.
+    /// A write with acks=1 gets a response with its offset.
     #[api(PRODUCE)]
     fn acks_1_is_answered(t: &Session) {
         t.produced(t.partition().produce(batch(1)).with("acks", 1)).ok().is("base_offset", 0);
@@ -104,45 +104,45 @@ rules!(
         t.append(&partition, batch(1)).is("base_offset", 0);
     }
 
-    /// A refused batch has the offset -1.
+    /// A rejected batch has the offset -1.
     #[api(PRODUCE)]
     fn refused_batch_has_no_offset(t: &Session) {
         let corrupt = patched(batch(1), CRC, &[1, 2, 3, 4]);
         t.produced(t.filled(1).produce(corrupt)).refused().is("base_offset", -1);
     }
 
-    /// A batch that is shorter than its length says is refused.
+    /// A batch that is shorter than its length field is rejected.
     #[api(PRODUCE)]
     fn truncated_batch_is_refused(t: &Session) {
         expect_invalid(t, patched(batch(1), LENGTH, &500_i32.to_be_bytes()));
     }
 
-    /// A batch that has fewer records than its count says is refused.
+    /// A batch with fewer records than its record count is rejected.
     #[api(PRODUCE)]
     fn missing_records_are_refused(t: &Session) {
         let batch = patched(batch(2), RECORDS_COUNT, &3_i32.to_be_bytes());
         expect_invalid(t, patched(batch, LAST_OFFSET_DELTA, &2_i32.to_be_bytes()));
     }
 
-    /// A batch whose last offset does not fit its count is refused.
+    /// A batch whose last offset does not match its record count is rejected.
     #[api(PRODUCE)]
     fn wrong_last_offset_is_refused(t: &Session) {
         expect_invalid(t, patched(batch(2), LAST_OFFSET_DELTA, &7_i32.to_be_bytes()));
     }
 
-    /// A partition without a batch is refused.
+    /// A partition without a batch is rejected.
     #[api(PRODUCE)]
     fn empty_records_are_refused(t: &Session) {
         expect_invalid(t, Vec::new());
     }
 
-    /// A partition takes only one batch in a request.
+    /// A request may contain only one batch per partition.
     #[api(PRODUCE)]
     fn two_batches_are_refused(t: &Session) {
         expect_invalid(t, [batch(1), batch(1)].concat());
     }
 
-    /// From version 3, messages of the formats before magic 2 are refused.
+    /// From version 3, message formats before magic 2 are rejected.
     #[api(PRODUCE)]
     fn old_format_is_refused(t: &Session) {
         expect_invalid(t, batch_with(BatchOptions::new().with_magic(1), &[now()]));
@@ -154,7 +154,7 @@ rules!(
         expect_invalid(t, patched(batch(1), ATTRIBUTES, &[0, 0x20]));
     }
 
-    /// A batch whose records cannot be decompressed is refused.
+    /// A batch whose records cannot be decompressed is rejected.
     #[api(PRODUCE)]
     fn false_compression_is_refused(t: &Session) {
         let partition = t.partition();
@@ -182,7 +182,7 @@ rules!(
         );
     }
 
-    /// A topic without a limit of its own refuses a batch above the broker's message.max.bytes.
+    /// A topic without a size override rejects a batch above the broker's message.max.bytes.
     #[api(PRODUCE)]
     fn broker_limit_applies(t: &Session) {
         let limit = usize::try_from(t.numeric_setting("message.max.bytes")).unwrap_or_default();
@@ -194,7 +194,7 @@ rules!(
         t.produced(t.partition_with_defaults().produce(batch)).error(E::MESSAGE_TOO_LARGE);
     }
 
-    /// A compacted topic refuses a record without a key, and from version 8 names it (KIP-467).
+    /// A compacted topic rejects a record without a key, and identifies it from version 8 (KIP-467).
     #[api(PRODUCE)]
     fn compacted_topic_needs_keys(t: &Session) {
         let partition = t.partition_with(&[("cleanup.policy", "compact")]);

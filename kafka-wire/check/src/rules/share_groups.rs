@@ -67,7 +67,7 @@ rules!(
             .is("partitions", [0]);
     }
 
-    /// ListGroups gives such a group the type `share`.
+    /// ListGroups reports a share group with the type `share`.
     #[api(LIST_GROUPS, "5+")]
     fn group_is_listed_with_its_type(t: &Session) {
         let worker = member(t);

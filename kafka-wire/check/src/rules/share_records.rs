@@ -27,7 +27,7 @@ rules!(
         t.delivery(&other, &|fetch| fetch).one("acquired_records").is("first_offset", 3);
     }
 
-    /// A fetch that skips a number of its session gets INVALID_SHARE_SESSION_EPOCH.
+    /// A fetch that skips a session epoch gets INVALID_SHARE_SESSION_EPOCH.
     #[api(SHARE_FETCH)]
     fn session_counts_its_requests(t: &Session) {
         let worker = t.holder();
@@ -41,7 +41,7 @@ rules!(
         t.send(t.worker().fetch().with("share_session_epoch", 1)).error(E::SHARE_SESSION_NOT_FOUND);
     }
 
-    /// A fetch carries acknowledgements, whose error has a field of its own.
+    /// A fetch can carry acknowledgements, whose error is reported in a separate field.
     #[api(SHARE_FETCH)]
     fn fetch_acknowledges(t: &Session) {
         let worker = t.holder();

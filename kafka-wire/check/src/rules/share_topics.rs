@@ -4,7 +4,7 @@ use super::prelude::*;
 use crate::stop::catch;
 
 rules!(
-    /// In a partition that is added to its topic, a group gets the records from offset 0 (KAFKA-20742).
+    /// A group reads a newly added partition from offset 0 (KAFKA-20742).
     #[api(SHARE_FETCH)]
     #[since(4, 4)]
     fn added_partition_starts_at_zero(t: &Session) {
@@ -57,7 +57,7 @@ rules!(
         }
     }
 
-    /// If records are deleted before a group has got them, it goes on at the start of the log.
+    /// If records are deleted before delivery, the group continues from the log start offset.
     #[api(SHARE_FETCH)]
     fn deleted_records_are_skipped(t: &Session) {
         let worker = t.worker();
@@ -79,7 +79,7 @@ rules!(
         t.acquired(&worker, 1).equals([fields! { offset: 3, delivery_count: 1 }]);
     }
 
-    /// A raised share.delivery.count.limit saves a record that is out on its last delivery.
+    /// Raising share.delivery.count.limit allows redelivery of a record that is on its last attempt.
     #[api(SHARE_ACKNOWLEDGE)]
     fn raised_limit_saves_a_record(t: &Session) {
         let worker = t.holder();

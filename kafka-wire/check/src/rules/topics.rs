@@ -150,7 +150,7 @@ rules!(
             .error(E::INVALID_REQUEST);
     }
 
-    /// CreatePartitions raises the count to its number, and keeps the old partitions' records (KIP-195).
+    /// CreatePartitions grows a topic to the requested count, and keeps existing records (KIP-195).
     #[api(CREATE_PARTITIONS)]
     fn partitions_can_be_added(t: &Session) {
         let first = t.filled(2);

@@ -29,7 +29,7 @@ rules!(
         expect_invalid_timeout(t, 0);
     }
 
-    /// A producer can raise its own epoch, and a retry gets the same new epoch (KIP-360).
+    /// A producer can bump its own epoch, and a retry gets the same new epoch (KIP-360).
     #[api(INIT_PRODUCER_ID, "3+")]
     fn epoch_bump_can_be_retried(t: &Session) {
         let producer = t.transactional();
@@ -40,7 +40,7 @@ rules!(
         }
     }
 
-    /// A replaced producer cannot raise its epoch (KIP-360).
+    /// A fenced producer cannot bump its epoch (KIP-360).
     #[api(INIT_PRODUCER_ID, "3+")]
     fn replaced_producer_cannot_bump(t: &Session) {
         let old = replaced(t);
@@ -72,26 +72,26 @@ rules!(
         results.find("partition_index", 0).is(CODE, E::OPERATION_NOT_ATTEMPTED);
     }
 
-    /// Another producer id than that of the transactional id gets INVALID_PRODUCER_ID_MAPPING.
+    /// A producer id that does not match the transactional id gets INVALID_PRODUCER_ID_MAPPING.
     #[api(ADD_PARTITIONS_TO_TXN, "0-3")]
     fn producer_id_must_match(t: &Session) {
         let impostor = Producer { id: t.idempotent().id, ..t.transactional() };
         t.added(impostor.add(&t.partition())).is(CODE, E::INVALID_PRODUCER_ID_MAPPING);
     }
 
-    /// A replaced producer cannot add partitions; from version 2 it gets PRODUCER_FENCED (KIP-588).
+    /// A fenced producer cannot add partitions; from version 2 it gets PRODUCER_FENCED (KIP-588).
     #[api(ADD_PARTITIONS_TO_TXN, "0-3")]
     fn replaced_producer_cannot_add_partitions(t: &Session) {
         t.added(replaced(t).add(&t.partition())).is(CODE, fenced(t, 2));
     }
 
-    /// A replaced producer cannot add offsets; from version 2 it gets PRODUCER_FENCED (KIP-588).
+    /// A fenced producer cannot add offsets; from version 2 it gets PRODUCER_FENCED (KIP-588).
     #[api(ADD_OFFSETS_TO_TXN)]
     fn replaced_producer_cannot_add_offsets(t: &Session) {
         t.send(replaced(t).add_offsets(&t.prefix)).error(fenced(t, 2));
     }
 
-    /// A replaced producer cannot commit; from version 2 it gets PRODUCER_FENCED (KIP-588).
+    /// A fenced producer cannot commit; from version 2 it gets PRODUCER_FENCED (KIP-588).
     #[api(END_TXN, "0-4")]
     fn replaced_producer_cannot_commit(t: &Session) {
         let (_, old) = t.open_transaction();
@@ -99,7 +99,7 @@ rules!(
         t.send(old.end(COMMIT)).error(fenced(t, 2));
     }
 
-    /// A replaced producer's write gets INVALID_PRODUCER_EPOCH.
+    /// A fenced producer's write gets INVALID_PRODUCER_EPOCH.
     #[api(PRODUCE, "3-11")]
     fn replaced_producer_cannot_write(t: &Session) {
         let (partition, old) = t.open_transaction();
@@ -108,7 +108,7 @@ rules!(
         t.produced(old.produce(&partition, 2)).error(E::INVALID_PRODUCER_EPOCH);
     }
 
-    /// A write to a partition that was not added is refused, so that no transaction hangs (KIP-890).
+    /// A write to a partition that was not added is rejected, to prevent hanging transactions (KIP-890).
     #[api(PRODUCE, "3-11")]
     #[since(3, 6)]
     fn write_needs_an_added_partition(t: &Session) {
@@ -184,7 +184,7 @@ rules!(
             .error(E::INVALID_PRODUCER_ID_MAPPING);
     }
 
-    /// A producer's sequence goes on in its next transaction.
+    /// A producer's sequence continues in its next transaction.
     #[api(PRODUCE, "3-11")]
     fn sequence_spans_transactions(t: &Session) {
         let (partition, producer) = ended(t, COMMIT);
@@ -252,7 +252,7 @@ rules!(
         t.stable_at(&partition, 2);
     }
 
-    /// With read_committed, a search by time does not find the records of an open transaction.
+    /// With read_committed, a timestamp lookup does not find the records of an open transaction.
     #[api(LIST_OFFSETS, "2+")]
     fn search_stops_at_an_open_transaction(t: &Session) {
         let search = t.open_transaction().0.list_offsets(0);

@@ -12,7 +12,7 @@ rules!(
         t.read_committed(&partition, 0).get("aborted_transactions").has_len(0);
     }
 
-    /// An offset adds its group to the transaction.
+    /// An offset commit adds its group to the transaction.
     #[api(TXN_OFFSET_COMMIT, "5+")]
     fn offset_adds_its_group(t: &Session) {
         let producer = producer(t);
@@ -50,14 +50,14 @@ rules!(
         t.send(end(&old, COMMIT)).ok().is("producer_epoch", next.epoch);
     }
 
-    /// An abort with the epoch of a committed transaction is refused.
+    /// An abort with the epoch of a committed transaction is rejected.
     #[api(END_TXN, "5+")]
     fn commit_cannot_be_undone(t: &Session) {
         t.send(end(&ended(t, COMMIT).1, ABORT))
             .error_in(&[E::INVALID_TXN_STATE, E::PRODUCER_FENCED]);
     }
 
-    /// An abort without a transaction succeeds and raises the epoch.
+    /// An abort without a transaction succeeds and bumps the epoch.
     #[api(END_TXN, "5+")]
     fn empty_abort_raises_the_epoch(t: &Session) {
         let producer = producer(t);
@@ -70,7 +70,7 @@ rules!(
         t.send(end(&producer(t), COMMIT)).error(E::INVALID_TXN_STATE);
     }
 
-    /// A late write of an ended transaction gets INVALID_PRODUCER_EPOCH.
+    /// A late write for a completed transaction gets INVALID_PRODUCER_EPOCH.
     #[api(PRODUCE, "12+")]
     fn late_write_is_fenced(t: &Session) {
         let (partition, old, _) = ended(t, ABORT);

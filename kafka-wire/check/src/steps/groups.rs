@@ -203,7 +203,7 @@ impl Session<'_> {
         member
     }
 
-    /// Sends a second client's `join`, and waits until `first` hears of the rebalance.
+    /// Sends a second client's `join`, and waits until `first` is notified of the rebalance.
     pub(crate) fn rebalance(&self, first: &Member, join: Request) -> Pending {
         let mut pending = self.start(join.clone());
         let mut patience = self.patience();
@@ -279,7 +279,7 @@ impl Session<'_> {
         (client, partition)
     }
 
-    /// What the member's group has committed for a partition.
+    /// The group's committed offset entry for a partition.
     #[track_caller]
     pub(crate) fn committed(&self, member: &Member, partition: &Partition) -> Field {
         self.offsets(member.fetch_offset(partition)).ok().one("topics.partitions").ok()

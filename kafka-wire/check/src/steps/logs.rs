@@ -9,7 +9,7 @@ use crate::session::Session;
 use crate::stop::skip;
 use crate::value::{ToValue, Value, fields};
 
-// The timestamps with a meaning in ListOffsets.
+// Special ListOffsets timestamps.
 pub(crate) const LATEST: i64 = -1;
 pub(crate) const EARLIEST: i64 = -2;
 pub(crate) const READ_COMMITTED: i32 = 1;
@@ -127,7 +127,8 @@ impl Session<'_> {
         self.send(request).ok().one("responses.partitions")
     }
 
-    /// Same as `fetched` where records are due. A broker may need time to get them from storage.
+    /// Like `fetched`, for when records are expected. Allows time for the broker to load them from
+    /// storage.
     #[track_caller]
     pub(crate) fn polled(&self, request: Request) -> Field {
         self.fetched(request.with("max_wait_ms", 5000)).ok()
@@ -159,7 +160,8 @@ impl Session<'_> {
                 all.push(batch.value);
             }
 
-            // No check writes more, so a broker that invents records cannot hold the run.
+            // No check writes this many batches. The cap stops a faulty broker from stalling the
+            // run.
             if offset >= result.int("high_watermark") || all.len() > 100 {
                 return Field { path: batches.path, value: Value::Array(all) };
             }

@@ -30,7 +30,7 @@ const NEEDS_AT_LEAST: &[Reliance<i64>] = &[
 ];
 
 impl Session<'_> {
-    /// A setting of the first broker. Skips the check if the broker does not tell it.
+    /// Returns a setting of the first broker. Skips the check if the broker does not report it.
     pub(crate) fn setting(&self, name: &str) -> &str {
         self.told_setting(name)
             .unwrap_or_else(|| skip(&format!("the broker does not tell its {name}")))
@@ -66,8 +66,8 @@ impl Session<'_> {
         self.capped(60_000, "transaction.max.timeout.ms")
     }
 
-    /// The configs with which a new topic keeps the checks' batches as they were written. A broker
-    /// with Kafka's defaults needs none.
+    /// The config overrides that make a new topic retain batches unchanged. A broker with Kafka's
+    /// defaults needs none.
     pub(crate) fn plain_configs(&self) -> Vec<(&'static str, String)> {
         let mut configs = Vec::new();
         for (setting, config, value) in NEEDS_EXACTLY {
@@ -88,7 +88,8 @@ impl Session<'_> {
         self.told_setting(name)?.parse().ok().filter(|limit| *limit >= 0)
     }
 
-    /// A broker that lacks DescribeConfigs, refuses it or gets it wrong has told nothing.
+    /// Reads the broker's settings. Returns none if DescribeConfigs is unsupported, rejected or
+    /// malformed.
     fn read_settings(&self) -> HashMap<String, String> {
         const BROKER: i32 = 4;
 

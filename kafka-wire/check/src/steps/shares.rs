@@ -25,7 +25,7 @@ pub(crate) struct Worker {
     pub(crate) id: String,
     pub(crate) partition: Partition,
     pub(crate) epoch: Cell<i64>,
-    /// The number of the next request of its share session.
+    /// The share session epoch for the next request.
     pub(crate) session_epoch: Cell<i64>,
 }
 
@@ -117,13 +117,13 @@ impl Session<'_> {
 
     /// A client for an empty share group that starts at `offset`, in a partition with three records.
     ///
-    /// By itself, a group starts at the end of the log, at a moment that no answer tells.
+    /// By default, a group starts at the log end offset, at a time that clients cannot observe.
     pub(crate) fn applicant_at(&self, offset: i64) -> Worker {
         let _step = self.step("setting a share group's offset");
         let worker = self.applicant();
         self.append(&worker.partition, batch(3));
 
-        // The coordinator hears of a topic after its node has.
+        // The coordinator learns of a new topic later than its node does.
         let alter = || if_shares_are_on(self.send(worker.alter_offset(offset).setup()));
         self.eventually(&|| alter().ok().one("responses.partitions").ok());
         worker
@@ -155,7 +155,7 @@ impl Session<'_> {
         worker
     }
 
-    /// Same as [`worker`](Self::worker), but it holds the records.
+    /// Like [`worker`](Self::worker), but the member has already acquired the records.
     pub(crate) fn holder(&self) -> Worker {
         let _step = self.step("acquiring records");
         let worker = self.worker();
@@ -173,7 +173,7 @@ impl Session<'_> {
     pub(crate) fn delivery(&self, worker: &Worker, change: &dyn Fn(Request) -> Request) -> Field {
         let mut patience = self.patience();
         loop {
-            // A response may leave out a partition without news.
+            // A response may omit a partition that has no updates.
             let response = self.counted(worker, change(worker.fetch().with("max_wait_ms", 500)));
             if has_news(&response) || !patience.pause() {
                 let result = response.one("responses.partitions").ok();
@@ -193,7 +193,8 @@ impl Session<'_> {
                 let first = range.int("first_offset");
                 let offsets = first..=range.at_least("last_offset", first).int("last_offset");
                 let delivery_count = range.get("delivery_count");
-                // No check writes more, so a broker that invents records cannot hold the run.
+                // No check writes this many records. The cap stops a faulty broker from stalling
+                // the run.
                 records.extend(offsets.take(100).map(|offset| fields! { offset, delivery_count }));
             }
 
@@ -204,7 +205,7 @@ impl Session<'_> {
         }
     }
 
-    /// What DescribeShareGroupOffsets says of the worker's partition.
+    /// The DescribeShareGroupOffsets result for the worker's partition.
     #[track_caller]
     pub(crate) fn progress(&self, worker: &Worker) -> Field {
         let Partition { topic, index, .. } = &worker.partition;

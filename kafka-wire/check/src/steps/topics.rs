@@ -11,7 +11,7 @@ use crate::value::{NULL, Value, fields};
 
 /// The resource type of a topic.
 pub(crate) const TOPIC: i32 = 2;
-/// The config of a topic that keeps its producers' timestamps, whatever the default is.
+/// The topic config that preserves producer timestamps, regardless of the broker's default.
 pub(crate) const CREATE_TIME: (&str, &str) = ("message.timestamp.type", "CreateTime");
 
 pub(crate) fn api_versions() -> Request {
@@ -97,7 +97,7 @@ impl Session<'_> {
         let name = self.name(Kind::Topic);
         if pairs.is_empty() && !self.supports(ApiKey::CREATE_TOPICS) {
             let topic = self.send(metadata(&name).with("allow_auto_topic_creation", true).setup());
-            // Kafka denies the topic while it creates it, so only time tells.
+            // Kafka reports the topic as unknown while creating it, so poll until the timeout.
             let mut patience = self.patience();
             let mut code = topic.one("topics").code();
             while code == ErrorCode::UNKNOWN_TOPIC_OR_PARTITION {
@@ -107,7 +107,7 @@ impl Session<'_> {
                 code = self.send(metadata(&name).setup()).one("topics").code();
             }
         } else {
-            // From version 4, the operator's replication factor can be asked for (KIP-464).
+            // From version 4, -1 selects the broker's default replication factor (KIP-464).
             let create = create_topic(&name, partitions).with("configs", configs(pairs)).setup();
             let factor = if self.version_of(&create) >= 4 { -1 } else { 1 };
             let result = self.send(create.with("replication_factor", factor)).one("topics");

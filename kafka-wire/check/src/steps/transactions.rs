@@ -148,19 +148,20 @@ impl Session<'_> {
         (partition, producer)
     }
 
-    /// Fetches records that are due with read_committed.
+    /// Fetches with read_committed when records are expected.
     #[track_caller]
     pub(crate) fn read_committed(&self, partition: &Partition, offset: i64) -> Field {
         self.polled(partition.fetch(offset).with("isolation_level", READ_COMMITTED))
     }
 
-    /// What a group has committed, once no transaction has a pending offset.
+    /// The group's committed offset entry, once no transaction has a pending offset.
     pub(crate) fn stable_offset(&self, member: &Member, partition: &Partition) -> Field {
         let fetch = member.fetch_offset(partition).with("require_stable", true).since(7);
         self.eventually(&|| self.offsets(fetch.clone()).ok().one("topics.partitions").ok())
     }
 
-    /// Waits until the last stable offset is `offset`: markers are written after EndTxn's answer.
+    /// Waits until the last stable offset is `offset`, because markers are written after the EndTxn
+    /// response.
     pub(crate) fn stable_at(&self, partition: &Partition, offset: i64) {
         let ask = partition.list_offsets(LATEST).with("isolation_level", READ_COMMITTED).since(2);
         self.eventually(&|| self.result(ask.clone()).ok().at_least("offset", offset))

@@ -1,13 +1,13 @@
-//! Runs retention and compaction when a test calls for them.
+//! Runs retention and compaction on demand.
 
 use super::{Cluster, expect};
 
 impl Cluster {
-    /// Does now what Kafka's retention and its cleaner would do by the topics' configs and the
-    /// cluster's [clock](Self::advance).
+    /// Runs retention and compaction now, as Kafka would given the topic configs and the cluster's
+    /// [clock](Self::advance).
     ///
-    /// Retention deletes whole segments. Compaction leaves out the active segment, and waits for
-    /// `min.cleanable.dirty.ratio`; [`compact`](Self::compact) does neither.
+    /// Retention deletes whole segments. Compaction skips the active segment and honors
+    /// `min.cleanable.dirty.ratio`; use [`compact`](Self::compact) to ignore both restrictions.
     pub fn clean_logs(&self) {
         self.call(self.controls.clean_logs());
     }
@@ -15,11 +15,11 @@ impl Cluster {
     /// Compacts all records of a topic, except those that `min.compaction.lag.ms` or an open
     /// transaction holds back.
     ///
-    /// As in Kafka, a tombstone survives its first compaction. Another one removes it after
-    /// `delete.retention.ms`.
+    /// As in Kafka, a tombstone survives its first compaction. A later compaction removes it once
+    /// `delete.retention.ms` has passed.
     ///
     /// # Panics
-    /// If the topic is internal, or its `cleanup.policy` lacks `compact`.
+    /// Panics if the topic is internal, or if its `cleanup.policy` does not include `compact`.
     #[track_caller]
     pub fn compact(&self, topic: &str) {
         expect(self.call(self.controls.compact(topic)), format_args!("compact {topic}"));

@@ -11,7 +11,7 @@ use tokio::time::sleep_until;
 use crate::sync::{call, lock};
 use crate::transcript::Transcript;
 
-/// Longer than any test, and short enough to add to an instant.
+/// Longer than any test, but small enough to add to an `Instant` without overflow.
 const FOREVER: Duration = Duration::from_secs(1 << 28);
 
 #[derive(Clone)]
@@ -43,7 +43,7 @@ impl Crashes {
         lock(&self.deadlines).remove(&node);
     }
 
-    /// Brings all deadlines nearer. A timer whose deadline has moved finds nothing to do.
+    /// Moves all deadlines earlier by `time`. Timers for the old deadlines become no-ops.
     pub(super) fn advance(&self, time: Duration) {
         let now = Instant::now();
         for deadline in lock(&self.deadlines).values_mut() {
@@ -59,7 +59,7 @@ impl Crashes {
         self.fence();
     }
 
-    /// Takes the nodes that are due out of the metadata. The lock keeps them from starting meanwhile.
+    /// Removes expired nodes from the metadata. Holding the lock prevents a concurrent restart.
     fn fence(&self) {
         let now = Instant::now();
         lock(&self.deadlines).retain(|node, deadline| {

@@ -1,4 +1,4 @@
-//! The clock, and waits for groups and their offsets.
+//! Clock control, and inspecting and waiting for groups and their offsets.
 
 use std::time::Duration;
 
@@ -16,20 +16,20 @@ use crate::wait::Wait;
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Member {
-    /// The id that the group knows it by.
+    /// The member id.
     pub id: String,
-    /// Its `client.id`.
+    /// The member's `client.id`.
     pub client_id: String,
-    /// The topic and index of each of its partitions, sorted.
+    /// The assigned partitions, as sorted pairs of topic name and partition index.
     pub partitions: Vec<(String, i32)>,
 }
 
 impl Cluster {
-    /// Moves the cluster's clock forward. When this returns, the sessions, transactions and offsets
-    /// that expire by then have expired. The clock also runs by itself.
+    /// Advances the cluster's clock, which otherwise ticks in real time. Sessions, transactions and
+    /// offsets that become due expire before this returns.
     ///
-    /// It is the clock of the coordinators, of timestamps and of crashed nodes. Fetches, faults and
-    /// connections keep to real time.
+    /// This clock drives the coordinators, timestamps and crashed nodes. Fetches, faults and
+    /// connections use real time.
     pub fn advance(&self, time: Duration) {
         self.note(format_args!("the clock advances by {time:?}"));
         self.crashes.advance(time);
@@ -56,7 +56,7 @@ impl Cluster {
         members
     }
 
-    /// The offset that a group has committed. Those of an open transaction do not count.
+    /// Returns a group's committed offset, ignoring commits in open transactions.
     #[must_use]
     pub fn committed_offset(&self, group: &str, topic: &str, partition: i32) -> Option<i64> {
         self.call(look_now(&self.controls, group, |groups| {
@@ -87,7 +87,7 @@ impl Cluster {
         })
     }
 
-    /// Waits until a group has committed `offset` or a later one, and returns that.
+    /// Waits until a group has committed at least `offset`, and returns the committed offset.
     pub fn wait_until_committed(
         &self,
         group: &str,
@@ -145,7 +145,7 @@ impl Cluster {
         Some(members.collect())
     }
 
-    /// The answer of a group's coordinator to a request that only reads.
+    /// Sends a read-only request to a group's coordinator and returns the response.
     pub(crate) fn ask_group<R: TryFrom<GroupResponse>>(
         &self,
         group: &str,
@@ -156,7 +156,8 @@ impl Cluster {
         self.call(service.ask_as_host(version, request.into()))?.try_into().ok()
     }
 
-    /// `look` returns what the wait is for, or else says what the state is.
+    /// Waits until `look` returns `Ok`. Its `Err` describes the current state for the timeout
+    /// message.
     fn wait<T: Send + 'static>(
         &self,
         what: String,
@@ -180,7 +181,7 @@ impl Cluster {
                 return found;
             }
             let service = controls.until_groups_of(&group).await;
-            // While it is loaded again, a coordinator has resigned and is empty.
+            // A coordinator that is being reloaded has resigned and appears empty.
             let look = |groups: &Groups<Waiter>| {
                 look(Some(groups)).ok().filter(|_| !groups.has_resigned())
             };
@@ -194,7 +195,7 @@ fn pairs(topic: &str, indexes: &[i32]) -> Vec<(String, i32)> {
     indexes.iter().map(|index| (topic.to_owned(), *index)).collect()
 }
 
-/// Shows `look` the coordinator of a group, if there is one.
+/// Calls `look` with the group's coordinator, if there is one.
 async fn look_now<T>(
     controls: &Controls,
     group: &str,
@@ -203,7 +204,7 @@ async fn look_now<T>(
     while let Some(service) = controls.groups_of(group).await {
         let seen =
             service.wait_until(|groups| Some((!groups.has_resigned()).then(|| look(Some(groups)))));
-        // Otherwise another thread has just moved it.
+        // `None` means that another thread has just moved the coordinator.
         if let Some(seen) = seen.await {
             return seen;
         }

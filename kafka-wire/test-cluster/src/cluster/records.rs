@@ -14,7 +14,7 @@ use tokio::time::sleep;
 use super::{Cluster, expect};
 use crate::wait::Wait;
 
-/// How often a wait for records looks at the ends of the partitions.
+/// Interval at which a wait for records polls the end offsets.
 const LOOK_EVERY: Duration = Duration::from_millis(2);
 
 /// A record in a partition's log.
@@ -23,17 +23,17 @@ const LOOK_EVERY: Duration = Duration::from_millis(2);
 pub struct Record {
     /// The offset.
     pub offset: i64,
-    /// Milliseconds since 1970.
+    /// Milliseconds since the Unix epoch.
     pub timestamp: i64,
-    /// The key, unless it is null.
+    /// The key, or `None` if it is null.
     pub key: Option<Bytes>,
-    /// The value, unless it is null.
+    /// The value, or `None` if it is null.
     pub value: Option<Bytes>,
     /// The key and value of each header.
     pub headers: Vec<(Bytes, Option<Bytes>)>,
 }
 
-/// About `max_bytes` of a partition, from `offset` on. It has no record only at the end.
+/// A read of about `max_bytes` from `offset`. It returns no records only at the partition's end.
 #[derive(Clone, Copy)]
 pub(crate) struct Part {
     pub(crate) offset: i64,
@@ -44,9 +44,9 @@ impl Part {
     const ALL: Self = Self { offset: 0, max_bytes: usize::MAX };
 }
 
-/// Records for [`Cluster::append_records`].
+/// Constructors for use with [`Cluster::append_records`].
 impl Record {
-    /// A record with this value, without a key. It gets the time at which it is appended.
+    /// Creates a record with this value and no key. Its timestamp is set when it is appended.
     #[must_use]
     pub fn new(value: impl AsRef<[u8]>) -> Self {
         Self { offset: -1, timestamp: -1, key: None, value: Some(copy(value)), headers: Vec::new() }
@@ -64,7 +64,7 @@ impl Record {
         Self { key: Some(copy(key)), ..self }
     }
 
-    /// Sets the timestamp, in milliseconds since 1970.
+    /// Sets the timestamp, in milliseconds since the Unix epoch.
     #[must_use]
     pub fn with_timestamp(self, timestamp: i64) -> Self {
         Self { timestamp, ..self }
@@ -79,7 +79,7 @@ impl Record {
 }
 
 impl Cluster {
-    /// The number of partitions of each topic but the internal ones.
+    /// Returns the partition count of each topic, excluding internal topics.
     #[must_use]
     pub fn topics(&self) -> BTreeMap<String, i32> {
         self.controls.topics().into_iter().map(|(name, count)| (name.to_string(), count)).collect()
@@ -88,7 +88,7 @@ impl Cluster {
     /// Creates a topic.
     ///
     /// # Panics
-    /// If it exists, or its name or size is invalid.
+    /// Panics if the topic already exists, or if its name or partition count is invalid.
     #[track_caller]
     pub fn create_topic(&self, name: &str, partitions: usize) {
         let created = self.call(self.controls.broker.create_topic(name, partitions, &[]));
@@ -135,7 +135,7 @@ impl Cluster {
         expect(appended, format_args!("append to {topic}-{partition}"))
     }
 
-    /// The records of a partition as `read_uncommitted` sees them: also those of aborted and open
+    /// Returns a partition's records as `read_uncommitted` sees them, including aborted and open
     /// transactions.
     #[must_use]
     #[track_caller]
@@ -159,8 +159,8 @@ impl Cluster {
         expect(self.call(read_all(&self.controls, topic, false)), format_args!("read {topic}"))
     }
 
-    /// Waits until `read_committed` sees at least `count` records in a topic, which need not exist yet.
-    /// It returns them all, one partition after the other.
+    /// Waits until `read_committed` sees at least `count` records in a topic, which need not exist
+    /// yet. Returns all the records, ordered by partition.
     pub fn wait_for_records(&self, topic: &str, count: usize) -> Wait<Vec<Record>> {
         let seen = Arc::new(AtomicUsize::new(0));
         let describe = {
@@ -178,7 +178,7 @@ impl Cluster {
         let until = async move {
             let mut read_at = None;
             loop {
-                // A transaction's marker moves an end too.
+                // Transaction markers also advance the end offset, so this detects commits.
                 let ends = Some(ends(&controls.broker, &topic).await);
                 if ends != read_at {
                     let records = read_all(&controls, &topic, true).await.unwrap_or_default();
@@ -188,7 +188,7 @@ impl Cluster {
                     seen.store(records.len(), Relaxed);
                     read_at = ends;
                 }
-                // Reading takes the longer, the more there is.
+                // Poll less often as the topic grows, because each read takes longer.
                 let slowdown = u32::try_from(seen.load(Relaxed) / 500).unwrap_or(u32::MAX);
                 sleep(LOOK_EVERY * slowdown.clamp(1, 500)).await;
             }
@@ -269,7 +269,7 @@ async fn read(
             false => broker.read(topic, index, start, max_bytes).await,
         };
         match read {
-            // A client has deleted records meanwhile.
+            // A client deleted records concurrently, so retry.
             Err(error) if error.kind() == ErrorKind::Refused(ErrorCode::OFFSET_OUT_OF_RANGE) => {}
             read => break read?,
         }

@@ -1,4 +1,4 @@
-//! What the control server needs of a cluster: a handle of its own, and a reset.
+//! Support for the control server: a second cluster handle, and reset.
 
 use std::sync::Arc;
 
@@ -17,7 +17,7 @@ impl Cluster {
         self.control.as_ref().map(|(url, _)| url.as_str())
     }
 
-    /// Starts the control server with a second handle, which ends nothing when it is dropped.
+    /// Starts the control server with a non-owning handle, which does not stop the cluster on drop.
     pub(crate) fn with_control(
         self,
         start: impl FnOnce(Self) -> std::io::Result<(String, Runtime)>,
@@ -48,8 +48,8 @@ impl Cluster {
         Fault::active(self.interceptor.rules(), &self.runtime.handle)
     }
 
-    /// Closes all connections, and returns to the nodes and the empty topics of the start, without
-    /// groups, transactions, faults or transcript.
+    /// Closes all connections, restores the initial nodes and empty topics, and clears groups,
+    /// transactions, faults and the transcript.
     pub(crate) fn reset(&self) -> Result<(), Box<dyn std::error::Error>> {
         let mut ports = lock(&self.ports);
         ports.iter_mut().for_each(Port::close);

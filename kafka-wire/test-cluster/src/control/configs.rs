@@ -6,7 +6,7 @@ use super::input::{Input, configs};
 use super::reply::{Answer, Problem, Reply};
 use super::state::State;
 
-/// Kafka's numbers for the types of resources.
+/// Kafka's resource type ids.
 const TOPIC: i8 = 2;
 const GROUP: i8 = 32;
 
@@ -19,7 +19,7 @@ pub(super) fn of_group(state: &State, group: &str, input: &Input) -> Answer {
     answer(state, GROUP, group, input)
 }
 
-/// Changes the configs that the request names, and returns all.
+/// Applies the requested config changes and returns all configs.
 fn answer(state: &State, resource_type: i8, name: &str, input: &Input) -> Answer {
     if let Some(changes) = input.optional("configs", configs)? {
         let changed = state.controls().set_configs(resource_type, name, &changes);

@@ -24,7 +24,7 @@ pub(super) const KEYS: &[&str] = &[
     "delay_ms",
     "throttle_ms",
 ];
-/// The faults that are kept until they are deleted.
+/// Maximum number of faults. Each is retained until it is deleted.
 const MOST_FAULTS: usize = 10_000;
 
 pub(super) fn set(state: &State, _: &str, input: &Input) -> Answer {

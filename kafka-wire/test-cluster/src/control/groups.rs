@@ -14,7 +14,7 @@ use super::topics::offsets;
 
 pub(super) const WAIT_KEYS: &[&str] = &["members", "topic", "partition", "offset", "timeout_ms"];
 
-/// A version of OffsetFetch that has a list of groups, and names for topics.
+/// An OffsetFetch version that takes a list of groups and identifies topics by name.
 const WITH_NAMES: ApiVersion = 8;
 
 /// The offset that a group has committed for a partition.
@@ -62,7 +62,7 @@ pub(super) fn names(state: &State) -> Vec<String> {
     names
 }
 
-/// The committed offsets. An assigned partition without one lags by all its records.
+/// Returns the committed offsets. If an assigned partition has none, all its records count as lag.
 pub(super) fn positions(state: &State, group: &str) -> Vec<Position> {
     let asked =
         OffsetFetchRequestGroup { group_id: group.into(), topics: None, ..Default::default() };

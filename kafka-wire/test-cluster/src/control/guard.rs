@@ -1,5 +1,5 @@
-//! Keeps strangers out: other machines by a token, and other sites in the user's browser by the
-//! headers that say where a request comes from.
+//! Access control. A token authenticates remote clients, and origin headers protect against
+//! cross-site request forgery.
 
 use std::net::IpAddr;
 
@@ -16,7 +16,7 @@ const FETCH_SITE: HeaderName = HeaderName::from_static("sec-fetch-site");
 
 pub(super) struct Guard {
     is_loopback: bool,
-    /// The names that the server goes by. Another one may be a site's own, rebound to our address.
+    /// Allowed hostnames. Any other name could be a DNS rebinding attack.
     names: Vec<String>,
     token: Option<String>,
 }
@@ -54,7 +54,7 @@ impl Guard {
         if let Some(origin) = text(ORIGIN).filter(|it| it.strip_prefix("http://") != Some(host)) {
             return forbidden(format!("the origin {origin:?} is foreign"));
         }
-        // An image or a link has no `Origin`. Beyond loopback, browsers send only its `Referer`.
+        // Images and links send no `Origin`. For non-loopback hosts, browsers send only `Referer`.
         let is_own_page = |url: &str| url.starts_with(&format!("http://{host}/"));
         if !matches!(text(FETCH_SITE), None | Some("none" | "same-origin"))
             || !text(REFERER).is_none_or(is_own_page)
@@ -79,7 +79,7 @@ impl Guard {
     }
 }
 
-/// Without its port, which differs behind a container's mapping.
+/// Strips the port, which can differ behind a container's port mapping.
 fn host_of(authority: &str) -> Option<String> {
     Some(authority.parse::<Authority>().ok()?.host().to_ascii_lowercase())
 }

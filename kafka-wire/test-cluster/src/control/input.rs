@@ -1,4 +1,4 @@
-//! The keys of a request, from its body or its query, and their values.
+//! Parses request parameters from the body or query string.
 
 use std::time::Duration;
 
@@ -14,7 +14,7 @@ use crate::wait::Wait;
 /// A JSON object whose keys are all known.
 pub(super) struct Input(Map<String, Value>);
 
-/// Reads a value, or says what it should be.
+/// Parses a value, or returns an error that describes the expected type.
 pub(super) type Read<T> = fn(&Value) -> Result<T, Problem>;
 
 impl Input {
@@ -43,7 +43,7 @@ impl Input {
         Ok(self.optional(key, read)? == Some(true))
     }
 
-    /// Answers when a wait has ended, or after the request's `timeout_ms`.
+    /// Responds when the wait completes, or after the request's `timeout_ms`.
     pub(super) fn wait<T: Send + 'static>(
         &self,
         mut wait: Wait<T>,
@@ -64,7 +64,7 @@ pub(super) fn list(value: &Value) -> Result<Vec<Value>, Problem> {
     value.as_array().cloned().ok_or_else(|| expected("an array"))
 }
 
-/// An object of configs. A number or a boolean stands for its text, and null for no value.
+/// Parses a config object. Numbers and booleans are converted to strings, and null means unset.
 pub(super) fn configs(value: &Value) -> Result<Vec<(String, Option<String>)>, Problem> {
     let config = |(name, value): (&String, &Value)| match value {
         Value::Null => Ok((name.clone(), None)),
@@ -108,7 +108,7 @@ pub(super) fn bytes_json(bytes: &Bytes) -> Value {
         .map_or_else(|_| json!({ "base64": BASE64_STANDARD.encode(bytes) }), Value::from)
 }
 
-/// One of Kafka's numbers, by its name or as it is.
+/// Parses a Kafka constant, given by name or by number.
 fn named<T: Copy>(
     what: &str,
     value: &Value,

@@ -1,4 +1,4 @@
-//! A JSON array that is made while it is sent, so that its length costs no memory.
+//! Streams a JSON array in constant memory.
 
 use std::io;
 use std::pin::Pin;
@@ -8,7 +8,7 @@ use bytes::Bytes;
 use hyper::body::{Body, Frame, SizeHint};
 use serde_json::Value;
 
-/// An array that ends within its first chunk is sent with its length.
+/// Chunk size. An array that fits in one chunk is sent with a `Content-Length`.
 const CHUNK_BYTES: usize = 256 << 10;
 
 pub(super) type Elements = Box<dyn Iterator<Item = io::Result<Value>> + Send>;
@@ -21,7 +21,8 @@ pub(super) struct List {
 }
 
 impl List {
-    /// Makes the first chunk, whose error can still be an answer. A later one ends the connection.
+    /// Builds the first chunk eagerly, so that a failure can still become an error response. A
+    /// failure in a later chunk closes the connection.
     pub(super) fn new(elements: Elements) -> io::Result<Self> {
         let mut list = Self { first_chunk: None, rest: Some(elements), is_empty: true };
         list.first_chunk = Some(list.chunk("[")?);

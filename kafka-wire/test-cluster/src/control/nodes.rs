@@ -21,7 +21,7 @@ pub(super) fn list(state: &State, _: &str, _: &Input) -> Answer {
     Ok(Reply::Json(nodes.collect()))
 }
 
-/// The id of each node, and the address that clients are told.
+/// The id and advertised address of each node.
 pub(super) fn addresses(state: &State) -> Vec<(i32, String)> {
     let servers = state.cluster.bootstrap_servers();
     state.cluster.scene().nodes.clone().zip(servers.split(',').map(Into::into)).collect()
@@ -62,7 +62,7 @@ pub(super) fn transaction_coordinator(state: &State, id: &str, input: &Input) ->
     coordinator(state, TRANSACTIONS_TOPIC, id, input)
 }
 
-/// Moves a coordinator if the request names a node, and says where it is.
+/// Moves a coordinator if the request specifies a node, and returns its current node.
 fn coordinator(state: &State, topic: &str, id: &str, input: &Input) -> Answer {
     let index =
         state.cluster.call(state.controls().partition_of(topic, id)).map_err(Problem::bad)?;

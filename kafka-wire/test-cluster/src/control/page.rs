@@ -1,4 +1,4 @@
-//! The front page, and the page of a request. `maud` escapes all text.
+//! The dashboard and the request detail page. `maud` escapes all text.
 
 use kafka_wire::explain::Secrets;
 use kafka_wire::inspect::Tree;
@@ -11,7 +11,7 @@ use super::{groups, nodes, requests, shares, topics};
 use crate::frames::FRAME_BYTES;
 use crate::transcript::{Entry, Event, Exchange, api_name};
 
-/// The entries of the transcript that the front page shows.
+/// Number of transcript entries on the dashboard.
 const ENTRIES: usize = 200;
 
 const STYLE: &str = "\
@@ -136,7 +136,7 @@ fn share_group_rows(state: &State) -> Markup {
     }
 }
 
-/// The newest first.
+/// Renders the requests, newest first.
 fn request_rows(entries: &[Entry]) -> Markup {
     html! {
         @for entry in entries.iter().rev() {

@@ -1,4 +1,4 @@
-//! What the control server answers.
+//! Control server responses.
 
 use std::fmt::Display;
 use std::pin::Pin;
@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 use super::list::{Elements, List};
 use crate::wait::TimedOut;
 
-/// A page loads nothing, and no other site may frame it.
+/// Content security policy: no external resources, and no framing by other sites.
 const POLICY: &str = "default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'; \
                       img-src data:; frame-ancestors 'none'";
 
@@ -48,7 +48,7 @@ impl Problem {
         Self::new(StatusCode::BAD_REQUEST, text)
     }
 
-    /// Says that there is no such name, and which is the nearest.
+    /// An error for an unknown name that suggests the closest match.
     pub(super) fn unknown(
         what: &str,
         name: &str,
@@ -67,7 +67,7 @@ impl Problem {
         })
     }
 
-    /// Names the key whose value is wrong.
+    /// Adds the name of the invalid parameter to the error.
     pub(super) fn at(self, key: &str) -> Self {
         Self { text: format!("{key}: {}", self.text), ..self }
     }

@@ -13,7 +13,7 @@ use super::state::State;
 use crate::frames::Pair;
 use crate::transcript::{ENTRIES, Entry, Event, Exchange, Subject, api_name};
 
-/// Kafka's number for the type of resource.
+/// Kafka's resource type id for brokers.
 const BROKER: i64 = 4;
 
 pub(super) fn transcript(state: &State, _: &str, _: &Input) -> Answer {
@@ -29,7 +29,8 @@ pub(super) fn list(state: &State, _: &str, input: &Input) -> Answer {
     Ok(Reply::Json(entries.iter().filter_map(shown).collect()))
 }
 
-/// Both messages in Kafka's JSON; null for one that is not kept.
+/// Returns the request and response in Kafka's JSON format, with null for a frame that was not
+/// retained.
 pub(super) fn show(state: &State, id: &str, _: &Input) -> Answer {
     let pair = find(state, id)?;
     let [request, response] = trees(&pair).map(|tree| {
@@ -53,8 +54,8 @@ pub(super) fn find(state: &State, id: &str) -> Result<Pair, Problem> {
     pair.map(without_hidden_configs).ok_or_else(|| Problem::new(StatusCode::NOT_FOUND, text))
 }
 
-/// Puts zeros in place of the values that a client has set and DescribeConfigs would hide. Those are
-/// more than `Secrets` can know.
+/// Zeroes the config values that a client set and that DescribeConfigs would hide. `Secrets` alone
+/// cannot identify all of them.
 fn without_hidden_configs(mut pair: Pair) -> Pair {
     if !matches!(pair.api.api_key, ApiKey::ALTER_CONFIGS | ApiKey::INCREMENTAL_ALTER_CONFIGS) {
         return pair;
@@ -77,7 +78,7 @@ fn without_hidden_configs(mut pair: Pair) -> Pair {
     pair
 }
 
-/// Shows those zeros as JSON shows other secrets.
+/// Marks the zeroed config values as redacted, like other secrets in the JSON output.
 fn mark_hidden_configs(message: &mut Value) {
     let resources =
         message.get_mut("resources").and_then(Value::as_array_mut).into_iter().flatten();
@@ -89,7 +90,7 @@ fn mark_hidden_configs(message: &mut Value) {
     }
 }
 
-/// The trees of the request and the response, with their secrets.
+/// The unredacted trees of the request and response.
 pub(super) fn trees(pair: &Pair) -> [Option<Tree<'_>>; 2] {
     let Pair { api, version, request, response, .. } = pair;
     let options = DecodeOptions::new();

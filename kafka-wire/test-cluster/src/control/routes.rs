@@ -1,4 +1,4 @@
-//! The paths of the control server, with the keys that each takes.
+//! The control server's routes and their parameters.
 
 use hyper::{StatusCode, Uri};
 use percent_encoding::percent_decode_str;
@@ -9,7 +9,8 @@ use super::reply::{Answer, Problem};
 use super::state::State;
 use super::{configs, faults, groups, nodes, page, requests, shares, topics};
 
-/// The method and the path, the keys, and what answers. That gets the part of the path where `*` is.
+/// The method and path, the allowed parameters, and the handler. The handler receives the path
+/// segment that matches `*`.
 type Route = (&'static str, &'static [&'static str], fn(&State, &str, &Input) -> Answer);
 
 const ROUTES: &[Route] = &[
@@ -71,7 +72,7 @@ pub(super) fn answer(state: &State, method: &str, uri: &Uri, body: &[u8]) -> Ans
     answer(state, &name, &Input::new(given, keys)?)
 }
 
-/// The part of `asked` where `pattern` has its `*`, if they match.
+/// If `asked` matches `pattern`, returns the part that matches the `*`.
 fn name_in<'a>(asked: &'a str, pattern: &str) -> Option<&'a str> {
     let Some((start, end)) = pattern.split_once('*') else {
         return (asked == pattern).then_some("");
@@ -80,7 +81,7 @@ fn name_in<'a>(asked: &'a str, pattern: &str) -> Option<&'a str> {
     (!name.is_empty() && !name.contains('/')).then_some(name)
 }
 
-/// A query as an object. A value that is not JSON is a string.
+/// Converts a query string to a JSON object. Values that are not valid JSON become strings.
 fn parameters(query: &str) -> Value {
     let pairs = form_urlencoded::parse(query.as_bytes()).map(|(key, text)| {
         (key.into_owned(), serde_json::from_str(&text).unwrap_or_else(|_| Value::from(&*text)))

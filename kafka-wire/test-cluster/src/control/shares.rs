@@ -9,12 +9,12 @@ use super::reply::{Answer, Problem, Reply};
 use super::state::State;
 use super::topics::offsets;
 
-/// How far a share group is in a partition where it has started.
+/// A share group's progress in a partition that it has started consuming.
 pub(super) struct Position {
     topic: String,
     partition: i32,
     progress: Progress,
-    /// The records that are not finished.
+    /// Number of records that have not been completed.
     pub(super) lag: i64,
 }
 
@@ -30,7 +30,7 @@ pub(super) fn show(state: &State, group: &str, _: &Input) -> Answer {
     Ok(Reply::Json(shown(state, group, members)))
 }
 
-/// The name of each group, and the number of its members.
+/// The name and member count of each share group.
 pub(super) fn all(state: &State) -> Vec<(KafkaString, usize)> {
     state.cluster.call(state.controls().share_groups())
 }

@@ -1,4 +1,4 @@
-//! What the control server keeps, and the checks of the names in its requests.
+//! The control server's state, and validation of the names in requests.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
@@ -12,7 +12,7 @@ use crate::faults::Fault;
 
 pub(super) type Render = fn(&str, &[Tree<'_>]) -> String;
 
-/// The cluster's methods panic at a mistake, so each request checks its names first.
+/// Shared handler state. `Cluster` methods panic on unknown names, so handlers validate them first.
 pub(super) struct State {
     pub(super) cluster: Arc<Cluster>,
     pub(super) render: Render,

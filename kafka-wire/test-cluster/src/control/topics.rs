@@ -11,7 +11,7 @@ use super::reply::{Answer, Problem, Reply};
 use super::state::State;
 use crate::cluster::{Cluster, Part, Record};
 
-/// The stored bytes that are read at a time.
+/// Number of stored bytes per read.
 const PAGE_BYTES: usize = 64 << 10;
 
 /// The records of one partition, read page by page.
@@ -20,7 +20,7 @@ struct Reader {
     topic: String,
     index: i32,
     only_committed: bool,
-    /// What is left to read.
+    /// The offsets that remain to be read.
     offsets: Range<i64>,
     page: vec::IntoIter<Record>,
 }
@@ -37,7 +37,7 @@ pub(super) fn list(state: &State, _: &str, _: &Input) -> Answer {
     Ok(Reply::Json(topics.collect()))
 }
 
-/// Empty if a client has just deleted the topic.
+/// A partition's offset range, which is empty if a client has just deleted the topic.
 pub(super) fn offsets(state: &State, topic: &str, index: i32) -> Range<i64> {
     state.cluster.call(state.controls().broker.offsets(topic, index)).unwrap_or_default()
 }
@@ -64,7 +64,8 @@ pub(super) fn records(state: &State, topic: &str, input: &Input) -> Answer {
     let limit = input.optional("limit", number)?.unwrap_or(usize::MAX);
     let only_committed = input.is_on("committed")?;
 
-    // The answer ends where the partitions end now, however fast they grow while it is sent.
+    // Capture the end offsets now, so that the response is finite even if the partitions keep
+    // growing.
     let readers = indexes.map(|index| Reader {
         cluster: Arc::clone(&state.cluster),
         topic: topic.into(),

@@ -1,4 +1,4 @@
-//! Which requests a fault chooses, and why it may choose none.
+//! A fault's request filters, and diagnostics for filters that cannot match.
 
 use std::fmt;
 
@@ -19,7 +19,7 @@ pub(super) struct Choice {
 }
 
 impl Choice {
-    /// Finding the `names` takes time, so it asks for them last.
+    /// Whether a request matches. `names` is expensive, so it is evaluated last.
     pub(super) fn chooses<'a>(&self, key: ApiKey, id: i32, names: impl Fn() -> &'a Names) -> bool {
         let Self { api, node, topic, partition, group, transactional_id } = self;
         let is_partition = |index: i32, (of, named): &(KafkaString, i64)| {
@@ -61,7 +61,7 @@ impl Choice {
         Some(format!("a {} request names no {name}", api_name(key)))
     }
 
-    /// What it names that does not exist now, but may be created.
+    /// Describes a topic or partition in the filter that does not exist yet.
     pub(super) fn missing(&self, scene: &Scene) -> Option<String> {
         let topic = self.topic.as_ref()?;
         if scene.controls.leader(topic, 0).is_err() {

@@ -1,7 +1,7 @@
-//! Puts an injected error where Kafka puts that code.
+//! Places an injected error in the response field where Kafka reports it.
 //!
-//! A [`Refusal`] fails a request as a whole. Some responses have a code for that and codes for their
-//! parts, and clients look for each error in only one of these places.
+//! A [`Refusal`] fails the whole request. Some responses have both a top-level error code and
+//! per-item codes, and clients look for each error in only one of those places.
 
 use kafka_wire::gateway::Refusal;
 use kafka_wire::messages::*;
@@ -10,13 +10,13 @@ use kafka_wire::{ApiVersion, Codec, DecodeOptions, ErrorCode as E, KafkaMessage}
 
 use super::shares;
 
-/// The errors of a whole Fetch (KIP-227).
+/// Top-level Fetch errors (KIP-227).
 const OF_SESSION: [E; 3] = [
     E::FETCH_SESSION_ID_NOT_FOUND,
     E::INVALID_FETCH_SESSION_EPOCH,
     E::FETCH_SESSION_TOPIC_ID_ERROR,
 ];
-/// The errors that belong to a partition in every API.
+/// Errors that every API reports per partition.
 const OF_PARTITION: [E; 12] = [
     E::ELECTION_NOT_NEEDED,
     E::ELIGIBLE_LEADERS_NOT_AVAILABLE,
@@ -31,12 +31,13 @@ const OF_PARTITION: [E; 12] = [
     E::UNKNOWN_TOPIC_OR_PARTITION,
     E::UNSTABLE_OFFSET_COMMIT,
 ];
-/// The errors of one replica in Metadata. The others belong to the topic.
+/// Metadata errors that concern one replica. Other errors are reported per topic.
 const OF_REPLICA: [E; 2] = [E::LISTENER_NOT_FOUND, E::REPLICA_NOT_AVAILABLE];
 const OF_MEMBER: [E; 2] = [E::FENCED_INSTANCE_ID, E::UNKNOWN_MEMBER_ID];
 const OF_USER: [E; 2] = [E::DUPLICATE_RESOURCE, E::RESOURCE_NOT_FOUND];
 
-/// Whether the answer has a place for the error. Clients ask for the brokers alone, for example.
+/// Whether the response has a field for the error. For example, a Metadata request may list no
+/// topics.
 pub(super) fn has_place(call: &Call<'_>, version: ApiVersion, code: E) -> bool {
     if let Some(request) = call.request::<MetadataRequest>() {
         // In version 0, an empty list asks for all topics.
@@ -50,14 +51,14 @@ pub(super) fn has_place(call: &Call<'_>, version: ApiVersion, code: E) -> bool {
     fetch.is_none_or(|request| !request.topics.is_empty() || OF_SESSION.contains(&code))
 }
 
-/// Answers a request with an error. With `is_after`, the request takes effect first.
+/// Responds with an error. If `is_after` is set, the request is processed first.
 pub(super) async fn answer(
     mut call: Call<'_>,
     version: ApiVersion,
     code: E,
     is_after: bool,
 ) -> Outcome {
-    // These two change nothing, and their answers need what only the cluster knows.
+    // These two APIs are read-only, and their responses need real cluster state.
     if code != E::REBOOTSTRAP_REQUIRED
         && let Some(request) = call.request_mut::<MetadataRequest>()
     {
@@ -108,7 +109,7 @@ fn in_offsets(response: &mut OffsetFetchResponse, code: E) {
     }
 }
 
-/// The answer, if the code belongs to the parts of a response that also has a code for the whole.
+/// Builds the response if `code` is a per-item error in an API that also has a top-level code.
 fn in_parts(call: &Call<'_>, version: ApiVersion, code: E) -> Option<Outcome> {
     if let Some(request) = call.request::<FetchRequest>() {
         return (!OF_SESSION.contains(&code)).then(|| fetched(request, code));
@@ -134,7 +135,7 @@ fn in_parts(call: &Call<'_>, version: ApiVersion, code: E) -> Option<Outcome> {
         .or_else(|| refusal(call, version, code, reassignments))
 }
 
-/// The refusal as `edit` changes it, if the request's response is an `R`.
+/// Builds the error response and applies `edit` to it, if the response type is `R`.
 fn refusal<R>(call: &Call<'_>, version: ApiVersion, code: E, edit: fn(&mut R)) -> Option<Outcome>
 where
     R: kafka_wire::Response + KafkaMessage + for<'de> Codec<'de> + Send + 'static,

@@ -1,4 +1,4 @@
-//! The topics, partitions, groups and transactional ids that a request names, found by its schema.
+//! Uses a request's schema to extract its topics, partitions, groups and transactional ids.
 
 use kafka_broker::__testing::Controls;
 use kafka_wire::inspect::{Content, Role, Tree};
@@ -12,13 +12,13 @@ const TRANSACTION: i8 = 1;
 #[derive(Debug, Default)]
 pub(crate) struct Names {
     pub(crate) topics: Vec<KafkaString>,
-    /// Each with the topic before it in the request.
+    /// Partition indexes, each paired with the preceding topic in the request.
     pub(super) partitions: Vec<(KafkaString, i64)>,
     pub(crate) groups: Vec<KafkaString>,
     pub(crate) transactional_ids: Vec<KafkaString>,
 }
 
-/// What a field names.
+/// The kind of resource that a field refers to.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Kind {
     Topic,
@@ -44,7 +44,7 @@ impl Kind {
         })
     }
 
-    /// Whether a struct can name such a thing, at any depth.
+    /// Whether `schema` has a field of this kind at any depth.
     pub(super) fn is_in(self, schema: &StructSchema) -> bool {
         schema.fields.iter().any(|field| match (field.ty.nested(), Self::of(field)) {
             (Some(nested), _) => self.is_in(nested),

@@ -1,4 +1,4 @@
-//! The faults that are set, and how they fire.
+//! Stores the installed faults and applies them to requests.
 
 use std::cell::LazyCell;
 use std::pin::Pin;
@@ -36,15 +36,15 @@ pub(super) struct Rule {
     pub(super) state: Arc<State>,
 }
 
-/// What a rule shares with its handles.
+/// State shared between a rule and its handles.
 #[derive(Debug)]
 pub(super) struct State {
     #[cfg(feature = "control")]
     pub(super) id: usize,
-    /// Its number and what it does, such as `fault 1: close`.
+    /// The fault's id and action, such as `fault 1: close`.
     pub(super) name: Arc<str>,
     pub(super) choice: Choice,
-    /// Why it can never fire.
+    /// The reason why the fault can never fire, if any.
     pub(super) mistake: Option<String>,
     pub(super) left: AtomicUsize,
     pub(super) fired: watch::Sender<usize>,
@@ -58,7 +58,7 @@ pub(super) enum Action {
     Edit(Box<dyn FnOnce(Outcome) -> Outcome + Send>),
 }
 
-/// The faults that have chosen a request.
+/// The faults that matched a request.
 pub(crate) struct Firings(vec::IntoIter<Firing>);
 
 struct Firing {
@@ -93,7 +93,7 @@ impl Rules {
         states.filter(|state| state.left.load(Relaxed) > 0).cloned().collect()
     }
 
-    /// Finds the oldest fault that chooses a request, and the next one as long as they pass it on.
+    /// Fires the oldest matching fault, and continues with the next while `passes_on` is set.
     pub(crate) fn fire(&self, call: &Call<'_>, context: &Context) -> Option<Firings> {
         let names = LazyCell::new(|| Names::of(call, context.version(), &self.scene.controls));
         let mut active = lock(&self.active);
@@ -123,7 +123,8 @@ impl Firings {
         self.0.as_slice().iter().map(|firing| Arc::clone(&firing.state.name)).collect()
     }
 
-    /// Serves a request inside its faults. Boxed, so that a request without a fault has a small future.
+    /// Handles a request with its faults applied. Boxed to keep the future small for requests
+    /// without faults.
     pub(crate) fn run<'a>(
         mut self,
         call: Call<'a>,
@@ -168,7 +169,7 @@ impl Firing {
     }
 }
 
-/// The node that got a request. A listener is called `ID` or `ID/NAME`.
+/// The id of the node that received a request. Listeners are named `ID` or `ID/NAME`.
 pub(crate) fn node(context: &Context) -> i32 {
     context.listener().split('/').next().and_then(|id| id.parse().ok()).unwrap_or(-1)
 }

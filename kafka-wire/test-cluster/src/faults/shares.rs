@@ -1,6 +1,6 @@
 //! Puts an injected error into the partitions of a ShareFetch or a ShareAcknowledge.
 //!
-//! A client counts such a request as one of its session, so the broker must see the request too.
+//! The client advances its share session with each request, so the broker must still process it.
 
 use std::collections::BTreeSet;
 
@@ -9,7 +9,7 @@ use kafka_wire::ErrorCode as E;
 use kafka_wire::messages::*;
 use kafka_wire::server::{Call, Outcome};
 
-/// The errors of a whole request (KIP-932).
+/// Top-level errors (KIP-932).
 const OF_SESSION: [E; 4] = [
     E::GROUP_AUTHORIZATION_FAILED,
     E::INVALID_SHARE_SESSION_EPOCH,
@@ -17,7 +17,8 @@ const OF_SESSION: [E; 4] = [
     E::SHARE_SESSION_NOT_FOUND,
 ];
 
-/// If the code belongs to the partitions of this request, whether the request has one for it.
+/// Whether the request has a partition to report `code` on. `None` if this is not a per-partition
+/// error of a share request.
 pub(super) fn has_partition(call: &Call<'_>, code: E) -> Option<bool> {
     if OF_SESSION.contains(&code) {
         return None;
@@ -29,7 +30,7 @@ pub(super) fn has_partition(call: &Call<'_>, code: E) -> Option<bool> {
     fetch.or_else(|| Some(!call.request::<ShareAcknowledgeRequest>()?.topics.is_empty()))
 }
 
-/// Without `is_after`, the request acquires and acknowledges nothing.
+/// Responds with the error. Unless `is_after` is set, nothing is acquired or acknowledged.
 pub(super) async fn answer(mut call: Call<'_>, code: E, is_after: bool) -> Outcome {
     let acknowledged = call.request().map(acknowledged).unwrap_or_default();
     if !is_after {
