@@ -1,4 +1,4 @@
-//! What a broker tells its host about itself, from memory.
+//! Broker health and metrics, read from memory.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -15,61 +15,68 @@ use crate::metadata::partition::Partition;
 use crate::runtime::clock::duration;
 use crate::store::LogName;
 
-/// A broker's health and counts. All counts begin at 0 when the broker opens.
+/// A snapshot of a broker's health and metrics. Counters start at 0 when the broker opens.
 #[derive(Debug, Clone)]
 #[non_exhaustive]
 pub struct Status {
-    /// Whether the broker answers clients: it runs, and its [lease](crate::Config::with_lease) is valid.
+    /// Whether the broker is serving clients: it is running and its
+    /// [lease](crate::Config::with_lease) is valid.
     pub has_lease: bool,
-    /// The logs that have failed in the last minute, each with its last error. A log leaves this map
-    /// earlier when the failed method of the store succeeds on it.
+    /// The logs that failed in the last minute, each with its latest error. A log is removed sooner
+    /// if the store method that failed succeeds again.
     pub failing_logs: BTreeMap<LogName, Error>,
-    /// How late the next round of each task of housekeeping is: `retention`, `compaction`, and
-    /// `internal_compaction` for the internal topics. It is zero until the round is late by three
-    /// intervals, because the last one has not ended. The store may grow meanwhile.
+    /// How overdue each housekeeping task is: `retention`, `compaction` and `internal_compaction`
+    /// (for internal topics).
+    ///
+    /// The value is zero until an unfinished round has delayed the next by three intervals. The
+    /// store may grow while a task is overdue.
     pub overdue: BTreeMap<&'static str, Duration>,
-    /// The topics whose batches are refused, because a call of the validator has exceeded
-    /// [`validator_timeout`](crate::Limits::validator_timeout). A topic leaves this set when the
-    /// validator answers again, or a minute after the last such call.
+    /// The topics whose batches are being rejected because a validator call exceeded
+    /// [`validator_timeout`](crate::Limits::validator_timeout). A topic is removed when the
+    /// validator recovers, or one minute after the last timed-out call.
     pub validator_hangs: BTreeSet<KafkaString>,
-    /// The open connections of the servers from [`Broker::server`].
+    /// The number of open connections across all servers created by [`Broker::server`].
     pub connections: usize,
-    /// The requests that these servers have ended, for each API that was used.
+    /// Completed request counts for each API that has been used.
     pub apis: BTreeMap<ApiKey, ApiStatus>,
-    /// The bytes of those requests.
+    /// The total size of all requests, in bytes.
     pub bytes_in: u64,
-    /// The bytes of their responses.
+    /// The total size of all responses, in bytes.
     pub bytes_out: u64,
-    /// The calls of the store, by method: `open`, `delete`, `offsets`, `append`, `read`, `trim` and
+    /// Store call statistics by method: `open`, `delete`, `offsets`, `append`, `read`, `trim` and
     /// `replace`.
     pub store: BTreeMap<&'static str, CallStatus>,
-    /// The produced bytes that wait to be stored; see [`max_waiting_bytes`](crate::Limits::max_waiting_bytes).
+    /// The number of produced bytes queued for writing; see
+    /// [`max_waiting_bytes`](crate::Limits::max_waiting_bytes).
     pub waiting_bytes: usize,
-    /// The bytes of records in memory; see [`max_cached_bytes`](crate::Limits::max_cached_bytes).
+    /// The number of bytes in the block cache; see
+    /// [`max_cached_bytes`](crate::Limits::max_cached_bytes).
     pub cached_bytes: usize,
-    /// The memory of large requests until they are answered; see
+    /// The memory held by large in-flight requests; see
     /// [`queued_max_request_bytes`](kafka_wire::server::Limits::queued_max_request_bytes).
     pub request_bytes: usize,
-    /// The memory of large responses until they are written; see
+    /// The memory held by large unsent responses; see
     /// [`queued_max_response_bytes`](kafka_wire::server::Limits::queued_max_response_bytes).
     pub response_bytes: usize,
-    /// The partitions of all topics, also of the internal ones, sorted by topic and index.
+    /// All partitions, including those of internal topics, sorted by topic and index.
     pub partitions: Vec<PartitionStatus>,
-    /// The committed offsets, sorted by group, topic and partition. Share groups have none. A group is
-    /// missing while its coordinator loads after a failure.
+    /// The committed offsets, sorted by group, topic and partition. Excludes share groups, and
+    /// groups whose coordinator is reloading after a failure.
     pub group_offsets: Vec<GroupOffset>,
-    /// The age of the oldest open transaction, at which `read_committed` consumers of its partitions wait.
+    /// The age of the oldest open transaction. An open transaction holds back `read_committed`
+    /// consumers of its partitions.
     pub oldest_transaction: Option<Duration>,
 }
 
-/// The requests of one API.
+/// Request counts for one API.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct ApiStatus {
-    /// All requests, with or without an error.
+    /// The total number of requests, including failed ones.
     pub requests: u64,
-    /// The requests that got an error, also for only one topic or partition, by the first error in the
-    /// response. One that closed its connection instead counts as `UNKNOWN_SERVER_ERROR`.
+    /// The number of failed requests, by the first error code in the response. An error for a
+    /// single topic or partition counts as a failure. A request that closed the connection counts
+    /// as `UNKNOWN_SERVER_ERROR`.
     pub errors: BTreeMap<ErrorCode, u64>,
 }
 
@@ -81,11 +88,12 @@ pub struct PartitionStatus {
     pub topic: KafkaString,
     /// The partition's index.
     pub partition: i32,
-    /// Same as [`Broker::offsets`]; `None` if nothing has opened the partition since the start.
+    /// The offset range, as returned by [`Broker::offsets`]. `None` if the partition has not been
+    /// opened since startup.
     pub offsets: Option<Range<i64>>,
 }
 
-/// How far a group has come in a partition.
+/// A group's committed offset and lag in one partition.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
 pub struct GroupOffset {
@@ -97,15 +105,16 @@ pub struct GroupOffset {
     pub partition: i32,
     /// The committed offset. Its write may still be in flight.
     pub offset: i64,
-    /// The offsets from there to the partition's end, at least 0; `None` if the partition is not open.
+    /// The log end offset minus the committed offset, never negative. `None` if the partition is
+    /// not open.
     pub lag: Option<i64>,
 }
 
 impl Broker {
-    /// The broker's health and counts, for metrics and probes.
+    /// Returns the broker's health and metrics.
     ///
-    /// This never calls the store, so it answers while the store hangs. Its time grows with the number
-    /// of partitions, committed offsets and transactional ids.
+    /// This never calls the store, so it works even if the store hangs. Its cost grows with the
+    /// number of partitions, committed offsets and transactional ids.
     #[must_use]
     pub fn status(&self) -> Status {
         let storage = self.storage();
@@ -131,7 +140,7 @@ impl Broker {
         }
     }
 
-    /// Same as [`Status::has_lease`], in constant time, for a probe that is asked often.
+    /// Returns [`Status::has_lease`] in constant time, which suits frequent health checks.
     #[must_use]
     pub fn has_lease(&self) -> bool {
         self.storage().check_running().is_ok() && self.storage().lease.is_valid()
@@ -143,11 +152,11 @@ impl Broker {
         self.state().start.cluster_id.to_string()
     }
 
-    /// The epoch in which this broker has [opened](crate::Store::open) its logs. A broker that takes the
-    /// store over has a higher one, so a sink can refuse the writes of a broker that has been replaced.
+    /// Returns the epoch in which this broker [opens](crate::Store::open) its logs. A new owner
+    /// always has a higher epoch, so an external sink can use it as a fencing token.
     ///
-    /// An epoch is at least the clock's time in milliseconds. After a restore from a backup, only the
-    /// clock keeps it above the epochs that the store has forgotten.
+    /// The epoch is at least the startup time in Unix milliseconds. After a backup is restored,
+    /// only the clock keeps it above the epochs that the store has lost.
     #[must_use]
     pub fn epoch(&self) -> u64 {
         self.storage().epoch

@@ -1,7 +1,7 @@
-//! What only `kafka-test-cluster` and this crate's simulation need: several nodes in one process, the
-//! clock, unclean elections, and bounds on memory.
+//! Test hooks for `kafka-test-cluster` and this crate's simulation: multiple nodes in one process,
+//! clock control, unclean elections and memory limits.
 //!
-//! This module is outside the promise of compatibility. It may change in any commit.
+//! This module is exempt from the compatibility guarantee and may change in any commit.
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
@@ -34,18 +34,18 @@ pub use crate::settings::Cleaning;
 /// The internal topic of the transaction coordinators.
 pub const TRANSACTIONS_TOPIC: &str = crate::metadata::topics::TRANSACTIONS_TOPIC;
 
-/// The memory of a producer that a partition remembers.
+/// The estimated memory per tracked producer, in bytes.
 const PRODUCER: usize = 512;
 
-/// Adds a node with the next id, from 1 on, and with settings of its own. Its listener must have its id
-/// as its name.
+/// Adds a node with per-node settings. Ids are sequential and start at 1. The node's listener must
+/// be named after its id.
 pub fn add_node(config: &mut Config, host: &str, port: u16, settings: Vec<(String, String)>) {
     let first = config.testing.first_node_id.unwrap_or(1);
     let id = config.testing.nodes.last().map_or(first, |(node, _)| node.id + 1);
     config.testing.nodes.push((Node::new(id, host, port), settings));
 }
 
-/// Gives the last node a further listener, whose server must have the name `ID/NAME`.
+/// Adds a listener to the last node. Its server must be named `ID/NAME`.
 pub fn add_listener(config: &mut Config, name: &str, host: &str, port: u16) {
     if let Some((node, _)) = config.testing.nodes.last_mut() {
         node.named.push(Endpoint { listener: name.into(), host: host.into(), port });
@@ -58,7 +58,7 @@ pub fn is_sensitive(name: &str) -> bool {
     configs::is_sensitive(name)
 }
 
-/// Lets the nodes that are added afterwards count from `id`.
+/// Sets the id of the first node. Call this before adding nodes.
 pub fn first_node_id(config: &mut Config, id: i32) {
     config.testing.first_node_id = Some(id);
 }
@@ -66,7 +66,7 @@ pub fn first_node_id(config: &mut Config, id: i32) {
 /// The value of `replica.selector.class` that sends consumers to a replica in their rack.
 pub const RACK_SELECTOR: &str = crate::settings::RACK_SELECTOR;
 
-/// Adds a user who is not in the store.
+/// Adds a user that exists only in memory.
 pub fn add_user(config: &mut Config, name: &str, password: &str, mechanism: PasswordMechanism) {
     let users = &mut config.testing.users;
     if let PasswordMechanism::Scram(hash) = mechanism {
@@ -80,19 +80,20 @@ pub fn add_user(config: &mut Config, name: &str, password: &str, mechanism: Pass
     }
 }
 
-/// Sets when retention by time and compaction run.
+/// Sets when time-based retention and compaction run.
 pub fn set_cleaning(config: &mut Config, cleaning: Cleaning) {
     config.testing.cleaning = cleaning;
 }
 
-/// Leaves a topic out of the Metadata answer that creates it.
+/// Sets whether an auto-created topic is reported as unknown in the Metadata response that creates
+/// it.
 pub fn set_late_topics(config: &mut Config, are_late: bool) {
     config.testing.has_late_topics = are_late;
 }
 
-/// Takes the time from `now`, and makes ids from `seed`, which must differ at each start. Logs get
-/// their index entries and snapshots after `span_bytes` instead of a MiB, and the bounds on blocks and
-/// writes shrink alike.
+/// Uses `now` as the clock and derives ids from `seed`, which must differ for each startup. Index
+/// entries and snapshots are written every `span_bytes` instead of every MiB, and block and write
+/// size limits scale accordingly.
 pub fn simulate(
     config: &mut Config,
     now: impl Fn() -> i64 + Send + Sync + 'static,
@@ -103,13 +104,14 @@ pub fn simulate(
     config.testing.tuning.set_span(span_bytes);
 }
 
-/// Lets each log remember so many leader epochs, so that a test reaches that bound in few starts.
+/// Sets how many leader epochs each log tracks, so that a test can reach the limit in a few
+/// restarts.
 pub fn remember_epochs(config: &mut Config, count: usize) {
     config.testing.tuning.epochs = count;
 }
 
-/// A broker in memory, with the controls of a test. No call waits, unless another thread is in the
-/// middle of a write.
+/// An in-memory broker with test controls. Calls complete immediately unless another thread is
+/// writing.
 #[derive(Debug, Clone)]
 pub struct Controls {
     /// The broker.
@@ -118,19 +120,19 @@ pub struct Controls {
     max_bytes: usize,
 }
 
-/// Records that a bound on memory has dropped.
+/// Describes records evicted to meet a memory limit.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Dropped {
     /// The topic.
     pub topic: KafkaString,
     /// The partition.
     pub partition: i32,
-    /// Where the partition starts now.
+    /// The new log start offset.
     pub start: i64,
 }
 
 impl Controls {
-    /// Opens a broker on a new store in memory, whose records may take `max_bytes`.
+    /// Opens a broker on a new in-memory store, with a record memory limit of `max_bytes`.
     ///
     /// # Errors
     /// If a setting is invalid.
@@ -140,7 +142,7 @@ impl Controls {
         max_bytes: usize,
     ) -> Boxed<'_, Result<Self, Error>> {
         Box::pin(async move {
-            // No other broker can have this store.
+            // No other broker can access this store, so no lease is needed.
             let store = MemoryStore::new();
             let mut config = config.with_lease(Duration::ZERO);
             config.cluster_id = Some(cluster_id.into());
@@ -150,13 +152,14 @@ impl Controls {
             config.testing.tuning.verifies_checksums = false;
             config.testing.tuning.store_lends_slices = false;
             config.testing.tuning.compacts_inline = true;
-            // Calls of this store cost nothing, and tests read the internal topics.
+            // Disable the block limit: store calls are free here, and tests read the internal
+            // topics.
             config.testing.tuning.span_blocks = usize::MAX;
             Ok(Self { broker: Broker::open(store.clone(), config).await?, store, max_bytes })
         })
     }
 
-    /// The gate of the broker's servers.
+    /// The connection and memory limiter shared by the broker's servers.
     #[must_use]
     pub fn gate(&self) -> kafka_wire::server::Gate {
         self.broker.0.metadata.gate.clone()
@@ -168,7 +171,7 @@ impl Controls {
         self.broker.state().topics.name(&KafkaString::new(), id).ok().cloned()
     }
 
-    /// The name and the number of partitions of each topic but the internal ones, sorted by name.
+    /// Returns the name and partition count of each non-internal topic, sorted by name.
     #[must_use]
     pub fn topics(&self) -> Vec<(KafkaString, i32)> {
         let state = self.broker.state();
@@ -176,7 +179,8 @@ impl Controls {
         topics.map(|topic| (topic.name.clone(), topic.count())).collect()
     }
 
-    /// Deletes all topics, and with the internal ones all groups and transactions.
+    /// Deletes all topics. This includes internal topics, and therefore all groups and
+    /// transactions.
     ///
     /// # Errors
     /// If the broker has stopped.
@@ -206,10 +210,10 @@ impl Controls {
         Ok(Some(leader).filter(|id| *id != NO_LEADER))
     }
 
-    /// The partition of an internal topic that has an id. The topic is created if it is missing.
+    /// Returns the partition of an internal topic that owns `id`, creating the topic if needed.
     ///
     /// # Errors
-    /// If it cannot be created.
+    /// If the topic cannot be created.
     pub async fn partition_of(&self, topic: &str, id: &str) -> Result<i32, Error> {
         self.broker.0.metadata.change(|draft| draft.create_by_default(topic)).await??;
         Ok(self.broker.state().topics.partition_of(topic, id))
@@ -241,11 +245,11 @@ impl Controls {
         Ok(())
     }
 
-    /// Makes a running node the leader of a partition. With `end`, it lacks the batches from the one
-    /// with that offset on.
+    /// Makes a running node the leader of a partition. If `end` is set, the election is unclean:
+    /// the batch that contains `end` and all later batches are lost.
     ///
     /// # Errors
-    /// If there is no such partition, or the node does not run.
+    /// If the partition does not exist or the node is not running.
     pub async fn elect(
         &self,
         topic: &str,
@@ -260,7 +264,7 @@ impl Controls {
         if !is_running {
             return Err(ErrorCode::BROKER_NOT_AVAILABLE.into());
         }
-        // A coordinator's state is never lost.
+        // Never truncate coordinator logs.
         if let Some(end) = end.filter(|_| !is_internal(topic)) {
             log.truncate(self.store.clone(), end.max(0)).await?;
         }
@@ -311,7 +315,7 @@ impl Controls {
         Box::pin(self.broker.0.cleaner.clean())
     }
 
-    /// Compacts a topic with its active segments.
+    /// Compacts a topic, including its active segments.
     ///
     /// # Errors
     /// If there is no such compacted topic, or its records cannot be read.
@@ -319,7 +323,7 @@ impl Controls {
         Box::pin(self.broker.0.cleaner.compact_topic(topic))
     }
 
-    /// The coordinator of a group; `None` as long as nobody has needed `__consumer_offsets`.
+    /// Returns a group's coordinator, or `None` if `__consumer_offsets` does not exist yet.
     pub fn groups_of<'a>(&'a self, group: &'a str) -> Boxed<'a, Option<GroupService>> {
         Box::pin(async move {
             self.broker.state().topics.get(OFFSETS_TOPIC).ok()?;
@@ -327,7 +331,7 @@ impl Controls {
         })
     }
 
-    /// Same as [`groups_of`](Self::groups_of), as soon as there is a coordinator.
+    /// Like [`groups_of`](Self::groups_of), but waits until the coordinator exists.
     pub async fn until_groups_of(&self, group: &str) -> GroupService {
         loop {
             let changed = self.broker.0.metadata.changed.notified();
@@ -338,7 +342,8 @@ impl Controls {
         }
     }
 
-    /// The value of each config of a topic or a group. `resource_type` is Kafka's number for these.
+    /// Returns all config values of a topic or group. `resource_type` is Kafka's config resource
+    /// type.
     #[must_use]
     pub fn configs(
         &self,
@@ -353,7 +358,7 @@ impl Controls {
     /// Sets configs of a topic or a group, and deletes those without a value.
     ///
     /// # Errors
-    /// If a name or a value is invalid. Nothing changes then.
+    /// If a name or value is invalid, in which case nothing is changed.
     pub async fn set_configs(
         &self,
         resource_type: i8,
@@ -382,7 +387,7 @@ impl Controls {
         Ok(())
     }
 
-    /// The id of each share group with the number of its members, sorted.
+    /// Returns the id and member count of each share group, sorted by id.
     pub fn share_groups(&self) -> Boxed<'_, Vec<(KafkaString, usize)>> {
         Box::pin(async move {
             let coordinators = &self.broker.0.shares.groups;
@@ -397,12 +402,12 @@ impl Controls {
         })
     }
 
-    /// The number of a share group's members, if it exists.
+    /// Returns a share group's member count, or `None` if the group does not exist.
     pub fn share_members<'a>(&'a self, group: &'a str) -> Boxed<'a, Option<usize>> {
         Box::pin(async move { self.broker.0.shares.members(group).await.ok()? })
     }
 
-    /// How far a share group is in a partition, if it has started there.
+    /// Returns a share group's progress in a partition, if it has a start offset there.
     pub fn share_progress<'a>(
         &'a self,
         group: &'a str,
@@ -417,15 +422,15 @@ impl Controls {
         })
     }
 
-    /// The memory of all records, and of what the partitions know of their producers.
+    /// The memory used by all records and producer state.
     #[must_use]
     pub fn memory(&self) -> usize {
         self.store.size() + self.broker.storage().producers.load(Relaxed) * PRODUCER
     }
 
-    /// Drops the oldest records of each partition that has more than `per_partition` bytes, and then
-    /// those of the largest partitions as long as all have too much memory. The metadata and the
-    /// coordinators lose nothing.
+    /// Evicts the oldest records from each partition larger than `per_partition` bytes, and then
+    /// from the largest partitions until total memory is within the limit. Metadata and coordinator
+    /// state are never evicted.
     pub async fn make_room(&self, per_partition: usize) -> Vec<Dropped> {
         let mut logs = Vec::new();
         for topic in self.broker.state().topics.by_name.values().filter(|it| !is_internal(&it.name))
@@ -435,7 +440,7 @@ impl Controls {
             logs.extend(in_use.map(|(index, log)| (topic.name.clone(), topic.id, index, log)));
         }
 
-        // Each drop takes some more than it must, so that the next request does not come here again.
+        // Evict a little extra, so that the next request does not trigger another eviction.
         let spare = |limit: usize| (limit / 4).min(1 << 20);
         let mut dropped = Vec::new();
         for place @ (.., log) in &logs {

@@ -1,10 +1,10 @@
-//! Parses the values of settings.
+//! Parses config values.
 
 use std::fmt::{self, Display};
 use std::ops::RangeInclusive;
 use std::str::FromStr;
 
-/// A setting has a value that it does not allow.
+/// The error returned for an invalid config value.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ConfigError {
     name: String,

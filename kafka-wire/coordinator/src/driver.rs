@@ -1,4 +1,4 @@
-//! Drives a sans-I/O coordinator on tokio: its timers, its writes, and what it does when one fails.
+//! Drives a sans-I/O coordinator on tokio, handling its timers, writes and write failures.
 
 use std::collections::VecDeque;
 use std::future::{pending, poll_fn};
@@ -17,10 +17,11 @@ use crate::outbox::Mark;
 use crate::record::Record;
 use crate::timers::Timestamp;
 
-/// The host's clock has whole milliseconds, so one deadline gives slightly different instants.
+/// Tolerance for comparing alarms. The host clock has millisecond resolution, so the same deadline
+/// can map to slightly different instants.
 const CLOCK_ROUNDING: Duration = Duration::from_millis(2);
 
-/// The most memory of the writes that wait, and what each takes besides its records.
+/// The memory limit for pending writes, and the overhead charged per write.
 const MAX_WAITING_BYTES: usize = 256 << 20;
 const WRITE_OVERHEAD: usize = 512;
 
@@ -30,19 +31,21 @@ pub(crate) type Boxed<T> = Pin<Box<dyn Future<Output = T> + Send>>;
 pub struct Write(Option<Boxed<io::Result<()>>>);
 
 impl Write {
-    /// The write is durable already.
+    /// Creates a write that is already durable.
     #[must_use]
     pub fn done() -> Self {
         Self(None)
     }
 
-    /// The write is durable when `stored` succeeds. A service awaits writes one after another, without
-    /// holding its lock. It drops the future if an earlier write fails, or if this one takes too long.
+    /// Creates a write that becomes durable when `stored` succeeds.
+    ///
+    /// The service awaits writes in order, without holding its lock. It drops the future if an
+    /// earlier write fails or this one times out.
     pub fn later(stored: impl Future<Output = io::Result<()>> + Send + 'static) -> Self {
         Self(Some(Box::pin(stored)))
     }
 
-    /// Calls the host. A panic is a write that fails.
+    /// Calls the host to start a write. A panic is treated as a failed write.
     pub(crate) fn start(start: impl FnOnce() -> Self) -> Self {
         let started = catch_unwind(AssertUnwindSafe(start));
         started.unwrap_or_else(|_| Self::later(async { Err(panicked()) }))
@@ -65,8 +68,8 @@ fn panicked() -> io::Error {
     io::Error::other("the host panicked in a write")
 }
 
-/// The system's time at the first call, plus the monotonic time since then. So a step of the
-/// system's clock neither ends sessions nor freezes them.
+/// The system time at the first call plus the monotonic time since then, so that clock adjustments
+/// neither expire nor extend sessions.
 pub(crate) fn steady_now() -> Timestamp {
     static START: LazyLock<(Duration, std::time::Instant)> = LazyLock::new(|| {
         (SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default(), std::time::Instant::now())
@@ -80,18 +83,18 @@ pub(crate) trait Machine: Sized + Send + 'static {
     fn advance(&mut self, now: Timestamp);
     fn deadline(&self) -> Option<Timestamp>;
     fn write_timeout(&self) -> Duration;
-    /// Carries out outputs until one is a job.
+    /// Processes outputs until one produces a job.
     fn next_job(&mut self) -> Option<Job<Self>>;
     fn stored(&mut self, mark: Mark);
     fn resign(&mut self);
     fn has_resigned(&self) -> bool;
 }
 
-/// Something that a coordinator waits for.
+/// An asynchronous operation that a coordinator is waiting for.
 pub(crate) enum Job<M> {
-    /// A write to its own log, with the size of the records.
+    /// A write to the coordinator's log, with the size of its records.
     Store(Mark, usize, Write),
-    /// Other work. Its result reports it to the coordinator.
+    /// Any other operation. It resolves to a callback that reports the result to the coordinator.
     Task(Boxed<Report<M>>),
 }
 
@@ -103,7 +106,7 @@ pub(crate) fn size(record: &Record) -> usize {
 
 pub(crate) struct Driver<M> {
     state: Mutex<State<M>>,
-    /// Whoever holds this polls the jobs. It is locked before `state`, so that jobs may use that.
+    /// Held while polling jobs. Acquired before `state`, so that jobs can lock `state`.
     running: Mutex<Running<M>>,
     /// Wakes `run`.
     work: Notify,
@@ -113,14 +116,14 @@ pub(crate) struct Driver<M> {
 
 struct State<M> {
     machine: M,
-    /// The jobs that nobody has polled yet.
+    /// Jobs that have not been polled yet.
     started: Vec<Job<M>>,
-    /// The deadline and the size of each write that is not stored, and the sum of the sizes.
+    /// The deadline and size of each pending write. `waiting_bytes` is the total size.
     waiting: VecDeque<(Instant, usize)>,
     waiting_bytes: usize,
-    /// When `run` wakes by itself, on tokio's clock, because the host's may jump.
+    /// The next scheduled wakeup of `run`. Uses tokio's clock because the host clock may jump.
     alarm: Option<Instant>,
-    /// Why the coordinator has resigned, until `run` returns it.
+    /// The error that made the coordinator resign, kept until `run` returns it.
     failure: Option<io::Error>,
 }
 
@@ -153,7 +156,7 @@ impl<M: Machine> Driver<M> {
         }
     }
 
-    /// Fires the timers, calls `change`, and carries out the outputs.
+    /// Fires due timers, calls `change`, and processes the outputs.
     pub(crate) fn with<R>(&self, change: impl FnOnce(&mut M, Timestamp) -> R) -> R {
         self.change(|state| {
             let now = state.machine.now();
@@ -164,7 +167,7 @@ impl<M: Machine> Driver<M> {
         })
     }
 
-    /// Makes the coordinator resign, drops its jobs, and lets `install` put another in its place.
+    /// Resigns the coordinator, drops its jobs, and calls `install` to replace it.
     pub(crate) fn replace(&self, install: impl FnOnce(&mut M)) {
         let mut running = lock(&self.running);
         let _never_polled = self.change(|state| {
@@ -196,7 +199,7 @@ impl<M: Machine> Driver<M> {
     /// Completes the jobs that are ready, on this thread.
     pub(crate) fn flush(&self) {
         if self.poll_jobs(&mut Context::from_waker(Waker::noop())) {
-            // The jobs have lost the waker of `run`.
+            // Polling replaced the jobs' waker with a no-op, so `run` must poll them again.
             self.work.notify_one();
         }
     }
@@ -220,7 +223,7 @@ impl<M: Machine> Driver<M> {
                 lock(&self.state).failure.take().map_or(Poll::Pending, Poll::Ready)
             });
 
-            // The jobs come first, so that a write that is ready does not time out.
+            // Poll the jobs first, so that a completed write never times out.
             tokio::select! {
                 biased;
                 error = failure => return error,
@@ -230,7 +233,7 @@ impl<M: Machine> Driver<M> {
         }
     }
 
-    /// Changes the state, starts the jobs that follow, and wakes whoever must know.
+    /// Modifies the state, starts any resulting jobs, and notifies waiters.
     fn change<R>(&self, change: impl FnOnce(&mut State<M>) -> R) -> R {
         let mut state = lock(&self.state);
         let result = change(&mut state);
@@ -245,7 +248,8 @@ impl<M: Machine> Driver<M> {
         result
     }
 
-    /// Polls the jobs, unless somebody else does. Returns whether some are left.
+    /// Polls the jobs unless another thread is polling them. Returns whether this call left any
+    /// pending.
     fn poll_jobs(&self, task: &mut Context<'_>) -> bool {
         loop {
             let mut running = match self.running.try_lock() {
@@ -264,7 +268,8 @@ impl<M: Machine> Driver<M> {
             });
 
             let are_left = !running.writes.is_empty() || !running.tasks.is_empty();
-            // Unlocked first, so that a job that starts now is polled by its own thread or by this one.
+            // Unlock before checking, so that a concurrently started job is polled by one of the
+            // two threads.
             drop(running);
             if lock(&self.state).started.is_empty() {
                 return are_left;
@@ -310,7 +315,7 @@ impl<M: Machine> State<M> {
     fn start_jobs(&mut self) {
         while let Some(job) = self.machine.next_job() {
             match job {
-                // Nothing is in front of it, so it needs no polling.
+                // The write is already durable and none is pending, so complete it without polling.
                 Job::Store(mark, _, Write(None)) if self.waiting.is_empty() => {
                     self.machine.stored(mark);
                 }
@@ -347,7 +352,7 @@ impl<M: Machine> State<M> {
         }
     }
 
-    /// The state may be ahead of the log, so nobody may see it anymore.
+    /// Resigns after a failed write. The state may be ahead of the log, so it must not be served.
     fn fail(&mut self, error: io::Error) {
         self.machine.resign();
         self.failure.get_or_insert(error);

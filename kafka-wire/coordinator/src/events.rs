@@ -1,4 +1,4 @@
-//! Logs through `tracing`, which only the feature `server` has.
+//! Logging through `tracing`, enabled only with the `server` feature.
 
 /// `tracing::info!`, or a no-op. Log client-supplied text as `field = truncated(text)`, which bounds
 /// and escapes it.

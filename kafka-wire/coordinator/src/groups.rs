@@ -41,16 +41,17 @@
 //! # Ok::<(), kafka_wire::DecodeError>(())
 //! ```
 //!
-//! A regular expression has the syntax of RE2/J, as in Kafka. One that nests more than 50 deep,
-//! compiles to more than 2 MiB, or takes more than some million steps to prepare for today's topics
-//! gets `INVALID_REGULAR_EXPRESSION`. One that later topics make too costly keeps the topics that it
-//! has. A group with many patterns matches them over several heartbeats. Unlike in RE2/J, Unicode's
-//! tables are current, scripts also have their short names, and `(?i)\p{Ll}` matches all capitals.
+//! Subscription patterns use RE2/J syntax, as in Kafka. A pattern is rejected with
+//! `INVALID_REGULAR_EXPRESSION` if it nests more than 50 levels deep, compiles to more than 2 MiB,
+//! or takes more than a few million steps to prepare for the current topics. If new topics make a
+//! pattern too expensive, it keeps its previous matches. A group with many patterns spreads the
+//! matching over several heartbeats. Unlike in RE2/J, the Unicode tables are current, short script
+//! names are accepted, and `(?i)\p{Ll}` matches all uppercase letters.
 //!
-//! A group changes between the two protocols while it runs, and may have members of both, as
-//! `group.consumer.migration.policy` allows; see [`GroupConfig::set`].
+//! Groups can migrate between the two protocols online and can contain members of both, subject to
+//! `group.consumer.migration.policy`; see [`GroupConfig::set`].
 //!
-//! Share groups are in [`shares`](crate::shares). Streams groups are left out.
+//! Share groups are in [`shares`](crate::shares). Streams groups are not supported.
 
 use std::collections::BTreeMap;
 
@@ -100,15 +101,15 @@ use choices::Seeded;
 use context::{Context, Ticket};
 use coordinator::Coordinator;
 
-/// What the embedder must do for the coordinator.
+/// An action that your application must perform for the coordinator.
 #[derive(Debug)]
 pub enum Output<T> {
-    /// Append the records to `__consumer_offsets`, all or none, after those of earlier outputs. Then
-    /// call [`Groups::stored`], or [`Groups::resign`] if the write failed.
+    /// Atomically append the records to `__consumer_offsets`, in output order. Then call
+    /// [`Groups::stored`], or [`Groups::resign`] if the write failed.
     Store {
         /// The records.
         records: Vec<Record>,
-        /// The producer whose transaction they belong to. Store it with them.
+        /// The producer, if the records are transactional. Store it with the records.
         producer: Option<Producer>,
         /// Identifies this write.
         mark: Mark,
@@ -117,15 +118,15 @@ pub enum Output<T> {
     Answer {
         /// The ticket that came with the request.
         ticket: T,
-        /// The response, which fits the version of the request.
+        /// The response, which can be encoded in the request's version.
         response: GroupResponse,
     },
 }
 
-/// The coordinator of the groups in one partition of `__consumer_offsets`, or of all groups.
+/// A sans-I/O group coordinator for one partition of `__consumer_offsets`, or for all groups.
 ///
-/// A ticket `T` is whatever leads an answer back to its client. After each call that takes
-/// `&mut self`, [`poll`](Self::poll) until there is no output.
+/// `T` is the ticket type: any value that lets you route a response to its client. After each
+/// `&mut self` call, call [`poll`](Self::poll) until it returns `None`.
 #[derive(Debug)]
 pub struct Groups<T> {
     coordinator: Coordinator,
@@ -136,21 +137,21 @@ pub struct Groups<T> {
 }
 
 impl<T> Groups<T> {
-    /// Creates a coordinator without groups. Member ids follow from `seed`: use another one at each
-    /// start, so that they do not repeat.
+    /// Creates an empty coordinator. Member ids are derived from `seed`, so use a different seed
+    /// for each startup.
     #[must_use]
     pub fn new(config: GroupConfig, seed: u64) -> Self {
         Self::with_choices(config, Seeded(seed))
     }
 
-    /// Same as [`new`](Self::new), with your own member ids and tie-breaks.
+    /// Like [`new`](Self::new), with custom member ids and tie-breaking.
     #[must_use]
     pub fn with_choices(config: GroupConfig, choices: impl Choices) -> Self {
         Self::with_context(Context::new(config, Box::new(choices), &Usage::default()))
     }
 
-    /// Same as [`new`](Self::new), but [`GroupConfig::max_groups`] and [`GroupConfig::max_bytes`]
-    /// hold for all coordinators with this `usage` together.
+    /// Like [`new`](Self::new), but all coordinators that share `usage` also share the
+    /// [`GroupConfig::max_groups`] and [`GroupConfig::max_bytes`] limits.
     #[must_use]
     pub fn with_usage(config: GroupConfig, seed: u64, usage: &Usage) -> Self {
         Self::with_context(Context::new(config, Box::new(Seeded(seed)), usage))
@@ -166,10 +167,10 @@ impl<T> Groups<T> {
         }
     }
 
-    /// Applies a stored record, with the id of its producer if it is part of a transaction. Skips
-    /// the records of share groups and Streams groups, and those of unknown types.
+    /// Applies a stored record. Pass `producer_id` if the record is transactional. Ignores share
+    /// group records, Streams group records and unknown record types.
     ///
-    /// Replay all records in order before the first call that takes the time.
+    /// Replay all records in order before calling any method that has a `now` parameter.
     ///
     /// # Errors
     /// If the record is malformed. The state is then unchanged.
@@ -200,15 +201,15 @@ impl<T> Groups<T> {
         Ok(())
     }
 
-    /// Ends the replay and starts the sessions of the loaded members. Put the topics in first.
-    /// [`handle`](Self::handle) and [`advance`](Self::advance) call this if you have not.
+    /// Finishes replay and starts the session timers of the loaded members. Add all topics first.
+    /// [`handle`](Self::handle) and [`advance`](Self::advance) call this automatically.
     pub fn resume(&mut self, now: Timestamp) {
         self.coordinator.resume(now);
         self.flush();
     }
 
-    /// Fires the timers up to `now`, then takes a request that arrived in `version`. The answers to
-    /// JoinGroup and SyncGroup may follow later calls.
+    /// Fires timers up to `now`, then handles a request of the given `version`. JoinGroup and
+    /// SyncGroup responses may be deferred until a later call.
     pub fn handle(
         &mut self,
         now: Timestamp,
@@ -227,12 +228,12 @@ impl<T> Groups<T> {
         self.coordinator.handle(own, client, version, request);
         self.flush();
 
-        // The request may have set a timer without a delay.
+        // The request may have set a timer that is due immediately.
         self.advance(now);
     }
 
-    /// Fires the timers up to `now`, each at its own time. The clock never goes back: an earlier
-    /// `now` counts as the latest one so far.
+    /// Fires timers up to `now`, each as of its own deadline. Time is monotonic: a `now` in the
+    /// past is treated as the latest time seen.
     pub fn advance(&mut self, now: Timestamp) {
         self.resume(now);
         while !self.resigned && self.coordinator.fire(now) {
@@ -251,14 +252,15 @@ impl<T> Groups<T> {
         self.outbox.poll()
     }
 
-    /// Reports that the write `mark` and all earlier ones are stored, which releases their answers.
+    /// Reports that all writes up to and including `mark` are durable, which releases their
+    /// responses.
     pub fn stored(&mut self, mark: Mark) {
         self.outbox.stored(mark);
     }
 
-    /// Stops coordinating, because a write failed or another node took over. All waiting and later
-    /// requests get `NOT_COORDINATOR`, and no more records leave. To go on, replay the stored
-    /// records into a new coordinator.
+    /// Stops coordinating after a failed write or a failover. Pending and future requests fail with
+    /// `NOT_COORDINATOR`, and no more records are emitted. To recover, replay the stored records
+    /// into a new coordinator.
     pub fn resign(&mut self) {
         self.resigned = true;
         let ready: Vec<_> = std::iter::from_fn(|| self.outbox.poll()).collect();
@@ -277,28 +279,29 @@ impl<T> Groups<T> {
         self.flush();
     }
 
-    /// Whether the coordinator must be loaded again: after [`resign`](Self::resign), or after a
-    /// request with a string that is too long for the protocol.
+    /// Returns whether the coordinator must be reloaded. This is the case after
+    /// [`resign`](Self::resign), or after a request contained a string too long to encode.
     #[must_use]
     pub fn has_resigned(&self) -> bool {
         self.resigned
     }
 
-    /// Takes a guard for a TxnOffsetCommit, before you ask the transaction coordinator about it.
+    /// Creates a guard for a TxnOffsetCommit. Call this before verifying the request with the
+    /// transaction coordinator.
     #[must_use]
     pub fn guard(&self) -> Guard {
         self.coordinator.markers.guard()
     }
 
-    /// Applies or drops the offsets of a producer's transaction. Call this when you append its
-    /// marker to `__consumer_offsets`, and when you replay the marker.
+    /// Commits or discards a producer's transactional offsets. Call this when you append the marker
+    /// to `__consumer_offsets`, and when you replay it.
     pub fn apply_marker(&mut self, marker: &Marker) {
         self.coordinator.markers.push(marker.producer_id, Some(marker.producer_epoch));
         self.coordinator.end_transaction(marker.producer_id, marker.committed);
     }
 
-    /// Same as [`apply_marker`](Self::apply_marker), which you should prefer. Without the marker's
-    /// epoch, a [`Guard`] also refuses the offsets of the producer's next transaction.
+    /// Like [`apply_marker`](Self::apply_marker), but without the marker's epoch, so a [`Guard`]
+    /// also rejects offsets from the producer's next transaction. Prefer `apply_marker`.
     pub fn end_transaction(&mut self, producer_id: i64, commit: bool) {
         self.coordinator.markers.push(producer_id, None);
         self.coordinator.end_transaction(producer_id, commit);
@@ -319,16 +322,16 @@ impl<T> Groups<T> {
         self.flush();
     }
 
-    /// Deletes the offsets whose topic does not exist, or has been created again with another id. Call
-    /// this after a replay, with all topics put in: a crash can separate the deletion of a topic from
-    /// that of its offsets.
+    /// Deletes offsets for topics that no longer exist or were recreated with a new id. Call this
+    /// after replaying and adding all topics, because a crash can occur between deleting a topic
+    /// and deleting its offsets.
     pub fn delete_stale_offsets(&mut self) {
         self.coordinator.delete_stale_offsets();
         self.flush();
     }
 
-    /// Sets the offset in the metadata log that the next changes of topics have. The records of
-    /// regular expressions mention it. Without it, the coordinator counts the changes.
+    /// Sets the metadata log offset for subsequent topic changes. It is stored in regular
+    /// expression records. If you never set it, the coordinator uses a change counter.
     pub fn set_metadata_offset(&mut self, offset: i64) {
         self.coordinator.cx.topics.set_offset(offset);
     }
@@ -339,15 +342,16 @@ impl<T> Groups<T> {
         Some(self.coordinator.groups.get(group_id)?.summary())
     }
 
-    /// A group's committed offset, even if it is not stored yet. Open transactions do not count.
+    /// Returns a group's committed offset, which may not be durable yet. Ignores open transactions.
     #[must_use]
     pub fn committed(&self, group_id: &str, topic: &str, partition: i32) -> Option<i64> {
         let offsets = &self.coordinator.groups.get(group_id)?.offsets;
         Some(offsets.committed.get(&(topic.into(), partition))?.value.offset)
     }
 
-    /// The group, topic, partition and value of each offset that [`committed`](Self::committed) has;
-    /// none after a resignation. It is for `kafka-broker`, and outside the promise of compatibility.
+    /// Iterates over the group, topic, partition and value of every [`committed`](Self::committed)
+    /// offset. Empty after resigning. For `kafka-broker` only, and exempt from the compatibility
+    /// guarantee.
     #[doc(hidden)]
     pub fn all_committed(&self) -> impl Iterator<Item = (&KafkaString, &KafkaString, i32, i64)> {
         self.coordinator.groups.iter().filter(|_| !self.resigned).flat_map(|(id, group)| {
@@ -356,13 +360,14 @@ impl<T> Groups<T> {
         })
     }
 
-    /// The estimated bytes of this coordinator, which count against [`GroupConfig::max_bytes`].
+    /// Returns this coordinator's estimated memory usage in bytes, which counts against
+    /// [`GroupConfig::max_bytes`].
     #[must_use]
     pub fn memory(&self) -> usize {
         self.coordinator.cx.memory.used()
     }
 
-    /// Moves the records and answers of the last event to the outbox.
+    /// Moves the last event's records and responses to the outbox.
     fn flush(&mut self) {
         let cx = &mut self.coordinator.cx;
         if std::mem::take(&mut cx.unwritable) {

@@ -1,4 +1,4 @@
-//! Holds outputs back until the records before them are stored.
+//! Delays outputs until all preceding writes are durable.
 
 use std::collections::VecDeque;
 
@@ -8,8 +8,8 @@ pub struct Mark(u64);
 
 /// The outputs of a coordinator.
 ///
-/// A coordinator changes its state before the records are stored. Even an answer that writes
-/// nothing may show such a change, so it waits for all earlier writes.
+/// A coordinator updates its state before the records are durable. Even a read-only response could
+/// expose such a change, so every response waits for all earlier writes.
 #[derive(Debug)]
 pub(crate) struct Outbox<O> {
     ready: VecDeque<O>,
@@ -26,7 +26,7 @@ impl<O> Default for Outbox<O> {
 }
 
 impl<O> Outbox<O> {
-    /// Releases the output that asks for the next write.
+    /// Emits a write request with the next mark.
     pub(crate) fn store(&mut self, output: impl FnOnce(Mark) -> O) -> Mark {
         self.written.0 += 1;
         self.ready.push_back(output(self.written));
@@ -51,14 +51,14 @@ impl<O> Outbox<O> {
         self.ready.push_back(output);
     }
 
-    /// Notes that the write `mark` and all earlier ones are stored.
+    /// Marks all writes up to and including `mark` as durable.
     pub(crate) fn stored(&mut self, mark: Mark) {
         self.stored = self.stored.max(mark.min(self.written));
         let count = self.held.partition_point(|(mark, _)| *mark <= self.stored);
         self.ready.extend(self.held.drain(..count).map(|(_, output)| output));
     }
 
-    /// Gives up on the pending writes, and returns the outputs that waited for them.
+    /// Abandons the pending writes, and returns the outputs that were waiting for them.
     pub(crate) fn fail(&mut self) -> Vec<O> {
         self.stored = self.written;
         self.held.drain(..).map(|(_, output)| output).collect()

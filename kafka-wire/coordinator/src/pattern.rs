@@ -10,7 +10,7 @@ mod syntax;
 #[cfg(feature = "regex")]
 pub(crate) use engine::select;
 
-/// Without the feature `regex`, there are no patterns.
+/// Rejects all patterns, because the `regex` feature is disabled.
 #[cfg(not(feature = "regex"))]
 pub(crate) fn select<'a>(
     _: &str,

@@ -1,4 +1,4 @@
-//! The records in which a coordinator's state leaves and returns.
+//! The records that persist coordinator state.
 
 use bytes::Bytes;
 use kafka_wire::coordinator_record::{CoordinatorRecord, encode_key};
@@ -6,9 +6,10 @@ use kafka_wire::{ApiVersion, Codec, DecodeError, EncodeError, KafkaMessage, vers
 
 /// A record of `__consumer_offsets` or `__transaction_state`, in Kafka's format.
 ///
-/// A store may compact the records as Kafka does. It may drop a record once a later one with the same
-/// key is final: written outside a transaction, or in a committed one. A record of an open or aborted
-/// transaction replaces nothing. Keep a transaction's marker for as long as any of its records.
+/// A store may compact these records as Kafka does. It may drop a record once a later record with
+/// the same key is final, meaning non-transactional or committed. Records in open or aborted
+/// transactions supersede nothing. Keep a transaction's marker for as long as any of its records
+/// remain.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Record {
     /// The record type and the key message.
@@ -63,7 +64,7 @@ where
     Ok(Some((record.decode_key()?, record.decode_value()?)))
 }
 
-/// A producer in one of its epochs.
+/// A producer id and epoch.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Producer {
     /// The producer id.

@@ -1,12 +1,13 @@
-//! Share groups (KIP-932), whose members take single records from partitions, as from a queue.
+//! Share groups (KIP-932), whose members consume individual records with queue semantics.
 //!
-//! There are two state machines. [`ShareGroups`] has the members and their assignments, and keeps its
-//! records in `__consumer_offsets`. [`SharePartitions`] knows who holds which records, and keeps its
-//! records in `__share_group_state`.
+//! There are two state machines. [`ShareGroups`] tracks members and assignments, and is stored in
+//! `__consumer_offsets`. [`SharePartitions`] tracks which member has acquired each record, and is
+//! stored in `__share_group_state`.
 //!
-//! After each call, [take the records](ShareState::take_records) and append them. Answer the client
-//! when they and all earlier ones are durable. If a write fails, drop the state machine and replay a
-//! new one. With the feature `server`, `ShareService` does that on tokio.
+//! After each call, [take the records](ShareState::take_records) and append them. Respond to the
+//! client once these and all earlier records are durable. If a write fails, discard the state
+//! machine and replay the log into a new one. With the `server` feature, `ShareService` does all
+//! this on tokio.
 
 mod acknowledge;
 mod assignor;

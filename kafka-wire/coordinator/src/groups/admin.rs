@@ -1,4 +1,4 @@
-//! The requests of tools: list, describe and delete groups, and delete offsets.
+//! Admin requests: listing, describing and deleting groups, and deleting offsets.
 
 use std::collections::{BTreeSet, HashSet};
 
@@ -25,7 +25,7 @@ const REPORTS_NOT_FOUND: ApiVersion = 6;
 
 /// The bits of READ, DELETE, DESCRIBE, DESCRIBE_CONFIGS and ALTER_CONFIGS (KIP-430).
 const ALL_OPERATIONS: i32 = 1 << 3 | 1 << 6 | 1 << 8 | 1 << 10 | 1 << 11;
-/// What a response says if nobody asked for the operations.
+/// The sentinel value for authorized operations that were not requested.
 const NO_OPERATIONS: i32 = i32::MIN;
 
 impl Coordinator {
@@ -165,7 +165,7 @@ impl Coordinator {
         let id = &request.group_id;
         let found = client.admit_named(id).and_then(|()| {
             let group = self.groups.get(id).ok_or(ErrorCode::GROUP_ID_NOT_FOUND)?;
-            // Nobody can tell which offsets the members of another protocol use.
+            // For non-consumer protocols, the coordinator cannot tell which offsets are in use.
             let opaque = matches!(&group.kind, Kind::Classic(group) if !group.has_consumers());
             if opaque && !group.is_empty() { Err(ErrorCode::NON_EMPTY_GROUP) } else { Ok(group) }
         });
@@ -201,7 +201,7 @@ impl Coordinator {
     }
 }
 
-/// Refuses a description if its assignments have a topic that the client may not see.
+/// Fails if the group's assignments include a topic that the client may not describe.
 fn admit_topics(
     client: &Client<'_>,
     group: consumer_group_describe::DescribedGroup,
@@ -214,7 +214,7 @@ fn admit_topics(
     Ok(group)
 }
 
-/// A group that a request names twice is answered once, so that a response cannot outgrow the state.
+/// Removes duplicate group ids, so that the response size is bounded by the state.
 fn distinct(ids: Vec<KafkaString>) -> impl Iterator<Item = KafkaString> {
     let mut seen = HashSet::new();
     ids.into_iter().filter(move |id| seen.insert(id.clone()))

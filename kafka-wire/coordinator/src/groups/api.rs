@@ -13,13 +13,13 @@ use kafka_wire::{ApiKey, ApiVersion, DecodeError, EncodeError, ErrorCode, KafkaM
 
 /// From this version, LeaveGroup has a list of members.
 pub(super) const BATCHED_LEAVE: ApiVersion = 3;
-/// From this version, the protocol's name in the answer to JoinGroup may be null.
+/// From this version, the protocol name in a JoinGroup response is nullable.
 const NULLABLE_PROTOCOL: ApiVersion = 7;
 
 macro_rules! apis {
     ($($api:ident: $request:ident => $response:ident,)*) => {
-        /// A request for the group coordinator. One variant that holds this enum brings all of them
-        /// into your own `#[kafka(requests)]` enum.
+        /// A request for the group coordinator. To support all of these APIs, wrap this enum in one
+        /// variant of your `#[kafka(requests)]` enum.
         #[derive(Debug, Clone, PartialEq, KafkaMessage)]
         #[kafka(requests)]
         #[non_exhaustive]
@@ -40,7 +40,7 @@ macro_rules! apis {
             /// Decodes the body of a request. Returns `None` if it is not for the group coordinator.
             ///
             /// # Errors
-            /// If the body is malformed, or if the API lacks the version.
+            /// If the body is malformed or the version is not supported.
             pub fn from_body(
                 key: ApiKey,
                 version: ApiVersion,
@@ -57,7 +57,8 @@ macro_rules! apis {
             /// Encodes the response without a header.
             ///
             /// # Errors
-            /// If it does not fit `version`. It always fits the version of its request.
+            /// If the response cannot be encoded in `version`. Encoding in the request's version
+            /// always succeeds.
             pub fn to_body(&self, version: ApiVersion) -> Result<bytes::Bytes, EncodeError> {
                 match self {
                     $(Self::$api(response) => response.to_bytes(version),)*
@@ -149,7 +150,7 @@ impl GroupResponse {
             Self::OffsetFetch(response) => {
                 response.error_code = code;
                 response.groups.iter_mut().for_each(|group| reset!(group, code, group_id));
-                // Version 1 has no error code but those of the partitions.
+                // Version 1 has only per-partition error codes.
                 for partition in response.topics.iter_mut().flat_map(|t| &mut t.partitions) {
                     reset!(partition, code, partition_index);
                     partition.committed_offset = -1;
@@ -158,7 +159,7 @@ impl GroupResponse {
         }
     }
 
-    /// Moves or drops what `version` has no place for.
+    /// Adapts the response to `version` by moving or dropping unsupported fields.
     pub(super) fn fit(&mut self, version: ApiVersion) {
         match self {
             Self::JoinGroup(response) => {

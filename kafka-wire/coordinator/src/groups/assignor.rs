@@ -1,4 +1,4 @@
-//! The assignors of consumer groups (KIP-848), which run on the server.
+//! Server-side assignors for consumer groups (KIP-848).
 
 use std::fmt::Debug;
 
@@ -30,20 +30,21 @@ pub struct Subscriber<'a> {
     pub instance_id: Option<&'a str>,
     /// The member's rack.
     pub rack_id: Option<&'a str>,
-    /// The index of its subscription in [`GroupSpec::subscriptions`].
+    /// The index of the member's subscription in [`GroupSpec::subscriptions`].
     pub subscription: usize,
-    /// Its last target assignment, which may have partitions that it can no longer get.
+    /// The member's previous target assignment. May include partitions that it is no longer
+    /// eligible for.
     pub target: &'a [Partition],
 }
 
 /// The input of an assignor.
 #[derive(Debug, Clone, Default)]
 pub struct GroupSpec<'a> {
-    /// The existing topics that any member subscribes to, by name.
+    /// The existing topics that any member subscribes to, sorted by name.
     pub topics: Vec<&'a Topic>,
     /// The subscriptions, as ascending indexes into `topics`. Many members may share one.
     pub subscriptions: Vec<Vec<usize>>,
-    /// The members, by member id.
+    /// The members, sorted by member id.
     pub members: Vec<Subscriber<'a>>,
 }
 
@@ -56,15 +57,15 @@ impl GroupSpec<'_> {
     }
 }
 
-/// Decides which member should own which partitions. Add yours to
+/// Assigns partitions to members. Register a custom assignor in
 /// [`GroupConfig::group_consumer_assignors`](super::GroupConfig::group_consumer_assignors).
 pub trait Assignor: Debug + Send + Sync {
-    /// The name by which members ask for it.
+    /// The name that members use to select this assignor.
     fn name(&self) -> &str;
 
     /// Returns the partitions of each member, in the order of [`GroupSpec::members`].
     ///
-    /// The coordinator moves a partition only after its owner gave it up. If you give it to two
-    /// members, the second never gets it.
+    /// The coordinator reassigns a partition only after its owner has revoked it. If you assign a
+    /// partition to two members, the second never receives it.
     fn assign(&self, group: &GroupSpec<'_>) -> Vec<Vec<Partition>>;
 }

@@ -9,9 +9,9 @@ pub trait Choices: Debug + Send + 'static {
     /// Returns the unique part of a new member id.
     fn uuid(&mut self) -> Uuid;
 
-    /// Ranks member ids, and the names of protocols and assignors. The lowest rank takes over from
-    /// a leader that is gone, and wins a tied vote. With equal ranks, the oldest member and the
-    /// first name win.
+    /// Ranks member ids, protocol names and assignor names. The lowest rank replaces a departed
+    /// leader and wins a tied vote. If ranks are equal, the oldest member or the name that sorts
+    /// first wins.
     fn rank(&self, name: &str) -> u32 {
         let _ = name;
         0

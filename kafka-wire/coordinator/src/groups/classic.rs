@@ -1,4 +1,4 @@
-//! A classic group: its members, and what it stores and tells about them.
+//! A classic group: its state, persistence and description.
 
 use std::collections::{BTreeSet, HashMap};
 
@@ -39,15 +39,15 @@ pub(super) struct Classic {
     generation: i32,
     /// Empty until the first member joins.
     protocol_type: KafkaString,
-    /// The memory of the protocol type, which stays when the members leave.
+    /// The memory charge for the protocol type, which outlives the members.
     type_charge: Option<Charge>,
     protocol: Option<KafkaString>,
     members: Members,
-    /// The ids that were handed out, and with which nobody has joined yet (KIP-394).
+    /// Member ids that were issued but have not been used to join yet (KIP-394).
     pending: HashMap<KafkaString, Charge>,
     /// The members that have not sent SyncGroup in this generation.
     unsynced: BTreeSet<KafkaString>,
-    /// Whether the current rebalance began in an empty group. It then waits out the initial delay.
+    /// Whether the current rebalance began in an empty group, so the initial delay applies.
     from_empty: bool,
     /// Whether a member joined during the current initial delay.
     newcomer: bool,
@@ -173,13 +173,14 @@ impl Classic {
         self.protocol_type == CONSUMER
     }
 
-    /// Consumers whose subscriptions are unknown may read any topic.
+    /// Whether the group subscribes to `topic`. Assumed true for consumers with unknown
+    /// subscriptions.
     pub(super) fn is_subscribed(&self, topic: &KafkaString) -> bool {
         let topics = self.topics.as_ref();
         topics.map_or_else(|| self.has_consumers(), |(topics, _)| topics.contains(topic))
     }
 
-    /// The time from which the retention of an offset counts (KIP-211); `None` while it is safe.
+    /// The start of an offset's retention period (KIP-211), or `None` while it cannot expire.
     pub(super) fn retained_since(&self, committed: Timestamp) -> Option<Timestamp> {
         match self.state {
             _ if self.protocol_type.is_empty() => Some(committed),
@@ -197,7 +198,7 @@ impl Classic {
     }
 
     fn read_subscriptions(&mut self, cx: &Context) {
-        // After its version, every subscription starts like version 0.
+        // After the version prefix, every subscription version begins with the version 0 fields.
         let read = |member: &Member| {
             let metadata = self.metadata(member);
             let mut reader = Reader::new(metadata.get(2..)?, &DecodeOptions::new());
@@ -216,7 +217,7 @@ impl Classic {
         });
     }
 
-    /// Withdraws an id that was handed out, and returns whether it was one.
+    /// Removes a pending member id. Returns whether it was pending.
     fn drop_pending(&mut self, cx: &mut Context, id: &KafkaString) -> bool {
         let was_pending = self.pending.remove(id).is_some();
         if was_pending {

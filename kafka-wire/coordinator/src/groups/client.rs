@@ -1,4 +1,4 @@
-//! Who sends a request, and what the embedder lets it reach.
+//! Client identity and authorization hooks.
 
 use std::fmt;
 
@@ -8,20 +8,21 @@ use crate::Producer;
 
 use super::guard::Guard;
 
-/// Something that a request names. The request's API tells what it wants to do with it.
+/// A resource that a request accesses. The request's API determines the operation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Resource<'a> {
-    /// A group. Refuse it with `NOT_COORDINATOR` or `GROUP_AUTHORIZATION_FAILED`. ListGroups leaves
-    /// out the groups that you refuse.
+    /// A group. Reject it with `NOT_COORDINATOR` or `GROUP_AUTHORIZATION_FAILED`. ListGroups omits
+    /// rejected groups.
     Group(&'a str),
-    /// A topic in a subscription or with offsets. Refuse it with `TOPIC_AUTHORIZATION_FAILED`.
+    /// A topic in a subscription or an offset request. Reject it with `TOPIC_AUTHORIZATION_FAILED`.
     ///
-    /// A regular expression skips the topics that you refuse to the member whose heartbeat resolves
-    /// it. ConsumerGroupDescribe refuses a group whose assignments have such a topic.
+    /// A pattern subscription is resolved during one member's heartbeat, and skips the topics
+    /// rejected for that member. ConsumerGroupDescribe fails for a group whose assignments include
+    /// a rejected topic.
     Topic(&'a str),
-    /// The transaction of a TxnOffsetCommit. Refuse it unless it is open and includes the group.
-    /// If you must wait to learn that, use a [`Guard`].
+    /// The transaction of a TxnOffsetCommit. Reject it unless it is open and includes the group. If
+    /// that check is asynchronous, use a [`Guard`].
     Transaction {
         /// The transactional id.
         id: &'a str,
@@ -44,15 +45,15 @@ pub struct Client<'a> {
 }
 
 impl<'a> Client<'a> {
-    /// Creates a client that may do everything, from the client id in the request's header and the
-    /// peer's address. Kafka writes addresses as `/127.0.0.1`.
+    /// Creates an unrestricted client from the request header's client id and the peer address.
+    /// Kafka formats addresses as `/127.0.0.1`.
     #[must_use]
     pub fn new(id: &'a str, host: &'a str) -> Self {
         Self { id, host, admit: &|_| Ok(()), guard: None }
     }
 
-    /// Sets a check for everything that the request names. Its error goes to the matching place in
-    /// the response, and the rest of the request is served.
+    /// Sets a check that runs for each resource in the request. An error fails only that resource;
+    /// the rest of the request is still handled.
     #[must_use]
     pub fn with_admit(self, admit: Admit<'a>) -> Self {
         Self { admit, ..self }
@@ -68,7 +69,7 @@ impl<'a> Client<'a> {
         (self.admit)(resource)
     }
 
-    /// Admits a group in an API that does not allow the empty group id.
+    /// Like `admit`, but also rejects an empty group id.
     pub(super) fn admit_named(&self, group: &str) -> Result<(), ErrorCode> {
         self.admit(Resource::Group(group))?;
         if group.is_empty() { Err(ErrorCode::INVALID_GROUP_ID) } else { Ok(()) }

@@ -1,4 +1,4 @@
-//! Who commits offsets, as the groups of both protocols check it.
+//! The identity of an offset committer, for both group protocols.
 
 use crate::Producer;
 
@@ -6,7 +6,7 @@ use crate::Producer;
 pub(super) struct Committer<'a> {
     pub(super) member_id: &'a str,
     pub(super) instance_id: Option<&'a str>,
-    /// The generation or member epoch; negative outside the group.
+    /// The generation or member epoch. Negative for non-members.
     pub(super) epoch: i32,
     pub(super) producer: Option<Producer>,
     /// Whether the request's version has the error codes of KIP-848.
@@ -14,7 +14,7 @@ pub(super) struct Committer<'a> {
 }
 
 impl Committer<'_> {
-    /// Whether it is a transaction that names no member, as all did before KIP-447.
+    /// Whether this is a transactional commit without member information, as before KIP-447.
     pub(super) fn is_bare_producer(&self) -> bool {
         let is_anonymous = self.member_id.is_empty() && self.instance_id.is_none();
         self.producer.is_some() && self.epoch < 0 && is_anonymous

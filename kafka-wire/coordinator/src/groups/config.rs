@@ -8,16 +8,16 @@ use crate::config::parse;
 
 use super::assignor::{Assignor, Range, Uniform};
 
-/// The settings of single groups, for [`GroupConfig::overrides`].
+/// Per-group config overrides, for [`GroupConfig::overrides`].
 pub trait GroupOverrides: Debug + Send + Sync {
-    /// A group's value for `consumer.session.timeout.ms`, `consumer.heartbeat.interval.ms` or
-    /// `consumer.assignment.interval.ms`. With `None`, that of all groups counts.
+    /// Returns a group's value for `consumer.session.timeout.ms`, `consumer.heartbeat.interval.ms`
+    /// or `consumer.assignment.interval.ms`, or `None` to use the coordinator's setting.
     ///
-    /// The coordinator asks at each heartbeat, so do not wait or call it from here.
+    /// This is called on every heartbeat. It must not block or call the coordinator.
     fn get(&self, group_id: &str, name: &str) -> Option<i32>;
 }
 
-/// In which direction a group with members may change its protocol.
+/// The directions in which a non-empty group may migrate between protocols.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum MigrationPolicy {
     Bidirectional,
@@ -60,7 +60,8 @@ impl MigrationPolicy {
 
 macro_rules! settings {
     ($($(#[$doc:meta])* $field:ident: $name:literal = $default:expr, from $least:literal;)*) => {
-        /// The settings, with Kafka's names and defaults, and two limits that Kafka lacks.
+        /// Group coordinator settings. They have Kafka's names and defaults, apart from two
+        /// additional limits. Defaults are shown in parentheses.
         #[derive(Debug, Clone)]
         #[non_exhaustive]
         pub struct GroupConfig {
@@ -72,14 +73,17 @@ macro_rules! settings {
             /// `group.consumer.assignors` (`uniform,range`): the assignors that members may ask for.
             /// The first is the default.
             pub group_consumer_assignors: Vec<Arc<dyn Assignor>>,
-            /// The number of groups (100,000). See [`max_bytes`](Self::max_bytes) for the errors.
+            /// The maximum number of groups (100,000). See [`max_bytes`](Self::max_bytes) for the
+            /// error codes.
             pub max_groups: usize,
-            /// The estimated memory of all groups, members and offsets (256 MiB). What would grow
-            /// past it gets `GROUP_MAX_SIZE_REACHED`, or `INVALID_COMMIT_OFFSET_SIZE` in a commit.
-            /// Replayed records, and the assignments of consumer groups that are already admitted,
-            /// count but are never refused.
+            /// The limit on the estimated memory of all groups, members and offsets (256 MiB).
+            ///
+            /// A request that would exceed it fails with `GROUP_MAX_SIZE_REACHED`, or
+            /// `INVALID_COMMIT_OFFSET_SIZE` for an offset commit. Replayed records and the
+            /// assignments of existing consumer groups count toward the limit but are never
+            /// rejected.
             pub max_bytes: usize,
-            /// Where single groups have settings of their own (nowhere).
+            /// The source of per-group overrides (`None`).
             pub overrides: Option<Arc<dyn GroupOverrides>>,
             pub(super) migration_policy: MigrationPolicy,
         }
@@ -98,14 +102,16 @@ macro_rules! settings {
         }
 
         impl GroupConfig {
-            /// Sets a setting by Kafka's name. Returns whether the coordinator has that setting.
+            /// Sets a config by its Kafka name. Returns `false` if the coordinator does not
+            /// recognize the name.
             ///
-            /// `group.consumer.migration.policy` has no field. It says in which direction a group with
-            /// members may change its protocol: `bidirectional` (the default), `upgrade`, `downgrade`
-            /// or `disabled`. With `disabled`, classic members cannot join a consumer group either.
+            /// `group.consumer.migration.policy` has no public field. It controls how a non-empty
+            /// group may migrate between protocols: `bidirectional` (the default), `upgrade`,
+            /// `downgrade` or `disabled`. `disabled` also prevents classic members from joining a
+            /// consumer group.
             ///
             /// # Errors
-            /// If the setting does not allow the value.
+            /// If the value is invalid.
             pub fn set(&mut self, name: &str, value: &str) -> Result<bool, ConfigError> {
                 match name {
                     $($name => self.$field = parse(name, value, $least..=i32::MAX)?,)*
@@ -132,29 +138,29 @@ macro_rules! settings {
 }
 
 settings! {
-    /// the shortest session that a classic member may ask for.
+    /// the minimum session timeout that a classic member may request.
     group_min_session_timeout_ms: "group.min.session.timeout.ms" = 6000, from 0;
-    /// the longest session that a classic member may ask for.
+    /// the maximum session timeout that a classic member may request.
     group_max_session_timeout_ms: "group.max.session.timeout.ms" = 1_800_000, from 0;
     /// how long an empty classic group waits for more members after one joined.
     group_initial_rebalance_delay_ms: "group.initial.rebalance.delay.ms" = 3000, from 0;
-    /// the members of a classic group.
+    /// the maximum number of members in a classic group.
     group_max_size: "group.max.size" = i32::MAX, from 1;
-    /// the session of a member of a consumer group.
+    /// the session timeout for consumer group members.
     group_consumer_session_timeout_ms: "group.consumer.session.timeout.ms" = 45_000, from 1;
-    /// the pause between heartbeats that members of consumer groups are told.
+    /// the heartbeat interval sent to consumer group members.
     group_consumer_heartbeat_interval_ms: "group.consumer.heartbeat.interval.ms" = 5000, from 1;
-    /// the members of a consumer group.
+    /// the maximum number of members in a consumer group.
     group_consumer_max_size: "group.consumer.max.size" = i32::MAX, from 1;
-    /// the least time between two runs of a group's assignor.
+    /// the minimum time between two runs of a group's assignor.
     group_consumer_assignment_interval_ms: "group.consumer.assignment.interval.ms" = 1000, from 0;
-    /// how often regular expressions are matched again although no topic was created.
+    /// how often patterns are re-evaluated when no topic has been created.
     group_consumer_regex_refresh_interval_ms: "group.consumer.regex.refresh.interval.ms" = 600_000, from 10_000;
-    /// the size of the metadata of a committed offset.
+    /// the maximum size of a committed offset's metadata.
     offset_metadata_max_bytes: "offset.metadata.max.bytes" = 4096, from 0;
     /// how long `GroupService` waits for a write.
     offsets_commit_timeout_ms: "offsets.commit.timeout.ms" = 5000, from 1;
-    /// how long offsets stay after their group became empty or stopped reading the topic.
+    /// how long offsets are retained after the group becomes empty or unsubscribes from the topic.
     offsets_retention_minutes: "offsets.retention.minutes" = 10_080, from 1;
     /// how often expired offsets and groups are deleted.
     offsets_retention_check_interval_ms: "offsets.retention.check.interval.ms" = 600_000, from 1;
@@ -190,7 +196,7 @@ impl GroupConfig {
 
     /// Picks from the current assignors and the built-in ones.
     fn choose_assignors(&mut self, name: &str, value: &str) -> Result<(), ConfigError> {
-        // Kafka also takes its own assignors by the names of their classes.
+        // Kafka also accepts the class names of its built-in assignors.
         let short_name = |one| match one {
             "org.apache.kafka.coordinator.group.assignor.RangeAssignor" => "range",
             "org.apache.kafka.coordinator.group.assignor.UniformAssignor" => "uniform",

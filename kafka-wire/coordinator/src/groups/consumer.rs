@@ -35,21 +35,21 @@ pub(super) use stored::Stored;
 use subscribed::{Subscribed, uncount};
 pub(super) use validate::{IS_CLASSIC, JOIN, Refusal, validate};
 
-/// The epoch of a group that has had no member. Epoch 0 is that of a member that joins.
+/// The initial group epoch. Epoch 0 is reserved for joining members.
 const FIRST_EPOCH: i32 = 1;
 
 #[derive(Debug, Default)]
 pub(super) struct Consumer {
     id: KafkaString,
-    /// Rises with every change that needs a new target assignment.
+    /// Incremented on every change that requires a new target assignment.
     epoch: i32,
     /// The hash of the subscribed topics in this epoch.
     hash: i64,
-    /// The number of changes of topics at the last look, and the hash of the subscribed ones then.
+    /// The topic change counter and the subscribed topics hash at the last check.
     seen: Option<(u64, i64)>,
     /// The group's epoch for which the target assignment was computed.
     target_epoch: i32,
-    /// When it was computed; 0 for never.
+    /// When the target assignment was computed, or 0 if it never was.
     target_time: Timestamp,
     members: BTreeMap<KafkaString, Member>,
     by_instance: HashMap<KafkaString, KafkaString>,
@@ -62,9 +62,9 @@ pub(super) struct Consumer {
     /// The number of classic members, and how many of them support each protocol.
     legacy_members: usize,
     legacy_protocols: BTreeMap<KafkaString, usize>,
-    /// The partitions that a member owns or has yet to give up.
+    /// All partitions that are assigned to a member or pending revocation.
     owned: BTreeSet<Partition>,
-    /// The memory of the assignments.
+    /// The memory charge for the assignments.
     charge: Option<Charge>,
 }
 
@@ -76,7 +76,8 @@ impl Consumer {
     /// Builds the indexes over the replayed members, and starts their timers.
     pub(super) fn resume(&mut self, cx: &mut Context) {
         for (id, member) in std::mem::take(&mut self.members) {
-            // As in Kafka, a classic member has at least the group's session to find the coordinator.
+            // As in Kafka, give classic members at least the group's session timeout to find the
+            // coordinator.
             let own = member.profile.legacy.as_ref().map_or(0, |legacy| legacy.session_timeout_ms);
             let session = cx.config.session_timeout_ms(&self.id).max(own);
             cx.wait(&self.id, Wait::Session(id.clone()), session);
@@ -119,7 +120,7 @@ impl Consumer {
         self.members.insert(id, member);
     }
 
-    /// Counts a profile, and makes it share its subscription with equal ones.
+    /// Adds a profile to the indexes and interns its subscription.
     fn index(&mut self, id: &KafkaString, profile: &mut Profile) {
         let entry = self.subscriptions.entry(profile.subscription.clone());
         profile.subscription = entry.key().clone();
@@ -182,8 +183,8 @@ impl Consumer {
         Some(member)
     }
 
-    /// Removes members for good, which frees their partitions for the others. If only classic
-    /// members would remain, it may return a classic group, which must take this group's place.
+    /// Permanently removes members, freeing their partitions. If only classic members remain, this
+    /// may downgrade the group and return the classic group that must replace it.
     #[must_use]
     fn fence(&mut self, cx: &mut Context, ids: &BTreeSet<KafkaString>) -> Option<Classic> {
         let leaving = Vec::from_iter(ids.iter().filter_map(|id| self.members.get(id)));
@@ -222,14 +223,15 @@ impl Consumer {
         hash
     }
 
-    /// Whether a subscribed topic changed since the last look. It costs nothing if no topic did.
+    /// Whether a subscribed topic changed since the last check. Constant time if no topic has
+    /// changed.
     fn topics_changed(&mut self, cx: &Context) -> bool {
         self.seen.is_none_or(|(changes, hash)| {
             changes != cx.topics.changes && hash != self.look_at_topics(cx)
         })
     }
 
-    /// Starts a new epoch if the subscribed topics are not those of this one, or for another `reason`.
+    /// Bumps the group epoch if the subscribed topics have changed or a `reason` is given.
     fn refresh(&mut self, cx: &mut Context, reason: Option<&str>) {
         let hash = self.look_at_topics(cx);
         if reason.is_some() || hash != self.hash {
@@ -270,7 +272,7 @@ impl Consumer {
         }
     }
 
-    /// Returns the group's successor, as [`fence`](Self::fence) does.
+    /// Handles an expired timer. May return a downgraded group, like [`fence`](Self::fence).
     #[must_use]
     pub(super) fn time_out(&mut self, cx: &mut Context, wait: Wait) -> Option<Classic> {
         match wait {
@@ -282,13 +284,13 @@ impl Consumer {
                 );
                 self.fence(cx, &[id].into())
             }
-            // Only classic groups wait for these.
+            // Only classic groups use these timers.
             Wait::Join | Wait::Sync => None,
         }
     }
 
-    /// Checks who commits offsets for these partitions. A member in an older epoch may commit for
-    /// the partitions that it has owned ever since (KIP-1251).
+    /// Validates the sender of an offset commit. A member may use a stale epoch for partitions that
+    /// it has owned continuously since that epoch (KIP-1251).
     pub(super) fn admit_commit(
         &self,
         who: &Committer<'_>,
@@ -315,7 +317,7 @@ impl Consumer {
         })
     }
 
-    /// Checks who fetches offsets. Tools name no member.
+    /// Validates the sender of an OffsetFetch. Admin clients send no member id.
     pub(super) fn admit_fetch(&self, id: Option<&str>, epoch: i32) -> Result<(), ErrorCode> {
         match id.and_then(|id| self.members.get(id)) {
             None if id.is_none() && epoch < 0 => Ok(()),

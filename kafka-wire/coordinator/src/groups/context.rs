@@ -1,4 +1,4 @@
-//! What all groups share: time, settings, topics, and the results of the current event.
+//! State shared by all groups: the clock, config, topics and the outputs of the current event.
 
 use kafka_wire::{ApiVersion, Codec, EncodeError, KafkaMessage, KafkaString};
 
@@ -11,7 +11,7 @@ use super::config::GroupConfig;
 use super::memory::Memory;
 use super::topics::Topics;
 
-/// Stands for the embedder's ticket, so that the groups are not generic.
+/// An internal id for the application's ticket, which keeps the group types non-generic.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Ticket(pub(super) u64);
 
@@ -22,16 +22,16 @@ pub(super) enum Timer {
     Group(KafkaString, Wait),
 }
 
-/// What a group waits for.
+/// The event that a group timer is waiting for.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub(super) enum Wait {
     /// The JoinGroup of all members.
     Join,
     /// The SyncGroup of all members.
     Sync,
-    /// A member's next sign of life.
+    /// A member's next heartbeat.
     Session(KafkaString),
-    /// A member's report that it gave up partitions.
+    /// A member's acknowledgement that it revoked partitions.
     Revocation(KafkaString),
     /// The JoinGroup of a classic member of a consumer group.
     JoinOf(KafkaString),
@@ -47,12 +47,12 @@ pub(super) struct Context {
     pub(super) topics: Topics,
     pub(super) memory: Memory,
     pub(super) timers: Timers<Timer>,
-    /// The earliest time at which each group may have something that expired.
+    /// The earliest time at which each group needs a retention check.
     pub(super) reviews: Timers<KafkaString>,
     pub(super) records: Vec<Record>,
     /// The producer whose transaction `records` belong to.
     pub(super) producer: Option<Producer>,
-    /// Set if a record could not be encoded, so that the state is ahead of the log for good.
+    /// Set if a record could not be encoded, which leaves the state permanently ahead of the log.
     pub(super) unwritable: bool,
     pub(super) answers: Vec<(Ticket, GroupResponse)>,
 }
@@ -111,7 +111,7 @@ impl Context {
         self.timers.cancel(&Timer::Group(group.clone(), wait));
     }
 
-    /// Makes the next retention check look at a group that has changed.
+    /// Schedules a changed group for the next retention check.
     pub(super) fn review(&mut self, group: &KafkaString) {
         self.reviews.set(group.clone(), self.now);
     }

@@ -1,4 +1,4 @@
-//! Leads requests and timers to their groups.
+//! Dispatches requests and timers to groups.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
@@ -27,7 +27,7 @@ const SYNC_NAMES_PROTOCOL: ApiVersion = 5;
 #[derive(Debug)]
 pub(super) struct Coordinator {
     pub(super) groups: HashMap<KafkaString, Group>,
-    /// The groups and places in which each producer's open transaction has offsets.
+    /// The groups and partitions for which each producer has pending transactional offsets.
     pub(super) transactions: BTreeMap<i64, BTreeSet<(KafkaString, Place)>>,
     /// The groups that have offsets of each topic.
     pub(super) readers: BTreeMap<KafkaString, BTreeSet<KafkaString>>,
@@ -48,14 +48,15 @@ impl Coordinator {
         }
     }
 
-    /// The group ids in an order that repeats.
+    /// The group ids, sorted for determinism.
     pub(super) fn sorted_ids(&self) -> Vec<KafkaString> {
         let mut ids: Vec<_> = self.groups.keys().cloned().collect();
         ids.sort_unstable();
         ids
     }
 
-    /// Checks that the group exists, or that there is room for it and `bytes` more.
+    /// Checks that the group exists, or that the limits allow creating it with `bytes` of
+    /// additional memory.
     pub(super) fn check_room(&self, id: &str, bytes: usize) -> Result<(), ErrorCode> {
         if self.groups.contains_key(id) {
             return Ok(());
@@ -109,7 +110,7 @@ impl Coordinator {
         true
     }
 
-    /// Answers all requests that wait with `NOT_COORDINATOR`.
+    /// Fails all pending requests with `NOT_COORDINATOR`.
     pub(super) fn dismiss(&mut self) {
         for id in self.sorted_ids() {
             if let Ok((Kind::Classic(group), cx)) = self.of_member(&id) {
@@ -164,7 +165,7 @@ impl Coordinator {
         self.cx.answer(ticket, response);
     }
 
-    /// Finds the group that a classic member names.
+    /// Looks up the group for a classic member's request.
     fn of_member(&mut self, id: &str) -> Result<(&mut Kind, &mut Context), ErrorCode> {
         let group = self.groups.get_mut(id).ok_or(ErrorCode::UNKNOWN_MEMBER_ID)?;
         Ok((&mut group.kind, &mut self.cx))
@@ -195,7 +196,7 @@ impl Coordinator {
         let is_new = match self.groups.get(id).map(|group| &group.kind) {
             Some(Kind::Classic(_)) => false,
             Some(Kind::Consumer(group)) if !group.is_empty() => false,
-            // The member remembers a group that is gone.
+            // The member's group no longer exists.
             _ if !request.member_id.is_empty() => return Err(ErrorCode::UNKNOWN_MEMBER_ID),
             // The first member creates the group, or takes over an empty consumer group.
             _ => true,
@@ -217,7 +218,8 @@ impl Coordinator {
             (Kind::Consumer(group), cx) => {
                 match group.classic_join(cx, ticket, client, version, request) {
                     Ok(successor) => self.hand_over(id, successor),
-                    // As in Kafka, a consumer group does not repeat the member id in an error.
+                    // As in Kafka, a consumer group does not echo the member id in an error
+                    // response.
                     Err(code) => cx.answer(ticket, classic::join_error(code, &KafkaString::new())),
                 }
             }
@@ -317,16 +319,16 @@ impl Coordinator {
                 Ok(group.heartbeat(cx, client, admitted))
             }
             _ if member_epoch == JOIN => self.start_consumer_group(client, request),
-            // A classic group gives way only to a member that joins.
+            // Only a joining member can upgrade a classic group.
             Some(Kind::Classic(_)) => {
                 Err(Refusal(ErrorCode::GROUP_ID_NOT_FOUND, Some(consumer::IS_CLASSIC)))
             }
-            // The member remembers a group that is gone.
+            // The member's group no longer exists.
             None => Err(ErrorCode::GROUP_ID_NOT_FOUND.into()),
         }
     }
 
-    /// Creates a consumer group for its first member, in place of a classic group or of none.
+    /// Creates a consumer group for its first member, replacing any classic group with that id.
     fn start_consumer_group(
         &mut self,
         client: &Client<'_>,

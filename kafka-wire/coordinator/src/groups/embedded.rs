@@ -16,14 +16,16 @@ use super::topics::Topics;
 /// The protocol type of consumers.
 pub(super) const CONSUMER: &str = "consumer";
 
-/// With this assignor, librdkafka copies each member's data into its assignment, where nobody needs it.
+/// With this assignor, librdkafka copies each member's user data into its assignment. That copy is
+/// safe to drop.
 const COOPERATIVE_STICKY: &str = "cooperative-sticky";
 
-/// What a consumer says in its JoinGroup.
+/// The subscription in a consumer's JoinGroup request.
 pub(super) struct Subscription {
     pub(super) topics: Vec<KafkaString>,
     pub(super) rack_id: Option<KafkaString>,
-    /// What it still reads. An eager consumer gives up everything before it joins.
+    /// The partitions that the consumer still owns. An eager consumer revokes all of them before
+    /// joining.
     pub(super) owned: BTreeSet<Partition>,
 }
 
@@ -40,7 +42,7 @@ impl Subscription {
     }
 }
 
-/// Returns `None` if the assignment is malformed, or has data that only its own assignor knows.
+/// Decodes an assignment. Returns `None` if it is malformed or has assignor-specific user data.
 pub(super) fn read_assignment(
     topics: &Topics,
     assignor: &str,
@@ -70,26 +72,28 @@ pub(super) fn write_assignment(
     let assignment =
         ConsumerProtocolAssignment { assigned_partitions: named.collect(), user_data: None };
 
-    // Only a name that no subscription can hold is too long. The bytes then stay empty.
+    // Encoding fails only for a topic name too long for any subscription, and then leaves the bytes
+    // empty.
     let version = version::<ConsumerProtocolAssignment>(metadata);
     let mut bytes = Vec::new();
     _ = version_prefixed::encode(&assignment, version.unwrap_or(0), &mut bytes);
     bytes.into()
 }
 
-/// Copies the texts, so that they do not keep `bytes` alive.
+/// Decodes a version-prefixed message. Strings are copied, so they do not keep `bytes` alive.
 fn read<'de, M: KafkaMessage + Codec<'de>>(bytes: &'de [u8]) -> Option<M> {
     let mut reader = Reader::new(bytes.get(size_of::<ApiVersion>()..)?, &DecodeOptions::new());
     M::read(&mut reader, version::<M>(bytes)?).ok()
 }
 
-/// A newer version starts like the newest one that is known.
+/// Reads the version prefix, capped at the latest known version because newer versions only append
+/// fields.
 fn version<M: KafkaMessage>(bytes: &[u8]) -> Option<ApiVersion> {
     let version = ApiVersion::from_be_bytes(*bytes.first_chunk()?);
     (version >= 0).then(|| version.min(M::SCHEMA.versions.max()))
 }
 
-/// A topic that does not exist has no partitions.
+/// Resolves partitions by topic name. Yields nothing if the topic does not exist.
 fn resolve(topics: &Topics, name: &str, indexes: &[i32]) -> impl Iterator<Item = Partition> {
     let topic = topics.named(name).map(|topic| topic.id);
     indexes.iter().filter_map(move |&index| Some(Partition { topic: topic?, index }))

@@ -17,7 +17,7 @@ pub(super) enum Kind {
     Consumer(Consumer),
 }
 
-/// The offsets stay when a group changes its protocol.
+/// A group and its offsets. The offsets survive protocol migration.
 #[derive(Debug)]
 pub(super) struct Group {
     pub(super) kind: Kind,

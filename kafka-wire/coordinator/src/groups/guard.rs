@@ -1,4 +1,4 @@
-//! Keeps offsets out of a transaction that ended while it was verified (KIP-890).
+//! Rejects offset commits whose transaction ended during verification (KIP-890).
 
 use std::collections::VecDeque;
 use std::sync::atomic::AtomicU64;
@@ -9,18 +9,18 @@ use kafka_wire::ErrorCode;
 use crate::Producer;
 use crate::transactions::Protocol;
 
-/// The number of markers that a guard outlasts.
+/// The number of recent markers tracked. A guard expires after this many.
 const KEPT: usize = 4096;
 
-/// Tells the coordinators of this process apart. No output depends on the number.
+/// Generates process-unique coordinator ids. No output depends on their values.
 static COORDINATORS: AtomicU64 = AtomicU64::new(0);
 
-/// The moment before you asked the transaction coordinator about a TxnOffsetCommit (KIP-890).
+/// Detects a transaction that ends while its TxnOffsetCommit is being verified (KIP-890).
 ///
-/// If the transaction's marker arrives before the answer, the offsets would stay pending, and the
-/// producer's next transaction would commit them. So take a [`guard`](super::Groups::guard), then
-/// [`verify`](crate::transactions::Transactions::verify), then handle the request
-/// [`with_guard`](super::Client::with_guard). Its partitions get
+/// If the marker arrived before the verification result, the offsets would stay pending and the
+/// producer's next transaction would commit them. To prevent this, take a
+/// [`guard`](super::Groups::guard), call [`verify`](crate::transactions::Transactions::verify), and
+/// then handle the request [`with_guard`](super::Client::with_guard). Its partitions fail with:
 ///
 /// - `INVALID_PRODUCER_EPOCH` if a marker has given the producer a higher epoch since;
 /// - `INVALID_TXN_STATE` if another marker has ended the transaction;
@@ -35,7 +35,7 @@ pub struct Guard {
 #[derive(Debug)]
 pub(super) struct RecentMarkers {
     now: Guard,
-    /// The producer id of each, with its epoch if the embedder told it. The newest comes first.
+    /// The producer id and, if known, the epoch of each recent marker, newest first.
     recent: VecDeque<(i64, Option<i16>)>,
 }
 
@@ -72,10 +72,10 @@ impl RecentMarkers {
 
         let mut own = self.recent.iter().take(count).filter(|(id, _)| *id == producer.id);
         own.try_for_each(|(_, epoch)| match *epoch {
-            // The producer is fenced, or its transaction ended in the second protocol.
+            // The producer is fenced, or its transaction ended under transaction protocol V2.
             Some(epoch) if epoch > producer.epoch => Err(ErrorCode::INVALID_PRODUCER_EPOCH),
-            // The marker ends an earlier transaction. In the second protocol, it has the epoch of
-            // the next one.
+            // The marker ended an earlier transaction. In V2, a marker has the next transaction's
+            // epoch.
             Some(epoch) if epoch < producer.epoch || protocol == Protocol::V2 => Ok(()),
             _ => Err(ErrorCode::INVALID_TXN_STATE),
         })

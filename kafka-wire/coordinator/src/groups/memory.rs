@@ -1,4 +1,4 @@
-//! Counts the memory that clients make the coordinator hold.
+//! Memory accounting for client-controlled coordinator state.
 
 use kafka_wire::ErrorCode;
 
@@ -6,9 +6,9 @@ use crate::Usage;
 use crate::usage::Account;
 pub(super) use crate::usage::Charge;
 
-/// The estimated size of a group or a member with its timers and index entries, without its texts.
+/// The estimated size of a group or member, including timers and index entries but not strings.
 pub(super) const ENTRY: usize = 1024;
-/// The estimated size of an offset, a protocol or a subscribed topic, without its texts.
+/// The estimated size of an offset, protocol or subscribed topic, excluding strings.
 pub(super) const ITEM: usize = 192;
 
 #[derive(Debug)]
@@ -22,12 +22,13 @@ impl Memory {
         Self { account: Account::new(usage), limit }
     }
 
-    /// The bytes of this coordinator alone.
+    /// The bytes used by this coordinator alone.
     pub(super) fn used(&self) -> usize {
         self.account.own_bytes()
     }
 
-    /// Checks that `bytes` may take the place of `old`. What does not grow always may.
+    /// Checks that replacing `old` with `bytes` stays within the limit. Always succeeds if usage
+    /// does not grow.
     pub(super) fn check(&self, bytes: usize, old: Option<&Charge>) -> Result<(), ErrorCode> {
         let growth = bytes.saturating_sub(old.map_or(0, Charge::bytes));
         self.account.fits(growth, self.limit).then_some(()).ok_or(ErrorCode::GROUP_MAX_SIZE_REACHED)

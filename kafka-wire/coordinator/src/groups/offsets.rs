@@ -21,19 +21,19 @@ pub(super) type Place = (KafkaString, i32);
 #[derive(Debug)]
 pub(super) struct Offset {
     pub(super) value: OffsetCommitValue,
-    /// The order of the records in the log.
+    /// A sequence number that reflects log order.
     number: u64,
     charge: Charge,
 }
 
 impl Offset {
-    /// Whether it belongs to this topic, rather than to an earlier one with the same name.
+    /// Whether the offset belongs to this topic rather than to a deleted topic with the same name.
     fn is_of(&self, topic_id: Uuid) -> bool {
         self.value.topic_id.is_nil() || topic_id.is_nil() || self.value.topic_id == topic_id
     }
 }
 
-/// An estimate of an offset's memory, with the group id that its record and its tombstone repeat.
+/// Estimates an offset's memory, including the group id repeated in its record and tombstone.
 fn size(group_id: &str, topic: &str, metadata: &str) -> usize {
     ITEM + group_id.len() + topic.len() + metadata.len()
 }
@@ -59,12 +59,12 @@ impl Offsets {
         self.committed.contains_key(place) || self.is_pending(place)
     }
 
-    /// The places of all offsets. One may come twice.
+    /// The partitions that have committed or pending offsets. May contain duplicates.
     pub(super) fn places(&self) -> impl Iterator<Item = &Place> {
         self.committed.keys().chain(self.pending.keys())
     }
 
-    /// The places of a topic's offsets. One may come twice.
+    /// Like `places`, for one topic.
     fn places_of(&self, topic: &KafkaString) -> impl Iterator<Item = &Place> {
         let all = (topic.clone(), i32::MIN)..=(topic.clone(), i32::MAX);
         let committed = self.committed.range(all.clone()).map(|(place, _)| place);
@@ -72,7 +72,7 @@ impl Offsets {
     }
 }
 
-/// Finds and admits the topic that a request names, by its id if there is one.
+/// Looks up and authorizes a topic, by id if one is given and otherwise by name.
 pub(super) fn find_topic<'a>(
     topics: &'a Topics,
     client: &Client<'_>,

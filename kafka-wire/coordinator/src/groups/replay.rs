@@ -63,7 +63,8 @@ impl Coordinator {
         }
     }
 
-    /// A group's offsets have tombstones of their own. If they remain, it changes its protocol.
+    /// Applies a group tombstone. Offsets have separate tombstones, so if any remain, the group is
+    /// migrating to another protocol.
     fn replay_deletion(&mut self, id: &KafkaString) {
         match self.groups.get_mut(id) {
             Some(group) if !group.offsets.is_empty() => {

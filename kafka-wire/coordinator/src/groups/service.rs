@@ -14,26 +14,27 @@ use crate::{Mark, Producer, Record, Timestamp};
 
 use super::{Client, GroupRequest, GroupResponse, Groups, Guard, Output, Resource};
 
-/// What a [`GroupService`] needs from your broker.
+/// The storage, authorization and clock that your broker provides to a [`GroupService`].
 ///
-/// The service holds its lock while it calls these functions. They must not block or call it back.
+/// These methods are called under the service's lock. They must not block or call back into the
+/// service.
 pub trait GroupHost: Send + Sync + 'static {
-    /// Starts to append records to `__consumer_offsets`, all or none, after all earlier ones.
+    /// Starts an atomic append to `__consumer_offsets`, ordered after all earlier appends.
     ///
     /// The write fails if this panics, or if it is not durable within `offsets.commit.timeout.ms`.
     fn store(&self, records: Vec<Record>, producer: Option<Producer>) -> Write;
 
-    /// Decides whether a request may reach a resource on this node. By default, all may.
+    /// Decides whether a request may access a resource on this node. The default allows everything.
     ///
     /// # Errors
-    /// The code that the client gets for this resource.
+    /// The error code to return to the client for this resource.
     fn admit(&self, resource: Resource<'_>, context: &Context) -> Result<(), ErrorCode> {
         let _ = (resource, context);
         Ok(())
     }
 
-    /// The time. By default, it starts at the system's time, and then ignores steps of that clock.
-    /// After your clock jumps, call [`GroupService::with`].
+    /// Returns the current time. The default starts from the system time and then advances
+    /// monotonically. If your clock jumps, call [`GroupService::with`].
     fn now(&self) -> Timestamp {
         steady_now()
     }
@@ -55,20 +56,20 @@ struct Hosted {
     host: Box<dyn GroupHost>,
 }
 
-/// What the transaction coordinator has said about offsets, and the guard from before it was asked.
+/// The guard taken before verification, and the transaction coordinator's result.
 type Verified = (Guard, Result<(), ErrorCode>);
 
 impl GroupService {
-    /// Serves a coordinator, into which you have put the topics and replayed the stored records.
+    /// Creates a service for `groups`. Add the topics and replay the stored records first.
     pub fn new(groups: Groups<Waiter>, host: impl GroupHost) -> Self {
         Self(Arc::new(Driver::new(Hosted { groups, host: Box::new(host) })))
     }
 
-    /// Advances the coordinator to the host's time, calls `change` with both, and carries out the
-    /// outputs. Use it to report topics and transaction markers.
+    /// Advances the coordinator to the host's time, calls `change` with the coordinator and that
+    /// time, and processes the outputs. Use this to report topic changes and transaction markers.
     ///
-    /// Start a marker's write inside `change`. It then has the same place among the coordinator's
-    /// records in the log as in memory.
+    /// Start a marker's write inside `change`, so that it is ordered the same way in the log as in
+    /// memory.
     pub fn with<R>(&self, change: impl FnOnce(&mut Groups<Waiter>, Timestamp) -> R) -> R {
         self.0.with(|hosted, now| change(&mut hosted.groups, now))
     }
@@ -78,8 +79,8 @@ impl GroupService {
         self.0.flush();
     }
 
-    /// Makes the coordinator resign, and serves one that you have loaded instead. Do not call this
-    /// from the future of a write.
+    /// Resigns the current coordinator and replaces it with a newly loaded one. Do not call this
+    /// from a write's future.
     pub fn replace(&self, groups: Groups<Waiter>) {
         self.0.replace(|hosted| hosted.groups = groups);
     }
@@ -92,19 +93,19 @@ impl GroupService {
     /// Fires timers and completes writes until a write fails, and returns its error. The coordinator
     /// has then resigned: load a new one, [`replace`](Self::replace) it, and call this again.
     ///
-    /// A write that has timed out may still land. Make sure that it cannot before you load. It is a
-    /// failure too if more than 256 MiB of records wait.
+    /// A timed-out write may still take effect, so fence it before reloading. This method also
+    /// returns an error if more than 256 MiB of records are waiting to be written.
     pub async fn run(&self) -> io::Error {
         self.0.run().await
     }
 
-    /// Handles a TxnOffsetCommit if `verify` succeeds, which asks the transaction coordinator.
+    /// Handles a TxnOffsetCommit once `verify` has confirmed it with the transaction coordinator.
     ///
-    /// If the transaction's marker arrives in between, the offsets are refused. Otherwise they would
-    /// stay pending, and the producer's next transaction would commit them (KIP-890).
+    /// If the transaction's marker arrives during verification, the offsets are rejected. Otherwise
+    /// they would stay pending, and the producer's next transaction would commit them (KIP-890).
     ///
     /// # Errors
-    /// Same as the handler. The error of `verify` is in the response.
+    /// Same as the request handler. An error from `verify` is reported in the response.
     pub async fn commit_offsets(
         &self,
         request: TxnOffsetCommitRequest,
@@ -154,8 +155,8 @@ impl GroupService {
         async { receiver.await.map_err(|_| ErrorCode::NOT_COORDINATOR) }
     }
 
-    /// Hands the coordinator a request that came over no connection, and so is not authorized. It is
-    /// for the test cluster, and outside the promise of compatibility.
+    /// Submits an in-process request, bypassing authorization. For the broker and test cluster
+    /// only, and exempt from the compatibility guarantee.
     #[doc(hidden)]
     pub fn ask_as_host(
         &self,

@@ -1,4 +1,4 @@
-//! What groups of both protocols tell about themselves.
+//! Group state summaries for both protocols.
 
 use std::fmt;
 
@@ -27,7 +27,7 @@ impl fmt::Display for GroupState {
     }
 }
 
-/// A group at a glance.
+/// A group's state, size and epoch.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Summary {

@@ -7,7 +7,7 @@ use kafka_wire::KafkaString;
 use twox_hash::XxHash3_64;
 use uuid::Uuid;
 
-/// What the coordinator must know of a topic.
+/// The topic metadata that the coordinator needs.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Topic {
     /// The topic's name.
@@ -19,8 +19,8 @@ pub struct Topic {
 }
 
 impl Topic {
-    /// The hash that Kafka computes for a topic whose brokers have no racks. With it, a group that
-    /// a real broker stored loads without a rebalance.
+    /// The hash that Kafka computes for a topic whose brokers have no racks. Matching it lets
+    /// groups stored by Apache Kafka load without a rebalance.
     fn fingerprint(&self) -> u64 {
         let (high, low) = self.id.as_u64_pair();
         let mut bytes = [&[0][..], &high.to_le_bytes(), &low.to_le_bytes()].concat();
@@ -42,7 +42,7 @@ pub(super) struct Topics {
     names: HashMap<Uuid, KafkaString>,
     /// The number of changes so far.
     pub(super) changes: u64,
-    /// The metadata offset, if the embedder tells it.
+    /// The metadata log offset, if the application provides it.
     offset: Option<i64>,
     /// The [`version`](Self::version) in which the newest topic was created.
     pub(super) newest: i64,
@@ -87,7 +87,7 @@ impl Topics {
         self.by_name.keys()
     }
 
-    /// A topic's part in the hash of a group's topics. It is computed when a group first needs it.
+    /// A topic's contribution to a group's metadata hash, computed lazily.
     pub(super) fn fingerprint(&self, name: &str) -> Option<[u8; 8]> {
         let (topic, fingerprint) = self.by_name.get(name)?;
         Some(fingerprint.get_or_init(|| topic.fingerprint()).to_le_bytes())

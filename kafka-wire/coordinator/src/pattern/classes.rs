@@ -1,4 +1,4 @@
-//! The named sets of characters in RE2/J's syntax.
+//! RE2/J's named character classes.
 
 use regex_syntax::hir::{Class, ClassUnicode, ClassUnicodeRange, HirKind};
 
@@ -6,7 +6,7 @@ pub(super) fn range(first: char, last: char) -> ClassUnicode {
     ClassUnicode::new([ClassUnicodeRange::new(first, last)])
 }
 
-/// The set of `\d`, `\s` or `\w`, which have only ASCII.
+/// The ASCII-only class for `\d`, `\s` or `\w`.
 pub(super) fn perl(letter: char) -> Option<ClassUnicode> {
     match letter {
         'd' => posix("digit"),
@@ -31,7 +31,7 @@ pub(super) fn unicode(name: &str) -> Option<ClassUnicode> {
     }
     match name {
         "Any" => Some(range('\0', char::MAX)),
-        // Text has no surrogates.
+        // Rust strings cannot contain surrogates.
         "Cs" => Some(ClassUnicode::empty()),
         // RE2/J has no category for unassigned code points.
         "C" => lookup(r"[\p{Cc}\p{Cf}\p{Co}]"),

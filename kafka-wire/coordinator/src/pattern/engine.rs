@@ -1,7 +1,7 @@
-//! Runs a pattern over names on a lazy DFA, and counts the work.
+//! Matches names with a lazy DFA, under a step budget.
 //!
-//! A known transition costs one step for a byte. Only building states can be expensive, so that is
-//! what a pattern may exhaust. The count is the same on every run.
+//! A cached transition costs one step per byte. Only state construction can be expensive, so only
+//! that is limited. Step counts are deterministic.
 
 use kafka_wire::{ErrorCode, KafkaString};
 use regex_automata::hybrid::LazyStateID;
@@ -12,13 +12,13 @@ use regex_automata::{Anchored, MatchKind};
 
 use super::syntax::parse;
 
-/// The size of a compiled pattern.
+/// The maximum size of a compiled pattern.
 const MAX_NFA_BYTES: usize = 2 << 20;
-/// The size of the states that a pattern has built.
+/// The maximum size of a pattern's DFA state cache.
 const MAX_DFA_BYTES: usize = 8 << 20;
-/// The steps for building states. A step takes some nanoseconds.
+/// The step budget for building states. A step takes a few nanoseconds.
 const MAX_BUILD_STEPS: usize = 4 << 20;
-/// The steps for the smallest state.
+/// The minimum cost of a state, in steps.
 const STATE_STEPS: usize = 32;
 
 /// Returns the names that match `text`, and adds the steps that it took to `work`.
@@ -30,7 +30,7 @@ pub(crate) fn select<'a>(
     work: &mut usize,
 ) -> Result<Vec<KafkaString>, ErrorCode> {
     let invalid = ErrorCode::INVALID_REGULAR_EXPRESSION;
-    // A failure may take all steps.
+    // Charge the full budget up front, and refund the unused part on success.
     *work += MAX_BUILD_STEPS;
     let mut matcher =
         Matcher::new(text, names.clone().all(|name| name.is_ascii())).ok_or(invalid)?;
@@ -56,7 +56,8 @@ struct Matcher {
 }
 
 impl Matcher {
-    /// With `ascii`, the pattern leaves out other characters, which makes it far smaller.
+    /// Compiles a pattern. If `ascii` is set, non-ASCII characters are omitted, which makes it much
+    /// smaller.
     fn new(text: &str, ascii: bool) -> Option<Self> {
         let (hir, steps) = parse(text, ascii)?;
         let config = thompson::Config::new()
@@ -83,7 +84,7 @@ impl Matcher {
             }
             state = self.next(state, byte)?;
         }
-        // The cache keeps this transition too, so it costs each state once.
+        // This transition is also cached, so it is computed once per state.
         Some(self.dfa.next_eoi_state(&mut self.cache, state).ok()?.is_match())
     }
 
@@ -96,7 +97,7 @@ impl Matcher {
 
         let before = self.cache.memory_usage();
         let next = self.dfa.next_state(&mut self.cache, state, byte).ok()?;
-        // Each state also has a row in the table of transitions, which is cheap to make.
+        // Exclude the state's row in the transition table, which is cheap to build.
         let row = size_of::<LazyStateID>() << self.dfa.byte_classes().stride2();
         self.widest = self.widest.max(self.cache.memory_usage().saturating_sub(before + row));
         self.steps_left = self.steps_left.checked_sub(self.widest)?;

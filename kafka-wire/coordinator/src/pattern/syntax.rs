@@ -1,7 +1,8 @@
 //! Parses RE2/J's syntax.
 //!
-//! The parser of `regex-syntax` reads another dialect: it lacks `\Q…\E`, refuses a literal `{`, and
-//! gives `[`, `&&` and `--` a meaning inside a class. Every function returns `None` for a mistake.
+//! The `regex-syntax` parser accepts a different dialect: it has no `\Q…\E`, rejects a literal `{`,
+//! and treats `[`, `&&` and `--` as operators inside a class. Every function here returns `None` on
+//! a syntax error.
 
 use std::collections::HashSet;
 
@@ -10,11 +11,11 @@ use regex_syntax::hir::{Class, ClassUnicode, Hir, Look, Repetition};
 use super::classes::{self, range};
 
 const MAX_REPEAT: u32 = 1000;
-/// How deep groups and repetitions may nest. The compiler recurses.
+/// The maximum nesting depth of groups and repetitions, limited because the compiler recurses.
 const MAX_DEPTH: usize = 50;
-/// The steps for all sets of characters, whose size does not follow from the text's.
+/// The step budget for character classes, whose size is not proportional to the pattern length.
 const MAX_STEPS: usize = 2 << 20;
-/// The steps for one range in a set, which takes 8 bytes.
+/// The cost of one 8-byte range in a class, in steps.
 const RANGE_STEPS: usize = 8;
 
 /// Returns the expression for a whole name, and the steps that parsing took.
@@ -109,7 +110,7 @@ impl<'a> Parser<'a> {
                 continue;
             }
 
-            // RE2/J also takes a literal `{` for a repetition, which no other may follow.
+            // RE2/J treats even a literal `{` as a repetition here, so no repetition may follow it.
             after_repeat = self.rest.starts_with('{');
             if self.eat("(") {
                 items.extend(self.group(level)?);
@@ -125,7 +126,7 @@ impl<'a> Parser<'a> {
         Some(items)
     }
 
-    /// Takes a repetition, if one comes next, and returns its least and greatest count.
+    /// Consumes a repetition operator, if present, and returns its minimum and maximum count.
     fn repeat(&mut self) -> Option<(u32, Option<u32>)> {
         let start = self.rest;
         let counts = match self.next()? {
@@ -236,7 +237,7 @@ impl<'a> Parser<'a> {
         Hir::class(Class::Unicode(set))
     }
 
-    /// Adds the other cases of each character, if the flags say so.
+    /// Applies case folding if the `i` flag is set.
     fn fold(&mut self, mut set: ClassUnicode) -> Option<ClassUnicode> {
         if self.flags.ignore_case {
             // Folding visits each character, so skip those that cannot matter. Two others fold to
@@ -256,7 +257,7 @@ impl<'a> Parser<'a> {
     fn bracket(&mut self) -> Option<ClassUnicode> {
         let negated = self.eat("^");
         let mut ranges = Vec::new();
-        // In the first place, `]` is itself.
+        // A leading `]` is a literal.
         loop {
             ranges.extend_from_slice(self.bracket_item()?.ranges());
             if self.eat("]") {
@@ -273,7 +274,7 @@ impl<'a> Parser<'a> {
 
     fn bracket_item(&mut self) -> Option<ClassUnicode> {
         if self.rest.starts_with("[:") {
-            // The search for its end may pass all the rest.
+            // Searching for `:]` may scan the rest of the pattern.
             self.spend(self.rest.len() / 16)?;
             if let Some(name) = self.until(":]") {
                 return self.signed(name.strip_prefix("[:")?, false, classes::posix);
@@ -294,7 +295,7 @@ impl<'a> Parser<'a> {
         escaped.is_some_and(|rest| rest.starts_with(|c| "dDsSwWpP".contains(c)))
     }
 
-    /// Parses `\d`, `\pL`, `\p{Greek}` and their like. A capital letter negates.
+    /// Parses classes such as `\d`, `\pL` and `\p{Greek}`. An uppercase escape negates the class.
     fn named_set(&mut self) -> Option<ClassUnicode> {
         self.eat("\\");
         let letter = self.next()?;
@@ -334,7 +335,7 @@ impl<'a> Parser<'a> {
         let number = |digits, radix| char::from_u32(u32::from_str_radix(digits, radix).ok()?);
         match self.digits(8, 3) {
             "" => {}
-            // One digit would refer to a group.
+            // A single digit would be a backreference.
             digits if digits.len() == 1 && digits != "0" => return None,
             digits => return number(digits, 8),
         }

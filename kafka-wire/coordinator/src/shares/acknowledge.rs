@@ -15,8 +15,8 @@ const ACCEPT: i8 = 1;
 const RELEASE: i8 = 2;
 const RENEW: i8 = 4;
 
-/// Checks what does not depend on the partition: the batches are in order, and have one type or one
-/// for each record.
+/// Stateless validation: batches must be in order, with either a single acknowledgement type or one
+/// per record.
 pub(super) fn validate(batches: &[AcknowledgementBatch], renews: bool) -> Result<(), ErrorCode> {
     let known = GAP..=if renews { RENEW } else { RENEW - 1 };
     let mut previous = -1;
@@ -34,7 +34,7 @@ pub(super) fn validate(batches: &[AcknowledgementBatch], renews: bool) -> Result
     Ok(())
 }
 
-/// Applies all of these valid batches or none.
+/// Applies validated batches atomically.
 pub(super) fn apply(
     window: &mut Window,
     now: Timestamp,
@@ -42,7 +42,7 @@ pub(super) fn apply(
     batches: &[AcknowledgementBatch],
     settings: &ShareSettings,
 ) -> Result<(), ErrorCode> {
-    // Records before the start are finished, whatever the member says.
+    // Ignore acknowledgements below the start offset, because those records are already finished.
     let start = window.start;
     let batches = batches.iter().filter(|batch| batch.last_offset >= start);
 

@@ -10,15 +10,15 @@ use crate::groups::Topic;
 /// A member's partitions of each topic.
 pub(super) type Assignment = BTreeMap<Uuid, Vec<i32>>;
 
-/// Gives each partition a member, and each member a partition of each of its topics. So members share
-/// a partition only if there are more of them than partitions.
+/// Assigns every partition to at least one member, and gives every member at least one partition of
+/// each subscribed topic. Partitions are shared only if members outnumber them.
 pub(super) fn assign<'a>(
     topics: impl IntoIterator<Item = (&'a Topic, &'a Vec<&'a KafkaString>)>,
 ) -> BTreeMap<KafkaString, Assignment> {
     let mut assignments = BTreeMap::<KafkaString, Assignment>::new();
     let mut turn = 0;
     for (topic, members) in topics {
-        // Each topic starts where the last one has ended, so that the first members do not get more.
+        // Continue the round-robin across topics, so that the first members are not overloaded.
         let pairs = members.len().max(topic.partitions.try_into().unwrap_or(0));
         let in_turn = members.iter().cycle().skip(turn % members.len().max(1));
         turn += pairs;

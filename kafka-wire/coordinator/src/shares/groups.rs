@@ -18,7 +18,7 @@ use crate::{Record, Timestamp, Usage};
 
 mod heartbeat;
 
-/// The estimated memory of a group or a member, and of a subscribed topic, without their texts.
+/// The estimated size of a group or member, and of a subscribed topic, excluding strings.
 const ENTRY: usize = 1024;
 const TOPIC: usize = 96;
 
@@ -26,14 +26,14 @@ const TOPIC: usize = 96;
 #[derive(Debug)]
 pub struct ShareGroups {
     groups: BTreeMap<KafkaString, Group>,
-    /// The end of each member's session, by group id and member id.
+    /// Session deadlines, by group id and member id.
     sessions: Timers<(KafkaString, KafkaString)>,
     records: Vec<Record>,
     account: Account,
     max_bytes: usize,
 }
 
-/// Groups without a limit on their memory.
+/// Creates an empty state with no memory limit.
 impl Default for ShareGroups {
     fn default() -> Self {
         Self::with_usage(&Usage::default(), usize::MAX)
@@ -46,7 +46,8 @@ struct Group {
     /// The hash of the subscribed topics in this epoch.
     topics_hash: i64,
     members: BTreeMap<KafkaString, Member>,
-    /// What each member gets in this epoch. It follows from the rest, so it is not stored.
+    /// The target assignment for this epoch. It is derived from the other state, so it is not
+    /// stored.
     target: Option<BTreeMap<KafkaString, Assignment>>,
     _charge: Option<Charge>,
 }
@@ -61,8 +62,8 @@ struct Member {
 }
 
 impl ShareGroups {
-    /// Creates a state without groups, whose memory counts in `usage`. A group or member that would
-    /// take that count beyond `max_bytes` gets `GROUP_MAX_SIZE_REACHED`.
+    /// Creates an empty state that charges its memory to `usage`. A group or member that would
+    /// raise the total above `max_bytes` is rejected with `GROUP_MAX_SIZE_REACHED`.
     #[must_use]
     pub fn with_usage(usage: &Usage, max_bytes: usize) -> Self {
         Self {
@@ -74,7 +75,7 @@ impl ShareGroups {
         }
     }
 
-    /// Ends the replay, and starts the sessions of the loaded members.
+    /// Finishes replay and starts the session timers of the loaded members.
     pub fn resume(&mut self, now: Timestamp, settings: impl Fn(&str) -> ShareSettings) {
         for (id, group) in &self.groups {
             let end = now.saturating_add(settings(id).session_timeout_ms.into());
@@ -84,12 +85,12 @@ impl ShareGroups {
         }
     }
 
-    /// The ids of all groups, each with the number of its members.
+    /// Returns the id and member count of each group.
     pub fn list(&self) -> impl ExactSizeIterator<Item = (&KafkaString, usize)> {
         self.groups.iter().map(|(id, group)| (id, group.members.len()))
     }
 
-    /// The number of a group's members, if it exists.
+    /// Returns a group's member count, or `None` if the group does not exist.
     #[must_use]
     pub fn members(&self, id: &str) -> Option<usize> {
         self.groups.get(id).map(|group| group.members.len())
@@ -141,8 +142,8 @@ impl ShareGroups {
     /// Creates an empty group, unless it exists.
     ///
     /// # Errors
-    /// `INVALID_GROUP_ID` if the id is empty, or too long for a record; `GROUP_MAX_SIZE_REACHED` if
-    /// there is no memory.
+    /// Returns `INVALID_GROUP_ID` if the id is empty or too long to store, and
+    /// `GROUP_MAX_SIZE_REACHED` if the memory limit is reached.
     pub fn create(&mut self, id: &str) -> Result<(), ErrorCode> {
         if !is_storable(id) {
             return Err(ErrorCode::INVALID_GROUP_ID);
@@ -197,7 +198,7 @@ impl ShareGroups {
         fits.then_some(()).ok_or(ErrorCode::GROUP_MAX_SIZE_REACHED)
     }
 
-    /// The group, which is added if it is missing.
+    /// Returns a group, creating it if needed.
     fn group(&mut self, id: &str) -> &mut Group {
         let new = || Group { _charge: Some(self.account.take(group_size(id))), ..Group::default() };
         self.groups.entry(id.into()).or_insert_with(new)
@@ -209,7 +210,8 @@ impl ShareGroups {
         (member.metadata, member.charge) = (metadata, Some(charge));
     }
 
-    /// A snapshot has records in the order of their last changes, so any record may be the first.
+    /// Returns a member, creating it if needed. Snapshots order records by last modification, so
+    /// any record type may come first.
     fn loaded(&mut self, group: &str, member: &str) -> &mut Member {
         self.group(group).members.entry(member.into()).or_default()
     }
@@ -264,12 +266,13 @@ impl ShareState for ShareGroups {
     }
 }
 
-/// The id is in memory and in the group's record.
+/// Estimates a group's memory. The id is counted for both the state and the record.
 fn group_size(id: &str) -> usize {
     ENTRY + 2 * id.len()
 }
 
-/// The ids are in memory, in the timer of the session, and in two records.
+/// Estimates a member's memory. The ids are counted for the state, the session timer and two
+/// records.
 fn member_size(group: &str, member: &str, metadata: &ShareGroupMemberMetadataValue) -> usize {
     let topics = &metadata.subscribed_topic_names;
     let texts = [&metadata.client_id, &metadata.client_host].into_iter().chain(&metadata.rack_id);
@@ -287,7 +290,7 @@ fn member_keys(
     )
 }
 
-/// Whether a text can be an id in a record's key. With such ids, every record can be encoded.
+/// Whether `id` is valid in a record key. Checking this guarantees that records can be encoded.
 fn is_storable(id: &str) -> bool {
     !id.trim().is_empty() && i16::try_from(id.len()).is_ok()
 }

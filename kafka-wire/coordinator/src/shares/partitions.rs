@@ -1,4 +1,4 @@
-//! The partitions as each share group sees them.
+//! Per-group delivery state of share partitions.
 
 use std::collections::BTreeMap;
 
@@ -20,18 +20,19 @@ use crate::{Record, Timestamp};
 /// A topic's id and a partition's index.
 pub type PartitionId = (Uuid, i32);
 
-/// The start offset of a partition that its group knows, but in which it has not started.
+/// The start offset of a partition that is registered with its group but not initialized.
 const NOT_STARTED: i64 = -1;
 
 /// The state of share partitions: which records are finished, which are locked, and how often each
 /// was delivered.
 ///
-/// Each change that must last is stored as a whole `ShareSnapshot`, whose size follows the records in
-/// flight. So the last record of each key is all that a replay needs. Locks are not stored.
+/// Every persistent change is stored as a full `ShareSnapshot`, whose size depends on the number of
+/// in-flight records. Replay therefore needs only the latest record for each key. Locks are not
+/// persisted.
 #[derive(Debug, Default)]
 pub struct SharePartitions {
     groups: BTreeMap<KafkaString, BTreeMap<PartitionId, Partition>>,
-    /// When the first lock of each partition runs out.
+    /// The earliest lock expiry in each partition.
     locks: Timers<(KafkaString, PartitionId)>,
     now: Timestamp,
     records: Vec<Record>,
@@ -44,22 +45,22 @@ struct Partition {
     header: ShareSnapshotValue,
 }
 
-/// How far a share group is in a partition.
+/// A share group's progress in a partition.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Progress {
-    /// All records before this offset are finished: accepted, rejected or given up.
+    /// All records before this offset are finished: accepted, rejected or otherwise archived.
     pub start_offset: i64,
-    /// How many later records are finished.
+    /// The number of finished records after `start_offset`.
     pub finished: i64,
-    /// How many records members hold.
+    /// The number of records currently acquired by members.
     pub acquired: i64,
     /// The leader epoch in which the group last used the partition.
     pub leader_epoch: i32,
 }
 
 impl SharePartitions {
-    /// How far a group is in a partition, if it has started there.
+    /// Returns a group's progress in a partition, or `None` if it has no start offset there.
     #[must_use]
     pub fn progress(&self, group: &str, id: PartitionId) -> Option<Progress> {
         let Partition { window, header } = self.started(group, id)?;
@@ -71,25 +72,25 @@ impl SharePartitions {
         })
     }
 
-    /// The partitions in which a group has started.
+    /// Returns the partitions in which a group has a start offset.
     #[must_use]
     pub fn partitions(&self, group: &str) -> Vec<PartitionId> {
         let known = self.known_partitions(group).into_iter();
         known.filter(|id| self.started(group, *id).is_some()).collect()
     }
 
-    /// The partitions that a group knows, whether it has started there or not.
+    /// Returns all partitions registered with a group, with or without a start offset.
     #[must_use]
     pub fn known_partitions(&self, group: &str) -> Vec<PartitionId> {
         self.groups.get(group).map(|all| all.keys().copied().collect()).unwrap_or_default()
     }
 
-    /// Lets a group know all partitions of a topic. Call it before a member learns of an assignment, and
-    /// before you choose a start.
+    /// Registers all partitions of a topic with a group. Call this before sending an assignment to
+    /// a member, and before choosing start offsets.
     ///
-    /// In a topic that is new to the group, you choose each start by `share.auto.offset.reset`. In a
-    /// topic that it knows, further partitions start at offset 0, so that it misses none of their
-    /// records (KAFKA-20742).
+    /// If the topic is new to the group, you choose each start offset according to
+    /// `share.auto.offset.reset`. Partitions added to an already registered topic start at offset
+    /// 0, so that no records are missed (KAFKA-20742).
     pub fn subscribe(&mut self, group: &str, topic: &Topic) {
         let known = self.groups.get(group);
         let all = (0..topic.partitions).map(|index| (topic.id, index));
@@ -101,18 +102,18 @@ impl SharePartitions {
         }
     }
 
-    /// Lets a group start at `offset`, and forgets what it has done in the partition.
+    /// Sets a group's start offset in a partition and clears its delivery state.
     pub fn start_at(&mut self, group: &str, id: PartitionId, offset: i64) {
         self.put(group, id, offset.max(0));
     }
 
-    /// Forgets where a group has started in a partition, and what it has done. It still knows the
-    /// partition.
+    /// Clears a group's start offset and delivery state in a partition. The partition stays
+    /// registered.
     pub fn reset(&mut self, group: &str, id: PartitionId) {
         self.put(group, id, NOT_STARTED);
     }
 
-    /// Deletes the state of the partitions of a group that `is_deleted`.
+    /// Deletes a group's state for each partition where `is_deleted` returns `true`.
     pub fn delete(&mut self, group: &str, is_deleted: impl Fn(PartitionId) -> bool) {
         for id in self.known_partitions(group).into_iter().filter(|id| is_deleted(*id)) {
             self.forget(group, id);
@@ -120,8 +121,8 @@ impl SharePartitions {
         }
     }
 
-    /// Reports a partition's leader epoch and the start of its log. Call it before a fetch or an
-    /// acknowledgement. As in Kafka, a new leader knows no locks.
+    /// Updates a partition's leader epoch and log start offset. Call this before each fetch or
+    /// acknowledgement. As in Kafka, a leader change drops all locks.
     pub fn follow_log(&mut self, group: &str, id: PartitionId, leader_epoch: i32, log_start: i64) {
         self.change(group, id, |Partition { window, header }| {
             if header.leader_epoch != leader_epoch {
@@ -132,8 +133,8 @@ impl SharePartitions {
         });
     }
 
-    /// The offset from which to read for the next fetch. It is `None` if the group has not started in
-    /// the partition, or if too many records are in flight.
+    /// Returns the offset for the next fetch, or `None` if the group has no start offset in the
+    /// partition or too many records are in flight.
     #[must_use]
     pub fn next_offset(
         &self,
@@ -158,11 +159,11 @@ impl SharePartitions {
         acquired.unwrap_or_default()
     }
 
-    /// Applies all of a member's acknowledgements for a partition, or none. `renews` is the request's
+    /// Atomically applies a member's acknowledgements for a partition. `renews` is the request's
     /// `is_renew_ack`.
     ///
     /// # Errors
-    /// The code for the partition in the response.
+    /// Returns the partition's error code for the response.
     pub fn acknowledge(
         &mut self,
         (group, member): (&str, &str),
@@ -178,13 +179,14 @@ impl SharePartitions {
         self.change(group, id, apply).ok_or(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION)?
     }
 
-    /// Takes back the records that a member holds in a partition, because its session has ended.
+    /// Releases the records that a member has acquired in a partition. Call this when its session
+    /// ends.
     pub fn release(&mut self, (group, member): (&str, &str), id: PartitionId) {
         self.change(group, id, |it| it.window.release(|lock| lock.member == member));
     }
 
-    /// Applies changed settings to the records that members hold. Without this call, a partition has the
-    /// `delivery_count_limit` of its last fetch or acknowledgement.
+    /// Applies new settings to already acquired records. Otherwise a partition keeps the
+    /// `delivery_count_limit` from its last fetch or acknowledgement.
     pub fn reconfigure(&mut self, group: &str, settings: &ShareSettings) {
         for partition in self.groups.get_mut(group).into_iter().flat_map(BTreeMap::values_mut) {
             partition.window.delivery_limit = settings.delivery_count_limit;
@@ -205,7 +207,7 @@ impl SharePartitions {
         self.settle(group, id);
     }
 
-    /// Changes a partition, if its group has started there.
+    /// Modifies a partition if it has a start offset.
     fn change<R>(
         &mut self,
         group: &str,
@@ -218,7 +220,8 @@ impl SharePartitions {
         Some(result)
     }
 
-    /// Sees to the start, the timer and the record of a partition that may have changed.
+    /// Advances a partition's start offset, resets its lock timer, and writes a snapshot if it
+    /// changed.
     fn settle(&mut self, group: &str, id: PartitionId) {
         let partition = self.groups.get_mut(group).and_then(|all| all.get_mut(&id));
         let Some(Partition { window, header }) = partition else { return };

@@ -1,4 +1,4 @@
-//! Runs a state machine of share groups on tokio.
+//! Runs a share group state machine on tokio.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -15,14 +15,16 @@ use crate::{Mark, Record, Timestamp};
 /// Kafka's default of `share.coordinator.write.timeout.ms`.
 const WRITE_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// What a [`ShareService`] needs from your broker.
+/// The storage and clock that your broker provides to a [`ShareService`].
 ///
-/// The service holds its lock while it calls these functions. They must not block or call it back.
+/// These methods are called under the service's lock. They must not block or call back into the
+/// service.
 pub trait ShareHost: Send + Sync + 'static {
-    /// Starts to append records, all or none, after all earlier ones.
+    /// Starts an atomic append, ordered after all earlier appends.
     fn store(&self, records: Vec<Record>) -> Write;
 
-    /// The time. By default, it starts at the system's time, and then ignores steps of that clock.
+    /// Returns the current time. The default starts from the system time and then advances
+    /// monotonically.
     fn now(&self) -> Timestamp {
         steady_now()
     }
@@ -33,13 +35,14 @@ pub trait ShareHost: Send + Sync + 'static {
     }
 }
 
-/// A state machine whose records are stored and whose timers fire. Clones share it.
+/// Drives a share state machine by storing its records and firing its timers. Clones refer to the
+/// same service.
 ///
 /// Spawn [`run`](Self::run), which fires the timers and completes the writes.
 pub struct ShareService<S>(Arc<Driver<Hosted<S>>>);
 
 struct Hosted<S> {
-    /// `None` if it has resigned.
+    /// `None` if the service has resigned.
     state: Option<S>,
     outbox: Outbox<Output>,
     host: Box<dyn ShareHost>,
@@ -47,24 +50,26 @@ struct Hosted<S> {
 
 enum Output {
     Store(Mark, Vec<Record>),
-    /// Lets a caller answer its client.
+    /// Signals a caller that it may respond to its client.
     Release(oneshot::Sender<()>),
 }
 
 impl<S: ShareState> ShareService<S> {
-    /// A service that has resigned, until you [`replace`](Self::replace) its state.
+    /// Creates a service in the resigned state. Activate it with [`replace`](Self::replace).
     pub fn new(host: impl ShareHost) -> Self {
         let hosted = Hosted { state: None, outbox: Outbox::default(), host: Box::new(host) };
         Self(Arc::new(Driver::new(hosted)))
     }
 
-    /// Serves a state that you have replayed, or resigns. Do not call this from the future of a write.
+    /// Installs a replayed state, or resigns if `state` is `None`. Do not call this from a write's
+    /// future.
     pub fn replace(&self, state: Option<S>) {
         self.0.replace(|hosted| hosted.state = state);
     }
 
-    /// Advances the state to the host's time, calls `change` with both, and starts to store its records.
-    /// The result may rest on changes that are not durable yet.
+    /// Advances the state to the host's time, calls `change` with the state and that time, and
+    /// starts writing the resulting records. The result may depend on changes that are not durable
+    /// yet.
     ///
     /// # Errors
     /// `NOT_COORDINATOR` if the service has resigned.
@@ -77,7 +82,8 @@ impl<S: ShareState> ShareService<S> {
     /// Same as [`with`](Self::with), but returns when this change and all earlier ones are durable.
     ///
     /// # Errors
-    /// `NOT_COORDINATOR` if the service resigns first. The change may have been stored all the same.
+    /// Returns `NOT_COORDINATOR` if the service resigns first. The change may still have been
+    /// stored.
     pub async fn call<R>(
         &self,
         change: impl FnOnce(&mut S, Timestamp) -> R,
@@ -98,7 +104,8 @@ impl<S: ShareState> ShareService<S> {
         Ok(result)
     }
 
-    /// Waits until `check` holds or the service has resigned. It runs now and after every change.
+    /// Waits until `check` returns `true` or the service resigns. `check` runs immediately and
+    /// after every change.
     pub async fn wait_until(&self, mut check: impl FnMut(&S) -> bool) {
         self.0
             .wait_until(|hosted| hosted.state.as_ref().is_none_or(&mut check).then_some(()))

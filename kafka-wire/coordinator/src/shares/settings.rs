@@ -1,18 +1,18 @@
 //! The settings of one share group.
 
-/// The settings of one share group. Pass the present ones with each request.
+/// The settings of one share group. Pass the current values with each request.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct ShareSettings {
-    /// `group.share.max.size`: the most members.
+    /// `group.share.max.size`: the maximum number of members.
     pub max_size: usize,
-    /// `share.session.timeout.ms`: how long a member may be silent.
+    /// `share.session.timeout.ms`: the maximum time between a member's heartbeats.
     pub session_timeout_ms: i32,
     /// `share.heartbeat.interval.ms`.
     pub heartbeat_interval_ms: i32,
     /// `share.record.lock.duration.ms`: how long a member may hold a record.
     pub lock_duration_ms: i32,
-    /// `share.delivery.count.limit`: how often a record is delivered at most.
+    /// `share.delivery.count.limit`: the maximum number of delivery attempts per record.
     pub delivery_count_limit: i16,
     /// `share.partition.max.record.locks`: how far deliveries may be ahead of a partition's oldest
     /// unfinished record.

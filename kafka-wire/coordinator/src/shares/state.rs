@@ -1,23 +1,24 @@
-//! The calls that load, time and store a state machine.
+//! Replay, timers and persistence for share state machines.
 
 use kafka_wire::DecodeError;
 
 use crate::{Record, Timestamp};
 
-/// What both state machines have in common.
+/// The interface shared by both share group state machines.
 pub trait ShareState: Default + Send + 'static {
-    /// Applies a stored record, before any other call. Records of other types are skipped.
+    /// Applies a stored record, ignoring unrelated record types. Replay all records before calling
+    /// any other method.
     ///
     /// # Errors
     /// If the record cannot be decoded.
     fn replay(&mut self, record: &Record) -> Result<(), DecodeError>;
 
-    /// Ends the sessions or locks that have run out by `now`. Call it before each request.
+    /// Expires the sessions or locks that are due at `now`. Call this before each request.
     fn advance(&mut self, now: Timestamp);
 
     /// When [`advance`](Self::advance) next has something to do.
     fn deadline(&self) -> Option<Timestamp>;
 
-    /// The records of all changes since the last call. Store all or none.
+    /// Takes the records for all changes since the last call. Store them atomically.
     fn take_records(&mut self) -> Vec<Record>;
 }

@@ -1,5 +1,5 @@
-//! The records of a share partition that are in flight: from the oldest unfinished one to the newest
-//! that was delivered.
+//! The in-flight window of a share partition, from the oldest unfinished record to the newest
+//! delivered record.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -13,7 +13,7 @@ mod acquire;
 
 pub use acquire::{Offer, Wish};
 
-/// Kafka's numbers for the states that are stored.
+/// Kafka's stored delivery state values.
 const AVAILABLE: i8 = 0;
 const ACKNOWLEDGED: i8 = 2;
 const ARCHIVED: i8 = 4;
@@ -22,11 +22,12 @@ const ARCHIVED: i8 = 4;
 pub(super) struct Window {
     /// All records before this one are finished.
     pub(super) start: i64,
-    /// By their first offsets. They follow each other from `start` on, without gaps.
+    /// The runs, keyed by first offset. They are contiguous from `start`.
     runs: BTreeMap<i64, Run>,
     /// Whether something has changed that must be stored.
     pub(super) is_changed: bool,
-    /// The group's present limit. Records that come back after that many deliveries are archived.
+    /// The group's current delivery limit. Records released after this many deliveries are
+    /// archived.
     pub(super) delivery_limit: i16,
 }
 
@@ -36,13 +37,13 @@ pub(super) struct Run {
     pub(super) end: i64,
     pub(super) status: Status,
     deliveries: i16,
-    /// The records with which these were first delivered. They are delivered together again.
+    /// The offsets that were first delivered together with this run. They are redelivered together.
     batch: Range<i64>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Status {
-    /// Between the records that were stored. They are delivered as new ones are.
+    /// A gap between stored state batches. These records are delivered as if they were new.
     Unread,
     Available,
     Acquired(Lock),
@@ -72,7 +73,7 @@ impl Window {
         window
     }
 
-    /// What a restart keeps. Locks are not stored, and neither are the deliveries that they belong to.
+    /// The state to persist. Locks and their in-progress delivery attempts are excluded.
     pub(super) fn stored(&self) -> Vec<StateBatch> {
         let mut batches: Vec<StateBatch> = Vec::new();
         for (&first_offset, run) in &self.runs {
@@ -119,7 +120,7 @@ impl Window {
         counted.map(|(first, run)| run.end - first).sum()
     }
 
-    /// When the first lock runs out.
+    /// The earliest lock expiry.
     pub(super) fn deadline(&self) -> Option<Timestamp> {
         self.runs.values().filter_map(|run| Some(run.status.lock()?.until)).min()
     }
@@ -131,7 +132,7 @@ impl Window {
         runs.all(|(_, run)| run.status.lock().is_some_and(|lock| lock.member == member))
     }
 
-    /// Changes the runs of exactly these offsets.
+    /// Applies `change` to exactly these offsets, splitting runs as needed.
     pub(super) fn change(&mut self, offsets: Range<i64>, mut change: impl FnMut(&mut Run)) {
         if offsets.is_empty() {
             return;
@@ -141,7 +142,7 @@ impl Window {
         self.runs.range_mut(offsets).for_each(|(_, run)| change(run));
     }
 
-    /// Takes back the records whose locks `has_ended`.
+    /// Releases the records whose lock satisfies `has_ended`.
     pub(super) fn release(&mut self, has_ended: impl Fn(&Lock) -> bool) {
         for run in self.runs.values_mut().filter(|run| run.status.lock().is_some_and(&has_ended)) {
             run.release(self.delivery_limit);
@@ -171,7 +172,7 @@ impl Window {
         }
     }
 
-    /// Makes one batch of offsets that are unread, or that follow the window.
+    /// Adds an available batch for offsets that are unread or directly after the window.
     fn add_batch(&mut self, batch: Range<i64>) {
         self.split_at(batch.end);
         let run = Run { end: batch.end, status: Status::Available, deliveries: 0, batch };

@@ -1,9 +1,9 @@
-//! The assignor `range`.
+//! The `range` assignor.
 
 use super::{Assignor, GroupSpec, Partition, Subscriber};
 
-/// Gives each subscriber of a topic a run of its partitions. Topics with equally many partitions
-/// and the same subscribers are split alike, which joins need.
+/// Assigns each subscriber a contiguous range of each topic's partitions. Topics with the same
+/// partition count and subscribers are co-partitioned, as joins require.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Range;
 
@@ -21,7 +21,8 @@ impl Assignor for Range {
             group.subscriptions.get(member.subscription).into_iter().flatten().copied()
         };
 
-        // For each topic: the subscribers that have yet to get their run, and the partitions left.
+        // For each topic, the number of subscribers still to be assigned and the remaining
+        // partitions.
         let mut rests: Vec<_> =
             group.topics.iter().map(|one| (0, one.id, 0..one.partitions)).collect();
         for number in group.members.iter().flat_map(topics_of) {

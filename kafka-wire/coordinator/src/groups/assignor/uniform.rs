@@ -1,6 +1,6 @@
-//! The assignor `uniform`.
+//! The `uniform` assignor.
 
-// Every index is that of a member, a subscription, a topic or a pool of the same `GroupSpec`.
+// Every index refers to a member, subscription, topic or pool of the same `GroupSpec`.
 #![allow(clippy::indexing_slicing)]
 
 use std::cmp::Reverse;
@@ -8,10 +8,11 @@ use std::collections::{BTreeMap, BTreeSet, BinaryHeap, HashMap};
 
 use super::{Assignor, GroupSpec, Partition};
 
-/// Spreads all partitions evenly, and moves few of them.
+/// A sticky assignor that balances partitions evenly while moving few of them.
 ///
-/// In the result, no member has a partition that a subscriber with at least two fewer could take.
-/// If all members subscribe to the same topics, no such result moves fewer partitions.
+/// The result is balanced: no partition could move to a subscriber that has at least two fewer
+/// partitions than its owner. If all members have the same subscription, the number of moves is
+/// minimal.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Uniform;
 
@@ -28,7 +29,7 @@ impl Assignor for Uniform {
             .map(|topic| (0..topic.partitions).map(|_| true).collect())
             .collect();
 
-        // Members keep what they may.
+        // Keep all existing assignments that are still valid.
         let numbers: HashMap<_, _> = group.topics.iter().map(|topic| topic.id).zip(0..).collect();
         for (number, member) in group.members.iter().enumerate() {
             for partition in member.target {
@@ -43,7 +44,7 @@ impl Assignor for Uniform {
         }
         table.index();
 
-        // Topics with few subscribers go first, while those subscribers still have room.
+        // Assign topics with few subscribers first, while those members are lightly loaded.
         let subscribers: Vec<_> =
             (0..table.readers.len()).map(|one| table.subscribers(one)).collect();
         let mut topics: Vec<_> = (0..group.topics.len()).collect();
@@ -78,7 +79,7 @@ impl Share {
         self.len += 1;
     }
 
-    /// Takes the partition that came last, which the member is the least likely to own.
+    /// Removes the most recently added partition, which the member is least likely to own already.
     fn pop(&mut self, pool: usize) -> Option<Partition> {
         let partition = self.by_pool.get_mut(&pool)?.pop()?;
         self.len -= 1;
@@ -86,25 +87,26 @@ impl Share {
     }
 }
 
-/// A member's number of partitions, and its own number.
+/// A member's partition count and index.
 type Load = (usize, usize);
 
-/// Numbers by a key, the least first. A key may have risen since; it is corrected at the top.
+/// A min-heap of indexes with lazy updates: a key that has increased is corrected when it reaches
+/// the top.
 type Queue<K> = BinaryHeap<Reverse<(K, usize)>>;
 
-/// The shares, indexed so that the lightest subscriber of a topic is found without a search.
+/// The assignments, indexed to find a topic's least loaded subscriber without a scan.
 ///
-/// Topics that the same subscriptions have form a pool, whose partitions are interchangeable.
+/// Topics that appear in the same subscriptions form a pool, whose partitions are interchangeable.
 struct Table<'a> {
     group: &'a GroupSpec<'a>,
     shares: Vec<Share>,
     /// The pool of each topic.
     pool_of: Vec<usize>,
-    /// The subscriptions that have each pool.
+    /// The subscriptions that include each pool.
     readers: Vec<Vec<usize>>,
     /// The members of each subscription.
     loads: Vec<BTreeSet<Load>>,
-    /// The subscriptions of each pool, by their lightest member.
+    /// The subscriptions of each pool, ordered by their least loaded member.
     takers: Vec<Queue<Load>>,
 }
 
@@ -128,7 +130,8 @@ impl<'a> Table<'a> {
         Self { group, shares, pool_of, readers, loads: Vec::new(), takers: Vec::new() }
     }
 
-    /// Builds the indexes. Until the next call, a member that gives may be overlooked as a taker.
+    /// Rebuilds the indexes. Between rebuilds, a member that lost partitions may be overlooked as a
+    /// recipient.
     fn index(&mut self) {
         self.loads = vec![BTreeSet::new(); self.group.subscriptions.len()];
         for (number, (member, share)) in self.group.members.iter().zip(&self.shares).enumerate() {
@@ -165,11 +168,11 @@ impl<'a> Table<'a> {
         result
     }
 
-    /// Moves partitions away from the heaviest members, and returns whether any moved. Each move
-    /// lowers the sum of the squared loads, so repeating this ends.
+    /// Moves partitions away from the most loaded members, and returns whether any moved. Each move
+    /// reduces the sum of squared loads, so repeated calls terminate.
     fn level(&mut self) -> bool {
         let mut givers: BinaryHeap<_> = self.shares.iter().map(|one| one.len).zip(0..).collect();
-        // Each member's pools, by the load of their lightest subscriber.
+        // Each member's pools, ordered by the load of their least loaded subscriber.
         let pools = |share: &Share| share.by_pool.keys().map(|&pool| Reverse((0, pool))).collect();
         let mut offers: Vec<Queue<usize>> = self.shares.iter().map(pools).collect();
 
@@ -183,7 +186,7 @@ impl<'a> Table<'a> {
         moved
     }
 
-    /// Moves one partition to the lightest member that can take it, if that evens the two out.
+    /// Moves one partition to the least loaded eligible member, if that improves the balance.
     fn give(&mut self, giver: usize, offers: &mut Queue<usize>) -> bool {
         while let Some(Reverse((noted, pool))) = offers.pop() {
             let Some((load, taker)) = self.lightest(pool) else { continue };

@@ -1,4 +1,4 @@
-//! The answers that refuse a JoinGroup or a SyncGroup.
+//! Error responses for JoinGroup and SyncGroup.
 
 use kafka_wire::messages::{JoinGroupResponse, SyncGroupResponse};
 use kafka_wire::{ErrorCode, KafkaString};

@@ -1,4 +1,4 @@
-//! Hands the members of a classic group over to a consumer group, and takes them back (KIP-848).
+//! Migrates members between a classic group and a consumer group (KIP-848).
 
 use kafka_wire::{ErrorCode, KafkaString};
 use uuid::Uuid;
@@ -10,7 +10,7 @@ use crate::groups::summary::GroupState;
 use super::Classic;
 use super::members::{Member, Profile};
 
-/// A member that leaves for a consumer group.
+/// A member being migrated to a consumer group.
 pub(in crate::groups) struct Upgraded<'a> {
     pub(in crate::groups) id: &'a KafkaString,
     pub(in crate::groups) profile: &'a Profile,
@@ -20,7 +20,7 @@ pub(in crate::groups) struct Upgraded<'a> {
     pub(in crate::groups) assignment: &'a [u8],
 }
 
-/// A member that comes from a consumer group.
+/// A member being migrated from a consumer group.
 pub(in crate::groups) struct Downgraded {
     pub(in crate::groups) id: KafkaString,
     pub(in crate::groups) profile: Profile,
@@ -30,7 +30,7 @@ pub(in crate::groups) struct Downgraded {
 impl Classic {
     pub(in crate::groups) fn upgraded(&self) -> impl Iterator<Item = Upgraded<'_>> {
         self.members.iter().filter_map(|member| {
-            // Until a join phase ends, a member need not have the group's protocol.
+            // During the join phase, a member may not support the group's current protocol.
             let protocols = &member.profile.protocols;
             let chosen = protocols.iter().find(|(name, _)| Some(name) == self.protocol.as_ref());
             let (protocol, metadata) = chosen.or_else(|| protocols.first())?;
@@ -41,7 +41,7 @@ impl Classic {
         })
     }
 
-    /// Ends the group. Members that wait for an answer are told to join again.
+    /// Dissolves the group. Members with pending requests are told to rejoin.
     pub(in crate::groups) fn dissolve(&mut self, cx: &mut Context) {
         for id in self.members.ids() {
             self.members.remove(cx, &self.id, &id, ErrorCode::REBALANCE_IN_PROGRESS);
@@ -62,7 +62,7 @@ impl Classic {
             Self { generation, protocol_type: CONSUMER.into(), ..Self::new(id, cx.now) };
         group.enter(cx, GroupState::Stable);
 
-        // The first member leads.
+        // The first member becomes the leader.
         members.sort_by_cached_key(|member| cx.choices.rank(&member.id));
         let mut assignments = Vec::new();
         for Downgraded { id, profile, partitions } in members {

@@ -1,4 +1,4 @@
-//! JoinGroup: new members, members that return, and static members that restart (KIP-345).
+//! JoinGroup for new members, rejoining members and restarted static members (KIP-345).
 
 use std::collections::HashSet;
 
@@ -14,19 +14,19 @@ use crate::groups::summary::GroupState;
 use super::members::{Member, Profile};
 use super::{Classic, join_error};
 
-/// How long a new member may wait for its first answer.
+/// How long a new member may wait for its first JoinGroup response.
 const FIRST_JOIN_TIMEOUT_MS: i32 = 300_000;
-/// The longest prefix that leaves room for a UUID in one of Kafka's strings.
+/// The longest member id prefix that fits in a Kafka string together with a UUID.
 const MAX_ID_PREFIX: usize = 32_767 - 37;
 
-/// From this version, a request has a rebalance timeout beside its session timeout.
+/// From this version, the request has a separate rebalance timeout.
 const REBALANCE_TIMEOUT: ApiVersion = 1;
 /// From this version, a new member joins again with the id that it is given (KIP-394).
 pub(in crate::groups) const ID_REQUIRED: ApiVersion = 4;
 /// From this version, a leader can be told not to assign (KIP-814).
 const SKIP_ASSIGNMENT: ApiVersion = 9;
 
-/// Who sends a JoinGroup.
+/// The kind of member that sent a JoinGroup.
 enum Joiner {
     Restarted { previous: KafkaString },
     NeedsId,
@@ -35,7 +35,7 @@ enum Joiner {
 }
 
 impl Classic {
-    /// Answers the request now or later, unless it returns an error.
+    /// Handles a JoinGroup. On `Ok`, the response has been sent or deferred.
     pub(in crate::groups) fn join(
         &mut self,
         cx: &mut Context,
@@ -70,17 +70,17 @@ impl Classic {
             Joiner::Restarted { previous } => {
                 self.restart(cx, ticket, version, (&previous, &id), profile);
             }
-            // A new member first only learns its id, so that its retries leave no ghosts (KIP-394).
+            // Issue the id first, so that retries do not create orphaned members (KIP-394).
             Joiner::NeedsId => self.offer_id(cx, ticket, &id, &profile),
-            // A new member has the id that it was offered, or needs no offer.
+            // A new member joins with its issued id, or does not need one issued.
             Joiner::New => self.add(cx, ticket, &id, &request.protocol_type, profile),
-            // A member joins again, for a rebalance or because it missed the answer.
+            // A member rejoins for a rebalance or because it missed the response.
             Joiner::Known => self.rejoin(cx, ticket, &id, profile),
         }
         Ok(())
     }
 
-    /// Also returns the memory that the member takes over.
+    /// Classifies the sender. Also returns the existing memory charge that it replaces.
     fn who_joins(
         &self,
         request: &JoinGroupRequest,
@@ -113,7 +113,8 @@ impl Classic {
     fn rejoin(&mut self, cx: &mut Context, ticket: Ticket, id: &KafkaString, profile: Profile) {
         let unchanged =
             self.members.get(id).is_some_and(|old| old.profile.protocols == profile.protocols);
-        // A leader that joins a stable group wants to assign again, for example new partitions.
+        // A leader that rejoins a stable group triggers a rebalance, for example to assign new
+        // partitions.
         let repeats = self.state == GroupState::CompletingRebalance
             || self.state == GroupState::Stable && !self.members.is_leader(id);
         if unchanged && repeats {
@@ -134,7 +135,7 @@ impl Classic {
         let max = cx.config.group_max_size;
         match self.state {
             GroupState::Empty => true,
-            // The first to return keep their places.
+            // The first members to rejoin stay in the group.
             GroupState::PreparingRebalance => {
                 member.is_some_and(Member::is_joining) || !is_full(self.members.joining(), max)
             }
@@ -171,7 +172,7 @@ impl Classic {
         self.rebalance(cx, "a member has joined");
     }
 
-    /// Lets a JoinGroup wait for the end of the join phase, in place of the member's earlier one.
+    /// Defers a JoinGroup until the join phase ends, replacing any earlier one from the member.
     fn park(&mut self, cx: &mut Context, ticket: Ticket, id: &KafkaString) {
         if let Some(earlier) = self.members.set_joining(id, Some(ticket)) {
             cx.answer(earlier, join_error(ErrorCode::REBALANCE_IN_PROGRESS, id));
@@ -209,14 +210,16 @@ impl Classic {
         if version >= SKIP_ASSIGNMENT {
             response.skip_assignment = leads;
         } else {
-            // Without KIP-814, a leader must not learn that it leads, or it would assign.
+            // Before KIP-814, hide the leadership from the member, or it would compute an
+            // assignment.
             response.leader = old_leader.unwrap_or_default();
             response.members.clear();
         }
         cx.answer(ticket, response);
     }
 
-    /// The answer that tells a member the current generation, and the leader also the members.
+    /// Builds the JoinGroup response for the current generation. Only the leader receives the
+    /// member list.
     pub(super) fn joined(&self, id: &KafkaString) -> JoinGroupResponse {
         let listed = |member: &Member| JoinGroupResponseMember {
             member_id: member.id.clone(),
@@ -259,7 +262,7 @@ pub(in crate::groups) fn profile(
             ..REBALANCE_TIMEOUT => request.session_timeout_ms,
             _ => request.rebalance_timeout_ms,
         },
-        // A copy does not keep the frame alive.
+        // Copy to avoid keeping the request frame alive.
         protocols: distinct.map(|one| (one.name.clone(), one.metadata.to_vec().into())).collect(),
     }
 }

@@ -1,4 +1,4 @@
-//! The members of a classic group, with the counts that spare a request a pass over them.
+//! The members of a classic group, with counters that avoid a scan on each request.
 
 use std::collections::{BTreeMap, HashMap};
 
@@ -9,7 +9,7 @@ use crate::groups::memory::{Charge, ENTRY, ITEM};
 
 use super::errors::{join_error, sync_error};
 
-/// What a member says about itself when it joins.
+/// The metadata that a member sends when it joins.
 #[derive(Debug, Clone)]
 pub(in crate::groups) struct Profile {
     pub(in crate::groups) instance_id: Option<KafkaString>,
@@ -17,7 +17,7 @@ pub(in crate::groups) struct Profile {
     pub(in crate::groups) client_host: KafkaString,
     pub(in crate::groups) session_timeout_ms: i32,
     pub(in crate::groups) rebalance_timeout_ms: i32,
-    /// Distinct names with their metadata, the favourite first.
+    /// Distinct protocol names with their metadata, in order of preference.
     pub(in crate::groups) protocols: Vec<(KafkaString, KafkaBytes)>,
 }
 
@@ -37,13 +37,13 @@ pub(super) struct Member {
     pub(super) charge: Charge,
     pub(super) assignment: KafkaBytes,
     assignment_charge: Option<Charge>,
-    /// Set until the member's first JoinGroup is answered.
+    /// Set until the member receives its first JoinGroup response.
     pub(super) is_new: bool,
-    /// The JoinGroup that waits.
+    /// The member's pending JoinGroup.
     joining: Option<Ticket>,
-    /// The SyncGroup that waits.
+    /// The member's pending SyncGroup.
     pub(super) syncing: Option<Ticket>,
-    /// The member's rank, and when it arrived.
+    /// The member's rank and arrival order.
     order: (u32, u64),
 }
 
@@ -94,7 +94,7 @@ impl Members {
         self.by_id.len()
     }
 
-    /// The number of members whose JoinGroup waits.
+    /// The number of members with a pending JoinGroup.
     pub(super) fn joining(&self) -> usize {
         self.joining
     }
@@ -156,7 +156,7 @@ impl Members {
         self.by_id.insert(member.id.clone(), member);
     }
 
-    /// Removes a member, ends its session, and answers its waiting requests with `code`.
+    /// Removes a member, cancels its session timer, and fails its pending requests with `code`.
     pub(super) fn remove(
         &mut self,
         cx: &mut Context,
@@ -182,7 +182,7 @@ impl Members {
 
     pub(super) fn refuse_waiting(&mut self, cx: &mut Context, id: &KafkaString, code: ErrorCode) {
         if let Some(ticket) = self.set_joining(id, None) {
-            // A client takes its id from the answer, and an unknown one is of no use.
+            // Clients adopt the id in the response, so do not echo an unknown id.
             let id = if code == ErrorCode::UNKNOWN_MEMBER_ID { &KafkaString::new() } else { id };
             cx.answer(ticket, join_error(code, id));
         }
@@ -191,7 +191,7 @@ impl Members {
         }
     }
 
-    /// Takes the protocols and timeouts of a member that joins again.
+    /// Updates the protocols and timeouts of a rejoining member.
     pub(super) fn update(&mut self, cx: &Context, id: &str, new: Profile) {
         let Some(Member { profile, charge, .. }) = self.by_id.get_mut(id) else { return };
         count(&mut self.support, profile, false);

@@ -12,7 +12,8 @@ use super::members::Member;
 use super::{Classic, sync_error};
 
 impl Classic {
-    /// Reacts to a change of the members: starts a rebalance, or ends the join phase if it can.
+    /// Handles a membership change by starting a rebalance, or by completing the join phase if
+    /// possible.
     pub(super) fn rebalance(&mut self, cx: &mut Context, reason: &str) {
         if self.state != GroupState::PreparingRebalance {
             self.start_rebalance(cx, reason);
@@ -73,7 +74,7 @@ impl Classic {
         match present.map(|member| member.id.clone()) {
             Some(id) => self.members.leader = Some(id),
             None if self.members.len() == 0 => {}
-            // Only absent static members remain. One returns, or their sessions end.
+            // Only absent static members remain. Wait until one rejoins or their sessions expire.
             None => {
                 return cx.wait(&self.id, Wait::Join, self.members.rebalance_timeout_ms().max(1));
             }
@@ -108,7 +109,8 @@ impl Classic {
         cx.wait(&self.id, Wait::Sync, self.members.rebalance_timeout_ms());
     }
 
-    /// Each member votes for its favourite among the protocols that all support.
+    /// Selects the protocol. Each member votes for its preferred protocol among those that all
+    /// members support.
     pub(super) fn vote(&self, cx: &Context) -> Option<KafkaString> {
         let mut votes = HashMap::new();
         for member in self.members.iter() {
@@ -122,16 +124,16 @@ impl Classic {
 
     pub(in crate::groups) fn time_out(&mut self, cx: &mut Context, wait: Wait) {
         match wait {
-            // Members still arrive in a group that was empty, so the initial delay goes on.
+            // Members are still joining a previously empty group, so extend the initial delay.
             Wait::Join if self.newcomer && self.delay_left_ms > 0 => {
                 let delay = cx.config.group_initial_rebalance_delay_ms.min(self.delay_left_ms);
                 self.newcomer = false;
                 self.delay_left_ms -= delay;
                 cx.wait(&self.id, Wait::Join, delay);
             }
-            // The time to join is over.
+            // The join phase timed out.
             Wait::Join => self.end_join(cx),
-            // Members that did not ask for their assignment are removed.
+            // Remove the members that did not send SyncGroup.
             Wait::Sync => {
                 for id in std::mem::take(&mut self.unsynced) {
                     info!(
@@ -143,12 +145,12 @@ impl Classic {
                 }
                 self.start_rebalance(cx, "a member has not asked for its assignment");
             }
-            // Nobody came back with an id that was handed out.
+            // A pending member id expired unused.
             Wait::Session(id) if self.pending.remove(&id).is_some() => self.end_join_if_ready(cx),
-            // A member fell silent.
+            // A member's session expired.
             Wait::Session(id) => {
                 let Some(member) = self.members.get(&id) else { return };
-                // A member that waits for an answer cannot send heartbeats.
+                // A member that is waiting for a response cannot send heartbeats.
                 if !member.is_new && (member.is_joining() || member.syncing.is_some()) {
                     let timeout = member.profile.session_timeout_ms.max(1);
                     return cx.wait(&self.id, Wait::Session(id), timeout);
@@ -161,7 +163,7 @@ impl Classic {
                 self.members.remove(cx, &self.id, &id, ErrorCode::UNKNOWN_MEMBER_ID);
                 self.rebalance(cx, "a member has timed out");
             }
-            // Only consumer groups wait for these.
+            // Only consumer groups use these timers.
             Wait::Revocation(_) | Wait::JoinOf(_) | Wait::SyncOf(_) => {}
         }
     }

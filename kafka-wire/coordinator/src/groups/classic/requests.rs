@@ -1,4 +1,4 @@
-//! What members of a classic group send after JoinGroup: SyncGroup, Heartbeat, LeaveGroup, commits.
+//! SyncGroup, Heartbeat, LeaveGroup and offset commit validation for classic groups.
 
 use std::collections::HashMap;
 
@@ -39,7 +39,7 @@ impl Classic {
         }
     }
 
-    /// Answers the request now or later, unless it returns an error.
+    /// Handles a SyncGroup. On `Ok`, the response has been sent or deferred.
     pub(in crate::groups) fn sync(
         &mut self,
         cx: &mut Context,
@@ -72,7 +72,7 @@ impl Classic {
             cx.cancel(&self.id, Wait::Sync);
         }
 
-        // A follower that comes after the leader gets its assignment at once. The others wait.
+        // Respond immediately if the leader has already sent the assignment. Otherwise wait for it.
         if self.state == GroupState::Stable {
             cx.answer(ticket, self.synced(id));
             return Ok(());
@@ -87,7 +87,7 @@ impl Classic {
         Ok(())
     }
 
-    /// Stores the leader's assignment and hands it to the members that wait.
+    /// Stores the leader's assignment and sends it to the waiting members.
     fn assign(&mut self, cx: &mut Context, request: &SyncGroupRequest) {
         let given: HashMap<_, _> =
             request.assignments.iter().map(|one| (&one.member_id, &one.assignment[..])).collect();
@@ -142,7 +142,8 @@ impl Classic {
         Ok(())
     }
 
-    /// Checks who commits offsets. A commit outside a transaction also counts as a heartbeat.
+    /// Validates the sender of an offset commit. A non-transactional commit also counts as a
+    /// heartbeat.
     pub(in crate::groups) fn admit_commit(
         &self,
         cx: &mut Context,

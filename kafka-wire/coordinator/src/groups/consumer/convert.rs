@@ -1,7 +1,7 @@
-//! Turns a classic group with members into a consumer group, and back (KIP-848).
+//! Online migration between classic groups and consumer groups (KIP-848).
 //!
-//! The first member of the new protocol upgrades a group. When the last one has gone, the group is
-//! downgraded. In between, [`legacy`](super::legacy) serves the classic members.
+//! A group is upgraded when the first member using the consumer protocol joins, and downgraded when
+//! the last one leaves. In between, [`legacy`](super::legacy) serves the classic members.
 
 use std::collections::BTreeSet;
 
@@ -16,8 +16,8 @@ use super::member::{Current, Member, Profile, by_topic};
 use super::validate::Refusal;
 
 impl Consumer {
-    /// Builds the successor of a classic group, in which each member owns its last assignment.
-    /// Nothing changes until [`store_upgraded`](Self::store_upgraded).
+    /// Builds a consumer group from a classic group, preserving each member's assignment. Nothing
+    /// takes effect until [`store_upgraded`](Self::store_upgraded).
     pub(in crate::groups) fn upgrade(
         cx: &Context,
         id: &KafkaString,
@@ -87,14 +87,14 @@ impl Consumer {
         cx.review(&self.id);
     }
 
-    /// Whether the group becomes classic if it is left with this many members, all classic.
+    /// Whether a group with this many members, all classic, can be downgraded.
     pub(super) fn may_downgrade(cx: &Context, members: usize) -> bool {
         cx.config.migration_policy.downgrades()
             && members.checked_sub(1).is_some_and(|rest| !is_full(rest, cx.config.group_max_size))
     }
 
-    /// Deletes the group, and returns the classic one that takes over the members that are not
-    /// `leaving`. Each gets its target as its assignment.
+    /// Deletes the group and returns a classic group with the members that are not `leaving`. Each
+    /// member's target becomes its assignment.
     pub(super) fn downgrade(
         &mut self,
         cx: &mut Context,

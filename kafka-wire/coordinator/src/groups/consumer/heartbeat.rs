@@ -1,4 +1,4 @@
-//! ConsumerGroupHeartbeat: members join, change, report what they own, and leave.
+//! ConsumerGroupHeartbeat: joining, updating subscriptions, reporting owned partitions and leaving.
 
 use std::collections::BTreeSet;
 
@@ -19,16 +19,16 @@ use super::member::{Current, Profile, Subscription, by_topic, of_topic};
 use super::update::{Sender, Update, new_id};
 use super::validate::{JOIN, PAUSE};
 
-/// A heartbeat that nothing can refuse any more.
+/// A heartbeat that has passed all validation.
 pub(in crate::groups) struct Admitted {
     update: Update,
     reported: Option<BTreeSet<Partition>>,
-    /// A client sends all fields when it is unsure of its state, for example after an error.
+    /// Whether all fields are set. Clients do this to resynchronize, for example after an error.
     is_full: bool,
 }
 
 impl Consumer {
-    /// Makes all checks of a heartbeat with which a member joins or stays.
+    /// Validates a heartbeat from a joining or existing member.
     pub(in crate::groups) fn admit_heartbeat(
         &self,
         cx: &mut Context,
@@ -80,7 +80,8 @@ impl Consumer {
         if request.member_epoch == JOIN {
             let holder = request.instance_id.as_ref().and_then(|one| self.by_instance.get(one));
             return match holder.and_then(|holder| self.members.get(holder)) {
-                // The holder of the instance id has not left. A classic one never says that it does.
+                // The instance id is still in use. Classic members are exempt because they never
+                // release it explicitly.
                 Some(member)
                     if member.current.epoch != PAUSE && member.profile.legacy.is_none() =>
                 {
@@ -96,7 +97,7 @@ impl Consumer {
         }
 
         let current = &self.sender(id, request.instance_id.as_ref())?.current;
-        // The answer with the new epoch may have been lost.
+        // The response with the new epoch may have been lost.
         let missed_answer = request.member_epoch < current.epoch
             && request.member_epoch == current.previous_epoch
             && reported.is_some_and(|all| all.iter().all(|one| current.assigned.contains_key(one)));
@@ -127,8 +128,8 @@ impl Consumer {
         }
     }
 
-    /// Serves LeaveGroup, with which a classic member leaves and an administrator removes members.
-    /// Also returns the group's successor, as [`fence`](Self::fence) does.
+    /// Handles LeaveGroup from a classic member or an admin client. May return a downgraded group,
+    /// like [`fence`](Self::fence).
     pub(in crate::groups) fn expel(
         &mut self,
         cx: &mut Context,
@@ -147,8 +148,8 @@ impl Consumer {
         (found.into_iter().map(|id| id.map(drop)).collect(), successor)
     }
 
-    /// Serves a heartbeat with which a member leaves. Returns the group's successor, as
-    /// [`fence`](Self::fence) does.
+    /// Handles a heartbeat that leaves the group. May return a downgraded group, like
+    /// [`fence`](Self::fence).
     pub(in crate::groups) fn leave(
         &mut self,
         cx: &mut Context,
@@ -160,7 +161,8 @@ impl Consumer {
             return Ok(self.fence(cx, &[id.clone()].into()));
         }
 
-        // The member that replaces it starts in epoch 0, and owns the partitions from then on.
+        // The replacement member starts in epoch 0, so mark the partitions as owned since that
+        // epoch.
         let assigned = current.assigned.keys().map(|partition| (*partition, JOIN)).collect();
         let paused = Current { epoch: PAUSE, assigned, revoking: [].into(), ..*current };
         self.set_current(cx, id, paused);
@@ -169,7 +171,7 @@ impl Consumer {
     }
 }
 
-/// A request leaves out what has not changed.
+/// Merges a request into the member's profile. Requests omit unchanged fields.
 fn updated(old: Option<&Profile>, client: &Client<'_>, request: &Request) -> Profile {
     let old = old.cloned().unwrap_or_default();
     let subscription = match (&request.subscribed_topic_names, &request.subscribed_topic_regex) {

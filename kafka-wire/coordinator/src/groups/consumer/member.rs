@@ -1,4 +1,4 @@
-//! A member of a consumer group, in the three parts that its records have.
+//! A consumer group member: its profile, target assignment and current assignment.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -10,13 +10,13 @@ use crate::groups::assignor::Partition;
 use crate::groups::memory::{Charge, ENTRY, ITEM};
 use crate::groups::{classic, embedded};
 
-/// A member has records for its profile, its target and what it owns, and one for its pattern.
+/// The records per member: profile, target assignment, current assignment and pattern.
 const RECORDS: usize = 4;
 
 #[derive(Debug, Default)]
 pub(super) struct Member {
     pub(super) profile: Profile,
-    /// What the member should own, sorted; `None` until the assignor has seen the member.
+    /// The sorted target assignment, or `None` until the assignor has run for this member.
     pub(super) target: Option<Vec<Partition>>,
     pub(super) current: Current,
     pub(super) charge: Option<Charge>,
@@ -50,7 +50,7 @@ impl Subscription {
     }
 }
 
-/// What a member says about itself.
+/// The metadata that a member reports.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(super) struct Profile {
     pub(super) instance_id: Option<KafkaString>,
@@ -64,16 +64,16 @@ pub(super) struct Profile {
     pub(super) legacy: Option<Legacy>,
 }
 
-/// What only a classic member says about itself.
+/// Metadata specific to classic members.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Legacy {
     pub(super) session_timeout_ms: i32,
-    /// Distinct names with their metadata, the favourite first.
+    /// Distinct protocol names with their metadata, in order of preference.
     pub(super) protocols: Vec<(KafkaString, KafkaBytes)>,
 }
 
 impl Profile {
-    /// The profile of a classic member. What its JoinGroup leaves out stays as in `old`.
+    /// Builds a classic member's profile. Fields that JoinGroup omits are taken from `old`.
     pub(super) fn of_classic(
         old: Option<&Self>,
         new: classic::Profile,
@@ -103,7 +103,7 @@ impl Profile {
         self.legacy.iter().flat_map(|legacy| &legacy.protocols)
     }
 
-    /// An estimate of the member's memory and of its records, each of which repeats both ids.
+    /// Estimates the memory for the member and its records, each of which repeats both ids.
     pub(super) fn size(&self, group_id: &str, id: &str) -> usize {
         let keys = RECORDS * (group_id.len() + id.len());
         let texts = [&self.client_id, &self.client_host, &self.subscription.pattern];
@@ -118,29 +118,29 @@ impl Profile {
     }
 }
 
-/// How far a member is on its way to its target. The numbers are those in its record.
+/// A member's reconciliation state. The discriminants are the stored values.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(super) enum Progress {
-    /// It has all of its target in its epoch.
+    /// The member owns its full target assignment for its epoch.
     #[default]
     Stable = 0,
-    /// It must give up partitions before it enters the next epoch.
+    /// The member must revoke partitions before advancing to the next epoch.
     Revoking = 1,
-    /// It waits for partitions that others still own.
+    /// The member is waiting for partitions that other members still own.
     Waiting = 2,
 }
 
-/// Partitions, each with the epoch in which the member got it.
+/// Partitions with their assignment epochs.
 pub(super) type Owned = BTreeMap<Partition, i32>;
 
-/// What a member owns.
+/// A member's current assignment.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(super) struct Current {
     pub(super) epoch: i32,
     pub(super) previous_epoch: i32,
     pub(super) progress: Progress,
     pub(super) assigned: Owned,
-    /// What it was told to give up, and still owns.
+    /// Partitions pending revocation.
     pub(super) revoking: Owned,
 }
 
@@ -153,7 +153,7 @@ impl Current {
         self.assigned.keys().chain(self.revoking.keys())
     }
 
-    /// The epoch since which the member owns a partition.
+    /// The epoch in which the partition was assigned to the member.
     pub(super) fn since(&self, partition: &Partition) -> Option<i32> {
         self.assigned.get(partition).or_else(|| self.revoking.get(partition)).copied()
     }

@@ -9,15 +9,15 @@ use crate::pattern::select;
 use super::Consumer;
 use super::resolved::Resolved;
 
-/// The least time between two passes of a group's patterns over all topics.
+/// The minimum interval between two passes of a group's patterns over all topics.
 const PAUSE_MS: i64 = 10_000;
-/// After this many steps, a heartbeat leaves the rest of a pass to the group's next heartbeats.
+/// The step budget per heartbeat. The rest of a pass is deferred to later heartbeats.
 const STEPS_PER_HEARTBEAT: usize = 1 << 20;
-/// The steps for compiling and storing the smallest pattern.
+/// The fixed cost of compiling and storing a pattern, in steps.
 const PATTERN_STEPS: usize = 4096;
 
 impl Consumer {
-    /// Checks a pattern that is new to the group: its syntax, its cost, and the room for its topics.
+    /// Validates a new pattern's syntax and cost, and checks that its matches fit in memory.
     pub(super) fn admit_pattern(&self, cx: &Context, text: &str) -> Result<(), ErrorCode> {
         if text.is_empty() || self.patterns.by_text.contains_key(text) {
             return Ok(());
@@ -36,8 +36,8 @@ impl Consumer {
         self.store_pattern(cx, text, None);
     }
 
-    /// Counts the loaded results, and notes whether they are out of date. Versions from before a
-    /// restart need not be comparable with today's.
+    /// Indexes the replayed matches and checks whether they are stale. Metadata versions may not be
+    /// comparable across restarts.
     pub(super) fn index_loaded_patterns(&mut self, cx: &Context) {
         let patterns = &mut self.patterns;
         let mut is_current = true;
@@ -56,8 +56,9 @@ impl Consumer {
         patterns.version = if is_current { cx.topics.version() } else { i64::MIN };
     }
 
-    /// Whether to start a pass after a heartbeat in which a member goes from the pattern `old` to
-    /// `new`: if the patterns change, a topic is new, or the results are old.
+    /// Whether to start a pass after a heartbeat that changes a member's pattern from `old` to
+    /// `new`. A pass is due if the patterns changed, a topic was created, or the matches have
+    /// expired.
     pub(super) fn are_patterns_due(&self, cx: &Context, old: &str, new: &str) -> bool {
         let patterns = &self.patterns;
         let has_results = patterns.resolved > 0;
@@ -103,7 +104,7 @@ impl Consumer {
         }
     }
 
-    /// A pattern that has become too costly, or whose topics find no room, keeps those that it had.
+    /// Resolves a pattern. Keeps the previous matches if it exceeds the step or memory limit.
     fn find(
         &self,
         cx: &Context,

@@ -1,7 +1,7 @@
-//! Moves a member towards its target, so that no partition ever has two owners.
+//! Reconciles a member with its target assignment, without ever giving a partition two owners.
 //!
-//! A member first gives up what it must lose, in its old epoch. Then it enters the target's epoch,
-//! and gets each new partition as soon as nobody else holds it.
+//! The member first revokes partitions in its old epoch. It then advances to the target epoch, and
+//! receives each new partition as soon as the previous owner releases it.
 
 use std::collections::BTreeSet;
 
@@ -14,8 +14,8 @@ use super::Consumer;
 use super::member::{Current, Member, Owned, Progress};
 
 impl Consumer {
-    /// Takes the next step, given the partitions that the member reported, if it did. Returns
-    /// whether its assignment changed.
+    /// Runs one reconciliation step. `reported` is the member's owned partitions, if it sent them.
+    /// Returns whether its assignment changed.
     pub(super) fn reconcile(
         &mut self,
         cx: &mut Context,
@@ -29,9 +29,9 @@ impl Consumer {
         let stays = current.is_at(self.target_epoch)
             || current.progress == Progress::Revoking && step.still_owns(&current.revoking);
         let next = match (stays, resubscribed) {
-            // The member is behind its target, and has nothing left to give up.
+            // The member is behind its target and has nothing left to revoke.
             (false, _) => Some(step.approach_target()),
-            // It cannot move on, but its new subscription may take topics away at once.
+            // The member cannot advance, but unsubscribed topics are revoked immediately.
             (true, true) => step.drop_unsubscribed(),
             (true, false) => None,
         };
@@ -40,7 +40,7 @@ impl Consumer {
         let reassigned = next.assigned != current.assigned;
         self.set_current(cx, id, next);
 
-        // A classic member's time runs from the Heartbeat that asks it to join again.
+        // For a classic member, the timeout starts when a Heartbeat response asks it to rejoin.
         let is_timed = |member: &&Member| {
             member.profile.legacy.is_none() || member.current.progress != Progress::Revoking
         };
@@ -59,7 +59,7 @@ struct Step<'a> {
 }
 
 impl Step<'_> {
-    /// Without a report, the member must be assumed to own them.
+    /// Whether the member still owns any of `partitions`. Assumed true if it did not report.
     fn still_owns(&self, partitions: &Owned) -> bool {
         partitions.keys().any(|one| self.reported.is_none_or(|reported| reported.contains(one)))
     }

@@ -13,11 +13,11 @@ pub(super) struct Patterns {
     pub(super) by_text: BTreeMap<KafkaString, Pattern>,
     /// The number of patterns that have a result.
     pub(super) resolved: usize,
-    /// When the newest result was made.
+    /// When a pattern was last resolved.
     pub(super) time: Timestamp,
-    /// The version of the table of topics that all results have seen.
+    /// The topic metadata version that all results reflect.
     pub(super) version: i64,
-    /// The patterns that the current pass has yet to match, the next one last.
+    /// A stack of the patterns that the current pass has yet to match.
     pub(super) due: Vec<KafkaString>,
 }
 
@@ -39,9 +39,9 @@ pub(super) struct Pattern {
 
 #[derive(Debug)]
 pub(super) struct Resolved {
-    /// Sorted.
+    /// The matching topics, sorted.
     pub(super) topics: Vec<KafkaString>,
-    /// The version of the table of topics.
+    /// The topic metadata version at the time of matching.
     pub(super) version: i64,
     pub(super) time: Timestamp,
     pub(super) charge: Charge,
@@ -59,7 +59,7 @@ impl Resolved {
         Self { charge: cx.memory.take(Self::size(&topics)), topics, version, time }
     }
 
-    /// An estimate of the memory of the topics: here, in the group's index, and in the record.
+    /// Estimates the memory for the topic names in this struct, the group's index and the record.
     pub(super) fn size(topics: &[KafkaString]) -> usize {
         topics.iter().map(|name| 4 * size_of_val(name) + name.len()).sum()
     }

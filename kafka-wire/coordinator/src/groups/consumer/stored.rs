@@ -42,7 +42,7 @@ pub(in crate::groups) enum Stored {
 }
 
 impl Stored {
-    /// Returns the group id and the rest, if the record is one of a consumer group.
+    /// Decodes a consumer group record and its group id. Returns `None` for other record types.
     pub(in crate::groups) fn decode(
         record: &CoordinatorRecord,
     ) -> Result<Option<(KafkaString, Self)>, DecodeError> {
@@ -77,7 +77,8 @@ impl Stored {
 }
 
 impl Consumer {
-    /// Applies a record, but not to the indexes. After compaction, records come in any order.
+    /// Applies a record without updating the indexes. After compaction, records can arrive in any
+    /// order.
     pub(in crate::groups) fn replay(&mut self, cx: &Context, stored: Stored) {
         match stored {
             Stored::Epoch(Some(value)) => {
@@ -131,7 +132,7 @@ impl Consumer {
             }
             Stored::Pattern(text, None) => _ = self.patterns.by_text.remove(&text),
             Stored::Profile(id, None) => _ = self.members.remove(&id),
-            // These go together with the tombstone of the member or of the group.
+            // These always accompany a member or group tombstone, which handles the removal.
             Stored::Target(_, None)
             | Stored::Current(_, None)
             | Stored::TargetEpoch(None)
@@ -220,7 +221,7 @@ impl Consumer {
         {
             self.store_pattern(cx, text, None);
         }
-        // Kafka 4.0 wrote this record, and the group may come from there.
+        // Kafka 4.0 wrote this record, and the group may have been created by it.
         cx.erase(&ConsumerGroupPartitionMetadataKey { group_id: self.id.clone() });
         cx.erase(&EpochKey { group_id: self.id.clone() });
     }
@@ -236,9 +237,9 @@ fn write_legacy(legacy: &Legacy) -> ClassicMemberMetadata {
     }
 }
 
-/// A record without the field decodes as one without protocols.
+/// Decodes classic member metadata. An empty protocol list means that the field was absent.
 fn read_legacy(stored: ClassicMemberMetadata) -> Option<Legacy> {
-    // A copy does not keep the record's batch alive.
+    // Copy to avoid keeping the record's batch alive.
     let protocol = |one: ClassicProtocol| (one.name, one.metadata.to_vec().into());
     let protocols = Vec::from_iter(stored.supported_protocols.into_iter().map(protocol));
     let session_timeout_ms = stored.session_timeout_ms;
@@ -256,7 +257,8 @@ fn write_owned(owned: &Owned) -> Vec<TopicPartitions> {
     by_topic(owned.keys()).into_iter().map(topic).collect()
 }
 
-/// Records from before KIP-1251 have no epochs of partitions; the member's stands in.
+/// Decodes owned partitions. Records from before KIP-1251 have no assignment epochs, so the member
+/// epoch is used.
 fn read_owned(topics: &[TopicPartitions], member_epoch: i32) -> Owned {
     let owned = topics.iter().flat_map(|topic| {
         let epochs = topic.assignment_epochs.iter().flatten().copied();

@@ -10,17 +10,18 @@ use crate::groups::topics::Topics;
 /// Beyond this many changed names, it is cheaper to list all topics again.
 const MAX_PATCHES: usize = 64;
 
-/// A change costs as much as its names, however many members the group has.
+/// The subscribed topics, maintained incrementally so that the cost of a change is independent of
+/// group size.
 #[derive(Debug, Default)]
 pub(super) struct Subscribed {
-    /// How many distinct subscriptions and patterns have each name.
+    /// The number of distinct subscriptions and patterns that include each name.
     counts: BTreeMap<KafkaString, usize>,
     /// The sorted names of the subscribed topics that exist, and their fingerprints.
     existing: Vec<KafkaString>,
     fingerprints: Vec<[u8; 8]>,
-    /// The number of changes of topics when these lists were made; `None` if they are void.
+    /// The topic change counter when the lists were built, or `None` if they must be rebuilt.
     listed_at: Option<u64>,
-    /// The names that came or went since.
+    /// The names added or removed since the lists were built.
     patches: Vec<KafkaString>,
 }
 
@@ -88,7 +89,7 @@ impl Subscribed {
     }
 }
 
-/// Counts one less, and returns whether that was the last.
+/// Decrements a reference count. Returns whether it reached zero.
 pub(super) fn uncount<K: Ord>(counts: &mut BTreeMap<K, usize>, key: &K) -> bool {
     match counts.get_mut(key) {
         Some(count) if *count > 1 => {

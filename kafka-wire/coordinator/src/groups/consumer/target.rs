@@ -62,7 +62,7 @@ impl Consumer {
         let topics: Vec<_> =
             self.subscribed.names().filter_map(|name| cx.topics.named(name)).collect();
 
-        // Members share their subscriptions, so an address identifies one without comparing names.
+        // Subscriptions are interned, so they can be compared by address.
         let numbers: HashMap<_, _> = self.subscriptions.keys().map(Arc::as_ptr).zip(0..).collect();
         let subscriptions = self.subscriptions.keys().map(|subscription| {
             let names =

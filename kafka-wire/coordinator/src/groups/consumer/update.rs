@@ -1,4 +1,4 @@
-//! Admits and applies what a member of either protocol says about itself.
+//! Validates and applies member metadata updates for both protocols.
 
 use kafka_wire::{Base64Uuid, ErrorCode, KafkaString};
 
@@ -8,29 +8,29 @@ use super::Consumer;
 use super::member::{Member, Profile};
 use super::validate::JOIN;
 
-/// Who sends a request.
+/// The member that sent a request.
 pub(super) struct Sender {
     pub(super) id: KafkaString,
-    /// The static member whose place it takes.
+    /// The static member that the sender replaces.
     pub(super) replaces: Option<KafkaString>,
 }
 
 impl Sender {
-    /// The id under which the group knows the member, if it does.
+    /// The sender's existing member id, if it is already in the group.
     pub(super) fn old_id(&self) -> &KafkaString {
         self.replaces.as_ref().unwrap_or(&self.id)
     }
 }
 
-/// A change of a member that nothing can refuse any more.
+/// A member update that has passed all validation.
 pub(super) struct Update {
     pub(super) sender: Sender,
-    /// `None` if it stays as it is.
+    /// `None` if the profile is unchanged.
     profile: Option<Profile>,
     patterns_due: bool,
 }
 
-/// What follows from an update.
+/// The follow-up work that an update requires.
 #[derive(Default)]
 pub(super) struct Effect {
     pub(super) resubscribed: bool,
@@ -56,7 +56,7 @@ impl Consumer {
         }
     }
 
-    /// Checks that the sender is a member, replaces one, or finds a free place.
+    /// Enforces the group size limit, unless the sender is a member or replaces one.
     pub(super) fn check_size(
         &self,
         cx: &Context,
@@ -86,7 +86,7 @@ impl Consumer {
         Ok(Update { sender, profile: changed.then_some(profile), patterns_due })
     }
 
-    /// Checks that there is room for a changed profile, and that its pattern is valid.
+    /// Checks that a changed profile fits in memory and that its pattern is valid.
     fn admit_profile(
         &self,
         cx: &Context,
@@ -100,8 +100,8 @@ impl Consumer {
         }
 
         self.admit_pattern(cx, &profile.subscription.pattern)?;
-        // An assignor lists a pattern's topics for each distinct subscription. Even without one,
-        // other topics may have more partitions to keep track of.
+        // The assignor expands a pattern once per distinct subscription. Require free memory even
+        // without a pattern, because the new topics may have more partitions.
         let listed = size_of_val(self.patterns.matches(&profile.subscription.pattern));
         cx.memory.check(self.subscriptions.len().saturating_mul(listed).max(1), None)
     }
@@ -127,7 +127,7 @@ impl Consumer {
         Effect { patterns_due, ..effect }
     }
 
-    /// Gives a static member that restarted a new id, without a new epoch of the group.
+    /// Moves a restarted static member to its new id without bumping the group epoch.
     fn take_over(&mut self, cx: &mut Context, old_id: &KafkaString, id: &KafkaString) {
         let Some(mut member) = self.remove(cx, old_id) else { return };
         member.current.epoch = JOIN;
@@ -153,7 +153,7 @@ impl Consumer {
         self.members.insert(id.clone(), member);
 
         self.drop_unused_pattern(cx, &old.pattern);
-        // A pattern that is not resolved yet starts an epoch when it is.
+        // An unresolved pattern bumps the epoch later, when it is resolved.
         let known = new.pattern.is_empty() || self.patterns.result(&new.pattern).is_some();
         Effect {
             resubscribed: old != new,

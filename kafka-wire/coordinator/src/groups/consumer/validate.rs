@@ -1,4 +1,4 @@
-//! The checks of a ConsumerGroupHeartbeat that need no group.
+//! Stateless validation of ConsumerGroupHeartbeat requests.
 
 use kafka_wire::messages::{ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse};
 use kafka_wire::{ApiVersion, ErrorCode, KafkaString};
@@ -13,12 +13,12 @@ const CLIENT_MAKES_ID: ApiVersion = 1;
 pub(in crate::groups) const JOIN: i32 = 0;
 /// The epoch with which a member leaves.
 const LEAVE: i32 = -1;
-/// The epoch with which a static member leaves and keeps its partitions for its return.
+/// The epoch with which a static member leaves temporarily, keeping its partitions.
 pub(super) const PAUSE: i32 = -2;
 
 pub(in crate::groups) const IS_CLASSIC: &str = "the group uses the classic protocol";
 
-/// An error code, with a text if the code does not say enough.
+/// An error code with an optional message.
 #[derive(Debug)]
 pub(in crate::groups) struct Refusal(pub ErrorCode, pub Option<&'static str>);
 

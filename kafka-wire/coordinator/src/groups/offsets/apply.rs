@@ -1,4 +1,4 @@
-//! Changes offsets, together with the indexes by topic and by producer.
+//! Updates offsets and their topic and producer indexes.
 
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
@@ -11,7 +11,7 @@ use crate::groups::coordinator::Coordinator;
 use super::{Offset, Offsets, Place, size};
 
 impl Coordinator {
-    /// Applies the record of an offset, whether it is new or replayed.
+    /// Applies a new or replayed offset record.
     pub(in crate::groups) fn apply_offset(
         &mut self,
         key: OffsetCommitKey,
@@ -57,7 +57,7 @@ impl Coordinator {
         self.cx.review(id);
     }
 
-    /// Deletes a group's offsets in these places, also in open transactions.
+    /// Deletes a group's offsets for these partitions, including pending transactional offsets.
     pub(in crate::groups) fn erase_offsets(&mut self, id: &KafkaString, places: BTreeSet<Place>) {
         for place in places {
             self.remove_offset(id, &place);
@@ -116,7 +116,7 @@ impl Coordinator {
     }
 }
 
-/// Removes a value from an index, and its key with the last value.
+/// Removes a value from a multimap, and removes the key if no values remain.
 fn unlist<K: Ord, V: Ord>(index: &mut BTreeMap<K, BTreeSet<V>>, key: K, value: &V) {
     if let Entry::Occupied(mut entry) = index.entry(key) {
         entry.get_mut().remove(value);

@@ -26,20 +26,20 @@ use super::{Place, find_place, find_topic, size};
 const KNOWS_EPOCHS: ApiVersion = 9;
 /// From this version, OffsetCommit names topics by their ids.
 const TOPIC_IDS: ApiVersion = 10;
-/// From this version, TxnOffsetCommit has both.
+/// From this version, TxnOffsetCommit has KIP-848 error codes and topic ids.
 const TXN_EPOCHS_AND_IDS: ApiVersion = 6;
 
 /// The version of an offset's record.
 const RECORD_VERSION: ApiVersion = 4;
-/// The only version of the record with a time of expiry. It lacks the leader epoch and the topic id.
+/// The only record version with an expiry timestamp. It has no leader epoch or topic id.
 const EXPIRING_RECORD_VERSION: ApiVersion = 1;
 
-/// Each record repeats the group id. A commit may do so for this many bytes, which is the size of
-/// Kafka's largest batch, or with any id of an ordinary length.
+/// Every offset record repeats the group id, so the total per commit is limited to Kafka's maximum
+/// batch size. Ids of up to `ORDINARY_ID` bytes are exempt.
 const MAX_REPEATED_BYTES: usize = 1 << 20;
 const ORDINARY_ID: usize = 255;
 
-/// The errors for a producer whose transaction cannot take offsets.
+/// The errors which indicate that a transaction cannot accept offsets.
 const OF_TRANSACTIONS: [ErrorCode; 5] = [
     ErrorCode::INVALID_PRODUCER_EPOCH,
     ErrorCode::INVALID_PRODUCER_ID_MAPPING,
@@ -48,7 +48,7 @@ const OF_TRANSACTIONS: [ErrorCode; 5] = [
     ErrorCode::TRANSACTION_ABORTABLE,
 ];
 
-/// The offset for one partition of a request, until something refuses it.
+/// The offset to commit for one partition, or the reason it was rejected.
 type Entry = Result<(Place, OffsetCommitValue), ErrorCode>;
 
 /// Serves either API. Their topics and partitions are different types with the same fields.
@@ -136,7 +136,7 @@ impl Coordinator {
                 let protocol = Protocol::of_txn_offset_commit(version);
                 client.guard.map_or(Ok(()), |guard| self.markers.check(guard, producer, protocol))
             });
-        // As in Kafka, an error of a topic comes before one of the transaction's state.
+        // As in Kafka, topic errors take precedence over transaction state errors.
         let admitted = match verified {
             Err(code) if OF_TRANSACTIONS.contains(&code) => Ok(()),
             other => other,

@@ -18,14 +18,14 @@ use crate::groups::memory::ITEM;
 
 use super::{Offset, Offsets, find_topic};
 
-/// From this version, a response has an error code of its own, beside those of its partitions.
+/// From this version, the response has a top-level error code.
 const GROUP_ERROR: ApiVersion = 2;
 /// From this version, a request has several groups.
 const BATCHED: ApiVersion = 8;
 /// From this version, a request names topics by their ids.
 const TOPIC_IDS: ApiVersion = 10;
 
-/// The bytes that a response may spend on offsets that it has given before.
+/// The maximum number of response bytes spent on duplicate offsets.
 const MAX_REPEATED_BYTES: usize = 1 << 20;
 
 struct Fetch<'a> {
@@ -34,10 +34,10 @@ struct Fetch<'a> {
     by_id: bool,
     /// Whether offsets in open transactions make their partitions fail (KIP-447).
     stable: bool,
-    /// The offsets that the response has looked at. Repeating a group or a partition in a request
-    /// repeats its offsets, so a small request could ask for any amount.
+    /// The offsets visited so far, used to detect duplicates. Otherwise a small request could
+    /// produce an unbounded response by repeating a group or partition.
     seen: RefCell<HashSet<*const Offset>>,
-    /// The bytes that repeats may still take.
+    /// The remaining byte budget for duplicates.
     room: Cell<usize>,
 }
 

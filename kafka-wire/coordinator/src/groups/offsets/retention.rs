@@ -13,7 +13,7 @@ use crate::groups::coordinator::Coordinator;
 use crate::groups::group::Kind;
 
 impl Coordinator {
-    /// Runs the check while the clock is on its way to `until`.
+    /// Runs the retention check. `until` is the time that the clock is advancing to.
     pub(in crate::groups) fn expire(&mut self, until: Timestamp) {
         while let Some((_, id)) = self.cx.reviews.pop(self.cx.now) {
             self.expire_group(&id);
@@ -21,7 +21,7 @@ impl Coordinator {
         self.schedule_retention(until);
     }
 
-    /// Sets the next check, and skips those before `until` that can find nothing.
+    /// Schedules the next check, skipping intervals before `until` in which nothing can expire.
     pub(in crate::groups) fn schedule_retention(&mut self, until: Timestamp) {
         let cx = &mut self.cx;
         let interval = i64::from(cx.config.offsets_retention_check_interval_ms.max(1));

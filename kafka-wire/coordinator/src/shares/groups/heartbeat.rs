@@ -16,19 +16,20 @@ use crate::shares::settings::ShareSettings;
 use crate::usage::Charge;
 use crate::{Record, Timestamp};
 
-/// The member epochs of a request that joins and of one that leaves.
+/// The member epochs for joining and leaving.
 const JOIN: i32 = 0;
 const LEAVE: i32 = -1;
 
-/// The most bytes that the topic names of one member may have together.
+/// The maximum total size of a member's subscribed topic names, in bytes.
 const MAX_SUBSCRIPTION: usize = 256 << 10;
 
 impl ShareGroups {
-    /// Handles a heartbeat from the client with this id and host. A member that joins creates its
-    /// group. `topic_named` looks a topic up, so a changed topic takes effect at the next heartbeat.
+    /// Handles a heartbeat from the given client id and host, creating the group when a member
+    /// joins. Topics are looked up through `topic_named`, so topic changes take effect at the next
+    /// heartbeat.
     ///
     /// # Errors
-    /// The code for the response.
+    /// Returns the error code to send in the response.
     pub fn heartbeat(
         &mut self,
         now: Timestamp,
@@ -44,7 +45,7 @@ impl ShareGroups {
         }
         self.admit(request, settings)?;
 
-        // Copies, so that a member does not keep the bytes of its request.
+        // Copy to avoid keeping the request buffer alive.
         let ids = (request.group_id.as_str().into(), request.member_id.as_str().into());
         let (group_id, member_id) = &ids;
         let mut response = ShareGroupHeartbeatResponse {
@@ -91,7 +92,8 @@ impl ShareGroups {
         }
     }
 
-    /// What a member says of itself, if that is new. Fails if there is no memory for it.
+    /// Returns the member's updated metadata, or `None` if it is unchanged. Fails if it exceeds the
+    /// memory limit.
     fn new_metadata(
         &self,
         (client_id, client_host): (&str, &str),
@@ -127,7 +129,7 @@ impl ShareGroups {
         Ok(Some(new))
     }
 
-    /// Stores what a member says of itself. Returns whether its subscription has changed.
+    /// Stores a member's metadata. Returns whether its subscription changed.
     fn update_member(
         &mut self,
         (group_id, member_id): &(KafkaString, KafkaString),
@@ -178,8 +180,8 @@ impl ShareGroups {
         }
     }
 
-    /// Moves a member to its group's epoch. It need not give anything up first, since partitions are
-    /// shared. Returns whether its assignment has changed.
+    /// Advances a member to the group epoch. Partitions are shared, so no revocation is needed.
+    /// Also returns whether the assignment changed.
     fn reconcile(
         &mut self,
         (group_id, member_id): &(KafkaString, KafkaString),
