@@ -63,7 +63,7 @@ fn remove_group(t: &Session<'_>, group: &str) {
         }
         remove_members(t, group);
     }
-    fail(format!("{group} keeps its members"));
+    fail(format!("group {group} still has members"));
 }
 
 fn remove_members(t: &Session<'_>, group: &str) {

@@ -59,7 +59,7 @@ impl Connection {
             let limited = Limited::new(&stream, options.timeout);
             let login = Login::new(*mechanism, user.as_str(), password.as_str());
             if let Err(error) = Client::new(limited, Some(client_id.into())).authenticate(login) {
-                fail(format!("cannot log in at {address}: {error}"));
+                fail(format!("cannot authenticate with {address}: {error}"));
             }
         }
 
@@ -82,8 +82,9 @@ impl Connection {
             request = request.with("timeout_ms", self.timeout);
         }
         let body = request.body.to_encode(&schema.root, version);
-        let bytes = inspect::write(schema, &body, version)
-            .unwrap_or_else(|error| fail(format!("earlier answers allow no request: {error}")));
+        let bytes = inspect::write(schema, &body, version).unwrap_or_else(|error| {
+            fail(format!("cannot build a request from earlier responses: {error}"))
+        });
 
         let sent = Value::decoded(&body, version);
         self.exchange.borrow_mut().push(format!("> {} v{version} {sent}", name(request.api)));
@@ -141,7 +142,7 @@ impl Connection {
         let limit = allowed + self.timeout;
         let frame = self
             .read(limit)
-            .unwrap_or_else(|error| broken(&format!("no answer to {about}"), &error, limit));
+            .unwrap_or_else(|error| broken(&format!("no response to {about}"), &error, limit));
 
         let found = frame.first_chunk().map(|id| i32::from_be_bytes(*id));
         if let Some(found) = found.filter(|found| *found != correlation_id) {
@@ -156,7 +157,7 @@ impl Connection {
         self.trailing_bytes = trailing.len();
         let value = match tree.to_value().or_else(|error| decode(used).to_value().or(Err(error))) {
             Ok(body) => Value::decoded(&body, version),
-            Err(error) => fail(format!("the answer to {about} is malformed: {error}")),
+            Err(error) => fail(format!("the response to {about} is malformed: {error}")),
         };
         self.exchange.borrow_mut().push(format!("< {about} {value}"));
         Field { path: name(api).to_owned(), value }
@@ -172,9 +173,9 @@ impl Connection {
     /// Asserts that the broker closes the connection without responding.
     #[track_caller]
     pub(crate) fn closes(&mut self) {
-        let expected = "expected that the broker closes the connection";
+        let expected = "expected the broker to close the connection";
         match Limited::new(&self.stream, self.timeout).read(&mut [0]) {
-            Ok(1..) => fail(format!("{expected}, got an answer")),
+            Ok(1..) => fail(format!("{expected}, got a response")),
             Err(error) if is_timeout(&error) => late(format!("{expected}, but it stays open")),
             _ => {}
         }
@@ -211,7 +212,7 @@ fn allowed_time(request: &Value) -> Duration {
 }
 
 fn connect(address: &str, timeout: Duration) -> io::Result<TcpStream> {
-    let mut result = Err(io::Error::other("the name has no address"));
+    let mut result = Err(io::Error::other("the hostname did not resolve"));
     for address in address.to_socket_addrs()? {
         result = result.or_else(|_| TcpStream::connect_timeout(&address, timeout));
     }

@@ -74,14 +74,14 @@ impl Report {
         let late = self.unexpected().filter(|(_, failure)| failure.is_timeout).count();
         if late > 0 {
             let advice = "If the broker is only slow, raise --timeout or lower --jobs.";
-            writeln!(f, "The time limit ended {late} of the failed checks. {advice}\n")?;
+            writeln!(f, "{late} of the failed checks timed out. {advice}\n")?;
         }
 
         let broken = self.unexpected().filter(|(_, failure)| failure.setup.is_none());
         let newer = broken.filter(|(outcome, _)| outcome.rule.since().is_some()).count();
         if newer > 0 {
-            let advice = "To judge by an older release, name it with --kafka.";
-            writeln!(f, "Older Kafkas fail {newer} of the failed checks too. {advice}\n")?;
+            let advice = "To test against an older release, pass --kafka.";
+            writeln!(f, "Older Kafka releases also fail {newer} of these checks. {advice}\n")?;
         }
         Ok(())
     }

@@ -191,7 +191,7 @@ impl<'a> Session<'a> {
 
             self.target.addresses().remove(&request.route);
             if !patience.pause() {
-                late(format!("{}: still {code} at the time limit", response.path));
+                late(format!("{}: timed out retrying {code}", response.path));
             }
         }
     }
@@ -342,7 +342,7 @@ impl Patience {
 fn permitted(response: Field, provoked: Option<ErrorCode>) -> Field {
     match response.value.error_among(FORBIDDEN) {
         Some(code) if Some(code) != provoked => {
-            skip(&format!("{} is refused with {code}", response.path))
+            skip(&format!("{} is rejected with {code}", response.path))
         }
         _ => response,
     }

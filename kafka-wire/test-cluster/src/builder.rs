@@ -262,7 +262,7 @@ impl Builder {
             return Err(invalid(format!("expected 1 to {MOST_NODES} nodes, found {}", self.nodes)));
         }
         if !(1..=255).contains(&self.cluster_id.len()) {
-            return Err(invalid("a cluster id has 1 to 255 bytes"));
+            return Err(invalid("the cluster id must be 1 to 255 bytes long"));
         }
 
         let listeners = bind_all(self.listeners(), self.nodes)?;

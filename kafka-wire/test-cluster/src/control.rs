@@ -79,7 +79,10 @@ impl Control {
     pub(crate) fn start(self, cluster: Cluster, hosts: &[String]) -> io::Result<(String, Runtime)> {
         let given = self.address.clone();
         self.listen(cluster, hosts).map_err(|error| {
-            io::Error::new(error.kind(), format!("cannot serve the control on {given}: {error}"))
+            io::Error::new(
+                error.kind(),
+                format!("cannot start the control server on {given}: {error}"),
+            )
         })
     }
 

@@ -82,7 +82,7 @@ impl Listener {
     }
 
     fn sockets(&self, nodes: usize, others: &[Bound]) -> io::Result<Vec<Socket>> {
-        let mut first = Err(invalid("the host has no address"));
+        let mut first = Err(invalid("the hostname did not resolve"));
         let mut addresses = self.listen.to_socket_addrs()?;
         while first.is_err()
             && let Some(address) = addresses.next()
@@ -107,7 +107,7 @@ impl Listener {
             shares_host && other.address.port() == address.port()
         };
         if others.iter().flat_map(|bound| &bound.sockets).any(overlaps) {
-            return Err(invalid("a node of another listener has that port"));
+            return Err(invalid("another listener already uses that port"));
         }
 
         let advertised = match &self.advertise {

@@ -117,7 +117,7 @@ fn each_node_gets_its_first_request_for_a_producer_id_alone() {
 fn a_rebalance_may_last_longer_than_the_time_limit() {
     let builder = Cluster::builder().config("group.initial.rebalance.delay.ms", 3000);
     let text = hurried(&builder.start().expect("a cluster"), "first_member_leads");
-    assert!(!text.contains("no answer to JoinGroup"), "{text}");
+    assert!(!text.contains("no response to JoinGroup"), "{text}");
 }
 
 #[test]
@@ -200,7 +200,7 @@ fn the_report_ends_with_causes_and_areas() {
        log_offsets: latest_is_the_next_offset
    2 {failure} (produce/first_offset_is_zero and 1 more)
 
-The time limit ended 5 of the failed checks. If the broker is only slow, raise --timeout or lower --jobs.
+5 of the failed checks timed out. If the broker is only slow, raise --timeout or lower --jobs.
 
 area                pass  fail blocked known  skip
 api_versions           1     0       0     0     0
@@ -320,7 +320,7 @@ fn a_missing_version_or_right_is_a_skip() {
     let (status, text) =
         check(&[&address(&cluster), "--only", FIRST_OFFSET, "--only", "fetch/*no_session"]);
     assert!(text.contains("the broker lacks Fetch 7-"), "{text}");
-    assert!(text.contains("CreateTopics is refused with TOPIC_AUTHORIZATION_FAILED"), "{text}");
+    assert!(text.contains("CreateTopics is rejected with TOPIC_AUTHORIZATION_FAILED"), "{text}");
     assert_eq!(status, Some(0));
 }
 

@@ -295,7 +295,7 @@ fn waited(t: &Session<'_>, fetch: Request) -> Field {
     let response = t.send(fetch.with("max_wait_ms", 150)).ok();
     let waited = start.elapsed().as_millis();
     if waited < 120 {
-        fail(format!("Fetch: expected an answer after 150 ms, got it after {waited} ms"));
+        fail(format!("Fetch: expected a response after 150 ms, got it after {waited} ms"));
     }
     response
 }

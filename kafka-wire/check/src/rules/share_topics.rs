@@ -126,7 +126,7 @@ fn alter_limit(worker: &Worker, config_operation: i32, value: &str) -> Request {
 fn set_limit(t: &Session<'_>, worker: &Worker, limit: &str) {
     let result = t.send(alter_limit(worker, SET, limit)).one("responses");
     if result.code() == E::INVALID_CONFIG {
-        skip(&format!("the broker refuses {LIMIT}={limit} for a group"));
+        skip(&format!("the broker rejects {LIMIT}={limit} for a group"));
     }
     result.ok();
 

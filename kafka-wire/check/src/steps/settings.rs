@@ -33,7 +33,7 @@ impl Session<'_> {
     /// Returns a setting of the first broker. Skips the check if the broker does not report it.
     pub(crate) fn setting(&self, name: &str) -> &str {
         self.told_setting(name)
-            .unwrap_or_else(|| skip(&format!("the broker does not tell its {name}")))
+            .unwrap_or_else(|| skip(&format!("the broker does not report {name}")))
     }
 
     pub(crate) fn numeric_setting(&self, name: &str) -> i64 {

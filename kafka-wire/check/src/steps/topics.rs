@@ -71,7 +71,7 @@ impl Session<'_> {
     pub(crate) fn first_of(&self, count: usize) -> Partition {
         let mut all = self.topic(i64::try_from(count).expect("a few partitions"), &[]);
         if all.len() != count {
-            skip(&format!("the broker creates no topic with a partition count of {count}"));
+            skip(&format!("the broker did not create a topic with a partition count of {count}"));
         }
         all.swap_remove(0)
     }
@@ -102,7 +102,7 @@ impl Session<'_> {
             let mut code = topic.one("topics").code();
             while code == ErrorCode::UNKNOWN_TOPIC_OR_PARTITION {
                 if !patience.pause() {
-                    skip("the broker lacks CreateTopics and creates no topic by itself");
+                    skip("the broker lacks CreateTopics and does not auto-create topics");
                 }
                 code = self.send(metadata(&name).setup()).one("topics").code();
             }
@@ -112,14 +112,14 @@ impl Session<'_> {
             let factor = if self.version_of(&create) >= 4 { -1 } else { 1 };
             let result = self.send(create.with("replication_factor", factor)).one("topics");
             if result.code() == ErrorCode::INVALID_CONFIG {
-                skip(&format!("the broker refuses the topic configs {}", configs(pairs)));
+                skip(&format!("the broker rejects the topic configs {}", configs(pairs)));
             }
             result.ok();
         }
 
         let found = self.ready(&name);
         if i64::try_from(found.len()).is_ok_and(|found| found < partitions) {
-            skip(&format!("the broker creates no topic with {partitions} partitions"));
+            skip(&format!("the broker did not create a topic with {partitions} partitions"));
         }
         found
     }

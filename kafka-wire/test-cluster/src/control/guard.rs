@@ -35,7 +35,7 @@ impl Guard {
         let is_valid =
             |token: &String| !token.is_empty() && token.chars().all(|it| it.is_ascii_graphic());
         if !token.as_ref().is_none_or(is_valid) {
-            return Err("a token has one or more visible ASCII characters");
+            return Err("the token must be one or more visible ASCII characters");
         }
 
         let names = names.iter().map(String::as_str).filter(|_| !is_loopback).chain(["localhost"]);
