@@ -1,4 +1,4 @@
-//! Time, and deadlines by key.
+//! Timestamps and a keyed timer queue.
 
 use std::collections::{BTreeMap, HashMap};
 use std::hash::Hash;

@@ -1,17 +1,17 @@
-//! Counts what coordinators hold, each alone and all together.
+//! Memory and group accounting, per coordinator and in total.
 
 use std::sync::Arc;
 use std::sync::atomic::AtomicUsize;
 use std::sync::atomic::Ordering::Relaxed;
 
-/// A count that several coordinators share, so that their limits hold for all of them together.
+/// Usage counters that let several coordinators share one set of limits.
 ///
-/// Give one to [`Groups::with_usage`](crate::groups::Groups::with_usage) for all partitions of
-/// `__consumer_offsets`, the same one to
-/// [`ShareGroups::with_usage`](crate::shares::ShareGroups::with_usage), and another to
+/// Pass the same `Usage` to [`Groups::with_usage`](crate::groups::Groups::with_usage) and
+/// [`ShareGroups::with_usage`](crate::shares::ShareGroups::with_usage) for all partitions of
+/// `__consumer_offsets`, and a separate one to
 /// [`Transactions::with_usage`](crate::transactions::Transactions::with_usage). Clones share the
-/// count. A coordinator returns its share when it is dropped. Coordinators that run in parallel may
-/// each pass a limit by one request.
+/// counters. Dropping a coordinator releases its usage. Coordinators running in parallel may each
+/// exceed a limit by one request.
 #[derive(Debug, Clone, Default)]
 pub struct Usage(Arc<Counts>);
 
@@ -58,7 +58,7 @@ impl Account {
         &self.0.all
     }
 
-    /// Whether all coordinators together stay within `limit` with `more` bytes. Nothing always fits.
+    /// Whether total usage stays within `limit` after adding `more` bytes. Zero bytes always fit.
     pub(crate) fn fits(&self, more: usize, limit: usize) -> bool {
         more <= limit.saturating_sub(self.all().bytes())
     }
@@ -75,7 +75,7 @@ impl Account {
     }
 }
 
-/// Bytes that count until this is dropped.
+/// An RAII guard for accounted memory.
 #[derive(Debug)]
 pub(crate) struct Charge {
     account: Account,
@@ -102,7 +102,7 @@ impl Drop for Charge {
     }
 }
 
-/// A group that counts until this is dropped.
+/// An RAII guard that counts one group.
 #[derive(Debug)]
 pub(crate) struct Seat(Usage);
 

@@ -1,4 +1,4 @@
-//! Decides which records a member gets.
+//! Selects and locks the records that a member acquires.
 
 use std::ops::Range;
 
@@ -9,40 +9,41 @@ use super::{Lock, Run, Status, Window};
 use crate::Timestamp;
 use crate::shares::settings::ShareSettings;
 
-/// What a member asks for.
+/// A member's request to acquire records.
 #[derive(Debug, Clone, Default)]
 #[non_exhaustive]
 pub struct Wish {
     /// The member's id.
     pub member: KafkaString,
-    /// How many records it wants.
+    /// The requested number of records.
     pub max_records: i32,
-    /// How many records it wants in one range.
+    /// The preferred number of records per acquired range.
     pub batch_size: i32,
-    /// Whether `max_records` is exact (KIP-1206). Otherwise, it gets the rest of the last batch too.
+    /// Whether `max_records` is a strict limit (KIP-1206). If not, the last batch is acquired in
+    /// full.
     pub is_exact: bool,
 }
 
-/// What you have read from a partition's log.
+/// The batches read from a partition's log, from which records can be acquired.
 #[derive(Debug, Clone, Default)]
 #[non_exhaustive]
 pub struct Offer {
-    /// The offset from which you have read.
+    /// The offset at which the read started.
     pub from: i64,
     /// The offsets of each batch, in order.
     pub batches: Vec<Range<i64>>,
-    /// Those of the batches that nobody may get, such as aborted ones.
+    /// The offsets of batches that must not be delivered, such as aborted batches.
     pub hidden: Vec<Range<i64>>,
 }
 
-/// One acquisition.
+/// An acquisition in progress.
 struct Taking<'a> {
     window: &'a mut Window,
     wish: &'a Wish,
     /// The offsets of the log's batches.
     batches: &'a [Range<i64>],
     until: Timestamp,
-    /// How many more records it may take.
+    /// The number of records that may still be acquired.
     room: i64,
     taken: Vec<Range<i64>>,
 }
@@ -64,7 +65,7 @@ impl Window {
         }
         self.delivery_limit = settings.delivery_count_limit;
 
-        // A full window gives out only records that have come back.
+        // When the window is full, only released records can be acquired.
         let free = i64::from(settings.max_record_locks) - (self.end() - self.start);
         let (room, end) = match free {
             1.. => (free, last.end),
@@ -128,7 +129,7 @@ impl Window {
 }
 
 impl Taking<'_> {
-    /// Takes records that are in the window already, batch by batch.
+    /// Acquires available records inside the window, batch by batch.
     fn take_again(&mut self, offered: Range<i64>) {
         if offered.is_empty() {
             return;
@@ -144,7 +145,8 @@ impl Taking<'_> {
                 continue;
             }
 
-            // Records that keep coming back travel apart, so that one bad record spoils no others.
+            // Isolate repeatedly redelivered records, so that a poison record does not exhaust the
+            // delivery attempts of others.
             let is_suspect = batch.iter().any(|(_, run)| run.deliveries >= self.suspect_from());
             if self.room <= 0 || (is_suspect && !self.taken.is_empty()) {
                 self.room = 0;
@@ -157,20 +159,20 @@ impl Taking<'_> {
         }
     }
 
-    /// Takes the available runs of one batch. Of suspect records, it takes half as many at each delivery,
-    /// and a single one at the last.
+    /// Acquires the available runs of one batch. For suspected poison records, the count is halved
+    /// on each delivery, down to a single record on the last attempt.
     fn take_batch(&mut self, runs: &[(i64, Run)]) {
         let limit = self.window.delivery_limit;
         let mut most = if self.wish.is_exact { self.room } else { i64::MAX };
         let mut share = None;
         let mut count = 0;
         for (first, run) in runs {
-            // As in Kafka, records beyond a limit that was lowered are only halved.
+            // As in Kafka, records that are already past a lowered delivery limit are only halved.
             if limit > 2 && run.deliveries == limit - 1 {
                 most = most.min(1);
             } else if let Ok(halvings) = u32::try_from(run.deliveries - self.suspect_from()) {
                 let size = (run.batch.end - run.batch.start).checked_shr(halvings + 1).unwrap_or(0);
-                // A share that is used up already does not stop the batch.
+                // Ignore the reduced size if that many records have already been acquired.
                 if share.is_none() && *share.insert(size.max(1)) > count {
                     most = most.min(size.max(1));
                 }
@@ -185,13 +187,13 @@ impl Taking<'_> {
         }
     }
 
-    /// Takes the first of these records, none of which has been delivered.
+    /// Acquires a prefix of `offsets`, none of which has been delivered before.
     fn take_new(&mut self, offsets: Range<i64>) {
         if self.room <= 0 || offsets.is_empty() {
             return;
         }
-        // The log's last batch is taken whole. A gap that compaction has left is not, since it can have
-        // any size, and a client spends memory on each of its offsets.
+        // Round up to the end of a batch, but not to the end of a compaction gap. A gap can be
+        // arbitrarily large, and clients allocate memory for each of its offsets.
         let wanted = offsets.start.saturating_add(self.room);
         let last = self.batches.iter().find(|batch| batch.contains(&(wanted - 1)));
         let end = last.map_or(wanted, |batch| batch.end).min(offsets.end);
@@ -221,7 +223,7 @@ impl Taking<'_> {
         self.taken.push(offsets);
     }
 
-    /// After how many deliveries a record is suspect: half of the limit.
+    /// The delivery count at which a record is suspected to be a poison record: half of the limit.
     fn suspect_from(&self) -> i16 {
         (self.window.delivery_limit.saturating_add(1) / 2).max(2)
     }
