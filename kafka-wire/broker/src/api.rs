@@ -187,7 +187,7 @@ fn invalid_request(text: &str) -> Refused {
 
 /// The error for a resource that appears twice in a request. The resource is left unchanged.
 fn twice() -> Refused {
-    invalid_request("the request names it more than once")
+    invalid_request("the resource appears more than once in the request")
 }
 
 /// Fills in a missing error message from the code's name, because clients display the message.

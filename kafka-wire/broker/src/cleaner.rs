@@ -181,7 +181,7 @@ impl Cleaner {
         let memory = &Semaphore::new(SHARES as usize);
         let compact = |task: Task<Compaction>| async move {
             if let Err(error) = self.compact_if_due(&task, memory).await {
-                report("cannot compact", &task, &error);
+                report("compaction failed", &task, &error);
                 if error.kind() == ErrorKind::Damaged {
                     self.note(task.key, |it| it.paused_until = clock.steady() + DAMAGE_PAUSE);
                 }
@@ -338,7 +338,7 @@ impl Cleaner {
             None => self.note(task.key, |it| it.awaits_retention = true),
             Some(Ok(Some(start))) => self.trim(task.key, start, task.log).await,
             Some(Ok(None)) => {}
-            Some(Err(error)) => report("cannot check the retention", &task, &error),
+            Some(Err(error)) => report("retention check failed", &task, &error),
         }
     }
 

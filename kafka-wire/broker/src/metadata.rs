@@ -161,7 +161,7 @@ impl Metadata {
         self.catch_up().await?;
         assert!(
             *self.published.lock() >= stored.offset,
-            "a change is answered before it is visible"
+            "a change was acknowledged before it is visible"
         );
         Ok(result)
     }
@@ -178,7 +178,7 @@ impl Metadata {
                 if batch.base_offset() >= *published {
                     // A panic may leave a partial change visible, so it must stop the broker.
                     caught(|| self.publish(batch)).map_err(|message| {
-                        self.storage.stop_after_panic("a change of the metadata", &message)
+                        self.storage.stop_after_panic("a metadata change", &message)
                     })??;
                     *published = batch.last_offset() + 1;
                 }

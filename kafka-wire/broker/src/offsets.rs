@@ -150,7 +150,7 @@ fn failure(code: ErrorCode) -> Error {
         ErrorCode::NOT_COORDINATOR
         | ErrorCode::COORDINATOR_NOT_AVAILABLE
         | ErrorCode::COORDINATOR_LOAD_IN_PROGRESS => {
-            Error::new(ErrorKind::Store, "the store fails on the log of the group's coordinator")
+            Error::new(ErrorKind::Store, "a store call failed for the group coordinator's log")
         }
         code => code.into(),
     }

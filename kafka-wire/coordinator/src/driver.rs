@@ -336,7 +336,7 @@ impl<M: Machine> State<M> {
         self.waiting.push_back((Instant::now() + self.machine.write_timeout(), size));
         self.waiting_bytes += size;
         if self.waiting_bytes > MAX_WAITING_BYTES && self.waiting.len() > 1 {
-            self.fail(io::Error::other("more than 256 MiB of records wait to be stored"));
+            self.fail(io::Error::other("more than 256 MiB of records are waiting to be stored"));
         }
     }
 

@@ -48,7 +48,7 @@ fn checked(filter: Filter<'_>) -> Result<Filter<'_>, Refused> {
         && (ANY..=PREFIXED).contains(&filter.pattern)
         && (ANY..=LAST_OPERATION).contains(&filter.operation)
         && (ANY..=ALLOW).contains(&filter.permission);
-    if is_known { Ok(filter) } else { Err(invalid_request("the filter has an unknown number")) }
+    if is_known { Ok(filter) } else { Err(invalid_request("the filter has an unknown enum value")) }
 }
 
 fn create(
@@ -79,7 +79,7 @@ fn create_one(state: &mut Draft<'_>, creation: &AclCreation) -> Result<(), Refus
         ));
     } else if name.is_empty() || (creation.resource_type == CLUSTER_RESOURCE && name != CLUSTER) {
         return Err(invalid_request(
-            "the resource needs a name; that of the cluster is kafka-cluster",
+            "the resource name must not be empty, and must be kafka-cluster for the cluster",
         ));
     } else if !principal.contains(':') {
         return Err(invalid_request("write the principal as TYPE:NAME, such as User:alice"));
@@ -209,5 +209,5 @@ fn reported(acl: Acl) -> DeleteAclsMatchingAcl {
 }
 
 fn too_much() -> Refused {
-    Refused::new(ErrorCode::POLICY_VIOLATION, "the filters match too much; send fewer at a time")
+    Refused::new(ErrorCode::POLICY_VIOLATION, "the filters are too broad; send fewer at a time")
 }

@@ -123,6 +123,6 @@ fn check_min_in_sync(
     if is_legal {
         return Ok(());
     }
-    let text = format!("{MIN_IN_SYNC} must stay set for all nodes, and not for single ones");
+    let text = format!("{MIN_IN_SYNC} must stay set cluster-wide and cannot be set per node");
     Err(Refused::new(ErrorCode::INVALID_CONFIG, text))
 }

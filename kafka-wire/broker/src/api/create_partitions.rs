@@ -48,10 +48,10 @@ fn grow(
     if is_internal(&asked.name) {
         return Err(Refused::new(
             ErrorCode::INVALID_TOPIC_EXCEPTION,
-            "an internal topic cannot grow",
+            "cannot add partitions to an internal topic",
         ));
     } else if partitions == 0 {
-        let text = format!("the topic has {has} partitions, and can only get more");
+        let text = format!("the topic has {has} partitions; the new count must be higher");
         return Err(Refused::new(ErrorCode::INVALID_PARTITIONS, text));
     }
     let layout = match &asked.assignments {

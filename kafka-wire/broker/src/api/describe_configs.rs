@@ -32,7 +32,7 @@ fn answer(
             && seen.insert((number, name));
         let mut configs = match is_bounded || room > 0 {
             true => describe(state, context, asked, request.include_synonyms),
-            false => Err(invalid_request("the answer is too large; ask for fewer resources")),
+            false => Err(invalid_request("the response is too large; request fewer resources")),
         };
 
         let described = configs.as_mut().map(std::mem::take).unwrap_or_default();
@@ -87,7 +87,7 @@ pub(super) fn check_owner(
         Resource::Topic if !name.is_empty() => check_name(name)?,
         Resource::Broker if name.is_empty() => {}
         Resource::Broker | Resource::Logger if name != state.nodes.of(context).to_string() => {
-            return Err(invalid_request("a node answers only for its own id"));
+            return Err(invalid_request("the resource name must be the id of this node"));
         }
         _ if name.is_empty() => return Err(invalid_request("the resource needs a name")),
         _ => {}

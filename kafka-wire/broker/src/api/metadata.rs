@@ -35,7 +35,7 @@ async fn answer(
         let has_ids = topics.iter().any(|asked| !asked.topic_id.is_nil());
         if context.version() < BY_ID && (has_ids || topics.iter().any(|asked| asked.name.is_none()))
         {
-            return Err(invalid_request("this version asks for topics only by name"));
+            return Err(invalid_request("this version supports topic lookup only by name"));
         }
         // As in Kafka, names are ignored if any topic is requested by id.
         if has_ids {

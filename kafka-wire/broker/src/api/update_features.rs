@@ -42,7 +42,7 @@ fn check(state: &State, update: &FeatureUpdateKey) -> Result<(), String> {
         _ if !TYPES.contains(&update.upgrade_type) => Err("unknown type of update".into()),
         Some((.., level)) if level == update.max_version_level => Ok(()),
         Some((name, .., level)) => {
-            Err(format!("{name} keeps the level {level} while the broker runs"))
+            Err(format!("{name} is fixed at level {level} while the broker is running"))
         }
         None => Err("the broker does not have this feature".into()),
     }

@@ -129,7 +129,11 @@ impl Writer<'_> {
             // Only the first block may start before `next`. Check this, because block offsets are
             // not covered by a checksum.
             if block.original.offsets.start != next && next != self.original.start.offset {
-                return Err(Error::damaged(&self.log.name, next, "its block starts too early"));
+                return Err(Error::damaged(
+                    &self.log.name,
+                    next,
+                    "the block overlaps the previous block",
+                ));
             }
             next = block.original.offsets.end;
             let complete = self.merger.push(block);

@@ -57,7 +57,7 @@ impl Housekeeping {
     pub(crate) fn delete_logs(&self) {
         let deleted = Arc::clone(&self.metadata).delete_logs();
         let storage = Arc::clone(&self.metadata.storage);
-        self.metadata.storage.start("the deletion of logs", async move {
+        self.metadata.storage.start("log deletion", async move {
             if let Err(error) = deleted.await {
                 storage.monitor.warn("cannot delete logs", "a deleted topic", error);
             }

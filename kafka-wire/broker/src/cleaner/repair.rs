@@ -22,15 +22,15 @@ pub(crate) async fn skip_damage(metadata: Arc<Metadata>) {
             let is_gone =
                 |it: &Error| it.kind() == ErrorKind::Refused(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION);
             if let Some(error) = checked.err().filter(|error| !is_gone(error)) {
-                error!("cannot look for damage in {name}-{index}: {error}");
+                error!("corruption scan failed for {name}-{index}: {error}");
                 unchecked += 1;
             }
         }
     }
 
     match unchecked {
-        0 => info!("has read all partitions; later starts need not skip damage"),
-        _ => error!("could not read {unchecked} partitions; let the next start skip damage too"),
+        0 => info!("corruption scan finished; --skip-damaged is no longer needed"),
+        _ => error!("could not scan {unchecked} partitions; restart with --skip-damaged again"),
     }
 }
 
@@ -46,8 +46,8 @@ async fn skip_in(metadata: &Metadata, topic: &str, index: i32) -> Result<(), Err
 
     for Damage { offsets, cause, .. } in &found {
         error!(
-            "skips the offsets {offsets:?} of {topic}-{index} ({cause}). Their records are lost, and a \
-             transaction whose end is not known counts as aborted up to there"
+            "skipping corrupt offsets {offsets:?} of {topic}-{index} ({cause}). Their records are \
+             lost; transactions with an unknown outcome are treated as aborted up to this point"
         );
     }
     let offsets: Vec<_> = found.into_iter().map(|damage| damage.offsets).collect();

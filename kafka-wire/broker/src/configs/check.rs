@@ -73,7 +73,7 @@ impl Configs {
 
         let growth = new.bytes().saturating_sub(old.bytes());
         if growth > MEMORY.saturating_sub(self.bytes) {
-            let text = format!("all configs together may take {MEMORY} bytes");
+            let text = format!("the total size of all configs is limited to {MEMORY} bytes");
             return Err(Refused::new(ErrorCode::POLICY_VIOLATION, text));
         }
         Ok(())
@@ -114,7 +114,7 @@ impl Configs {
             let Ok(limit) = self.effective(Resource::Broker, &NOTHING, &bound).parse() else {
                 continue;
             };
-            require(!beyond(&number, &limit), || format!("{number} is beyond {bound}, {limit}"))?;
+            require(!beyond(&number, &limit), || format!("{number} violates {bound}={limit}"))?;
         }
         Ok(())
     }

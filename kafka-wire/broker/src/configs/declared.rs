@@ -33,8 +33,8 @@ impl Declared {
 
     fn check(&self, value: &str) -> Result<(), Refused> {
         // Any client can choose the value, so a panic must not stop the broker.
-        let result =
-            caught(|| (self.check)(value)).unwrap_or_else(|_| Err("the check has failed".into()));
+        let result = caught(|| (self.check)(value))
+            .unwrap_or_else(|_| Err("the config check panicked".into()));
         result.map_err(|why| invalid(format!("invalid {}: {why:.1000}", self.name)))
     }
 }
@@ -55,7 +55,7 @@ impl Configs {
             return Err(invalid(text));
         }
         if Resource::Topic.find(name).is_some() || self.declared(name).is_some() {
-            return Err(invalid(format!("topics have the config {name} already")));
+            return Err(invalid(format!("the topic config {name} already exists")));
         }
         config.check(&config.default)?;
         self.declared.push(config.clone());
@@ -89,7 +89,7 @@ impl Configs {
         let names: BTreeSet<_> = stale.map(|(name, _)| name.as_str()).collect();
         if !names.is_empty() {
             let configs = Vec::from_iter(names.into_iter().take(MOST_NAMES));
-            warn!(?configs, "topics keep configs that are not declared, or that fail their checks");
+            warn!(?configs, "keeping stored topic configs that are undeclared or invalid");
         }
     }
 }

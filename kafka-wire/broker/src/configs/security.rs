@@ -42,8 +42,8 @@ impl Configs {
                 warn!(
                     node = node.as_str(),
                     config = truncated(config),
-                    "a stored setting about security has no effect; give it at the start, and delete \
-                     the stored one"
+                    "ignoring a stored security setting; set it at startup and delete the stored \
+                     value"
                 );
             }
         }

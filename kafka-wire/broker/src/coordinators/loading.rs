@@ -145,9 +145,7 @@ impl<K: CoordinatorKind> Coordinators<K> {
             // Loading continues even if this request times out.
             if !slot.loading.is_taken() {
                 let load = Arc::clone(&slot).load();
-                self.metadata
-                    .storage
-                    .start("the load of a coordinator", async { drop(load.await) });
+                self.metadata.storage.start("coordinator loading", async { drop(load.await) });
             }
             within(PATIENCE, slot.loading.until_free()).await;
         }

@@ -73,7 +73,7 @@ impl TransactionCoordinators {
                     progressed = Instant::now();
                 } else if progressed.elapsed() > patience {
                     let text =
-                        "cannot end the transactions of the backup, because a log takes no write";
+                        "cannot complete the restored transactions because a log is not writable";
                     return Err(Error::new(ErrorKind::Store, text));
                 }
                 sleep(PAUSE).await;

@@ -89,7 +89,7 @@ impl Journal {
 
         let journal = Arc::clone(self);
         self.log.state().uncovered_blocks = 0;
-        self.log.storage.start("the snapshot of a journal", async move {
+        self.log.storage.start("the journal snapshot task", async move {
             if let Err(error) = journal.snapshotting.run(journal.compact(offset)).await {
                 journal.log.storage.monitor.warn(
                     "cannot take a snapshot",
@@ -229,16 +229,16 @@ impl Journal {
 
         let consequence = match self.log.name.is_of_metadata() {
             true => {
-                "Changes of topics, configs, users and ACLs may be lost, so a right or a \
-                     password that was revoked may work again: check them"
+                "Changes to topics, configs, users and ACLs may be lost; check whether a revoked \
+                 permission or password works again"
             }
             false => {
-                "Commits of offsets and ends of transactions may be lost, so aborted offsets \
-                      may count"
+                "Offset commits and transaction outcomes may be lost, so aborted offset commits \
+                 may take effect"
             }
         };
         for Damage { log, offsets, cause } in in_snapshot.iter().chain(&in_log) {
-            error!("skips the offsets {offsets:?} of the log {log} ({cause}). {consequence}");
+            error!("skipping corrupt offsets {offsets:?} of log {log} ({cause}). {consequence}");
         }
         self.log.skip(in_log.into_iter().map(|damage| damage.offsets));
 

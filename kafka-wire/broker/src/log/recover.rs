@@ -25,7 +25,7 @@ impl PartitionLog {
     pub(crate) async fn check_owner(&self, limit: Duration) -> Result<(), Error> {
         let records = self.handles()?.records;
         let known = self.end_offset();
-        let late = || Err(Error::new(ErrorKind::Store, format!("no answer within {limit:?}")));
+        let late = || Err(Error::new(ErrorKind::Store, format!("timed out after {limit:?}")));
         match within(limit, records.offsets()).await.unwrap_or_else(late) {
             Ok(stored) => self.check_end(&records, known, stored.end),
             Err(error) => {

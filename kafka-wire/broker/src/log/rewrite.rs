@@ -51,8 +51,8 @@ impl PartitionLog {
             self.ask(|_, handles| async move { handles.records.replace(&[]).await }).await?;
         if self.storage.can_replace.set(answer).is_ok() && !answer {
             warn!(
-                "the store lacks Log::replace, so compacted topics keep all their records, and the \
-                 internal ones only their newest"
+                "the store does not implement Log::replace, so compacted topics keep all records \
+                 and internal topics keep only their newest records"
             );
         }
         Ok(answer)

@@ -90,7 +90,7 @@ impl Span {
         match blocks.first().map(message_of) {
             Some(Ok(Some(span))) => Ok(span),
             Some(Err(error)) => Err(Error::undecodable(index, offset, error)),
-            _ => Err(Error::damaged(index, offset, "it is not an entry of an index")),
+            _ => Err(Error::damaged(index, offset, "the block is not an index entry")),
         }
     }
 

@@ -353,8 +353,8 @@ impl Storage {
         let began = Instant::now();
         let result = match within(limit, catching(call)).await {
             Some(Ok(result)) => result,
-            Some(Err(_)) => Err(StoreError::failed("it has panicked")),
-            None => Err(StoreError::failed(format!("no answer within {limit:?}"))),
+            Some(Err(_)) => Err(StoreError::failed("the store call panicked")),
+            None => Err(StoreError::failed(format!("timed out after {limit:?}"))),
         };
         let result = result.map_err(|error| Error::of_store(name, self.monitor.owner(name), error));
         self.monitor.called(method, name, began.elapsed(), result.as_ref().err());

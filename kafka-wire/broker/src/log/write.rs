@@ -483,7 +483,7 @@ impl Receipt {
 
     pub(crate) async fn wait(self) -> Result<Appended, Error> {
         self.log.drive();
-        let closed = || Err(Error::new(ErrorKind::Closed, "the broker's runtime has ended"));
+        let closed = || Err(Error::new(ErrorKind::Closed, "the broker's runtime has shut down"));
         self.result.await.unwrap_or_else(|_| closed())
     }
 }

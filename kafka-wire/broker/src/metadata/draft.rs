@@ -116,7 +116,7 @@ impl<'a> Draft<'a> {
         match self.topics.colliding(name) {
             _ if name == METADATA_TOPIC => Err(Refused::new(
                 ErrorCode::INVALID_REQUEST,
-                "Kafka keeps this name for its metadata",
+                "this name is reserved for Kafka's metadata",
             )),
             Some(known) if known == name => {
                 let text = format!("topic {name} already exists");
@@ -175,7 +175,7 @@ impl<'a> Draft<'a> {
                 format!("the replication factor must be from 1 to {nodes}, the number of nodes");
             Err(Refused::new(ErrorCode::INVALID_REPLICATION_FACTOR, text))
         } else if partitions > if is_internal(name) { MAX_INTERNAL_PARTITIONS } else { room } {
-            let text = format!("the cluster has room for {room} more partitions");
+            let text = format!("the partition limit allows only {room} more partitions");
             Err(Refused::new(ErrorCode::POLICY_VIOLATION, text))
         } else {
             Ok(())

@@ -124,7 +124,7 @@ async fn within(
     test: impl Future<Output = Result<(), Finding>>,
 ) -> Result<(), Finding> {
     let Some(CheckOptions { timeout: limit, .. }) = options else { return test.await };
-    let late = |_| Err(Finding(format!("the test has not ended within {limit:?}")));
+    let late = |_| Err(Finding(format!("the test timed out after {limit:?}")));
     timeout(*limit, test).await.unwrap_or_else(late)
 }
 

@@ -171,6 +171,6 @@ async fn the_sibling_finds_a_misplaced_append() {
 async fn the_sibling_goes_on_after_a_call_that_hangs() {
     let store = odd(Quirk::HangsInATrim);
     let broken = check_store_with(&store, &store, &CheckOptions::default()).await;
-    assert!(broken[0].to_string().ends_with("the log's end: the test has not ended within 60s"));
+    assert!(broken[0].to_string().ends_with("the log's end: the test timed out after 60s"));
     assert!(broken[1].rule().ends_with("after the log was trimmed"));
 }

@@ -126,8 +126,8 @@ async fn a_stored_value_outlasts_starts_that_would_refuse_it() {
 #[tokio::test(start_paused = true)]
 async fn a_mistake_in_a_declaration_stops_the_start() {
     for (name, default, text) in [
-        ("retention.ms", "1", "topics have the config retention.ms already"),
-        (DEPTH, "1", "topics have the config acme.depth already"),
+        ("retention.ms", "1", "the topic config retention.ms already exists"),
+        (DEPTH, "1", "the topic config acme.depth already exists"),
         ("a=b", "1", "invalid topic config \"a=b\""),
         ("acme.width", "wide", "invalid acme.width: invalid digit"),
     ] {

@@ -50,10 +50,10 @@ impl<'a> Member<'a> {
     ) -> Result<Self, Refused> {
         let invalid = |text| Refused::new(ErrorCode::INVALID_REQUEST, text);
         let group = group.as_deref().filter(|id| !id.is_empty() && i16::try_from(id.len()).is_ok());
-        let group = group.ok_or_else(|| invalid("a group id has 1 to 32767 bytes"))?;
+        let group = group.ok_or_else(|| invalid("the group id must be 1 to 32767 bytes"))?;
         broker.state().rights.check(context, Operation::Read, Target::Group(group))?;
         let member = member.as_deref().filter(|id| (1..=MAX_MEMBER_ID).contains(&id.len()));
-        let member = member.ok_or_else(|| invalid("a member id has 1 to 36 bytes"))?;
+        let member = member.ok_or_else(|| invalid("the member id must be 1 to 36 bytes"))?;
 
         // With this code, clients start a new session after a pause.
         let locks = broker.0.shares.partitions.of(group).await;

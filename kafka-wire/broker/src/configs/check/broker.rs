@@ -47,7 +47,7 @@ impl Configs {
     /// Validates the durations that topics inherit, in whichever unit they were set.
     pub(crate) fn check_times(&self) -> Result<(), Refused> {
         require(self.inherited("retention.ms") != 0, || {
-            "the time of retention cannot be 0; write -1 to keep records".into()
+            "the retention time cannot be 0; write -1 to keep records forever".into()
         })?;
         require(self.inherited("segment.ms") > 0, || "log.roll.ms must be at least 1".into())?;
         require(self.inherited("segment.jitter.ms") >= 0, || {
@@ -163,6 +163,6 @@ fn check_written(owner: &str, name: &str, written: &str) -> Result<(), Refused> 
     value(Resource::Broker, config.name, written)?;
     let is_set = matches!(config.rule, Rule::SetOf(_)) && own.is_some();
     require(!is_set || repeated(written.split(',').map(trim)).is_empty(), || {
-        format!("{name} has an item twice")
+        format!("{name} contains a duplicate item")
     })
 }

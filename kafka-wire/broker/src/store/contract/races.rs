@@ -88,7 +88,7 @@ impl<S: Store> Case<'_, S> {
                     let read = log.read(0, 2 * SIZE).await?;
                     if read.is_empty() || !(old.starts_with(&read) || new.starts_with(&read)) {
                         return Err(Finding(format!(
-                            "a read at 0 gave a mixture or a gap: {read:?}"
+                            "a read at 0 returned a gap or a mix of old and new blocks: {read:?}"
                         )));
                     }
                 }

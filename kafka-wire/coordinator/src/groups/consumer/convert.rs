@@ -52,7 +52,7 @@ impl Consumer {
             .ok_or("the group is classic, and has a malformed subscription")?;
         let assigned = read_assignment(&cx.topics, old.protocol, old.assignment)
             .filter(|assigned| assigned.is_disjoint(&self.owned))
-            .ok_or("the group is classic, and an upgrade would lose what its assignor does; switch to a standard assignor first")?;
+            .ok_or("the group is classic, and an upgrade would lose assignor-specific state; switch to a standard assignor first")?;
 
         let profile = Profile::of_classic(None, old.profile.clone(), &subscription);
         Ok(Member {
