@@ -1,4 +1,4 @@
-//! The host's check of produced records.
+//! Custom validation of produced records.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -10,15 +10,17 @@ use kafka_wire::{ErrorCode, KafkaString};
 
 use crate::metadata::info::TopicInfo;
 
+mod breakers;
 pub(crate) mod calls;
-mod hangs;
+mod wait_budget;
 
-/// The most records that an error names, and the most characters of each text in it.
-const MOST_RECORDS: usize = 1000;
-const LONGEST_TEXT: usize = 1000;
+/// The maximum number of record errors in a [`BatchError`], and of characters in each message.
+const MAX_RECORD_ERRORS: usize = 1000;
+const MAX_MESSAGE_CHARS: usize = 1000;
 
-/// Decides which batches clients may store, for [`Config::with_validator`](crate::Config::with_validator).
-/// Write `validate` as an `async fn`.
+/// Decides which batches clients may store. Install it with
+/// [`Config::with_validator`](crate::Config::with_validator), and implement `validate` as an
+/// `async fn`.
 ///
 /// ```
 /// use kafka_broker::kafka_wire::server::Context;
@@ -36,24 +38,32 @@ const LONGEST_TEXT: usize = 1000;
 /// The broker calls it for each batch of each Produce request, after authorization and Kafka's own
 /// checks. It does not call it for [`Broker::append`](crate::Broker::append).
 ///
-/// A call does not mean that the batch is stored. A later step can fail, a producer can repeat a batch,
-/// and a transaction can abort. Give a repeated batch the same verdict, and do nothing but check.
+/// A validated batch is not necessarily stored: a later step can fail, the batch can be a
+/// duplicate, or its transaction can abort. Avoid side effects, and return the same result when a
+/// batch is retried.
 ///
-/// # Waiting
-/// The batches of one request are checked concurrently, and the connection's next request waits for
-/// them. After half of the request's timeout, the broker tells the producer to retry. It also does so
-/// while the records in unfinished calls exceed [`max_waiting_bytes`](crate::Limits::max_waiting_bytes).
+/// # Timeouts and outages
+/// The batches of one request are validated concurrently, and the connection's next request waits
+/// for them. A validator must not block its thread. The broker returns a retriable error after half
+/// of the request's timeout, or if the records being validated exceed
+/// [`max_waiting_bytes`](crate::Limits::max_waiting_bytes).
 ///
-/// The broker drops a call after [`validator_timeout`](crate::Limits::validator_timeout). From then on,
-/// no connection waits for that topic, whose producers are told at once to retry. One of its batches at
-/// a time still gets a call, until such a call ends in time.
+/// Each topic has a circuit breaker. It opens when the broker cancels a call after
+/// [`validator_timeout`](crate::Limits::validator_timeout), or when a call takes at least a quarter
+/// of that time and then panics or returns [`BatchError::retriable`]. The topic's producers then
+/// get a retriable error immediately. One batch at a time is still validated in the background, as
+/// a probe, until the validator responds in time.
 ///
-/// If a call panics, its batch fails with `UNKNOWN_SERVER_ERROR`, and the broker goes on.
+/// An outage delays a connection by about two timeouts in total, however many topics it affects.
+/// After that, the connection waits for a topic only once a probe has succeeded. Topics for which
+/// the validator returns without waiting are unaffected.
+///
+/// If a call panics, its batch fails with `UNKNOWN_SERVER_ERROR`, and the broker keeps running.
 pub trait Validator: Send + Sync + 'static {
-    /// Checks the batch for one partition. `context` tells who has sent it.
+    /// Validates the batch for one partition. `context` identifies the sender.
     ///
     /// # Errors
-    /// If the broker must not store the batch. The other partitions of the request go on.
+    /// Return an error to reject the batch. The request's other partitions are unaffected.
     fn validate(
         &self,
         batch: &ProducedBatch,
@@ -69,12 +79,13 @@ pub struct ProducedBatch {
     pub(crate) records: PlainRecords,
 }
 
-/// Why a [`Validator`] refuses a batch. The producer gets the texts, each cut to 1,000 characters.
+/// The reason why a [`Validator`] rejects a batch. The producer receives the messages, each
+/// truncated to 1,000 characters.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct BatchError {
     pub(crate) code: ErrorCode,
     pub(crate) message: KafkaString,
-    /// By index, because librdkafka expects that order.
+    /// Sorted by record index, because librdkafka expects that order.
     pub(crate) records: BTreeMap<usize, KafkaString>,
 }
 
@@ -85,13 +96,13 @@ impl ProducedBatch {
         &self.topic
     }
 
-    /// The partition's index.
+    /// The partition index.
     #[must_use]
     pub fn partition(&self) -> i32 {
         self.partition
     }
 
-    /// The records, decompressed. Each `offset` is the record's index in the batch, from 0.
+    /// The decompressed records. Each `offset` is the record's zero-based index in the batch.
     pub fn records(&self) -> impl Iterator<Item = Record<'_>> + Clone + Send {
         self.records.iter()
     }
@@ -99,7 +110,7 @@ impl ProducedBatch {
     /// Calls `check` for each record.
     ///
     /// # Errors
-    /// [`BatchError::invalid`] with the text of each record that fails.
+    /// [`BatchError::invalid`] with the error message of each record that fails the check.
     pub fn check_records<'a, T, E: fmt::Display>(
         &'a self,
         mut check: impl FnMut(Record<'a>) -> Result<T, E>,
@@ -108,42 +119,43 @@ impl ProducedBatch {
         let mut failed = results.filter_map(|(index, result)| Some((index, result.err()?)));
         let Some((index, text)) = failed.next() else { return Ok(()) };
 
-        // Some clients show only the text of the batch.
+        // Some clients show only the batch-level message.
         let error = BatchError::invalid(format_args!("record {index}: {text}"));
-        let all = [(index, text)].into_iter().chain(failed).take(MOST_RECORDS);
+        let all = [(index, text)].into_iter().chain(failed).take(MAX_RECORD_ERRORS);
         Err(all.fold(error, |error, (index, text)| error.with_record(index, text)))
     }
 }
 
 impl BatchError {
-    /// The batch is wrong, and the producer must not send it again. It gets `INVALID_RECORD`.
+    /// Rejects the batch permanently. The producer gets `INVALID_RECORD` and does not retry.
     #[must_use]
     pub fn invalid(message: impl fmt::Display) -> Self {
         Self::new(ErrorCode::INVALID_RECORD, message)
     }
 
-    /// The batch cannot be checked now, for example because a schema registry is down. The producer
-    /// sends it again, and no later batch of an idempotent producer overtakes it.
+    /// Reports that the batch cannot be validated now, for example because a schema registry is
+    /// down. The producer retries, and the batches of an idempotent producer stay in order.
     ///
-    /// The code is `NOT_ENOUGH_REPLICAS`, which clients retry, and which says that nothing was written.
-    /// If librdkafka has later batches of a transaction in flight, it must abort that transaction.
+    /// The error code is `NOT_ENOUGH_REPLICAS`, which is retriable and tells the client that
+    /// nothing was written. If librdkafka has later batches of a transaction in flight, it must
+    /// abort that transaction.
     #[must_use]
     pub fn retriable(message: impl fmt::Display) -> Self {
         Self::new(ErrorCode::NOT_ENOUGH_REPLICAS, message)
     }
 
-    /// Names a record that is at fault, by its index in the batch (KIP-467). The error keeps the first
-    /// 1,000 that are named.
+    /// Adds an error message for the record at `index` in the batch (KIP-467). Only the first 1,000
+    /// record errors are kept.
     #[must_use]
     pub fn with_record(mut self, index: usize, message: impl fmt::Display) -> Self {
-        if self.records.len() < MOST_RECORDS {
-            self.records.insert(index, cut(message));
+        if self.records.len() < MAX_RECORD_ERRORS {
+            self.records.insert(index, truncate(message));
         }
         self
     }
 
     pub(crate) fn new(code: ErrorCode, message: impl fmt::Display) -> Self {
-        Self { code, message: cut(message), records: BTreeMap::new() }
+        Self { code, message: truncate(message), records: BTreeMap::new() }
     }
 }
 
@@ -155,6 +167,6 @@ impl fmt::Display for BatchError {
 
 impl std::error::Error for BatchError {}
 
-fn cut(text: impl fmt::Display) -> KafkaString {
-    format!("{:.LONGEST_TEXT$}", text.to_string()).into()
+fn truncate(text: impl fmt::Display) -> KafkaString {
+    format!("{:.MAX_MESSAGE_CHARS$}", text.to_string()).into()
 }

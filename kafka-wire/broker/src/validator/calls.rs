@@ -1,6 +1,7 @@
-//! Calls the host's validator, within limits on time and memory.
+//! Calls the application's validator within time and memory limits.
 
 use std::collections::BTreeSet;
+use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -10,52 +11,59 @@ use tokio::sync::{Semaphore, SemaphorePermit};
 use tokio::time::Instant;
 use tracing::error;
 
-use super::hangs::{Hangs, Turn};
+use super::breakers::{Admission, CircuitBreakers};
+use super::wait_budget::WaitBudget;
 use super::{BatchError, ProducedBatch, Validator};
 use crate::limits::Limits;
-use crate::runtime::sync::{Boxed, Started, catching, start, within};
+use crate::runtime::locks::Lock;
+use crate::runtime::sync::{Boxed, Started, catching, poll_once, start, within};
 
-/// What an unfinished call counts besides its records.
-const CALL: usize = 4 << 10;
+/// The memory charged for a call in flight, in addition to its records.
+const CALL_OVERHEAD: usize = 4 << 10;
 
 /// A type-erased [`Validator`].
 pub(crate) trait AnyValidator: Send + Sync {
-    fn validate<'a>(&'a self, batch: &'a ProducedBatch, context: &'a Context)
-    -> Boxed<'a, Verdict>;
+    fn validate<'a>(
+        &'a self,
+        batch: &'a ProducedBatch,
+        context: &'a Context,
+    ) -> Boxed<'a, ValidationResult>;
 }
 
-type Verdict = Result<(), BatchError>;
+type ValidationResult = Result<(), BatchError>;
 
 impl<V: Validator> AnyValidator for V {
     fn validate<'a>(
         &'a self,
         batch: &'a ProducedBatch,
         context: &'a Context,
-    ) -> Boxed<'a, Verdict> {
+    ) -> Boxed<'a, ValidationResult> {
         Box::pin(Validator::validate(self, batch, context))
     }
 }
 
-/// A broker's validator, and what its unfinished calls share.
+/// A broker's validator, and the state that its calls share.
 pub(crate) struct Calls {
     validator: Arc<dyn AnyValidator>,
     timeout: Duration,
-    room: Room,
-    /// Probes that hang leave `room` to the other topics.
-    room_for_probes: Room,
-    hangs: Hangs,
+    memory: MemoryBudget,
+    /// Each kind of probe has a separate budget, so that hanging probes cannot starve healthy topics.
+    topic_probe_memory: MemoryBudget,
+    connection_probe_memory: MemoryBudget,
+    breakers: CircuitBreakers,
 }
 
-/// The memory for unfinished calls.
-struct Room {
+/// Limits the memory that calls in flight hold.
+struct MemoryBudget {
     free: Semaphore,
     max_bytes: usize,
 }
 
-/// A call that has begun.
+/// A validator call that has been started.
 pub(crate) struct Call {
-    started: Started<Verdict>,
-    /// When the producer stops waiting. The call goes on, because only its own timeout shows a hang.
+    started: Started<ValidationResult>,
+    /// When the connection stops waiting. The call continues, because only its outcome shows whether
+    /// the validator works.
     deadline: Instant,
 }
 
@@ -64,86 +72,137 @@ impl Calls {
         Arc::new(Self {
             validator,
             timeout: limits.validator_timeout,
-            room: Room::new(limits.max_waiting_bytes),
-            room_for_probes: Room::new(limits.max_waiting_bytes.div_ceil(4)),
-            hangs: Hangs::default(),
+            memory: MemoryBudget::new(limits.max_waiting_bytes),
+            topic_probe_memory: MemoryBudget::new(limits.max_waiting_bytes.div_ceil(8)),
+            connection_probe_memory: MemoryBudget::new(limits.max_waiting_bytes.div_ceil(8)),
+            breakers: CircuitBreakers::default(),
         })
     }
 
-    /// Begins a call, for which the producer waits at most `patience`.
+    /// Starts a call. The connection waits at most `max_wait` for its result.
     pub(crate) fn start(
         self: &Arc<Self>,
         batch: ProducedBatch,
         context: &Context,
-        patience: Duration,
+        mut max_wait: Duration,
     ) -> Call {
-        let deadline = Instant::now() + patience;
-        let turn = self.hangs.turn(&batch.topic);
-        let call = (turn != Turn::Skip).then(|| Arc::clone(self).run(batch, context.clone(), turn));
-        let started = match call.map(start) {
-            Some(running) if turn == Turn::Call => running,
-            Some(Started::Done(verdict)) => Started::Done(verdict),
-            _ => Started::Done(Err(BatchError::retriable("the validator hangs on this topic"))),
+        let admission = self.breakers.admit(&batch.topic).unwrap_or_else(|| {
+            wait_budget(context).lock().admit(batch.topic.id, self.timeout, context.peer())
+        });
+        if let Admission::WaitAtMost(limit) = admission {
+            max_wait = max_wait.min(limit);
+        }
+        let deadline = Instant::now() + max_wait;
+
+        let call = (admission != Admission::Reject)
+            .then(|| start(Arc::clone(self).run(batch, context.clone(), admission)));
+        let started = match (call, admission) {
+            (Some(call), Admission::Wait | Admission::WaitAtMost(_))
+            | (Some(call @ Started::Done(_)), _) => call,
+            _ => Started::Done(Err(BatchError::retriable("the validator is unavailable"))),
         };
         Call { started, deadline }
     }
 
     pub(crate) fn hung_topics(&self) -> BTreeSet<KafkaString> {
-        self.hangs.topics()
+        self.breakers.open_topics()
     }
 
-    async fn run(self: Arc<Self>, batch: ProducedBatch, context: Context, turn: Turn) -> Verdict {
-        let room = if turn == Turn::Probe { &self.room_for_probes } else { &self.room };
-        let answer = self.answer(&batch, &context, room).await;
-        if turn == Turn::Probe {
-            self.hangs.end_probe(&batch.topic, answer.is_ok());
+    async fn run(
+        self: Arc<Self>,
+        batch: ProducedBatch,
+        context: Context,
+        admission: Admission,
+    ) -> ValidationResult {
+        let result = self.run_within_limits(&batch, &context, admission).await;
+        match admission {
+            Admission::TopicProbe => self.breakers.end_probe(&batch.topic, result.is_ok()),
+            Admission::ConnectionProbe => wait_budget(&context).lock().end_probe(batch.topic.id),
+            _ => {}
         }
-        answer?
+        result?
     }
 
-    /// The validator's verdict, or why it has given none.
-    async fn answer(
+    /// Calls the validator and records the outcome. The outer error means that the call timed out or
+    /// exceeded the memory budget.
+    async fn run_within_limits(
         &self,
         batch: &ProducedBatch,
         context: &Context,
-        room: &Room,
-    ) -> Result<Verdict, BatchError> {
-        let _room =
-            room.take(batch).ok_or_else(|| BatchError::retriable("the validator is busy"))?;
-        let verdict = catching(async { self.validator.validate(batch, context).await });
-        let Some(verdict) = within(self.timeout, verdict).await else {
-            self.hangs.note_timeout(&batch.topic, self.timeout);
-            return Err(too_slow());
+        admission: Admission,
+    ) -> Result<ValidationResult, BatchError> {
+        let reserved = match admission {
+            Admission::TopicProbe => Ok(self.topic_probe_memory.reserve(batch)?),
+            // This error is deferred, so that a topic that needs no lookup passes during any outage.
+            Admission::ConnectionProbe => self.connection_probe_memory.reserve(batch),
+            _ => Ok(self.memory.reserve(batch)?),
         };
-        Ok(verdict.unwrap_or_else(|message| {
+        let began = Instant::now();
+        let mut call = pin!(self.validate(batch, context));
+        // An immediate result delays nobody, and says nothing about a remote service.
+        if let Some(result) = poll_once(call.as_mut()) {
+            return Ok(result);
+        }
+        let _reserved = reserved?;
+        let result = within(self.timeout, call).await.unwrap_or_else(|| Err(too_slow()));
+
+        let took = began.elapsed();
+        let budget = wait_budget(context);
+        match result {
+            Err(error) if error.code != ErrorCode::INVALID_RECORD => {
+                let waited = (admission == Admission::Wait).then_some(took);
+                budget.lock().record_failure(batch.topic.id, waited, self.timeout);
+                if took < self.timeout / 4 {
+                    return Ok(Err(error));
+                }
+                // A slow failure is usually a timeout inside the validator.
+                self.breakers.trip(&batch.topic, took.min(self.timeout));
+                Err(error)
+            }
+            result => {
+                budget.lock().record_success(batch.topic.id, took, self.timeout);
+                Ok(result)
+            }
+        }
+    }
+
+    /// Calls the validator, and converts a panic into an error.
+    async fn validate(&self, batch: &ProducedBatch, context: &Context) -> ValidationResult {
+        let result = catching(async { self.validator.validate(batch, context).await }).await;
+        result.unwrap_or_else(|message| {
             let topic = batch.topic.name.as_str();
             let partition = batch.partition;
-            error!(topic, partition, panic = truncated(&message), "the validator has panicked");
+            error!(topic, partition, panic = truncated(&message), "validator panicked");
             Err(failed())
-        }))
+        })
     }
 }
 
-impl Room {
+impl MemoryBudget {
     fn new(max_bytes: usize) -> Self {
         let max_bytes = max_bytes.min(Semaphore::MAX_PERMITS);
         Self { free: Semaphore::new(max_bytes), max_bytes }
     }
 
-    /// A batch above the limit must be alone. No batch waits for room, because its records would take
-    /// the memory all the same.
-    fn take(&self, batch: &ProducedBatch) -> Option<SemaphorePermit<'_>> {
-        let bytes = (batch.records.size() + CALL).min(self.max_bytes);
-        self.free.try_acquire_many(bytes.try_into().unwrap_or(u32::MAX)).ok()
+    /// Fails instead of waiting, because a waiting batch would hold its memory anyway. A batch that is
+    /// larger than the budget reserves all of it.
+    fn reserve(&self, batch: &ProducedBatch) -> Result<SemaphorePermit<'_>, BatchError> {
+        let bytes = (batch.records.size() + CALL_OVERHEAD).min(self.max_bytes);
+        let permit = self.free.try_acquire_many(bytes.try_into().unwrap_or(u32::MAX));
+        permit.map_err(|_| BatchError::retriable("the validator is busy"))
     }
 }
 
 impl Call {
-    pub(crate) async fn verdict(self) -> Verdict {
+    pub(crate) async fn verdict(self) -> ValidationResult {
         let left = self.deadline.saturating_duration_since(Instant::now());
         let ended = within(left, self.started.finish()).await.ok_or_else(too_slow)?;
         ended.unwrap_or_else(|| Err(failed()))
     }
+}
+
+fn wait_budget(context: &Context) -> Arc<Lock<WaitBudget>> {
+    context.state()
 }
 
 fn too_slow() -> BatchError {
@@ -151,5 +210,5 @@ fn too_slow() -> BatchError {
 }
 
 fn failed() -> BatchError {
-    BatchError::new(ErrorCode::UNKNOWN_SERVER_ERROR, "the validator has failed")
+    BatchError::new(ErrorCode::UNKNOWN_SERVER_ERROR, "the validator failed")
 }

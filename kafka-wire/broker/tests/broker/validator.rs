@@ -19,6 +19,8 @@ use tokio::time::{Instant, sleep};
 use crate::events::{assert_logged, lines};
 use crate::support::*;
 
+mod outages;
+
 const FIRST: (&str, i32) = ("orders", 0);
 const OTHER: (&str, i32) = ("orders", 1);
 
@@ -430,8 +432,8 @@ async fn a_validator_that_hangs_holds_a_connection_once_and_harms_only_its_topic
     assert_eq!([stored(&broker, FIRST).await, stored(&broker, OTHER).await], [vec!["b"], vec![]]);
     assert!(broker.status().validator_hangs.is_empty());
     assert_logged(&[
-        r#"WARN the validator hangs, so the topic's batches are refused topic="orders" timeout=10s"#,
-        r#"INFO the validator answers again topic="orders""#,
+        r#"WARN validator timed out; rejecting batches for this topic until it recovers topic="orders" timeout=10s"#,
+        r#"INFO validator is responding again topic="orders""#,
     ]);
 }
 

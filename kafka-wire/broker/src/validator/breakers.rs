@@ -1,0 +1,95 @@
+//! One circuit breaker per topic. While it is open, no connection waits for the topic's validation.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use kafka_wire::KafkaString;
+use tokio::time::Instant;
+use tracing::{info, warn};
+use uuid::Uuid;
+
+use crate::metadata::info::TopicInfo;
+use crate::runtime::locks::Lock;
+
+/// The minimum time that a breaker stays open after a timeout. The validator may have cached one
+/// batch's schema and still hang on another batch, which its client retries within a second.
+const COOLDOWN: Duration = Duration::from_secs(2);
+/// How long a failure is remembered if no probe follows, for example because the producers have left.
+pub(super) const EXPIRY: Duration = Duration::from_secs(60);
+
+/// The open breakers, by topic id.
+#[derive(Default)]
+pub(super) struct CircuitBreakers(Lock<BTreeMap<Uuid, Breaker>>);
+
+struct Breaker {
+    topic: KafkaString,
+    last_timeout: Instant,
+    is_probing: bool,
+}
+
+/// How a batch is validated.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Admission {
+    /// The connection waits for the call.
+    Wait,
+    /// The connection has spent its wait budget, so it waits at most this long.
+    WaitAtMost(Duration),
+    /// The topic's breaker is open. The call runs in the background to detect recovery.
+    TopicProbe,
+    /// The connection has spent its wait budget. The call runs in the background to test the topic.
+    ConnectionProbe,
+    /// The batch is rejected without a call, because a probe is already running.
+    Reject,
+}
+
+impl CircuitBreakers {
+    /// Returns `None` if the topic's breaker is closed. After [`Admission::TopicProbe`], call
+    /// [`end_probe`](Self::end_probe).
+    pub(super) fn admit(&self, topic: &TopicInfo) -> Option<Admission> {
+        let mut breakers = self.0.lock();
+        let breaker = breakers.get_mut(&topic.id).filter(|it| it.is_open())?;
+        let was_probing = std::mem::replace(&mut breaker.is_probing, true);
+        Some(if was_probing { Admission::Reject } else { Admission::TopicProbe })
+    }
+
+    /// Opens the topic's breaker, or keeps it open, after a call that failed slowly.
+    pub(super) fn trip(&self, topic: &TopicInfo, timeout: Duration) {
+        let last_timeout = Instant::now();
+        let mut breakers = self.0.lock();
+        if let Some(breaker) = breakers.get_mut(&topic.id).filter(|it| it.is_open()) {
+            breaker.last_timeout = last_timeout;
+            return;
+        }
+        breakers.retain(|_, it| it.is_open());
+        let breaker = Breaker { topic: topic.name.clone(), last_timeout, is_probing: false };
+        breakers.insert(topic.id, breaker);
+        drop(breakers);
+
+        warn!(
+            topic = topic.name.as_str(),
+            ?timeout,
+            "validator timed out; rejecting batches for this topic until it recovers"
+        );
+    }
+
+    pub(super) fn end_probe(&self, topic: &TopicInfo, has_responded: bool) {
+        let mut breakers = self.0.lock();
+        let Some(breaker) = breakers.get_mut(&topic.id) else { return };
+        breaker.is_probing = false;
+        if has_responded && breaker.last_timeout.elapsed() >= COOLDOWN {
+            breakers.remove(&topic.id);
+            drop(breakers);
+            info!(topic = topic.name.as_str(), "validator is responding again");
+        }
+    }
+
+    pub(super) fn open_topics(&self) -> BTreeSet<KafkaString> {
+        self.0.lock().values().filter(|it| it.is_open()).map(|it| it.topic.clone()).collect()
+    }
+}
+
+impl Breaker {
+    fn is_open(&self) -> bool {
+        self.is_probing || self.last_timeout.elapsed() < EXPIRY
+    }
+}

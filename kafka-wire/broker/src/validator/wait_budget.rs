@@ -1,0 +1,99 @@
+//! Bounds the total time that one connection loses to failing validator calls.
+//!
+//! Circuit breakers alone would cost one timeout per topic, and quick failures never open them. So a
+//! connection may lose one timeout on a single topic, and about two on all topics together. After
+//! that, it waits for a topic only once a background probe has succeeded.
+
+use std::collections::BTreeMap;
+use std::net::SocketAddr;
+use std::time::Duration;
+
+use tokio::time::Instant;
+use tracing::warn;
+use uuid::Uuid;
+
+use super::breakers::{Admission, EXPIRY};
+
+/// Added to a limited wait, so that scheduling delays do not fail a fast validator.
+const JITTER: Duration = Duration::from_millis(100);
+
+#[derive(Default)]
+pub(super) struct WaitBudget {
+    topics: BTreeMap<Uuid, Topic>,
+    /// The time lost on all topics. Each counts for at most one timeout, so that a single broken topic
+    /// never affects the others.
+    lost: Duration,
+    last_failure: Option<Instant>,
+    /// The end of the last call that was charged. Concurrent calls are charged only once.
+    charged_until: Option<Instant>,
+    has_warned: bool,
+}
+
+#[derive(Default)]
+struct Topic {
+    /// The time spent on failed calls. Successful calls pay it back, so sporadic failures do not add up.
+    lost: Duration,
+    /// The slowest successful call since the budget ran out and the topic last failed.
+    latency: Option<Duration>,
+    is_probing: bool,
+}
+
+impl WaitBudget {
+    /// After [`Admission::ConnectionProbe`], call [`end_probe`](Self::end_probe).
+    pub(super) fn admit(&mut self, id: Uuid, timeout: Duration, peer: SocketAddr) -> Admission {
+        if self.last_failure.is_some_and(|it| it.elapsed() >= EXPIRY.max(timeout.saturating_mul(2)))
+        {
+            *self = Self::default();
+        }
+        if !self.is_spent(id, timeout) {
+            return Admission::Wait;
+        }
+        if !std::mem::replace(&mut self.has_warned, true) {
+            warn!(%peer, "validator keeps failing; this connection now waits only for topics that work");
+        }
+
+        let topic = self.topics.entry(id).or_default();
+        if let Some(latency) = topic.latency {
+            // The success may have come from the validator's cache, so it does not earn a full timeout.
+            return Admission::WaitAtMost(2 * latency + JITTER);
+        }
+        let was_probing = std::mem::replace(&mut topic.is_probing, true);
+        if was_probing { Admission::Reject } else { Admission::ConnectionProbe }
+    }
+
+    pub(super) fn end_probe(&mut self, id: Uuid) {
+        self.topics.entry(id).and_modify(|topic| topic.is_probing = false);
+    }
+
+    pub(super) fn record_success(&mut self, id: Uuid, took: Duration, timeout: Duration) {
+        if self.is_spent(id, timeout) {
+            let topic = self.topics.entry(id).or_default();
+            topic.latency = topic.latency.max(Some(took));
+        }
+        self.update_lost(id, timeout, |lost| lost.saturating_sub(took));
+    }
+
+    /// `waited` is `None` for a call that is not charged, such as a probe.
+    pub(super) fn record_failure(&mut self, id: Uuid, waited: Option<Duration>, timeout: Duration) {
+        let now = Instant::now();
+        self.last_failure = Some(now);
+        self.topics.entry(id).or_default().latency = None;
+        if let Some(waited) = waited {
+            let charge = self.charged_until.replace(now).map_or(waited, |it| waited.min(now - it));
+            self.update_lost(id, timeout, |lost| lost + charge);
+        }
+    }
+
+    fn update_lost(&mut self, id: Uuid, timeout: Duration, update: impl Fn(Duration) -> Duration) {
+        let Some(topic) = self.topics.get_mut(&id) else { return };
+        self.lost = self.lost.saturating_sub(topic.lost.min(timeout));
+        topic.lost = update(topic.lost);
+        self.lost += topic.lost.min(timeout);
+    }
+
+    /// The limit for all topics is one and a half timeouts, because the last call can overshoot it by one.
+    fn is_spent(&self, id: Uuid, timeout: Duration) -> bool {
+        self.lost > timeout.saturating_add(timeout / 2)
+            || self.topics.get(&id).is_some_and(|topic| topic.lost >= timeout)
+    }
+}

@@ -1,0 +1,160 @@
+//! How long a validator outage delays a connection.
+
+use super::*;
+
+const TIMEOUT: Duration = Duration::from_secs(10);
+const HANG: &str = "accept 3600000";
+
+/// Obeys a batch's first value: an action, and the milliseconds to wait before it.
+struct Obedient;
+
+impl Validator for Obedient {
+    async fn validate(&self, batch: &ProducedBatch, _: &Context) -> Result<(), BatchError> {
+        let value = str::from_utf8(batch.records().next().unwrap().value.unwrap()).unwrap();
+        let (action, millis) = value.split_once(' ').unwrap();
+        if millis != "0" {
+            sleep(Duration::from_millis(millis.parse().unwrap())).await;
+        }
+        match action {
+            "accept" => Ok(()),
+            "reject" => Err(BatchError::invalid("unknown schema")),
+            "fail" => Err(BatchError::retriable("no registry")),
+            _ => panic!("no registry"),
+        }
+    }
+}
+
+/// A broker with `orders` and `count` more topics. A single call fills each memory budget.
+async fn with_topics(count: usize) -> (Broker, Client, Vec<String>) {
+    let mut limits = Limits::default();
+    limits.max_waiting_bytes = 1000;
+    with_limits(count, limits).await
+}
+
+async fn with_limits(count: usize, limits: Limits) -> (Broker, Client, Vec<String>) {
+    let config = config().with_limits(limits).with_validator(Obedient);
+    let broker = with_orders(MemoryStore::new(), config).await;
+    let topics = Vec::from_iter((0..count).map(|number| format!("t{number}")));
+    for topic in &topics {
+        broker.create_topic(topic, 1, &[]).await.unwrap();
+    }
+    let client = Client::of(&broker.server());
+    (broker, client, topics)
+}
+
+/// Retries a batch until it is stored, and returns the number of retries.
+async fn retry(client: &mut Client, topic: &str, value: &str) -> usize {
+    for retries in 0..20 {
+        if timed(client, (topic, 0), value).await.0 == E::NONE {
+            return retries;
+        }
+        sleep(2 * SECOND).await;
+    }
+    panic!("{topic} makes no progress");
+}
+
+#[tokio::test(start_paused = true)]
+async fn any_outage_delays_a_connection_by_two_timeouts_in_total() {
+    for (count, rounds) in [(1, 40), (50, 8)] {
+        for failure in
+            [HANG, "fail 9900", "fail 5000", "fail 900", "fail 70", "fail 0", "panic 5000"]
+        {
+            let (_broker, mut client, topics) = with_topics(count).await;
+            lines();
+            let mut delay = Duration::ZERO;
+            for _ in 0..rounds {
+                for topic in &topics {
+                    let (code, took) = timed(&mut client, (topic, 0), failure).await;
+                    assert!(code.is_error());
+                    delay += took;
+                }
+                assert_eq!(timed(&mut client, FIRST, "accept 0").await, (E::NONE, Duration::ZERO));
+                sleep(12 * SECOND).await;
+            }
+            assert!(delay <= 2 * TIMEOUT, "{count} topics, {failure}: {delay:?}");
+            let has_warned = lines().iter().any(|line| line.starts_with("WARN validator"));
+            assert_eq!(has_warned, delay >= TIMEOUT / 2, "{count} topics, {failure}");
+
+            for topic in &topics {
+                assert!(retry(&mut client, topic, "accept 1000").await <= 1);
+            }
+        }
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn cache_hits_during_an_outage_do_not_renew_the_wait() {
+    for cached in ["accept 0", "accept 1"] {
+        let (_broker, mut client, topics) = with_limits(50, Limits::default()).await;
+        let mut delay = Duration::ZERO;
+        for topic in &topics {
+            retry(&mut client, topic, cached).await;
+            delay += timed(&mut client, (topic, 0), HANG).await.1;
+        }
+        assert!(delay < TIMEOUT * 5 / 2, "{cached}: {delay:?}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_slow_validator_with_sporadic_failures_is_always_awaited() {
+    for count in [1, 50] {
+        let (_broker, mut client, topics) = with_topics(count).await;
+        for topic in topics.iter().cycle().take(50) {
+            for (value, code, seconds) in [
+                ("accept 9000", E::NONE, 9),
+                ("fail 1000", E::NOT_ENOUGH_REPLICAS, 1),
+                ("reject 9000", E::INVALID_RECORD, 9),
+            ] {
+                assert_eq!(timed(&mut client, (topic, 0), value).await, (code, seconds * SECOND));
+            }
+        }
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn one_broken_topic_costs_a_slow_healthy_topic_no_batch() {
+    for acks in [0, -1] {
+        for failure in [HANG, "fail 5000", "fail 900", "fail 0"] {
+            let (broker, mut client, _) = with_topics(1).await;
+            let request =
+                |to, value| ProduceRequest { acks, timeout_ms: 30_000, ..plain(to, &[value]) };
+            for _ in 0..70 {
+                client.queue(&request(FIRST, "accept 1000"), 12);
+                client.queue(&request(("t0", 0), failure), 12);
+                // With `acks=0`, the rejection closes the connection.
+                match client.receive::<ProduceRequest>(12).await {
+                    Some(_) => assert!(client.receive::<ProduceRequest>(12).await.is_some()),
+                    None => client = Client::of(&broker.server()),
+                }
+            }
+            assert_eq!(stored(&broker, FIRST).await.len(), 70, "acks={acks}, {failure}");
+        }
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_healthy_topic_continues_in_order_next_to_several_broken_ones() {
+    let (broker, mut client, topics) = with_topics(2).await;
+    for topic in topics.iter().cycle().take(4) {
+        timed(&mut client, (topic, 0), HANG).await;
+    }
+    let mut other = Client::of(&broker.server());
+    assert_eq!(timed(&mut other, OTHER, "accept 1000").await, (E::NONE, SECOND));
+
+    // The first batch becomes the probe, and the second must not overtake it.
+    let writer = Writer { id: 7, epoch: 0, sequence: 0 };
+    let values = ["accept 1000", "accept 0"];
+    assert_eq!(pipeline(&mut client, writer, None, 12, &values).await, [E::NOT_ENOUGH_REPLICAS; 2]);
+    sleep(2 * SECOND).await;
+    let early =
+        pipeline(&mut client, Writer { sequence: 1, ..writer }, None, 12, &values[1..]).await;
+    assert_eq!(early, [E::OUT_OF_ORDER_SEQUENCE_NUMBER]);
+    assert_eq!(pipeline(&mut client, writer, None, 12, &values).await, [E::NONE; 2]);
+    assert_eq!(stored(&broker, FIRST).await, values);
+
+    for topic in topics.iter().cycle().take(100) {
+        assert_eq!(timed(&mut client, (topic, 0), HANG).await, AT_ONCE);
+        assert_eq!(timed(&mut client, FIRST, "accept 1000").await, (E::NONE, SECOND));
+    }
+    assert!(retry(&mut client, "orders", "accept 9000").await <= 5);
+}
