@@ -6,11 +6,11 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
 
 use clap::Parser;
 use host::{Opened, Program, Settings};
-use kafka_broker::{Broker, Config, MemoryStore};
+use kafka_broker::{Broker, Config, MemoryStore, Operation, Target};
 use kafka_wire::server::{Answer, Call, Context, Handle, Hook, Outcome, Reply};
 use kafka_wire::{ApiKey, ErrorCode, KafkaMessage};
 
-/// A Kafka broker in memory, whose operator can freeze the list of topics.
+/// An in-memory Kafka broker whose operator can freeze the list of topics.
 #[derive(Parser)]
 #[command(version)]
 struct Args {
@@ -38,8 +38,8 @@ enum PrivateApi {
     Freeze(FreezeRequest),
 }
 
-#[derive(Default)]
 struct Freeze {
+    broker: Broker,
     operator: String,
     is_on: AtomicBool,
     refusals: AtomicU64,
@@ -47,6 +47,8 @@ struct Freeze {
 
 impl Handle<FreezeRequest> for Freeze {
     async fn handle(&self, request: FreezeRequest, context: &Context) -> Reply<FreezeResponse> {
+        // The sender needs the Alter permission on the cluster, and must also be the operator.
+        self.broker.authorize(context, Operation::Alter, Target::Cluster)?;
         if context.principal() != Some(&self.operator) {
             return Err(ErrorCode::CLUSTER_AUTHORIZATION_FAILED.into());
         }
@@ -82,15 +84,19 @@ async fn main() -> ExitCode {
         let broker = Broker::open(MemoryStore::new(), config).await?;
         args.topics.create(&broker).await?;
 
-        let operator = settings.get("acme.operator")?;
-        let freeze = Arc::new(Freeze { operator, ..Freeze::default() });
+        let freeze = Arc::new(Freeze {
+            broker: broker.clone(),
+            operator: settings.get("acme.operator")?,
+            is_on: AtomicBool::new(false),
+            refusals: AtomicU64::new(0),
+        });
         Ok(Opened::from(broker)
             .with_server(|server| server.with_apis::<PrivateApi, _>(Arc::clone(&freeze)))
-            .with_server(|server| server.with_hook(RefuseWhileFrozen(Arc::clone(&freeze))))
+            .with_server(|server| server.with_outer_hook(RefuseWhileFrozen(Arc::clone(&freeze))))
             .with_metrics(move || metrics(&freeze)))
     };
 
-    let is_user = |name: &str| if name.is_empty() { Err("write a user's name") } else { Ok(()) };
+    let is_user = |name: &str| if name.is_empty() { Err("expected a username") } else { Ok(()) };
     let program = Program::new("hosted_broker").with_setting("acme.operator", "", is_user);
     program.run(&args.host, open).await
 }

@@ -1,4 +1,4 @@
-//! The program as its operator and its clients see it, on one listener with TLS and a login.
+//! End-to-end tests of the binary, on one listener with TLS and SASL.
 
 #![allow(clippy::indexing_slicing, clippy::unwrap_used, reason = "a panic fails the test")]
 
@@ -80,7 +80,7 @@ fn program() -> Command {
     command
 }
 
-/// Writes a key with a certificate that expires when `year` begins, and returns a client's side of it.
+/// Writes a key with a certificate that expires when `year` begins, and returns a connector that trusts it.
 fn certify(folder: &Path, year: i32) -> TlsConnector {
     let key = KeyPair::generate().unwrap();
     let mut params = CertificateParams::new(["localhost".to_owned()]).unwrap();
@@ -162,6 +162,27 @@ async fn a_listener_with_tls_has_the_api_the_hook_and_the_metric() {
     }
 }
 
+#[tokio::test]
+async fn the_private_api_denies_an_operator_without_permission() {
+    let folder = tempfile::tempdir().unwrap();
+    let tls = certify(folder.path(), 2100);
+    let acls = "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer";
+    for (super_user, code) in
+        [("ada", ErrorCode::CLUSTER_AUTHORIZATION_FAILED), ("bob", ErrorCode::NONE)]
+    {
+        let properties = format!("{PROPERTIES}{acls}\nsuper.users=User:{super_user}\n");
+        fs::write(folder.path().join("server.properties"), properties).unwrap();
+        let mut running = Running::start(program().current_dir(&folder).arg("server.properties"));
+
+        let mut bob = connect(&running.logged_after("listens on "), &tls).await;
+        bob.authenticate(Login::new(PasswordMechanism::Plain, "bob", "b")).await.unwrap();
+        assert_eq!(bob.send(&FreezeRequest { is_frozen: true }).await.unwrap().error_code, code);
+        if code.is_error() {
+            assert_eq!(running.logged_after("denied a request principal="), r#""User:bob""#);
+        }
+    }
+}
+
 #[test]
 fn the_log_begins_with_the_version_unless_rust_log_leaves_that_out() {
     let log = |level: &str| {
@@ -173,6 +194,6 @@ fn the_log_begins_with_the_version_unless_rust_log_leaves_that_out() {
     for level in ["", "info", "kafka_broker=error"] {
         assert!(log(level).lines().next().unwrap().ends_with(&version), "{}", log(level));
     }
-    assert_eq!(log("warn"), "hosted_broker: acme.operator is missing: write a user's name\n");
+    assert_eq!(log("warn"), "hosted_broker: acme.operator is missing: expected a username\n");
     assert!(log("host=loud").contains("ignores RUST_LOG"));
 }

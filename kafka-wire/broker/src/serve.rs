@@ -3,13 +3,14 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use kafka_wire::SecretBytes;
 use kafka_wire::messages::api_versions::{FinalizedFeatureKey, SupportedFeatureKey};
 use kafka_wire::sasl::{Credentials, ScramCredential, ScramHash};
-use kafka_wire::server::Server;
+use kafka_wire::server::{Context, Server};
+use kafka_wire::{ErrorCode, SecretBytes};
 use tokio::net::TcpListener;
 use tracing::{error, info};
 
+use crate::access::authorizer::{Operation, Target};
 use crate::api::Api;
 use crate::broker::Broker;
 use crate::configs::features::features;
@@ -64,6 +65,26 @@ impl Broker {
 
         let lease = &state.storage.lease;
         if lease.is_off() { server } else { server.__with_lease(Arc::clone(lease) as _) }
+    }
+
+    /// Checks that the sender of a request may perform `operation` on `target`. Call this in the
+    /// handler of a private API, because methods such as [`read`](Self::read) check no permissions.
+    ///
+    /// This is the check that the built-in APIs use. It applies the custom
+    /// [`Authorizer`](crate::Authorizer) if there is one, and otherwise the ACLs and `super.users`.
+    /// Denials go to the audit log. If no authorizer is configured, everything is allowed.
+    ///
+    /// # Errors
+    /// Kafka's error code for the type of `target`, such as `TOPIC_AUTHORIZATION_FAILED`. A handler can
+    /// return it with `?`.
+    pub fn authorize(
+        &self,
+        context: &Context,
+        operation: Operation,
+        target: Target<'_>,
+    ) -> Result<(), ErrorCode> {
+        self.answer_under_lease(context);
+        self.state().rights.check(context, operation, target)
     }
 
     /// Runs `serving`, such as a server's `serve` or `serve_with`, and shuts the broker down afterwards.

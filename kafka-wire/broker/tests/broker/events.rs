@@ -19,6 +19,7 @@ use crate::probe::{Broken, Probe};
 use crate::status::Constrained;
 use crate::support::*;
 
+mod extensions;
 mod reference;
 mod security;
 

@@ -1,6 +1,6 @@
 use kafka_broker::{Broker, LogKind};
 
-/// One line for each figure.
+/// Returns one line per metric.
 pub fn report(broker: &Broker) -> Vec<String> {
     let status = broker.status();
     let mut lines = vec![

@@ -14,7 +14,7 @@ enum AuditedApi {
 
 struct Audited(Broker);
 
-/// Leaves the topic `audit` out of the list of all topics.
+/// Hides the topic `audit` from the list of all topics.
 impl Handle<MetadataRequest> for Audited {
     async fn handle(&self, request: MetadataRequest, context: &Context) -> Reply<MetadataResponse> {
         let asks_for_all = request.topics.is_none();
@@ -26,7 +26,7 @@ impl Handle<MetadataRequest> for Audited {
     }
 }
 
-/// Notes each new topic in `audit` before the client hears of it.
+/// Records each new topic in `audit` before responding to the client.
 impl Handle<CreateTopicsRequest> for Audited {
     async fn handle(
         &self,
@@ -71,5 +71,5 @@ impl Hook for PrintRefusals {
 
 pub fn server(broker: &Broker) -> Server {
     let server = broker.server().with_apis::<AuditedApi, _>(Arc::new(Audited(broker.clone())));
-    server.with_hook(NoDeletes).with_outer_hook(PrintRefusals)
+    server.with_outer_hook(NoDeletes).with_outer_hook(PrintRefusals)
 }

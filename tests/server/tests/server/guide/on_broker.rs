@@ -55,6 +55,23 @@ async fn a_private_api_is_served_beside_kafkas() {
 }
 
 #[tokio::test]
+async fn a_private_api_reveals_nothing_to_a_user_without_permission() {
+    let config = Config::new("localhost:9092").set("authorizer.class.name", "acls");
+    let (broker, listener, stream) = start_with(config).await;
+    tokio::spawn(private_api::serve(broker, listener, pending()));
+
+    let mut client = Client::new(stream, None);
+    for topic in ["a", "missing"] {
+        let request = LengthRequest { topic: topic.into(), partition: 0 };
+        let response = client.send_at(&request, 0).await.unwrap();
+        assert_eq!(
+            (response.error_code, response.offsets),
+            (ErrorCode::TOPIC_AUTHORIZATION_FAILED, 0)
+        );
+    }
+}
+
+#[tokio::test]
 async fn a_stored_user_logs_in() {
     let (broker, listener, stream) = start().await;
     let stranger = TcpStream::connect(listener.local_addr().unwrap()).await.unwrap();

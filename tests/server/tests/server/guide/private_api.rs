@@ -1,6 +1,6 @@
 use std::sync::Arc;
 
-use kafka_broker::{Broker, Error};
+use kafka_broker::{Broker, Error, Operation, Target};
 use kafka_wire::server::{Answer, Context, Handle, Reply};
 use kafka_wire::{ErrorCode, KafkaMessage, KafkaString};
 use tokio::net::TcpListener;
@@ -30,7 +30,8 @@ struct Private {
 }
 
 impl Handle<LengthRequest> for Private {
-    async fn handle(&self, request: LengthRequest, _: &Context) -> Reply<LengthResponse> {
+    async fn handle(&self, request: LengthRequest, context: &Context) -> Reply<LengthResponse> {
+        self.broker.authorize(context, Operation::Describe, Target::Topic(&request.topic))?;
         let offsets = match self.broker.offsets(&request.topic, request.partition).await {
             Ok(offsets) => offsets.end - offsets.start,
             Err(error) => match error.kind() {

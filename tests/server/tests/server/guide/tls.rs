@@ -10,8 +10,8 @@ use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use tokio_rustls::rustls::server::WebPkiClientVerifier;
 use tokio_rustls::rustls::{RootCertStore, ServerConfig, ServerConnection};
 
-/// `pem` has the certificates and their private key. With `authorities`, each client needs a
-/// certificate that one of them has signed.
+/// `pem` contains the certificate chain and private key. With `authorities`, each client needs a
+/// certificate signed by one of those CAs.
 pub async fn serve(
     broker: Broker,
     listener: TcpListener,
