@@ -1,4 +1,4 @@
-//! The broker as a server, from its first connection to its shutdown.
+//! Serving clients and graceful shutdown.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -18,12 +18,13 @@ use crate::error::{Error, ErrorKind};
 use crate::runtime::sync::{Boxed, start, within};
 
 impl Broker {
-    /// Serves clients until `shutdown` resolves, and then waits for their requests in flight.
+    /// Serves clients until `shutdown` resolves, then waits for in-flight requests.
     ///
-    /// While the broker has no [lease](crate::Config::with_lease), it closes each connection at once.
+    /// While the broker has no [lease](crate::Config::with_lease), it closes every connection
+    /// immediately.
     ///
     /// # Errors
-    /// Same as [`run`](Self::run). All connections are closed by then.
+    /// Same as [`run`](Self::run). All connections are closed before the error is returned.
     pub async fn serve(
         &self,
         listener: TcpListener,
@@ -32,11 +33,11 @@ impl Broker {
         self.run(self.server().serve(listener, shutdown)).await
     }
 
-    /// A server for all APIs of the broker, with its limits. Add APIs of your own to it, replace some or
-    /// leave them out, set SASL or a hook, and then [`run`](Self::run) it.
+    /// Creates a server with all of the broker's APIs and limits. You can add, replace or remove
+    /// APIs and configure SASL or a hook before you [`run`](Self::run) it.
     ///
-    /// All servers of a broker count against its limits together. To give a listener its own
-    /// address, name it as in [`Config::with_listener`](crate::Config::with_listener).
+    /// All servers of a broker share its limits. To advertise a separate address for a listener,
+    /// see [`Config::with_listener`](crate::Config::with_listener).
     #[must_use]
     pub fn server(&self) -> Server {
         let state = self.state();
@@ -87,13 +88,16 @@ impl Broker {
         self.state().rights.check(context, operation, target)
     }
 
-    /// Runs `serving`, such as a server's `serve` or `serve_with`, and shuts the broker down afterwards.
-    /// It records that it answers no more, so that the next start need not wait for its lease. It also
-    /// indexes the last records of each log, so that the next start reads none.
+    /// Runs `serving`, typically a server's `serve` or `serve_with`, and then shuts the broker
+    /// down.
+    ///
+    /// Shutdown releases the lease, so the next startup does not have to wait for it to expire. It
+    /// also indexes the tail of each log, so the next startup has no records to replay.
     ///
     /// # Errors
-    /// As soon as the broker must stop: [`Fenced`](ErrorKind::Fenced) if another one has taken over,
-    /// [`WentBack`](ErrorKind::WentBack) or [`Panicked`](ErrorKind::Panicked). `serving` is then dropped.
+    /// Drops `serving` and returns as soon as a fatal error occurs: [`Fenced`](ErrorKind::Fenced)
+    /// if another broker has taken over, [`WentBack`](ErrorKind::WentBack) or
+    /// [`Panicked`](ErrorKind::Panicked).
     pub async fn run<T>(&self, serving: impl Future<Output = T>) -> Result<T, Error> {
         let storage = self.storage();
         let result = tokio::select! {
@@ -103,7 +107,7 @@ impl Broker {
         };
 
         if result.is_ok() {
-            // All that was acknowledged is durable already, so a failure here loses nothing.
+            // Every acknowledged write is already durable, so a failure here loses nothing.
             within(storage.limits.server.shutdown_grace, self.hand_over()).await;
             storage.stop(Error::new(ErrorKind::Closed, "the broker has shut down"));
         }
@@ -115,13 +119,13 @@ impl Broker {
         result
     }
 
-    /// Whether the store has a user for SCRAM.
+    /// Returns whether the store contains any SCRAM users.
     #[must_use]
     pub fn has_users(&self) -> bool {
         !self.state().users.scram.is_empty()
     }
 
-    /// Makes the next start quick.
+    /// Releases the lease and checkpoints the logs to speed up the next startup.
     fn hand_over(&self) -> Boxed<'_, ()> {
         Box::pin(async move {
             let metadata = &self.0.metadata;
