@@ -46,7 +46,8 @@ pub struct Limits {
     /// How long each startup step is retried while the store is failing. Defaults to 60 seconds.
     pub start_timeout: Duration,
     /// The timeout for each [`Validator`](crate::Validator) call. After a timeout, the topic's
-    /// batches are rejected until the validator recovers. Defaults to 10 seconds.
+    /// batches are rejected until the validator recovers. A retriable error after a quarter of this
+    /// time also counts as a timeout. Defaults to 10 seconds.
     pub validator_timeout: Duration,
     /// `fetch.max.bytes`.
     pub(crate) max_fetch_bytes: i32,

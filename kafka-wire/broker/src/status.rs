@@ -31,7 +31,7 @@ pub struct Status {
     /// The value is zero until an unfinished round has delayed the next by three intervals. The
     /// store may grow while a task is overdue.
     pub overdue: BTreeMap<&'static str, Duration>,
-    /// The topics whose batches are being rejected because a validator call exceeded
+    /// The topics whose batches are being rejected because a validator call failed slowly or exceeded
     /// [`validator_timeout`](crate::Limits::validator_timeout). A topic is removed when the
     /// validator recovers, or one minute after the last timed-out call.
     pub validator_hangs: BTreeSet<KafkaString>,
