@@ -14,7 +14,9 @@ fn is_answered(stream: &mut TcpStream) -> bool {
 
 #[test]
 fn many_run_at_once_and_end_with_their_handles() {
-    let clusters: Vec<_> = (0..100).map(|_| cluster()).collect();
+    // Each cluster holds about five file descriptors. All tests together must stay below macOS's
+    // default limit of 256.
+    let clusters: Vec<_> = (0..12).map(|_| cluster()).collect();
     std::thread::scope(|scope| {
         scope.spawn(move || {
             for cluster in clusters {
