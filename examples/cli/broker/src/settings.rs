@@ -28,8 +28,8 @@ pub(crate) struct Settings {
     /// The address that clients connect to, if it is not the one to listen on.
     #[arg(long, value_name = "HOST:PORT")]
     advertise: Option<String>,
-    /// A config of all nodes, by its name in Kafka's server.properties; may be given again.
-    #[arg(long, value_name = "KEY=VALUE", value_parser = pair)]
+    /// A setting for all nodes, named as in Kafka's server.properties; may be repeated.
+    #[arg(long, visible_alias = "set", value_name = "KEY=VALUE", value_parser = pair)]
     config: Vec<(String, String)>,
     /// The racks, which the nodes take in turn. A consumer with client.rack reads from a replica in its
     /// rack.

@@ -24,6 +24,7 @@ fn a_failure_is_one_line_and_exit_code_2() {
             "broker: cannot advertise nowhere: write HOST:PORT",
         ),
         (&["--listen", "127.0.0.1:0", "--config", "colour=blue"], "broker: unknown config colour"),
+        (&["--listen", "127.0.0.1:0", "--set", "colour=blue"], "broker: unknown config colour"),
         (&["--listen", "127.0.0.1:0", "--nodes", "0"], "broker: expected 1 to 100 nodes"),
     ] {
         let output = broker(arguments).output().expect("the broker runs");
