@@ -51,9 +51,9 @@ def fixtures(command: list[str], name: str, given: argparse.Namespace) -> str:
     return "; ".join(lines)
 
 
-def contract_on_s3(url: str) -> str:
+def rust_test_on_s3(test: str, url: str) -> str:
     os.environ["S3_BROKER_STORE"] = url
-    report = s3_tests("--", "--ignored", "keeps_the_contract_on_s3")
+    report = s3_tests("--", "--ignored", test)
     check(b" 1 passed" in report, f"the test did not run: {report!r}")
     return "holds"
 
@@ -87,7 +87,10 @@ def s3_parts(given: argparse.Namespace, program: Callable[[str], str], bucket: s
         works[client] = partial(crashes.copy_exactly_once, client=client, faults=faults, seed=given.seed)
     for name, work in works.items():
         parts[f"s3, {name}"] = partial(on_new_broker, [S3_BROKER, f"--store={bucket}/{name}"], work)
-    return parts | {"s3, contract": partial(contract_on_s3, f"{bucket}/contract")}
+    # This part takes minutes, so it runs only on request.
+    if given.only == "aged":
+        parts["s3, aged"] = partial(rust_test_on_s3, "an_aged_store_opens_whole", f"{bucket}/aged")
+    return parts | {"s3, contract": partial(rust_test_on_s3, "keeps_the_contract_on_s3", f"{bucket}/contract")}
 
 
 def report(name: str, part: Part) -> None:

@@ -81,11 +81,11 @@ def cluster_and_kafka(program: str, full: bool, times: int) -> None:
                 expect_passes("three nodes of Kafka", [program, cluster.nodes[0].address, *options])
 
 
-def other_kafka(program: str, title: str, broker: Kafka, release: str) -> None:
-    """Five runs in a row find false failures that depend on timing. Only the first needs every version."""
+def other_kafka(program: str, title: str, broker: Kafka, release: str, times: int) -> None:
+    """Repeated runs find false failures that depend on timing. Only the first needs every version."""
     skips = () if release == "4.4" else TOO_OLD
     with broker:
-        for versions in ["all", *["ends"] * 4]:
+        for versions in ["all", *["ends"] * (times - 1)]:
             options = ["--timeout", "60", "--kafka", release, "--versions", versions]
             expect_passes(f"{title}, versions: {versions}", [program, broker.address, *options], skips)
 
@@ -94,7 +94,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--full", action="store_true", help="all versions, also on three nodes and on other Kafkas")
     parser.add_argument("--others", metavar="TEXT", help="only the other Kafkas whose title contains this")
-    parser.add_argument("--times", type=int, default=1, help="the runs against Kafka 4.4 with its defaults")
+    parser.add_argument("--times", type=int, default=1, help="the number of runs against each Kafka")
     given = parser.parse_args()
     program = str(cargo("check"))
 
@@ -104,7 +104,7 @@ def main() -> None:
         chosen = [each for each in OTHER_KAFKAS if (given.others or "") in each[0]]
         check(chosen, f"no title contains {given.others!r}")
         for title, broker, release in chosen:
-            other_kafka(program, title, broker(), release)
+            other_kafka(program, title, broker(), release, given.times)
 
 
 if __name__ == "__main__":
