@@ -77,7 +77,7 @@ full_step() {
 
 # step NAME COMMAND…: the name `kafka` also selects `kafka/proxy`.
 step() {
-    local start=$SECONDS status cpu line TIMEFORMAT='%0U + %0S'
+    local start=$SECONDS status result=ok cpu line TIMEFORMAT='%0U + %0S'
     current_step=$1
     shift
     [[ $STEPS_WANTED != --list ]] || echo "$current_step"
@@ -90,8 +90,12 @@ step() {
     set -e
     cpu=$(($(tail -n 1 "$STEPS_FOLDER/${current_step//\//-}.cpu")))
 
-    printf -v line '%-6s %5d s, %5d s of CPU  %s' "$( ((status)) && echo FAILED || echo ok)" \
-        $((SECONDS - start)) "$cpu" "$current_step"
+    if ((status)); then
+        result=FAILED
+    elif has_skipped "$current_step"; then
+        result=skip
+    fi
+    printf -v line '%-6s %5d s, %5d s of CPU  %s' "$result" $((SECONDS - start)) "$cpu" "$current_step"
     echo "$line" >>"$STEPS_FOLDER/ended"
     if ((status)); then
         echo "$current_step" >>"$STEPS_FOLDER/failed"
@@ -113,10 +117,15 @@ rounds() {
 # The output of a named step is shown too.
 logged() {
     if [[ $STEPS_WANTED ]]; then
-        (set -e; "$@") </dev/null > >(tee "$(log_of "$current_step")") 2>&1
+        (set -e; "$@") </dev/null 2>&1 | tee "$(log_of "$current_step")"
     else
         (set -e; "$@") </dev/null >"$(log_of "$current_step")" 2>&1
     fi
+}
+
+# Whether the step $1 has reported that it skipped all or part of its work.
+has_skipped() {
+    grep -q '^skipped: ' "$(log_of "$1")"
 }
 
 log_of() {
@@ -130,7 +139,7 @@ last_words() {
 
 # Ends with the last lines of each step that failed, because a CI service may show only the end.
 sum_up() {
-    local name failed ended
+    local name failed ended skipped
     echo
     sort -k4,4nr "$STEPS_FOLDER/ended"
     awk -v seconds=$((EPOCHSECONDS - STEPS_START)) \
@@ -149,6 +158,7 @@ sum_up() {
 
     ended=$(wc -l <"$STEPS_FOLDER/ended")
     failed=$(wc -l <"$STEPS_FOLDER/failed")
-    echo "steps: $((ended - failed)) passed, $failed failed"
+    skipped=$(grep -c '^skip ' "$STEPS_FOLDER/ended" || true)
+    echo "steps: $((ended - failed - skipped)) passed, $failed failed, $skipped skipped"
     ((failed == 0))
 }

@@ -2,7 +2,6 @@
 
 use std::future::pending;
 use std::path::Path;
-use std::process::Command;
 use std::time::{Duration, Instant};
 use std::{env, fs, io};
 
@@ -14,7 +13,7 @@ use kafka_wire::messages::*;
 use kafka_wire::tokio::Client;
 use rusqlite::{Connection, OpenFlags};
 use sqlite_broker::{SqliteLog, SqliteStore};
-use tempfile::tempdir;
+use tempfile::{TempDir, tempdir, tempdir_in};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::time::sleep;
 
@@ -134,16 +133,16 @@ async fn the_database_shrinks_only_after_a_backup() {
     assert_eq!(log.read(79, 1).await.unwrap(), [block(79)]);
 }
 
-#[test]
-fn writes_resume_after_a_backup_has_filled_the_disk() {
-    run_on_a_small_disk("space::backup_on_a_small_disk");
+/// An empty directory on a file system of 100 MiB, which only one test may use at a time.
+fn small_disk() -> TempDir {
+    tempdir_in(env::var_os("SMALL_DISK").expect("`.ci/run full-disk` sets SMALL_DISK")).unwrap()
 }
 
 #[tokio::test]
-#[ignore = "`writes_resume_after_a_backup_has_filled_the_disk` runs it"]
-async fn backup_on_a_small_disk() {
-    let Some(folder) = env::var_os("SMALL_DISK") else { return };
-    let [path, wal] = ["broker.db", "broker.db-wal"].map(|name| Path::new(&folder).join(name));
+#[ignore = "needs a small file system; `.ci/run full-disk` runs it"]
+async fn writes_resume_after_a_backup_has_filled_the_disk() {
+    let disk = small_disk();
+    let [path, wal] = ["broker.db", "broker.db-wal"].map(|name| disk.path().join(name));
     let log = filled(&path, 1).await;
 
     // Records take their share of the disk, and then the same pages are written again and again.
@@ -164,34 +163,11 @@ async fn backup_on_a_small_disk() {
     assert_eq!(log.read(1, usize::MAX).await.unwrap(), Vec::from_iter((1..=end).map(block)));
 }
 
-#[test]
-fn a_full_disk_can_be_emptied() {
-    run_on_a_small_disk("space::on_a_small_disk");
-}
-
-/// Runs an ignored test on a file system that only its own process sees.
-fn run_on_a_small_disk(test: &str) {
-    let folder = tempdir().unwrap();
-    let on_small_disk = |command: &str| {
-        let script = format!("mount -t tmpfs -o size=100m tmpfs \"$SMALL_DISK\" && {command}");
-        let mut unshare = Command::new("unshare");
-        unshare.args(["--map-root-user", "--mount", "sh", "-c", &script]);
-        unshare.arg(env::current_exe().unwrap()).env("SMALL_DISK", folder.path()).output()
-    };
-    if !on_small_disk("true").is_ok_and(|output| output.status.success()) {
-        return eprintln!("skipped: this system lets no process mount a file system of its own");
-    }
-
-    let output = on_small_disk(&format!("\"$0\" --ignored --exact {test}")).unwrap();
-    let report = String::from_utf8_lossy(&output.stdout);
-    assert!(report.contains(" 1 passed"), "{report}");
-}
-
 #[tokio::test]
-#[ignore = "`a_full_disk_can_be_emptied` runs it"]
-async fn on_a_small_disk() {
-    let Some(folder) = env::var_os("SMALL_DISK") else { return };
-    let [path, other] = ["broker.db", "other"].map(|name| Path::new(&folder).join(name));
+#[ignore = "needs a small file system; `.ci/run full-disk` runs it"]
+async fn a_full_disk_can_be_emptied() {
+    let disk = small_disk();
+    let [path, other] = ["broker.db", "other"].map(|name| disk.path().join(name));
     let start = async || {
         let config = Config::new("localhost:9092").set("log.retention.check.interval.ms", 50);
         Broker::open(SqliteStore::new(&path).await.unwrap(), config).await.unwrap()
