@@ -2,5 +2,5 @@
 //! of the library's packages, so none of those can include them.
 
 #![cfg(doctest)]
-#![doc = include_str!("../README.md")]
+#![cfg_attr(feature = "broker", doc = include_str!("../README.md"))]
 #![doc = include_str!("../docs/structs.md")]

@@ -1,4 +1,4 @@
-# `.ci/run` has all checks; here the two libraries are also built on other systems.
+# `.ci/run` has all checks; the derive and the runtime are also built and tested on other systems.
 name: CI
 on: [push, pull_request]
 permissions:
@@ -9,10 +9,21 @@ jobs:
     steps:
       - uses: actions/checkout@v4
         with: { fetch-depth: 0 } # with the released commit
+      # `.ci/instructions` is skipped with any other compiler than the one that its counts name.
+      - run: rustup default "$(sed -n '1s/^# rustc \([^ ]*\).*/\1/p' tests/instructions/expected.tsv)"
       - run: .ci/run
       - if: failure()
         uses: actions/upload-artifact@v4
         with: { name: logs, path: target/logs }
+  codec:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [ubuntu-latest, macos-latest, windows-latest]
+    runs-on: ${{ matrix.os }}
+    steps:
+      - uses: actions/checkout@v4
+      - run: cargo test-codec --locked --no-fail-fast
   compilers:
     strategy:
       matrix:

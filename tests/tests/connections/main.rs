@@ -11,6 +11,7 @@ mod deprecated;
 mod frames;
 mod halves;
 mod io_errors;
+#[cfg(feature = "broker")]
 mod members;
 mod neighbours;
 mod other_schemas;
