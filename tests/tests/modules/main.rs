@@ -1,6 +1,7 @@
-//! Tests that the files of the workspace's libraries do not depend on each other in a cycle.
+//! Tests the workspace itself: its version, and that no library has a cycle between its files.
 
 mod graph;
+mod version;
 
 use std::path::{Path, PathBuf};
 use std::process::Command;

@@ -1,0 +1,24 @@
+//! Tests that no build reports the version of an earlier release.
+
+fn parse(version: &str) -> Vec<u32> {
+    version.split('.').map(|part| part.parse().expect("a version such as 0.1.4")).collect()
+}
+
+/// The version of the changelog section that starts with this commit.
+fn version_of(commit: &str) -> &'static str {
+    let start = format!("Commit `{}`", &commit[..8]);
+    let sections = include_str!("../../../CHANGELOG.md").split("\n## ");
+    let (version, _) = sections
+        .filter_map(|section| section.split_once("\n\n"))
+        .find(|(_, text)| text.starts_with(&start))
+        .unwrap_or_else(|| panic!("no section of the changelog starts with: {start}"));
+    version
+}
+
+#[test]
+fn the_version_is_greater_than_every_released_version() {
+    let current = env!("CARGO_PKG_VERSION");
+    let releases = include_str!("../../../.ci/release").lines().map(version_of);
+    let newest = releases.max_by_key(|version| parse(version)).expect("a release");
+    assert!(parse(current) > parse(newest), "{newest} is released; raise the version {current}");
+}
