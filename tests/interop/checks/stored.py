@@ -7,7 +7,7 @@ from collections.abc import Callable
 from crashes import ask, committed, create, values
 from programs import PYTHON, ROOT, Failed, check, run, settled
 from raw import Message, batch
-from stored_features import FEATURES, SETTINGS, TOPICS
+from stored_features import FEATURES, SETTINGS
 from stores import Brokers
 
 FIXTURES = ROOT / "tests/data/brokers"
@@ -90,14 +90,15 @@ def opens_whole(brokers: Brokers, fixture: pathlib.Path, load: Transfer = in_pla
     shutil.unpack_archive(fixture, brokers.folder)
     load(brokers.folder / "data")
     address = brokers.start().address
-    has_features = not fixture.name.endswith("-1.tar.xz")
+    fixture_number = int(fixture.name.removesuffix(".tar.xz").rpartition("-")[2])
+    features = [feature for feature, since in FEATURES.items() if since <= fixture_number]
 
     def same(what: str, found: object, expected: object) -> None:
         check(found == expected, f"{fixture.name}: {what}: {str(found)[:200]}")
 
     topics = ask(address, "Metadata", 9)["Topics"]
     names = {topic["Name"]: len(topic["Partitions"]) for topic in topics if not topic["IsInternal"]}
-    same("the topics", names, {"orders": 2, "large": 1} | (TOPICS if has_features else {}))
+    same("the topics", names, {"orders": 2, "large": 1} | {topic: 1 for it in features for topic in it.TOPICS})
     asked = [{"ResourceType": 2, "ResourceName": "orders", "ConfigurationKeys": ["retention.ms"]}]
     same("the config", ask(address, "DescribeConfigs", 4, Resources=asked)["Results"][0]["Configs"][0]["Value"], "-1")
     users = ask(address, "DescribeUserScramCredentials", 0)["Results"]
@@ -110,7 +111,7 @@ def opens_whole(brokers: Brokers, fixture: pathlib.Path, load: Transfer = in_pla
     same("the group's offset", offsets, [3])
     same("the offset after a snapshot", committed(address, "busy", "large", [0]), [299])
     same("the next offset", produce(address, "orders", "third"), 4)
-    for feature in FEATURES if has_features else ():
+    for feature in features:
         feature.compare(address)
 
     brokers.newest.stop()

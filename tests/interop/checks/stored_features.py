@@ -1,6 +1,7 @@
 """What the fixtures have from number 2 on. Each feature writes its state, and reads it from a later broker."""
 
 import contextlib
+import json
 import time
 
 from crashes import ask, committed, create
@@ -12,10 +13,10 @@ SETTINGS = (
     "--set=super.users=User:ANONYMOUS",
     "--set=log.cleaner.backoff.ms=100",
 )
-TOPICS = {"prices": 1, "jobs": 1, "pending": 1}
 IN_2023 = 1_700_000_000_000
 ACCEPT, RELEASE, REJECT = 1, 2, 3
-BROKER = 4
+TOPIC, BROKER = 2, 4
+PRODUCER_FENCED = 90
 
 ALLOW = {"Principal": "User:alice", "Host": "*", "Operation": 3, "PermissionType": 3}
 DENY = {"Principal": "User:bob", "Host": "10.0.0.1", "Operation": 4, "PermissionType": 2}
@@ -46,6 +47,7 @@ def accepted(address: str, api: str, version: int, **request: object) -> Message
 class CompactedTopic:
     """A store that cannot replace blocks keeps the superseded records too."""
 
+    TOPICS = ("prices",)
     ROUNDS = (("tea:1", "milk:1"), ("tea:2", "salt:1"), ("milk:2",), ("last:1",))
 
     def write(self, address: str) -> None:
@@ -65,6 +67,8 @@ class CompactedTopic:
 
 class ShareGroup:
     """Of six records, three are accepted, one is rejected, one is released and one is left when the member goes."""
+
+    TOPICS = ("jobs",)
 
     def write(self, address: str) -> None:
         create(address, "jobs", 1, retention_ms="-1")
@@ -108,6 +112,8 @@ class ShareGroup:
 class OpenTransaction:
     """It has a record and an offset. Its timeout or the next producer aborts it, whatever the fixture's age."""
 
+    TOPICS = ("pending",)
+
     def write(self, address: str) -> None:
         create(address, "pending", 1, retention_ms="-1")
         producer = self.init(address)
@@ -140,6 +146,8 @@ class OpenTransaction:
 class Administration:
     """Two ACLs, a quota and a config of the cluster."""
 
+    TOPICS = ()
+
     def write(self, address: str) -> None:
         topics = {"ResourceType": 2, "ResourceName": "ord", "ResourcePatternType": 4}
         ask(address, "CreateAcls", 3, Creations=[topics | ALLOW, topics | DENY])
@@ -160,4 +168,84 @@ class Administration:
         check(any(CONFIG.items() <= it.items() for it in configs), f"the cluster's configs are {configs}")
 
 
-FEATURES = (CompactedTopic(), ShareGroup(), OpenTransaction(), Administration())
+class ShrunkIndex:
+    """Compaction removes nearly all bytes from several index entries, which the broker then merges."""
+
+    TOPICS = ("ledger",)
+    BATCHES = 14
+
+    def write(self, address: str) -> None:
+        create(address, "ledger", 1, retention_ms="-1", segment_ms="100", min_cleanable_dirty_ratio="0")
+        for number in range(self.BATCHES):
+            filler = b"x" * (600_000 if number < self.BATCHES - 2 else 1)
+            keys = [b"key%d" % number, b"filler" if number < self.BATCHES - 1 else b"last"]
+            append(address, "ledger", batch(-1, -1, -1, False, IN_2023 + 1000 * number, [b"kept", filler], keys))
+
+        policy = [{"Name": "cleanup.policy", "Value": "compact"}]
+        resource = {"ResourceType": TOPIC, "ResourceName": "ledger", "Configs": policy}
+        ask(address, "IncrementalAlterConfigs", 1, Resources=[resource])
+        settled(lambda: records(address, "ledger"), lambda found: len(found) == self.BATCHES + 2)
+        # The broker shrinks the index right after the records, and no request shows when it has finished.
+        time.sleep(5)
+        self.compare(address)
+
+    def compare(self, address: str) -> None:
+        kept = [f"{2 * number} key{number}:kept" for number in range(self.BATCHES)]
+        expected = [*kept[:-1], f"{2 * self.BATCHES - 3} filler:x", kept[-1], f"{2 * self.BATCHES - 1} last:x"]
+        found = [line[:30] for line in records(address, "ledger")]
+        check(found == expected, f"the topic with a shrunk index has {found}")
+
+        # A lookup by timestamp uses the index.
+        for number in range(self.BATCHES):
+            topics = [{"Name": "ledger", "Partitions": [{"PartitionIndex": 0, "Timestamp": IN_2023 + 1000 * number}]}]
+            partition = ask(address, "ListOffsets", 7, ReplicaId=-1, Topics=topics)["Topics"][0]["Partitions"][0]
+            check(partition["Offset"] == 2 * number, f"the lookup of batch {number} found {partition}")
+
+
+class RenewedProducerId:
+    """The transactional id `shop` was used before a restart, so initializing it again renews its producer id.
+
+    A record stores the retired and the renewed pair. An open transaction keeps the id from expiring as the fixture ages.
+    """
+
+    TOPICS = ("producers",)
+
+    def write(self, address: str) -> None:
+        create(address, "producers", 1, retention_ms="-1")
+        retired = self.describe(address)
+        renewed = self.init(address)
+        check(retired[0] != renewed[0], f"the producer id was not renewed: {renewed}")
+        append(address, "producers", batch(-1, -1, -1, False, IN_2023, [json.dumps([retired, renewed]).encode()]))
+        accepted(address, "AddOffsetsToTxn", 3, GroupId="idle", **self.ids(renewed))
+
+    def compare(self, address: str) -> None:
+        retired, renewed = json.loads(records(address, "producers")[0].partition(":")[2])
+        current = self.init(address)
+        check(current not in (retired, renewed), f"the producer id and epoch {current} were issued twice")
+        check(current[1] != 0, "a known transactional id got epoch 0")
+        for superseded in (retired, renewed):
+            response = ask(address, "EndTxn", 3, Committed=True, **self.ids(superseded))
+            check(response["ErrorCode"] == PRODUCER_FENCED, f"the superseded producer {superseded} got {response}")
+
+    def describe(self, address: str) -> list[int]:
+        state = ask(address, "DescribeTransactions", 0, TransactionalIds=["shop"])["TransactionStates"][0]
+        check(state["ErrorCode"] == 0, f"DescribeTransactions: {state}")
+        return [state["ProducerId"], state["ProducerEpoch"]]
+
+    def init(self, address: str) -> list[int]:
+        producer = accepted(address, "InitProducerId", 4, TransactionalId="shop", TransactionTimeoutMs=60_000)
+        return [producer["ProducerId"], producer["ProducerEpoch"]]
+
+    def ids(self, producer: list[int]) -> Message:
+        return {"TransactionalId": "shop", "ProducerId": producer[0], "ProducerEpoch": producer[1]}
+
+
+# Each feature, with the number of the first fixture that has it.
+FEATURES = {
+    CompactedTopic(): 2,
+    ShareGroup(): 2,
+    OpenTransaction(): 2,
+    Administration(): 2,
+    ShrunkIndex(): 5,
+    RenewedProducerId(): 5,
+}
