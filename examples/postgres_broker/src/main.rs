@@ -6,7 +6,7 @@ use std::process::ExitCode;
 
 use examples::program;
 use host::Opened;
-use kafka_broker::Broker;
+use kafka_broker::{Broker, Error, ErrorKind};
 use postgres_broker::{Database, PostgresStore, copy_json_topics, with_json_topics};
 
 /// A Kafka broker that keeps everything in PostgreSQL. A topic with the config sql.json=true accepts
@@ -33,9 +33,20 @@ async fn main() -> ExitCode {
 
     let open = async |config| {
         let database = Database::connect(&args.url).await?;
-        let broker = Broker::open(PostgresStore::new(&database), with_json_topics(config)).await?;
+        let broker = Broker::open(PostgresStore::new(&database), with_json_topics(config)).await;
+        let broker = broker.inspect_err(explain_cleanup)?;
         args.topics.create(&broker).await?;
         Ok(Opened::new(broker.clone(), copy_json_topics(broker, database)))
     };
     host::run("postgres_broker", &args.host, open).await
+}
+
+/// Connecting creates the tables, and `pg_restore` fails if they exist.
+fn explain_cleanup(error: &Error) {
+    if error.kind() == ErrorKind::NoCluster {
+        tracing::error!(
+            "the database has the broker's tables but no cluster; before restoring a backup into it, \
+             stop the broker and run: DROP TABLE kafka.format, kafka.blocks, kafka.logs, kafka.records"
+        );
+    }
 }

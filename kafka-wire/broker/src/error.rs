@@ -53,7 +53,8 @@ pub enum ErrorKind {
     WentBack,
     /// One of the broker's own tasks has panicked, which is a bug. The text names the task.
     Panicked,
-    /// The store is empty, and [`Config::with_create_cluster`](crate::Config::with_create_cluster) is off.
+    /// The store is empty, and [`Config::with_create_cluster`](crate::Config::with_create_cluster) is off or
+    /// [`Config::with_restored`](crate::Config::with_restored) is on.
     NoCluster,
 }
 

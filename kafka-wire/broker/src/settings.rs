@@ -229,6 +229,8 @@ impl Config {
     /// Before it answers, this start completes the decided transactions, aborts the others, and gives each
     /// transactional id a new producer id. That fences all running transactional producers, so leave the
     /// setting off in later starts.
+    ///
+    /// If the store is empty, startup fails with [`ErrorKind::NoCluster`].
     pub fn with_restored(self, is_restored: bool) -> Self {
         Self { is_restored, ..self }
     }

@@ -120,6 +120,7 @@ impl Broker {
         let empty = State::new(Arc::clone(storage), nodes, configs, rights, testing.users.clone());
         let metadata = Metadata::new(empty.clone());
         persist(storage, || metadata.load(empty.clone())).await?;
+        metadata.check_restore(config.is_restored)?;
         metadata.check_cluster(config.cluster_id.as_deref(), config.creates_cluster)?;
         metadata.state().configs.name_undeclared();
         metadata.state().configs.name_locked();

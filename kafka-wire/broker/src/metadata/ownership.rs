@@ -43,6 +43,17 @@ pub(crate) struct Claim {
 }
 
 impl Metadata {
+    /// Rejects an empty store that is supposed to contain a restored backup.
+    pub(crate) fn check_restore(&self, is_restored: bool) -> Result<(), Error> {
+        if is_restored && self.journal.log.end_offset() == 0 {
+            let text = "--restored (Config::with_restored) is set, but the store is empty; check the \
+                store's location and that the restore succeeded. Before restoring again, remove the \
+                files, tables or objects that this startup created";
+            return Err(Error::new(ErrorKind::NoCluster, text));
+        }
+        Ok(())
+    }
+
     /// Checks that the store has the cluster that the settings expect.
     pub(crate) fn check_cluster(&self, name: Option<&str>, may_create: bool) -> Result<(), Error> {
         if self.journal.log.end_offset() == 0 && !may_create {

@@ -207,3 +207,15 @@ async fn a_start_that_may_not_create_a_cluster_leaves_an_empty_store_empty() {
     let id = open(true).await.unwrap().cluster_id();
     assert_eq!(open(false).await.unwrap().cluster_id(), id);
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_restored_store_must_not_be_empty() {
+    let probe = Probe::default();
+    let config = config().with_restored(true).with_create_cluster(true);
+    for _ in 0..2 {
+        let error = Broker::open(probe.clone(), config.clone()).await.unwrap_err();
+        assert_eq!(error.kind(), ErrorKind::NoCluster);
+        assert!(error.to_string().contains("--restored"), "{error}");
+    }
+    assert!(probe.dials().appended.is_empty());
+}
