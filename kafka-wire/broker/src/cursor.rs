@@ -200,6 +200,10 @@ fn gap(log: &LogState, position: Position) -> Option<Gap> {
     match log.epochs.end_of(leader_epoch, log.end.offset) {
         Some((_, end)) if end < offset => Some(Gap::Cut(position_at(log, end))),
         None if leader_epoch >= 0 || offset > log.end.offset => Some(Gap::Cut(start)),
+        // The position comes from a history that branched off earlier, and the log cannot tell where.
+        Some(_) if offset > 0 && log.epochs.is_older_at(offset - 1, leader_epoch) => {
+            Some(Gap::Cut(start))
+        }
         _ => (offset < start.offset).then_some(Gap::Deleted(start)),
     }
 }

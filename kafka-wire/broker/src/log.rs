@@ -328,7 +328,8 @@ impl LogState {
         for block in blocks {
             for batch in Batches::new(&block.bytes).flatten() {
                 self.spans.open.note(&batch);
-                self.epochs.note(&batch);
+                self.epochs.note(self.end.offset, &batch);
+                self.end.offset = batch.last_offset() + 1;
                 has_marker |= batch.is_control();
             }
             size += block.bytes.len();

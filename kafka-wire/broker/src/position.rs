@@ -22,8 +22,13 @@ pub enum Gap {
     /// The log was truncated, for example by a restore, and lost records that the cursor had
     /// already read. Discard your data from this offset onward, because the offsets will be reused.
     ///
-    /// If the truncation point is unknown, this is the start of the log. That happens if the cursor
-    /// was past the log end and had no epoch, or if its epoch is newer than the partition's.
+    /// If the log cannot tell where it was cut, this is the log start, and your copies of records before the
+    /// log start may be stale too. That happens in three cases:
+    ///
+    /// - The position is past the log end and has no epoch.
+    /// - The position's epoch is newer than the partition's.
+    /// - The log has an older epoch at the preceding offset, for example because an old backup was restored
+    ///   and written to, and a newer backup was restored afterwards.
     Cut(Position),
 }
 

@@ -18,6 +18,10 @@ pub(crate) struct Epochs {
 pub(crate) struct EpochStart {
     epoch: i32,
     offset: i64,
+    /// The offsets from here to the next epoch's start may belong to a later epoch, because their batches were
+    /// compacted away or corrupt when the log was replayed. -1 if there are no such offsets.
+    #[kafka(tagged = 0, default = -1)]
+    uncertain_from: i64,
 }
 
 impl Epochs {
@@ -36,21 +40,32 @@ impl Epochs {
         is_new
     }
 
-    /// Records the epoch of the next batch. The checksum does not cover the epoch, so values above
-    /// the current epoch are ignored.
-    pub(super) fn note(&mut self, batch: &RecordBatch<'_>) {
+    /// Records the epoch of the log's next batch. The previous batch ended at `previous_end`. No checksum
+    /// covers the epoch, so an epoch from the future is ignored.
+    pub(super) fn note(&mut self, previous_end: i64, batch: &RecordBatch<'_>) {
         let epoch = batch.partition_leader_epoch();
-        let last = self.starts.last();
-        if epoch > last.map_or(-1, |last| last.epoch) && epoch <= self.present {
-            self.starts.push(EpochStart { epoch, offset: batch.base_offset() });
+        let is_new =
+            epoch > self.starts.last().map_or(-1, |last| last.epoch) && epoch <= self.present;
+
+        if let Some(last) = self.starts.last_mut() {
+            let is_exact_start = is_new && batch.base_offset() <= previous_end;
+            if epoch == last.epoch {
+                last.uncertain_from = -1;
+            } else if !is_exact_start && last.uncertain_from < 0 {
+                last.uncertain_from = previous_end;
+            }
+        }
+        if is_new {
+            self.starts.push(EpochStart { epoch, offset: batch.base_offset(), uncertain_from: -1 });
             self.starts.drain(..self.starts.len().saturating_sub(self.limit));
         }
     }
 
-    /// Restores the epochs from an index entry. Entries in the original format have none, which
-    /// means that every record is in epoch 0.
+    /// Loads the epochs of an index entry. An entry of the first format has none, because it used only epoch 0.
+    /// An entry that was rebuilt without any readable batch has none either, so epoch 0 is only assumed.
     pub(super) fn restore(&mut self, starts: &[EpochStart]) {
-        self.starts = if starts.is_empty() { vec![EpochStart::default()] } else { starts.into() };
+        let assumed = EpochStart { epoch: 0, offset: 0, uncertain_from: 0 };
+        self.starts = if starts.is_empty() { vec![assumed] } else { starts.into() };
     }
 
     /// Removes the epochs whose records were truncated.
@@ -67,6 +82,14 @@ impl Epochs {
         let later = self.starts.iter().find(|later| later.epoch > epoch);
         let end = later.map_or(end_of_log, |later| later.offset);
         (0..self.present).contains(&epoch).then(|| (found.map_or(epoch, |it| it.epoch), end))
+    }
+
+    /// Whether `offset`, which is before the log end, was certainly written in an epoch older than `epoch`.
+    pub(crate) fn is_older_at(&self, offset: i64, epoch: i32) -> bool {
+        let start = self.starts.iter().rfind(|start| start.offset <= offset);
+        start.is_some_and(|start| {
+            start.epoch < epoch && !(0..=offset).contains(&start.uncertain_from)
+        })
     }
 
     pub(super) fn at(&self, offset: i64, end_of_log: i64) -> i32 {

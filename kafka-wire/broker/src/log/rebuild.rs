@@ -57,7 +57,8 @@ impl PartitionLog {
             let batches = blocks.iter().flat_map(|block| Batches::new(&block.bytes)).flatten();
             for batch in batches.filter(|batch| offsets.contains(&batch.last_offset())) {
                 span.note(&batch);
-                epochs.note(&batch);
+                epochs.note(end.offset, &batch);
+                end.offset = batch.last_offset() + 1;
                 end.position += bytes(batch.size());
             }
             end.offset = blocks.last().map_or(offsets.end, |it| it.offsets.end).min(offsets.end);

@@ -14,6 +14,8 @@ use crate::counting::held;
 use crate::probe::{Broken, Probe};
 use crate::support::*;
 
+mod cuts;
+
 const FIRST: (&str, i32) = ("orders", 0);
 
 async fn cursor(broker: &Broker, offset: Option<i64>) -> Cursor {
