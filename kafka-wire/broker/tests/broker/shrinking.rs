@@ -264,3 +264,77 @@ async fn a_crash_at_any_step_of_shrinking_loses_nothing_and_is_made_up_for() {
         assert_eq!(consume(&table.broker).await, survivors());
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_retry_is_detected_after_compaction_reaches_the_last_index_entry() {
+    for is_last_corrupt in [false, true] {
+        let mut table = Table::new().await;
+        let mut client = table.client();
+        table.write(&mut client, IDLE, None, "first", "first").await;
+        for _ in 0..4 {
+            table.write(&mut client, ANYBODY, None, "key", &"v".repeat(SPAN)).await;
+        }
+        let active = table.write(&mut client, ANYBODY, None, "end", "end").await;
+        table.compact().await;
+
+        let last = table.entries().await.pop().unwrap().offsets;
+        assert_eq!((last.end, consume(&table.broker).await.len()), (active, 3));
+        if is_last_corrupt {
+            damage(&table.probe, &table.index_name, last.start, FLIP);
+        }
+        table.restart(false).await;
+        assert_eq!(table.write(&mut table.client(), IDLE, None, "first", "first").await, 0);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_transaction_that_commits_within_a_joined_entry_survives_a_rebuild_of_the_next() {
+    let mut table = Table::new().await;
+    let mut client = table.client();
+    // Each of these values ends an index entry.
+    let large = "v".repeat(SPAN);
+    let mut writer = transactional(&mut client, "app").await;
+    table.write(&mut client, writer, Some("app"), "a", "committed").await;
+    table.write(&mut client, ANYBODY, None, "filler", &large).await;
+    writer = after_end(&mut client, "app", writer, true).await;
+    table.write(&mut client, ANYBODY, None, "filler", &large).await;
+
+    let aborted = table.write(&mut client, writer, Some("app"), "b", "aborted").await;
+    after_end(&mut client, "app", writer, false).await;
+    for key in ["filler", "c", "d", "e"] {
+        table.write(&mut client, ANYBODY, None, key, &large).await;
+    }
+    table.compact().await;
+    assert_eq!(table.entries().await[0].offsets, 0..aborted);
+
+    damage(&table.probe, &table.index_name, aborted, FLIP);
+    table.restart(false).await;
+    let mut values = consume(&table.broker).await;
+    values.retain(|value| *value != large);
+    assert_eq!(values, ["committed"]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_fetch_finds_the_abort_markers_in_every_later_index_entry() {
+    // With spans of this size, one index read returns several entries.
+    let span = 64 << 10;
+    let clock = Clock::new();
+    let broker = with_orders(Probe::default(), clock.config(0, span)).await;
+    let mut client = Client::of(&broker.server());
+
+    let mut writers = Vec::new();
+    for id in ["a", "b", "c", "d", "e", "f"] {
+        let writer = transactional(&mut client, id).await;
+        let request = produce(FIRST, writer, Some(id), clock.now(), &["aborted"]);
+        assert_eq!(client.produce(&request).await.error_code, E::NONE);
+        writers.push((id, writer));
+    }
+    for (id, writer) in writers {
+        after_end(&mut client, id, writer, false).await;
+        sleep(SECOND).await;
+        broker.append(FIRST.0, 0, &[value(&"v".repeat(span))]).await.unwrap();
+    }
+
+    let aborted = client.fetch(&fetch(FIRST, 0, true)).await.aborted_transactions.unwrap();
+    assert_eq!(Vec::from_iter(aborted.iter().map(|it| it.first_offset)), [0, 1, 2, 3, 4, 5]);
+}
