@@ -1,48 +1,108 @@
-//! Tells a damaged page of the stored blocks from the failures that a retry or a `REINDEX` ends.
+//! Reads and deletes the healthy blocks around a corrupt page of `kafka.blocks`.
+//!
+//! These functions need a [`Database::without_scans`] pool, because a table scan also fails on the
+//! pages of unrelated blocks.
 
 use kafka_broker::StoreError;
 use tokio_postgres::Row;
-use tokio_postgres::error::{DbError, SqlState};
+use tokio_postgres::error::DbError;
 
-use crate::Database;
+use crate::database::{Database, as_corruption};
 
-/// The server's message, if `error` says that some of its data is corrupt.
+/// Returns the server's message if `error` reports corrupt data.
 pub(crate) fn corruption(error: &StoreError) -> Option<&str> {
     let StoreError::Failed(cause) = error else { return None };
-    let error = cause.downcast_ref::<tokio_postgres::Error>()?.as_db_error();
-    error.filter(|error| *error.code() == SqlState::DATA_CORRUPTED).map(DbError::message)
+    as_corruption(cause.downcast_ref()?).map(DbError::message)
 }
 
-/// Reads only the block that has `offset`, after a larger read has met corrupt data. `database` must not
-/// scan the table, because a scan fails on the pages of other blocks too.
+/// Reads only the block that contains `offset`. If that block is corrupt, the error reports where the
+/// next readable block starts.
 pub(crate) async fn read_alone(
     database: &Database,
     log: i64,
     offset: i64,
 ) -> Result<Vec<Row>, StoreError> {
-    let sql = "SELECT start_offset, end_offset, bytes FROM kafka.blocks
-        WHERE log = $1 AND end_offset > $2 ORDER BY end_offset LIMIT 1";
-    let error = match database.query(sql, &[&log, &offset]).await {
-        Ok(rows) => return Ok(rows),
-        Err(error) => error,
+    let read = read_first(database, log, offset, i64::MAX, "ASC").await;
+    let Some(cause) = read.as_ref().err().and_then(corruption) else { return read };
+
+    // Read the log end first, so that a concurrent append is never reported as corrupt.
+    let logs = database.query("SELECT end_offset FROM kafka.logs WHERE id = $1", &[&log]).await?;
+    let Some(log_end) = logs.first().map(|row| row.get(0)) else { return read };
+
+    // Unlike `length` alone, the concatenation loads the value from the TOAST table.
+    let sql = "SELECT end_offset FROM (
+            SELECT * FROM kafka.blocks WHERE log = $1 AND end_offset > $2 AND end_offset <= $3
+            ORDER BY end_offset %s LIMIT 1
+        ) AS first WHERE length(bytes || ''::bytea) >= 0";
+    let Some(key) = bisect(database, sql, log, offset, log_end).await? else {
+        return Err(StoreError::DamagedUntil { end: log_end, cause: cause.into() });
+    };
+    let rows = match read_first(database, log, key - 1, key, "ASC").await {
+        Ok(rows) => rows,
+        Err(_) => read_first(database, log, key - 1, key, "DESC").await?,
     };
 
-    match corruption(&error) {
-        Some(message) if names_the_blocks(database, message).await? => {
-            Err(StoreError::Damaged(message.into()))
-        }
-        _ => Err(error),
+    match rows.first().map(|row| row.get::<_, i64>(0)) {
+        Some(end) if end > offset => Err(StoreError::DamagedUntil { end, cause: cause.into() }),
+        // The corrupt page holds only dead rows that compaction has replaced with this block.
+        Some(_) => Ok(rows),
+        // The block was deleted concurrently. The broker retries after an ordinary failure.
+        None => read,
     }
 }
 
-/// Whether `message` names the file of the table or of its large values. A bad page of an index has the
-/// same error code, so only the file tells them apart.
-async fn names_the_blocks(database: &Database, message: &str) -> Result<bool, StoreError> {
-    let sql = "SELECT pg_relation_filepath(unnest(ARRAY[oid, reltoastrelid]))
-        FROM pg_class WHERE oid = 'kafka.blocks'::regclass";
-    let rows = database.query(sql, &[]).await?;
-    let files: Vec<&str> = rows.iter().filter_map(|row| row.get(0)).collect();
+/// Deletes the blocks that end at or before `offset`, except those that touch a corrupt page.
+pub(crate) async fn remove_healthy_blocks(
+    database: &Database,
+    log: i64,
+    offset: i64,
+) -> Result<(), StoreError> {
+    // The batches are small, because each failed attempt rolls one back.
+    let sql = "WITH removed AS (
+            DELETE FROM kafka.blocks WHERE ctid = ANY(ARRAY(
+                SELECT ctid FROM kafka.blocks WHERE log = $1 AND end_offset > $2 AND end_offset <= $3
+                ORDER BY end_offset %s LIMIT 32
+            )) RETURNING end_offset
+        )
+        SELECT max(end_offset) FROM removed";
+    let mut after = 0;
+    while let Some(removed) = bisect(database, sql, log, after, offset).await? {
+        after = removed;
+    }
+    Ok(())
+}
 
-    let is_in_path = |it: char| it.is_ascii_alphanumeric() || matches!(it, '/' | '_');
-    Ok(message.split(|it| !is_in_path(it)).any(|word| files.contains(&word)))
+/// Reads the first block, in `direction`, whose end offset is in `(after, until]`.
+async fn read_first(
+    database: &Database,
+    log: i64,
+    after: i64,
+    until: i64,
+    direction: &str,
+) -> Result<Vec<Row>, StoreError> {
+    let sql = format!(
+        "SELECT start_offset, end_offset, bytes FROM kafka.blocks
+        WHERE log = $1 AND end_offset > $2 AND end_offset <= $3 ORDER BY end_offset {direction} LIMIT 1"
+    );
+    database.query(&sql, &[&log, &after, &until]).await
+}
+
+/// Runs `statement` on the healthy subranges of the end offsets `(after, until]`, in order, until it
+/// returns an offset. The statement gets the log as `$1`, the subrange as `($2, $3]`, and a sort direction
+/// as `%s`. A corrupt index is an error, because `REINDEX` repairs it without data loss.
+async fn bisect(
+    database: &Database,
+    statement: &'static str,
+    log: i64,
+    after: i64,
+    until: i64,
+) -> Result<Option<i64>, StoreError> {
+    let script = format!(
+        include_str!("bisect.sql"),
+        statement = statement,
+        log = log,
+        after = after,
+        until = until,
+    );
+    Ok(database.run_script(&script).await?.map(|text| text.parse()).transpose()?)
 }

@@ -9,8 +9,9 @@ use deadpool_postgres::ClientWrapper;
 use kafka_broker::StoreError;
 use tokio::runtime::Handle;
 use tokio::time::timeout;
-use tokio_postgres::Row;
+use tokio_postgres::error::{DbError, SqlState};
 use tokio_postgres::types::ToSql;
+use tokio_postgres::{Row, SimpleQueryMessage};
 
 use crate::servers::Servers;
 use crate::{Failure, with_causes};
@@ -97,31 +98,39 @@ impl Database {
         sql: &str,
         values: &[&(dyn ToSql + Sync)],
     ) -> Result<Vec<Row>, StoreError> {
-        let connection = self.pool.get().await.map_err(|error| match error {
+        let mut busy = Busy { source: self.pool.manager(), connection: None };
+        let client = &busy.connection.insert(self.connection().await?).client;
+        let result = async { client.query(&client.prepare_cached(sql).await?, values).await }.await;
+        busy.finish(result)
+    }
+
+    /// Like [`query`](Self::query), for several statements. Returns the first non-null value as text.
+    pub(crate) async fn run_script(&self, sql: &str) -> Result<Option<String>, StoreError> {
+        let mut busy = Busy { source: self.pool.manager(), connection: None };
+        let client = &busy.connection.insert(self.connection().await?).client;
+        let result = client.simple_query(sql).await;
+        Ok(busy.finish(result)?.iter().find_map(|message| match message {
+            SimpleQueryMessage::Row(row) => row.get(0).map(str::to_owned),
+            _ => None,
+        }))
+    }
+
+    async fn connection(&self) -> Result<Object<Source>, StoreError> {
+        self.pool.get().await.map_err(|error| match error {
             PoolError::Backend(text) => StoreError::failed(text),
             other => StoreError::failed(other.to_string()),
-        })?;
-        let mut busy = Busy { source: self.pool.manager(), connection: None };
-        let Connection { client, era } = &**busy.connection.insert(connection);
-
-        let run = async { client.query(&client.prepare_cached(sql).await?, values).await };
-        let result = run.await;
-        if result.as_ref().is_err_and(|error| error.as_db_error().is_none()) {
-            busy.source.end_era(*era);
-        }
-
-        // After an error, the next connection may find a better server.
-        let ended = busy.connection.take();
-        if result.is_err() {
-            drop(ended.map(Object::take));
-        }
-        Ok(result?)
+        })
     }
 
     /// Lets all pools connect anew.
     pub(crate) fn distrust(&self) {
         self.pool.manager().era.fetch_add(1, Relaxed);
     }
+}
+
+/// Returns the server's error if it reports corrupt data.
+pub(crate) fn as_corruption(error: &tokio_postgres::Error) -> Option<&DbError> {
+    error.as_db_error().filter(|error| *error.code() == SqlState::DATA_CORRUPTED)
 }
 
 fn servers(url: &str) -> Result<Servers, StoreError> {
@@ -167,6 +176,22 @@ impl Manager for Source {
             return Err(RecycleError::message("the connection is given up"));
         }
         Ok(())
+    }
+}
+
+impl Busy<'_> {
+    /// Returns the connection to the pool, or closes it if `result` makes it suspect.
+    fn finish<T>(mut self, result: Result<T, tokio_postgres::Error>) -> Result<T, StoreError> {
+        if let (Some(connection), Err(error)) = (self.connection.take(), &result) {
+            if error.as_db_error().is_none() {
+                self.source.end_era(connection.era);
+            }
+            // A new connection may find a better server, but it would find the same corrupt page.
+            if as_corruption(error).is_none() {
+                drop(Object::take(connection));
+            }
+        }
+        Ok(result?)
     }
 }
 

@@ -9,7 +9,7 @@ use tokio_postgres::types::ToSql;
 
 use crate::Database;
 use crate::appends::{Append, Appends};
-use crate::damage::{corruption, read_alone};
+use crate::damage::{corruption, read_alone, remove_healthy_blocks};
 
 /// All logs of a broker, in one database.
 #[derive(Debug, Clone)]
@@ -51,8 +51,29 @@ impl PostgresStore {
             SELECT end_offset FROM kafka.blocks WHERE log = $1 AND end_offset <= $2
             ORDER BY end_offset LIMIT 256
         ) RETURNING 1";
-        while !self.database.query(sql, &[&id, &offset]).await?.is_empty() {}
-        Ok(())
+        loop {
+            match self.database.query(sql, &[&id, &offset]).await {
+                Ok(removed) if !removed.is_empty() => {}
+                Err(error) if corruption(&error).is_some() => {
+                    return remove_healthy_blocks(&self.without_scans, id, offset).await;
+                }
+                result => return result.map(drop),
+            }
+        }
+    }
+
+    /// Runs `sql`, and retries through the index if a table scan may have hit an unrelated corrupt page.
+    async fn query_around_corruption(
+        &self,
+        sql: &str,
+        values: &[&(dyn ToSql + Sync)],
+    ) -> Result<Vec<Row>, StoreError> {
+        match self.database.query(sql, values).await {
+            Err(error) if corruption(&error).is_some() => {
+                self.without_scans.query(sql, values).await
+            }
+            result => result,
+        }
     }
 }
 
@@ -82,7 +103,16 @@ impl Store for PostgresStore {
         for row in self.database.query(sql, &[&name.as_str()]).await? {
             let id: i64 = row.get(0);
             self.remove_blocks(id, i64::MAX).await?;
-            self.database.query("DELETE FROM kafka.logs WHERE id = $1", &[&id]).await?;
+            let sql = "DELETE FROM kafka.logs WHERE id = $1";
+            match self.query_around_corruption(sql, &[&id]).await {
+                // Corrupt blocks still reference the row, so give it a name that no log can have.
+                Err(error) if corruption(&error).is_some() => {
+                    let sql = "UPDATE kafka.logs SET name = 'deleted ' || id, opening = opening + 1
+                        WHERE id = $1";
+                    self.database.query(sql, &[&id]).await?
+                }
+                result => result?,
+            };
         }
         Ok(())
     }
@@ -97,7 +127,15 @@ impl Log for PostgresLog {
             LogKind::Metadata => &self.store.checks,
             _ => &self.store.database,
         };
-        let rows = database.query(sql, &[&self.id]).await?;
+        let rows = match database.query(sql, &[&self.id]).await {
+            // The first block is unreadable, so its offset is unknown. Starting at 0 hides no block.
+            Err(error) if corruption(&error).is_some() => {
+                let sql = "SELECT epoch, end_offset, 0::int8,
+                    current_setting('transaction_read_only')::bool FROM kafka.logs WHERE id = $1";
+                database.query(sql, &[&self.id]).await?
+            }
+            rows => rows?,
+        };
 
         let row = rows.first().ok_or_else(|| StoreError::failed("the log has been deleted"))?;
         if row.get::<_, i64>(0) > self.epoch {
@@ -171,7 +209,7 @@ impl Log for PostgresLog {
 
         let values: [&(dyn ToSql + Sync); 7] =
             [&self.id, &self.opening, &offsets.start, &offsets.end, &starts, &ends, &bytes];
-        let owned = self.store.database.query(sql, &values).await?;
+        let owned = self.store.query_around_corruption(sql, &values).await?;
         if owned.is_empty() { self.refuse(offsets).await } else { Ok(()) }
     }
 }

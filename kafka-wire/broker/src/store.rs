@@ -119,7 +119,8 @@ pub trait Log: Send + Sync + 'static {
     /// If the storage verifies its own checksums and will not return corrupt data, return
     /// [`Damaged`](StoreError::Damaged). The broker then probes individual blocks with a
     /// `max_bytes` of 1. A probe should not touch other blocks, because an operator can choose to
-    /// discard every offset that fails.
+    /// discard every offset that fails. If you know where the corrupt block ends, return
+    /// [`DamagedUntil`](StoreError::DamagedUntil) instead.
     fn read(
         &self,
         offset: i64,
@@ -131,6 +132,9 @@ pub trait Log: Send + Sync + 'static {
     ///
     /// Trimming only frees space, so a store may keep some of these blocks. A delayed trim is
     /// harmless, even from a fenced handle, as long as the log keeps its epoch and end offset.
+    ///
+    /// If a corrupt block cannot be removed, leave it behind and remove the later ones. If its start offset is
+    /// unreadable, [`offsets`](Self::offsets) may start at 0.
     fn trim(&self, offset: i64) -> impl Future<Output = Result<(), StoreError>> + Send;
 
     /// Atomically replaces stored blocks with blocks that cover the same offsets, and returns once
@@ -288,6 +292,16 @@ pub enum StoreError {
     /// broken index, because [`with_skip_damaged`](crate::Config::with_skip_damaged) discards the
     /// data. If any other method returns it, it is treated as [`Failed`](Self::Failed).
     Damaged(Box<dyn Error + Send + Sync>),
+    /// Like [`Damaged`](Self::Damaged), for a store that knows where the corruption ends. Prefer this
+    /// variant: without the end, the broker reads every offset before it skips it, and a compacted block can
+    /// cover millions of offsets.
+    DamagedUntil {
+        /// The end offset of the corrupt block, or of several consecutive corrupt blocks. The broker can
+        /// discard everything from the requested offset up to here, so never include a readable block.
+        end: i64,
+        /// The underlying error.
+        cause: Box<dyn Error + Send + Sync>,
+    },
 }
 
 impl StoreError {
@@ -299,7 +313,11 @@ impl StoreError {
     /// Formats the error with its source chain, omitting sources that the message already contains.
     pub(crate) fn with_causes(&self) -> String {
         let mut text = self.to_string();
-        let (Self::Failed(error) | Self::Damaged(error)) = self else { return text };
+        let (Self::Failed(error) | Self::Damaged(error) | Self::DamagedUntil { cause: error, .. }) =
+            self
+        else {
+            return text;
+        };
         for cause in std::iter::successors(error.source(), |&cause| cause.source()).take(CAUSES) {
             let cause = cause.to_string();
             if !text.contains(&cause) {
@@ -320,7 +338,9 @@ impl<E: Error + Send + Sync + 'static> From<E> for StoreError {
 impl From<StoreError> for Box<dyn Error + Send + Sync> {
     fn from(error: StoreError) -> Self {
         match error {
-            StoreError::Failed(cause) | StoreError::Damaged(cause) => cause,
+            StoreError::Failed(cause)
+            | StoreError::Damaged(cause)
+            | StoreError::DamagedUntil { cause, .. } => cause,
             other => other.to_string().into(),
         }
     }
@@ -335,7 +355,9 @@ impl From<StoreError> for Box<dyn Error> {
 impl fmt::Display for StoreError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Failed(cause) | Self::Damaged(cause) => cause.fmt(f),
+            Self::Failed(cause) | Self::Damaged(cause) | Self::DamagedUntil { cause, .. } => {
+                cause.fmt(f)
+            }
             Self::Fenced => f.write_str("the log has a newer owner"),
             Self::Unsupported => f.write_str("the store does not have this method"),
         }

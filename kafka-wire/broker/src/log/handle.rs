@@ -12,7 +12,7 @@ use super::storage::Storage;
 use crate::error::{Error, one_line};
 use crate::runtime::locks::Lock;
 use crate::runtime::sync::poll_once;
-use crate::store::erased::{AnyLog, Read};
+use crate::store::erased::{AnyLog, Corruption, Read};
 use crate::store::{Block, LogName};
 
 mod withheld;
@@ -170,8 +170,8 @@ impl Handle {
         }
         let mut blocks = match read {
             Ok(blocks) => blocks,
-            Err(cause) => {
-                let offsets = Box::pin(self.withheld_at(offsets.start)).await?;
+            Err(Corruption { cause, end }) => {
+                let offsets = Box::pin(self.withheld_at(offsets.start, end)).await?;
                 return Ok(Stored::Damaged(self.damage(offsets, one_line(cause))));
             }
         };

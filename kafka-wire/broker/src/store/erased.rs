@@ -8,8 +8,14 @@ use crate::runtime::sync::Boxed;
 
 pub(crate) type Call<'a, T> = Boxed<'a, Result<T, StoreError>>;
 
-/// The blocks of a read, or why the store calls them damaged.
-pub(crate) type Read = Result<Vec<Block>, String>;
+/// The blocks that a read returned, or the corruption that the store reported instead.
+pub(crate) type Read = Result<Vec<Block>, Corruption>;
+
+pub(crate) struct Corruption {
+    pub(crate) cause: String,
+    /// The offset after the corrupt blocks, if the store knows it.
+    pub(crate) end: Option<i64>,
+}
 
 pub(crate) trait AnyStore: Send + Sync {
     fn open<'a>(&'a self, name: &'a LogName, epoch: u64) -> Call<'a, Arc<dyn AnyLog>>;
@@ -52,7 +58,12 @@ impl<L: Log> AnyLog for L {
     fn read(&self, offset: i64, max_bytes: usize) -> Call<'_, Read> {
         Box::pin(async move {
             match Log::read(self, offset, max_bytes).await {
-                Err(damage @ StoreError::Damaged(_)) => Ok(Err(damage.with_causes())),
+                Err(damage @ StoreError::Damaged(_)) => {
+                    Ok(Err(Corruption { cause: damage.with_causes(), end: None }))
+                }
+                Err(damage @ StoreError::DamagedUntil { end, .. }) => {
+                    Ok(Err(Corruption { cause: damage.with_causes(), end: Some(end) }))
+                }
                 blocks => blocks.map(Ok),
             }
         })

@@ -363,3 +363,31 @@ async fn skipping_a_superseded_commit_loses_nothing() {
         assert_eq!(fetched_offset(&offset), Ok(2));
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn skipping_a_reported_range_takes_a_few_reads_per_block() {
+    for (is_indexed, logs) in [(false, &["-0"][..]), (true, &["-0"]), (true, &["-0", "-0-index"])] {
+        let probe = Probe::default();
+        let first = with_orders(probe.clone(), config()).await;
+        for (text, count) in [("a", 1), ("x", 500), ("x", 500), ("b", 1), ("x", 500)] {
+            first.append("orders", 0, &vec![value(text); count]).await.unwrap();
+        }
+        if is_indexed {
+            shut_down(first).await;
+        }
+
+        probe.dials().has_checksums = true;
+        probe.dials().reports_corrupt_end = true;
+        probe.dials().damage = Some(Box::new(move |name, blocks| {
+            let is_hit = logs.iter().any(|log| name.ends_with(log));
+            blocks.retain(|it| !is_hit || it.offsets.end - it.offsets.start == 1);
+        }));
+        let reads =
+            open(&probe, config().with_skip_damaged(true)).await.status().store["read"].calls;
+        assert!(reads < 80, "{reads} reads");
+
+        let broker = open(&probe, config()).await;
+        assert_eq!(broker.append("orders", 0, &[value("c")]).await.unwrap(), 1502);
+        assert_eq!(consume(&broker).await, ["a", "b", "c"]);
+    }
+}

@@ -32,6 +32,8 @@ pub(crate) struct Dials {
     pub(crate) damage: Option<Damage>,
     /// Whether the store finds damage itself: a read fails if `damage` would change any of its blocks.
     pub(crate) has_checksums: bool,
+    /// Whether such a failure reports the end of the first corrupt block.
+    pub(crate) reports_corrupt_end: bool,
     pub(crate) can_replace: bool,
     pub(crate) fails: Option<Fails>,
     /// Each append that has landed.
@@ -150,8 +152,12 @@ impl Log for ProbeLog {
         dials.read_bytes += blocks.iter().map(|block| block.bytes.len()).sum::<usize>();
         let stored = dials.has_checksums.then(|| blocks.clone());
         dials.damage.iter().for_each(|damage| damage(self.name.as_str(), &mut blocks));
-        if stored.is_some_and(|stored| stored != blocks) {
-            return Err(StoreError::Damaged("checksum mismatch".into()));
+        if let Some(corrupt) = stored.iter().flatten().find(|block| !blocks.contains(block)) {
+            let cause = "checksum mismatch".into();
+            return Err(match dials.reports_corrupt_end {
+                true => StoreError::DamagedUntil { end: corrupt.offsets.end, cause },
+                false => StoreError::Damaged(cause),
+            });
         }
         Ok(blocks)
     }

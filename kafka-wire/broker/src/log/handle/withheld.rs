@@ -1,5 +1,4 @@
-//! Probes for the extent of corruption reported by a store. The store does not return a corrupt
-//! block, so its offset range is unknown.
+//! Finds the offset range of corruption that a store has reported instead of returning the block.
 
 use std::ops::Range;
 
@@ -7,25 +6,31 @@ use super::Handle;
 use crate::error::Error;
 
 impl Handle {
-    /// Returns the corrupt range that contains `offset`, which the store just reported as corrupt.
-    pub(super) async fn withheld_at(&self, offset: i64) -> Result<Range<i64>, Error> {
+    /// Returns the corrupt range around `offset`, whose read has just failed. Probes for the end of the
+    /// range unless the store has reported it.
+    pub(super) async fn withheld_at(
+        &self,
+        offset: i64,
+        reported_end: Option<i64>,
+    ) -> Result<Range<i64>, Error> {
         let stored = self.storage.retry(|| self.offsets()).await?;
-        let end = stored.end.max(offset + 1);
+        let limit = stored.end.max(offset + 1);
 
-        // An index entry is rebuilt from its predecessor, so search backward too. Jumping over a
-        // valid entry loses no data.
-        if self.name.is_index() {
-            let before = self.first_readable(offset, stored.start.min(offset) - 1, 2).await?;
-            return Ok(before + 1..self.first_readable(offset, end, 2).await?);
+        let (start, growth) = if self.name.is_index() {
+            // An index entry is rebuilt from its predecessor, so jumping over a readable one loses nothing.
+            (self.first_readable(offset, stored.start.min(offset) - 1, 2).await? + 1, 2)
+        } else {
+            // Skipping is permanent, so probe every offset to avoid discarding a readable block.
+            (offset, if self.storage.skips_damage { 1 } else { 2 })
+        };
+        match reported_end {
+            Some(end) => Ok(start..end.clamp(offset + 1, limit)),
+            None => Ok(start..self.first_readable(offset, limit, growth).await?),
         }
-
-        // Skipping is permanent, so probe every offset individually before skipping it.
-        let growth = if self.storage.skips_damage { 1 } else { 2 };
-        Ok(offset..self.first_readable(offset, end, growth).await?)
     }
 
-    /// Searches from `damaged` toward `limit`, multiplying the step by `growth` each time. Returns
-    /// the readable offset adjacent to the corrupt range, or `limit` if there is none.
+    /// Searches from `damaged` towards `limit`, in steps that grow by the factor `growth`. Returns the
+    /// readable offset next to the last corrupt one, or `limit` if it finds none.
     async fn first_readable(
         &self,
         mut damaged: i64,
