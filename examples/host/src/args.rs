@@ -51,6 +51,7 @@ pub struct Args {
     pub(crate) skip_damaged: bool,
     /// Says that the store has been restored from a backup. When this process first serves, it has
     /// aborted the open transactions and fenced all transactional producers.
+    /// If the store is empty, the process exits with an error.
     #[arg(long)]
     pub(crate) restored: bool,
 }

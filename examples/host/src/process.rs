@@ -29,6 +29,8 @@ pub(crate) struct Process {
     pub(crate) listeners: Vec<Listener>,
     first_user: Option<FirstUser>,
     has_metrics: bool,
+    /// Whether `--restored` was given and no startup has succeeded yet.
+    is_restored: bool,
     stop: CancellationToken,
 }
 
@@ -55,8 +57,7 @@ impl Process {
         let first = listeners.first().ok_or("there is no listener for clients")?;
         let mut config = Config::new(first.advertised.to_string())
             .with_lease(args.lease())
-            .with_skip_damaged(args.skip_damaged)
-            .with_restored(args.restored);
+            .with_skip_damaged(args.skip_damaged);
         for listener in listeners.iter().filter(|it| !it.name.is_empty()) {
             config = config.with_listener(&listener.name, listener.advertised.to_string());
         }
@@ -76,6 +77,7 @@ impl Process {
             listeners,
             first_user,
             has_metrics: args.http.is_some(),
+            is_restored: args.restored,
             stop,
         })
     }
@@ -112,6 +114,8 @@ impl Process {
                     warn!("{error}");
                     election.note_fence();
                 }
+                // A retry could open the store in the middle of the next restore.
+                Some(ErrorKind::NoCluster) if self.is_restored => break Err(error),
                 Some(ErrorKind::Store | ErrorKind::NoCluster) | None => {
                     error!("cannot start, and will try again: {error}");
                     self.stop.run_until_cancelled(election.give_way()).await;
@@ -139,7 +143,7 @@ impl Process {
         let opened = self.stop.run_until_cancelled(self.start(open)).await;
         let Some(opened) = opened.transpose()? else { return Ok(()) };
         // A later takeover follows no restore.
-        self.config = self.config.clone().with_restored(false);
+        self.is_restored = false;
 
         let broker = opened.broker.clone();
         broker.run(self.serve(opened, sockets)).await?
@@ -189,7 +193,7 @@ impl Process {
         // The broker keeps the callback. After this start, a call of the store takes no lock for it.
         let state = Arc::new(self.state.clone());
         let starting = Arc::downgrade(&state);
-        let config = self.config.clone().with_progress(move || {
+        let config = self.config.clone().with_restored(self.is_restored).with_progress(move || {
             if let Some(state) = starting.upgrade() {
                 state.note_progress();
             }

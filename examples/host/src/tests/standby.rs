@@ -323,6 +323,7 @@ async fn restored_acts_in_the_first_start_of_a_process_that_succeeds() {
         let restores = || logged("INFO has fenced the transactional producers").len();
         first.cannot_open.set(true);
         second.cannot_open.set(true);
+        drop(Broker::open(store.clone(), Config::new("backup:1")).await.unwrap());
         sleep(60 * SECOND).await;
         assert!(first.opens() > 0 && restores() == 0);
 
@@ -372,4 +373,15 @@ async fn a_process_is_not_its_own_standby() {
     let state = State::new(LEASE);
     let mut election = Election::new(LEASE, async || Ok(state.report()));
     assert!(election.until_turn(&state).await.unwrap_err().contains("names this process"));
+}
+
+#[tokio::test(start_paused = true)]
+async fn restored_exits_on_an_empty_store_even_with_a_standby() {
+    let (_side, mut process) = Side::new("--restored").await;
+    let election = Election::new(LEASE, async || Err(io::ErrorKind::ConnectionRefused.into()));
+    let open = async |config| Ok(Opened::from(Broker::open(MemoryStore::new(), config).await?));
+
+    let ended = tokio::time::timeout(60 * SECOND, process.take_turns(election, &open)).await;
+    let error = ended.unwrap().unwrap_err().to_string();
+    assert!(error.contains("--restored") && error.contains("the store is empty"), "{error}");
 }
