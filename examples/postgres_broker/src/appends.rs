@@ -1,4 +1,5 @@
-//! Lets the appends of different logs share a statement, and so a round trip and a commit.
+//! Group commit: appends to different logs share one statement, and thus one round trip and one
+//! commit.
 
 use std::collections::{HashSet, VecDeque};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -8,14 +9,15 @@ use tokio::sync::{Semaphore, oneshot};
 
 use crate::Database;
 
-/// This leaves half of the pool to reads.
+/// The maximum number of concurrent statements. This leaves half of the pool for reads.
 const IN_FLIGHT: usize = 8;
 const MOST_BYTES: usize = 8 << 20;
-/// The answer must fit the socket's buffer, or a frozen process would keep the server from committing.
+/// The response must fit in the socket buffer, or a frozen broker would keep the server from
+/// committing.
 const MOST_LOGS: usize = 1000;
 
-/// Locks the logs in the order of their ids, so that two statements cannot deadlock. It skips a log
-/// that was opened again or ends elsewhere, and returns the others.
+/// Locks the logs in id order to prevent deadlocks. Skips any log that was reopened or has an
+/// unexpected end offset, and returns the ids of the others.
 const SQL: &str = "
     WITH locked AS (
         SELECT id, new_end FROM kafka.logs
@@ -32,7 +34,7 @@ const SQL: &str = "
     )
     SELECT id FROM owned";
 
-/// At least one block, for the handle with this `id` and `opening`.
+/// One or more blocks to append through the handle identified by `id` and `opening`.
 #[derive(Debug, Clone)]
 pub(crate) struct Append {
     pub(crate) id: i64,
@@ -43,12 +45,12 @@ pub(crate) struct Append {
 #[derive(Debug)]
 pub(crate) struct Appends {
     database: Database,
-    /// The broker has at most one write in flight for each log, which bounds this queue.
+    /// The broker has at most one write in flight per log, which bounds this queue.
     waiting: Mutex<VecDeque<(Append, Stored)>>,
     turns: Semaphore,
 }
 
-/// Tells a caller that its append is stored, or is dropped.
+/// Notifies the caller that its append is stored. Dropped if the append fails or is rejected.
 type Stored = oneshot::Sender<()>;
 
 impl Appends {
@@ -56,21 +58,23 @@ impl Appends {
         Self { database, waiting: Mutex::default(), turns: Semaphore::new(IN_FLIGHT) }
     }
 
-    /// Returns whether `append` was stored, and not refused.
+    /// Runs `append` in its own statement. Returns `false` if it was rejected.
     pub(crate) async fn alone(&self, append: Append) -> Result<bool, StoreError> {
         Ok(self.store(&[append]).await?.len() == 1)
     }
 
-    /// The same, in one statement with the appends that wait for a turn at the same time.
+    /// Like [`alone`](Self::alone), but shares a statement with the other queued appends.
     pub(crate) async fn together(self: &Arc<Self>, append: Append) -> Result<bool, StoreError> {
         let (stored, is_stored) = oneshot::channel();
         self.waiting().push_back((append.clone(), stored));
-        // Each append brings a turn, so none is left behind. Under load, most turns find nothing to do.
+        // Spawn one task per append, so that none is left in the queue. Under load, most tasks find
+        // the queue empty.
         tokio::spawn(Arc::clone(self).take_turn());
 
         match is_stored.await {
             Ok(()) => Ok(true),
-            // Another log may have failed the statement. If it has landed after all, this is refused.
+            // Retry alone, because another log may have caused the failure. If the first attempt
+            // did commit, the retry is rejected.
             Err(_) => self.alone(append).await,
         }
     }
@@ -98,7 +102,8 @@ impl Appends {
         }
     }
 
-    /// Takes the oldest appends: each log once, and at most [`MOST_BYTES`] or one append.
+    /// Dequeues the oldest appends, at most one per log. The batch exceeds [`MOST_BYTES`] only if
+    /// it is a single append.
     fn gather(&self) -> (Vec<Append>, Vec<Stored>) {
         let mut waiting = self.waiting();
         let mut gathered = Vec::new();
@@ -120,7 +125,7 @@ impl Appends {
         gathered.into_iter().unzip()
     }
 
-    /// Returns the logs whose append was stored.
+    /// Runs the statement, and returns the ids of the logs whose appends were stored.
     async fn store(&self, appends: &[Append]) -> Result<HashSet<i64>, StoreError> {
         let ids = Vec::from_iter(appends.iter().map(|it| it.id));
         let openings = Vec::from_iter(appends.iter().map(|it| it.opening));

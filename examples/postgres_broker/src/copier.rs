@@ -1,11 +1,12 @@
 //! Copies the committed records of JSON topics to the table `kafka.records`.
 //!
-//! A group's position says where to go on, so Kafka's tools show the lag. After a crash between an insert
-//! and its commit, the table's primary key drops the records that come again.
+//! Progress is committed to a consumer group, so Kafka's tools show the lag. After a crash between
+//! an insert and its offset commit, the table's primary key deduplicates the replayed records.
 //!
-//! A backup has the table, the group and the log of one moment. But if the database goes back under a
-//! running broker, rows and a commit can get ahead of the log before the broker notices. The position's
-//! epoch then leads back to the cut, and the records that reuse those offsets replace the rows.
+//! A backup is a consistent snapshot of the table, the group and the log. However, if the database
+//! is rolled back under a running broker, rows and committed offsets can get ahead of the log
+//! before the broker notices. The position's leader epoch then reveals the truncation point, and
+//! the records that reuse those offsets overwrite the stale rows.
 
 use std::collections::HashMap;
 use std::time::Duration;
@@ -22,16 +23,17 @@ const GROUP: &str = "sql-copier";
 const CHUNK_BYTES: usize = 256 << 10;
 const PAUSE: Duration = Duration::from_secs(1);
 
-/// Copies each partition of each topic with `sql.json=true`, until the broker stops or this is dropped.
+/// Copies every topic with `sql.json=true` to `kafka.records`, until the broker stops or the future
+/// is dropped.
 pub async fn copy_json_topics(broker: Broker, database: Database) {
-    // A backlog of copies must not delay the writes of producers.
+    // Use a separate pool, so that a backlog does not delay producers.
     let database = database.separate(4);
     let mut topics = Vec::new();
     let mut tasks = HashMap::new();
 
     while let Ok(changed) = broker.topics_changed(&topics).await {
         topics = changed;
-        // The tasks that remain in `earlier` end with it.
+        // Dropping `earlier` aborts the tasks that remain in it.
         let mut earlier = std::mem::take(&mut tasks);
         for topic in topics.iter().filter(|topic| is_json(topic)) {
             for partition in 0..topic.partitions {
@@ -56,12 +58,12 @@ struct Copier {
 }
 
 impl Copier {
-    /// Goes on after each failure. One that repeats is logged once.
+    /// Retries after every failure, and logs a repeated error only once.
     async fn run(self) {
         let mut logged = String::new();
         while let Err(error) = self.copy().await.map_err(|error| with_causes(&*error)) {
             if error != logged {
-                warn!(topic = %self.topic.name, self.partition, error, "the copy is interrupted");
+                warn!(topic = %self.topic.name, self.partition, error, "copying to kafka.records failed; retrying");
                 logged = error;
             }
             sleep(PAUSE).await;
@@ -83,10 +85,10 @@ impl Copier {
                 Err(error) => {
                     let (next, text) = match error.gap() {
                         Some(Gap::Deleted(next)) => {
-                            (next, "records were deleted before their copy")
+                            (next, "records were deleted before they could be copied")
                         }
                         Some(Gap::Cut(next)) => {
-                            (next, "the table may have records that the log has lost")
+                            (next, "kafka.records may contain records that the log has lost")
                         }
                         None => return Err(error.into()),
                     };

@@ -1,4 +1,4 @@
-//! Pools of connections to PostgreSQL. Each connection runs one statement at a time.
+//! PostgreSQL connection pools. Each connection runs one statement at a time.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
@@ -16,25 +16,25 @@ use tokio_postgres::{Row, SimpleQueryMessage};
 use crate::servers::Servers;
 use crate::{Failure, with_causes};
 
-/// How long a connection may stay silent after its statement was cancelled.
+/// How long to wait for a connection to respond after its statement is cancelled.
 const CANCEL_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// A pool of connections to a database that has the broker's tables.
+/// A connection pool for a database that contains the broker's tables.
 #[derive(Debug, Clone)]
 pub struct Database {
     pool: Pool<Source>,
 }
 
-/// Makes the connections of a pool.
+/// Creates a pool's connections.
 #[derive(Debug, Clone)]
 struct Source {
     servers: Arc<Servers>,
-    /// How often all pools have given up their connections.
+    /// A generation counter shared by all pools. Incrementing it invalidates every open connection.
     ///
-    /// What has cut one connection, such as a firewall or a
-    /// switchover, has probably cut the others, and to try each would cost a timeout each.
+    /// A firewall or switchover that breaks one connection has probably broken the others, and
+    /// trying them would cost one timeout each.
     era: Arc<AtomicU64>,
-    /// More settings for each session of this pool.
+    /// Additional session settings for this pool.
     options: &'static str,
 }
 
@@ -44,19 +44,20 @@ struct Connection {
     era: u64,
 }
 
-/// A connection while its statement runs.
+/// A guard for a connection that is running a statement.
 struct Busy<'a> {
     source: &'a Source,
     connection: Option<Object<Source>>,
 }
 
 impl Database {
-    /// Connects to the server of `url` that takes writes, and creates the tables if the database is
-    /// empty. A password and settings of TLS that `url` lacks come from libpq's variables.
+    /// Connects to the writable server in `url`, and creates the tables if the database is empty.
+    /// If `url` omits the password or TLS settings, they are read from libpq's environment
+    /// variables.
     ///
     /// # Errors
-    /// If [`check_url`](Self::check_url) fails, if no such server can be reached, or if the database
-    /// belongs to something else. It is not changed then.
+    /// Fails if [`check_url`](Self::check_url) fails, no writable server is reachable, or the
+    /// database belongs to another application. The database is left unchanged.
     pub async fn connect(url: &str) -> Result<Self, StoreError> {
         let source = Source { servers: Arc::new(servers(url)?), era: Arc::default(), options: "" };
         let database = Self::new(source, 15);
@@ -66,21 +67,22 @@ impl Database {
         Ok(database)
     }
 
-    /// Checks `url` without connecting, so that a standby finds a mistake before its takeover.
+    /// Validates `url` without connecting, so that a standby reports mistakes before a failover.
     ///
     /// # Errors
-    /// If `url` or its `sslrootcert` is malformed. If a `PG*` variable names another database, or asks
-    /// for security that the broker lacks.
+    /// Fails if `url` or its `sslrootcert` is malformed, or if a `PG*` environment variable selects
+    /// a different database or requires an unsupported security feature.
     pub fn check_url(url: &str) -> Result<(), StoreError> {
         servers(url).map(drop)
     }
 
-    /// Another pool of `size` connections, whose statements do not queue behind those of this pool.
+    /// Creates a separate pool of `size` connections, whose statements do not queue behind this
+    /// pool's.
     pub(crate) fn separate(&self, size: usize) -> Self {
         Self::new(self.pool.manager().clone(), size)
     }
 
-    /// Another pool of one connection, on which the planner finds rows only through an index.
+    /// Creates a separate single-connection pool whose queries use only index scans.
     pub(crate) fn without_scans(&self) -> Self {
         let options = "-c enable_seqscan=off -c enable_bitmapscan=off";
         Self::new(Source { options, ..self.pool.manager().clone() }, 1)
@@ -91,8 +93,8 @@ impl Database {
         Self { pool: pool.expect("only timeouts need a runtime") }
     }
 
-    /// Runs `sql` as a transaction of its own. The server ends it without another word from this
-    /// process, so a frozen process holds no lock.
+    /// Runs `sql` in its own transaction. The server commits without waiting for the client, so a
+    /// frozen broker holds no locks.
     pub(crate) async fn query(
         &self,
         sql: &str,
@@ -122,7 +124,7 @@ impl Database {
         })
     }
 
-    /// Lets all pools connect anew.
+    /// Invalidates the connections of all pools, which forces them to reconnect.
     pub(crate) fn distrust(&self) {
         self.pool.manager().era.fetch_add(1, Relaxed);
     }
@@ -138,13 +140,13 @@ fn servers(url: &str) -> Result<Servers, StoreError> {
 }
 
 impl Source {
-    /// Gives up the connections of `era`, but not those that have replaced them.
+    /// Invalidates the connections of `era`, but not their replacements.
     fn end_era(&self, era: u64) {
         self.era.fetch_max(era + 1, Relaxed);
     }
 
-    /// Ends a statement on the server, which would not notice a closed connection while it waits for a
-    /// lock. The connection keeps its place in the pool meanwhile, so sessions do not pile up.
+    /// Cancels a statement on the server, which would not notice a closed connection while waiting
+    /// for a lock. The connection keeps its pool slot until then, so that sessions do not pile up.
     async fn cancel(self, connection: Object<Self>) {
         let Connection { client, era } = &*connection;
         let ended = async {
@@ -165,7 +167,7 @@ impl Manager for Source {
 
     async fn create(&self) -> Result<Connection, String> {
         let era = self.era.load(Relaxed);
-        // A task, because the search for a server can take longer than a check of the lease waits.
+        // Spawn a task, because finding a server can take longer than the lease check's timeout.
         let Self { servers, options, .. } = self.clone();
         let connected = tokio::spawn(async move { servers.connect(options).await }).await;
         Ok(Connection { client: connected.map_err(|error| error.to_string())??, era })
@@ -173,7 +175,7 @@ impl Manager for Source {
 
     async fn recycle(&self, connection: &mut Connection, _: &Metrics) -> RecycleResult<String> {
         if connection.client.is_closed() || connection.era < self.era.load(Relaxed) {
-            return Err(RecycleError::message("the connection is given up"));
+            return Err(RecycleError::message("the connection is closed or invalidated"));
         }
         Ok(())
     }
@@ -195,7 +197,7 @@ impl Busy<'_> {
     }
 }
 
-/// Cancels the statement of a call that was dropped.
+/// Cancels the running statement if the caller's future is dropped.
 impl Drop for Busy<'_> {
     fn drop(&mut self) {
         if let (Some(connection), Ok(runtime)) = (self.connection.take(), Handle::try_current()) {

@@ -15,11 +15,11 @@ pub(crate) fn is_json(topic: &TopicInfo) -> bool {
     topic.config(CONFIG) == Some("true")
 }
 
-/// Returns a record's value as text, if that is a JSON object.
+/// Returns a record's value as text if it is a JSON object.
 pub(crate) fn object(value: Option<&[u8]>) -> Result<&str, String> {
     let text = str::from_utf8(value.ok_or("the value is null")?);
     let text = text.map_err(|error| format!("the value is not UTF-8: {error}"))?;
-    // The parser's limit on depth also protects PostgreSQL's stack.
+    // The parser's depth limit also protects PostgreSQL's stack.
     match serde_json::from_str::<Map<String, Value>>(text) {
         Ok(_) => Ok(text),
         Err(error) => Err(format!("the value is not a JSON object: {error}")),

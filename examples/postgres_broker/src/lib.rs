@@ -1,4 +1,4 @@
-//! A broker on PostgreSQL: its store, and topics whose records are JSON and appear in a table.
+//! A PostgreSQL store for `kafka-broker`, with JSON topics whose records are copied to a SQL table.
 
 use std::error::Error;
 use std::iter::successors;
@@ -20,7 +20,7 @@ pub use store::{PostgresLog, PostgresStore};
 
 type Failure = Box<dyn Error + Send + Sync>;
 
-/// The driver's own text is only "db error".
+/// Formats an error with its source chain, because the driver's own message is just "db error".
 fn with_causes(error: &(dyn Error + 'static)) -> String {
     let causes = successors(Some(error), |&error| error.source());
     Vec::from_iter(causes.map(ToString::to_string)).join(": ")

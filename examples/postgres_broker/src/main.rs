@@ -1,6 +1,7 @@
 //! A durable broker on PostgreSQL: `cargo run -p postgres_broker -- --url postgres://user@host/database`.
 //!
-//! `docs/postgres.md` is its manual, and `examples/host` is the program around it.
+//! See `docs/postgres.md` for the manual. `examples/host` provides everything except the store and
+//! the JSON topics.
 
 use std::process::ExitCode;
 
@@ -14,8 +15,8 @@ use postgres_broker::{Database, PostgresStore, copy_json_topics, with_json_topic
 #[derive(clap::Parser)]
 #[command(version = host::VERSION)]
 struct Args {
-    /// postgres://USER@HOST:PORT/DATABASE, which must be empty at the first start. The password comes
-    /// from PGPASSWORD. For TLS, add ?sslmode=verify-full&sslrootcert=FILE.
+    /// postgres://USER@HOST:PORT/DATABASE. The database must be empty on first startup. The
+    /// password is read from PGPASSWORD. For TLS, add ?sslmode=verify-full&sslrootcert=FILE.
     #[arg(long, value_name = "URL")]
     url: String,
     #[command(flatten)]

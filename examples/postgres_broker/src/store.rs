@@ -1,4 +1,5 @@
-//! A store for `kafka-broker` in two tables. Each write is one statement, which locks its log's row.
+//! A `kafka-broker` store backed by two tables. Each write is a single statement that locks the
+//! log's row.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -11,18 +12,18 @@ use crate::Database;
 use crate::appends::{Append, Appends};
 use crate::damage::{corruption, read_alone, remove_healthy_blocks};
 
-/// All logs of a broker, in one database.
+/// A store that keeps all of a broker's logs in one PostgreSQL database.
 #[derive(Debug, Clone)]
 pub struct PostgresStore {
     database: Database,
     appends: Arc<Appends>,
-    /// Only for the check of the lease, which must not queue behind other work.
+    /// A dedicated pool for the lease check, which must not queue behind other work.
     checks: Database,
-    /// For the reads beside a damaged page.
+    /// The pool for reading and deleting blocks around a corrupt page.
     without_scans: Database,
 }
 
-/// An open log. It can write until the log is opened again, by any process.
+/// A handle to an open log. It can write until any process reopens the log.
 #[derive(Debug)]
 pub struct PostgresLog {
     store: PostgresStore,
@@ -33,7 +34,7 @@ pub struct PostgresLog {
 }
 
 impl PostgresStore {
-    /// Keeps the logs in `database`.
+    /// Creates a store in `database`.
     #[must_use]
     pub fn new(database: &Database) -> Self {
         Self {
@@ -44,8 +45,8 @@ impl PostgresStore {
         }
     }
 
-    /// Removes the blocks that end at `offset` or before. It works in steps, so that a call that the
-    /// broker drops is not undone as a whole.
+    /// Deletes the blocks that end at or before `offset`. Each batch commits separately, so a
+    /// cancelled call keeps its progress.
     async fn remove_blocks(&self, id: i64, offset: i64) -> Result<(), StoreError> {
         let sql = "DELETE FROM kafka.blocks WHERE log = $1 AND end_offset IN (
             SELECT end_offset FROM kafka.blocks WHERE log = $1 AND end_offset <= $2
@@ -141,7 +142,7 @@ impl Log for PostgresLog {
         if row.get::<_, i64>(0) > self.epoch {
             return Err(StoreError::Fenced);
         }
-        // A server can stop taking writes while its connections stay open.
+        // A server can become read-only while its connections stay open.
         if row.get(3) {
             database.distrust();
             return Err(StoreError::failed("the server has become read-only"));
@@ -154,10 +155,10 @@ impl Log for PostgresLog {
 
     async fn append(&self, blocks: &[Block]) -> Result<(), StoreError> {
         let Some(offsets) = span(blocks) else { return Ok(()) };
-        // This copies no bytes: clones of a block share them.
+        // Cloning a block does not copy its bytes.
         let append = Append { id: self.id, opening: self.opening, blocks: blocks.to_vec() };
         let is_stored = match self.kind {
-            // A takeover locks this row, and must not wait for the rows of other logs.
+            // A failover locks this row, and must not wait for other logs' rows.
             LogKind::Metadata => self.store.appends.alone(append).await?,
             _ => self.store.appends.together(append).await?,
         };
@@ -190,7 +191,8 @@ impl Log for PostgresLog {
     }
 
     async fn replace(&self, blocks: &[Block]) -> Result<(), StoreError> {
-        // A statement cannot delete a key and insert it again, so blocks that keep their end are updated.
+        // One statement cannot delete and reinsert a key, so a block with an unchanged end offset
+        // is updated in place.
         let sql = "WITH owned AS (
                 SELECT id FROM kafka.logs WHERE id = $1 AND opening = $2 FOR UPDATE
             ), removed AS (
@@ -215,11 +217,14 @@ impl Log for PostgresLog {
 }
 
 impl PostgresLog {
-    /// Fails with the reason why a statement has not written these offsets.
+    /// Returns an error that explains why the write to `offsets` was rejected.
     async fn refuse(&self, offsets: Range<i64>) -> Result<(), StoreError> {
-        // This answers `Fenced` if that is the reason.
+        // This returns `Fenced` if the log has a newer owner.
         let stored = self.offsets().await?;
-        let text = format!("this handle cannot write {offsets:?}; the log has {stored:?}");
+        let text = format!(
+            "cannot write offsets {offsets:?}: the log was reopened or its end offset changed; \
+             it contains {stored:?}"
+        );
         Err(StoreError::failed(text))
     }
 }

@@ -1,28 +1,28 @@
--- Creates the tables in an empty database or schema, and refuses any other that this broker has not set up.
+-- Creates the tables in an empty database or schema, and rejects one that belongs to another application.
 DO $$
 BEGIN
-    -- Two brokers may start at once. The number is "kfkb" in ASCII.
+    -- Two brokers may start concurrently. The number is "kfkb" in ASCII.
     PERFORM pg_advisory_xact_lock(1801874274);
 
     IF EXISTS (SELECT FROM pg_tables WHERE schemaname = 'kafka' AND tablename = 'format') THEN
         IF (SELECT version FROM kafka.format) IS DISTINCT FROM 1 THEN
-            RAISE 'the database has format %, and this broker reads 1', (SELECT version FROM kafka.format);
+            RAISE 'the database has format %, but this broker supports only format 1', (SELECT version FROM kafka.format);
         END IF;
         RETURN;
     END IF;
 
-    -- An empty schema with this name is meant for the broker, whatever else the database has.
+    -- An empty schema with this name is meant for the broker, whatever else the database contains.
     IF EXISTS (SELECT FROM pg_class WHERE relnamespace = to_regnamespace('kafka')) OR (
         to_regnamespace('kafka') IS NULL
         AND EXISTS (SELECT FROM pg_tables WHERE schemaname NOT IN ('pg_catalog', 'information_schema'))
     ) THEN
-        RAISE 'the database has tables of something else; give the broker an empty database, or an empty schema "kafka"';
+        RAISE 'the database contains unrelated tables; give the broker an empty database, or an empty schema "kafka"';
     END IF;
     IF getdatabaseencoding() <> 'UTF8' THEN
         RAISE 'the database has the encoding %; create it with UTF8', getdatabaseencoding();
     END IF;
 
-    -- `CREATE SCHEMA IF NOT EXISTS` needs the right to create one, even if it exists.
+    -- `CREATE SCHEMA IF NOT EXISTS` requires the CREATE privilege even if the schema exists.
     IF to_regnamespace('kafka') IS NULL THEN
         CREATE SCHEMA kafka;
     END IF;
@@ -46,7 +46,7 @@ BEGIN
     -- Producers decide whether to compress.
     ALTER TABLE kafka.blocks ALTER bytes SET STORAGE EXTERNAL;
 
-    -- The copies. A topic that is created again has another id, and its offsets start again.
+    -- Records copied from JSON topics. A recreated topic has a new id, and its offsets restart at 0.
     CREATE TABLE kafka.records (
         topic text NOT NULL,
         topic_id uuid NOT NULL,
@@ -54,9 +54,9 @@ BEGIN
         record_offset bigint NOT NULL,
         timestamp_ms bigint NOT NULL,
         key bytea,
-        -- Unlike jsonb, json takes every valid text, also one with \u0000.
+        -- Unlike jsonb, json accepts all valid JSON, including \u0000.
         value json,
-        -- The value of a record that is no JSON object, because it is older than the topic's config.
+        -- A value that is not a JSON object, because it was written before sql.json was enabled.
         other_value bytea,
         PRIMARY KEY (topic_id, partition, record_offset)
     );

@@ -91,7 +91,7 @@ async fn refuses_a_database_of_something_else_and_leaves_it_alone() {
     let (url, client) = create("shop", "").await;
     client.batch_execute("CREATE TABLE orders (id int)").await.unwrap();
 
-    assert!(refusal(&url).await.contains("has tables of something else"));
+    assert!(refusal(&url).await.contains("contains unrelated tables"));
     let sql = "SELECT FROM pg_namespace WHERE nspname = 'kafka'";
     assert!(client.query(sql, &[]).await.unwrap().is_empty());
 }
@@ -105,7 +105,7 @@ async fn allows_tables_beside_its_own_but_no_newer_format() {
     Database::connect(&url).await.unwrap();
 
     client.batch_execute("UPDATE kafka.format SET version = 2").await.unwrap();
-    assert!(refusal(&url).await.contains("has format 2, and this broker reads 1"));
+    assert!(refusal(&url).await.contains("has format 2, but this broker supports only format 1"));
 }
 
 #[tokio::test]
@@ -128,7 +128,7 @@ async fn takes_an_empty_schema_with_the_rights_that_the_manual_names() {
         .unwrap();
 
     client.batch_execute("CREATE TABLE kafka.offsets (id int)").await.unwrap();
-    assert!(refusal(&app).await.contains("has tables of something else"));
+    assert!(refusal(&app).await.contains("contains unrelated tables"));
     client.batch_execute("DROP TABLE kafka.offsets").await.unwrap();
 
     let log = open(&store(&app).await, "log").await;

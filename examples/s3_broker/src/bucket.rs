@@ -1,4 +1,4 @@
-//! The object store that a URL names.
+//! Access to the object store at a URL.
 
 use std::sync::Arc;
 
@@ -12,16 +12,16 @@ use url::Url;
 
 use crate::http::Connector;
 
-/// The order in which an object store lists.
+/// The order in which an object store lists objects.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Listing {
-    /// By name, as S3 does. A listing stops when it has enough.
+    /// Sorted by name, as in S3. A listing can stop early.
     Sorted,
-    /// In any order, as a file system does. A listing takes longer as the log grows.
+    /// Arbitrary order, as in a file system. Listings get slower as the log grows.
     Unsorted,
 }
 
-/// The objects below one prefix.
+/// The objects under one prefix.
 #[derive(Debug, Clone)]
 pub struct Bucket {
     pub objects: Arc<dyn ObjectStore>,
@@ -29,16 +29,17 @@ pub struct Bucket {
 }
 
 impl Bucket {
-    /// Makes no request.
+    /// Creates the client without sending a request.
     pub fn connect(url: &Url) -> Result<(Self, Listing), StoreError> {
         let (objects, listing): (Arc<dyn ObjectStore>, _) = match (url.scheme(), url.host_str()) {
             ("s3", Some(bucket)) => {
-                // This fails only if the program has chosen its cryptography already.
+                // This fails only if the application has already installed a crypto provider.
                 #[allow(deprecated, reason = "ring builds quickly, but has no post-quantum TLS")]
                 let _ = rustls::crypto::ring::default_provider().install_default();
                 let s3 = AmazonS3Builder::from_env().with_http_connector(Connector);
 
-                // S3 lists in order, except in a directory bucket, whose name ends like this.
+                // S3 listings are sorted, except in directory buckets, whose names have this
+                // suffix.
                 let is_directory = bucket.ends_with("--x-s3");
                 let listing = if is_directory { Listing::Unsorted } else { Listing::Sorted };
                 (Arc::new(s3.with_bucket_name(bucket).build()?), listing)
@@ -51,19 +52,20 @@ impl Bucket {
         Ok((Self { objects, prefix: Path::from_url_path(url.path())? }, listing))
     }
 
-    /// The key of `name`, which may have slashes.
+    /// Returns the full key for `name`, which may contain slashes.
     pub fn key(&self, name: &str) -> Path {
         name.split('/').fold(self.prefix.clone(), Path::join)
     }
 
-    /// Where SlateDB keeps its write-ahead log and its tables. It percent-encodes the prefix for these,
-    /// and not for its manifests. For most prefixes, that is the same place.
+    /// Returns the location of SlateDB's write-ahead log and tables. SlateDB percent-encodes the
+    /// prefix for these, but not for its manifests. For most prefixes, the two locations are the
+    /// same.
     pub fn twin(&self) -> Self {
         Self { prefix: Path::from(self.prefix.as_ref()), ..self.clone() }
     }
 
-    /// Puts an object if its name is free. `false` can also mean that another put is under way, or
-    /// that the client has repeated the request and met its own first attempt.
+    /// Creates an object if it does not exist. `false` can also mean that a concurrent PUT is in
+    /// progress, or that the client's retry conflicted with its own first attempt.
     pub async fn create(&self, name: &str, bytes: Bytes) -> Result<bool, StoreError> {
         match self.objects.put_opts(&self.key(name), bytes.into(), PutMode::Create.into()).await {
             Ok(_) => Ok(true),
@@ -72,8 +74,8 @@ impl Bucket {
         }
     }
 
-    /// Creates `name` twice. Some servers ignore the condition, and there two brokers would overwrite
-    /// each other's records.
+    /// Checks for conditional writes by creating `name` twice. Some servers ignore the condition,
+    /// which would let two brokers overwrite each other's records.
     pub async fn check_conditions(&self, name: &str) -> Result<(), StoreError> {
         let create = || self.create(name, "probe".into());
         if create().await? && create().await? {

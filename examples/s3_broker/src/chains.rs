@@ -1,33 +1,34 @@
-//! The store of format 1, which makes a put for each append.
+//! The format 1 store, which sends one PUT request per append.
 //!
-//! A log is a chain of objects. The name of the next object follows from the last one, and a put
-//! succeeds only if that name is free. So of two writers, one wins:
+//! A log is a chain of objects. Each object's name is derived from its predecessor, and a
+//! conditional PUT succeeds only if that name is free, so only one of two competing writers wins:
 //!
-//! - An **append** is one put.
-//! - An **open** puts a *fence*, an object without blocks, where the earlier writer would go on.
-//!   Whatever that writer still sends finds the name taken.
-//! - A **trim** puts an object that has the log's new start, and then deletes older objects. It
-//!   leaves the fences, because an earlier writer may wake up at any time.
+//! - An **append** is one PUT.
+//! - An **open** writes a *fence*, an object without blocks, under the name that the previous
+//!   writer would use next. Any further PUT from that writer fails.
+//! - A **trim** writes an object with the new log start, and then deletes older objects. It keeps
+//!   the fences, because a previous writer may resume at any time.
 //!
-//! Objects never change, so there is no `replace`, and compacted topics keep all their records.
+//! Objects are immutable, so `replace` is unsupported and compacted topics keep all their records.
 //!
-//! | What happens | Why no record is lost |
+//! | Scenario | Why no record is lost |
 //! |---|---|
-//! | A put arrives after the broker has given up on it | The next `open` either sees that put, or takes its name |
-//! | The client repeats a put, and meets its first attempt | The store reads the object, and finds its own bytes |
-//! | An old writer wakes up after the log was trimmed | A trim leaves all fences |
-//! | A slow `open` puts its fence under a name that a trim has freed | A fence counts only if a listing then shows it as the last object |
-//! | A trim stops halfway | The log's start is stored before anything is deleted |
+//! | A PUT arrives after the broker has timed out | The next `open` either sees that object or takes its name |
+//! | A retried PUT conflicts with its own first attempt | The store reads the object and recognizes its own bytes |
+//! | An old writer resumes after the log was trimmed | A trim keeps all fences |
+//! | A slow `open` writes its fence under a name that a trim has freed | A fence is valid only if a later listing shows it as the last object |
+//! | A trim is interrupted | The log start is stored before anything is deleted |
 //!
-//! | Call | Requests, whatever the log's length |
+//! | Call | Requests, regardless of log length |
 //! |---|---|
-//! | `append` | 1 put; every 500th also moves a hint to the log's end |
-//! | `open` | 1 put, 2 listings, and 2 gets of 44 bytes in all |
-//! | `read` | 1 listing, and a get for each append, 32 at a time. A start inside an append adds a listing and a get |
+//! | `append` | 1 PUT; every 500th also updates a hint that points to the log end |
+//! | `open` | 1 PUT, 2 LISTs, and 2 GETs of 44 bytes in total |
+//! | `read` | 1 LIST, and 1 GET per append, 32 at a time. Starting inside an append adds a LIST and a GET |
 //!
-//! A bucket's policy may enforce conditional writes. The hint cannot move then, so an `open` lists
-//! more. Each fence has 36 bytes and stays until its log is deleted; a trim lists them, 1,000 in a
-//! request. A folder does not list in order, so there each listing goes through all names of its log.
+//! If a bucket policy enforces conditional writes, the hint cannot be updated, so `open` lists more
+//! objects. Each fence takes 36 bytes and remains until its log is deleted; a trim lists the fences
+//! at 1,000 per request. A local directory is not listed in order, so every listing there scans all
+//! of the log's objects.
 
 mod folder;
 mod log;
@@ -44,7 +45,7 @@ use self::folder::Folder;
 pub use self::log::S3Log;
 use crate::bucket::{Bucket, Listing};
 
-/// All logs of a broker, each as a chain of objects in a folder below one prefix.
+/// A store that keeps each log as a chain of objects, in its own directory under one prefix.
 ///
 /// For a new prefix, [`SlateStore`](crate::SlateStore) needs far fewer requests.
 #[derive(Debug, Clone)]
@@ -53,19 +54,20 @@ pub struct S3Store {
 }
 
 impl S3Store {
-    /// Connects to `s3://bucket/prefix` with the `AWS_*` variables, or opens `file:///folder`.
+    /// Connects to `s3://bucket/prefix` using the `AWS_*` environment variables, or opens
+    /// `file:///directory`.
     ///
     /// # Errors
-    /// If the URL is neither. Otherwise the same as [`new`](Self::new).
+    /// Fails for any other URL, and in the same cases as [`new`](Self::new).
     pub async fn connect(url: &Url) -> Result<Self, StoreError> {
         let (Bucket { objects, prefix }, listing) = Bucket::connect(url)?;
         Self::new(objects, prefix, listing).await
     }
 
-    /// Keeps the logs in `objects`, below `prefix`.
+    /// Creates a store under `prefix` in `objects`.
     ///
     /// # Errors
-    /// If the object store cannot be written, or has no conditional writes.
+    /// Fails if the object store is not writable or does not support conditional writes.
     pub async fn new(
         objects: Arc<dyn ObjectStore>,
         prefix: Path,

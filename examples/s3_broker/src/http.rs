@@ -1,4 +1,4 @@
-//! The HTTP client for S3. It sees the statuses and headers that `object_store` hides.
+//! The HTTP client for S3. It inspects the status codes and headers that `object_store` hides.
 
 use std::sync::{Mutex, Once, PoisonError};
 use std::time::{Duration, Instant};
@@ -11,8 +11,8 @@ use reqwest::header::RANGE;
 use reqwest::{Method, StatusCode};
 use tokio::sync::Semaphore;
 
-/// The most reads of a range or a size at a time, since each takes a connection. Puts and the check
-/// of the lease never wait for them.
+/// The maximum number of concurrent range and HEAD requests, since each needs a connection. PUT
+/// requests and the lease check are exempt.
 const RANGE_READS: usize = 128;
 const TIME_BETWEEN_COMPLAINTS: Duration = Duration::from_secs(10);
 
@@ -52,7 +52,8 @@ impl HttpService for Client {
         };
 
         match response.status() {
-            // S3 wants the put again. `object_store` would report its name as taken, but repeats a 503.
+            // A 409 asks for a retry. `object_store` would report that the object exists, but it
+            // retries a 503.
             StatusCode::CONFLICT if method == Method::PUT => {
                 *response.status_mut() = StatusCode::SERVICE_UNAVAILABLE;
             }
@@ -62,7 +63,7 @@ impl HttpService for Client {
             | StatusCode::FORBIDDEN)
                 if self.may_complain() =>
             {
-                tracing::error!("the bucket refuses {method} {}: {status}", uri.path());
+                tracing::error!("the bucket rejected {method} {}: {status}", uri.path());
             }
             _ => {}
         }

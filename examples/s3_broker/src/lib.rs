@@ -1,7 +1,8 @@
-//! Stores for `kafka-broker` in S3, or in any other store of the crate `object_store`.
+//! `kafka-broker` stores for S3 and any other backend of the `object_store` crate.
 //!
-//! [`SlateStore`] is for a new prefix: all logs share its puts. [`S3Store`] is for a prefix that
-//! [has chains](has_chains) of objects, one for each log.
+//! Use [`SlateStore`] for a new prefix: it batches the writes of all logs into shared PUT requests.
+//! [`S3Store`] opens a prefix in the [older format](has_chains), which has one chain of objects per
+//! log.
 
 mod bucket;
 mod chains;

@@ -1,7 +1,7 @@
-//! A broker without state of its own:
+//! A broker with no local state:
 //! `cargo run --manifest-path examples/s3_broker/Cargo.toml -- --store s3://bucket/prefix`.
 //!
-//! A second broker on the same store takes over, and the first one stops or stands by.
+//! A second broker on the same store takes over, and the first one exits or becomes the standby.
 
 use std::process::ExitCode;
 use std::time::Duration;
@@ -16,10 +16,12 @@ use url::Url;
 #[derive(clap::Parser)]
 #[command(version = host::VERSION)]
 struct Args {
-    /// s3://bucket/prefix, with the usual AWS_* variables, or file:///folder.
+    /// s3://bucket/prefix, configured by the usual AWS_* environment variables, or
+    /// file:///directory.
     #[arg(long, value_name = "URL")]
     store: Url,
-    /// How long writes are gathered for one put. Longer is cheaper, and producers wait longer.
+    /// How long to batch writes into one PUT request. Higher values cost less but increase produce
+    /// latency.
     #[arg(long, value_name = "MS", default_value_t = 50)]
     #[arg(value_parser = clap::value_parser!(u64).range(1..=5000))]
     flush_ms: u64,
@@ -38,7 +40,10 @@ async fn main() -> ExitCode {
 async fn open(args: &Args, config: Config) -> Result<Broker, Failure> {
     let with_url = |error| format!("{}: {error}", args.store);
     let broker = if has_chains(&args.store).await.map_err(with_url)? {
-        tracing::info!("the prefix has chains, so each append is a put; a new prefix costs less");
+        tracing::info!(
+            "the prefix uses the older chain format, which sends one PUT request per append; \
+             a new prefix would cost less"
+        );
         Broker::open(S3Store::connect(&args.store).await.map_err(with_url)?, config).await?
     } else {
         let mut options = Options::default();

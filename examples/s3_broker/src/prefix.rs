@@ -1,4 +1,4 @@
-//! What a start finds out about its prefix and its bucket, before it opens a log.
+//! Startup checks of the prefix and the bucket, which run before any log is opened.
 
 use std::hash::{BuildHasher, RandomState};
 
@@ -11,28 +11,30 @@ use url::Url;
 
 use crate::bucket::Bucket;
 
-/// The object that says which format a prefix has. It is the oldest object, and never changes.
+/// The object that identifies a prefix's format. It is written first and never changes.
 ///
-/// With chains, it is the first fence of the metadata log. A broker that knows only chains thus
-/// finds [`SLATE`] there, and refuses the prefix.
+/// In the chain format, this key is the metadata log's first fence. A broker that supports only
+/// chains therefore finds [`SLATE`] there and rejects the prefix.
 const MARKER: &str = "metadata/0000000000000000000-0000000000";
 const CHAINS: &str = "kfk1";
-/// A version of SlateDB that cannot read what 0.18.0 wrote needs a migration, and a new text here.
+/// Upgrading to a SlateDB version that cannot read 0.18.0's data requires a migration and a new
+/// marker text.
 const SLATE: &str = "kfk2: s3_broker's format 2, on SlateDB 0.18.0\n";
 
-/// How many objects a start looks at in a prefix without a marker, which may be a whole bucket.
+/// How many objects startup inspects in a prefix without a marker, which could be an entire bucket.
 const MOST_LISTED: usize = 10_000;
 
-/// Returns whether a broker has stored chains at `url`, which only [`S3Store`](crate::S3Store) opens.
+/// Returns whether `url` contains data in the chain format, which only [`S3Store`](crate::S3Store)
+/// can open.
 ///
 /// # Errors
-/// If the object store cannot be read, or if the prefix has lost its oldest objects.
+/// Fails if the object store cannot be read, or if the prefix's oldest objects are missing.
 pub async fn has_chains(url: &Url) -> Result<bool, StoreError> {
     let marker = marker(&Bucket::connect(url)?.0).await?;
     Ok(marker.is_some_and(|marker| marker.starts_with(CHAINS.as_bytes())))
 }
 
-/// Checks that the prefix is for SlateDB, or marks a new one so.
+/// Checks that the prefix uses the SlateDB format, and writes the marker if the prefix is new.
 pub async fn mark_for_slate(bucket: &Bucket) -> Result<(), StoreError> {
     let prefix = &bucket.prefix;
     let twin = bucket.twin().prefix;
@@ -40,8 +42,8 @@ pub async fn mark_for_slate(bucket: &Bucket) -> Result<(), StoreError> {
     if found.is_none() {
         if twin != *prefix {
             return Err(StoreError::failed(format!(
-                "SlateDB would keep the records of the prefix {prefix} below {twin}, where a backup \
-                 misses them; use a path of ASCII letters, digits, `-`, `_`, `.` and `/`"
+                "SlateDB would store the records of prefix {prefix} under {twin}, where a backup \
+                 would miss them; use a path of ASCII letters, digits, `-`, `_`, `.` and `/`"
             )));
         }
         bucket.create(MARKER, SLATE.into()).await?;
@@ -50,7 +52,7 @@ pub async fn mark_for_slate(bucket: &Bucket) -> Result<(), StoreError> {
 
     let found = found.unwrap_or_default();
     if found.starts_with(CHAINS.as_bytes()) {
-        Err(StoreError::failed("the prefix has chains; open it with S3Store"))
+        Err(StoreError::failed("the prefix uses the chain format; open it with S3Store"))
     } else if found != SLATE {
         let found = String::from_utf8_lossy(&found);
         Err(StoreError::failed(format!("the prefix has the unknown format {found:.80?}")))
@@ -61,25 +63,26 @@ pub async fn mark_for_slate(bucket: &Bucket) -> Result<(), StoreError> {
     }
 }
 
-/// Accepts a prefix whose records are below its [twin](Bucket::twin), as release 0.1.3 wrote them.
+/// Accepts a prefix whose records are stored under its [twin](Bucket::twin), as release 0.1.3 wrote
+/// them.
 async fn check_twin(bucket: &Bucket) -> Result<(), StoreError> {
     let prefix = &bucket.prefix;
     let twin = bucket.twin();
     let advice = "stop the broker, and copy the objects of both into one empty prefix of ASCII \
         letters, digits, `-`, `_`, `.` and `/`";
 
-    // Each owner has left a fence in the write-ahead log.
+    // Every owner leaves a fence in the write-ahead log.
     let has_owner = has_objects(bucket, "slatedb/manifest").await?;
     if has_owner && !has_objects(&twin, "slatedb/wal").await? {
         return Err(StoreError::failed(format!(
-            "SlateDB looks for the records of the prefix {prefix} below {}, which has none; restore \
+            "SlateDB looks for the records of prefix {prefix} under {}, which has none; restore \
              them there, or restore all objects to a prefix of ASCII letters and digits",
             twin.prefix
         )));
     }
     tracing::warn!(
-        "the prefix {prefix} has its records below {}, so a backup needs both, and deleted records \
-         keep their space; {advice}",
+        "the prefix {prefix} stores its records under {}, so backups must include both, and deleting \
+         records frees no space; {advice}",
         twin.prefix
     );
     Ok(())
@@ -89,7 +92,8 @@ async fn has_objects(bucket: &Bucket, folder: &str) -> Result<bool, StoreError> 
     Ok(bucket.objects.list(Some(&bucket.key(folder))).try_next().await?.is_some())
 }
 
-/// Tries each kind of write that SlateDB makes. Returns whether the object store has `If-Match`.
+/// Tries each kind of write that SlateDB uses. Returns whether the object store supports
+/// `If-Match`.
 pub async fn probe(bucket: &Bucket) -> Result<bool, StoreError> {
     let name = format!("{:016x}.probe", RandomState::new().hash_one(()));
     let tried = try_puts(bucket, &name).await;
@@ -106,12 +110,12 @@ async fn try_puts(bucket: &Bucket, name: &str) -> Result<bool, StoreError> {
     let key = bucket.key(name);
     let put = bucket.objects.put(&key, "probe".into()).await.map_err(|error| {
         let advice = "exempt the prefix from a policy that enforces conditional writes";
-        StoreError::failed(format!("cannot put without a condition; {advice}: {error}"))
+        StoreError::failed(format!("an unconditional PUT failed; {advice}: {error}"))
     })?;
     if put.version.is_some_and(|version| version != "null") {
         tracing::warn!(
-            "the bucket has versioning, so deleted objects keep their space; \
-             let a lifecycle rule expire noncurrent versions and delete markers"
+            "the bucket has versioning enabled, so deleting objects frees no space; \
+             add a lifecycle rule that expires noncurrent versions and delete markers"
         );
     }
 
@@ -123,7 +127,7 @@ async fn try_puts(bucket: &Bucket, name: &str) -> Result<bool, StoreError> {
     }
 }
 
-/// Returns `None` only for a prefix that no broker has used.
+/// Reads the format marker. Returns `None` only if no broker has used the prefix.
 async fn marker(bucket: &Bucket) -> Result<Option<Bytes>, StoreError> {
     if let Some(marker) = bucket.get(MARKER).await? {
         return Ok(Some(marker));
@@ -139,24 +143,24 @@ async fn marker(bucket: &Bucket) -> Result<Option<Bytes>, StoreError> {
             _ => false,
         };
         if is_ours {
-            // Another broker may have begun since the first get.
+            // Another broker may have started since the first GET.
             return bucket.get(MARKER).await?.map(Some).ok_or_else(|| lost(bucket, MARKER));
         }
     }
     Ok(None)
 }
 
-/// Whether an object of a chain can have this name.
+/// Returns whether `name` is a valid object name in the chain format.
 fn is_place(name: &str) -> bool {
     let has_digits = |text: &str, count| text.len() == count && text.parse::<u64>().is_ok();
     name.split_once('-')
         .is_some_and(|(offset, turn)| has_digits(offset, 19) && has_digits(turn, 10))
 }
 
-/// The error for a prefix that has newer objects than `name`, but not `name`.
+/// Returns the error for a prefix in which `name` is missing although newer objects exist.
 pub fn lost(bucket: &Bucket, name: &str) -> StoreError {
     StoreError::failed(format!(
-        "the prefix has a broker's objects, but {} is missing; \
+        "the prefix contains broker data, but {} is missing; \
          if a lifecycle rule has expired it, restore the prefix or use a new one",
         bucket.key(name)
     ))

@@ -1,8 +1,8 @@
-//! The store of format 2: all logs in one SlateDB, whose write-ahead log gathers their appends.
+//! The format 2 store: all logs share one SlateDB, whose write-ahead log batches their appends.
 //!
-//! SlateDB cannot delete a range of keys. So blocks are kept in [extents](rows), which are
-//! dropped whole. A trim, a replacement or a deletion changes only the rows that point to blocks,
-//! and the [sweep] finds the extents that nothing points to.
+//! SlateDB has no range delete, so blocks are grouped into [extents](rows) that are dropped as a
+//! whole. A trim, replace or delete changes only the rows that reference blocks, and the [sweep]
+//! garbage-collects unreferenced extents.
 
 mod claim;
 mod clock;
@@ -30,12 +30,13 @@ use self::session::Session;
 use crate::bucket::Bucket;
 use crate::prefix;
 
-/// How long a stop waits for the bucket. All that was acknowledged is durable without that.
+/// How long shutdown waits for the bucket. Acknowledged writes are durable even if this times out.
 const CLOSE_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// All logs of a broker in one SlateDB, below one prefix.
+/// A store that keeps all of a broker's logs in one SlateDB, under one prefix.
 ///
-/// The logs have one fence: an open in a higher epoch takes all of them from the earlier owner.
+/// The logs share one fence: opening any log with a higher epoch fences the previous owner from all
+/// of them.
 #[derive(Clone)]
 pub struct SlateStore {
     database: Database,
@@ -46,26 +47,28 @@ pub struct SlateStore {
 #[derive(Default)]
 struct Slot {
     session: Option<Arc<Session>>,
-    /// When the last check of the session's claim began, if that check has ended.
+    /// The start time of the last completed check of the session's claim.
     checked: Option<Instant>,
 }
 
 impl SlateStore {
-    /// Connects to `s3://bucket/prefix` with the `AWS_*` variables, or opens `file:///folder`.
+    /// Connects to `s3://bucket/prefix` using the `AWS_*` environment variables, or opens
+    /// `file:///directory`.
     ///
     /// # Errors
-    /// If the URL is neither. Otherwise the same as [`new`](Self::new).
+    /// Fails for any other URL, and in the same cases as [`new`](Self::new).
     pub async fn connect(url: &Url, options: Options) -> Result<Self, StoreError> {
         let (Bucket { objects, prefix }, _) = Bucket::connect(url)?;
         Self::new(objects, prefix, options).await
     }
 
-    /// Keeps the logs in `objects`, below `prefix`.
+    /// Creates a store under `prefix` in `objects`.
     ///
     /// # Errors
-    /// If the object store refuses puts or deletions, or has no conditional writes. If the prefix has
-    /// another format, or has lost its oldest objects. If a new prefix has a character that SlateDB
-    /// would percent-encode, such as `ü`, `~` or `%`.
+    /// - The object store rejects writes or deletes, or does not support conditional writes.
+    /// - The prefix uses a different format, or its oldest objects are missing.
+    /// - The prefix is new and contains a character that SlateDB would percent-encode, such as `ü`,
+    ///   `~` or `%`.
     pub async fn new(
         objects: Arc<dyn ObjectStore>,
         prefix: Path,
@@ -85,7 +88,8 @@ impl SlateStore {
             Some(last) if last.epoch > epoch => return Err(StoreError::Fenced),
             Some(last) if last.epoch < epoch => last.end(&StoreError::Fenced),
             Some(last) => {
-                // Only the bucket knows of a newer owner. Calls that have waited together ask once.
+                // Only the bucket can reveal a newer owner. Calls that waited together share one
+                // check (single-flight).
                 if last.check().is_ok() && slot.checked.is_none_or(|checked| checked <= called) {
                     let began = Instant::now();
                     last.ask_bucket().await?;
@@ -98,7 +102,7 @@ impl SlateStore {
             None => {}
         }
 
-        // A task, because a start that is dropped halfway would leave SlateDB's tasks running.
+        // Spawn a task, because cancelling a partial startup would leave SlateDB's tasks running.
         let database = self.database.clone();
         let start = async move {
             let session = Session::start(&database, epoch).await?;
@@ -118,12 +122,13 @@ impl Store for SlateStore {
 
     async fn delete(&self, name: &LogName) -> Result<(), StoreError> {
         let epoch = self.slot.lock().await.session.as_ref().map(|last| last.epoch);
-        let epoch =
-            epoch.ok_or_else(|| StoreError::failed("open a log first, to own the store"))?;
+        let epoch = epoch.ok_or_else(|| {
+            StoreError::failed("cannot delete a log without owning the store; open a log first")
+        })?;
         self.session(epoch).await?.delete(name).await
     }
 
-    /// Writes the memtable, so that the next start replays nothing.
+    /// Flushes the memtable, so that the next startup has nothing to replay.
     async fn close(&self) {
         let close = async {
             if let Some(session) = self.slot.lock().await.session.take() {
@@ -131,7 +136,9 @@ impl Store for SlateStore {
             }
         };
         if tokio::time::timeout(CLOSE_TIMEOUT, close).await.is_err() {
-            tracing::warn!("the bucket does not answer; the next start replays the newest writes");
+            tracing::warn!(
+                "the final flush timed out; the next startup will replay the newest writes"
+            );
         }
     }
 }

@@ -1,6 +1,7 @@
-//! The rate of the broker, relative to its store alone with the same batches on the same disk.
+//! Measures broker throughput relative to the bare store, with the same batches on the same disk.
 //!
-//! Each producer has its own partition or log, and one batch in flight. The two take turns.
+//! Each producer has its own partition or log, and one batch in flight. Broker and store rounds
+//! alternate.
 #![allow(clippy::indexing_slicing, clippy::unwrap_used, reason = "a benchmark fails by panicking")]
 
 use std::future::pending;

@@ -1,8 +1,8 @@
-//! A store for `kafka-broker` in one SQLite database.
+//! A `kafka-broker` store backed by one SQLite database.
 //!
-//! One table has a row for each log, and another a row for each block. A handle remembers how often
-//! its log had been opened, which is all that fencing takes. SQLite blocks, so each call runs in a
-//! transaction on a thread of tokio's blocking pool.
+//! One table has a row per log, and another has a row per block. Each log counts how often it has
+//! been opened, and a handle uses that count as its fencing token. SQLite calls block, so each
+//! store call runs in a transaction on tokio's blocking thread pool.
 
 use std::ops::Range;
 use std::path::Path;
@@ -22,7 +22,7 @@ use space::{Space, WAL_BYTES};
 
 /// Marks a database as ours: "kfkb" in ASCII.
 const APPLICATION_ID: i32 = 0x6b66_6b62;
-/// The version of the tables.
+/// The schema version.
 const FORMAT: i32 = 1;
 
 /// `opening` counts how often a log was opened. With `AUTOINCREMENT`, no id is used twice.
@@ -42,27 +42,27 @@ const TABLES: &str = "
         UNIQUE (log, end_offset)
     );";
 
-/// All logs of a broker, in one database.
+/// A store that keeps all of a broker's logs in one SQLite database.
 #[derive(Debug, Clone)]
 pub struct SqliteStore {
-    /// The broker has at most one write in flight for each log, which bounds this queue.
+    /// The broker has at most one write in flight per log, which bounds this queue.
     writes: mpsc::UnboundedSender<(Write, Answer)>,
-    /// A second connection, so that no read waits for the sync of a write.
+    /// A separate connection, so that reads do not wait for a write's fsync.
     reader: Reader,
-    /// A third one for the check of the lease, which must not wait behind the reads of consumers.
+    /// A dedicated connection for the lease check, which must not queue behind consumer reads.
     checker: Reader,
     space: Arc<Space>,
 }
 
-/// A connection that only reads.
+/// A connection used only for reads.
 #[derive(Debug, Clone)]
 struct Reader(Arc<Mutex<Connection>>);
 
 type Write = Box<dyn FnOnce(&Connection) -> rusqlite::Result<()> + Send + Sync>;
-/// Gets the outcome of a write's commit.
+/// Sends the commit result to the writer.
 type Answer = oneshot::Sender<Result<(), StoreError>>;
 
-/// An open log. It can write until the log is opened again, by any process.
+/// A handle to an open log. It can write until any process reopens the log.
 #[derive(Debug)]
 pub struct SqliteLog {
     store: SqliteStore,
@@ -81,7 +81,7 @@ impl SqliteStore {
     /// Opens the database, or creates it if the file is missing or empty.
     ///
     /// # Errors
-    /// If the file is anything else than a database of this store. It is not changed then.
+    /// Fails if the file is not a database created by this store. The file is left unchanged.
     pub async fn new(path: impl AsRef<Path>) -> Result<Self, StoreError> {
         let path = path.as_ref().to_owned();
         let space = Arc::new(Space::new(&path));
@@ -97,8 +97,9 @@ impl SqliteStore {
         Ok(Self { writes, reader, checker, space })
     }
 
-    /// Runs `work` in the next commit, after all earlier writes: also those that the broker has
-    /// dropped. An error of SQLite fails that whole commit, so `work` returns a refusal as a value.
+    /// Runs `work` in the next commit, after all earlier writes, including those that the broker
+    /// has cancelled. A SQLite error fails the whole commit, so `work` must return a rejection as
+    /// an `Ok` value.
     async fn write<T: Send + 'static>(
         &self,
         work: impl FnOnce(&Connection) -> rusqlite::Result<T> + Send + Sync + 'static,
@@ -112,7 +113,8 @@ impl SqliteStore {
         Ok(worked.await?)
     }
 
-    /// Removes the blocks that end at `offset` or before. Other logs can write between the steps.
+    /// Deletes the blocks that end at or before `offset`, in batches so that other logs can write
+    /// in between.
     async fn remove_blocks(&self, id: i64, offset: i64) -> Result<(), StoreError> {
         let sql = "DELETE FROM blocks WHERE rowid IN (
             SELECT rowid FROM blocks WHERE log = ? AND end_offset <= ? ORDER BY end_offset LIMIT 256
@@ -154,7 +156,7 @@ impl Store for SqliteStore {
         let id = self.write(move |db| db.query_row(sql, [name], |row| row.get(0)).optional());
         let Some(id) = id.await? else { return Ok(()) };
 
-        // The row goes last, so that a repeated call finds what a crash has left.
+        // Delete the log's row last, so that a retry after a crash finds the remaining blocks.
         self.remove_blocks(id, i64::MAX).await?;
         let removed = self.write(move |db| {
             db.execute("DELETE FROM blocks WHERE log = ?", [id])?;
@@ -184,7 +186,7 @@ impl Log for SqliteLog {
     async fn append(&self, blocks: &[Block]) -> Result<(), StoreError> {
         let handle = self.handle;
         let space = Arc::clone(&self.store.space);
-        // This copies no bytes: clones of a block share them.
+        // Cloning a block does not copy its bytes.
         let blocks = blocks.to_vec();
         self.store.write(move |db| handle.append(db, &space, &blocks)).await?
     }
@@ -235,14 +237,14 @@ impl Log for SqliteLog {
 }
 
 impl Handle {
-    /// Returns the log's end, unless the log has a newer handle. A write calls this in its own
-    /// transaction, so no `open` can come between the check and the write.
+    /// Returns the log end offset, or `None` if the log has a newer handle. Writes call this inside
+    /// their transaction, so an `open` cannot come between the check and the write.
     fn end_if_newest(self, db: &Connection) -> rusqlite::Result<Option<i64>> {
         let sql = "SELECT end_offset FROM logs WHERE id = ? AND opening = ?";
         db.prepare_cached(sql)?.query_row([self.id, self.opening], |row| row.get(0)).optional()
     }
 
-    /// The inner error is a refusal, which writes nothing.
+    /// The inner error means that the append was rejected and nothing was written.
     fn append(
         self,
         db: &Connection,
@@ -252,7 +254,7 @@ impl Handle {
         let Some(end) = self.end_if_newest(db)? else { return Ok(Err(StoreError::Fenced)) };
         let (Some(first), Some(last)) = (blocks.first(), blocks.last()) else { return Ok(Ok(())) };
 
-        // After a restore, the log may be shorter than the broker knows.
+        // After a restore, the log may be shorter than the broker expects.
         if first.offsets.start != end {
             let text =
                 format!("an append starts at {}, but the log ends at {end}", first.offsets.start);
@@ -276,8 +278,8 @@ impl Handle {
     }
 }
 
-/// Writes that arrive during a commit share the next one, and so its sync. Between commits, the
-/// files shrink in steps.
+/// Group commit: writes that arrive during a commit share the next commit and its fsync. Between
+/// commits, this shrinks the files incrementally.
 async fn write_together(
     mut db: Connection,
     space: Arc<Space>,
@@ -307,7 +309,7 @@ async fn write_together(
     }
 }
 
-/// Runs `writes` in a transaction that has the database's write lock from its start.
+/// Runs `writes` in one transaction, which takes the write lock up front.
 fn commit(db: &mut Connection, space: &Space, writes: Vec<Write>) -> Result<(), StoreError> {
     let transaction = db.transaction_with_behavior(TransactionBehavior::Immediate)?;
     space.measure(&transaction)?;
@@ -316,7 +318,7 @@ fn commit(db: &mut Connection, space: &Space, writes: Vec<Write>) -> Result<(), 
 }
 
 fn connect(path: &Path) -> Result<Connection, StoreError> {
-    // Closing a connection can write to the file. That must wait until the file is known as ours.
+    // Closing a connection can checkpoint. Disable that until we know that the file is ours.
     let mut db = Connection::open(path)?;
     db.set_db_config(SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, true)?;
     let application: i32 = db.pragma_query_value(None, "application_id", |row| row.get(0))?;
@@ -325,14 +327,16 @@ fn connect(path: &Path) -> Result<Connection, StoreError> {
     if path.metadata()?.len() == 0 {
         create_tables(&mut db)?;
     } else if application != APPLICATION_ID {
-        return Err(StoreError::failed("the file is not a database of this broker"));
+        return Err(StoreError::failed("the file is not a database created by this broker"));
     } else if format != FORMAT {
-        let text = format!("the database has format {format}, and this broker reads {FORMAT}");
+        let text = format!(
+            "the database has format {format}, but this broker supports only format {FORMAT}"
+        );
         return Err(StoreError::failed(text));
     }
 
-    // With a write-ahead log, reads run beside a write. `FULL` syncs that log in each commit, and
-    // `fullfsync` makes macOS do so too.
+    // WAL mode lets reads run concurrently with a write. `FULL` syncs the WAL on every commit, and
+    // `fullfsync` makes that sync durable on macOS.
     db.set_db_config(SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, false)?;
     db.execute_batch(
         "PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA fullfsync = ON",
@@ -342,7 +346,7 @@ fn connect(path: &Path) -> Result<Connection, StoreError> {
 }
 
 fn create_tables(db: &mut Connection) -> rusqlite::Result<()> {
-    // SQLite makes system calls for each page, and most blocks are larger than its default page.
+    // SQLite makes system calls per page, and most blocks exceed the default page size.
     db.pragma_update(None, "page_size", 16384)?;
     db.pragma_update(None, "auto_vacuum", "INCREMENTAL")?;
 

@@ -1,6 +1,6 @@
 //! A durable broker in one file: `cargo run -p sqlite_broker -- --data broker.db`.
 //!
-//! `lib.rs` has the store, and `examples/host` is the program around it.
+//! `lib.rs` implements the store, and `examples/host` provides the rest of the binary.
 
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -13,7 +13,7 @@ use sqlite_broker::SqliteStore;
 #[derive(clap::Parser)]
 #[command(version = host::VERSION)]
 struct Args {
-    /// The database, which is created if it is missing.
+    /// The database file. It is created if it does not exist.
     #[arg(long, value_name = "FILE")]
     data: PathBuf,
     #[command(flatten)]
@@ -25,7 +25,7 @@ struct Args {
 #[tokio::main]
 async fn main() -> ExitCode {
     let args: Args = program::parse();
-    // A write beyond `ulimit -f` ends a process, unless it catches this signal.
+    // Without a handler for this signal, a write beyond `ulimit -f` kills the process.
     #[cfg(unix)]
     let _caught = tokio::signal::unix::signal(libc::SIGXFSZ.into());
 

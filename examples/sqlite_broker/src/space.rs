@@ -1,4 +1,4 @@
-//! Keeps room on the disk for deletions, and gives back what they free.
+//! Reserves disk space for deletions, and returns freed space to the file system.
 
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
@@ -9,21 +9,22 @@ use fs4::{FileExt, available_space};
 use kafka_broker::StoreError;
 use rusqlite::Connection;
 
-/// Enough for a deletion, and for SQLite to move a whole write-ahead log into the database.
+/// Enough space for a deletion and for checkpointing a full write-ahead log (WAL).
 const RESERVE: u64 = 32 << 20;
-/// The write-ahead log usually has 16 MiB. It grows during a large commit or a backup, and is then cut.
+/// The WAL is normally 16 MiB. It grows during a large commit or a backup, and is then truncated to
+/// this size.
 pub(crate) const WAL_BYTES: u32 = 20 << 20;
-/// How soon an idle store looks whether a backup has ended.
+/// How often an idle store checks whether a backup has finished.
 const PAUSE: Duration = Duration::from_secs(1);
 
-/// A deletion is a write too. So records leave one reserve free, and a file holds a second one for
-/// the day when another program fills the disk.
+/// Tracks free disk space. Deletions need space too, so appends leave one reserve free. A ballast
+/// file holds a second reserve in case another program fills the disk.
 #[derive(Debug)]
 pub(crate) struct Space {
     database: PathBuf,
     wal: PathBuf,
     reserve: PathBuf,
-    /// The bytes that records may still take in this commit.
+    /// The remaining byte budget for records in the current commit.
     room: AtomicU64,
 }
 
@@ -34,7 +35,7 @@ impl Space {
             name.push(suffix);
             PathBuf::from(name)
         };
-        // SQLite follows a symbolic link before it names the write-ahead log.
+        // SQLite resolves symbolic links before it derives the WAL's path.
         let target = database.canonicalize().unwrap_or_else(|_| database.into());
         Self {
             database: database.into(),
@@ -44,32 +45,33 @@ impl Space {
         }
     }
 
-    /// Removes the reserve's file if the disk is full.
+    /// Deletes the ballast file if the disk is full.
     pub(crate) fn release_if_full(&self) {
         if available_space(&self.reserve).is_ok_and(|free| free < RESERVE / 2) {
             let _ = fs::remove_file(&self.reserve);
         }
     }
 
-    /// Finds the room for the records of the next commit.
+    /// Computes the byte budget for records in the next commit.
     pub(crate) fn measure(&self, db: &Connection) -> Result<(), StoreError> {
         self.release_if_full();
         let is_held = self.reserve.metadata().is_ok_and(|file| file.len() == RESERVE);
         if !is_held && available_space(&self.database)? >= 3 * RESERVE {
-            // Some file systems cannot allocate. The first reserve holds there too.
+            // Some file systems cannot preallocate. The first reserve still applies there.
             let _ = File::create(&self.reserve).and_then(|file| file.allocate(RESERVE));
         }
 
-        // The write-ahead log can be emptied only into a database that has room to grow. While a backup
-        // holds that up, even the broker's own logs must leave this room.
+        // A checkpoint needs space to grow the database. While a backup blocks checkpoints, even
+        // the broker's internal logs must leave that space free.
         let owed = self.owed(db)?;
         if owed > 0 && available_space(&self.database)? < owed + RESERVE / 4 {
             return Err(StoreError::failed(
-                "the disk is full until the write-ahead log is emptied",
+                "the disk is full; writes resume once the write-ahead log is checkpointed",
             ));
         }
 
-        // Free pages in the file are room. Pages that only the write-ahead log has still need theirs.
+        // Free pages in the file count as available. Pages that exist only in the WAL count as
+        // used.
         let pages = pragma(db, "PRAGMA page_count")? - pragma(db, "PRAGMA freelist_count")?;
         let used = u64::from(pages) * u64::from(pragma(db, "PRAGMA page_size")?);
         let total = available_space(&self.database)? + self.database.metadata()?.len();
@@ -77,7 +79,8 @@ impl Space {
         Ok(())
     }
 
-    /// Whether the log `id` may grow by `bytes`. The broker's own logs may use the reserve.
+    /// Returns whether log `id` may grow by `bytes`. The broker's internal logs may use the
+    /// reserve.
     pub(crate) fn admits(&self, db: &Connection, id: i64, bytes: usize) -> rusqlite::Result<bool> {
         // Each byte goes to the write-ahead log first, and then to the database.
         let take = |room: u64| room.checked_sub(2 * bytes as u64);
@@ -85,13 +88,14 @@ impl Space {
             return Ok(true);
         }
 
-        // The name of a partition's records ends with its number. Only internal topics have snapshots.
+        // A record log's name ends with its partition number. Only internal topics have snapshots.
         let sql = "SELECT name NOT GLOB '*[0-9]' OR name || '-snapshot' IN (SELECT name FROM logs)
             FROM logs WHERE id = ?";
         db.query_row(sql, [id], |row| row.get(0))
     }
 
-    /// Gives some space back. Returns how soon to go on, unless a commit comes first.
+    /// Reclaims some space. Returns the delay until the next step, if one is needed. A commit
+    /// triggers that step sooner.
     pub(crate) fn tidy(&self, db: &Connection, is_idle: bool) -> Option<Duration> {
         self.try_tidy(db, is_idle).unwrap_or(Some(PAUSE))
     }
@@ -100,10 +104,11 @@ impl Space {
         let is_long = || self.wal.metadata().is_ok_and(|file| file.len() > WAL_BYTES.into());
         let is_tight = available_space(&self.database)? < self.owed(db)? + RESERVE / 2;
 
-        // SQLite makes checkpoints only after a commit, and on a full disk none succeeds. Shrinking
-        // copies pages into the write-ahead log, so it waits for as long as that cannot be emptied.
+        // SQLite checkpoints only after a commit, and no commit succeeds on a full disk. Shrinking
+        // copies pages into the WAL, so postpone it until a checkpoint completes.
         if is_long() || is_tight {
-            // Under load, the next commit cuts the file, and keeps the part that it will need.
+            // Under load, let the next commit truncate the WAL, which keeps the part that will be
+            // reused.
             let truncates = is_long() && (is_idle || is_tight);
             if !checkpoint(db, if truncates { "TRUNCATE" } else { "PASSIVE" })? {
                 return Ok(Some(PAUSE));
@@ -112,7 +117,7 @@ impl Space {
         Ok(if shrink(db)? { Some(Duration::ZERO) } else { is_long().then_some(PAUSE) })
     }
 
-    /// The bytes by which the next checkpoint lengthens the database.
+    /// Returns how many bytes the next checkpoint will add to the database file.
     fn owed(&self, db: &Connection) -> Result<u64, StoreError> {
         let pages = u64::from(pragma(db, "PRAGMA page_count")?);
         let bytes = pages * u64::from(pragma(db, "PRAGMA page_size")?);
@@ -120,8 +125,8 @@ impl Space {
     }
 }
 
-/// Moves the write-ahead log into the database, and returns whether all of it is there. It waits for
-/// no reader, because all writes would wait too.
+/// Checkpoints the WAL, and returns whether the checkpoint was complete. It does not wait for
+/// readers, because that would block all writes.
 fn checkpoint(db: &Connection, mode: &str) -> rusqlite::Result<bool> {
     let patience = db.pragma_query_value(None, "busy_timeout", |row| row.get::<_, u32>(0))?;
     db.pragma_update(None, "busy_timeout", 0)?;
@@ -132,8 +137,8 @@ fn checkpoint(db: &Connection, mode: &str) -> rusqlite::Result<bool> {
     Ok(pages >= 0 && moved == pages)
 }
 
-/// Cuts 1 MiB off the database if over a quarter of it is free, and returns whether it has. Less
-/// than that is left to new records, because shrinking copies pages.
+/// Shrinks the database by 1 MiB if over a quarter of it is free, and returns whether it did.
+/// Shrinking copies pages, so a smaller amount of free space is left for new records.
 fn shrink(db: &Connection) -> rusqlite::Result<bool> {
     let is_sparse = || -> rusqlite::Result<bool> {
         let free = pragma(db, "PRAGMA freelist_count")?;

@@ -1,4 +1,4 @@
-//! The requests for the objects below one prefix.
+//! Object store operations on one prefix.
 
 use std::ops::Range;
 
@@ -77,7 +77,7 @@ impl Folder {
         Ok(found)
     }
 
-    /// Lists all objects from `offset` on.
+    /// Lists all objects at or after `offset`.
     pub async fn list_from(&self, offset: i64) -> Result<Vec<Listed>, StoreError> {
         self.list(offset..i64::MAX, 0, usize::MAX).await
     }

@@ -10,26 +10,27 @@ use tokio::sync::Mutex;
 use super::folder::{Folder, Listed};
 use super::object::{HEADER_SIZE, Header, Place, TRIM_SIZE, decode_blocks, encode};
 
-/// The object with an offset near the log's end, from which an open lists. Any value is safe.
+/// The object that stores an offset near the log end, where `open` starts listing. Any value is
+/// safe.
 const HINT: &str = "hint";
-/// The hint moves after this many objects. S3 lists 1,000 in one request.
+/// The hint is updated after this many objects. S3 lists 1,000 per request.
 const HINT_INTERVAL: usize = 500;
-/// The most objects in one read, and how many of them are fetched at a time.
+/// The maximum number of objects per read, and how many are fetched concurrently.
 const OBJECTS_PER_READ: usize = 256;
 const PARALLEL_GETS: usize = 32;
 
-/// An open log.
+/// An open log of an [`S3Store`](crate::S3Store).
 #[derive(Debug)]
 pub struct S3Log {
     folder: Folder,
     tail: Mutex<Tail>,
 }
 
-/// Where a log goes on.
+/// The state needed to write a log's next object.
 #[derive(Debug, Clone, Copy, Default)]
 struct Tail {
     next: Place,
-    /// The header of the next object, if that has no blocks.
+    /// The header that the next object gets if it has no blocks.
     header: Header,
     objects_after_hint: usize,
 }
@@ -43,8 +44,8 @@ impl S3Log {
             }
             tail.header.epoch = epoch;
 
-            // The place can also be free because the log went on and was trimmed since the listing.
-            // So the fence counts only if it is the last object.
+            // The name can also be free because the log grew and was trimmed after the listing, so
+            // the fence is valid only if it is the last object.
             if folder.create(tail.next, encode(tail.header, None)?).await? {
                 let listed = folder.list_from(tail.next.offset).await?;
                 if listed.last().is_some_and(|last| last.place == tail.next) {
@@ -52,8 +53,8 @@ impl S3Log {
                 }
             }
 
-            // A busy writer can win each race. But its broker soon sees that it has lost its
-            // metadata log, which is quiet, and stops.
+            // A busy writer can win every race. However, its broker soon notices that its mostly
+            // idle metadata log is fenced, and stops.
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
     }
@@ -61,21 +62,25 @@ impl S3Log {
     /// Adds an object to the chain.
     async fn put(&self, mut tail: Tail, blocks: &[Block]) -> Result<(), StoreError> {
         if tail.objects_after_hint >= HINT_INTERVAL {
-            // A policy may refuse this put, which has no condition. An open then lists more.
+            // A bucket policy may reject this unconditional PUT. `open` then lists more objects.
             let hint = tail.next.offset.to_be_bytes().into();
             if let Err(error) = self.folder.overwrite(HINT, hint).await {
-                tracing::warn!("cannot move the hint of {}: {error}", self.folder.bucket.prefix);
+                tracing::warn!(
+                    "cannot update the listing hint of {}: {error}",
+                    self.folder.bucket.prefix
+                );
             }
             tail.objects_after_hint = 0;
         }
 
-        // Other handles put only fences here. So an object with these bytes is our first attempt.
+        // Other handles write only fences here, so an identical object must be our own first
+        // attempt.
         let bytes = encode(tail.header, Some(blocks))?;
         let is_stored = self.folder.create(tail.next, bytes.clone()).await?
             || self.folder.get(tail.next).await? == Some(bytes);
         if !is_stored {
             self.check_epoch(tail).await?;
-            return Err(StoreError::failed("the log was opened again"));
+            return Err(StoreError::failed("the log was reopened by another handle"));
         }
 
         *self.tail.lock().await = tail.advanced();
@@ -87,12 +92,13 @@ impl S3Log {
         if newest.header.epoch > own.header.epoch { Err(StoreError::Fenced) } else { Ok(()) }
     }
 
-    /// Lists the appends from the one that has `offset`, which is before the log's end.
+    /// Lists appends, starting with the one that contains `offset`, which must be before the log
+    /// end.
     async fn appends(&self, tail: Tail, offset: i64) -> Result<Vec<Listed>, StoreError> {
         let list = |from| self.folder.list(from..tail.header.end, TRIM_SIZE + 1, OBJECTS_PER_READ);
         let later = list(offset).await?;
         let start = match later.first() {
-            // A reader usually goes on where an append starts.
+            // A reader usually resumes at the start of an append.
             Some(first) if first.place.offset == offset => return Ok(later),
             Some(first) => self.folder.header(first.place).await?.previous_append,
             None => tail.header.previous_append,
@@ -108,7 +114,7 @@ impl S3Log {
 
 impl Log for S3Log {
     async fn offsets(&self) -> Result<Range<i64>, StoreError> {
-        // A newer owner has left its fence at the next place.
+        // A newer owner would have written its fence under the next name.
         let tail = *self.tail.lock().await;
         if self.folder.get(tail.next).await?.is_some() {
             self.check_epoch(tail).await?;
@@ -142,7 +148,7 @@ impl Log for S3Log {
         }
         let objects: Vec<_> = stream::iter(gets).buffered(PARALLEL_GETS).try_collect().await?;
 
-        // A gap is never skipped: the read ends before it, and the next one fails.
+        // Never skip a gap: this read stops before it, and the next read fails.
         let mut blocks = Vec::new();
         let mut next = offset;
         for object in objects.into_iter().flatten() {
@@ -165,7 +171,8 @@ impl Log for S3Log {
             start = appends.first().map_or(tail.header.start, |first| first.place.offset);
         }
 
-        // The start is stored first. Whatever a crash or a late put leaves before it does not count.
+        // Store the new start first. Objects that a crash or a delayed PUT leaves before it are
+        // ignored.
         if start > tail.header.start {
             tail.header.start = start;
             self.put(tail, &[]).await?;
@@ -189,7 +196,7 @@ impl Tail {
 
         let mut listed = folder.list_from(hint).await?;
         if listed.is_empty() && hint != 0 {
-            // The hint is left from a deleted log of this name.
+            // The hint is left over from a deleted log with the same name.
             listed = folder.list_from(0).await?;
         }
 
@@ -198,7 +205,7 @@ impl Tail {
         Ok(Self { next: last.place, header, objects_after_hint: listed.len() }.advanced())
     }
 
-    /// The tail after an object with this header was put at the next place.
+    /// Returns the tail after writing an object with `self.header` at `self.next`.
     fn advanced(mut self) -> Self {
         if self.header.end > self.next.offset {
             self.header.previous_append = self.next.offset;

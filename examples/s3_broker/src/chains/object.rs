@@ -1,33 +1,33 @@
-//! The name and the bytes of an object.
+//! Object names and encoding in the chain format.
 
 use std::fmt;
 
 use bytes::{Buf, BufMut, Bytes};
 use kafka_broker::{Block, StoreError};
 
-/// The first bytes of an object. The digit is the version of the format.
+/// The first bytes of an object. The digit is the format version.
 const MAGIC: [u8; 4] = *b"kfk1";
-/// The size of a header. A fence has nothing else, so a listing shows which objects are fences.
+/// The header size. A fence is just a header, so a listing identifies fences by their size.
 pub const HEADER_SIZE: u64 = 36;
-/// The size of a trim's object: a header, and a count of zero blocks.
+/// The size of a trim object: a header and a block count of zero.
 pub const TRIM_SIZE: u64 = HEADER_SIZE + 4;
 
-/// The place of an object in its log, and its name. Names sort as places do.
+/// An object's position in its log, which is also its name. Names sort in position order.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Place {
-    /// The log's end before this object.
+    /// The log end offset before this object was written.
     pub offset: i64,
     /// How many objects without blocks come before this one at the same offset.
     pub turn: u32,
 }
 
-/// The state of a log with an object. An open needs only the header of the last object.
+/// The log's state after an object is written. `open` needs only the last object's header.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Header {
     pub epoch: u64,
     pub start: i64,
     pub end: i64,
-    /// Where the last append before this object starts. S3 cannot list backwards.
+    /// The start offset of the preceding append. It is stored because S3 cannot list backwards.
     pub previous_append: i64,
 }
 
@@ -44,7 +44,7 @@ impl fmt::Display for Place {
     }
 }
 
-/// Encodes an object; a fence has `None` for its blocks.
+/// Encodes an object. `blocks` is `None` for a fence.
 pub fn encode(header: Header, blocks: Option<&[Block]>) -> Result<Bytes, StoreError> {
     let mut bytes = MAGIC.to_vec();
     bytes.put_u64(header.epoch);
@@ -66,7 +66,7 @@ pub fn encode(header: Header, blocks: Option<&[Block]>) -> Result<Bytes, StoreEr
 
 pub fn decode_header(bytes: &mut Bytes) -> Result<Header, StoreError> {
     if bytes.try_get_u32()?.to_be_bytes() != MAGIC {
-        return Err(StoreError::failed("the object is damaged, or has a newer format"));
+        return Err(StoreError::failed("the object is corrupt or has a newer format"));
     }
     Ok(Header {
         epoch: bytes.try_get_u64()?,

@@ -1,8 +1,9 @@
-//! Who owns the database. SlateDB lets the last opener win, but a lower epoch must lose.
+//! Database ownership. In SlateDB the last opener wins, but the broker requires a lower epoch to
+//! lose.
 //!
-//! Each opener first puts the next object in `slatedb/claims/`, with its epoch. Claims are never
-//! deleted, because an earlier owner may wake up at any time. To renew its lease, the owner gets its
-//! own claim and looks for the next one.
+//! Each opener first writes its epoch to the next numbered object in `slatedb/claims/`. Claims are
+//! never deleted, because a previous owner may resume at any time. To renew its lease, the owner
+//! checks that its claim exists and that the next one does not.
 
 use futures_util::TryStreamExt;
 use futures_util::future::try_join;
@@ -31,12 +32,14 @@ impl Claim {
             if bucket.create(&next, epoch.to_string().into()).await? {
                 return Ok(Self { bucket: bucket.clone(), number: number + 1 });
             }
-            // A conflict can leave the name free. After a gap, the owner would not see our claim.
+            // A conflict can leave the name free. Do not skip it, because the owner would not see a
+            // claim after a gap.
             number += u64::from(bucket.get(&next).await?.is_some());
         }
     }
 
-    /// Asks the bucket, in one round trip. Returns why this claim is no longer the last, if so.
+    /// Checks ownership in one round trip. If this claim is no longer the latest, returns the
+    /// reason.
     pub async fn loss(&self) -> Result<Option<StoreError>, StoreError> {
         let own = name(self.number);
         let next = name(self.number + 1);
@@ -48,7 +51,7 @@ impl Claim {
     }
 }
 
-/// Lists a folder whose objects are named by 20 digits. Returns the numbers above `after`, sorted.
+/// Lists a directory of objects with 20-digit names. Returns the numbers above `after`, sorted.
 pub async fn numbers(bucket: &Bucket, folder: &str, after: u64) -> Result<Vec<u64>, StoreError> {
     let offset = bucket.key(&format!("{folder}/{after:020}"));
     let listed = bucket.objects.list_with_offset(Some(&bucket.key(folder)), &offset);

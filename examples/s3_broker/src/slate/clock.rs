@@ -1,5 +1,5 @@
-//! SlateDB's clock. SlateDB refuses to write at a time before one that it has stored, so this clock
-//! skips ahead if the machine's clock is behind an earlier owner's.
+//! The clock for SlateDB. SlateDB rejects writes with a timestamp older than one it has stored, so
+//! this clock jumps ahead if the system clock is behind a previous owner's.
 
 use std::pin::Pin;
 use std::sync::atomic::{AtomicI64, Ordering::SeqCst};
@@ -15,7 +15,7 @@ pub struct Clock {
 }
 
 impl Clock {
-    /// Makes the time later than `stored_ms`, in milliseconds since 1970.
+    /// Advances the clock past `stored_ms`, a Unix timestamp in milliseconds.
     pub fn pass(&self, stored_ms: i64) {
         let behind = stored_ms.saturating_sub(self.machine.now().timestamp_millis());
         self.skipped_ms.fetch_max(behind + 1, SeqCst);

@@ -1,4 +1,4 @@
-//! Opens SlateDB, with our settings.
+//! Configures and opens SlateDB.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -22,18 +22,18 @@ use crate::prefix::lost;
 
 const FOLDER: &str = "slatedb";
 const WAL_FOLDER: &str = "slatedb/wal";
-/// `object_store` repeats a request for some seconds, but not after a refusal. When SlateDB's own
-/// retries are used up too, it closes the database, which ends the broker's lease.
+/// `object_store` retries a request for several seconds, unless the server rejects it. Once
+/// SlateDB's own retries are exhausted too, it closes the database, and the broker loses its lease.
 const RETRIES: Option<u32> = Some(2);
 
-/// The settings of a [`SlateStore`](crate::SlateStore). Each start may have others.
+/// Settings for a [`SlateStore`](crate::SlateStore). They can change between restarts.
 #[derive(Debug, Clone, Copy)]
 #[non_exhaustive]
 pub struct Options {
-    /// How long writes are gathered for one put. Default: 50 ms.
+    /// How long to batch writes into one PUT request. Default: 50 ms.
     pub flush_interval: Duration,
-    /// The size of an extent: the bytes of all logs that are merged together, and dropped together.
-    /// Default: 512 MiB.
+    /// The size of an extent, the unit in which data from all logs is merged and dropped. Default:
+    /// 512 MiB.
     pub generation_bytes: u64,
 }
 
@@ -51,7 +51,7 @@ pub struct Database {
 }
 
 impl Database {
-    /// Takes the database from any owner whose epoch is not higher.
+    /// Takes ownership of the database, unless the current owner has a higher epoch.
     pub async fn open(
         &self,
         epoch: u64,
@@ -66,8 +66,8 @@ impl Database {
             self.check_wal(manifest.as_ref()).await?;
             clock.pass(newest_time(manifest.as_ref(), compactions.as_ref()));
 
-            // SlateDB's epoch is read before the claim is made. So if a later claimant opens first,
-            // our open fails instead of deposing it.
+            // SlateDB's epoch is read before claiming. If a later claimant opens first, our open
+            // therefore fails instead of fencing it.
             let seen = manifest.map_or(0, |manifest| manifest.writer_epoch());
             let claim = Claim::make(&self.bucket, epoch).await?;
             match self.build(seen, clock, scheduler).await.map_err(store_error) {
@@ -77,13 +77,14 @@ impl Database {
         }
     }
 
-    /// Without a manifest, SlateDB would start empty. It would take a gap for the log's end.
+    /// Detects missing objects. SlateDB would start empty without a manifest, and would mistake a
+    /// gap in the write-ahead log for its end.
     async fn check_wal(&self, manifest: Option<&VersionedManifest>) -> Result<(), StoreError> {
         let flushed = manifest.map_or(0, VersionedManifest::replay_after_wal_id);
         let twin = self.bucket.twin();
         let listed = numbers(&twin, WAL_FOLDER, flushed).await?;
 
-        // Each absence is confirmed, because another owner may be writing.
+        // Double-check each missing object, because another owner may be writing.
         let manifests = "slatedb/manifest";
         if manifest.is_none()
             && !listed.is_empty()
@@ -121,7 +122,7 @@ impl Database {
             // All reads are scans, which a Bloom filter does not help.
             .with_filter_policies(Vec::new())
             .with_db_cache(Arc::new(MokaCache::new_with_opts(cache)), 0)
-            // The broker has a cache of the newest blocks.
+            // The broker already caches the newest blocks.
             .with_block_cache_policy(
                 BlockCachePolicy::default().with_flush_targets(&[CacheTarget::Index]),
             )
@@ -131,7 +132,7 @@ impl Database {
 
     fn settings(&self) -> Settings {
         let collector = GarbageCollectorOptions {
-            // The fences of the write-ahead log stay, because an earlier owner may wake up.
+            // Keep the write-ahead log's fences, because a previous owner may resume.
             wal_fence_options: None,
             detach_options: None,
             boundary_files_enabled: self.has_if_match,
@@ -144,7 +145,7 @@ impl Database {
             l0_sst_size_bytes: 32 << 20,
             max_unflushed_bytes: 128 << 20,
             l0_flush_parallelism: 2,
-            // Writes wait at this number, so it is well above the number at which a merge is due.
+            // Writes stall at this limit, so keep it well above the merge threshold.
             l0_max_ssts: 96,
             l0_max_ssts_per_key: 96,
             garbage_collector_options: Some(collector),
@@ -165,12 +166,12 @@ fn compactor_options() -> CompactorOptions {
     let worker = CompactionWorkerOptions {
         max_concurrent_compactions: MERGES,
         max_subcompactions: 1,
-        // A merge has this much in memory for each of its tables.
+        // A merge buffers this much per input table.
         max_fetch_tasks: 2,
         bytes_to_fetch: 1 << 20,
         ..CompactionWorkerOptions::default()
     };
-    // Dropped extents count here too, and are no work.
+    // This limit also counts jobs that drop extents, which cost almost nothing.
     let max_concurrent_compactions = 256;
     CompactorOptions { max_concurrent_compactions, worker: Some(worker), ..Default::default() }
 }

@@ -13,7 +13,7 @@ use slatedb::WriteBatch;
 use super::rows::{self, Head, Part, stored_size};
 use super::session::{Entry, Session, Turn, Writer};
 
-/// The most parts in one read. A quiet log has a small part in many extents.
+/// The maximum number of parts per read. A low-traffic log has small parts in many extents.
 const PARTS_PER_READ: usize = 32;
 
 /// An open log of a [`SlateStore`](crate::SlateStore).
@@ -21,7 +21,7 @@ pub struct SlateLog {
     parts: Parts,
     /// Only the log's newest handle may write.
     handle: u64,
-    /// Whether the handle has neither written nor given its offsets.
+    /// True until the first write or `offsets` call on this handle.
     is_unused: AtomicBool,
 }
 
@@ -38,7 +38,7 @@ impl SlateLog {
             let mut turn = entry.turn().await;
             session.check()?;
 
-            // Otherwise the log was deleted while this waited.
+            // Otherwise, the log was deleted while we waited for the lock.
             if let Writer::Newest(newest) = &mut *turn {
                 *newest += 1;
                 let parts = Parts { session, entry };
@@ -52,7 +52,7 @@ impl SlateLog {
         let turn = self.parts.entry.turn().await;
         self.parts.session.check()?;
         if *turn != Writer::Newest(self.handle) {
-            return Err(StoreError::failed("the log was opened again, or deleted"));
+            return Err(StoreError::failed("the log was reopened or deleted"));
         }
         Ok((turn, self.parts.entry.head()))
     }
@@ -60,7 +60,7 @@ impl SlateLog {
 
 impl Log for SlateLog {
     async fn offsets(&self) -> Result<Range<i64>, StoreError> {
-        // The open has just asked the bucket. A later call renews its lease.
+        // `open` has just checked ownership. Later calls renew the lease, so they must check again.
         if !self.is_unused.swap(false, SeqCst) {
             self.parts.session.ask_bucket().await?;
         }
@@ -73,7 +73,8 @@ impl Log for SlateLog {
         let (turn, mut head) = self.turn().await?;
         let Some(offsets) = span(blocks) else { return Ok(()) };
         if offsets.start != head.offsets.end {
-            let text = format!("cannot append {offsets:?} to a log with {:?}", head.offsets);
+            let text =
+                format!("cannot append {offsets:?} to a log with offsets {:?}", head.offsets);
             return Err(StoreError::failed(text));
         }
 
@@ -100,7 +101,8 @@ impl Log for SlateLog {
             read => return read,
         }
 
-        // The error may be that of a later block, or of one transfer.
+        // Retry with one block, because the error may come from a later block or a corrupted
+        // transfer.
         match self.parts.read(offset..i64::MAX, 1).await {
             Err(StoreError::Failed(cause)) if is_checksum_error(&*cause) => {
                 Err(StoreError::Damaged(cause))
@@ -137,7 +139,8 @@ impl fmt::Debug for SlateLog {
 }
 
 impl Parts {
-    /// Reads about `max_bytes` from the start of what the log has of `offsets`, and at least a block.
+    /// Reads about `max_bytes`, and at least one block, starting at the first stored offset in
+    /// `offsets`.
     pub async fn read(
         &self,
         offsets: Range<i64>,
@@ -149,7 +152,7 @@ impl Parts {
             return Ok(Vec::new());
         }
 
-        // The tail and the rows may be of different moments, so one read never has both.
+        // The tail and the rows are not a consistent snapshot, so a read never combines them.
         let parts = match head.tail.filter(|tail| tail.offsets.contains(&offsets.start)) {
             Some(tail) => vec![tail],
             None => self.stored(offsets.clone(), PARTS_PER_READ).await?,
@@ -165,7 +168,7 @@ impl Parts {
             }
         }
 
-        // A gap is never skipped: the read ends before it.
+        // Never skip a gap: the read stops before it.
         let mut blocks = Vec::new();
         let mut next = offsets.start;
         for block in try_join_all(reads).await?.into_iter().flatten() {
@@ -175,18 +178,19 @@ impl Parts {
             }
         }
         if blocks.is_empty() {
-            return Err(StoreError::failed(format!("no table has offset {next}")));
+            return Err(StoreError::failed(format!("no SlateDB table contains offset {next}")));
         }
         Ok(blocks)
     }
 
-    /// Stores blocks as a new part, and cuts their offsets out of the other parts.
+    /// Stores blocks as a new part, and removes their offsets from the other parts.
     pub async fn replace(&self, turn: Turn, blocks: &[Block]) -> Result<(), StoreError> {
         let Some(offsets) = span(blocks) else { return Ok(()) };
         let log = self.entry.number;
         let mut head = self.entry.head();
         if offsets.start < head.offsets.start || offsets.end > head.offsets.end {
-            let text = format!("cannot replace {offsets:?} in a log with {:?}", head.offsets);
+            let text =
+                format!("cannot replace {offsets:?} in a log with offsets {:?}", head.offsets);
             return Err(StoreError::failed(text));
         }
 
@@ -208,7 +212,7 @@ impl Parts {
         self.session.update(&self.entry, turn, batch, head).await
     }
 
-    /// The first `limit` parts that have a row, and some of `offsets`.
+    /// Returns the first `limit` stored part rows that overlap `offsets`.
     async fn stored(&self, offsets: Range<i64>, limit: usize) -> Result<Vec<Part>, StoreError> {
         let _permit = self.session.reads.acquire().await?;
         let keys = rows::parts_after(self.entry.number, offsets.start);
@@ -228,8 +232,8 @@ impl Parts {
     }
 
     async fn read_part(&self, part: Part, wanted: u64) -> Result<Vec<Block>, StoreError> {
-        // A scan reads ahead in each table of the extent, so it gets the end that we expect.
-        // If the first block is longer than that, a second scan finds it without reading ahead.
+        // A scan reads ahead in every table of the extent, so bound it by the estimated end offset.
+        // If the first block extends past that, a second scan finds it without read-ahead.
         let Range { start, end } = part.offsets;
         let expected = (wanted as f64 / part.bytes_per_offset()).ceil() as i64;
         let near = end.min(start.saturating_add(expected));
@@ -254,7 +258,7 @@ impl Parts {
     }
 }
 
-/// SlateDB gives a missing object the same kind of error, so only the text tells them apart.
+/// SlateDB uses the same error kind for a missing object, so only the message tells them apart.
 fn is_checksum_error(error: &(dyn Error + Send + Sync + 'static)) -> bool {
     error.is::<slatedb::Error>() && error.to_string().contains("checksum mismatch")
 }

@@ -1,14 +1,14 @@
-//! The keys and values in SlateDB. Each number has eight bytes, big-endian.
+//! The key and value layout in SlateDB. All numbers are 64-bit big-endian.
 //!
 //! | key | value |
 //! |---|---|
 //! | `b` extent, part, end, start | a block |
 //! | `mp` log, end | a [`Part`] of that log |
-//! | `ml` name | the log's number and its [`Head`]. A start loads only these rows |
+//! | `ml` name | the log's number and its [`Head`]. Startup loads only these rows |
 //! | `ml` | nothing: the [`MARK`] |
 //!
-//! An *extent* is the blocks that all logs wrote in some time. Each extent is a segment of
-//! SlateDB, which is merged alone and dropped whole. The other rows have one segment together.
+//! An *extent* holds the blocks that all logs wrote during some period. Each extent is a SlateDB
+//! segment, which is merged independently and dropped as a whole. All other rows share one segment.
 
 use std::ops::Range;
 
@@ -19,21 +19,22 @@ use slatedb::{KeyValue, PrefixExtractor, PrefixTarget};
 const BLOCKS: &[u8] = b"b";
 const PARTS: &[u8] = b"mp";
 const HEADS: &[u8] = b"ml";
-/// A write that puts no head puts this key, so that a start loads the time of the last write.
+/// A write that updates no head writes this key instead, so that startup sees the timestamp of the
+/// last write.
 pub const MARK: &[u8] = HEADS;
 
-/// About what SlateDB stores for a block beside its bytes.
+/// SlateDB's approximate storage overhead per block.
 const BLOCK_OVERHEAD: u64 = 48;
 
-/// Consecutive blocks of one log in one extent. Stored blocks never change, and those outside
-/// all parts are garbage.
+/// Consecutive blocks of one log in one extent. Stored blocks are immutable, and a block that
+/// belongs to no part is garbage.
 #[derive(Debug, Clone)]
 pub struct Part {
     pub extent: u64,
-    /// Unique in the extent. The pieces of a part that was cut have the same number.
+    /// Unique within the extent, except that the pieces of a split part share their number.
     pub number: u64,
     pub offsets: Range<i64>,
-    /// An estimate, once the part was cut.
+    /// The size in bytes. Only an estimate once the part has been split.
     pub bytes: u64,
 }
 
@@ -41,7 +42,7 @@ pub struct Part {
 #[derive(Debug, Clone, Default)]
 pub struct Head {
     pub offsets: Range<i64>,
-    /// The last part, while appends may extend it. It has no row of its own.
+    /// The last part, as long as appends can extend it. It has no separate row.
     pub tail: Option<Part>,
 }
 
@@ -66,7 +67,7 @@ impl Part {
         encode(&[], &[self.extent, self.number, start, end, self.bytes])
     }
 
-    /// Returns the number of the log too.
+    /// Decodes a row into its log number and part.
     pub fn from_row(mut row: KeyValue) -> Result<(u64, Self), StoreError> {
         Ok((row.key.split_off(PARTS.len()).try_get_u64()?, Self::decode(&mut row.value)?))
     }
@@ -85,7 +86,7 @@ impl Part {
         encode(BLOCKS, &[self.extent, self.number, end, start])
     }
 
-    /// The keys of the blocks that end after `start`, and at `end` or before.
+    /// Returns the key range of the blocks whose end offset is in `(start, end]`.
     pub fn block_keys(&self, start: i64, end: i64) -> Range<Bytes> {
         let after = |end: i64| encode(BLOCKS, &[self.extent, self.number, end.cast_unsigned() + 1]);
         after(start)..after(end)
@@ -103,7 +104,7 @@ impl Head {
         [encode(&[], &[log, start, end]), tail].concat().into()
     }
 
-    /// Returns the name and the number of the log too.
+    /// Decodes a row into its log name, log number and head.
     pub fn from_row(row: KeyValue) -> Result<(String, u64, Self), StoreError> {
         let name = str::from_utf8(&row.key[HEADS.len()..])?.to_owned();
         let mut value = row.value;
@@ -138,17 +139,17 @@ pub fn parts_after(log: u64, offset: i64) -> Range<Bytes> {
     encode(PARTS, &[log, offset.cast_unsigned() + 1])..encode(PARTS, &[log + 1])
 }
 
-/// The extent of the segment with this prefix, if it has blocks.
+/// Returns the extent for a segment prefix, or `None` if the segment does not hold blocks.
 pub fn extent_of(segment: &[u8]) -> Option<u64> {
     segment.strip_prefix(BLOCKS)?.try_get_u64().ok()
 }
 
-/// Tells SlateDB the segment of a key.
+/// Maps keys to SlateDB segments.
 pub struct Segments;
 
 impl PrefixExtractor for Segments {
     fn name(&self) -> &str {
-        // SlateDB stores this name, and refuses a database that has another.
+        // SlateDB stores this name, and rejects a database created with a different one.
         "generations"
     }
 

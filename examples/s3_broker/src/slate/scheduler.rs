@@ -12,12 +12,12 @@ use tokio::sync::watch;
 
 use super::rows::extent_of;
 
-/// How many merges run at a time.
+/// The maximum number of concurrent merges.
 pub const MERGES: usize = 2;
 
 #[derive(Clone, Default)]
 pub struct Scheduler {
-    /// The extents that a sweep has found to be garbage. Nothing else is ever dropped.
+    /// The extents that a sweep found unreferenced. No other extent is ever dropped.
     pub dead: Arc<watch::Sender<HashSet<u64>>>,
 }
 
@@ -42,7 +42,7 @@ impl CompactionScheduler for Scheduler {
         let first_free = last_run.map_or(0, |last| last + 1);
         let mut free_runs = (first_free..).take(MERGES.saturating_sub(active.len()));
 
-        // The newest segments come first, because writes wait if those have too many tables.
+        // Handle the newest segments first, because writes stall if they have too many tables.
         let mut merges = Vec::new();
         let mut drops = Vec::new();
         let is_idle =
@@ -65,13 +65,14 @@ impl CompactionScheduler for Scheduler {
     }
 }
 
-/// The bytes of a segment's tables.
+/// Returns the total size of a segment's tables in bytes.
 pub fn size(segment: &Segment) -> u64 {
     let runs = segment.compacted().iter().map(|run| run.estimate_size());
     segment.l0().iter().map(|table| table.estimate_size()).chain(runs).sum()
 }
 
-/// Merges the new tables, and each run that is not much larger. So a segment has few runs.
+/// Merges the new tables with every sorted run that is not much larger, which keeps the number of
+/// runs low.
 fn merge(segment: &Segment, mut destination: u32) -> CompactionSpec {
     let mut sources = new_tables(segment);
     let mut bytes: u64 = segment.l0().iter().map(|table| table.estimate_size()).sum();

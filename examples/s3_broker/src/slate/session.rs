@@ -1,4 +1,5 @@
-//! One life of the database in this process: from an open to a failed write, a takeover or a stop.
+//! A database session, which lasts from opening SlateDB until a failed write, a failover or
+//! shutdown.
 
 use std::collections::HashMap;
 use std::ops::Range;
@@ -18,14 +19,15 @@ use super::database::{Database, store_error};
 use super::rows::{self, Head, MARK, Part};
 use super::scheduler::Scheduler;
 
-/// How many parts are read at a time. Each read buffers blocks of all tables of its extent.
+/// The maximum number of concurrent part reads. Each read buffers blocks from every table in its
+/// extent.
 const READS: usize = 64;
 
 pub struct Session {
     pub db: Db,
     pub epoch: u64,
     pub scheduler: Scheduler,
-    /// Whether a sweep may find something.
+    /// Whether a sweep might find garbage.
     pub has_garbage: AtomicBool,
     pub reads: Semaphore,
     claim: Claim,
@@ -37,37 +39,37 @@ pub struct Session {
 /// Why a session has ended.
 enum Ended {
     Fenced,
-    /// With the error's text.
+    /// Contains the error message.
     Failed(String),
 }
 
 struct Table {
     logs: HashMap<String, Arc<Entry>>,
-    /// The last number of a log or an extent. Its upper half is SlateDB's epoch, so the numbers
-    /// of a session are above those of all earlier ones.
+    /// The last number assigned to a log or extent. The upper 32 bits are SlateDB's epoch, so
+    /// numbers increase across sessions.
     last_number: u64,
-    /// The extent that takes new blocks, and its bytes.
+    /// The extent that receives new blocks. `filled` is its size in bytes.
     extent: u64,
     filled: u64,
 }
 
-/// A log in the table.
+/// A log's in-memory state.
 pub struct Entry {
     pub name: String,
     /// A log that is deleted and opened again gets a new number.
     pub number: u64,
-    /// What is durable.
+    /// The log's durable state.
     head: Mutex<Head>,
     turn: Arc<tokio::sync::Mutex<Writer>>,
 }
 
-/// The right to write to a log, until that write is durable or the session has ended.
+/// A log's write lock. It is held until the write is durable or the session ends.
 pub type Turn = OwnedMutexGuard<Writer>;
 
 /// Who may write to a log.
 #[derive(PartialEq)]
 pub enum Writer {
-    /// The handle with this number, which the log's last `open` has made.
+    /// The handle with this number, which the most recent `open` returned.
     Newest(u64),
     /// Nobody, because the log was deleted.
     Deleted,
@@ -103,7 +105,7 @@ impl Session {
         Ok(Arc::new(session))
     }
 
-    /// Fails if the session is known to have ended. It makes no request.
+    /// Fails if the session is known to have ended. Sends no request.
     pub fn check(&self) -> Result<(), StoreError> {
         let closed = self.db.subscribe().borrow().close_reason;
         match closed {
@@ -118,7 +120,7 @@ impl Session {
         }
     }
 
-    /// Ends the session if the bucket shows that another one has begun.
+    /// Ends the session if the bucket shows that a newer session has started.
     pub async fn ask_bucket(&self) -> Result<(), StoreError> {
         if let Some(why) = self.claim.loss().await? {
             self.end(&why);
@@ -141,7 +143,7 @@ impl Session {
         }
     }
 
-    /// Finds a log, or adds an empty one. That is stored only with its first append.
+    /// Finds a log or adds an empty one. A new log is not stored until its first append.
     pub fn entry(&self, name: &LogName) -> Arc<Entry> {
         let Table { logs, last_number, .. } = &mut *lock(&self.table);
         let entry = logs.entry(name.to_string()).or_insert_with(|| {
@@ -193,7 +195,7 @@ impl Session {
         self.commit(turn, batch, !is_append, move |_, _| *lock(&entry.head) = head).await
     }
 
-    /// Writes, and then calls `apply`. Both go on if the caller is dropped.
+    /// Writes `batch`, and then calls `apply`. Both complete even if the caller is cancelled.
     async fn commit(
         self: &Arc<Self>,
         mut turn: Turn,
@@ -211,14 +213,14 @@ impl Session {
         tokio::spawn(commit).await?
     }
 
-    /// Returns when `batch` is durable. A failure ends the session, because only the next one can
-    /// know whether the batch has landed.
+    /// Returns once `batch` is durable. A failure ends the session, because only a new session can
+    /// tell whether the batch was stored.
     pub async fn write(&self, batch: WriteBatch) -> Result<(), StoreError> {
         let write = async { self.db.write(batch).await?.await_durable().await };
         write.await.map_err(store_error).inspect_err(|error| self.end(error))
     }
 
-    /// Reads durable rows, as they are at this moment.
+    /// Scans a snapshot of the durable rows.
     pub async fn scan(&self, keys: Range<Bytes>, ahead: usize) -> Result<DbIterator, StoreError> {
         let options = ScanOptions::new()
             .with_durability_filter(DurabilityLevel::Remote)
@@ -227,7 +229,7 @@ impl Session {
         self.db.scan_with_options(keys, &options).await.map_err(store_error)
     }
 
-    /// Makes a part for new blocks. The caller has its log's turn.
+    /// Allocates a part for new blocks. The caller must hold the log's write lock.
     pub fn new_part(&self, offsets: Range<i64>, bytes: u64) -> Part {
         let mut table = lock(&self.table);
         if table.filled >= self.extent_bytes {
@@ -238,7 +240,7 @@ impl Session {
         Part { extent: table.extent, number, offsets, bytes }
     }
 
-    /// The extent that takes new blocks.
+    /// Returns the extent that receives new blocks.
     pub fn extent(&self) -> u64 {
         lock(&self.table).extent
     }

@@ -1,5 +1,6 @@
-//! Frees space. A sweep reads all parts, and has each extent without a part dropped. If much
-//! garbage is left, it moves the parts out of the emptiest extents, for the next sweep to drop.
+//! Garbage collection. A sweep scans all parts and marks unreferenced extents to be dropped. If
+//! much garbage remains, it moves the live parts out of the emptiest extents, so that the next
+//! sweep can drop those too.
 
 use std::collections::{HashMap, HashSet};
 use std::ops::Range;
@@ -19,12 +20,14 @@ use super::rows::{self, Head, MARK, Part, extent_of};
 use super::scheduler::size;
 use super::session::{Entry, Session, Writer};
 
-/// The pause between sweeps is at least this, and this many times as long as reading the parts took.
+/// The pause between sweeps is the longer of `PAUSE` and `PAUSE_FACTOR` times the duration of the
+/// last scan.
 const PAUSE: Duration = Duration::from_secs(60);
 const PAUSE_FACTOR: u32 = 20;
-/// Garbage that is never worth a move.
+/// This much garbage is never worth moving data for.
 const SLACK: u64 = 1 << 20;
-/// A move has its log's turn, so it goes in steps. Several logs move at a time.
+/// A move holds the log's write lock, so it works in small steps. Several logs are moved
+/// concurrently.
 const STEP_BYTES: usize = 1 << 20;
 const MOVES: usize = 16;
 const DELETIONS_PER_WRITE: usize = 10_000;
@@ -38,7 +41,7 @@ pub async fn run(session: Weak<Session>) {
             match sweep(&session).await {
                 Ok(reading) => pause = PAUSE.max(reading * PAUSE_FACTOR),
                 Err(error) => {
-                    tracing::warn!("cannot free space: {error}");
+                    tracing::warn!("garbage collection failed and will be retried: {error}");
                     session.has_garbage.store(true, SeqCst);
                 }
             }
@@ -46,9 +49,9 @@ pub async fn run(session: Weak<Session>) {
     }
 }
 
-/// Returns the time that it took to read the parts.
+/// Runs one sweep, and returns how long it took to scan the parts.
 async fn sweep(session: &Arc<Session>) -> Result<Duration, StoreError> {
-    // SlateDB's collector spares all objects that are newer than the last flushed table.
+    // SlateDB's garbage collector keeps all objects that are newer than the last flushed table.
     session.write(marked()).await?;
     session.db.flush_with_options(FlushOptions { flush_type: FlushType::MemTable }).await?;
     let manifest = session.db.manifest();
@@ -75,7 +78,7 @@ async fn sweep(session: &Arc<Session>) -> Result<Duration, StoreError> {
     Ok(reading)
 }
 
-/// Chooses extents to empty, if there is more than one byte of garbage for two live bytes.
+/// Chooses extents to evacuate if the garbage exceeds half the size of the live data.
 fn emptiest(sizes: &HashMap<u64, u64>, live: &HashMap<u64, u64>) -> HashSet<u64> {
     let is_sparse = |size: u64, live: u64| size > live + live / 2;
     let live_in = |extent: &u64| live.get(extent).copied().unwrap_or(0);
@@ -88,7 +91,7 @@ fn emptiest(sizes: &HashMap<u64, u64>, live: &HashMap<u64, u64>) -> HashSet<u64>
     sparse.retain(|extent| is_sparse(sizes[extent], live_in(extent)));
     sparse.sort_by_key(|extent| live_in(extent) * 1000 / sizes[extent]);
 
-    // Moves compete with producers, so one sweep moves only a share of a large store.
+    // Moves compete with producers, so one sweep moves only a fraction of a large store.
     let most = (all_live / 32).max(1 << 30);
     let mut moved = 0;
     let fits = |extent: &u64| {
@@ -99,10 +102,10 @@ fn emptiest(sizes: &HashMap<u64, u64>, live: &HashMap<u64, u64>) -> HashSet<u64>
     sparse.into_iter().take_while(fits).collect()
 }
 
-/// All logs, at a moment after which no write goes to an extent before `open`.
+/// A snapshot of all logs, taken once no write can go to an extent older than `open`.
 ///
-/// Only for those extents does an unknown log mean a deleted one. A log that is created later,
-/// here or by a newer owner, has all its blocks in `open` or after it.
+/// An unknown log counts as deleted only in those older extents. A log created later, by this
+/// process or by a newer owner, has all its blocks in `open` or newer extents.
 struct Logs<'a> {
     session: &'a Arc<Session>,
     open: u64,
@@ -111,7 +114,7 @@ struct Logs<'a> {
 
 impl<'a> Logs<'a> {
     async fn settle(session: &'a Arc<Session>) -> Result<Self, StoreError> {
-        // A write chooses its extent during its turn.
+        // A write chooses its extent while it holds the log's write lock.
         let open = session.extent();
         let settled = session.entries().into_iter().map(async |entry| {
             let _turn = entry.turn().await;
@@ -120,12 +123,13 @@ impl<'a> Logs<'a> {
         });
         let by_number = join_all(settled).await.into_iter().collect();
 
-        // After a failed write, the heads may lack blocks that are durable.
+        // After a failed write, the heads may be missing durable blocks.
         session.check()?;
         Ok(Self { session, open, by_number })
     }
 
-    /// Calls `live` with the parts that logs still have, in each log's order. Deletes other rows.
+    /// Calls `live` for each part that is still in use, in offset order per log. Deletes the rows
+    /// of the other parts.
     async fn visit(&self, mut live: impl FnMut(u64, Part)) -> Result<(), StoreError> {
         let mut batch = marked();
         let mut deletions = 0;
@@ -162,7 +166,7 @@ impl<'a> Logs<'a> {
             self.session.begin_extent();
         }
 
-        // Adjacent parts move together, so that a quiet log does not keep its many small parts.
+        // Move adjacent parts together, which merges the many small parts of a low-traffic log.
         let mut ranges = HashMap::<u64, Vec<Range<i64>>>::new();
         let gather = |log, part: Part| {
             if extents.contains(&part.extent) {
@@ -182,7 +186,10 @@ impl<'a> Logs<'a> {
                 if let Err(error) = move_blocks(&parts, ranges).await
                     && parts.session.check().is_ok()
                 {
-                    tracing::warn!("cannot move blocks of {}: {error}", parts.entry.name);
+                    tracing::warn!(
+                        "garbage collection cannot move the blocks of {}: {error}",
+                        parts.entry.name
+                    );
                 }
             }
         });
@@ -191,7 +198,7 @@ impl<'a> Logs<'a> {
     }
 }
 
-/// Replaces blocks by themselves, which puts them into the newest extent.
+/// Rewrites blocks unchanged, which moves them to the newest extent.
 async fn move_blocks(parts: &Parts, ranges: Vec<Range<i64>>) -> Result<(), StoreError> {
     for mut offsets in ranges {
         loop {

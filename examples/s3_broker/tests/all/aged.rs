@@ -1,4 +1,4 @@
-//! Makes a store with as many tables as one of more than a terabyte has, for measurements.
+//! Builds a store with the table count of a store of over a terabyte, for benchmarks.
 
 use futures_util::future::join_all;
 use kafka_broker::{Broker, Config, Record};

@@ -1,4 +1,4 @@
-//! The store's contract, and what the store refuses.
+//! Store conformance tests and error cases.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -24,7 +24,7 @@ fn quick() -> Options {
     options
 }
 
-/// Checks both stores, each below a prefix of its own.
+/// Checks both stores, each under a separate prefix.
 async fn check_url(url: Url) {
     let below = |name| format!("{url}/{name}").parse::<Url>().unwrap();
     let chains = async || S3Store::connect(&below("chains")).await.unwrap();
@@ -85,7 +85,7 @@ async fn a_missing_or_damaged_object_is_an_error() {
         assert!(log.read(4, 1000).await.is_err(), "{size} bytes");
     }
 
-    // Without its last object, the log would give the offsets 6 and 7 again.
+    // Without its last object, the log would reuse offsets 6 and 7.
     for (bytes, text) in [("kfk2".repeat(20), "has a newer format"), (String::new(), "")] {
         network.memory.put(&keys[4], bytes.into()).await.unwrap();
         assert!(store.open(&name(), 2).await.unwrap_err().to_string().contains(text));

@@ -1,4 +1,4 @@
-//! The requests that each call makes.
+//! Counts the requests per store call.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -50,7 +50,7 @@ async fn an_append_is_one_put_and_every_500th_moves_the_hint() {
     assert_eq!(network.take_cost(), Cost { puts: 1002, ..Cost::default() });
 }
 
-/// Returns the requests for each MB, and the mean latency as a multiple of one put.
+/// Returns the requests per MB, and the mean latency as a multiple of the PUT latency.
 async fn produce(producers: i32, partitions: i32) -> (f64, f64) {
     let network = Arc::new(Network { put_time: ROUND_TRIP, ..Default::default() });
     let broker = Broker::open(network.store().await, Config::new("127.0.0.1:1")).await.unwrap();
@@ -77,7 +77,7 @@ async fn produce(producers: i32, partitions: i32) -> (f64, f64) {
     (requests / (512.0 * 0.016), latencies.iter().sum::<f64>() / f64::from(producers))
 }
 
-/// The clock is simulated, so the figures repeat. `--nocapture` shows them.
+/// The clock is simulated, so the results are deterministic. `--nocapture` shows them.
 #[tokio::test(start_paused = true)]
 async fn producers_of_one_partition_share_their_puts() {
     for (producers, partitions, most_requests) in [(1, 1, 70.0), (64, 1, 5.0), (64, 64, 70.0)] {

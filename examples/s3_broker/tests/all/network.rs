@@ -1,4 +1,4 @@
-//! An object store in memory, behind a network that delays, repeats and loses what a test says.
+//! An in-memory object store with fault injection: tests can delay, duplicate and drop requests.
 
 use std::fmt;
 use std::ops::Range;
@@ -18,17 +18,17 @@ use tokio::sync::oneshot;
 /// What happens to the next conditional put.
 #[derive(Debug)]
 pub enum Fault {
-    /// It arrives when the test says so, even if its caller has gone.
+    /// The PUT arrives when the test releases it, even if its caller was cancelled.
     Delayed(Gate),
-    /// It lands, but the client gets a server error, and repeats it when the test says so.
+    /// The PUT succeeds, but the client gets a server error and retries when the test releases it.
     Repeated(Gate),
-    /// It lands, and the client gets an error.
+    /// The PUT succeeds, but the client gets an error.
     AnswerLost,
-    /// S3's 409: it does not land, because another put is under way.
+    /// The PUT fails with S3's 409, because another PUT is in progress.
     Conflict,
 }
 
-/// What happens to all requests of a kind, until the test takes the rule back.
+/// A fault that applies to all requests of one kind until the test removes it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Rule {
     RefusePuts,
@@ -44,7 +44,7 @@ pub struct Gate {
     released: oneshot::Receiver<()>,
 }
 
-/// Returns a gate, the signal that a put waits there, and what lets it pass.
+/// Returns a gate, a signal that a PUT is waiting at it, and a handle that opens it.
 pub fn gate() -> (Gate, oneshot::Receiver<()>, oneshot::Sender<()>) {
     let (reached, is_reached) = oneshot::channel();
     let (release, released) = oneshot::channel();
@@ -87,7 +87,7 @@ impl Network {
         SlateStore::new(self.clone(), Path::default(), options).await.unwrap()
     }
 
-    /// Another process's way to the same objects.
+    /// Returns another process's connection to the same objects.
     pub fn beside(&self) -> Arc<Self> {
         Arc::new(Self { memory: self.memory.clone(), ..Self::default() })
     }

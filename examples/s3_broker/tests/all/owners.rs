@@ -1,4 +1,4 @@
-//! Who owns a store on SlateDB, when puts fail and processes compete.
+//! Tests ownership of a SlateDB store when PUT requests fail and processes compete.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -126,7 +126,7 @@ async fn an_owner_whose_clock_is_behind_can_write() {
 async fn an_append_must_start_at_the_end() {
     let (_, _, log) = owner().await;
     for offsets in [1..3, 3..4] {
-        let text = format!("cannot append {offsets:?} to a log with 0..2");
+        let text = format!("cannot append {offsets:?} to a log with offsets 0..2");
         assert_eq!(log.append(&[block(offsets)]).await.unwrap_err().to_string(), text);
     }
     log.append(&[block(2..3)]).await.unwrap();

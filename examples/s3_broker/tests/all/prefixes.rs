@@ -1,4 +1,4 @@
-//! What a start accepts of a prefix and of its bucket.
+//! Tests the startup checks of the prefix and the bucket.
 
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::TcpListener;
@@ -30,7 +30,7 @@ async fn each_store_refuses_the_prefix_of_the_other() {
     Broker::open(old, Config::new("127.0.0.1:1")).await.unwrap();
     assert!(has_chains(&url("old")).await.unwrap());
     let error = SlateStore::connect(&url("old"), Options::default()).await.unwrap_err();
-    assert_eq!(error.to_string(), "the prefix has chains; open it with S3Store");
+    assert_eq!(error.to_string(), "the prefix uses the chain format; open it with S3Store");
 
     assert!(!has_chains(&url("new")).await.unwrap());
     SlateStore::connect(&url("new"), Options::default()).await.unwrap();
@@ -83,7 +83,7 @@ async fn a_new_prefix_keeps_all_below_itself_or_is_refused() {
         let network = Arc::<Network>::default();
         let store = SlateStore::new(network.clone(), Path::parse(prefix).unwrap(), scaled_down());
         let error = store.await.unwrap_err().to_string();
-        assert!(error.contains(&format!("{prefix} below {twin},")), "{error}");
+        assert!(error.contains(&format!("{prefix} under {twin},")), "{error}");
         assert_eq!(network.objects("").await, []);
     }
 
@@ -124,7 +124,7 @@ async fn a_prefix_with_a_twin_opens_whole_and_can_be_moved() {
 
     copy("zürich/", "köln/").await;
     let error = open("köln", 3).await.unwrap_err().to_string();
-    assert!(error.contains("below k%C3%B6ln, which has none"), "{error}");
+    assert!(error.contains("under k%C3%B6ln, which has none"), "{error}");
 }
 
 #[tokio::test]
@@ -141,7 +141,7 @@ async fn a_bucket_that_lacks_a_kind_of_put_is_refused_and_left_empty() {
 
     let strict = Arc::<Network>::default();
     strict.set_rule(Some(Rule::RefusePutsWithoutCondition));
-    assert!(refusal(&strict).await.starts_with("cannot put without a condition"));
+    assert!(refusal(&strict).await.starts_with("an unconditional PUT failed"));
     assert_eq!([careless.objects("").await, strict.objects("").await], [[], []]);
 }
 
@@ -186,7 +186,7 @@ fn the_program_repeats_a_conflict_and_names_expiry_versioning_and_a_refusal() {
 
     let said = String::from_utf8(output.stderr).unwrap();
     assert!(!output.status.success());
-    for text in ["rule-id=\"monthly\"", "has versioning", "refuses PUT /bucket/prefix/"] {
+    for text in ["rule-id=\"monthly\"", "has versioning", "rejected PUT /bucket/prefix/"] {
         assert!(said.contains(text), "{said}");
     }
 }

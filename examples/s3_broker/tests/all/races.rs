@@ -1,4 +1,4 @@
-//! Puts that arrive late, twice or without an answer.
+//! Tests PUT requests that are delayed, duplicated, or lose their response.
 
 use std::ops::Range;
 use std::sync::Arc;

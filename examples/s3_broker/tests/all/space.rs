@@ -1,4 +1,4 @@
-//! The store on SlateDB frees what no log has, and nothing else.
+//! Tests that the SlateDB store frees unreferenced data and nothing else.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -139,7 +139,7 @@ async fn a_deposed_process_drops_nothing_of_the_logs_that_it_does_not_know() {
     sleep(Duration::from_secs(30)).await;
     busy.trim(30).await;
 
-    // The old process is in the middle of a sweep, and has not heard of the takeover.
+    // The old process is in the middle of a sweep, and has not noticed the failover.
     network.set_rule(Some(Rule::SlowTables));
     sleep(Duration::from_secs(30)).await;
     let new = network.beside().slate(scaled_down()).await;

@@ -1,4 +1,5 @@
-//! The contract, and what its checks do not see: long logs, shared commits, and files that the store refuses.
+//! Runs the store conformance tests, and covers what they miss: long logs, group commit, and
+//! rejected files.
 
 use std::fs;
 use std::path::Path;
@@ -30,7 +31,7 @@ async fn a_long_log_is_trimmed_and_deleted_whole() {
     log.trim(600).await.unwrap();
     assert_eq!(log.offsets().await.unwrap(), 600..1000);
 
-    // A log of the same name does not bring the old handle back.
+    // Recreating the log does not revive the old handle.
     store.delete(&name).await.unwrap();
     store.open(&name, 1).await.unwrap();
     assert!(matches!(log.append(&[block(1000)]).await, Err(StoreError::Fenced)));
@@ -61,7 +62,7 @@ async fn an_append_must_start_at_the_end_of_its_log() {
     let log = store.open(&LogName::new("short").unwrap(), 1).await.unwrap();
     let append = async |offsets| log.append(&[Block { offsets, bytes: "x".into() }]).await;
 
-    // The refusal does not fail the other append of its commit.
+    // The rejection does not fail the other append in the same commit.
     let (hole, first) = tokio::join!(append(1..2), append(0..3));
     assert_eq!(hole.unwrap_err().to_string(), "an append starts at 1, but the log ends at 0");
     first.unwrap();
@@ -90,7 +91,7 @@ async fn opens_and_deletions_share_commits() {
     assert!(pages() < 100, "{}", pages());
 }
 
-/// Returns why the file is refused, after checking that it is as it was.
+/// Returns the error for a rejected file, after checking that the file is unchanged.
 async fn refusal(path: &Path) -> String {
     let before = fs::read(path).unwrap();
     let error = SqliteStore::new(path).await.unwrap_err();
@@ -103,23 +104,26 @@ async fn other_files_are_refused_and_left_untouched() {
     let folder = tempdir().unwrap();
     let path = |name: &str| folder.path().join(name);
 
-    // SQLite takes a file of one byte for an empty database.
+    // SQLite treats a one-byte file as an empty database.
     for (name, text) in [("byte", "\n".into()), ("text", "notes\n".repeat(1000))] {
         fs::write(path(name), text).unwrap();
         assert!(refusal(&path(name)).await.contains("not a database"));
     }
 
-    // The copy is a database whose program has crashed, with a write-ahead log.
+    // The copy looks like the database of a crashed application, with a leftover WAL.
     let other = Connection::open(path("other")).unwrap();
     other.execute_batch("PRAGMA journal_mode = WAL; CREATE TABLE logs (line)").unwrap();
     fs::copy(path("other"), path("crashed")).unwrap();
     fs::copy(path("other-wal"), path("crashed-wal")).unwrap();
     drop(other);
     for name in ["other", "crashed"] {
-        assert_eq!(refusal(&path(name)).await, "the file is not a database of this broker");
+        assert_eq!(refusal(&path(name)).await, "the file is not a database created by this broker");
     }
 
     drop(SqliteStore::new(path("newer")).await.unwrap());
     Connection::open(path("newer")).unwrap().pragma_update(None, "user_version", 2).unwrap();
-    assert_eq!(refusal(&path("newer")).await, "the database has format 2, and this broker reads 1");
+    assert_eq!(
+        refusal(&path("newer")).await,
+        "the database has format 2, but this broker supports only format 1"
+    );
 }
