@@ -14,6 +14,7 @@ from functools import partial
 
 import crashes
 import postgres_connections
+import postgres_recovery
 import stored
 from broker import free_ports, wait_for
 from crashes import ask, committed, create, kill, take_over_from_frozen
@@ -196,6 +197,7 @@ def main() -> None:
     parser.add_argument("--only", default="", help="the parts whose name contains this")
     parser.add_argument("--write-fixtures", metavar="NUMBER", help="writes the fixture with this number first")
     parser.add_argument("--released", action="store_true", help="the newest release's program writes that fixture")
+    parser.add_argument("--full", action="store_true", help="also tests a failed restore and corrupt pages")
     given = parser.parse_args()
     print(f"seed {given.seed}", flush=True)
 
@@ -214,6 +216,11 @@ def main() -> None:
         parts["connections, tls"] = partial(postgres_connections.like_libpq, programs)
         parts["connections, replica"] = partial(postgres_connections.only_the_primary, programs)
         parts["contract"] = partial(contract, postgres)
+        if given.full:
+            parts["recovery, restore"] = partial(postgres_recovery.second_restore, programs)
+            parts["recovery, heap"] = partial(postgres_recovery.corrupt_page, programs, is_toast=False)
+            parts["recovery, toast"] = partial(postgres_recovery.corrupt_page, programs, is_toast=True)
+            parts["recovery, readable"] = partial(postgres_recovery.keeps_readable_blocks, programs)
         results([pool.submit(report, name, part) for name, part in parts.items() if given.only in name])
 
 

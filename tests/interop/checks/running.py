@@ -163,6 +163,7 @@ def sqlite_parts(program: str, is_full: bool) -> dict[str, Part]:
 
 def postgres_parts(program: str, server: Postgres, is_full: bool) -> dict[str, Part]:
     url, new_url, for_compose, shared = map(server.create, ("old", "new", "compose", "standby"))
+    server.query("new", "CREATE SCHEMA kafka")
     variables = [f"URL={url}", f"NEW_URL={new_url}", f"PATH={server.programs}:{os.environ['PATH']}"]
 
     def command(port: int) -> tuple[list[str], dict[str, str]]:
