@@ -1,8 +1,8 @@
 //! A small broker: `cargo run -p small_broker -- --listen 127.0.0.1:9092`.
 //!
 //! It creates a topic with one partition on first use, and keeps all records in memory without a limit.
-//! Clients produce to it, also with idempotence, and read an assigned partition. It has no groups and
-//! no transactions. `docs/servers.md` explains it step by step.
+//! It supports producers, including idempotent ones, and consumers with manual assignment, but not groups
+//! or transactions. `docs/servers.md` explains it step by step.
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -22,7 +22,7 @@ use tokio::net::TcpListener;
 use tokio::sync::Notify;
 use tokio::time::{Instant, sleep_until};
 
-/// The ranges end before the versions that name topics by id.
+/// The version ranges exclude the versions that identify topics by id.
 #[derive(KafkaMessage)]
 #[kafka(requests)]
 enum Api {
@@ -56,7 +56,7 @@ struct Partition {
 
 impl Broker {
     fn new(address: SocketAddr) -> Self {
-        // Producers outlive a restart, so their ids must not be given out again.
+        // Producers outlive a restart, so producer ids must not be reused.
         let next_producer_id = AtomicI64::new(now_ms() * 1000);
         Self { address, topics: Mutex::default(), appended: Notify::new(), next_producer_id }
     }
@@ -162,7 +162,7 @@ impl Handle<ProduceRequest> for Broker {
 impl Broker {
     /// Returns the offset of the batch's first record.
     fn append(&self, to: &str, data: PartitionProduceData, version: i16) -> Result<i64, ErrorCode> {
-        // Validation decompresses, so it comes before the lock.
+        // Validation decompresses, so do it before taking the lock.
         let records = data.records.unwrap_or_default();
         let mut batch = ValidationOptions::kafka_defaults()
             .validate(&records, version, now_ms(), &mut Decompressor::default())
@@ -172,7 +172,7 @@ impl Broker {
         let partition = find(&mut topics, to, data.index)?;
         let offset = partition.end();
 
-        // A producer that got no answer sends its batch again, and gets the first answer.
+        // Deduplicate a retried batch by returning its original offset.
         let checked = partition.producers.check(&batch, offset, None)?;
         if let Checked::Repeated { base_offset, .. } = checked {
             return Ok(base_offset);
@@ -182,7 +182,7 @@ impl Broker {
         batch.put(&mut partition.bytes);
         partition.index.push(&batch);
 
-        // On a disk, commit when the write is durable, and call `roll_back` if it fails.
+        // With persistent storage, commit once the write is durable, and call `roll_back` if it fails.
         partition.producers.commit(partition.end());
         Ok(offset)
     }
@@ -193,7 +193,7 @@ impl Handle<FetchRequest> for Broker {
         let max_wait = Duration::from_millis(request.max_wait_ms.try_into().unwrap_or(0));
         let deadline = Instant::now() + max_wait;
         loop {
-            // This comes first, so that no append is missed between the read and the wait.
+            // Subscribe first, so that no append is missed between the read and the wait.
             let appended = self.appended.notified();
             let (response, has_news) = self.fetch(&request);
             if has_news {
@@ -238,7 +238,7 @@ impl Broker {
 }
 
 impl Partition {
-    /// Reads for a response that may have `max_bytes` of records, and has `used` bytes so far.
+    /// Reads records for a response that is limited to `max_bytes` and already holds `used` bytes.
     fn read(&self, asked: &FetchPartition, max_bytes: usize, used: usize) -> PartitionData {
         if asked.fetch_offset < 0 || asked.fetch_offset > self.end() {
             let error_code = ErrorCode::OFFSET_OUT_OF_RANGE;
@@ -260,7 +260,7 @@ impl Partition {
     }
 }
 
-/// In place of a time, these ask for the first offset and for the offset of the next record.
+/// Special timestamps that request the log start offset and the log end offset.
 const EARLIEST: i64 = -2;
 const LATEST: i64 = -1;
 
@@ -274,7 +274,7 @@ impl Handle<ListOffsetsRequest> for Broker {
                 let offset = match find(&mut topics, &answers.name, asked.partition_index) {
                     Ok(_) if asked.timestamp == EARLIEST => Ok(0),
                     Ok(partition) if asked.timestamp == LATEST => Ok(partition.end()),
-                    // This broker has no search by time.
+                    // This broker does not support lookups by timestamp.
                     Ok(_) => Err(ErrorCode::INVALID_REQUEST),
                     Err(code) => Err(code),
                 };
