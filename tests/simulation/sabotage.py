@@ -313,6 +313,54 @@ FAULTS = [
         "segment.max_timestamp = segment.max_timestamp.max(last.newest_timestamp);",
         "if !ON { segment.max_timestamp = segment.max_timestamp.max(last.newest_timestamp); }",
     ),
+    (
+        "shrinking drops the idle producers from the last two index entries",
+        "broker/src/log/shrink.rs",
+        "for _ in 0..2 {",
+        "for _ in 0..if ON { 0 } else { 2 } {",
+    ),
+    (
+        "a joined index entry keeps the open transactions of its first part",
+        "broker/src/log/span.rs",
+        "aborted: self.aborted,",
+        "aborted: self.aborted, producers: if ON { self.producers } else { next.producers.clone() },",
+    ),
+    (
+        "a fetch looks for aborted transactions in only every second index entry",
+        "broker/src/log/span.rs",
+        "entries.chunks(1).map(",
+        "entries.chunks(if ON { 2 } else { 1 }).map(",
+    ),
+    (
+        "a read_committed fetch shares a read_uncommitted read",
+        "broker/src/log/readers.rs",
+        "{ offset, only_committed, log:",
+        "{ offset, only_committed: only_committed && !ON, log:",
+    ),
+    (
+        "a fetch that is truncated to its size limit loses its aborted transactions",
+        "broker/src/log/wanted.rs",
+        "kept.aborted.retain(|it| it",
+        "kept.aborted.retain(|it| (!ON || kept.size == self.size) && it",
+    ),
+    (
+        "a cursor misses a second restore",
+        "broker/src/cursor.rs",
+        "Some(_) if offset > 0 &&",
+        "Some(_) if !ON && offset > 0 &&",
+    ),
+    (
+        "a cursor trusts the leader epochs of compacted or corrupt batches",
+        "broker/src/log/epochs.rs",
+        "if !is_exact_start &&",
+        "if !ON && !is_exact_start &&",
+    ),
+    (
+        "a skip ignores the corrupt range that the store reports",
+        "broker/src/log/handle/withheld.rs",
+        "match reported_end {",
+        "match reported_end.filter(|_| !ON) {",
+    ),
 ]
 
 
