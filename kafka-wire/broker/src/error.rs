@@ -1,4 +1,4 @@
-//! Why the broker cannot do something.
+//! The broker's error type.
 
 use std::fmt::{self, Display};
 use std::panic::AssertUnwindSafe;
@@ -10,13 +10,13 @@ use kafka_wire::{DecodeError, DecodeErrorKind, ErrorCode, KafkaString};
 use crate::position::Gap;
 use crate::store::{LogName, StoreError};
 
-/// Why a batch cannot be decoded, applied or built again.
+/// An error from decoding, applying or rebuilding a batch.
 pub(crate) type Unreadable = Box<dyn std::error::Error + Send + Sync>;
 
-/// Why a broker cannot start, has stopped, or cannot do what its host asks.
+/// An error from starting, running or calling a broker.
 ///
-/// After a failure of the store, [`source`](std::error::Error::source) is the store's own error, and the
-/// text has all its causes.
+/// For a store failure, [`source`](std::error::Error::source) returns the store's error, and the
+/// message includes its full source chain.
 #[derive(Clone)]
 pub struct Error {
     kind: ErrorKind,
@@ -26,7 +26,7 @@ pub struct Error {
 struct Details {
     text: String,
     gap: Option<Gap>,
-    /// The wrapper keeps an `Error` unwind safe, whatever the store's error is.
+    /// The wrapper keeps `Error` unwind safe regardless of the store's error type.
     source: AssertUnwindSafe<Option<Box<dyn std::error::Error + Send + Sync>>>,
 }
 
@@ -36,22 +36,23 @@ struct Details {
 pub enum ErrorKind {
     /// A setting is invalid.
     Config,
-    /// Kafka would refuse this too, with this code.
+    /// The operation was rejected with the error code that Kafka would return.
     Refused(ErrorCode),
-    /// A call of the store has failed or timed out, or such failures have let the lease run out. A write
-    /// may have taken effect all the same.
+    /// A store call failed or timed out, or repeated failures caused the lease to expire. A write
+    /// may still have taken effect.
     Store,
-    /// The store has returned other bytes than it was given. The text names the log and the offset.
+    /// The store returned corrupt data. The message identifies the log and offset.
     Damaged,
     /// A newer version of this crate has written to the store.
     NewerFormat,
-    /// Another broker has taken the store over.
+    /// Another broker has taken ownership of the store.
     Fenced,
     /// The broker has been shut down.
     Closed,
-    /// The store has lost writes under the running broker, as a restored backup has. Start it again.
+    /// The store lost acknowledged writes while the broker was running, for example because a
+    /// backup was restored. Restart the broker.
     WentBack,
-    /// One of the broker's own tasks has panicked, which is a bug. The text names the task.
+    /// A broker task panicked, which is a bug. The message identifies the task.
     Panicked,
     /// The store is empty, and [`Config::with_create_cluster`](crate::Config::with_create_cluster) is off or
     /// [`Config::with_restored`](crate::Config::with_restored) is on.
@@ -65,7 +66,8 @@ impl Error {
         self.kind
     }
 
-    /// If a [`Cursor`](crate::Cursor) has lost its position, why that is and where to go on.
+    /// If a [`Cursor`](crate::Cursor) position became invalid, returns the reason and where to
+    /// resume.
     #[must_use]
     pub fn gap(&self) -> Option<Gap> {
         self.details.as_ref()?.gap
@@ -80,7 +82,7 @@ impl Error {
         Self { kind, details: Some(Arc::new(details)) }
     }
 
-    /// For a cursor at `offset`.
+    /// Creates the error for a cursor whose position at `offset` is no longer in the log.
     pub(crate) fn of_gap(offset: i64, gap: Gap) -> Self {
         let text = match gap {
             Gap::Deleted(start) => {
@@ -95,7 +97,8 @@ impl Error {
         Self { kind, details: Some(Arc::new(details)) }
     }
 
-    /// For a failed call on `log`, which belongs to a topic's partition if it has an `owner`.
+    /// Creates the error for a failed store call. `owner` is the topic and partition of `log`, if
+    /// any.
     pub(crate) fn of_store(
         log: &LogName,
         owner: Option<(KafkaString, i32)>,
@@ -120,7 +123,7 @@ impl Error {
         )
     }
 
-    /// Damage that the setting for it would skip.
+    /// Creates an error for corruption that `with_skip_damaged` can skip.
     pub(crate) fn skippable(log: &LogName, offset: i64, cause: impl Display) -> Self {
         let way_out =
             "to go on without it, start once with --skip-damaged (Config::with_skip_damaged)";
@@ -135,8 +138,8 @@ impl Error {
         Self::new(ErrorKind::WentBack, text)
     }
 
-    /// For a record that has the right checksum, and yet cannot be decoded. Only an unknown type or
-    /// version in the metadata proves a newer format.
+    /// Creates the error for a record that has a valid checksum but cannot be decoded. Only an
+    /// unknown metadata record type or version is taken as proof of a newer format.
     pub(crate) fn undecodable(log: &LogName, offset: i64, cause: impl Into<Unreadable>) -> Self {
         use DecodeErrorKind::{UnexpectedApiKey, UnsupportedVersion};
         let cause = cause.into();
@@ -155,7 +158,7 @@ impl Error {
         Self::damaged(log, offset, format_args!("{cause}; {hint}"))
     }
 
-    /// The code for a client that has asked about a partition.
+    /// The partition-level error code to return to clients.
     pub(crate) fn code(&self) -> ErrorCode {
         match self.kind {
             ErrorKind::Refused(code) => code,
@@ -191,7 +194,7 @@ impl Display for Error {
     }
 }
 
-/// The text alone, because that is what `main` prints.
+/// Same as `Display`, so that returning the error from `main` prints a readable message.
 impl fmt::Debug for Error {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         Display::fmt(self, f)
@@ -204,7 +207,7 @@ impl std::error::Error for Error {
     }
 }
 
-/// Escapes the control characters of a foreign text, which could forge a line of the log.
+/// Escapes control characters in untrusted text to prevent log injection.
 pub(crate) fn one_line(text: impl Display) -> String {
     let mut line = String::new();
     for character in text.to_string().chars() {

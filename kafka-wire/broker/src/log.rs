@@ -1,12 +1,15 @@
-//! A partition's log: the one owner of its records and of its index in the store.
+//! A partition log, which exclusively owns the partition's records and index in the store.
 //!
-//! Writes wait in a queue. Whoever finds the log idle drives it, and gathers all that has arrived
-//! into the next append (`write`). Readers see only what is durable (`read`), through the `cache`.
-//! Consumers share their reads (`readers`), each of which finds all that an answer needs (`wanted`). After
-//! about each MiB, the index gets an entry with all that a restart or a search needs (`span`). After any failure, the
-//! log opens both again and looks at what has landed (`recover`). A damaged block of records is an error
-//! until it is given up (`damage`), and a damaged entry is made again from the records (`rebuild`).
-//! Compaction replaces old blocks (`rewrite`), and then joins their entries (`shrink`).
+//! - `write`: group commit. Writes are queued, and the task that finds the log idle becomes its
+//!   driver and combines the queued writes into one append.
+//! - `read`, `cache`: block reads, which see only durable data.
+//! - `wanted`: consumer reads, which collect everything that a response needs.
+//! - `readers`: single-flight sharing of reads between consumers.
+//! - `span`: the index, with about one entry per MiB, used for restarts and searches.
+//! - `recover`: reopens the records and index after any failure, to see what was stored.
+//! - `damage`: corrupt record blocks, which cause errors until they are skipped.
+//! - `rebuild`: reconstructs a corrupt index entry from the records.
+//! - `rewrite`, `shrink`: compaction replaces old blocks, then merges their index entries.
 
 use std::collections::VecDeque;
 use std::sync::atomic::Ordering::Relaxed;
@@ -57,63 +60,64 @@ use span::Spans;
 pub(crate) use wanted::{ReadBatches, Wanted, part_of};
 pub(crate) use write::{Appended, Job, Receipt};
 
-/// The number of a log's failures. State that was loaded in an earlier generation may be wrong.
+/// A log's failure count. State loaded in an earlier generation may be stale.
 pub(crate) type Generation = u64;
 
-/// An offset of a log, with its position in bytes.
+/// A log offset and its byte position.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) struct LogOffset {
     pub(crate) offset: i64,
-    /// The bytes that were ever appended before the batch that has the offset. In the compacted part,
-    /// it counts back from that part's end, so the difference of two positions is always a size.
+    /// The total bytes ever appended before the batch that contains the offset. In the compacted
+    /// range, positions count back from the end of that range, so the difference between two
+    /// positions is always a size.
     pub(crate) position: i64,
 }
 
 pub(crate) struct PartitionLog {
     pub(crate) storage: Arc<Storage>,
     pub(crate) name: LogName,
-    /// A permit for each byte that may wait in the queue.
+    /// Write queue capacity, with one permit per byte.
     room: Arc<Semaphore>,
     state: Lock<LogState>,
-    /// Whoever compacts the log or checks its retention has this.
+    /// Held during compaction and retention checks.
     pub(crate) cleaning: AsyncLock,
     this: Weak<Self>,
 }
 
-/// What a log knows. Its offsets and producers are those of durable records.
+/// The in-memory state of a log. Offsets and producer state reflect only durable records.
 pub(crate) struct LogState {
     /// The oldest record that clients may read.
     pub(crate) start: LogOffset,
     /// The offset up to which the store was told to trim.
     trimmed: i64,
-    /// The end of the part that has been compacted.
+    /// The end of the compacted range.
     clean: LogOffset,
-    /// The end of the part that a compaction has begun to rewrite.
+    /// The end of the range that compaction has started to rewrite.
     rewritten: LogOffset,
-    /// In a journal, the end of the part that its snapshot covers.
+    /// For a journal, the end of the range covered by its snapshot.
     pub(crate) covered: LogOffset,
-    /// In a journal, about how many blocks follow that part.
+    /// For a journal, the approximate number of blocks after `covered`.
     uncovered_blocks: usize,
-    /// The next record. It is the high watermark too.
+    /// The log end offset, which is also the high watermark.
     pub(crate) end: LogOffset,
     pub(crate) producers: PartitionProducers,
     pub(crate) epochs: Epochs,
     readers: Readers,
-    /// Counts failures. Whoever keeps state that follows from the log loads it again when this changes.
+    /// Incremented on every failure. State derived from the log must then be reloaded.
     pub(crate) generation: Generation,
-    /// Counts the unclean elections. What was learned of the stored records holds while this stays.
+    /// Incremented on every unclean election, which invalidates cached facts about stored records.
     pub(crate) truncations: u64,
     damages: Damages,
-    /// `None` until the log has been loaded. After a failure, these still serve readers.
+    /// `None` until the log is loaded. Readers keep using these handles after a failure.
     handles: Option<Handles>,
     health: Health,
-    /// Failures in a row.
+    /// The number of consecutive failures.
     failures: u32,
     queue: VecDeque<write::QueueEntry>,
     is_driven: bool,
     is_writing: bool,
     spans: Spans,
-    /// This log's part of [`Storage::producers`].
+    /// This log's contribution to [`Storage::producers`].
     counted_producers: usize,
 }
 
@@ -125,15 +129,15 @@ struct Handles {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Health {
-    /// It must be opened before the next write.
+    /// The log must be opened before the next write.
     Unopened,
     Writable,
-    /// Its topic is deleted.
+    /// The topic was deleted.
     Closed,
 }
 
 impl PartitionLog {
-    /// A log that opens when it is first needed.
+    /// Creates a log that is opened lazily.
     pub(crate) fn new(
         storage: &Arc<Storage>,
         name: LogName,
@@ -174,18 +178,18 @@ impl PartitionLog {
         })
     }
 
-    /// The names of the store's logs for the log `name`.
+    /// Returns the names of the record log and the index log for `name`.
     pub(crate) fn parts(name: &LogName) -> [LogName; 2] {
         [name.clone(), LogName::own(&format!("{name}-index"))]
     }
 
-    /// The state, whose offsets and producers are right only after [`load`](Self::load).
+    /// Locks the state. Offsets and producers are valid only after [`load`](Self::load).
     #[track_caller]
     pub(crate) fn state(&self) -> Locked<'_, LogState> {
         self.state.lock()
     }
 
-    /// Waits until the log has been read from the store once. Logs that a write needs open first.
+    /// Loads the log from the store if necessary. Logs that a write is waiting for have priority.
     pub(crate) async fn load(self: &Arc<Self>) -> Result<(), Error> {
         let mut turn = None;
         loop {
@@ -194,7 +198,8 @@ impl PartitionLog {
                 if state.handles.is_some() {
                     return Ok(());
                 } else if state.is_driven {
-                    // It is opening already. So a log that hangs takes one turn, however many wait.
+                    // Already opening. Release the permit, so that a hung log holds only one
+                    // regardless of the number of waiters.
                     turn = None;
                     break;
                 } else if turn.is_some() {
@@ -204,7 +209,7 @@ impl PartitionLog {
             turn = Arc::clone(&self.storage.loads).acquire_owned().await.ok();
         }
 
-        // The queue keeps the turn, because the log goes on opening if the caller gives up.
+        // Move the permit into the queue, because opening continues if the caller is cancelled.
         let end_turn = async move {
             drop(turn);
             Ok(())
@@ -212,7 +217,7 @@ impl PartitionLog {
         self.work(Box::new(|_, _| Box::pin(end_turn))).await.map(drop)
     }
 
-    /// Same as `load`, without waiting for the logs that readers open.
+    /// Like `load`, but does not queue behind logs being opened for readers.
     pub(crate) async fn load_for_write(self: &Arc<Self>) -> Result<(), Error> {
         if self.loaded().is_err() {
             self.settle().await?;
@@ -220,7 +225,7 @@ impl PartitionLog {
         Ok(())
     }
 
-    /// The state, if the log has been read from the store.
+    /// Locks the state, or fails if the log is not loaded yet.
     pub(crate) fn loaded(&self) -> Result<Locked<'_, LogState>, ErrorCode> {
         let state = self.state();
         if state.handles.is_some() { Ok(state) } else { Err(ErrorCode::KAFKA_STORAGE_ERROR) }
@@ -234,7 +239,7 @@ impl PartitionLog {
         }
     }
 
-    /// Refuses all writes from now on, because the topic is deleted.
+    /// Rejects all further writes. Called when the topic is deleted.
     pub(crate) fn close(&self) {
         let mut state = self.state();
         state.health = Health::Closed;
@@ -245,7 +250,7 @@ impl PartitionLog {
         self.state().is_closed()
     }
 
-    /// Changes the producers, and counts them again.
+    /// Modifies the producer state and updates the broker-wide producer count.
     pub(crate) fn with_producers<R>(&self, change: impl FnOnce(&mut PartitionProducers) -> R) -> R {
         let mut state = self.state();
         let result = change(&mut state.producers);
@@ -253,19 +258,19 @@ impl PartitionLog {
         result
     }
 
-    /// Forgets the producers that have been silent since `timestamp`.
+    /// Expires the producers that have been idle since `timestamp`.
     pub(crate) fn expire_producers(&self, timestamp: Timestamp) {
         self.with_producers(|producers| producers.expire(timestamp));
     }
 }
 
-/// Opens logs at the same time, so that a request with many of them waits about as long as for one.
-/// [`PartitionLog::loaded`] then tells which have opened.
+/// Opens logs concurrently, so that opening many takes about as long as opening one. Use
+/// [`PartitionLog::loaded`] afterwards to see which succeeded.
 pub(crate) async fn load_all(logs: impl IntoIterator<Item = Arc<PartitionLog>>) {
     load_with(logs, |log| async move { log.load().await }).await;
 }
 
-/// The same for logs that a write waits for.
+/// Like `load_all`, for logs that a write is waiting for.
 pub(crate) async fn load_all_for_write(logs: impl IntoIterator<Item = Arc<PartitionLog>>) {
     load_with(logs, |log| async move { log.load_for_write().await }).await;
 }
@@ -287,7 +292,7 @@ impl LogState {
         self.damages.stable_offset().max(self.start.offset).min(stable)
     }
 
-    /// Where a consumer stops: at the last stable offset for `read_committed`, else at the end.
+    /// Returns the last stable offset for `read_committed` consumers, or else the log end offset.
     pub(crate) fn visible_end(&self, only_committed: bool) -> i64 {
         if only_committed { self.last_stable_offset() } else { self.end.offset }
     }
@@ -296,17 +301,17 @@ impl LogState {
         self.health == Health::Closed
     }
 
-    /// Whether `offset` is in a span that has ended.
+    /// Whether `offset` is in a closed span.
     fn is_indexed(&self, offset: i64) -> bool {
         offset < self.spans.open.start_offset
     }
 
-    /// The first record that no compaction has seen.
+    /// The first offset that has never been compacted.
     pub(crate) fn dirty_start(&self) -> LogOffset {
         if self.clean.offset > self.start.offset { self.clean } else { self.start }
     }
 
-    /// The end of a compaction that has stopped halfway. Before it, the log is smaller than it knows.
+    /// The end of an unfinished compaction pass. Byte positions before it overstate the log size.
     pub(crate) fn half_compacted(&self) -> Option<LogOffset> {
         Some(self.rewritten).filter(|end| end.offset > self.dirty_start().offset)
     }
@@ -316,12 +321,12 @@ impl LogState {
         self.epochs.at(offset, self.end.offset)
     }
 
-    /// The bytes from the start to the end.
+    /// The log size in bytes.
     pub(crate) fn size(&self) -> usize {
         (self.end.position - self.start.position).try_into().unwrap_or(0)
     }
 
-    /// Makes durable blocks visible, whose producers are known already.
+    /// Makes durable blocks visible. The producer state must already include them.
     fn extend(&mut self, storage: &Storage, blocks: &[Block]) -> Result<(), Error> {
         let mut has_marker = false;
         let mut size = 0;
@@ -340,7 +345,7 @@ impl LogState {
         self.uncovered_blocks = self.uncovered_blocks.saturating_add(blocks.len());
         self.count_producers(storage);
 
-        // A marker can release records of any size to `read_committed`.
+        // A marker can make any amount of data visible to `read_committed` consumers.
         if has_marker {
             self.readers.wake()
         } else {
@@ -356,7 +361,7 @@ impl LogState {
     fn count_producers(&mut self, storage: &Storage) {
         let counted = std::mem::replace(&mut self.counted_producers, self.producers.len());
         if counted != self.counted_producers {
-            // For fewer producers, this wraps around and so subtracts.
+            // If the count fell, the wrapping addition subtracts.
             storage.producers.fetch_add(self.counted_producers.wrapping_sub(counted), Relaxed);
         }
     }
@@ -368,7 +373,7 @@ impl Drop for PartitionLog {
     }
 }
 
-/// A size as a difference of positions.
+/// Converts a size to a byte position delta.
 fn bytes(size: usize) -> i64 {
     size.try_into().unwrap_or(i64::MAX)
 }

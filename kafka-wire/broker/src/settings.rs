@@ -1,4 +1,4 @@
-//! The settings with which a broker starts.
+//! Broker startup configuration.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -25,8 +25,8 @@ use crate::store::memory::MemoryStore;
 use crate::validator::Validator;
 use crate::validator::calls::AnyValidator;
 
-/// Where a broker differs from Kafka's defaults. One process gathers the writes of all groups into one
-/// append, so more partitions would only mean more logs to open at each start.
+/// Defaults that differ from Kafka's. One process combines the writes of all groups into one
+/// append, so extra partitions would only add logs to open at startup.
 const DEFAULTS: [(&str, &str); 4] = [
     ("node.id", "1"),
     ("offsets.topic.num.partitions", "1"),
@@ -34,7 +34,7 @@ const DEFAULTS: [(&str, &str); 4] = [
     ("transaction.state.log.num.partitions", "1"),
 ];
 
-/// The default of the lease, and its bounds.
+/// The default lease period and its valid range.
 const LEASE: Duration = Duration::from_secs(5);
 const LEASES: RangeInclusive<Duration> = Duration::from_millis(10)..=Duration::from_secs(3600);
 
@@ -42,12 +42,12 @@ pub(crate) const RACK_SELECTOR: &str = "org.apache.kafka.common.replica.RackAwar
 
 pub(crate) type Pairs = Vec<(String, String)>;
 
-/// The settings of a [`Broker`](crate::Broker). Mistakes in them are reported when it opens.
+/// The configuration of a [`Broker`](crate::Broker). It is validated when the broker opens.
 #[derive(Clone)]
 #[must_use]
 pub struct Config {
     address: String,
-    /// The name and the address of each listener that has its own.
+    /// The name and advertised address of each named listener.
     listeners: Pairs,
     settings: Pairs,
     described: Pairs,
@@ -64,38 +64,39 @@ pub struct Config {
     pub(crate) testing: TestSettings,
 }
 
-/// What only the test cluster and the simulation set.
+/// Settings used only by the test cluster and the simulation.
 #[derive(Clone, Default)]
 pub(crate) struct TestSettings {
-    /// Each node with its own settings, in place of the one that the address gives.
+    /// The nodes and their per-node settings. Overrides the single node derived from the address.
     pub(crate) nodes: Vec<(Node, Pairs)>,
     pub(crate) first_node_id: Option<i32>,
     pub(crate) users: Users,
-    /// The store, if it is the test cluster's memory, and how much of it there is.
+    /// The test cluster's in-memory store and its memory limit.
     pub(crate) memory: Option<(MemoryStore, usize)>,
     pub(crate) cleaning: Cleaning,
     pub(crate) has_late_topics: bool,
-    /// Whether `Broker::append` writes into a coordinator's log too.
+    /// Whether `Broker::append` may write to coordinator logs.
     pub(crate) may_append_to_internal_topics: bool,
-    /// Whether producer ids count from 1000 and outlast a start, as in Kafka, for a store that cannot forget.
+    /// Whether producer ids start at 1000 and survive restarts, as in Kafka. Safe only for a store
+    /// that is never rolled back.
     pub(crate) has_small_producer_ids: bool,
     pub(crate) tuning: Tuning,
     pub(crate) simulated: Option<Simulated>,
 }
 
-/// When retention by time and compaction run.
+/// When time-based retention and compaction run.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum Cleaning {
     /// As in Kafka.
     #[default]
     Always,
-    /// As in Kafka, but the default of `retention.ms` deletes nothing.
+    /// As in Kafka, except that `retention.ms` applies only if it is explicitly set.
     IfSet,
-    /// Only when a test calls for them.
+    /// Only when a test triggers them.
     OnCall,
 }
 
-/// What follows from the settings.
+/// The validated and resolved configuration.
 #[derive(Clone)]
 pub(crate) struct Checked {
     pub(crate) nodes: Nodes,
@@ -109,11 +110,11 @@ pub(crate) struct Checked {
 }
 
 impl Config {
-    /// Starts from Kafka's defaults. `address` is the `HOST:PORT` at which clients reach the broker.
+    /// Creates a config with Kafka's defaults. `address` is the `HOST:PORT` advertised to clients.
     ///
-    /// `offsets.topic.num.partitions`, `transaction.state.log.num.partitions` and
-    /// `share.coordinator.state.topic.num.partitions` are 1, unlike in Kafka. They count when the
-    /// internal topics are created.
+    /// Unlike in Kafka, `offsets.topic.num.partitions`, `transaction.state.log.num.partitions` and
+    /// `share.coordinator.state.topic.num.partitions` default to 1. They apply when the internal
+    /// topics are created.
     pub fn new(address: impl Into<String>) -> Self {
         Self {
             address: address.into(),
@@ -137,28 +138,31 @@ impl Config {
     /// Sets a config by its name in Kafka's `server.properties`. Any value for
     /// `authorizer.class.name` makes the broker enforce its ACLs.
     ///
-    /// An unknown name is an error. The names of Kafka's configs that have no effect here are logged as
-    /// one warning.
+    /// An unknown name is an error. Kafka configs that have no effect in this broker are listed in
+    /// a single warning.
     pub fn set(mut self, name: &str, value: impl fmt::Display) -> Self {
         self.settings.push((name.into(), value.to_string()));
         self
     }
 
-    /// Lets DescribeConfigs show a setting that your program applies itself, such as `listeners`,
-    /// `ssl.client.auth` or `log.dirs`. It replaces a value from [`set`](Self::set), and gets no check
-    /// and no warning. Passwords and unknown names are described without their values.
+    /// Makes DescribeConfigs report a setting that your application applies itself, such as
+    /// `listeners`, `ssl.client.auth` or `log.dirs`.
     ///
-    /// A config that the broker applies, such as `super.users`, is an error here.
+    /// The value overrides one from [`set`](Self::set), is not validated and causes no warning. The
+    /// values of passwords and unknown configs are hidden.
+    ///
+    /// It is an error to pass a config that the broker applies, such as `super.users`.
     pub fn with_described(mut self, name: &str, value: impl fmt::Display) -> Self {
         self.described.push((name.into(), value.to_string()));
         self
     }
 
-    /// Tells the clients of the listener `name` to reach the broker at `address`, a `HOST:PORT`. Those
-    /// of other listeners get the address of [`new`](Self::new).
+    /// Advertises `address` (`HOST:PORT`) to clients of the listener `name`. Other listeners
+    /// advertise the address passed to [`new`](Self::new).
     ///
-    /// A server gets its name from [`with_listener_name`](kafka_wire::server::Server::with_listener_name).
-    /// A name has letters, digits, `_` and `-`, and its case does not count.
+    /// Name a server's listener with
+    /// [`with_listener_name`](kafka_wire::server::Server::with_listener_name). Names are
+    /// case-insensitive and may contain letters, digits, `_` and `-`.
     pub fn with_listener(mut self, name: &str, address: impl Into<String>) -> Self {
         self.listeners.push((name.to_ascii_uppercase(), address.into()));
         self
@@ -169,29 +173,33 @@ impl Config {
         Self { limits, ..self }
     }
 
-    /// Lets `authorizer` decide who may do what, in place of Kafka's ACLs.
+    /// Uses a custom authorizer instead of Kafka ACLs.
     pub fn with_authorizer(self, authorizer: impl Authorizer) -> Self {
         Self { authorizer: Some(Arc::new(authorizer)), ..self }
     }
 
-    /// Lets `validator` decide which batches clients may store, in place of an earlier one.
+    /// Sets the validator that accepts or rejects produced batches, replacing any previous
+    /// validator.
     pub fn with_validator(self, validator: impl Validator) -> Self {
         Self { validator: Some(Arc::new(validator)), ..self }
     }
 
-    /// Gives topics a config of your own. Clients set and describe it like Kafka's, and you read it with
-    /// [`TopicInfo::config`](crate::TopicInfo::config). Choose a prefix that Kafka does not use.
+    /// Declares a custom topic config. Clients set and describe it like a built-in config, and you
+    /// read it with [`TopicInfo::config`](crate::TopicInfo::config). Choose a prefix that Kafka
+    /// does not use.
     ///
-    /// `check` gets each new value, without blanks around it. If it fails, the client gets
-    /// `INVALID_CONFIG` with the error's text. It must not block or call the broker.
+    /// `check` validates each new value, with surrounding whitespace removed. If it fails, the
+    /// client receives `INVALID_CONFIG` with the error message. It must not block or call the
+    /// broker.
     ///
     /// ```
     /// # let config = kafka_broker::Config::new("localhost:9092");
     /// let config = config.with_topic_config("acme.max.depth", "8", str::parse::<u8>);
     /// ```
     ///
-    /// A stored value stays if a later start does not declare its config, or has a check that refuses
-    /// it. That start logs a warning. The value is still described and read, and clients can delete it.
+    /// If the broker later starts without this declaration, or with a `check` that rejects a stored
+    /// value, it keeps the value and logs a warning. The value can still be described, read and
+    /// deleted.
     pub fn with_topic_config<T, E: fmt::Display>(
         mut self,
         name: &str,
@@ -203,59 +211,65 @@ impl Config {
         self
     }
 
-    /// Sets the lease, which is 5 seconds by default. Zero turns it off.
+    /// Sets the lease period. Defaults to 5 seconds; zero disables the lease.
     ///
-    /// The broker checks three times in each lease that it still owns the store. It answers only while
-    /// its last successful check began less than a lease ago, and its successor waits that long. So a
-    /// short lease makes a failover quick, and a long one outlasts more of the store's failures. Choose
-    /// at least three times what a call of [`offsets`](crate::Log::offsets) takes.
+    /// The broker checks that it still owns the store three times per lease period. It responds to
+    /// clients only if its last successful check began within the last period, and a new owner
+    /// waits one period before serving. A short lease speeds up failover; a long one tolerates
+    /// longer store outages. Choose at least three times the latency of
+    /// [`offsets`](crate::Log::offsets).
     ///
-    /// Without a lease, a broker that has been replaced can give stale answers until it learns of that.
+    /// Without a lease, a replaced broker can send stale responses until it detects that it is
+    /// fenced.
     pub fn with_lease(self, lease: Duration) -> Self {
         Self { lease, ..self }
     }
 
-    /// Lets this start give up the blocks that are damaged or missing. It reads the whole store for
-    /// that, and logs each block with its offsets. Later starts do not need the setting.
+    /// Permanently skips corrupt or missing blocks. The broker scans the whole store and logs the
+    /// offsets of each skipped block. Enable this for one startup only; later startups do not need
+    /// it.
     ///
-    /// What a block had is lost: records, committed offsets, or changes of topics, users and ACLs.
+    /// The contents of skipped blocks are lost. These can be records, committed offsets, or changes
+    /// to topics, users and ACLs.
     pub fn with_skip_damaged(self, skips_damage: bool) -> Self {
         Self { skips_damage, ..self }
     }
 
-    /// Tells this start that the store has been restored from a backup, which the broker cannot see by
-    /// itself. Without it, a transaction that has lost records in the restore can still commit.
+    /// Tells the broker that the store was restored from a backup, which it cannot detect itself.
+    /// Without this, a transaction that lost records in the restore can still commit.
     ///
-    /// Before it answers, this start completes the decided transactions, aborts the others, and gives each
-    /// transactional id a new producer id. That fences all running transactional producers, so leave the
-    /// setting off in later starts.
+    /// Before serving clients, the broker completes decided transactions, aborts the others, and
+    /// assigns a new producer id to every transactional id. This fences all running transactional
+    /// producers, so enable it for one startup only.
     ///
     /// If the store is empty, startup fails with [`ErrorKind::NoCluster`].
     pub fn with_restored(self, is_restored: bool) -> Self {
         Self { is_restored, ..self }
     }
 
-    /// Names the cluster of a new store, in 1 to 255 bytes. By default, its id is random.
+    /// Sets the cluster id for a new store. The id must be 1 to 255 bytes long, and is random by
+    /// default.
     ///
-    /// A store that was named so is refused under another name. Any other store keeps its id, with a warning.
+    /// If the store was created with a different explicit id, the broker fails to start. Any other
+    /// existing store keeps its id, and a mismatch logs a warning.
     pub fn with_cluster_id(self, id: impl Into<String>) -> Self {
         Self { cluster_id: Some(id.into()), ..self }
     }
 
-    /// Sets whether an empty store gets a new cluster, as it does by default. Turn it off if you know that
-    /// the cluster exists: a wrong path or URL then fails with [`ErrorKind::NoCluster`].
+    /// Sets whether to create a new cluster if the store is empty. Defaults to `true`. Disable this
+    /// once the cluster exists, so that a wrong path or URL fails with [`ErrorKind::NoCluster`].
     pub fn with_create_cluster(self, creates_cluster: bool) -> Self {
         Self { creates_cluster, ..self }
     }
 
-    /// Calls `note` whenever a call of the store has ended or timed out, so that a program can tell a long
-    /// start from one that hangs. It must not block or call the broker.
+    /// Calls `note` whenever a store call completes or times out, so that your application can
+    /// distinguish a slow startup from a hung one. The callback must not block or call the broker.
     pub fn with_progress(self, note: impl Fn() + Send + Sync + 'static) -> Self {
         Self { progress: Some(Arc::new(note)), ..self }
     }
 
-    /// Finds the mistakes for which [`Broker::open`](crate::Broker::open) would refuse this config, without a store.
-    /// It logs nothing.
+    /// Validates this config as [`Broker::open`](crate::Broker::open) would, without accessing a
+    /// store or logging.
     ///
     /// # Errors
     /// [`ErrorKind::Config`] if a setting is invalid.
@@ -263,8 +277,8 @@ impl Config {
         self.checked().map(drop)
     }
 
-    /// Says why [`set`](Self::set) cannot take a config of this name, with the nearest known name. It is
-    /// `None` for a known name.
+    /// Returns an error message that suggests the closest known name if [`set`](Self::set) does not
+    /// recognize `name`. Returns `None` for a known name.
     #[must_use]
     pub fn explain_unknown(name: &str) -> Option<String> {
         configs::unknown(name)
@@ -377,7 +391,7 @@ impl Config {
     }
 }
 
-/// Whether the broker does something with a setting.
+/// Whether the broker itself applies this setting.
 fn is_applied(name: &str, value: &str) -> bool {
     name == "node.id"
         || has_effect(name)
@@ -398,7 +412,7 @@ fn host_and_port(address: &str) -> Result<(String, u16), Error> {
     parts.ok_or_else(|| invalid(format!("expected an address as HOST:PORT, found {address:?}")))
 }
 
-/// Of Kafka's plugins, the broker has only the one that Kafka ships.
+/// Whether rack-aware replica selection is enabled. Only Kafka's built-in selector is supported.
 fn selects_by_rack(configs: &Configs) -> Result<bool, Error> {
     match configs.text("replica.selector.class") {
         "" => Ok(false),
@@ -407,7 +421,7 @@ fn selects_by_rack(configs: &Configs) -> Result<bool, Error> {
     }
 }
 
-/// Leaves out the values, which may be secret.
+/// Omits the setting values, which may contain secrets.
 impl fmt::Debug for Config {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Config").field("address", &self.address).finish_non_exhaustive()

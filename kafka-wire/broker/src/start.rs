@@ -1,4 +1,5 @@
-//! How a broker takes its store over: it fences, loads, waits for its predecessor, and starts its tasks.
+//! Broker startup: fence the previous owner, load the state, wait out its lease, and start the
+//! background tasks.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -32,22 +33,25 @@ use crate::store::erased::AnyStore;
 use crate::store::{LogName, METADATA, Store};
 use crate::validator::calls::Calls;
 
-/// The steps from one epoch to the next try grow sixteenfold, up to five centuries. A clock that says
-/// 1970 at each start adds only that much each time.
+/// The maximum epoch increment between attempts: about five centuries, in milliseconds. The
+/// increment grows by a factor of 16 up to this cap, which bounds epoch growth per startup if the
+/// clock always resets to 1970.
 const LONGEST_STEP: u64 = 1 << 44;
 
 impl Broker {
-    /// Starts a broker on a store that is empty, or that a broker has used before. If that broker still
-    /// runs, this one takes over.
+    /// Starts a broker on a new or existing store. If another broker is still running on the store,
+    /// this one fences it and takes over.
     ///
-    /// It loads the metadata and the coordinators, and goes on with the transactions that were decided.
-    /// A partition's log opens when it is first needed. Unless the last broker has shut down cleanly,
-    /// this waits until that broker's [lease](Config::with_lease) has run out. The runtime needs timers.
+    /// Startup loads the metadata and coordinators, and resumes completing decided transactions.
+    /// Partition logs are opened lazily. Unless the previous broker shut down cleanly, this waits
+    /// for its [lease](Config::with_lease) to expire. The tokio runtime must have timers enabled.
     ///
     /// # Errors
-    /// If a setting is invalid; if the store is damaged, is in a newer format, has not the expected cluster,
-    /// or fails for longer than [`start_timeout`](crate::Limits::start_timeout); or if yet another broker
-    /// takes over meanwhile.
+    /// Fails if:
+    /// - a setting is invalid;
+    /// - the store is corrupt, has a newer format or does not contain the expected cluster;
+    /// - the store keeps failing for longer than [`start_timeout`](crate::Limits::start_timeout);
+    /// - another broker takes over during startup.
     pub async fn open(store: impl Store, config: Config) -> Result<Self, Error> {
         Self::open_any(Arc::new(store), config).await
     }
@@ -77,7 +81,7 @@ impl Broker {
             Running(Arc::new(Storage::new(store, epoch, clock, checked.storage.clone())))
         };
 
-        // No log can be read before it is opened in some epoch. The time is a good guess.
+        // Reading the stored epoch requires opening a log, so guess an epoch from the current time.
         let mut epoch = clock.wall().max(1).unsigned_abs();
         let mut step = 1;
         let began = Instant::now();
@@ -95,7 +99,8 @@ impl Broker {
                 Err(error) => error,
             };
 
-            // Only an earlier start is in the way, unless another broker has taken the metadata by now.
+            // `Fenced` means that the guess was too low, unless another broker has since claimed
+            // the metadata.
             let is_too_low = error.kind() == ErrorKind::Fenced
                 && (!had_fenced || fence(&in_epoch(epoch).0).await.is_ok());
             let is_late = step == LONGEST_STEP && began.elapsed() > storage.limits.start_timeout;
@@ -133,8 +138,8 @@ impl Broker {
         persist(storage, || metadata.renew_lease()).await?;
         storage.spawn("the lease", Arc::clone(&metadata).keep_lease());
 
-        // From here on, the broker before this one can acknowledge only records. It does so in logs
-        // that this one has not opened yet, and this one finds them there.
+        // From here on, the previous broker can acknowledge only produced records, and only in logs
+        // that this broker has not opened. They are found when those logs are opened.
         let producer_ids = Arc::new(ProducerIds::new(claim.producer_ids));
         let broker = Self::assemble(running, metadata, groups, transactions, &producer_ids, config);
         let parts = &*broker.0;
@@ -147,7 +152,8 @@ impl Broker {
 
         outwait(&parts.metadata, fenced, claim.earlier_lease).await;
         if storage.skips_damage {
-            // In a large store, this goes on while the broker serves.
+            // On a large store, the scan continues in the background while the broker serves
+            // clients.
             let repair = repair::skip_damage(Arc::clone(&parts.metadata));
             let repair = start(Arc::clone(storage).supervise("the search for damage", repair));
             within(storage.limits.start_timeout, repair.finish()).await;
@@ -245,13 +251,14 @@ impl Broker {
     }
 }
 
-/// Takes the metadata from the broker before this one, and returns a time at which that had happened.
+/// Fences the previous owner of the metadata log. Returns a time by which it was certainly fenced.
 async fn fence(storage: &Arc<Storage>) -> Result<Instant, Error> {
     persist(storage, || Handle::open(storage, LogName::own(METADATA))).await?;
     Ok(Instant::now())
 }
 
-/// Repeats a step of the start. Giving up would leave no broker at all, since the last one is fenced.
+/// Retries a startup step until the startup timeout. The previous owner is already fenced, so
+/// aborting would leave no broker at all.
 async fn persist<T, F: Future<Output = Result<T, Error>>>(
     storage: &Storage,
     step: impl FnMut() -> F,
@@ -259,7 +266,7 @@ async fn persist<T, F: Future<Output = Result<T, Error>>>(
     storage.retry_within(u32::MAX, storage.limits.start_timeout, step).await
 }
 
-/// Waits until no earlier broker answers. The margin is for clocks that run at different rates.
+/// Waits for the previous owner's lease to expire, plus a margin for clock drift.
 async fn outwait(metadata: &Metadata, fenced: Instant, lease: Duration) {
     if !lease.is_zero() {
         info!(?lease, "takes over from a broker that has not shut down, and waits for its lease");
@@ -267,7 +274,7 @@ async fn outwait(metadata: &Metadata, fenced: Instant, lease: Duration) {
     }
     let own = metadata.storage.lease.length;
     if own < lease {
-        // After a failure, the next start only waits longer than it must.
+        // If this fails, the next startup merely waits longer than necessary.
         let _ = metadata.record_lease(own).await;
     }
 }

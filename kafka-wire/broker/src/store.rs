@@ -359,7 +359,7 @@ impl fmt::Display for StoreError {
                 cause.fmt(f)
             }
             Self::Fenced => f.write_str("the log has a newer owner"),
-            Self::Unsupported => f.write_str("the store does not have this method"),
+            Self::Unsupported => f.write_str("the store does not implement this method"),
         }
     }
 }

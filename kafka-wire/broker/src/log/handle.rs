@@ -180,7 +180,7 @@ impl Handle {
         let Some(first) = blocks.first().filter(|first| first.offsets.start <= offsets.start)
         else {
             let end = blocks.first().map_or(offsets.end, |next| next.offsets.start);
-            let cause = "the store has no block for it".into();
+            let cause = "the store has no block at this offset".into();
             return Ok(Stored::Damaged(self.damage(offsets.start..end, cause)));
         };
         if let Err(cause) = self.verify(first) {
@@ -218,13 +218,16 @@ impl Handle {
                 batch.verify_crc().map_err(|error| error.to_string())?;
             }
             if batch.base_offset() < next || batch.last_offset() >= block.offsets.end {
-                return Err(format!("found a batch with the offset {}", batch.base_offset()));
+                return Err(format!(
+                    "found a batch with unexpected offset {}",
+                    batch.base_offset()
+                ));
             }
             next = batch.last_offset() + 1;
         }
 
         if next != block.offsets.end || block.offsets.is_empty() {
-            return Err("its block ends too early".into());
+            return Err("the block is truncated".into());
         }
         Ok(())
     }
@@ -266,5 +269,5 @@ impl Damage {
 fn assert_consecutive(blocks: &[Block]) {
     let mut pairs = blocks.iter().zip(blocks.iter().skip(1));
     let are_consecutive = pairs.all(|(before, block)| before.offsets.end == block.offsets.start);
-    assert!(are_consecutive, "the blocks of a write do not follow each other: {blocks:?}");
+    assert!(are_consecutive, "the blocks of a write are not consecutive: {blocks:?}");
 }

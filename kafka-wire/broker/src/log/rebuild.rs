@@ -23,7 +23,7 @@ impl PartitionLog {
         let log = &damage.log;
         let cause = &damage.cause;
         let error = Error::damaged(log, damage.offsets.start, cause);
-        self.storage.monitor.warn("reads the records of a damaged index", log.as_str(), error);
+        self.storage.monitor.warn("rebuilding a corrupt index entry", log.as_str(), error);
         let mut producers = PartitionProducers::new(self.storage.limits.max_producers);
         let mut epochs = Epochs::new(i32::MAX, self.storage.tuning.epochs);
 

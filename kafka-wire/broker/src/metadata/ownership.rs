@@ -1,10 +1,10 @@
-//! A broker's hold on its store: the record of its start, the renewal of its lease, and its release.
+//! Store ownership: claiming the store at startup, and renewing and releasing the lease.
 //!
-//! Fencing protects the stored bytes, and the lease protects answers. A successor fences the metadata,
-//! and then waits for the lease that the last start has recorded.
+//! Fencing protects stored data, and the lease prevents stale responses. A new owner fences the
+//! metadata log, then waits for the lease period that the previous owner recorded.
 //!
-//! A store can also forget starts. So what must never repeat is the larger of the stored value and one
-//! that follows from the time.
+//! A restored store may have no record of recent startups. Counters that must never repeat
+//! therefore use the larger of the stored value and a value derived from the clock.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -22,23 +22,25 @@ use super::records::{Change, StartRecord};
 use crate::error::{Error, ErrorKind};
 use crate::runtime::clock::{duration, milliseconds};
 
-/// How often a broker without a lease checks whether another one has taken over.
+/// The ownership check interval when the lease is disabled.
 const WITHOUT_LEASE: Duration = Duration::from_secs(5);
 
-/// Times count from 2020, in milliseconds. As seconds they fit a leader epoch until 2087.
+/// The origin for clock-derived counters: 2020-01-01, in Unix milliseconds. Seconds since then fit
+/// in a leader epoch until 2087.
 const ORIGIN: i64 = 1_577_836_800_000;
 const LATEST: i64 = 1000 * ((1 << 31) - (1 << 24));
 
-/// The producer ids of one reservation. As many lie between two milliseconds, so a reservation ends
-/// before the ids of any later time.
+/// The number of producer ids per reservation. Clock-derived ids advance by the same amount per
+/// millisecond, so a reservation never overlaps the ids of a later time.
 pub(crate) const PRODUCER_IDS: i64 = 1 << 20;
-/// The id at the origin. The first format reserved 2^40 ids for each start, and stays far below.
+/// The producer id at `ORIGIN`. The original format reserved 2^40 ids per startup, which stays far
+/// below this.
 const FIRST_PRODUCER_ID: i64 = 1 << 61;
 
-/// What a start has won.
+/// The result of claiming the store.
 pub(crate) struct Claim {
     pub(crate) producer_ids: Range<i64>,
-    /// How long after the fence an earlier broker may still answer.
+    /// How long the previous owner may keep responding after it was fenced.
     pub(crate) earlier_lease: Duration,
 }
 
@@ -54,7 +56,7 @@ impl Metadata {
         Ok(())
     }
 
-    /// Checks that the store has the cluster that the settings expect.
+    /// Checks that the store contains the cluster that the config expects.
     pub(crate) fn check_cluster(&self, name: Option<&str>, may_create: bool) -> Result<(), Error> {
         if self.journal.log.end_offset() == 0 && !may_create {
             let text =
@@ -75,7 +77,7 @@ impl Metadata {
         Ok(())
     }
 
-    /// Records this start, with a new leader epoch for all partitions and with its first producer ids.
+    /// Records this startup, advances the leader epoch of all partitions and reserves producer ids.
     pub(crate) async fn claim(
         &self,
         cluster_id: Option<String>,
@@ -104,7 +106,8 @@ impl Metadata {
                 cluster_id,
                 is_named,
                 leader_epoch: if is_new { 0 } else { next_leader_epoch(draft, time) },
-                // If this start ends while it waits, the next one must wait for the same lease.
+                // If this process exits while waiting out the previous lease, the next one must
+                // wait just as long.
                 lease_ms: last.lease_ms.max(milliseconds(self.storage.lease.length)),
             }));
 
@@ -116,7 +119,8 @@ impl Metadata {
         claim.await?
     }
 
-    /// Records how long this broker may answer once it is fenced. No earlier one answers anymore.
+    /// Records how long this broker may keep responding after it is fenced. All earlier leases must
+    /// have expired.
     pub(crate) async fn record_lease(&self, lease: Duration) -> Result<(), Error> {
         let lease_ms = milliseconds(lease);
         self.change(|draft| {
@@ -127,7 +131,8 @@ impl Metadata {
         .await
     }
 
-    /// Checks that this broker still owns the store. The lease counts from when the check began.
+    /// Checks that this broker still owns the store, and renews the lease from the time the check
+    /// began.
     pub(crate) async fn renew_lease(&self) -> Result<(), Error> {
         let lease = &self.storage.lease;
         let limit = if lease.is_off() { self.storage.limits.store_timeout } else { lease.length };
@@ -140,14 +145,15 @@ impl Metadata {
         Ok(())
     }
 
-    /// Starts three checks in each lease, so that one that hangs or fails does not end it.
+    /// Starts three renewals per lease period, so that the lease survives one that hangs or fails.
     pub(crate) async fn keep_lease(self: Arc<Self>) {
         let lease = &self.storage.lease;
         let mut had_lapsed = false;
         loop {
             sleep(if lease.is_off() { WITHOUT_LEASE } else { lease.length / 3 }).await;
 
-            // A process that was only paused gets one check before its clients are sent away.
+            // The process may only have been paused, so allow one more check before disconnecting
+            // clients.
             let has_lapsed = !lease.is_valid();
             if has_lapsed && had_lapsed && lease.lose() {
                 warn!("has lost the lease, and serves no client until the store answers again");
@@ -174,9 +180,10 @@ pub(crate) fn reserve_producer_ids(draft: &mut Draft<'_>, lowest: i64) -> Range<
     ids
 }
 
-/// A leader epoch above all that the store knows, and above those of starts before `time`.
+/// Returns a leader epoch higher than any in the store and any used by a startup before `time`.
 fn next_leader_epoch(draft: &Draft<'_>, time: i64) -> i32 {
-    // The first format gave a transaction coordinator its leader epoch plus the number of earlier starts.
+    // In the original format, the transaction coordinator epoch was the leader epoch plus the
+    // number of earlier startups.
     let start = &draft.start;
     let earlier_starts = if start.leader_epoch == 0 { start.starts } else { 0 };
     let highest =

@@ -1,4 +1,4 @@
-//! A store without its type, so that the broker is compiled once.
+//! Type-erased store traits, so that the broker is not monomorphized for each store.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -31,7 +31,7 @@ pub(crate) trait AnyLog: Send + Sync {
     fn replace<'a>(&'a self, blocks: &'a [Block]) -> Call<'a, bool>;
 }
 
-// Each call is made inside its future, so that a panic in it happens in a poll.
+// Make each call inside the future, so that any panic occurs during a poll, where it is caught.
 impl<S: Store> AnyStore for S {
     fn open<'a>(&'a self, name: &'a LogName, epoch: u64) -> Call<'a, Arc<dyn AnyLog>> {
         Box::pin(async move { Ok(Arc::new(Store::open(self, name, epoch).await?) as _) })
