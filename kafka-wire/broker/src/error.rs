@@ -89,7 +89,7 @@ impl Error {
                 format!("the records from offset {offset} up to {} are deleted", start.offset)
             }
             Gap::Cut(cut) => {
-                format!("the log no longer leads to offset {offset}; go back to {}", cut.offset)
+                format!("the log was truncated before offset {offset}; resume at {}", cut.offset)
             }
         };
         let details = Details { text, gap: Some(gap), source: AssertUnwindSafe(None) };
@@ -112,28 +112,28 @@ impl Error {
             let text = format!("another broker has taken over: the log {log} has a newer owner");
             return Self::new(ErrorKind::Fenced, text);
         }
-        let text = format!("the store fails on the log {log}: {}", one_line(error.with_causes()));
+        let text =
+            format!("a store call failed for the log {log}: {}", one_line(error.with_causes()));
         Self::caused(ErrorKind::Store, text, Some(error.into()))
     }
 
     pub(crate) fn damaged(log: &LogName, offset: i64, cause: impl Display) -> Self {
         Self::new(
             ErrorKind::Damaged,
-            format!("the log {log} is damaged at offset {offset}: {cause}"),
+            format!("the log {log} is corrupt at offset {offset}: {cause}"),
         )
     }
 
     /// Creates an error for corruption that `with_skip_damaged` can skip.
     pub(crate) fn skippable(log: &LogName, offset: i64, cause: impl Display) -> Self {
-        let way_out =
-            "to go on without it, start once with --skip-damaged (Config::with_skip_damaged)";
+        let way_out = "to discard the corrupt data, start once with --skip-damaged (Config::with_skip_damaged)";
         Self::damaged(log, offset, format_args!("{cause}; {way_out}"))
     }
 
     pub(crate) fn went_back(log: &LogName, known: i64, found: i64) -> Self {
         let text = format!(
-            "the store has gone back in time: the log {log} ended at offset {known}, and now ends at \
-             {found}; start the broker again to serve what the store has"
+            "the store has lost writes: the log {log} ended at offset {known}, and now ends at \
+             {found}; restart the broker to serve the remaining data"
         );
         Self::new(ErrorKind::WentBack, text)
     }
@@ -153,7 +153,7 @@ impl Error {
             );
             return Self::new(ErrorKind::NewerFormat, text);
         }
-        let hint = "its checksum is right, so check that the store returns only this log's blocks, \
+        let hint = "its checksum is valid, so check that the store returns only this log's blocks, \
                     and that only this version of kafka-broker writes there";
         Self::damaged(log, offset, format_args!("{cause}; {hint}"))
     }

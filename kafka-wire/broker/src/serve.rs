@@ -112,8 +112,8 @@ impl Broker {
             storage.stop(Error::new(ErrorKind::Closed, "the broker has shut down"));
         }
         match &result {
-            Ok(_) => info!("has shut down"),
-            Err(error) => error!(%error, "has stopped"),
+            Ok(_) => info!("broker shut down"),
+            Err(error) => error!(%error, "broker stopped"),
         }
         storage.close().await;
         result

@@ -136,7 +136,7 @@ impl Broker {
         let claim = || metadata.claim(config.cluster_id.clone(), testing.has_small_producer_ids);
         let claim = persist(storage, claim).await?;
         persist(storage, || metadata.renew_lease()).await?;
-        storage.spawn("the lease", Arc::clone(&metadata).keep_lease());
+        storage.spawn("lease renewal", Arc::clone(&metadata).keep_lease());
 
         // From here on, the previous broker can acknowledge only produced records, and only in logs
         // that this broker has not opened. They are found when those logs are opened.
@@ -155,12 +155,12 @@ impl Broker {
             // On a large store, the scan continues in the background while the broker serves
             // clients.
             let repair = repair::skip_damage(Arc::clone(&parts.metadata));
-            let repair = start(Arc::clone(storage).supervise("the search for damage", repair));
+            let repair = start(Arc::clone(storage).supervise("the corruption scan", repair));
             within(storage.limits.start_timeout, repair.finish()).await;
         }
         if config.is_restored {
             parts.transactions.fence_all(storage.limits.start_timeout).await?;
-            info!("has fenced the transactional producers from before the restore");
+            info!("fenced the transactional producers from before the restore");
         }
         persist(storage, || storage.confirm_lease()).await?;
         storage.check_running()?;
@@ -180,7 +180,7 @@ impl Broker {
             partitions = state.topics.partitions,
             groups = self.0.groups.kind.usage.groups(),
             took = ?began.elapsed(),
-            "has started"
+            "broker started"
         );
     }
 
@@ -269,7 +269,7 @@ async fn persist<T, F: Future<Output = Result<T, Error>>>(
 /// Waits for the previous owner's lease to expire, plus a margin for clock drift.
 async fn outwait(metadata: &Metadata, fenced: Instant, lease: Duration) {
     if !lease.is_zero() {
-        info!(?lease, "takes over from a broker that has not shut down, and waits for its lease");
+        info!(?lease, "previous broker did not shut down cleanly; waiting for its lease to expire");
         sleep_until(fenced + lease + lease / 16).await;
     }
     let own = metadata.storage.lease.length;

@@ -320,7 +320,7 @@ async fn two_processes_with_different_clusters_each_log_one_error() {
 #[tokio::test(start_paused = true)]
 async fn restored_acts_in_the_first_start_of_a_process_that_succeeds() {
     pair_with("--restored", async |first, second, store| {
-        let restores = || logged("INFO has fenced the transactional producers").len();
+        let restores = || logged("INFO fenced the transactional producers").len();
         first.cannot_open.set(true);
         second.cannot_open.set(true);
         drop(Broker::open(store.clone(), Config::new("backup:1")).await.unwrap());

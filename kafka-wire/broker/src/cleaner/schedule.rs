@@ -76,7 +76,7 @@ impl Schedule {
                 () = self.warn_while_overdue() => {}
             }
             if !self.overdue().is_zero() {
-                info!(task = self.task, "overdue housekeeping goes on");
+                info!(task = self.task, "overdue housekeeping round finished");
             }
             *self.began.lock() = None;
         }
@@ -124,7 +124,7 @@ impl Schedule {
             warn!(
                 task = self.task,
                 late = ?self.overdue(),
-                "housekeeping is overdue, because its last round has not ended; the store may grow"
+                "housekeeping is overdue because a round is still running; the store may grow"
             );
             sleep(REMINDER).await;
         }

@@ -114,7 +114,7 @@ impl Monitor {
             let was_logged = seen.failing.remove(log).is_some_and(|it| it.logged_at.is_some());
             drop(seen);
             if was_logged && method != "delete" {
-                info!(%log, method, "a log works again");
+                info!(%log, method, "log recovered");
             }
         }
     }
@@ -137,7 +137,7 @@ impl Monitor {
 
     /// Records a failure, and reports it at most once per minute for each log.
     fn fail(&self, method: &'static str, log: &LogName, error: &Error) {
-        const MESSAGE: &str = "a log fails";
+        const MESSAGE: &str = "log operation failed";
         let mut seen = self.0.lock();
         let at = Instant::now();
         let last = seen.failing.get(log).and_then(|failure| failure.logged_at);

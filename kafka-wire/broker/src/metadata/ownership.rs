@@ -60,7 +60,7 @@ impl Metadata {
     pub(crate) fn check_cluster(&self, name: Option<&str>, may_create: bool) -> Result<(), Error> {
         if self.journal.log.end_offset() == 0 && !may_create {
             let text =
-                "the store is empty, but the cluster exists already; check where the store is";
+                "the store is empty, but an existing cluster is expected; check the store location";
             return Err(Error::new(ErrorKind::NoCluster, text));
         }
 
@@ -70,10 +70,10 @@ impl Metadata {
         };
         let text = format!("the store has the cluster id {:?}, not {name:?}", cluster_id.as_str());
         if is_named {
-            let advice = "check where the store is, and CLUSTER_ID (Config::with_cluster_id)";
+            let advice = "check the store location and CLUSTER_ID (Config::with_cluster_id)";
             return Err(Error::new(ErrorKind::Config, format!("{text}; {advice}")));
         }
-        warn!("{text}; it keeps that id, because only a new store can be named");
+        warn!("{text}; keeping the stored id, because the id can be set only for a new store");
         Ok(())
     }
 
@@ -90,7 +90,7 @@ impl Metadata {
         let claim = self.change(|draft| {
             let last = draft.start.clone();
             if last.epoch >= epoch {
-                let why = Error::new(ErrorKind::Fenced, "another start has this epoch");
+                let why = Error::new(ErrorKind::Fenced, "this epoch has already been used");
                 self.storage.stop(why.clone());
                 return Err(why);
             }
@@ -140,7 +140,7 @@ impl Metadata {
         let began = lease.now();
         self.journal.log.check_owner(limit).await?;
         if lease.renew(began) && !lease.is_off() {
-            info!("holds the lease");
+            info!("lease acquired");
         }
         Ok(())
     }
@@ -156,13 +156,13 @@ impl Metadata {
             // clients.
             let has_lapsed = !lease.is_valid();
             if has_lapsed && had_lapsed && lease.lose() {
-                warn!("has lost the lease, and serves no client until the store answers again");
+                warn!("lease lost; not serving clients until the store recovers");
             }
             had_lapsed = has_lapsed;
 
             // The log reports its own failures. If it is fenced, the broker stops.
             let metadata = Arc::clone(&self);
-            self.storage.start("the lease", async move { drop(metadata.renew_lease().await) });
+            self.storage.start("lease renewal", async move { drop(metadata.renew_lease().await) });
         }
     }
 }
@@ -193,7 +193,7 @@ fn next_leader_epoch(draft: &Draft<'_>, time: i64) -> i32 {
     let by_time = i32::try_from(time / 1000).unwrap_or(i32::MAX);
     if start.leader_epoch > by_time.saturating_add(1) {
         warn!(
-            "the clock is {} s behind the store's last start; until it has caught up, leader epochs \
+            "the clock is {} s behind the previous startup; until it has caught up, leader epochs \
              and producer ids could repeat after a restore",
             start.leader_epoch - by_time
         );

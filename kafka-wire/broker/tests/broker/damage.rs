@@ -109,7 +109,7 @@ async fn only_the_damaged_block_is_unreadable_until_it_is_skipped() {
         assert_eq!(error.kind(), ErrorKind::Damaged);
         let text = error.to_string();
         assert!(
-            text.contains("-0 is damaged at offset 1: ") && text.contains("--skip-damaged"),
+            text.contains("-0 is corrupt at offset 1: ") && text.contains("--skip-damaged"),
             "{text}"
         );
         let mut client = Client::of(&broker.server());
@@ -149,7 +149,7 @@ async fn damage_that_the_store_finds_costs_only_the_offsets_whose_reads_fail() {
         }));
         let broker = open(&probe, config()).await;
         let error = broker.read("orders", 0, 0, 10_000).await.unwrap_err().to_string();
-        assert!(error.contains("at offset 1: checksum mismatch; to go on"), "{error}");
+        assert!(error.contains("at offset 1: checksum mismatch; to discard"), "{error}");
 
         // An ordinary failure gives nothing up.
         probe.fail(|method, name| method == "read" && name.ends_with("-0"));
@@ -335,7 +335,7 @@ async fn damage_each_block(can_replace: bool, has_checksums: bool) {
             }
             Err(error) => {
                 assert!(
-                    error.to_string().starts_with(&format!("the log {name} is damaged")),
+                    error.to_string().starts_with(&format!("the log {name} is corrupt")),
                     "{error}"
                 );
                 refusals += 1;

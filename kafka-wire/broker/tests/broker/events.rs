@@ -94,11 +94,11 @@ async fn a_start_says_what_it_has_loaded_and_repeats_no_old_change() {
     first.run(pending::<()>()).await.unwrap_err();
     shut_down(second).await;
     assert_logged(&[
-        "INFO holds the lease",
-        "INFO takes over from a broker that has not shut down, and waits for its lease lease=5s",
-        "INFO has started cluster_id=… starts=2 topics=1 partitions=2 groups=1 took=5.3…",
-        "ERROR has stopped error=another broker has taken over…",
-        "INFO has shut down",
+        "INFO lease acquired",
+        "INFO previous broker did not shut down cleanly; waiting for its lease to expire lease=5s",
+        "INFO broker started cluster_id=… starts=2 topics=1 partitions=2 groups=1 took=5.3…",
+        "ERROR broker stopped error=another broker has taken over…",
+        "INFO broker shut down",
     ]);
 }
 
@@ -118,7 +118,10 @@ async fn overdue_retention_is_logged_until_it_goes_on() {
 
     probe.dials().delay = std::time::Duration::ZERO;
     sleep(6 * SECOND).await;
-    assert_eq!(lines().last().unwrap(), "INFO overdue housekeeping goes on task=\"retention\"");
+    assert_eq!(
+        lines().last().unwrap(),
+        "INFO overdue housekeeping round finished task=\"retention\""
+    );
 }
 
 #[tokio::test(start_paused = true)]
@@ -131,8 +134,8 @@ async fn a_start_names_the_settings_without_effect_and_a_check_does_not() {
     let _broker = Broker::open(MemoryStore::new(), config).await.unwrap();
     assert_logged(&[
         "WARN these settings have no effect: num.io.threads, num.network.threads",
-        "INFO holds the lease",
-        "INFO has started…",
+        "INFO lease acquired",
+        "INFO broker started…",
     ]);
 }
 
@@ -228,15 +231,15 @@ async fn rebalances_and_timeouts_are_logged() {
     client.send(&consumer_join("c\n", "m\n", "orders"), 1).await;
     sleep(MINUTE).await;
     assert_logged(&[
-        r#"INFO a group rebalances group="g\n" generation=0 reason="a member has joined""#,
+        r#"INFO group rebalance started group="g\n" generation=0 reason="a member has joined""#,
         r#"INFO a group has a new generation group="g\n" generation=1 members=1 protocol="p\n""#,
-        r#"INFO a group rebalances group="c\n" epoch=… reason="a member has joined or …"#,
+        r#"INFO group rebalance started group="c\n" epoch=… reason="a member has joined or …"#,
         r#"INFO a group has a new assignment group="c\n" epoch=… members=1"#,
         r#"INFO a member has timed out group="g\n" member=…"#,
-        r#"INFO a group rebalances group="g\n" generation=1 reason="a member has timed out""#,
+        r#"INFO group rebalance started group="g\n" generation=1 reason="a member has timed out""#,
         r#"INFO a group has a new generation group="g\n" generation=2 members=0"#,
         r#"INFO a member has timed out group="c\n" member="m\n""#,
-        r#"INFO a group rebalances group="c\n" epoch=… reason="a member has left or timed out""#,
+        r#"INFO group rebalance started group="c\n" epoch=… reason="a member has left or timed out""#,
     ]);
 
     let writer = transactional(&mut client, "t\n").await;
@@ -277,7 +280,7 @@ async fn a_failure_is_logged_with_its_partition_and_its_causes_once_a_minute() {
         broker.append("orders", 1, &[value("a")]).await.unwrap_err();
     }
     assert_logged(&[
-        r#"ERROR a log fails log=…-1 topic="orders" partition=1 method="open" error=…: db error: violates a constraint\nDETAIL: a row"#,
+        r#"ERROR log operation failed log=…-1 topic="orders" partition=1 method="open" error=…: db error: violates a constraint\nDETAIL: a row"#,
     ]);
 }
 
@@ -302,7 +305,9 @@ async fn a_store_that_fails_for_long_causes_no_flood() {
     let lines = lines();
     assert!(broker.status().store["append"].failures > 2000);
     assert!(lines.len() < 50, "{lines:#?}");
-    for text in ["a log fails", "a log works again", "a coordinator has resigned", " suppressed="] {
+    for text in
+        ["log operation failed", "log recovered", "a coordinator has resigned", " suppressed="]
+    {
         assert!(lines.iter().any(|line| line.contains(text)), "{text}: {lines:#?}");
     }
 }
@@ -315,7 +320,7 @@ async fn a_lost_lease_is_logged_once_and_not_for_each_connection() {
     probe.fail(|_, _| true);
     sleep(5 * MINUTE).await;
     let lost = lines();
-    assert_eq!(lost.iter().filter(|line| line.starts_with("WARN has lost the lease")).count(), 1);
+    assert_eq!(lost.iter().filter(|line| line.starts_with("WARN lease lost")).count(), 1);
     assert!(lost.len() < 50, "{lost:#?}");
 
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();

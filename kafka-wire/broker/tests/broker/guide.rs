@@ -167,7 +167,7 @@ async fn the_report_has_the_lag_and_the_failures() {
     let report = status::report(&broker);
     for line in [
         "OffsetCommit: 1 requests, errors {}",
-        "urgent: the store fails on the log metadata: the disk is full",
+        "urgent: a store call failed for the log metadata: the disk is full",
         "orders-0: offsets Some(0..2)",
         "billing is at 1 in orders-0, lag Some(1)",
     ] {

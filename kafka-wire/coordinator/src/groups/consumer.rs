@@ -197,7 +197,7 @@ impl Consumer {
             leaving.iter().filter(|member| member.profile.legacy.is_some()).count();
         if self.legacy_members - legacy_leaving == staying && Self::may_downgrade(cx, staying) {
             let mut successor = self.downgrade(cx, self.epoch, ids);
-            successor.start_rebalance(cx, "the group has become a classic one");
+            successor.start_rebalance(cx, "the group was downgraded to classic");
             return Some(successor);
         }
 
@@ -240,7 +240,7 @@ impl Consumer {
                 group = truncated(&self.id),
                 epoch = self.epoch,
                 reason = reason.unwrap_or("a subscribed topic has changed"),
-                "a group rebalances"
+                "group rebalance started"
             );
             self.hash = hash;
             self.store_epoch(cx);

@@ -42,7 +42,7 @@ impl Classic {
             group = truncated(&self.id),
             generation = self.generation,
             reason,
-            "a group rebalances"
+            "group rebalance started"
         );
 
         let timeout = self.members.rebalance_timeout_ms();
