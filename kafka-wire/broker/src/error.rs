@@ -126,7 +126,8 @@ impl Error {
 
     /// Creates an error for corruption that `with_skip_damaged` can skip.
     pub(crate) fn skippable(log: &LogName, offset: i64, cause: impl Display) -> Self {
-        let way_out = "to discard the corrupt data, start once with --skip-damaged (Config::with_skip_damaged)";
+        let way_out = "to discard the corrupt data, start once with --skip-damaged \
+                       (Config::with_skip_damaged)";
         Self::damaged(log, offset, format_args!("{cause}; {way_out}"))
     }
 
