@@ -1,9 +1,9 @@
-//! Prints the reference page of EndQuorumEpoch: facts, bytes, byte tree and schema of its request and
-//! its response, all of it from the schema that the derive generated.
+//! Prints the reference page for the EndQuorumEpoch request and response: summary, bytes, field
+//! tree and schema. Everything comes from the schema that the derive generates.
 //!
 //! ```text
 //! run='cargo run -p examples --example end_quorum_epoch --'
-//! $run                                     # what a controller sent, then the smallest of both
+//! $run                                     # captured frames, then minimal ones
 //! $run --version 0
 //! $run --frame '0000000e 0036 0000…'       # a request in hex
 //! $run --frame - --response --version 1 < response.bin
@@ -30,7 +30,7 @@ const OPTIONS: &str =
   --frame -      read the frame from standard input, in hex or as raw bytes
   --response     the frame is a response";
 
-/// A request in version 1 that a resigning leader among Kafka's own controllers sent, and its response.
+/// A version 1 request captured from a resigning Kafka controller. Its response follows.
 const CAPTURED_REQUEST: &str = "
     0000007f 0036 0001 00000058 000d726166742d636c69656e742d31 00
     176162636465666768696a6b6c6d6e6f70717273747576 02 135f5f636c75737465725f6d65746164617461
@@ -109,7 +109,7 @@ struct Page<W> {
 }
 
 impl<W: Write> Page<W> {
-    /// Prints the page of a message; fails if its bytes are broken.
+    /// Prints a message's page. Returns a failure code if the bytes are malformed.
     fn print(&mut self, tree: &Tree<'_>) -> io::Result<ExitCode> {
         let heading = self.colors.heading();
         writeln!(self.out, "{heading}{}{heading:#}\n", tree.schema().name())?;
@@ -122,7 +122,7 @@ impl<W: Write> Page<W> {
         Ok(if tree.error().is_some() { ExitCode::FAILURE } else { ExitCode::SUCCESS })
     }
 
-    /// Prints a frame of a message that has a page below.
+    /// Prints a captured frame without the summary and schema, which appear later in the output.
     fn print_captured(&mut self, tree: &Tree<'_>) -> io::Result<()> {
         let heading = self.colors.heading();
         let name = tree.schema().name();
@@ -214,7 +214,7 @@ fn version(text: &str) -> Result<ApiVersion, String> {
     version.ok_or_else(|| format!("--version {text}: EndQuorumEpoch has versions {versions}"))
 }
 
-/// The bytes of a frame, from hex. `-` reads standard input, in hex or raw.
+/// Parses a frame from hex. `-` reads hex or raw bytes from standard input.
 fn frame(argument: &str) -> Result<Vec<u8>, String> {
     let hex = |text: &str| hex::read(text).map_err(|error| format!("--frame: {error}"));
     if argument != "-" {

@@ -1,4 +1,5 @@
-//! The command `kafka-wire`: all programs as subcommands. Help and completions follow from the enum.
+//! The `kafka-wire` command, with each tool as a subcommand. Help and shell completions are derived
+//! from the enum.
 
 use std::process::ExitCode;
 
@@ -17,7 +18,7 @@ Examples:
   kafka-wire import-schema schemas --out src/messages
   kafka-wire help proxy
 
-Output has colors only on a terminal, and never if NO_COLOR is set.";
+Output is colored only on a terminal, and never if NO_COLOR is set.";
 
 /// Tools for Apache Kafka's protocol
 #[derive(Parser)]
@@ -26,23 +27,23 @@ Output has colors only on a terminal, and never if NO_COLOR is set.";
 enum Command {
     #[command(flatten)]
     Tool(Tool),
-    /// Write a site with a page for each of Kafka's messages
+    /// Generate a reference site for Kafka's messages
     Site(site::Args),
-    /// Stand in front of a cluster: log, check, refuse and rename
+    /// Proxy a cluster: log, verify or reject requests, and rename topics
     #[command(long_about = long_about::<proxy::Args>())]
     Proxy(proxy::Args),
-    /// Show a KRaft quorum and its log, or ask for an election
+    /// Inspect a KRaft quorum and its log, or trigger an election
     #[command(long_about = long_about::<quorum::Args>())]
     Quorum(quorum::Args),
-    /// Run a cluster in memory, for tests
+    /// Run an in-memory cluster for tests
     #[command(long_about = long_about::<broker::Args>())]
     Broker(broker::Args),
     /// Check whether a broker behaves like Kafka
     #[command(long_about = long_about::<check::Args>())]
     Check(check::Args),
-    /// Print the script that completes this command in a shell
+    /// Print a shell completion script
     Completions {
-        /// The shell that loads the script
+        /// Shell to generate the script for
         #[arg(ignore_case = true)]
         shell: Shell,
     },
@@ -61,7 +62,7 @@ fn main() -> ExitCode {
 }
 
 fn print_completions(shell: Shell) -> ExitCode {
-    // Into memory, because `generate` panics if a write fails.
+    // Generate into a buffer, because `generate` panics if a write fails.
     let mut script = Vec::new();
     clap_complete::generate(shell, &mut Command::command(), "kafka-wire", &mut script);
     let printed = program::say(String::from_utf8_lossy(&script).trim_end());

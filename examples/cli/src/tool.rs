@@ -15,9 +15,9 @@ pub(crate) enum Tool {
     DumpLog(dump_log::Args),
     /// Convert messages between bytes and Kafka's JSON
     Convert(convert::Args),
-    /// Write Kafka's JSON schemas as annotated Rust
+    /// Generate annotated Rust from Kafka's JSON schemas
     ImportSchema(import_schema::Args),
-    /// Report what a change of schemas breaks
+    /// Report breaking schema changes
     Evolution(evolution::Args),
 }
 
@@ -33,7 +33,7 @@ impl Tool {
     }
 }
 
-/// The program's own description, which a variant's doc comment would replace.
+/// Returns the tool's full description, which the variant's doc comment would otherwise replace.
 pub(crate) fn long_about<Args: CommandFactory>() -> String {
     let command = Args::command();
     let about = command.get_long_about().or_else(|| command.get_about());

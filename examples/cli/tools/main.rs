@@ -1,4 +1,4 @@
-//! The command `kafka-wire-tools`: the subcommands of `kafka-wire` that need no broker to be built.
+//! The `kafka-wire-tools` command: the `kafka-wire` subcommands that build without the broker.
 
 use std::process::ExitCode;
 

@@ -1,5 +1,5 @@
-//! What a test in another language needs: the control server, a line when the cluster is ready, and an
-//! end with the test.
+//! Support for tests in other languages: the control server, a readiness line, and shutdown when
+//! the test exits.
 
 use std::future::pending;
 use std::io::{self, Write};
@@ -19,15 +19,16 @@ const TOKEN: &str = "KAFKA_WIRE_CONTROL_TOKEN";
 #[derive(Args)]
 #[command(next_help_heading = "For tests")]
 pub(crate) struct Harness {
-    /// Serve HTTP at this address: faults, nodes and the clock as JSON, and a page of topics, groups and
-    /// requests. Beyond loopback, it needs a token.
+    /// Serve the HTTP control API at this address: JSON endpoints for faults, nodes and the clock,
+    /// and a page of topics, groups and requests. A non-loopback address requires a token.
     #[arg(long, value_name = "HOST:PORT")]
     control: Option<String>,
-    /// The token that each request to the control server must show [default: the variable
+    /// Token required on every request to the control server [default: the environment variable
     /// KAFKA_WIRE_CONTROL_TOKEN].
     #[arg(long, value_name = "TOKEN", requires = "control")]
     control_token: Option<String>,
-    /// End when standard input closes, as it does when the test that started the broker ends.
+    /// Exit when standard input closes, for example because the test that started the broker has
+    /// ended.
     #[arg(long)]
     exit_with_stdin: bool,
 }
@@ -44,7 +45,7 @@ impl Harness {
         })
     }
 
-    /// Resolves when the test has gone, if the broker is to end with it.
+    /// Resolves when standard input closes. Never resolves without `--exit-with-stdin`.
     pub(crate) async fn abandoned(&self) {
         if !self.exit_with_stdin {
             return pending().await;
@@ -70,7 +71,7 @@ pub(crate) fn announce(cluster: &Cluster, certificate: Option<&str>) {
     let _ = writeln!(io::stdout(), "{line}");
 }
 
-/// The byte grids and the trees, as on the reference pages.
+/// Renders each frame's hex grid and field tree, as on the reference pages.
 fn frames(title: &str, trees: &[Tree<'_>]) -> String {
     let content = html! {
         p { a href="/" { "All requests" } }

@@ -1,9 +1,10 @@
-//! A Kafka cluster in memory, as a program: a thin `main` over the crate `kafka-test-cluster`.
+//! An in-memory Kafka cluster: a thin command-line wrapper around `kafka-test-cluster`.
 //!
 //! `cargo run -p broker -- --listen 127.0.0.1:9092 --nodes 3`
 //!
-//! It forgets everything at exit, and has no replication or Streams groups.
-//! `docs/broker-reference.md` lists its APIs and how it differs from Kafka; `broker --help` lists its limits.
+//! All data is lost on exit. Replication and Streams groups are not supported.
+//! `docs/broker-reference.md` lists its APIs and how it differs from Kafka; `broker --help` lists
+//! its limits.
 
 use std::fmt;
 use std::process::ExitCode;
@@ -32,33 +33,33 @@ Examples:
 
 When it is ready, it prints one line of JSON with bootstrap_servers, control and certificate.
 
-Exit status: 0 after a signal or the end of its input; 2 wrong usage, or the broker cannot start.";
+Exit status: 0 after a signal or end of input; 2 usage error or startup failure.";
 
-/// A Kafka cluster in memory, for tests and trials.
+/// An in-memory Kafka cluster for tests and experiments.
 ///
-/// It has consumer groups and transactions. It forgets everything at exit.
+/// Supports consumer groups and transactions. All data is lost on exit.
 #[derive(Parser)]
 #[command(name = "broker", after_help = EXAMPLES)]
 pub struct Args {
     #[command(flatten)]
     settings: settings::Settings,
-    /// The number of nodes. They listen on the given port and on those after it.
+    /// Number of nodes. They listen on consecutive ports, starting with the given one.
     #[arg(long, value_name = "N", default_value_t = 1)]
     nodes: usize,
-    /// A topic to start with, which has one partition unless you give a number; may be given again.
+    /// Create this topic at startup, with one partition by default. Can be repeated.
     #[arg(long, value_name = "NAME[:PARTITIONS]", value_parser = topic)]
     topic: Vec<(String, usize)>,
-    /// The id that the cluster tells its clients.
+    /// Cluster id reported to clients.
     #[arg(long, value_name = "ID")]
     cluster_id: Option<String>,
     /// Print the transcript to standard error: each request with its errors and faults, and why each
     /// connection closed.
     #[arg(long)]
     log: bool,
-    /// Log each connection, and changes of topics and groups.
+    /// Log connections, and topic and group changes.
     #[arg(long, short)]
     verbose: bool,
-    /// The number of partitions of a new topic if the client does not give one [default: 1].
+    /// Partition count for new topics if the client does not specify one [default: 1].
     #[arg(
         long,
         value_name = "COUNT",
@@ -68,11 +69,11 @@ pub struct Args {
     /// Do not create a topic when a client requests its metadata.
     #[arg(long)]
     no_auto_create: bool,
-    /// Leave a topic out of the Metadata answer that creates it, as Kafka does.
+    /// Omit an auto-created topic from the Metadata response that creates it, as Kafka does.
     #[arg(long)]
     late_topics: bool,
-    /// The bytes that a partition keeps, whatever its topic's retention is. Beyond that, the oldest
-    /// records are dropped [default: no limit].
+    /// Maximum size of a partition, regardless of the topic's retention settings. The oldest
+    /// records are dropped to stay within it [default: no limit].
     #[arg(long, value_name = "BYTES")]
     retention_bytes: Option<usize>,
     #[command(flatten)]
@@ -93,8 +94,8 @@ impl fmt::Debug for Args {
     }
 }
 
-/// Runs the broker until a signal ends it, or with `--exit-with-stdin` until its input ends. The exit
-/// code is 2 if it cannot start.
+/// Runs the broker until it receives a signal or, with `--exit-with-stdin`, until standard input
+/// closes. The exit code is 2 if startup fails.
 #[must_use]
 pub fn run(args: Args) -> ExitCode {
     let log = match args.verbose {
@@ -105,12 +106,12 @@ pub fn run(args: Args) -> ExitCode {
     let runtime = runtime::Builder::new_current_thread().enable_io().build();
     let runtime = runtime.map_err(|error| format!("cannot start: {error}"));
     let result = runtime.and_then(|runtime| runtime.block_on(serve(args, &log)));
-    // Standard error is the only place to report its own failure.
+    // There is nowhere to report a failure to write to standard error.
     let _ = log.finish();
     exit_code("broker", result.map(|()| true))
 }
 
-/// The error is one line.
+/// Runs the cluster until shutdown. An error is a one-line message.
 async fn serve(args: Args, log: &Log) -> Result<(), String> {
     let mut signals =
         Signals::new().map_err(|error| format!("cannot wait for signals: {error}"))?;
@@ -171,5 +172,5 @@ fn builder(args: &Args, log: &Log) -> Result<Builder, String> {
 
 fn topic(text: &str) -> Result<(String, usize), &'static str> {
     let (name, partitions) = text.split_once(':').unwrap_or((text, "1"));
-    Ok((name.into(), partitions.parse().map_err(|_| "write NAME:PARTITIONS")?))
+    Ok((name.into(), partitions.parse().map_err(|_| "expected NAME:PARTITIONS")?))
 }

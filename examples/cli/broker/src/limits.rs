@@ -1,50 +1,50 @@
-//! The limits on what clients may take: connections, memory and work.
+//! Resource limits for clients: connections, memory and work.
 
 use clap::Args;
 use kafka_test_cluster::Builder;
 
-/// What all clients together may take, or each of them alone.
+/// Global and per-client resource limits.
 #[derive(Debug, Clone, Args)]
 #[command(next_help_heading = "Limits")]
 pub(crate) struct Limits {
-    /// Connections at a time. The broker closes any further one at once.
+    /// Maximum number of open connections. Further connections are closed immediately.
     #[arg(long, value_name = "COUNT", default_value_t = 1000)]
     max_connections: usize,
-    /// Connections at a time from one address; for IPv6, from one /64 network.
+    /// Maximum number of open connections per IP address (per /64 network for IPv6).
     #[arg(long, value_name = "COUNT", default_value_t = 500)]
     max_connections_per_address: usize,
-    /// The size of a request. The broker closes a connection that announces more.
+    /// Maximum request size. The broker closes a connection that announces a larger request.
     #[arg(long, value_name = "BYTES", default_value_t = 100 << 20)]
     max_request_bytes: usize,
-    /// The memory for the unanswered requests of all connections; at least one request fits. A connection
-    /// that needs more waits for room.
+    /// Memory budget for in-flight requests across all connections; at least one request always
+    /// fits. Connections wait while the budget is exhausted.
     #[arg(long, value_name = "BYTES", default_value_t = 512 << 20)]
     max_queued_bytes: usize,
-    /// The memory that a decoded request takes besides its records, and so the number of its elements.
+    /// Maximum memory for a decoded request, excluding records. This also bounds its element count.
     #[arg(long, value_name = "BYTES", default_value_t = 8 << 20)]
     max_request_memory: usize,
-    /// The decompressed size of one batch.
+    /// Maximum decompressed size of a batch.
     #[arg(long, value_name = "BYTES", default_value_t = 100 << 20)]
     max_batch_bytes: usize,
-    /// Partitions of all topics but the internal ones. A topic name has at most 249 bytes, the value of a topic
-    /// config 32767.
+    /// Maximum total number of partitions, excluding internal topics. Topic names are limited to
+    /// 249 bytes, and topic config values to 32767.
     #[arg(long, value_name = "COUNT", default_value_t = 10_000)]
     max_partitions: usize,
-    /// The memory for the records of all partitions. Beyond it, the largest partition drops its
-    /// oldest records.
+    /// Memory budget for the records of all partitions. When it is exceeded, the largest partition
+    /// drops its oldest records.
     #[arg(long, value_name = "BYTES", default_value_t = 1 << 30)]
     max_log_bytes: usize,
-    /// Idempotent producers that a partition remembers. Beyond it, the partition forgets the one
-    /// that has been silent for longest.
+    /// Maximum number of idempotent producers tracked per partition. The least recently active
+    /// producer is evicted first.
     #[arg(long, value_name = "COUNT", default_value_t = 1000)]
     max_producers: usize,
-    /// Groups, with members or with committed offsets.
+    /// Maximum number of groups that have members or committed offsets.
     #[arg(long, value_name = "COUNT", default_value_t = 10_000)]
     max_groups: usize,
-    /// Members of a group.
+    /// Maximum number of members per group.
     #[arg(long, value_name = "COUNT", default_value_t = 1000)]
     max_group_size: usize,
-    /// The memory for all groups: ids, members, their metadata and assignments, committed offsets.
+    /// Memory budget for all groups: ids, members, metadata, assignments and committed offsets.
     #[arg(long, value_name = "BYTES", default_value_t = 64 << 20)]
     max_group_bytes: usize,
 }
@@ -65,7 +65,7 @@ impl Limits {
         limits.max_producers = self.max_producers;
         limits.max_groups = self.max_groups;
         limits.max_group_bytes = self.max_group_bytes;
-        // Only a test in Rust can list them.
+        // Recorded requests are only accessible through the Rust API.
         limits.max_recorded_bytes = 0;
         let members = i32::try_from(self.max_group_size).unwrap_or(i32::MAX).max(1);
         let builder = builder.config("group.max.size", members);

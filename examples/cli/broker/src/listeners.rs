@@ -1,4 +1,4 @@
-//! Which of the settings' listeners are served, and with what security.
+//! Selects the configured listeners to serve, and their security protocols.
 
 use std::net::IpAddr;
 
@@ -7,15 +7,15 @@ use examples::settings::Listener;
 use kafka_test_cluster::__Listener as Served;
 use tracing::warn;
 
-/// What the options have turned on.
+/// The security features enabled on the command line.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Offered {
     pub(crate) sasl: bool,
     pub(crate) tls: bool,
 }
 
-/// The listener of the bootstrap servers comes first: that of `--advertise`, or else one that a test on
-/// this machine can reach.
+/// Returns the listeners to serve, starting with the bootstrap listener. That is the one that
+/// `--advertise` applies to, or otherwise one that a local test can reach.
 pub(crate) fn served(
     listeners: Vec<Listener>,
     offered: Offered,
@@ -38,7 +38,7 @@ pub(crate) fn served(
         secure.iter().for_each(warn_of_other_port);
     }
 
-    // An option that no listener asks for holds for all.
+    // If SASL or TLS is enabled but no listener requests it, it applies to all listeners.
     let all_have_sasl = offered.sasl && !secure.iter().any(|it| it.security.sasl);
     let all_have_tls = offered.tls && !secure.iter().any(|it| it.security.tls);
     let served =
@@ -52,15 +52,15 @@ pub(crate) fn served(
     Ok(served.collect())
 }
 
-/// What is missing to serve a listener as securely as its settings say.
+/// Describes the missing option, if any, that the listener's security settings require.
 fn lacks(Listener { security, .. }: &Listener, offered: Offered) -> Option<&'static str> {
     if security.sasl && !offered.sasl {
-        Some("users: give --sasl-plain or --sasl-scram")
+        Some("users: pass --sasl-plain or --sasl-scram")
     } else if security.tls && !offered.tls {
-        Some("TLS: give --tls")
+        Some("TLS: pass --tls")
     } else if security.certificate {
         Some(
-            "clients' certificates, which are not checked here: give --config ssl.client.auth=none",
+            "client certificates, which are not supported here: pass --config ssl.client.auth=none",
         )
     } else {
         None

@@ -1,4 +1,4 @@
-//! The users that the broker is started with.
+//! SASL options: the initial users and the session lifetime.
 
 use std::time::Duration;
 
@@ -10,20 +10,20 @@ use kafka_test_cluster::kafka_wire::sasl::PasswordMechanism;
 #[derive(Clone, Args)]
 #[command(group = ArgGroup::new("user").multiple(true))]
 pub(crate) struct Sasl {
-    /// A user and password for SASL/PLAIN; may be given again. With this option or --sasl-scram,
-    /// clients must authenticate: on the listeners that ask for SASL, or else on all.
+    /// Add a SASL/PLAIN user. Can be repeated. This option or --sasl-scram requires authentication
+    /// on the listeners configured for SASL, or on all listeners if there are none.
     #[arg(long, value_name = "USER:PASSWORD", value_parser = login, group = "user")]
     sasl_plain: Vec<(String, String)>,
-    /// A user and password for SCRAM-SHA-256 and SCRAM-SHA-512; may be given again.
+    /// Add a user for SCRAM-SHA-256 and SCRAM-SHA-512. Can be repeated.
     #[arg(long, value_name = "USER:PASSWORD", value_parser = login, group = "user")]
     sasl_scram: Vec<(String, String)>,
-    /// How long a session lasts, unless the client authenticates again.
+    /// SASL session lifetime. Clients must re-authenticate before it expires.
     #[arg(long, value_name = "MILLISECONDS", requires = "user")]
     sasl_session_ms: Option<u64>,
 }
 
 fn login(text: &str) -> Result<(String, String), &'static str> {
-    let (user, password) = text.split_once(':').ok_or("write USER:PASSWORD")?;
+    let (user, password) = text.split_once(':').ok_or("expected USER:PASSWORD")?;
     Ok((user.into(), password.into()))
 }
 

@@ -1,4 +1,4 @@
-//! TLS with a new certificate.
+//! TLS with a generated self-signed certificate.
 
 use std::fs;
 use std::path::PathBuf;
@@ -8,11 +8,12 @@ use kafka_test_cluster::{Builder, Cluster};
 
 #[derive(Debug, Args)]
 pub(crate) struct Tls {
-    /// Serve TLS, with a new self-signed certificate for localhost and the advertised hosts. The line on
-    /// standard output has it. It holds for the listeners that ask for TLS, or else for all.
+    /// Enable TLS on the listeners configured for it, or on all listeners if there are none.
+    /// Generates a self-signed certificate for localhost and the advertised hosts, and includes it
+    /// in the JSON line on standard output.
     #[arg(long)]
     tls: bool,
-    /// Also write that certificate to this file, in PEM.
+    /// Also write the generated certificate to this file, in PEM format.
     #[arg(long, value_name = "FILE", requires = "tls")]
     write_certificate: Option<PathBuf>,
 }
@@ -26,7 +27,7 @@ impl Tls {
         if self.tls { builder.tls() } else { builder }
     }
 
-    /// Returns the certificate, after it has written its file.
+    /// Returns the certificate, and writes it to the `--write-certificate` file if there is one.
     pub(crate) fn publish(&self, cluster: &Cluster) -> Result<Option<String>, String> {
         let certificate = cluster.certificate();
         if let (Some(path), Some(text)) = (&self.write_certificate, &certificate) {

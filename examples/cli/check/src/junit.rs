@@ -1,8 +1,8 @@
-//! A report in JUnit's XML, which CI services show: a suite for each area, and a case for each check.
+//! JUnit XML reports for CI services, with one test suite per area and one test case per check.
 
 use kafka_check::{Outcome, Report, Verdict};
 
-/// With `verbose`, a failure has its exchange.
+/// Renders the report. With `verbose`, failures include their requests and responses.
 pub(crate) fn xml(report: &Report, verbose: bool) -> String {
     let mut lines = vec![
         r#"<?xml version="1.0" encoding="UTF-8"?>"#.to_owned(),
@@ -76,7 +76,8 @@ fn details(outcome: &Outcome, verbose: bool) -> String {
     lines.join("\n")
 }
 
-/// A broker's text may have characters that XML forbids even as references.
+/// Escapes text for XML. Text from a broker may contain characters that XML forbids even as
+/// character references.
 fn escaped(text: &str) -> String {
     let mut result = String::new();
     for character in text.chars() {

@@ -1,4 +1,4 @@
-//! Checks whether a broker behaves like Kafka: the crate `kafka-check` as a program.
+//! Command-line interface to `kafka-check`, the broker conformance suite.
 
 mod junit;
 
@@ -17,11 +17,11 @@ use kafka_check::{Options, Outcome, PasswordMechanism, Rule, Verdict, Versions};
 use serde_json::{Value, json};
 
 const AFTER_HELP: &str = "\
-What it writes:
-  Topics, records, groups, offsets and transactional ids, all with names that start with
-  kafka-check- and a random part. It deletes the topics and groups, also after Ctrl-C; a second
-  Ctrl-C ends it at once. Transactional ids stay until the broker expires them. A first group or
-  transaction makes Kafka create its internal topics. It changes no setting of the cluster.
+Side effects:
+  Creates topics, records, groups, offsets and transactional ids, named kafka-check- plus a random
+  part. Topics and groups are deleted afterwards, even after Ctrl-C; a second Ctrl-C exits
+  immediately. Transactional ids remain until the broker expires them. Kafka creates its internal
+  topics for the first group or transaction. No cluster settings are changed.
 
 Examples:
   kafka-wire check localhost:9092
@@ -29,14 +29,14 @@ Examples:
   kafka-wire check localhost:9092 --kafka 3.9 --junit report.xml
   kafka-wire check localhost:9092 --known differences.txt --sasl-scram alice:secret
 
-Exit status: 0 no failure but the known ones; 1 a failure; 2 wrong usage, no broker, or Ctrl-C.";
+Exit status: 0 no unexpected failures; 1 a check failed; 2 usage error, broker unreachable, or Ctrl-C.";
 
 static INTERRUPTED: AtomicBool = AtomicBool::new(false);
 
 /// Checks whether a broker behaves like Kafka.
 ///
-/// Each check is one rule, and runs in every advertised version that it concerns. A check that
-/// needs a missing API or right is skipped.
+/// Each check tests one rule, in every advertised version that the rule applies to. A check is
+/// skipped if a required API or permission is missing.
 #[derive(Parser)]
 #[command(name = "check", after_help = AFTER_HELP)]
 #[allow(missing_debug_implementations, reason = "it contains passwords")]
@@ -44,43 +44,43 @@ pub struct Args {
     /// Any broker of the cluster
     #[arg(value_name = "HOST:PORT", required_unless_present = "list")]
     broker: Option<HostPort>,
-    /// Run only the checks whose name contains this; * stands for any text. May be given again
+    /// Run only the checks whose name contains this pattern; * is a wildcard. Can be repeated
     #[arg(long, value_name = "PATTERN")]
     only: Vec<String>,
     /// Print the rules instead of checking them
     #[arg(long)]
     list: bool,
-    /// Accept the failures of the checks in this file: a name on each line, and comments after #
+    /// Allow the checks listed in this file to fail (one name per line; # starts a comment)
     #[arg(long, value_name = "FILE")]
     known: Option<PathBuf>,
-    /// Judge by this release of Kafka, such as 3.9: skip the rules that only later releases keep
+    /// Compare with this Kafka release, such as 3.9, and skip rules introduced later
     #[arg(long, value_name = "RELEASE", value_parser = release)]
     kafka: Option<(u32, u32)>,
-    /// Also write the results to this file, in JUnit's XML
+    /// Also write the results to this file as JUnit XML
     #[arg(long, value_name = "FILE", conflicts_with = "list")]
     junit: Option<PathBuf>,
     /// Print a line of JSON for each check
     #[arg(long)]
     json: bool,
-    /// Add the requests and responses of each failure
+    /// Show the requests and responses of each failure
     #[arg(short, long)]
     verbose: bool,
-    /// The versions in which each check runs
+    /// API versions to run each check with
     #[arg(long, value_enum, default_value = "all")]
     versions: Which,
-    /// How long a check waits for one answer or state, beyond what its request allows the broker
+    /// Timeout for each response or expected state, in addition to any wait that the request allows
     #[arg(long, value_name = "SECONDS", default_value_t = 20, value_parser = clap::value_parser!(u64).range(1..=3600))]
     timeout: u64,
-    /// How many checks run at a time
+    /// Number of checks to run concurrently
     #[arg(long, value_name = "COUNT", default_value_t = 16, value_parser = clap::value_parser!(u16).range(1..))]
     jobs: u16,
-    /// Log in with PLAIN
+    /// Authenticate with SASL/PLAIN
     #[arg(long, value_name = "USER:PASSWORD", value_parser = login, group = "login")]
     sasl_plain: Option<(String, String)>,
-    /// Log in with SCRAM-SHA-256
+    /// Authenticate with SCRAM-SHA-256
     #[arg(long, value_name = "USER:PASSWORD", value_parser = login, group = "login")]
     sasl_scram: Option<(String, String)>,
-    /// Log in with SCRAM-SHA-512
+    /// Authenticate with SCRAM-SHA-512
     #[arg(long, value_name = "USER:PASSWORD", value_parser = login, group = "login")]
     sasl_scram_512: Option<(String, String)>,
 }
@@ -104,16 +104,16 @@ pub fn run(args: Args) -> ExitCode {
 }
 
 fn login(text: &str) -> Result<(String, String), &'static str> {
-    let (user, password) = text.split_once(':').ok_or("write USER:PASSWORD")?;
+    let (user, password) = text.split_once(':').ok_or("expected USER:PASSWORD")?;
     Ok((user.into(), password.into()))
 }
 
-/// Patch releases keep the same rules, so a third number is ignored.
+/// Parses a Kafka release. The patch number is ignored, because patch releases have the same rules.
 fn release(text: &str) -> Result<(u32, u32), &'static str> {
     let numbers: Result<Vec<u32>, _> = text.split('.').map(str::parse).collect();
     match numbers.as_deref() {
         Ok(&[major, minor] | &[major, minor, _]) => Ok((major, minor)),
-        _ => Err("write a release such as 3.9"),
+        _ => Err("expected a release such as 3.9"),
     }
 }
 
@@ -171,7 +171,8 @@ fn list(args: &Args, options: &Options) -> io::Result<bool> {
 
 fn check(args: &Args, options: &Options) -> io::Result<bool> {
     let bar = progress::steps(kafka_check::rules(options)?.len() as u64);
-    // A wrong path should not cost a whole run, and no earlier report should outlive a failed one.
+    // Create the file first, so that a bad path fails early and a failed run leaves no stale
+    // report.
     let create = |path| File::create(path).map_err(program::about(path)).map(|file| (file, path));
     let junit = args.junit.as_deref().map(create).transpose()?;
 

@@ -21,11 +21,11 @@ use examples::progress::{self, ProgressBar};
 use examples::{escape, text};
 
 const DETAILS: &str = r#"Each line of standard input is an object with "message" and "version", and "hex" or "json".
-  A line with "hex" gets "json" (the message as Kafka's JSON) and "again" (the bytes encoded anew).
+  A line with "hex" gets "json" (the message as Kafka's JSON) and "again" (the re-encoded bytes).
   A line with "json", and "tags" if there are any, gets "hex" (the bytes).
   "tags" lists unknown tagged fields: [tag, "hex"], or [tag, "hex", "topics[0]"] in a nested struct.
-  A line that cannot be converted gets "error", and the next line follows.
-These keys replace existing ones; all other keys stay. Hex may contain spaces.
+  A line that cannot be converted gets "error", and processing continues.
+These keys replace existing ones; all other keys are preserved. Hex may contain spaces.
 
 Examples:
   echo '{"message":"HeartbeatResponse","version":0,"hex":"00 1b"}' | kafka-wire convert
@@ -35,9 +35,9 @@ Limits: the bytes are a message's body, without size and header. The messages ar
 Kafka 4.4. One line at a time is in memory, and its JSON can nest 128 deep. Secrets are not hidden.
 
 Exit status: 0 success; 1 reading or writing failed, or with --strict a line cannot be converted;
-2 wrong usage"#;
+2 usage error"#;
 
-/// Converts Kafka's messages between bytes and Kafka's JSON, a line in and a line out
+/// Converts Kafka messages between bytes and Kafka's JSON, line by line
 #[derive(Debug, clap::Parser)]
 #[command(name = "convert", version, after_help = DETAILS)]
 pub struct Args {
@@ -56,7 +56,7 @@ pub fn run(args: Args) -> ExitCode {
     ExitCode::FAILURE
 }
 
-/// Returns the number of lines that got an error.
+/// Converts standard input, and returns the number of lines that failed.
 fn convert() -> io::Result<usize> {
     let input = io::stdin().lock();
     let bar = if input.is_terminal() { ProgressBar::hidden() } else { progress::bytes(None) };

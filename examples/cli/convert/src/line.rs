@@ -27,13 +27,14 @@ pub(crate) fn answer(text: &str) -> std::result::Result<String, String> {
     if done.is_ok() { Ok(line) } else { Err(line) }
 }
 
-/// The output line for input that has no keys to keep.
+/// Builds the output line for input that is not a JSON object, so has no keys to preserve.
 pub(crate) fn only_error(error: &impl ToString) -> String {
     serde_json::json!({ "error": error.to_string() }).to_string()
 }
 
 fn no_object(text: &str, error: &serde_json::Error) -> String {
-    // A part of indented JSON, an array of objects, or more than one object.
+    // Detects a fragment of pretty-printed JSON, an array of objects, or several objects on one
+    // line.
     let is_laid_out = error.is_eof()
         || text.trim_start().starts_with(['"', '[', ']', '}'])
         || without_place(error) == "trailing characters";
@@ -74,7 +75,8 @@ fn convert(line: &mut Line) -> Result<()> {
     Ok(())
 }
 
-/// Decodes bytes into JSON by the schema, and encodes them again with the derived codec.
+/// Decodes bytes into JSON with the schema-driven codec, and re-encodes them with the derived
+/// codec.
 fn decode(message: &MessageCodec, version: ApiVersion, bytes: &Bytes) -> Result<(Json, Bytes)> {
     let options = unlimited();
     let by_schema = inspect::read(message.schema(), bytes, version, &options);
@@ -94,12 +96,12 @@ fn decode(message: &MessageCodec, version: ApiVersion, bytes: &Bytes) -> Result<
                     None => "no error".into(),
                 },
             );
-            Err(format!("by the schema: {by_schema}; in the derived codec: {derived}").into())
+            Err(format!("schema-driven codec: {by_schema}; derived codec: {derived}").into())
         }
     }
 }
 
-/// Encodes JSON by the schema, and checks that the derived codec agrees.
+/// Encodes JSON with the schema-driven codec, and checks that the derived codec agrees.
 fn encode(message: &MessageCodec, version: ApiVersion, json: &Json) -> Result<Bytes> {
     let bytes = Bytes::from(json::encode(message.schema(), json, version)?);
     agree(&bytes, &again(message, version, &bytes)?)?;
@@ -117,10 +119,11 @@ fn agree(by_schema: &[u8], derived: &[u8]) -> Result<()> {
     }
     let by_schema = hex::encode(by_schema);
     let derived = hex::encode(derived);
-    Err(format!("by the schema: {by_schema}; in the derived codec: {derived}").into())
+    Err(format!("schema-driven codec: {by_schema}; derived codec: {derived}").into())
 }
 
-/// The two codecs count memory differently, and the line is in memory anyway.
+/// Disables the memory limit: the two codecs count memory differently, and the line is already in
+/// memory.
 fn unlimited() -> DecodeOptions {
     DecodeOptions::new().with_memory_limit(usize::MAX)
 }

@@ -1,4 +1,4 @@
-//! The program; the library has its arguments and does the work.
+//! Entry point of the standalone `convert` binary.
 
 fn main() -> std::process::ExitCode {
     convert::run(examples::program::parse())

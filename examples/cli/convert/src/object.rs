@@ -1,4 +1,4 @@
-//! Reads the values of a line. Its objects keep the order of keys and detect duplicate keys.
+//! JSON parsing that preserves key order and detects duplicate keys.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -12,7 +12,7 @@ use serde_json::value::RawValue;
 /// The nesting limit of `serde_json`.
 const DEPTH: usize = 128;
 
-/// An object.
+/// A JSON object with its keys in input order.
 pub(crate) struct Object<V>(Vec<(String, V)>);
 
 impl<V> Default for Object<V> {
@@ -108,13 +108,13 @@ fn within(text: &str, depth: usize) -> Result<Value, String> {
     }
 }
 
-/// Reads hex digits, which white space may separate.
+/// Parses hex digits, ignoring whitespace.
 pub(crate) fn hex_bytes(hex: &str) -> Result<Vec<u8>, hex::FromHexError> {
     hex::decode(hex.split_whitespace().collect::<String>())
 }
 
-/// The text of an error, without the line, which is always 1, and without the column, which counts
-/// from a part of the line.
+/// Returns the error message without its position. The line is always 1, and the column is relative
+/// to a fragment of the input line.
 pub(crate) fn without_place(error: &serde_json::Error) -> String {
     let text = error.to_string();
     let place = format!(" at line {} column {}", error.line(), error.column());

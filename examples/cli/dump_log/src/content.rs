@@ -19,14 +19,14 @@ pub(crate) struct Content {
     pub(crate) decoded: Decoded,
     /// `COMMIT` or `ABORT`, if the record ends a transaction.
     pub(crate) marker: Option<&'static str>,
-    /// Whether the value's bytes must not be printed. A message has its secrets hidden already.
+    /// Whether the raw value must be hidden. Secrets in a decoded message are already redacted.
     pub(crate) is_secret: bool,
 }
 
-/// How far a record was decoded.
+/// The result of decoding a record.
 #[derive(Debug)]
 pub(crate) enum Decoded {
-    /// A control record, or a record of one of Kafka's own logs.
+    /// A control record, or a record of one of Kafka's internal topics.
     Message(Box<LogRecordJson>),
     /// A record of an unknown type or version.
     Unknown,
@@ -36,7 +36,7 @@ pub(crate) enum Decoded {
     Broken(String),
 }
 
-/// What is known about the records of a batch.
+/// The context for decoding a batch's records.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Origin<'a> {
     pub(crate) topic: Option<&'a str>,
@@ -47,7 +47,7 @@ pub(crate) struct Origin<'a> {
 }
 
 impl Content {
-    /// Decodes `record` if its batch or its topic tells its type.
+    /// Decodes `record` if its batch or topic determines its type.
     pub(crate) fn read(record: &Record<'_>, origin: Origin<'_>) -> Self {
         let Origin { topic, is_control, is_damaged, show_secrets } = origin;
         let key = record.key;
@@ -95,7 +95,7 @@ impl From<Result<Option<LogRecordJson>, json::Error>> for Decoded {
 }
 
 /// Decodes the metadata of the members of a classic consumer group, as Kafka's dump tool does.
-/// Members of other groups, such as Kafka Connect's, have formats of their own.
+/// Other group types, such as Kafka Connect's, use different formats.
 fn decode_members(group: &mut Value) {
     if group.get("protocolType").and_then(Value::as_str) != Some("consumer") {
         return;
@@ -114,8 +114,8 @@ fn decode_members(group: &mut Value) {
     }
 }
 
-/// Decodes the message in base64 after its version; `None` if it is something else. Decodes the
-/// known fields of a newer version.
+/// Decodes a base64-encoded, version-prefixed message, or returns `None` if it is invalid. For a
+/// newer version, decodes only the known fields.
 fn decode_prefixed(value: &Value, schema: &'static MessageSchema) -> Option<Value> {
     let bytes = BASE64_STANDARD.decode(value.as_str()?).ok()?;
     let prefixed = VersionPrefixed::from_bytes(&bytes.into()).ok()?;

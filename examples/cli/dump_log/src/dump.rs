@@ -19,18 +19,18 @@ pub(crate) enum Stopped {
     Read(io::Error),
     /// The output cannot be written.
     Write(io::Error),
-    /// The content of the file is wrong; the text says where.
+    /// The file is corrupt; the message gives the position.
     Broken(String),
 }
 
 impl Stopped {
-    /// The file is not one that can be read.
+    /// Creates the error for an unsupported or unrecognized file.
     pub(crate) fn wrong(text: &str) -> Self {
         Self::Read(io::Error::new(io::ErrorKind::InvalidInput, text))
     }
 }
 
-/// Counts of what a file holds.
+/// Statistics for one file.
 #[derive(Debug, Default)]
 struct Counts {
     batches: u64,
@@ -42,8 +42,8 @@ struct Counts {
     last_name: Option<&'static str>,
 }
 
-/// Checks and prints batches and their records. A batch with a wrong checksum is reported, and the next
-/// one follows.
+/// Checks and prints batches and their records. Reports a checksum mismatch and continues with the
+/// next batch.
 pub(crate) fn batches(
     input: impl Read,
     kind: Kind,
@@ -77,7 +77,7 @@ pub(crate) fn batches(
         out.batch(position, &batch, is_damaged).map_err(Stopped::Write)?;
         let read = records(&batch, origin, &mut decompressor, &mut counts, out);
         match (checked, read.map_err(Stopped::Write)?) {
-            // The checksum explains whatever else is wrong with the batch.
+            // Report only the checksum mismatch, because it explains any other error in the batch.
             (Err(error), _) => out.broken(&located(&error)).map_err(Stopped::Write)?,
             (Ok(()), Some(error)) => return Err(broken(error)),
             (Ok(()), None) if args.verify => verify(&batch, &mut decompressor)
@@ -109,7 +109,7 @@ pub(crate) fn batches(
     }
 }
 
-/// Checks and prints the records of a batch. Returns the error that ends them early.
+/// Checks and prints the records of a batch. Returns the decode error that stopped it, if any.
 fn records(
     batch: &RecordBatch<'_>,
     origin: Origin<'_>,
@@ -140,8 +140,8 @@ fn records(
     Ok(None)
 }
 
-/// Checks and prints a producer snapshot. It holds a few bytes for each producer, so it is read
-/// whole.
+/// Checks and prints a producer snapshot. The whole file is loaded, because it has only a few bytes
+/// per producer.
 pub(crate) fn producers(
     mut input: impl Read,
     out: &mut Printer<impl Write>,
@@ -153,8 +153,8 @@ pub(crate) fn producers(
     out.producers(&snapshot).map_err(Stopped::Write)
 }
 
-/// Builds a batch again from its records, and compares the two. Kafka stores a time before 1970 but
-/// builds no batch with one, and neither do we: such a batch only has to be readable.
+/// Rebuilds a batch from its records and compares the two. A batch with a timestamp before 1970
+/// only has to be readable: Kafka stores it, but neither Kafka's builder nor ours can produce it.
 fn verify(batch: &RecordBatch<'_>, decompressor: &mut Decompressor) -> Result<(), RoundTripError> {
     match batch.verify_round_trip(decompressor) {
         Err(RoundTripError::Encode(error))

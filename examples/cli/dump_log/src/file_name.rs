@@ -1,4 +1,4 @@
-//! Tells the kind and the topic of a file from its path.
+//! Infers a file's kind and topic from its path.
 
 use std::path::{Path, PathBuf};
 
@@ -6,10 +6,10 @@ use crate::Kind;
 
 /// Extensions that Kafka appends to a file that it replaces or deletes.
 const LEFT_OVER: [&str; 3] = ["deleted", "swap", "cleaned"];
-/// Suffixes that Kafka appends to a folder's name after a dot and an id.
+/// Suffixes that Kafka appends to a directory name, after a dot and an id.
 const LEFT_OVER_FOLDER: [&str; 3] = ["-delete", "-future", "-stray"];
 
-/// The kind by the extension, such as `.log` or `.log.deleted`.
+/// Infers the kind from the extension, such as `.log` or `.log.deleted`.
 pub(crate) fn kind(path: &Path) -> Option<Kind> {
     let name = path.file_name()?.to_str()?;
     let mut parts = name.rsplit('.').skip_while(|part| LEFT_OVER.contains(part));
@@ -24,31 +24,33 @@ pub(crate) fn kind(path: &Path) -> Option<Kind> {
     })
 }
 
-/// Whether a file in a folder is one to print. Other programs' files end with `.log` too.
+/// Whether the name is that of a Kafka file. The extension is not enough, because other programs
+/// use `.log` too.
 pub(crate) fn is_kafkas(path: &Path) -> bool {
     kind(path).is_some() && (base_offset(path).is_some() || path.ends_with("bootstrap.checkpoint"))
 }
 
-/// The number that the name begins with.
+/// Parses the base offset at the start of the file name.
 pub(crate) fn base_offset(path: &Path) -> Option<i64> {
     path.file_name()?.to_str()?.split(['.', '-']).next()?.parse().ok()
 }
 
-/// The segment beside an index, if there is one: `7.log.deleted` for `7.index.deleted`.
+/// Returns the segment that an index belongs to, if it exists: `7.log.deleted` for
+/// `7.index.deleted`.
 pub(crate) fn segment_of(index: &Path) -> Option<PathBuf> {
     let mut parts = index.file_name()?.to_str()?.splitn(3, '.');
     let name = [parts.next()?, "log"].into_iter().chain(parts.nth(1)).collect::<Vec<_>>().join(".");
     Some(index.with_file_name(name)).filter(|path| path.is_file())
 }
 
-/// The topic by the folder, even if the path does not name it.
+/// Infers the topic from the parent directory, canonicalizing the path if necessary.
 pub(crate) fn topic(path: &Path) -> Option<String> {
     let of_file =
         |path: &Path| topic_of_folder(path.parent()?.file_name()?.to_str()?).map(str::to_owned);
     of_file(path).or_else(|| of_file(&path.canonicalize().ok()?))
 }
 
-/// The topic of a folder such as `orders-3`, or `orders-3.0a1b2c-delete`.
+/// Extracts the topic from a directory name such as `orders-3` or `orders-3.0a1b2c-delete`.
 fn topic_of_folder(folder: &str) -> Option<&str> {
     let folder = match LEFT_OVER_FOLDER.iter().any(|end| folder.ends_with(end)) {
         true => folder.rsplit_once('.')?.0,

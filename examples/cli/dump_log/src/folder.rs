@@ -1,4 +1,4 @@
-//! Finds Kafka's files in folders.
+//! Searches directories for Kafka files.
 
 use std::collections::HashSet;
 use std::io;
@@ -6,8 +6,8 @@ use std::path::{Path, PathBuf};
 
 use crate::{Kind, file_name};
 
-/// Replaces each folder by Kafka's files in and below it, sorted by name; with `only`, by those of that
-/// kind. Also returns the folders that cannot be read or have no such file.
+/// Recursively expands each directory into its Kafka files, sorted by name and filtered by `only`.
+/// Also returns an error for each directory that is unreadable or has no matching files.
 pub(crate) fn files(
     given: &[PathBuf],
     only: Option<Kind>,
@@ -36,13 +36,13 @@ pub(crate) fn files(
             }
         }
         if files.len() + errors.len() == before {
-            errors.push((path.clone(), io::Error::other("the folder has no such files of Kafka")));
+            errors.push((path.clone(), io::Error::other("no matching Kafka files in directory")));
         }
     }
     (files, errors)
 }
 
-/// The sorted entries of a folder; none if a link has led here before.
+/// Returns a directory's sorted entries, or none if it was already visited through a symlink.
 fn entries(folder: &Path, seen: &mut HashSet<PathBuf>) -> io::Result<Vec<PathBuf>> {
     if !seen.insert(folder.canonicalize()?) {
         return Ok(Vec::new());

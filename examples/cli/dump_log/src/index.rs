@@ -92,7 +92,8 @@ impl Entry {
     }
 }
 
-/// Checks and prints the entries of an index. A wrong entry is reported, and the next one follows.
+/// Checks and prints the entries of an index. Reports an incorrect entry and continues with the
+/// next.
 pub(crate) fn entries(
     mut input: impl Read,
     kind: Kind,
@@ -122,7 +123,7 @@ pub(crate) fn entries(
         }
         if bytes.len() < size {
             let text =
-                format!("an entry is cut short: needed {size} bytes, {} remain", bytes.len());
+                format!("an entry is truncated: needed {size} bytes, {} remain", bytes.len());
             return Err(Stopped::Broken(located(text)));
         }
         let entry =
@@ -142,7 +143,8 @@ pub(crate) fn entries(
     out.summary(format_args!("{count} entries{note}")).map_err(Stopped::Write)
 }
 
-/// The segment of an index. Both ascend, so one pass compares them.
+/// The segment that an index refers to. Both are sorted by offset, so they are compared in one
+/// pass.
 struct Log {
     segment: Segment<BufReader<File>>,
     batch: Option<Batch>,
@@ -167,7 +169,7 @@ impl Log {
     fn mismatch(&mut self, entry: &Entry) -> Result<Option<String>, Stopped> {
         let offset = entry.offset();
         let batch = self.reach(offset).map_err(|stopped| match stopped {
-            Stopped::Broken(text) => Stopped::Broken(format!("its segment is broken: {text}")),
+            Stopped::Broken(text) => Stopped::Broken(format!("its segment is corrupt: {text}")),
             other => other,
         })?;
         Ok(match (entry, batch.filter(|batch| batch.last_offset == offset)) {
@@ -192,7 +194,7 @@ impl Log {
         })
     }
 
-    /// Reads on to the first batch that ends at or after `offset`.
+    /// Advances to the first batch that ends at or after `offset`.
     fn reach(&mut self, offset: i64) -> Result<Option<Batch>, Stopped> {
         while self.batch.is_none_or(|batch| batch.last_offset < offset) {
             let Some(Cut { position, bytes }) = self.segment.next()? else { return Ok(None) };

@@ -6,9 +6,10 @@
 //! cargo run -p dump_log -- --verify /var/kafka
 //! ```
 //!
-//! `folder.rs` finds the files, and `file_name.rs` tells their topic and kind. `segment.rs` cuts a file
-//! into batches, one at a time. `dump.rs` checks batches and records, and `index.rs` indexes.
-//! `content.rs` decodes the records of known logs, `lines.rs` formats them, and `print.rs` prints.
+//! `folder.rs` finds the files, and `file_name.rs` infers their topic and kind. `segment.rs`
+//! streams a file's batches. `dump.rs` checks batches and records, and `index.rs` checks indexes.
+//! `content.rs` decodes the records of internal topics, `lines.rs` formats them, and `print.rs`
+//! writes the output.
 
 use std::fs::File;
 use std::io::{self, BufReader, BufWriter, Write};
@@ -40,24 +41,25 @@ Examples:
   kafka-wire dump-log --verify /var/kafka
 
 Limits:
-  Holds one batch at a time; a batch of more than 1 GiB counts as broken.
+  Reads one batch at a time; a batch over 1 GiB is treated as corrupt.
   Text shows the first 80 bytes of a key or value; --json shows all.
-  Redpanda's segments have another format and are not read.
+  Redpanda's segments use a different format and are not supported.
 
-Exit status: 0 success; 1 a file is broken; 2 wrong usage, or a file cannot be read.";
+Exit status: 0 success; 1 a file is corrupt; 2 usage error, or a file cannot be read.";
 
 /// Prints and checks Kafka's files: log segments (.log), their indexes (.index, .timeindex, .txnindex),
 /// KRaft snapshots (.checkpoint) and producer snapshots (.snapshot).
 ///
-/// A batch with a wrong checksum is marked, and the next one follows. After any other break, the rest of
-/// the file is left out; the error says where it is. An index is compared with the segment beside it.
+/// A batch with a checksum mismatch is marked, and reading continues. Any other corruption is
+/// reported with its position, and the rest of that file is skipped. An index is checked against
+/// its segment in the same directory.
 #[derive(Debug, Parser)]
 #[command(name = "dump_log", after_help = MORE_HELP)]
 pub struct Args {
-    /// The files, or folders to search for them. Their names and folders say what they are.
+    /// Files to read, or directories to search. The kind and topic are inferred from each path.
     #[arg(required = true)]
     files: Vec<PathBuf>,
-    /// Check the files, build each batch again from its records, and print one line for each file.
+    /// Check the files, rebuild each batch from its records, and print one line per file.
     #[arg(long, conflicts_with_all = ["json", "batches", "from_offset", "count"])]
     verify: bool,
     /// Print one JSON object per line.
@@ -66,33 +68,33 @@ pub struct Args {
     /// Print the batches without their records.
     #[arg(long)]
     batches: bool,
-    /// Leave out what precedes this offset. Of a folder, only the segments are printed.
+    /// Skip everything before this offset. For a directory, only segments are printed.
     #[arg(long, value_name = "OFFSET")]
     from_offset: Option<i64>,
-    /// Stop after this many records or entries in all; with --batches, after this many batches. Of a
-    /// folder, only the segments are printed.
+    /// Stop after this many records or entries in total; with --batches, after this many batches.
+    /// For a directory, only segments are printed.
     #[arg(long, value_name = "NUMBER")]
     count: Option<u64>,
-    /// Show SCRAM salts and keys, the values of sensitive configs, and records that may hold them and do
-    /// not decode. They are hidden by default.
+    /// Show SCRAM salts and keys, sensitive config values, and undecodable records that may contain
+    /// them. They are hidden by default.
     #[arg(long)]
     show_secrets: bool,
-    /// The topic that the files belong to, if their folders are not called TOPIC-PARTITION.
+    /// Topic of the files, if their directories are not named TOPIC-PARTITION.
     #[arg(long, value_name = "NAME")]
     topic: Option<String>,
-    /// What the files are, if their extensions do not say it.
+    /// File kind, if it cannot be inferred from the extension.
     #[arg(long, value_name = "KIND")]
     kind: Option<Kind>,
 }
 
-/// What a file holds.
+/// The kind of a file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 enum Kind {
-    /// Batches of records.
+    /// Record batches.
     Segment,
-    /// Batches of records, a snapshot header first and a snapshot footer last.
+    /// Record batches between a snapshot header and a snapshot footer.
     Checkpoint,
-    /// The producers of a partition.
+    /// The producer state of a partition.
     ProducerSnapshot,
     /// Offsets and their positions in a segment.
     Index,
@@ -146,12 +148,12 @@ fn file(
     let mut input = BufReader::new(progress.wrap_read(File::open(path).map_err(Stopped::Read)?));
     let kind = args.kind.or_else(|| file_name::kind(path));
     let kind =
-        kind.ok_or_else(|| Stopped::wrong("cannot tell what it is by its name; add --kind"))?;
+        kind.ok_or_else(|| Stopped::wrong("cannot infer the kind from the name; add --kind"))?;
     if kind == Kind::Segment && redpanda::is_segment(path, &mut input).map_err(Stopped::Read)? {
-        return Err(Stopped::wrong("is a segment of Redpanda, whose format is not Kafka's"));
+        return Err(Stopped::wrong("is a Redpanda segment; only Kafka's format is supported"));
     }
     let topic = args.topic.clone().or_else(|| match kind {
-        // Only the metadata log has snapshots, and `bootstrap.checkpoint` lies outside its folder.
+        // Only the metadata log has snapshots, and `bootstrap.checkpoint` is outside its directory.
         Kind::Checkpoint => Some(CLUSTER_METADATA.to_owned()),
         _ => file_name::topic(path),
     });

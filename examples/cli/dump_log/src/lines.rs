@@ -1,4 +1,4 @@
-//! Batches and records as text for people, or as JSON.
+//! Formats batches and records as text or JSON.
 
 use std::borrow::Cow;
 use std::time::{Duration, UNIX_EPOCH};
@@ -12,7 +12,7 @@ use serde_json::{Map, Value, json};
 
 use crate::content::{Content, Decoded};
 
-/// The bytes of a key or value that text output shows.
+/// Maximum number of key or value bytes shown in text output.
 const SHOWN: usize = 80;
 /// The last millisecond of the year 9999. Later times are printed as numbers.
 const LAST_DATE: u64 = 253_402_300_799_999;
@@ -141,7 +141,7 @@ pub(crate) fn record_json(record: &Record<'_>, content: &Content) -> Value {
     Value::Object(object)
 }
 
-/// Inserts text as it is, and other bytes as base64 under a key that says so.
+/// Inserts UTF-8 data as text under `key`, and other data as base64 under `key` plus `Base64`.
 fn insert_bytes(object: &mut Map<String, Value>, key: &str, bytes: Option<&[u8]>) {
     match bytes.map(|bytes| str::from_utf8(bytes).map_err(|_| bytes)) {
         None => object.insert(key.into(), Value::Null),
@@ -169,7 +169,7 @@ fn shown(bytes: Option<&[u8]>) -> String {
     }
 }
 
-/// Shows a timestamp as date and time, or as a number if no date can hold it.
+/// Formats a timestamp as date and time, or as a number if it is out of range.
 pub(crate) fn time(timestamp: i64) -> String {
     match u64::try_from(timestamp) {
         Ok(millis) if millis <= LAST_DATE => {

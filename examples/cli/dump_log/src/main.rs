@@ -1,4 +1,4 @@
-//! Runs `dump_log` as a program of its own.
+//! Entry point of the standalone `dump_log` binary.
 
 fn main() -> std::process::ExitCode {
     dump_log::run(examples::program::parse())

@@ -16,7 +16,7 @@ use crate::content::Content;
 use crate::index::Entry;
 use crate::lines::{batch_json, batch_text, record_json, record_text, time};
 
-/// Standard output in the requested form, and the errors.
+/// Writes output in the requested format, and reports errors.
 #[derive(Debug)]
 pub(crate) struct Printer<W> {
     out: W,
@@ -76,20 +76,20 @@ impl<W: Write> Printer<W> {
         self.out.flush()
     }
 
-    /// Reports a mistake in the current file.
+    /// Reports corruption in the current file.
     pub(crate) fn broken(&mut self, text: &str) -> io::Result<()> {
         self.is_file_broken = true;
         self.error(1, &format!("{}: {text}", self.file))
     }
 
-    /// Reports a file or folder that cannot be read.
+    /// Reports a file or directory that cannot be read.
     pub(crate) fn unreadable(&mut self, path: &Path, error: &io::Error) -> io::Result<()> {
         self.error(2, &format!("{}: {error}", path.display()))
     }
 
     fn error(&mut self, status: u8, text: &str) -> io::Result<()> {
         self.status = self.status.max(status);
-        // The output precedes the error on a terminal.
+        // Flush first, so that a terminal shows the error after the preceding output.
         let flushed = self.out.flush();
         complain(&format!("dump_log: {}", escape::line(text)));
         flushed
@@ -134,7 +134,7 @@ impl<W: Write> Printer<W> {
         }
     }
 
-    /// Prints an entry of an index; as text, in the words of Kafka's dump tool.
+    /// Prints an index entry. The text format matches Kafka's dump tool.
     pub(crate) fn entry(&mut self, entry: &Entry) -> io::Result<()> {
         if !self.takes(entry.offset()) {
             return Ok(());
@@ -151,14 +151,15 @@ impl<W: Write> Printer<W> {
         }
     }
 
-    /// Counts a record or entry if it is one to print.
+    /// Returns whether to print the record or entry at `offset`, and if so counts it toward
+    /// `--count`.
     fn takes(&mut self, offset: i64) -> bool {
         let takes = !self.skips(offset) && !self.is_full();
         self.left -= u64::from(takes);
         takes
     }
 
-    /// Prints the line of `--verify` for a file that was read to its end.
+    /// Prints the `--verify` summary for a file that was read completely.
     pub(crate) fn summary(&mut self, counts: fmt::Arguments<'_>) -> io::Result<()> {
         match self.form {
             Form::Summary if !self.is_file_broken => self.text(&format!("{}: {counts}", self.file)),

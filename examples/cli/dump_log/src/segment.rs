@@ -8,8 +8,8 @@ use crate::dump::Stopped;
 
 /// The base offset and size that precede every batch of every format.
 const HEAD: usize = 12;
-/// The largest accepted size. No usual `message.max.bytes` lets a broker store a larger batch, so a
-/// larger size is taken for a broken one and no memory is reserved for it.
+/// Maximum batch size. No realistic `message.max.bytes` allows a larger batch, so a larger size is
+/// treated as corruption and nothing is allocated for it.
 const LARGEST: usize = 1 << 30;
 
 /// A file of batches.
@@ -62,7 +62,7 @@ impl<R: Read> Segment<R> {
     }
 
     fn cut_short(&self, needed: usize, found: usize) -> Stopped {
-        self.broken(&format!("the batch is cut short: needed {needed} bytes, {found} remain"))
+        self.broken(&format!("the batch is truncated: needed {needed} bytes, {found} remain"))
     }
 
     fn broken(&self, text: &str) -> Stopped {
@@ -70,7 +70,8 @@ impl<R: Read> Segment<R> {
     }
 }
 
-/// Reads up to `count` bytes. Memory grows as they arrive, so that a wrong size reserves none.
+/// Reads up to `count` bytes. The buffer grows incrementally, so a corrupt size cannot cause a
+/// large allocation.
 pub(crate) fn read_up_to(input: &mut impl Read, count: usize) -> Result<Vec<u8>, Stopped> {
     let mut bytes = Vec::new();
     input.take(count as u64).read_to_end(&mut bytes).map_err(Stopped::Read)?;
@@ -119,8 +120,8 @@ mod tests {
     fn a_break_is_reported_with_its_place() {
         let cut = |at| TWO.split_at(at).0;
         for (bytes, expected) in [
-            (cut(26), "the batch is cut short: needed 13 bytes, 12 remain (byte 14)"),
-            (cut(19), "the batch is cut short: needed 12 bytes, 5 remain (byte 14)"),
+            (cut(26), "the batch is truncated: needed 13 bytes, 12 remain (byte 14)"),
+            (cut(19), "the batch is truncated: needed 12 bytes, 5 remain (byte 14)"),
             (b"\0\0\0\0\0\0\0\0\xff\xff\xff\xff", "a batch cannot have -1 bytes (byte 0)"),
             (b"\0\0\0\0\0\0\0\0\x7f\xff\xff\xff", "a batch cannot have 2147483647 bytes (byte 0)"),
             (&[[0; 12], [1; 12]].concat(), "zeros followed by other bytes (byte 0)"),

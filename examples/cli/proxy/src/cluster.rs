@@ -22,9 +22,9 @@ pub(crate) struct Cluster {
     /// The host that clients are told to connect to.
     pub(crate) host: String,
     pub(crate) rules: Rules,
-    /// Counts the connections and unfinished frames of the clients of all listeners.
+    /// Limits client connections and partially received frames across all listeners.
     pub(crate) clients: Gate,
-    /// Counts the brokers' unfinished frames apart, so that clients cannot use up the room for them.
+    /// A separate budget for partially received broker frames, so that clients cannot exhaust it.
     pub(crate) brokers: Gate,
     pub(crate) stop: CancellationToken,
     /// The tasks of the listeners.
@@ -47,7 +47,7 @@ struct Broker {
     upstream: Upstream,
 }
 
-/// The broker that a listener's connections lead to.
+/// The broker that a listener forwards to.
 #[derive(Debug, Clone)]
 pub(crate) struct Upstream {
     /// The address, which a later response can change.
@@ -146,7 +146,7 @@ impl Cluster {
                         say(format_args!("{peer}: {error}"));
                     }
 
-                    // This fails if the client has gone, which then misses nothing.
+                    // This fails only if the client has disconnected, which is harmless.
                     if client.shutdown().await.is_ok() {
                         rewriter.cluster.clients.drain(&mut client).await;
                     }

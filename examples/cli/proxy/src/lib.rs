@@ -1,13 +1,13 @@
-//! A proxy in front of a Kafka cluster. Clients connect to it alone: it rewrites the addresses of
-//! the brokers in every response.
+//! A Kafka proxy. It rewrites the broker addresses in every response, so clients connect only to
+//! the proxy.
 //!
 //! ```text
 //! cargo run -p proxy -- --listen 127.0.0.1:9000 --upstream 127.0.0.1:9092 --log
 //! ```
 //!
-//! `cluster.rs` runs a listener for each broker. `connection.rs` passes the frames of a connection in
-//! both directions, and `raw_tokens.rs` tells SASL tokens from them. `rewrite.rs` refuses and changes
-//! messages, with `topics.rs` for the names of topics. `verify.rs` decodes and encodes the messages, and
+//! `cluster.rs` runs one listener per broker. `connection.rs` forwards frames in both directions,
+//! and `raw_tokens.rs` detects raw SASL tokens among them. `rewrite.rs` rejects and rewrites
+//! messages, and `topics.rs` renames topics. `verify.rs` round-trips the messages, and
 //! `request_log.rs` prints them.
 
 use std::fmt::Display;
@@ -39,10 +39,10 @@ mod rewrite;
 mod topics;
 mod verify;
 
-/// An error ends a connection, or the program before it serves.
+/// An error closes the connection or, during startup, ends the process.
 type Result<T, E = Box<dyn std::error::Error + Send + Sync>> = std::result::Result<T, E>;
 
-/// Standard error, which never blocks. It also gets the warnings of the library.
+/// Non-blocking writer for standard error. It also receives the library's warnings.
 static ERRORS: LazyLock<Log> = LazyLock::new(|| trace_to_stderr(tracing::Level::WARN));
 
 const MORE_HELP: &str = "\
@@ -52,31 +52,32 @@ Examples:
       --no-controllers --refuse DeleteTopics=POLICY_VIOLATION --rename-topic orders=eu.orders
 
 Controllers:
-  A broker's answer to DescribeQuorum names the controllers, and the proxy then opens a way to them
-  too, which `quorum` relies on. --no-controllers closes it.
+  A DescribeQuorum response lists the controllers, and the proxy then opens listeners for them too.
+  `quorum` relies on this; --no-controllers disables it.
 
 Renaming:
-  The cluster's own topic A is left out of answers, and a request for B is answered as unknown.
-  Renaming does not reach regular expressions that the broker matches, prefixed ACLs, records, config
-  values or error texts, and a client that knows the id of a hidden topic can still use it.
+  The cluster's own topic A is omitted from responses, and requests for B fail as an unknown topic.
+  Renaming does not apply to broker-side regular expressions, prefixed ACLs, records, config values
+  or error messages. A client that knows the id of a hidden topic can still use it.
 
 Limits:
-  No TLS; SASL passes through. A frame has at most 100 MiB, and may fall a minute behind 16 KiB/s. A
-  connection has at most 16 requests in flight. A client that has left is dropped after 30 seconds
-  without an answer. While 1 MiB of the log is unread, further lines are dropped and counted.
-  Addresses in config values are not rewritten.
+  No TLS; SASL passes through. A frame is limited to 100 MiB and must arrive at 16 KiB/s or faster,
+  with one minute of slack. A connection has at most 16 requests in flight. A half-closed connection
+  is dropped after 30 seconds without a response. While 1 MiB of log output is unread, further lines
+  are dropped and counted. Addresses in config values are not rewritten.
 
-Exit status: 0 after a signal; 1 if --verify found a difference; 2 wrong usage, the proxy cannot
+Exit status: 0 after a signal; 1 if --verify found a difference; 2 usage error, the proxy cannot
 listen, or its output cannot be written.";
 
-/// Stands in front of a Kafka cluster. Clients connect to the proxy, which rewrites the addresses
-/// of brokers in every response, so that they reach each broker through it.
+/// Proxies a Kafka cluster. Broker addresses are rewritten in every response, so that clients reach
+/// every broker through the proxy.
 ///
-/// The first listener is --listen. A broker with node id N gets one on the port --listen plus 1 plus N as
-/// soon as a response names it, or on another free port if that is taken.
+/// Clients bootstrap from --listen. When a response first mentions the broker with node id N, the
+/// proxy opens a listener for it on the --listen port plus 1 plus N, or on any free port if that
+/// one is in use.
 ///
-/// After ctrl-c or SIGTERM, the proxy waits for the answers to requests in flight, at most ten seconds or
-/// until the next signal.
+/// After Ctrl-C or SIGTERM, the proxy waits up to ten seconds for in-flight requests to complete. A
+/// second signal stops it immediately.
 #[derive(Debug, Parser)]
 #[command(name = "proxy", after_help = MORE_HELP)]
 pub struct Args {
@@ -86,17 +87,17 @@ pub struct Args {
     /// A broker of the cluster, to bootstrap from.
     #[arg(long, value_name = "HOST:PORT")]
     upstream: HostPort,
-    /// The host that clients are told to connect to, if it is not the one of --listen.
+    /// Host to advertise to clients, if it differs from the --listen host.
     #[arg(long, value_name = "HOST")]
     advertise: Option<String>,
-    /// Advertise the APIs and versions that the proxy does not know too, and pass them on unread.
+    /// Also advertise APIs and versions unknown to the proxy, and forward them without decoding.
     #[arg(long)]
     pass_unknown: bool,
-    /// Remove the controllers from answers, so that clients neither reach them nor learn their addresses.
+    /// Remove controllers from responses, so that clients can neither reach nor discover them.
     #[arg(long)]
     no_controllers: bool,
-    /// Decode and encode every message and every batch in it, compare the bytes and pass on the new
-    /// messages. At the end, print counts for each API and version.
+    /// Decode and re-encode every message and record batch, compare the bytes, and forward the
+    /// re-encoded messages. On exit, print counts per API and version.
     #[arg(long)]
     verify: bool,
     /// Print a line for each request, as text or as JSON in the form of Kafka's request log (KIP-673).
@@ -107,24 +108,24 @@ pub struct Args {
     /// configs in --log json and in the bytes that --verify prints. They are hidden by default.
     #[arg(long)]
     show_secrets: bool,
-    /// Show the cluster's topic B to clients as A, in both directions. Repeat it for more topics.
+    /// Expose the cluster's topic B to clients as A, in requests and responses. Can be repeated.
     #[arg(long, value_name = "A=B", value_parser = renamed_topic)]
     rename_topic: Vec<(String, String)>,
-    /// Answer the requests of an API with an error code instead of passing them on, also inside an
-    /// Envelope. Repeat it for more APIs.
+    /// Reject an API's requests with this error code instead of forwarding them, even inside an
+    /// Envelope. Can be repeated.
     #[arg(long, value_name = "API=CODE", value_parser = refused_api)]
     refuse: Vec<(ApiKey, ErrorCode)>,
-    /// The most clients at a time.
+    /// Maximum number of client connections.
     #[arg(long, value_name = "NUMBER", default_value = "10000")]
     max_connections: NonZeroUsize,
-    /// The most clients at a time from one address.
+    /// Maximum number of client connections per IP address.
     #[arg(long, value_name = "NUMBER", default_value = "1000")]
     max_connections_per_ip: NonZeroUsize,
-    /// The memory for the unfinished frames of all clients; beyond it, they wait for room. Frames from
-    /// brokers get as much again.
+    /// Memory budget for partially received frames from all clients; clients wait while it is
+    /// exhausted. Frames from brokers have a separate budget of the same size.
     #[arg(long, value_name = "BYTES", default_value_t = 256 << 20)]
     queued_max_request_bytes: usize,
-    /// Close a connection after this long without a byte in either direction.
+    /// Close a connection after this long without traffic in either direction.
     #[arg(long, value_name = "SECONDS", default_value = "600")]
     idle_timeout: NonZeroU32,
 }
@@ -150,24 +151,24 @@ enum LogForm {
 fn renamed_topic(text: &str) -> Result<(String, String), String> {
     match text.split_once('=') {
         Some((a, b)) if !a.is_empty() && !b.is_empty() => Ok((a.to_owned(), b.to_owned())),
-        _ => Err("write A=B: the name for clients, and the cluster's".to_owned()),
+        _ => Err("expected A=B, where clients see the cluster's topic B as A".to_owned()),
     }
 }
 
 fn refused_api(text: &str) -> Result<(ApiKey, ErrorCode), String> {
     let (api, code) = text
         .split_once('=')
-        .ok_or("write API=CODE, such as CreateTopics=44 or CreateTopics=POLICY_VIOLATION")?;
+        .ok_or("expected API=CODE, such as CreateTopics=44 or CreateTopics=POLICY_VIOLATION")?;
     let key = ApiKey::ALL.iter().copied().find(|key| {
         key.name().is_some_and(|name| name.eq_ignore_ascii_case(api)) || key.0.to_string() == api
     });
     let key =
-        key.ok_or_else(|| format!("{api:?} is not an API; write a name such as CreateTopics"))?;
+        key.ok_or_else(|| format!("{api:?} is not an API; use a name such as CreateTopics"))?;
     let named = ErrorCode::ALL.iter().copied().find(|known| known.name() == Some(code));
     match named.or_else(|| code.parse().ok().map(ErrorCode)) {
         Some(error) if error.is_error() => Ok((key, error)),
         _ => Err(format!(
-            "{code:?} is not an error; write a name such as POLICY_VIOLATION or its number"
+            "{code:?} is not an error; use a name such as POLICY_VIOLATION or its number"
         )),
     }
 }
@@ -176,7 +177,7 @@ fn refused_api(text: &str) -> Result<(ApiKey, ErrorCode), String> {
 pub fn run(args: Args) -> ExitCode {
     let result = tokio::runtime::Runtime::new().map_err(Into::into).and_then(|runtime| {
         let result = runtime.block_on(serve(args));
-        // A lookup of a broker's name cannot be cancelled.
+        // Do not wait for DNS lookups, which cannot be cancelled.
         runtime.shutdown_background();
         result
     });
@@ -184,12 +185,12 @@ pub fn run(args: Args) -> ExitCode {
         say(error);
         2
     });
-    // There is no place to report that standard error fails.
+    // There is nowhere to report a failure to write to standard error.
     _ = ERRORS.finish();
     ExitCode::from(status)
 }
 
-/// Runs until a signal. Returns whether nothing differed.
+/// Runs until a signal arrives. Returns `false` if `--verify` found a difference.
 async fn serve(args: Args) -> Result<bool> {
     let limits = args.limits();
     let topics = Topics::new(args.rename_topic)?;
@@ -204,7 +205,7 @@ async fn serve(args: Args) -> Result<bool> {
         Some(host) => host,
         None if listen.ip().is_unspecified() => {
             return Err(format!(
-                "clients cannot connect to {}; add --advertise and the host that they connect to",
+                "clients cannot connect to {}; add --advertise with a host that they can reach",
                 listen.ip()
             )
             .into());
@@ -242,7 +243,7 @@ async fn serve(args: Args) -> Result<bool> {
     Ok(verified.is_none_or(Verified::is_same))
 }
 
-/// Prints a line on standard error, without waiting for its reader.
+/// Prints a line to standard error without blocking.
 fn say(text: impl Display) {
     ERRORS.line(format_args!("proxy: {}", escape::line(&text.to_string())));
 }

@@ -1,4 +1,4 @@
-//! Runs `proxy` as a program of its own.
+//! Entry point of the standalone `proxy` binary.
 
 fn main() -> std::process::ExitCode {
     proxy::run(examples::program::parse())

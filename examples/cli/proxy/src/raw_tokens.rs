@@ -1,7 +1,7 @@
-//! Tells raw SASL tokens from requests and responses.
+//! Distinguishes raw SASL tokens from requests and responses.
 //!
-//! After a successful SaslHandshake in version 0, frames hold a mechanism's tokens without a header.
-//! Nothing says which token is the last one, and the last one of GSSAPI gets no answer.
+//! After a successful SaslHandshake v0, frames contain the mechanism's tokens without a header. The
+//! last token is not marked, and with GSSAPI it gets no reply.
 
 use kafka_wire::ApiKey;
 use kafka_wire::frame::{RequestFrame, ResponseFrame};
@@ -9,7 +9,7 @@ use kafka_wire::pairing::RequestInfo;
 
 use crate::rewrite::{Rules, is_known};
 
-/// Where a connection is in an exchange of raw tokens.
+/// A connection's state in the raw token exchange.
 #[derive(Debug, Default)]
 pub(crate) struct RawTokens {
     phase: Phase,
@@ -38,14 +38,14 @@ impl RawTokens {
         self.unanswered > 0
     }
 
-    /// Notes a request that goes to the broker.
+    /// Tracks a request forwarded to the broker.
     pub(crate) fn request(&mut self, frame: &RequestFrame) {
         if (frame.header.request_api_key, frame.header.request_api_version) == HANDSHAKE {
             self.phase = Phase::Handshake;
         }
     }
 
-    /// Notes a response. The broker answers in order, so it has answered all the tokens that it will.
+    /// Tracks a response. The broker responds in order, so no more token replies can follow.
     pub(crate) fn response(&mut self, frame: &ResponseFrame) {
         self.unanswered = 0;
         if (frame.api_key, frame.version) == HANDSHAKE {
@@ -54,10 +54,11 @@ impl RawTokens {
         }
     }
 
-    /// Whether a frame of the client is a token. The first request ends the tokens.
+    /// Whether a client frame is a token. The first regular request ends the token exchange.
     ///
-    /// A request has an API key below 256 and a client id that fits the frame. The first token of PLAIN
-    /// begins with a zero too, and could fit by chance; a broker takes that frame for a token anyway.
+    /// A request has an API key below 256 and a client id that fits in the frame. The first PLAIN
+    /// token also starts with a zero byte and could match by chance, but a broker always treats
+    /// that frame as a token.
     pub(crate) fn takes_token(&mut self, frame: &[u8], rules: &Rules) -> bool {
         if self.phase == Phase::Requests {
             return false;
@@ -76,7 +77,8 @@ impl RawTokens {
         !is_request
     }
 
-    /// Whether a frame of the broker answers a token, and not `oldest`, the oldest request in flight.
+    /// Whether a broker frame replies to a token rather than to `oldest`, the oldest in-flight
+    /// request.
     pub(crate) fn takes_answer(&mut self, frame: &[u8], oldest: Option<&RequestInfo>) -> bool {
         let is_response = |request: &RequestInfo| {
             frame.get(4..8) == Some(&request.correlation_id.to_be_bytes()[..])

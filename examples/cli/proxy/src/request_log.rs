@@ -31,9 +31,9 @@ pub(crate) struct Logged {
     peer: SocketAddr,
     client_id: Option<String>,
     exchange: Exchange<Instant>,
-    /// The request, for JSON.
+    /// The request body, kept only for JSON output.
     body: Option<Bytes>,
-    /// The request inside, if this is an Envelope that the broker has answered.
+    /// The inner request's API and version, set when the broker responds to an Envelope.
     enveloped: Option<(ApiKey, ApiVersion)>,
 }
 
@@ -64,8 +64,8 @@ impl RequestLog {
         self.write(&logged, Some(&response), "");
     }
 
-    /// Logs a request that the proxy refused, with the answer and its size; `None` if the client
-    /// expects no answer.
+    /// Logs a request that the proxy rejected. `answer` is the response and its size, or `None` if
+    /// the client expects no response.
     pub(crate) fn refused(&self, mut logged: Logged, answer: Option<(&ResponseFrame, usize)>) {
         if let Some((_, size)) = answer {
             logged.exchange = logged.exchange.finish(size, Instant::now(), Handling::Decoded);

@@ -1,4 +1,4 @@
-//! Refuses and rewrites requests, and rewrites responses.
+//! Rejects or rewrites requests, and rewrites responses.
 
 use std::borrow::Cow;
 use std::io;
@@ -35,12 +35,12 @@ pub(crate) struct Rules {
 }
 
 impl Rules {
-    /// The error that the requests of an API are answered with.
+    /// The error code to reject this API's requests with, if any.
     fn refusal(&self, key: ApiKey) -> Option<ErrorCode> {
         self.refused.iter().find(|(refused, _)| *refused == key).map(|(_, error)| *error)
     }
 
-    /// Whether a request of this API may be one to refuse, or may hold one.
+    /// Whether requests of this API must be rejected, or may wrap a request that must be.
     pub(crate) fn guards(&self, key: ApiKey) -> bool {
         self.refusal(key).is_some() || key == ApiKey::ENVELOPE && !self.refused.is_empty()
     }
@@ -50,7 +50,7 @@ impl Rules {
 #[derive(Debug)]
 pub(crate) struct Rewriter {
     pub(crate) cluster: Arc<Cluster>,
-    /// Whether the connection leads to a controller.
+    /// Whether the upstream node is a controller.
     pub(crate) is_controller: bool,
 }
 
@@ -59,7 +59,7 @@ pub(crate) struct Rewriter {
 pub(crate) enum Passed {
     /// The request goes to the broker.
     On,
-    /// The proxy answers the request itself; `None` if the request expects no response.
+    /// The proxy responds itself; `None` if the request expects no response.
     Refused(Option<ResponseFrame>),
 }
 
@@ -85,8 +85,8 @@ impl Rewriter {
         if !is_known(key, version) {
             return match key {
                 _ if rules.pass_unknown => Ok(Passed::On),
-                // The broker's answer could not be narrowed. This one makes the client ask again in a
-                // known version (KIP-511).
+                // The proxy could not restrict the versions in a response that it cannot decode.
+                // This error makes the client retry with a known version (KIP-511).
                 ApiKey::API_VERSIONS => {
                     Ok(Passed::Refused(frame.refuse(ErrorCode::UNSUPPORTED_VERSION, None)?))
                 }
@@ -104,13 +104,13 @@ impl Rewriter {
         Ok(Passed::On)
     }
 
-    /// Answers an Envelope if the request inside is to be refused. An Envelope that cannot be read is an
-    /// error, so that nothing passes unseen.
+    /// Returns the error response for an Envelope whose inner request must be rejected. An
+    /// undecodable Envelope is an error, so that it cannot bypass the check.
     fn refuse_inside(&self, frame: &RequestFrame) -> Result<Option<ResponseFrame>> {
         let data = frame.message::<EnvelopeRequest>()?.request_data.into_exposed();
         let inside = RequestFrame::read(&mut Reader::shared(&data, &DecodeOptions::new()))?;
         let error = match inside.header.request_api_key {
-            ApiKey::ENVELOPE => return Err("an Envelope inside an Envelope".into()),
+            ApiKey::ENVELOPE => return Err("nested Envelopes are not supported".into()),
             key => self.cluster.rules.refusal(key),
         };
         let Some(error) = error else { return Ok(None) };
@@ -175,7 +175,7 @@ impl Rewriter {
             has_hidden |= rules.topics.to_client(named);
         })?;
         match addresses.error {
-            // No address is right, so the client must ask again.
+            // There is no valid address to advertise, so the client must retry.
             Some(error) => Err(error.into()),
             None if has_hidden => rules.topics.hide(response),
             None => Ok(()),
@@ -183,7 +183,7 @@ impl Rewriter {
     }
 }
 
-/// Makes `inside` the content of `message`, and that the body of `envelope`.
+/// Embeds `inside` in `message`, and encodes the result as the body of `envelope`.
 fn wrap(
     inside: &ResponseFrame,
     message: EnvelopeResponse,
@@ -216,9 +216,9 @@ struct Addresses<'a> {
     /// Whether the addresses are controllers'. A controller and a broker can share a node id, but
     /// not a port.
     controllers: bool,
-    /// The host, until the port that follows it is seen.
+    /// The last host seen, kept until its port is visited.
     host: Option<String>,
-    /// Why a broker has no listener.
+    /// The error from opening a broker's listener, if any.
     error: Option<io::Error>,
 }
 

@@ -1,8 +1,9 @@
-//! Gives topics other names, so that each name means one topic.
+//! Renames topics while keeping the mapping one-to-one.
 //!
-//! With `A=B`, clients see the cluster's B as A. That hides two names. A client's B must reach no topic,
-//! and the cluster's A must reach no client. Both get a suffix that no topic can have: the cluster then
-//! knows no such topic, and the marked entries of a response can be found.
+//! With `A=B`, clients see the cluster's topic B as A. Two names must then be hidden: a request for
+//! B must not reach any topic, and the cluster's A must not be visible to clients. Both get a
+//! suffix that is illegal in topic names. The cluster then finds no such topic, and the proxy can
+//! identify the marked entries in a response.
 
 use std::borrow::Cow;
 
@@ -14,7 +15,8 @@ use kafka_wire::{ApiKey, DecodeOptions, EntityType, ErrorCode, FieldSchema};
 
 use crate::Result;
 
-/// Sorts before every legal character, so that a cursor at a hidden topic goes on right after it.
+/// The suffix of hidden names. It sorts before every legal character, so a pagination cursor at a
+/// hidden topic resumes right after it.
 const HIDDEN: &str = "#hidden";
 
 /// Pairs of a topic's name for clients and its name in the cluster.
@@ -31,7 +33,7 @@ impl Topics {
                     (_, true) => theirs,
                     _ => continue,
                 };
-                return Err(format!("--rename-topic: {name:?} has two other names; keep one"));
+                return Err(format!("--rename-topic: {name:?} is mapped twice; keep one mapping"));
             }
         }
         Ok(Self(pairs))
@@ -49,12 +51,12 @@ impl Topics {
         self.0.iter().find(|(_, theirs)| theirs == name).map(|(ours, _)| ours)
     }
 
-    /// Whether clients can reach no topic by this name, because its topic has another one.
+    /// Whether this name is unavailable to clients because its topic is exposed under another name.
     fn is_moved(&self, name: &str) -> bool {
         self.for_clients(name).is_some() && self.in_cluster(name).is_none()
     }
 
-    /// Whether the cluster's topic of this name is hidden by another one.
+    /// Whether the cluster's topic with this name is shadowed by a renamed topic.
     fn is_shadowed(&self, name: &str) -> bool {
         self.in_cluster(name).is_some() && self.for_clients(name).is_none()
     }
@@ -84,12 +86,12 @@ impl Topics {
         true
     }
 
-    /// Removes the shadowed topics from a renamed response, and calls the moved ones unknown.
+    /// Removes shadowed topics from a renamed response, and reports moved topics as unknown.
     pub(crate) fn hide(&self, response: &mut ResponseFrame) -> Result<()> {
         let Some(schema) = response_schema(response.api_key) else { return Ok(()) };
         let options = DecodeOptions::new().with_memory_limit(usize::MAX);
         let mut message = inspect::read(schema, &response.body, response.version, &options)?;
-        // A topic that is to be created is unknown anyway; there the name is what is wrong.
+        // "Unknown topic" makes no sense for CreateTopics, so report an invalid name.
         let error = match response.api_key {
             ApiKey::CREATE_TOPICS => ErrorCode::INVALID_TOPIC_EXCEPTION,
             _ => ErrorCode::UNKNOWN_TOPIC_OR_PARTITION,
@@ -136,7 +138,7 @@ fn topic_name<'n, 'a>(named: &'n mut Named<'a>) -> Option<&'n mut Cow<'a, str>> 
     }
 }
 
-/// The texts of a struct that can be a topic's name.
+/// The string fields of a struct that may contain a topic name.
 fn names(value: &StructValue) -> impl Iterator<Item = &str> {
     value.fields().filter_map(|(field, value)| match (field.name, value) {
         ("name" | "topic" | "topic_name" | "resource_name", Value::Text(name)) => {

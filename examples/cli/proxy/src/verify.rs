@@ -1,4 +1,4 @@
-//! Decodes and encodes every message and batch of records, and compares the bytes.
+//! Round-trips every message and record batch, and compares the bytes.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::error::Error;
@@ -16,7 +16,7 @@ use kafka_wire::{ApiKey, ApiVersion, DecodeOptions, MessageKind, MessageSchema, 
 
 use crate::{lock, say};
 
-/// Counts of the messages that passed, and of those that changed in the round trip.
+/// Counts the forwarded messages, and those that changed in the round trip.
 #[derive(Debug, Default)]
 pub(crate) struct Verified {
     passed: Mutex<BTreeMap<(ApiKey, ApiVersion), Counts>>,
@@ -40,8 +40,8 @@ impl Verified {
         Self { show_secrets, ..Self::default() }
     }
 
-    /// Decodes and encodes the body. Returns the new bytes if they are the same, or else the old
-    /// ones.
+    /// Round-trips the body. Returns the re-encoded bytes if they match, otherwise the original
+    /// bytes.
     pub(crate) fn again(
         &self,
         key: ApiKey,
@@ -70,7 +70,7 @@ impl Verified {
                     schema,
                     version,
                     body,
-                    &format!("the new bytes differ from byte {at} on"),
+                    &format!("the re-encoded bytes differ at byte {at}"),
                 )
             }
             Err(error) => self.differs(schema, version, body, &error.to_string()),
@@ -94,7 +94,7 @@ impl Verified {
             ),
         };
         let what = if secrets.is_empty() { "body" } else { "body with zeros for secrets" };
-        // In hex, so that `explain` reads it.
+        // Print hex, which `explain` accepts as input.
         let hex: String = secrets.mask(body).iter().map(|byte| format!("{byte:02x}")).collect();
         say(format_args!("{} version {version} differs: {reason}; {what}: {hex}", schema.name()));
         body.clone()
@@ -159,7 +159,7 @@ fn round_trip(codec: &MessageCodec, body: &Bytes, version: ApiVersion) -> Again 
     Ok((encoded, batches))
 }
 
-/// Decodes the batches in a message and builds them again. Returns their number.
+/// Decodes and rebuilds the batches in a message. Returns the batch count.
 fn verify_batches(message: &dyn AnyMessage) -> Result<u64, Box<dyn Error>> {
     let fields: Vec<&Records> = if let Some(produce) = message.downcast_ref::<ProduceRequest>() {
         let partitions = produce.topic_data.iter().flat_map(|topic| &topic.partition_data);

@@ -9,7 +9,7 @@ use serde_json::json;
 use crate::node::{Quorum, find_quorum};
 use crate::{Common, Failure, print, print_json};
 
-/// Asks a node about the quorum and prints the answer.
+/// Queries and prints the quorum state.
 pub(crate) async fn run(common: &Common) -> Result<(), Failure> {
     let (mut node, quorum) = find_quorum(common.addresses(), common.timeout).await?;
     let cluster_id = node.cluster_id().await.map_err(Failure::Quorum)?;

@@ -17,10 +17,10 @@ use tokio::time::Instant;
 use crate::node::{Node, Quorum, find_quorum};
 use crate::{Common, Failure, Result, print, print_json};
 
-/// What to ask, and what to claim about the epoch that ends.
+/// Options of `quorum end-epoch`.
 #[derive(Debug, Args)]
 pub(crate) struct EndEpoch {
-    /// Send without asking first.
+    /// Do not ask for confirmation.
     #[arg(long)]
     yes: bool,
     /// Send every voter the same candidates, in this order, as a resigning leader does.
@@ -29,14 +29,14 @@ pub(crate) struct EndEpoch {
     /// from the leader, and reject the pre-vote (KIP-996) of the voter that is first.
     #[arg(long, value_name = "NODE", value_delimiter = ',')]
     preferred: Vec<i32>,
-    /// The cluster id to send; the cluster's own if not given. Voters refuse any other id.
+    /// Cluster id to send; defaults to the cluster's actual id. Voters reject any other id.
     #[arg(long, value_name = "ID")]
     cluster_id: Option<String>,
-    /// The epoch to end; the current one if not given. Voters refuse an older one. A newer one is not
-    /// sent, because they would adopt it for good.
+    /// Epoch to end; defaults to the current one. Voters reject an older epoch. A newer epoch is
+    /// never sent, because they would adopt it permanently.
     #[arg(long, value_name = "NUMBER")]
     epoch: Option<i32>,
-    /// The topic whose leader resigns. Voters know no other topic.
+    /// Topic whose leader resigns. Voters accept only the default.
     #[arg(long, value_name = "NAME", default_value = CLUSTER_METADATA)]
     topic: String,
     /// How long to wait for the new epoch.
@@ -50,8 +50,8 @@ pub(crate) async fn run(common: &Common, args: &EndEpoch) -> Result<(), Failure>
     let current = before.state.leader_epoch;
     if let Some(epoch) = args.epoch.filter(|epoch| *epoch > current) {
         return Err(Failure::Usage(format!(
-            "--epoch {epoch} is above the current epoch {current}, and the voters would adopt it for \
-             good; nothing was sent"
+            "--epoch {epoch} is above the current epoch {current}, and the voters would adopt it \
+             permanently; nothing was sent"
         )));
     }
     let cluster_id = match &args.cluster_id {
@@ -60,7 +60,7 @@ pub(crate) async fn run(common: &Common, args: &EndEpoch) -> Result<(), Failure>
     };
     let candidates = candidates(&before, &args.preferred)?;
     if candidates.is_empty() {
-        return Err(Failure::Quorum("the leader is the only voter: nobody can follow it".into()));
+        return Err(Failure::Quorum("the leader is the only voter, so it has no successor".into()));
     }
     let requests = candidates.iter().map(|voter| {
         let candidates = ordered(&candidates, voter.replica_id, args);
@@ -71,15 +71,15 @@ pub(crate) async fn run(common: &Common, args: &EndEpoch) -> Result<(), Failure>
         return Err(Failure::Usage("nothing was sent".into()));
     }
 
-    // Connect to all voters before sending the first request, so that they receive it together. The
-    // others can elect a leader without a voter that is gone.
+    // Connect to all voters first, so that they receive their requests at the same time. An
+    // unreachable voter is not fatal, because the others can still elect a leader.
     let mut voters = Vec::new();
     for (voter_id, request) in requests {
         voters.push((voter_id, before.connect(voter_id, common.timeout).await, request));
     }
     let reached = voters.iter().filter(|(_, voter, _)| voter.is_ok()).count();
     let answers = send(voters).await;
-    // A voter that got the request and gave no answer may have accepted it.
+    // A voter that received the request but did not respond may have accepted it.
     let refusals =
         answers.iter().filter(|(_, answer)| matches!(answer, Ok(code) if code.is_error()));
     let refused = refusals.count() == reached;
@@ -101,7 +101,7 @@ pub(crate) async fn run(common: &Common, args: &EndEpoch) -> Result<(), Failure>
             let still = if state.leader_epoch == current { " still" } else { "" };
             format!("node {}{still} leads epoch {}", state.leader_id, state.leader_epoch)
         }
-        (None, Err(error)) => format!("no leader answers: {error}"),
+        (None, Err(error)) => format!("no leader responds: {error}"),
     };
     Err(Failure::Quorum(match refused {
         true => format!("no voter accepted the request; {seen}"),
@@ -122,7 +122,7 @@ fn candidates<'a>(quorum: &'a Quorum, preferred: &[i32]) -> Result<Vec<&'a Repli
         let voter = voters().find(|voter| voter.replica_id == *id);
         chosen.push(voter.ok_or_else(|| {
             let ids: Vec<_> = voters().map(|voter| voter.replica_id.to_string()).collect();
-            format!("--preferred: node {id} cannot follow the leader; {} can", ids.join(", "))
+            format!("--preferred: node {id} cannot succeed the leader; {} can", ids.join(", "))
         })?);
     }
     let mut rest: Vec<_> =
@@ -132,7 +132,7 @@ fn candidates<'a>(quorum: &'a Quorum, preferred: &[i32]) -> Result<Vec<&'a Repli
     Ok(chosen)
 }
 
-/// The candidates to send to `voter_id`: itself first, unless the caller gave an order.
+/// Orders the candidates for `voter_id`. That voter comes first, unless `--preferred` is set.
 fn ordered(candidates: &[&ReplicaState], voter_id: i32, args: &EndEpoch) -> Vec<ReplicaInfo> {
     let mut candidates = candidates.to_vec();
     if args.preferred.is_empty() {
@@ -173,10 +173,10 @@ fn request(
     }
 }
 
-/// A voter's answer, or why there is none.
+/// A voter's error code, or the reason that it did not respond.
 type Answer = Result<ErrorCode>;
 
-/// Sends all requests at once. Returns the answers in the order of the voters' ids.
+/// Sends all requests concurrently. Returns the results sorted by voter id.
 async fn send(voters: Vec<(i32, Result<Node>, EndQuorumEpochRequest)>) -> Vec<(i32, Answer)> {
     let mut asked = JoinSet::new();
     for (voter_id, voter, request) in voters {
@@ -193,7 +193,7 @@ async fn send(voters: Vec<(i32, Result<Node>, EndQuorumEpochRequest)>) -> Vec<(i
     answers
 }
 
-/// The error of the whole response or, if it has none, of its partition.
+/// Returns the top-level error, or the partition's error if there is none.
 fn error_of(response: &EndQuorumEpochResponse) -> ErrorCode {
     let mut partitions = response.topics.iter().flat_map(|topic| &topic.partitions);
     match response.error_code {
@@ -212,16 +212,17 @@ fn in_words(answer: &Answer) -> String {
     }
 }
 
-/// Asks for the quorum until it has a leader in a later epoch, or until `wait` is over. Returns the last
-/// answer.
+/// Polls the quorum until it has a leader in a later epoch or `wait` elapses. Returns the last
+/// result.
 async fn observe(common: &Common, before: &Quorum, wait: Duration) -> Result<Quorum> {
     let deadline = Instant::now() + wait;
     loop {
-        // During an election no node can answer, and the former leader may close its connections.
+        // During an election no node can describe the quorum, and the former leader may close its
+        // connections.
         let addresses = common.addresses().chain(before.addresses());
         let observed = match find_quorum(addresses, common.timeout).await {
             Ok((_, quorum)) if quorum.state.leader_id < 0 => {
-                Err("the quorum names none".to_owned())
+                Err("the quorum reports no leader".to_owned())
             }
             Ok((_, quorum)) if quorum.state.leader_epoch > before.state.leader_epoch => {
                 return Ok(quorum);
@@ -277,7 +278,7 @@ fn prompt(quorum: &Quorum, requests: &[(i32, EndQuorumEpochRequest)]) -> String 
 /// Asks for confirmation on the terminal. Without a terminal, `--yes` is required.
 fn confirmed(prompt: &str) -> Result<bool> {
     if !stdin().is_terminal() {
-        return Err("there is no terminal to ask on; add --yes".to_owned());
+        return Err("confirmation requires a terminal; add --yes".to_owned());
     }
     write!(stderr(), "{prompt}send? [y/N] ").map_err(|error| format!("cannot ask: {error}"))?;
     let mut line = String::new();

@@ -1,4 +1,4 @@
-//! Looks at a KRaft quorum, follows its metadata log, and asks its voters to elect a leader.
+//! Inspects a KRaft quorum, follows its metadata log, and triggers leader elections.
 //!
 //! ```text
 //! cargo run -p quorum -- --bootstrap 127.0.0.1:9092 describe
@@ -7,8 +7,8 @@
 //! ```
 //!
 //! `describe.rs`, `watch.rs` and `end_epoch.rs` implement the commands. `node.rs` connects to a
-//! node and asks it about the quorum, and `listener.rs` finds out why a node refuses. `log.rs` fetches the metadata log, and `record.rs` prints its
-//! records.
+//! node and queries the quorum state, and `listener.rs` diagnoses rejected connections. `log.rs`
+//! fetches the metadata log, and `record.rs` prints its records.
 
 use std::fmt::Display;
 use std::io::{self, Write as _};
@@ -31,7 +31,7 @@ mod node;
 mod record;
 mod watch;
 
-/// An error as one line.
+/// Errors are one-line messages by default.
 type Result<T, E = String> = std::result::Result<T, E>;
 
 const MORE_HELP: &str = "\
@@ -41,13 +41,13 @@ Examples:
   kafka-wire quorum --bootstrap localhost:9093 end-epoch
 
 Limits:
-  Speaks neither TLS nor SASL. watch and end-epoch connect to the controllers, whose addresses
-  they learn from Kafka 3.9 or later. end-epoch refuses an epoch above the current one.
+  TLS and SASL are not supported. watch and end-epoch connect to the controllers, and require Kafka
+  3.9 or later to discover them. end-epoch rejects an epoch above the current one.
 
-Exit status: 0 success; 1 the quorum answered with an error or elected no leader; 2 wrong usage,
-or no node can be reached.";
+Exit status: 0 success; 1 the quorum returned an error or elected no leader; 2 usage error, or no
+node is reachable.";
 
-/// Looks at a KRaft quorum, follows its metadata log, and asks its voters to elect a leader.
+/// Inspects a KRaft quorum, follows its metadata log, and triggers leader elections.
 #[derive(Debug, Parser)]
 #[command(name = "quorum", after_help = MORE_HELP)]
 pub struct Args {
@@ -59,17 +59,17 @@ pub struct Args {
 
 #[derive(Debug, clap::Args)]
 struct Common {
-    /// Brokers or controllers to ask first, separated by commas.
+    /// Comma-separated list of bootstrap brokers or controllers.
     #[arg(long, value_name = "HOST:PORT", value_delimiter = ',', required = true)]
     bootstrap: Vec<HostPort>,
-    /// How long to wait for a connection or an answer.
+    /// Timeout for connecting and for each response.
     #[arg(long, value_name = "SECONDS", default_value = "10", value_parser = seconds, global = true)]
     timeout: Duration,
-    /// Print JSON for programs instead of text for people.
+    /// Print JSON instead of text.
     #[arg(long, global = true)]
     json: bool,
-    /// Show SCRAM salts and keys, the values of sensitive configs, and records that may hold them and do
-    /// not decode. They are hidden by default.
+    /// Show SCRAM salts and keys, sensitive config values, and undecodable records that may contain
+    /// them. They are hidden by default.
     #[arg(long, global = true)]
     show_secrets: bool,
 }
@@ -89,29 +89,30 @@ enum Command {
     Watch(Watch),
     /// Ask the voters to end the leader's epoch and elect a leader.
     ///
-    /// Sends EndQuorumEpoch to every voter but the leader, to all of them at the same moment. Each voter
-    /// stands first among the preferred candidates of its own request, so it starts an election at once.
-    /// The election decides who wins, not the sender: the current leader can win again, in a new epoch.
+    /// Sends EndQuorumEpoch concurrently to every voter except the leader. Each request lists its
+    /// recipient as the first preferred candidate, so that voter starts an election immediately.
+    /// This command cannot choose the winner: the current leader may be re-elected in a new epoch.
     EndEpoch(EndEpoch),
 }
 
-/// Longer than anyone waits, and short enough that adding it to the current time does not overflow.
+/// Maximum timeout. Adding it to the current time cannot overflow.
 const LONGEST: Duration = Duration::from_secs(365 * 24 * 60 * 60);
 
 fn seconds(text: &str) -> Result<Duration> {
-    let seconds = text.parse().map_err(|_| "write a number of seconds, such as 2.5".to_owned())?;
+    let seconds =
+        text.parse().map_err(|_| "expected a number of seconds, such as 2.5".to_owned())?;
     match Duration::try_from_secs_f64(seconds) {
         Ok(duration) if !duration.is_zero() && duration <= LONGEST => Ok(duration),
-        _ => Err("write a number of seconds above 0, at most a year".to_owned()),
+        _ => Err("expected a number of seconds above 0, at most a year".to_owned()),
     }
 }
 
-/// Prints lines on standard output at once.
+/// Prints lines to standard output and flushes.
 fn print(lines: impl Display) -> Result<(), Failure> {
     write_line(&escape::lines(&lines.to_string()))
 }
 
-/// Prints JSON as a line on standard output at once.
+/// Prints one line of JSON to standard output and flushes.
 fn print_json(value: &serde_json::Value) -> Result<(), Failure> {
     write_line(&escape::json(&value.to_string()))
 }
@@ -126,15 +127,14 @@ fn say(text: impl Display) {
     complain(&format!("quorum: {}", escape::line(&text.to_string())));
 }
 
-/// Why the program ends with an error, which decides its exit status.
+/// A fatal error. The variant determines the exit status.
 #[derive(Debug)]
 enum Failure {
-    /// The output cannot be written; exit status 2. If its reader has closed it, the program has
-    /// done what it was asked for.
+    /// The output cannot be written; exit status 2. A broken pipe counts as success.
     Output(io::Error),
-    /// The quorum answered, but not as requested; exit status 1.
+    /// The quorum responded, but the operation failed; exit status 1.
     Quorum(String),
-    /// Wrong usage, or no node can be reached; exit status 2.
+    /// A usage error, or no node is reachable; exit status 2.
     Usage(String),
 }
 

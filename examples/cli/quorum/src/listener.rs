@@ -1,4 +1,4 @@
-//! Finds out whether a listener that refused us wants TLS or SASL.
+//! Detects whether a listener rejected the connection because it requires TLS or SASL.
 
 use kafka_wire::ErrorCode;
 use kafka_wire::messages::SaslHandshakeRequest;
@@ -11,7 +11,7 @@ const EMPTY_HELLO: &[u8] = b"\x16\x03\x01\x00\x04\x01\x00\x00\x00";
 /// The start of a TLS record with an alert.
 const ALERT: [u8; 2] = [0x15, 0x03];
 
-/// Says so if the listener at `address` speaks TLS.
+/// Returns a hint if the listener at `address` requires TLS.
 pub(crate) async fn wants_tls(address: &str) -> Option<String> {
     let mut stream = TcpStream::connect(address).await.ok()?;
     stream.write_all(EMPTY_HELLO).await.ok()?;
@@ -20,8 +20,8 @@ pub(crate) async fn wants_tls(address: &str) -> Option<String> {
     (head == ALERT).then(|| advice("TLS"))
 }
 
-/// Says so if the listener of a new connection wants SASL. Such a listener answers ApiVersions, and a
-/// handshake without a mechanism with its own mechanisms.
+/// Returns a hint if the listener requires SASL; `client` must be a new connection. A SASL listener
+/// accepts ApiVersions, and responds to an empty handshake with its supported mechanisms.
 pub(crate) async fn wants_sasl(mut client: Client<TcpStream>) -> Option<String> {
     let response = client.send(&SaslHandshakeRequest::default()).await.ok()?;
     let mechanisms: Vec<_> = response.mechanisms.iter().map(|name| name.as_str()).collect();
@@ -30,5 +30,7 @@ pub(crate) async fn wants_sasl(mut client: Client<TcpStream>) -> Option<String> 
 }
 
 fn advice(wanted: &str) -> String {
-    format!("the listener wants {wanted}, which quorum does not speak; use a PLAINTEXT listener")
+    format!(
+        "the listener requires {wanted}, which quorum does not support; use a PLAINTEXT listener"
+    )
 }

@@ -19,9 +19,9 @@ use crate::node::Node;
 use crate::record::Entry;
 use crate::{Failure, Result};
 
-/// The most bytes of records in a response. The first batch is returned whole, whatever its size.
+/// Maximum record bytes per response. The first batch is always returned in full.
 const MAX_BYTES: i32 = 1 << 20;
-/// How long the leader waits for a new record before it answers without one.
+/// How long the leader waits for new records before it returns an empty response.
 const MAX_WAIT: Duration = Duration::from_millis(500);
 
 /// The offset of the next record, and the epoch of the record before it.
@@ -100,7 +100,7 @@ impl Log {
         }
         let mut partitions = response.responses.into_iter().flat_map(|topic| topic.partitions);
         let Some(data) = partitions.next() else {
-            return Err(Failure::Quorum(format!("Fetch: the answer has no {CLUSTER_METADATA}")));
+            return Err(Failure::Quorum(format!("Fetch: the response has no {CLUSTER_METADATA}")));
         };
         if data.error_code.is_error() {
             return not_leader(data.error_code, "Fetch");
@@ -138,8 +138,8 @@ impl Log {
         Ok(entries)
     }
 
-    /// Drops what is pending and goes back to the last committed record. The end of the epoch that the
-    /// leader names will not do: this log may have left that epoch earlier.
+    /// Discards pending records and rewinds to the last committed one. Truncating to the epoch end
+    /// offset that the leader reports is not enough, because the epoch may end earlier in this log.
     fn diverged(&mut self, leaders: &EpochEndOffset) -> Result<(), Failure> {
         if self.position == self.committed {
             if leaders.end_offset < self.committed.offset || leaders.epoch == self.committed.epoch {
@@ -149,7 +149,7 @@ impl Log {
                     leaders.epoch, leaders.end_offset, self.committed.offset, self.committed.epoch
                 )));
             }
-            // `--new` begins without knowing the epoch of the record before it.
+            // `--new` starts without knowing the epoch of the preceding record.
             self.committed.epoch = leaders.epoch;
         }
         self.restart(self.committed);
@@ -187,7 +187,7 @@ impl Log {
             let mut partitions = response.topics.into_iter().flat_map(|topic| topic.partitions);
             let Some(part) = partitions.next() else {
                 return Err(Failure::Quorum(format!(
-                    "FetchSnapshot: the answer has no {CLUSTER_METADATA}"
+                    "FetchSnapshot: the response has no {CLUSTER_METADATA}"
                 )));
             };
             if part.error_code.is_error() {
@@ -213,7 +213,7 @@ impl Log {
             }
             if bytes.is_empty() {
                 return Err(Failure::Quorum(format!(
-                    "snapshot: {position} of {} bytes, and no more come",
+                    "snapshot: truncated after {position} of {} bytes",
                     part.size
                 )));
             }
@@ -248,8 +248,7 @@ fn snapshot_request(epoch: i32, id: &SnapshotId, position: i64) -> FetchSnapshot
     FetchSnapshotRequest { max_bytes: MAX_BYTES, topics: vec![topic], ..Default::default() }
 }
 
-/// Returns errors after which the leader must be found again as `NotLeader`; other errors end the
-/// program.
+/// Maps errors that require leader rediscovery to `NotLeader`. All other errors are fatal.
 fn not_leader(error: ErrorCode, request: &str) -> Result<Fetched, Failure> {
     match error {
         ErrorCode::NOT_LEADER_OR_FOLLOWER

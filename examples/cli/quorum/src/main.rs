@@ -1,4 +1,4 @@
-//! Runs `quorum` as a program of its own.
+//! Entry point of the standalone `quorum` binary.
 
 fn main() -> std::process::ExitCode {
     quorum::run(examples::program::parse())

@@ -1,4 +1,4 @@
-//! Connects to a node of the cluster and asks it about the quorum.
+//! Connects to a cluster node and queries the quorum state.
 
 use std::time::Duration;
 
@@ -20,21 +20,21 @@ use crate::{Failure, Result};
 /// The values of `endpoint_type` in DescribeCluster (KIP-919).
 const BROKERS: i8 = 1;
 const CONTROLLERS: i8 = 2;
-/// How often to follow a node to the leader that it names. Each election in between costs one more.
+/// Maximum number of leader redirects. Each concurrent election adds one redirect.
 const HOPS: usize = 3;
 
-/// A node that answers requests.
+/// A connection to a broker or controller.
 #[derive(Debug)]
 pub(crate) struct Node {
     address: String,
     timeout: Duration,
     client: Client<TcpStream>,
-    /// Whether the node has answered a request other than ApiVersions.
+    /// Whether the node has responded to a request other than ApiVersions.
     has_answered: bool,
 }
 
-/// Asks one node after the other, until one leads to the quorum's leader. Returns the node that
-/// answered, which is the leader or a broker, and the quorum.
+/// Tries each address until one leads to the quorum leader. Returns the responding node, which is
+/// the leader or a broker, and the quorum state.
 pub(crate) async fn find_quorum(
     addresses: impl Iterator<Item = String>,
     timeout: Duration,
@@ -52,10 +52,10 @@ pub(crate) async fn find_quorum(
     Err(if reached { Failure::Quorum } else { Failure::Usage }(errors.join("; ")))
 }
 
-/// Connects, and learns the node's versions.
+/// Connects and negotiates API versions.
 async fn negotiate(address: &str) -> Result<Client<TcpStream>, ClientError> {
     let stream = TcpStream::connect(address).await?;
-    // Requests are small and wait for their answers, so Nagle's algorithm would only delay them.
+    // Requests are small and not pipelined, so Nagle's algorithm would only delay them.
     stream.set_nodelay(true)?;
     let mut client = Client::new(stream, Some("quorum".into()));
     client.negotiate(&ApiVersionsRequest::default()).await?;
@@ -63,7 +63,7 @@ async fn negotiate(address: &str) -> Result<Client<TcpStream>, ClientError> {
 }
 
 impl Node {
-    /// Connects, and learns the node's versions.
+    /// Connects and negotiates API versions.
     pub(crate) async fn connect(address: &str, timeout: Duration) -> Result<Self> {
         let reason = match within(timeout, negotiate(address)).await {
             Ok(Ok(client)) => {
@@ -74,12 +74,12 @@ impl Node {
                 Ok(Some(advice)) => advice,
                 _ => error.to_string(),
             },
-            Err(_) => format!("no answer in {timeout:?}"),
+            Err(_) => format!("no response in {timeout:?}"),
         };
         Err(format!("cannot connect to {address}: {reason}"))
     }
 
-    /// Sends a request and waits for the response, which may take `patience` longer than usual.
+    /// Sends a request and waits for the response, with the timeout extended by `patience`.
     pub(crate) async fn send_patiently<M>(
         &mut self,
         request: &M,
@@ -102,7 +102,7 @@ impl Node {
                     _ => error.to_string(),
                 }
             }
-            Err(_) => format!("no answer in {:?}", self.timeout),
+            Err(_) => format!("no response in {:?}", self.timeout),
         };
         Err(format!("{} to {}: {reason}", M::API_KEY, self.address))
     }
@@ -133,8 +133,8 @@ impl Node {
         Err(format!("DescribeCluster to {}: {error}", self.address))
     }
 
-    /// Returns the quorum as its leader sees it, and the node that told it. A broker forwards the
-    /// request; a controller that does not lead names the leader.
+    /// Returns the leader's view of the quorum, and the node that returned it. A broker forwards
+    /// the request; a follower controller redirects to the leader.
     async fn follow_to_quorum(mut self) -> Result<(Self, Quorum)> {
         for _ in 0..HOPS {
             let quorum = self.quorum().await?;
@@ -143,7 +143,7 @@ impl Node {
             }
             let leader = match quorum.address(quorum.state.leader_id) {
                 Some(address) => Some(address),
-                // Kafka's answer names no leader, but its list of controllers does.
+                // Kafka omits the leader from this response, but DescribeCluster reports it.
                 None => self.active_controller().await,
             };
             match leader.filter(|leader| *leader != self.address) {
@@ -165,7 +165,8 @@ impl Node {
         Some(HostPort { host: leader.host.to_string(), port }.to_string())
     }
 
-    /// Returns this node's answer about the quorum. Its only error is that the node does not lead.
+    /// Sends DescribeQuorum. `NOT_LEADER_OR_FOLLOWER` is returned in the state; other error codes
+    /// become `Err`.
     async fn quorum(&mut self) -> Result<Quorum> {
         let partition = RequestPartitionData::default();
         let topic = RequestTopicData {
@@ -186,7 +187,10 @@ impl Node {
         let topic = response.topics.into_iter().find(|topic| topic.topic_name == CLUSTER_METADATA);
         let state =
             topic.and_then(|topic| topic.partitions.into_iter().next()).ok_or_else(|| {
-                format!("DescribeQuorum to {}: the answer has no {CLUSTER_METADATA}", self.address)
+                format!(
+                    "DescribeQuorum to {}: the response has no {CLUSTER_METADATA}",
+                    self.address
+                )
             })?;
         if state.error_code != ErrorCode::NOT_LEADER_OR_FOLLOWER {
             answered(state.error_code, state.error_message.clone())?;
@@ -212,7 +216,7 @@ impl Quorum {
         Some(HostPort { host: host.to_string(), port: *port }.to_string())
     }
 
-    /// The addresses of all voters that say where they listen.
+    /// The addresses of all voters that advertise a listener.
     pub(crate) fn addresses(&self) -> impl Iterator<Item = String> {
         self.nodes.iter().filter_map(|(node_id, _)| self.address(*node_id))
     }
@@ -225,7 +229,7 @@ impl Quorum {
         Node::connect(&address, timeout).await
     }
 
-    /// The number of records that a replica lacks; `None` if its end offset is unknown.
+    /// How many records a replica is behind the leader; `None` if its end offset is unknown.
     pub(crate) fn lag(&self, replica: &ReplicaState) -> Option<i64> {
         let leader = self
             .state

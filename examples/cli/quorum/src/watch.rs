@@ -10,7 +10,7 @@ use crate::node::{Node, Quorum, find_quorum};
 use crate::record::Entry;
 use crate::{Common, Failure, Result, print, print_json, say};
 
-/// The wait before looking for the leader again.
+/// Backoff between leader discovery attempts.
 const RETRY: Duration = Duration::from_millis(200);
 
 /// Where to start and stop.
@@ -58,7 +58,7 @@ pub(crate) async fn run(common: &Common, args: &Watch) -> Result<(), Failure> {
     }
 }
 
-/// Connects to the leader that one of these nodes knows, and returns the quorum.
+/// Discovers the leader through these nodes, connects to it, and returns the quorum state.
 async fn leader(
     addresses: impl Iterator<Item = String>,
     common: &Common,
@@ -76,7 +76,7 @@ async fn leader_again(known: &Quorum, common: &Common) -> Result<(Node, Quorum)>
     let mut first = 0;
     loop {
         tokio::time::sleep(RETRY).await;
-        // A node that answers and names a lost leader comes last in the next attempt.
+        // Rotate the addresses, so that a node that reports a stale leader is tried last next time.
         let (before, after) = addresses.split_at(first);
         first = (first + 1) % addresses.len();
         let in_turn = after.iter().chain(before).cloned();

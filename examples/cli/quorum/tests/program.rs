@@ -289,7 +289,7 @@ async fn a_preferred_order_is_the_same_for_all() -> io::Result<()> {
     assert_eq!(output.status.code(), Some(2));
     assert_eq!(
         text(output.stderr),
-        "quorum: --preferred: node 3 cannot follow the leader; 1, 2 can\n"
+        "quorum: --preferred: node 3 cannot succeed the leader; 1, 2 can\n"
     );
     let output = quorum.run(&["end-epoch", "--yes", "--preferred", "1,1"]).await;
     assert_eq!(output.status.code(), Some(2));
@@ -375,7 +375,7 @@ async fn without_a_terminal_nothing_is_sent_without_yes() -> io::Result<()> {
     let quorum = Quorum::start(ErrorCode::NONE).await?;
     let output = quorum.run(&["end-epoch"]).await;
     assert_eq!(output.status.code(), Some(2));
-    assert_eq!(text(output.stderr), "quorum: there is no terminal to ask on; add --yes\n");
+    assert_eq!(text(output.stderr), "quorum: confirmation requires a terminal; add --yes\n");
     assert!(quorum.state.lock().expect("no panic").asked.is_empty());
     Ok(())
 }
@@ -400,7 +400,7 @@ async fn a_controller_is_followed_to_its_leader_and_a_lost_leader_is_reported() 
     let output = quorum.run(&["end-epoch", "--yes", "--wait", "0.1"]).await;
     let error = text(output.stderr);
     assert_eq!(output.status.code(), Some(1));
-    assert!(error.contains("no leader answers") && !error.contains("leads"), "{error}");
+    assert!(error.contains("no leader responds") && !error.contains("leads"), "{error}");
     Ok(())
 }
 
@@ -505,7 +505,7 @@ fn wrong_usage_ends_with_2() {
         (&["--bootstrap", "127.0.0.1:1"], "requires a subcommand"),
         (
             &["--bootstrap", "x:1", "--timeout", "0", "describe"],
-            "write a number of seconds above 0",
+            "expected a number of seconds above 0",
         ),
         (
             &["--bootstrap", "x:1", "--timeout", "1e18", "describe"],

@@ -1,4 +1,4 @@
-//! Writes a site that explains all of Kafka's messages.
+//! Generates a static reference site for Kafka's messages.
 //!
 //! `cargo run -p site -- OUT`; see `--help`.
 
@@ -22,22 +22,22 @@ Examples:
   kafka-wire site pages
   kafka-wire site pages FetchRequest FetchResponse --title Fetch --no-box
 
-Limits: the messages are those of Kafka 4.4. cargo builds the box that explains your own bytes, which
-needs the source folder of this program and `rustup target add wasm32-unknown-unknown`; without
-them, the pages have no box. Other files in OUT stay, and nothing changes unless all can be written.
+Limits: covers the messages of Kafka 4.4. The interactive decoder is built with cargo, and requires
+this program's source directory and `rustup target add wasm32-unknown-unknown`; otherwise it is
+omitted. Other files in OUT are kept, and nothing changes unless all files can be written.
 
-Exit status: 0 success; 1 a file cannot be written; 2 wrong usage";
+Exit status: 0 success; 1 a file cannot be written; 2 usage error";
 
-/// The sources of the box, where they were when this program was built.
+/// Build-time location of the interactive decoder's sources.
 const BOX_SOURCES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../pages/explainer");
 
-/// Writes a site that explains Kafka's messages
+/// Generates a static reference site for Kafka's messages
 #[derive(Debug, clap::Parser)]
 #[command(name = "site", version, after_help = DETAILS, args_override_self = true)]
 pub struct Args {
-    /// The folder to write to; it is created if it does not exist
+    /// Output directory; created if it does not exist
     out: PathBuf,
-    /// Only these messages, such as FetchRequest FetchResponse
+    /// Include only these messages, such as FetchRequest FetchResponse
     #[arg(value_name = "NAME")]
     names: Vec<String>,
     /// The title of the site
@@ -48,7 +48,7 @@ pub struct Args {
         allow_hyphen_values = true
     )]
     title: String,
-    /// Leave out the box that explains your own bytes
+    /// Omit the interactive decoder for pasted bytes
     #[arg(long)]
     no_box: bool,
     /// Replace files that this program did not write
@@ -67,7 +67,7 @@ pub fn run(args: Args) -> ExitCode {
     ExitCode::from(code)
 }
 
-/// Finds the messages with these names; all messages if there are none.
+/// Looks up messages by name. Returns all messages if `names` is empty.
 fn messages(names: &[String]) -> Result<Vec<&'static MessageSchema>, String> {
     if names.is_empty() {
         return Ok(SCHEMAS.to_vec());
@@ -83,7 +83,7 @@ fn messages(names: &[String]) -> Result<Vec<&'static MessageSchema>, String> {
 fn write(args: &Args, messages: Vec<&'static MessageSchema>) -> io::Result<()> {
     let mut changes = Changes::new(args.force);
     let index = args.out.join("index.html");
-    // Refuses the likeliest collision before the long work.
+    // Detect the most likely file conflict before the slow steps.
     changes.check(&index, files::is_page)?;
     let mut site = Site::new(escape::line(&args.title)).messages(messages);
     if !args.no_box {
@@ -92,7 +92,7 @@ fn write(args: &Args, messages: Vec<&'static MessageSchema>) -> io::Result<()> {
             Err(advice) => complain(&format!("site: {advice}, or pass --no-box")),
         }
     }
-    // `Site` replaces files without asking whose they are, so it gets a folder of its own.
+    // `Site` overwrites files unconditionally, so it writes to a temporary directory.
     let draft = tempfile::tempdir()?;
     let bar = progress::steps(0);
     let mut bytes = 0;
@@ -124,13 +124,13 @@ fn write(args: &Args, messages: Vec<&'static MessageSchema>) -> io::Result<()> {
     ))
 }
 
-/// Builds the WebAssembly of the box. The error says how to get it.
+/// Builds the interactive decoder's WebAssembly module. An error includes setup instructions.
 fn build_box(sources: &Path) -> Result<Vec<u8>, String> {
     const TARGET: &str = "`rustup target add wasm32-unknown-unknown`";
-    const NO_BOX: &str = "the pages have no box for your own bytes";
+    const NO_BOX: &str = "the interactive decoder is omitted";
     if !sources.is_dir() {
         return Err(format!(
-            "{NO_BOX}, because it is built from the source folder; run {TARGET} and \
+            "{NO_BOX}, because it is built from the source directory; run {TARGET} and \
              `cargo run -p site -- OUT` in a checkout of kafka-wire"
         ));
     }

@@ -180,7 +180,7 @@ fn a_broken_file_is_printed_up_to_the_break() {
             whole.split_at(whole.len() - 1).0,
             1,
             format!(
-                "the batch is cut short: needed {} bytes, {} remain (byte {first})",
+                "the batch is truncated: needed {} bytes, {} remain (byte {first})",
                 whole.len() - first,
                 whole.len() - first - 1
             ),
@@ -288,9 +288,9 @@ fn wrong_usage_ends_with_2() {
     fs::write(&file, b"").expect("written");
     for (arguments, files, line) in [
         (&[][..], &[][..], "required arguments were not provided"),
-        (&[], &[&*file], "cannot tell what it is by its name; add --kind"),
+        (&[], &[&*file], "cannot infer the kind from the name; add --kind"),
         (&[], &[&*folder.join("none.log")], "none.log: "),
-        (&[], &[&*folder], "orders-0: the folder has no such files of Kafka"),
+        (&[], &[&*folder], "orders-0: no matching Kafka files in directory"),
         (&["--verify", "--json"], &[&*file], "cannot be used with"),
     ] {
         let (code, _, error) = dump_log(arguments, files);

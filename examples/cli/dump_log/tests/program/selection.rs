@@ -116,6 +116,6 @@ fn a_segment_of_redpanda_is_named_as_such() {
     for (name, bytes) in [("0-1-v1.log", &[9; 70][..]), ("copy.log", &header)] {
         fs::write(folder.join(name), bytes).expect("written");
         let (code, _, error) = dump_log(&[], &[&folder.join(name)]);
-        assert!(code == Some(2) && error.contains("segment of Redpanda"), "{error}");
+        assert!(code == Some(2) && error.contains("Redpanda segment"), "{error}");
     }
 }

@@ -229,11 +229,11 @@ fn wrong_usage_ends_with_2() {
     let both = ["--listen=127.0.0.1:0", "--upstream=127.0.0.1:1"];
     let [listen, upstream] = both;
     for (arguments, line) in [
-        (&["--refuse", "Heartbeats=25"][..], "is not an API; write a name such as CreateTopics"),
+        (&["--refuse", "Heartbeats=25"][..], "is not an API; use a name such as CreateTopics"),
         (&["--refuse", "Heartbeat=NONE"], "is not an error"),
-        (&["--rename-topic", "a"], "write A=B"),
-        (&["--rename-topic=a=x", "--rename-topic=b=x"], "\"x\" has two other names; keep one"),
-        (&["--rename-topic=a=x", "--rename-topic=a=y"], "\"a\" has two other names; keep one"),
+        (&["--rename-topic", "a"], "expected A=B"),
+        (&["--rename-topic=a=x", "--rename-topic=b=x"], "\"x\" is mapped twice; keep one"),
+        (&["--rename-topic=a=x", "--rename-topic=a=y"], "\"a\" is mapped twice; keep one"),
         (&["--log=xml"], "[possible values: text, json]"),
     ] {
         wrong(&[&both, arguments].concat(), line);
