@@ -26,7 +26,7 @@ impl FromStr for HostPort {
             let port = port.parse().ok()?;
             (!host.is_empty()).then(|| Self { host: host.to_owned(), port })
         };
-        split().ok_or_else(|| "write HOST:PORT, such as localhost:9092 or [::1]:9092".to_owned())
+        split().ok_or_else(|| "expected HOST:PORT, such as localhost:9092 or [::1]:9092".to_owned())
     }
 }
 

@@ -1,4 +1,4 @@
-//! The colors of a message's bytes and tree on a terminal.
+//! Terminal colors for hex dumps and field trees.
 
 use std::env;
 use std::io::IsTerminal;
@@ -6,15 +6,15 @@ use std::io::IsTerminal;
 use anstyle::{AnsiColor, Style};
 use kafka_wire::inspect::Part;
 
-/// The styles for text on standard output; empty ones if it gets no colors.
+/// Text styles for standard output. All styles are plain if color is disabled.
 #[derive(Debug, Clone, Copy)]
 pub struct Colors {
     shown: bool,
 }
 
 impl Colors {
-    /// Colors on a terminal that supports them unless NO_COLOR is set, elsewhere only if
-    /// CLICOLOR_FORCE is set.
+    /// Enables color on a capable terminal, or if `CLICOLOR_FORCE` is set. `NO_COLOR` overrides
+    /// both.
     pub fn of(stdout: &impl IsTerminal) -> Self {
         let is_set =
             |name| env::var_os(name).is_some_and(|value| !value.is_empty() && value != "0");
@@ -34,7 +34,7 @@ impl Colors {
         self.style(Style::new().bold().fg_color(Some(AnsiColor::Red.into())))
     }
 
-    /// The style of a part of a message; `None` is what belongs to no part.
+    /// The style for a message part; `None` is for bytes outside any part.
     pub fn part(self, part: Option<Part>) -> Style {
         let color = match part {
             Some(Part::Frame) => AnsiColor::Magenta,

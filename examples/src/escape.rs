@@ -1,4 +1,5 @@
-//! Escapes the characters with which a text could control a terminal or reorder what it shows.
+//! Escapes control and bidirectional characters, so that untrusted text is safe to print to a
+//! terminal.
 
 use std::borrow::Cow;
 use std::fmt::Write as _;
@@ -8,13 +9,13 @@ pub fn line(text: &str) -> Cow<'_, str> {
     escape(text, &[])
 }
 
-/// Escapes several lines; newlines stay.
+/// Escapes multi-line text, preserving newlines.
 pub fn lines(text: &str) -> Cow<'_, str> {
     escape(text, &['\n'])
 }
 
-/// Returns the same JSON with more escapes. JSON itself requires them only below U+0020, and allows
-/// the other characters only in strings.
+/// Returns equivalent JSON that is safe to print. JSON only requires escapes below U+0020. The
+/// other unsafe characters can only occur inside strings, where escaping them is valid.
 pub fn json(json: &str) -> Cow<'_, str> {
     escape(json, &['\n', '\r', '\t'])
 }

@@ -1,7 +1,7 @@
-//! Reads bytes from text, as people and programs print them.
+//! Parses bytes from common text representations.
 //!
-//! Each family of forms has a reader: `dump.rs` for rows with offsets, `escaped.rs` for string
-//! literals, and `list.rs` for hex digits and lists of numbers.
+//! `dump.rs` parses hex dumps with offsets, `escaped.rs` parses string literals, and `list.rs`
+//! parses plain hex and number lists.
 
 mod dump;
 mod escaped;
@@ -12,16 +12,17 @@ use std::fmt;
 
 pub use dump::Dump;
 
-/// Bytes that were read from a text.
+/// Bytes parsed from text.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Pasted {
     /// The bytes.
     pub bytes: Vec<u8>,
-    /// How the text was read, if its form allows several readings.
+    /// The interpretation chosen, if the text was ambiguous.
     pub note: Option<String>,
 }
 
-/// Why a text cannot be read, and where. It quotes at most one character, since bytes can be secret.
+/// A parse error with its position. It quotes at most one character, because the input may be
+/// secret.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Error {
     line: usize,
@@ -30,7 +31,7 @@ pub struct Error {
 }
 
 impl Error {
-    /// An error at `place`, which is a part of `text`.
+    /// Creates an error at `place`, which must be a subslice of `text`.
     fn at(text: &str, place: &str, problem: impl Into<String>) -> Self {
         let before = text.get(..offset(text, place)).unwrap_or_default();
         let line = before.matches('\n').count() + 1;
@@ -53,7 +54,7 @@ impl fmt::Display for Error {
 
 impl std::error::Error for Error {}
 
-/// Same as [`pasted`], for callers that show no note.
+/// Like [`pasted`], but discards the note.
 ///
 /// # Errors
 /// Same as [`pasted`].
@@ -64,7 +65,7 @@ pub fn read(text: &str) -> Result<Vec<u8>, String> {
 /// Reads hex digits, a dump, a list of numbers or an escaped string.
 ///
 /// # Errors
-/// If the text is none of these, or if it can be read in several ways.
+/// If the format is unrecognized or ambiguous.
 pub fn pasted(text: &str) -> Result<Pasted, Error> {
     let text = unwrapped(text);
     if dump::is_dump(&text) {
@@ -73,7 +74,8 @@ pub fn pasted(text: &str) -> Result<Pasted, Error> {
     escaped::read(&text).unwrap_or_else(|| list::read(&text))
 }
 
-/// Empties the lines that are copied along with bytes: Markdown's fences, prompts and headings.
+/// Blanks lines that are often pasted along with the bytes: Markdown fences, shell prompts and
+/// headings.
 pub fn unwrapped(text: &str) -> String {
     let is_wrapping = |line: &str| {
         let (first, _) = line.split_once(' ').unwrap_or((line, ""));
@@ -87,8 +89,8 @@ pub fn unwrapped(text: &str) -> String {
     lines.collect::<Vec<_>>().join("\n")
 }
 
-/// Picks one of the ways to read a text: the only one, or the only one that gives whole frames.
-/// Each reading has a name, such as `decimal numbers`.
+/// Resolves ambiguity by picking the only interpretation that yields complete frames. Each
+/// interpretation has a name for messages, such as `decimal numbers`.
 fn choose(readings: Vec<(String, Vec<u8>)>, advice: &str) -> Result<Pasted, String> {
     let mut distinct: Vec<(String, Vec<u8>)> = Vec::new();
     for reading in readings {
@@ -111,7 +113,7 @@ fn choose(readings: Vec<(String, Vec<u8>)>, advice: &str) -> Result<Pasted, Stri
     }
 }
 
-/// Whether size prefixes divide all of the bytes into frames.
+/// Whether the bytes are exactly a sequence of size-prefixed frames.
 fn is_frames(mut bytes: &[u8]) -> bool {
     while let Some((size, rest)) = bytes.split_first_chunk() {
         let size = usize::try_from(u32::from_be_bytes(*size)).ok().filter(|size| *size >= 4);
@@ -134,7 +136,7 @@ fn is_hex(word: &str) -> bool {
     !word.is_empty() && word.bytes().all(|byte| byte.is_ascii_hexdigit())
 }
 
-/// The bytes of pairs of hex digits.
+/// Decodes pairs of hex digits.
 fn pairs(digits: &str) -> impl DoubleEndedIterator<Item = u8> {
     let pairs = (0..digits.len() / 2).filter_map(|at| digits.get(2 * at..2 * at + 2));
     pairs.filter_map(|pair| u8::from_str_radix(pair, 16).ok())

@@ -1,5 +1,5 @@
-//! What several of the example programs share. Each module with a dependency has a feature, so that
-//! a program builds only what it uses.
+//! Utilities shared by the command-line tools and examples. Modules with dependencies are
+//! feature-gated, so each binary builds only what it uses.
 
 pub mod address;
 #[cfg(feature = "colors")]

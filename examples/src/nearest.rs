@@ -1,6 +1,6 @@
-//! Finds similar names.
+//! Spelling suggestions for unknown names.
 
-/// The names most similar to an unknown one: at most three, the best first.
+/// Returns up to three of the most similar names, best match first.
 pub fn nearest<'n>(name: &str, names: impl Iterator<Item = &'n str>) -> Vec<&'n str> {
     let small = name.to_lowercase();
     let mut near: Vec<(f64, &str)> = names
@@ -11,7 +11,7 @@ pub fn nearest<'n>(name: &str, names: impl Iterator<Item = &'n str>) -> Vec<&'n 
     near.into_iter().take(3).map(|(_, known)| known).collect()
 }
 
-/// An error about an unknown name of a thing such as `message`, with the names most similar to it.
+/// Formats an unknown-name error with suggestions. `what` is the kind of item, such as `message`.
 pub fn unknown<'n>(what: &str, name: &str, names: impl Iterator<Item = &'n str>) -> String {
     let nearest = nearest(name, names);
     match nearest.is_empty() {

@@ -1,4 +1,4 @@
-//! Nodes of a cluster in a test's process.
+//! In-process mock cluster nodes for tests.
 
 use std::future::Future;
 use std::io;
@@ -9,7 +9,7 @@ use kafka_wire::frame::SendBuffer;
 use kafka_wire::tokio::Connection;
 use tokio::net::{TcpListener, TcpStream};
 
-/// Nodes on free ports of loopback that do not serve yet.
+/// Nodes that are bound to free loopback ports but not yet serving.
 #[derive(Debug)]
 pub struct Nodes<const N: usize> {
     /// The port of each node.
@@ -33,8 +33,7 @@ impl<const N: usize> Nodes<N> {
         Ok(Self { ports, listeners })
     }
 
-    /// Serves each connection in a task of its own. `serve` gets the number of the node, from 0, and
-    /// the connection.
+    /// Spawns a task per connection. `serve` receives the zero-based node index and the connection.
     pub fn serve<S>(self, serve: impl Fn(usize, TcpStream) -> S + Clone + Send + 'static)
     where
         S: Future<Output = io::Result<()>> + Send + 'static,
@@ -50,7 +49,7 @@ impl<const N: usize> Nodes<N> {
     }
 }
 
-/// Answers the frames of a connection, one after the other, until the peer closes it.
+/// Responds to each frame in order, until the peer closes the connection.
 ///
 /// # Errors
 /// If the connection fails, or if `answer` does.

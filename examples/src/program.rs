@@ -1,4 +1,4 @@
-//! The arguments, the exit code and the output of a program.
+//! Argument parsing, exit codes and output helpers.
 //!
 //! Unlike `println!` and `eprintln!`, these functions do not panic if the reader has closed the pipe,
 //! and they [escape] what they print.

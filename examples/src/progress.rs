@@ -1,4 +1,4 @@
-//! Shows the progress of long work on standard error, if that is a terminal.
+//! Progress bars, shown on standard error if it is a terminal.
 //!
 //! A bar disappears when it is dropped.
 

@@ -1,4 +1,4 @@
-//! What programs that serve connections share: signals, and a log that never blocks.
+//! Server utilities: shutdown signals and non-blocking logging.
 
 use std::fmt::Display;
 use std::io::{self, IsTerminal, Write};
@@ -12,13 +12,13 @@ use tracing::Level;
 use tracing_subscriber::filter::{LevelFilter, Targets};
 use tracing_subscriber::prelude::*;
 
-/// The most bytes that wait for a log's reader.
+/// Maximum number of buffered log bytes.
 const BACKLOG: usize = 1 << 20;
-/// How long the end of a program waits for a log's reader.
+/// How long shutdown waits for the log to be flushed.
 const PATIENCE: Duration = Duration::from_secs(1);
 
-/// The signals that end a program: SIGINT and SIGTERM, or ctrl-c on Windows. On Linux, SIGHUP is one
-/// too, unless it was ignored at the start, as under `nohup`.
+/// Shutdown signals: SIGINT and SIGTERM, or Ctrl-C on Windows. On Linux this includes SIGHUP,
+/// unless it was ignored at startup, as under `nohup`.
 #[derive(Debug)]
 pub struct Signals {
     #[cfg(unix)]
@@ -30,10 +30,10 @@ pub struct Signals {
 }
 
 impl Signals {
-    /// Catches the signals from now on. Call it inside a runtime.
+    /// Installs the signal handlers. Must be called inside a tokio runtime.
     ///
     /// # Errors
-    /// If the system refuses a handler.
+    /// If a handler cannot be installed.
     pub fn new() -> io::Result<Self> {
         Ok(Self {
             #[cfg(unix)]
@@ -58,7 +58,8 @@ impl Signals {
     }
 }
 
-/// A handler would undo `nohup`. Without `unsafe`, only Linux tells which signals are ignored.
+/// Whether SIGHUP is known not to be ignored, since a handler would defeat `nohup`. Only Linux
+/// exposes this without `unsafe`.
 #[cfg(unix)]
 fn may_catch_hangup() -> bool {
     let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
@@ -67,8 +68,8 @@ fn may_catch_hangup() -> bool {
     mask.and_then(|mask| u128::from_str_radix(mask.trim(), 16).ok()).is_some_and(|it| it & 1 == 0)
 }
 
-/// Lines that a thread of their own writes, so that a full pipe delays no request. While 1 MiB waits,
-/// further lines are dropped and counted.
+/// A log written by a dedicated thread, so that a full pipe never delays a request. While 1 MiB is
+/// buffered, further lines are dropped and counted.
 #[derive(Debug, Clone)]
 pub struct Log(Arc<(Mutex<Backlog>, Condvar)>);
 
@@ -77,7 +78,7 @@ struct Backlog {
     bytes: Vec<u8>,
     dropped: usize,
     is_writing: bool,
-    /// The first error of the output.
+    /// The first write error.
     error: Option<io::Error>,
 }
 
@@ -91,8 +92,11 @@ impl Log {
                 let (bytes, dropped) = shared.take();
                 let written = output.write_all(&bytes).and_then(|()| output.flush());
                 if dropped > 0 {
-                    // Not in the output, which may be JSON.
-                    let _ = writeln!(io::stderr(), "{dropped} log lines dropped: nobody read them");
+                    // Report this on standard error, because the output may be JSON.
+                    let _ = writeln!(
+                        io::stderr(),
+                        "{dropped} log lines dropped: the reader is too slow"
+                    );
                 }
                 let mut backlog = shared.backlog();
                 backlog.error = backlog.error.take().or_else(|| written.err());
@@ -103,12 +107,12 @@ impl Log {
         log
     }
 
-    /// Adds a line, without waiting.
+    /// Appends a line without blocking.
     pub fn line(&self, line: impl Display) {
         self.push(format!("{line}\n").as_bytes());
     }
 
-    /// Waits until all lines are written, but at most a second.
+    /// Waits up to one second for all lines to be written.
     ///
     /// # Errors
     /// If a write has failed, unless the reader had closed the pipe.
@@ -130,7 +134,7 @@ impl Log {
         }
     }
 
-    /// Waits for lines, and returns them with the number of those dropped after them.
+    /// Waits for buffered lines. Returns them and the number of lines dropped after them.
     fn take(&self) -> (Vec<u8>, usize) {
         let waited = self.0.1.wait_while(self.backlog(), |backlog| backlog.bytes.is_empty());
         let mut backlog = waited.unwrap_or_else(PoisonError::into_inner);
@@ -160,7 +164,7 @@ pub fn trace_to_stderr(level: Level) -> Log {
     trace_to_stderr_except(level, &[])
 }
 
-/// The same with only the warnings and errors of the crates in `quiet`.
+/// Like [`trace_to_stderr`], but logs only warnings and errors from the crates in `quiet`.
 pub fn trace_to_stderr_except(level: Level, quiet: &[&str]) -> Log {
     let quiet = quiet.iter().map(|name| (*name, level.min(Level::WARN)));
     trace(Targets::new().with_default(level).with_targets(quiet))
@@ -175,7 +179,7 @@ pub fn trace_as_asked(level: Level) -> Log {
         Ok(asked) => trace(usual.with_targets(asked)),
         Err(error) => {
             let log = trace(usual);
-            tracing::warn!(%error, "ignores RUST_LOG; write a level, or TARGET=LEVEL");
+            tracing::warn!(%error, "ignoring invalid RUST_LOG; expected LEVEL or TARGET=LEVEL");
             log
         }
     }
@@ -188,7 +192,7 @@ fn trace(targets: Targets) -> Log {
         .with_max_level(LevelFilter::TRACE)
         .with_writer(move || writer.clone())
         .with_ansi(io::stderr().is_terminal());
-    // A program that embeds this one keeps its own subscriber.
+    // Keep any subscriber that an embedding application has installed.
     let _ = subscriber.finish().with(targets).try_init();
     log
 }

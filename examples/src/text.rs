@@ -1,5 +1,5 @@
-//! Decodes text as editors and shells save it: UTF-8 or UTF-16, with or without a byte order mark,
-//! and with lines that end in LF, CRLF or CR. The result has no mark, and its lines end in LF.
+//! Decodes UTF-8 or UTF-16 text, with or without a byte order mark (BOM). Strips the BOM and
+//! normalizes CRLF and CR line endings to LF.
 
 use std::fs;
 use std::io::{self, BufRead, Bytes, ErrorKind};
@@ -15,7 +15,7 @@ pub fn read(path: &Path) -> io::Result<String> {
     fs::read(path).and_then(|bytes| decode(&bytes)).map_err(about(path))
 }
 
-/// Decodes a text.
+/// Decodes text from bytes.
 ///
 /// # Errors
 /// If a line is neither UTF-8 nor UTF-16. The error names the line.
@@ -23,7 +23,7 @@ pub fn decode(bytes: &[u8]) -> io::Result<String> {
     Lines::new(bytes).collect()
 }
 
-/// Same as [`decode`], but never fails: what is not UTF-8 is Latin-1, as in Java's properties.
+/// Like [`decode`], but falls back to Latin-1 for invalid UTF-8, as Java properties files do.
 pub fn decode_or_latin1(bytes: &[u8]) -> String {
     decode(bytes).unwrap_or_else(|_| {
         // Only UTF-16 has zeros.
@@ -40,12 +40,13 @@ pub fn decode_or_latin1(bytes: &[u8]) -> String {
 pub fn sniff(bytes: &[u8]) -> Option<String> {
     // Pasted terminal output can contain ESC.
     let is_binary = |c: char| c.is_control() && !matches!(c, '\n' | '\t' | '\x0c' | '\x1b');
-    // Spares decoding a large frame or segment, which starts with zeros.
+    // Fast path: frames and segments start with zeros, and can be large.
     if bytes.starts_with(&[0, 0]) {
         return None;
     }
     let text = decode(bytes).ok().filter(|text| !text.contains(is_binary))?;
-    // Almost any bytes are valid UTF-16, so without a mark the text must be ASCII and not tiny.
+    // Almost any input is valid UTF-16, so without a BOM require at least eight characters, all
+    // ASCII.
     let is_unmarked_utf16 = bytes.iter().take(2).any(|byte| *byte == 0);
     (!is_unmarked_utf16 || text.is_ascii() && text.len() >= 8).then_some(text)
 }
@@ -59,8 +60,8 @@ enum Encoding {
 
 /// The lines of a stream, each with its LF unless the stream ends without one.
 ///
-/// A line is returned as soon as it ends. A line that cannot be decoded is an error of the kind
-/// `InvalidData`, and the next line follows.
+/// Each line is returned as soon as it ends. An undecodable line yields an `InvalidData` error, and
+/// iteration continues.
 #[derive(Debug)]
 pub struct Lines<R> {
     input: Bytes<R>,
@@ -80,7 +81,7 @@ impl<R: BufRead> Lines<R> {
         Self { input, ahead: Vec::new(), encoding: None, after_cr: false, number: 0, lossy: false }
     }
 
-    /// Replaces what cannot be decoded with U+FFFD instead of failing.
+    /// Replaces invalid sequences with U+FFFD instead of failing.
     pub fn lossy(self) -> Self {
         Self { lossy: true, ..self }
     }
@@ -148,7 +149,7 @@ impl<R: BufRead> Lines<R> {
             let reason = format!("line {} is not valid {name}; save it as UTF-8", self.number);
             io::Error::new(ErrorKind::InvalidData, reason)
         })?;
-        // In files that were joined, any line can start with a mark.
+        // In concatenated files, any line can start with a BOM.
         line.drain(..line.len() - line.trim_start_matches('\u{feff}').len());
         Ok(Some(line))
     }

@@ -195,5 +195,5 @@ fn the_log_begins_with_the_version_unless_rust_log_leaves_that_out() {
         assert!(log(level).lines().next().unwrap().ends_with(&version), "{}", log(level));
     }
     assert_eq!(log("warn"), "hosted_broker: acme.operator is missing: expected a username\n");
-    assert!(log("host=loud").contains("ignores RUST_LOG"));
+    assert!(log("host=loud").contains("ignoring invalid RUST_LOG"));
 }

@@ -1,4 +1,4 @@
-//! Builds the WebAssembly that explains bytes.
+//! Builds the interactive decoder's WebAssembly module.
 
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
@@ -27,7 +27,8 @@ pub fn build_explainer() -> io::Result<Vec<u8>> {
         return Err(io::Error::other("cargo could not build the explainer for WebAssembly"));
     }
     let messages = String::from_utf8_lossy(&output.stdout);
-    let path = artifact(&messages).ok_or_else(|| io::Error::other("cargo names no WebAssembly"))?;
+    let path =
+        artifact(&messages).ok_or_else(|| io::Error::other("cargo produced no .wasm file"))?;
     fs::read(path)
 }
 

@@ -2,12 +2,12 @@
 
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 
-/// Style sheet of all pages.
+/// The style sheet shared by all pages.
 pub const STYLE: &str =
     concat!(include_str!("assets/colors.css"), include_str!("assets/pages.css"));
 
-/// Script of all pages. It highlights the bytes of a node and the node of bytes, and collapses
-/// nodes; without it, the pages are still readable.
+/// The script shared by all pages. It adds linked highlighting of nodes and bytes, and collapsible
+/// nodes. Pages are still readable without it.
 pub const SCRIPT: &str = include_str!("assets/pages.js");
 
 /// Returns a page that contains its style sheet and script, so it needs no other file.

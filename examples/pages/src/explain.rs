@@ -1,4 +1,4 @@
-//! Explains bytes by schemas that are read at run time.
+//! The interactive decoder: explains bytes using schemas loaded at run time.
 
 use std::borrow::Cow;
 
@@ -14,8 +14,8 @@ use maud::{Markup, html};
 
 use crate::bytes_and_tree;
 
-/// Explains the text that a page sends: a version, bytes in hex, and schemas in Kafka's JSON, the most
-/// likely one first, separated by zero characters.
+/// Explains the input from a page. `text` contains NUL-separated parts: a version, the bytes in
+/// hex, and Kafka JSON schemas, most likely first.
 #[must_use]
 pub fn explain_text(text: &str) -> Markup {
     let mut parts = text.split('\0');
@@ -35,7 +35,7 @@ fn problem(error: &str) -> Markup {
     html! { p.problem role="alert" { (error) } }
 }
 
-/// What the bytes can be.
+/// The possible framings of the input.
 #[derive(Debug, Clone, Copy, PartialEq)]
 enum Form {
     Frame,
@@ -43,7 +43,7 @@ enum Form {
     FrameWithoutSize,
     /// A message without header.
     Message,
-    /// The key or value of a record in a log of Kafka: type and version, then the message.
+    /// A record key or value from an internal topic: type and version, then the message.
     Record,
 }
 
@@ -56,8 +56,8 @@ struct Candidate<'a> {
     bytes: Cow<'a, [u8]>,
 }
 
-/// Explains bytes by the first schema that can read all of them. If no schema can, explains them by the
-/// one that reads the most. Reads responses and messages without header as `version`.
+/// Explains bytes using the first schema that decodes them completely, or otherwise the one that
+/// gets furthest. Responses and headerless messages are decoded as `version`.
 #[must_use]
 pub fn explain(schemas: &[&'static MessageSchema], version: ApiVersion, bytes: &[u8]) -> Markup {
     let candidates: Vec<Candidate<'_>> =
@@ -139,7 +139,7 @@ impl Candidate<'_> {
         }
     }
 
-    /// Counts how many of the reader's bytes `tree` read.
+    /// Counts the input bytes that `tree` consumed, excluding a synthesized size prefix.
     fn read_of_given(&self, tree: &Tree<'_>) -> usize {
         match self.form {
             Form::FrameWithoutSize => tree.read().saturating_sub(4),

@@ -1,4 +1,4 @@
-//! Renders the bytes of a tree, sixteen a row.
+//! Renders a tree's bytes as a hex grid, 16 per row.
 
 use kafka_wire::inspect::Tree;
 use maud::{Markup, html};
@@ -61,7 +61,7 @@ pub(crate) fn runs(tree: &Tree<'_>, classes: &Classes) -> Vec<Run> {
         tree.leaves().map(|leaf| (classes.of(leaf), leaf.offset(), leaf.offset() + leaf.size()));
     let mut runs: Vec<Run> = leaves.map(|(class, start, end)| run(class, start, end)).collect();
     let read = runs.last().map_or(0, |run| run.end);
-    // Among unread bytes, the offending byte is a run of its own.
+    // Among unread bytes, the offending byte gets a separate run.
     let at = offending.map_or(end, |at| at.clamp(read, end));
     let after = at.saturating_add(1).min(end);
     runs.extend(

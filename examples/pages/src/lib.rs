@@ -1,9 +1,9 @@
 //! HTML pages that explain messages.
 //!
-//! [`bytes_and_tree`] renders a [`Tree`] as HTML: its bytes, sixteen a row, and its nodes. In a browser,
-//! hovering or focusing a node highlights its bytes, and the other way round. [`document`] wraps it in a
-//! self-contained page. [`picture()`] draws both as an SVG. [`Site`]
-//! writes a site for all messages of a crate.
+//! [`bytes_and_tree`] renders a [`Tree`] as an HTML hex grid and field tree. Hovering over or
+//! focusing a node highlights its bytes, and vice versa. [`document`] wraps the result in a
+//! self-contained page. [`picture()`] draws both as an SVG. [`Site`] generates a site for all
+//! messages of a crate.
 //!
 //! ```
 //! use kafka_wire::inspect::{Tree, sample_frame};
@@ -44,9 +44,9 @@ pub use site::{Progress, Site};
 use kafka_wire::inspect::Tree;
 use maud::html;
 
-/// Renders the bytes of a tree and its nodes, side by side where there is room.
+/// Renders a tree's bytes and nodes, side by side on wide screens.
 ///
-/// For broken bytes it renders the nodes that could be read, then the error. It marks the byte at the
+/// For invalid input it renders the nodes that could be read, then the error. It marks the byte at the
 /// error's offset and shows the bytes after the last node as unread.
 #[must_use]
 pub fn bytes_and_tree(tree: &Tree<'_>) -> Markup {

@@ -25,8 +25,8 @@ pub(crate) fn tree(tree: &Tree<'_>, classes: &Classes) -> Markup {
     }
 }
 
-/// Returns how many characters the longest name and the longest type take. A name follows two
-/// characters for its triangle, and one and a half for each level.
+/// Returns the widths of the name and type columns, in characters. The name width includes 2 for
+/// the disclosure triangle and 1.5 per nesting level.
 pub(crate) fn widths(tree: &Tree<'_>) -> (usize, usize) {
     let name = |node: &Node<'_>| 2 + (3 * node.depth()).div_ceil(2) + node.name().chars().count();
     let ty = |node: &Node<'_>| node.type_name().map_or(0, |ty| ty.chars().count());
@@ -82,7 +82,8 @@ fn item(
     }
 }
 
-/// Returns the node's note. The rows of the encoding itself have no doc comment to take one from.
+/// Returns the node's description. Lengths, tags and other encoding rows have no doc comment, so
+/// they get fixed text.
 fn meaning(node: &Node<'_>) -> Option<Cow<'static, str>> {
     Some(Cow::Borrowed(match node.role() {
         Role::Length => "How many elements or bytes follow",

@@ -7,15 +7,16 @@ use crate::hex::{self, WIDTH};
 use crate::nodes::widths;
 use crate::parts::{Classes, NAMES};
 
-/// Pixels of a character and of a line. Everything is placed on this grid, whatever the reader's font is.
+/// Character width and line height in pixels. Layout uses this grid regardless of the viewer's
+/// font.
 const LETTER: usize = 8;
 const LINE: usize = 17;
 
-/// Columns of the grid: of the offsets, of the first byte, and of the facts.
+/// Grid columns of the offsets, the first byte, and the message summary.
 const LEFT: usize = 2;
 const BYTES: usize = LEFT + 6;
 const FACTS: usize = BYTES + 3 * WIDTH + 2;
-/// The line of the heads of the bytes, and of the first fact.
+/// Grid line of the column headers and the start of the summary.
 const TOP: usize = 3;
 
 const FONTS: &str = "\
@@ -24,7 +25,7 @@ svg { font-size: 13px; font-family: ui-monospace, Menlo, Consolas, 'DejaVu Sans 
 .title { font-weight: 600; font-size: 18px; font-family: system-ui, sans-serif; }
 ";
 
-/// Each selector with a property, and the variable of `colors.css` that has its color.
+/// Triples of selector, property, and the `colors.css` variable that supplies the color.
 const COLORS: [(&str, &str, &str); 12] = [
     ("rect", "fill", "ground"),
     ("rect", "stroke", "line"),
@@ -40,9 +41,10 @@ const COLORS: [(&str, &str, &str); 12] = [
     (".e", "fill", "error"),
 ];
 
-/// Draws a small message for a README or a slide: its bytes and facts, and its nodes below them.
-/// The header's fields, lengths and empty tag sections have colored bytes, but no line of their own.
-/// The picture has its own background, light or dark as the reader prefers, so it is legible on any page.
+/// Draws a small message as an SVG for a README or slide: the bytes and a summary, with the field
+/// tree below. Header fields, lengths and empty tag sections are colored in the bytes but omitted
+/// from the tree. The background follows the viewer's light or dark preference, so it is legible on
+/// any page.
 #[must_use]
 pub fn picture(tree: &Tree<'_>) -> Markup {
     let classes = Classes::new(tree);
@@ -93,7 +95,8 @@ fn lines<'t, 'a>(tree: &'t Tree<'a>) -> Vec<&'t Node<'a>> {
     lines
 }
 
-/// Writes the pages' colors out, because librsvg knows no variables. It shows the light ones.
+/// Inlines the page colors, because librsvg does not support CSS variables. It renders the light
+/// theme.
 fn style() -> String {
     let rules = |variables: &str| {
         let rule = |&(selector, property, name): &(&str, &str, &str)| {
@@ -107,12 +110,12 @@ fn style() -> String {
     format!("{FONTS}{}@media (prefers-color-scheme: dark) {{\n{}}}\n", rules(light), rules(dark))
 }
 
-/// Draws the bytes, sixteen a row, and the legend below them.
+/// Draws the hex grid and the legend below it.
 fn grid(tree: &Tree<'_>, classes: &Classes) -> Markup {
     let bytes = tree.bytes();
     let runs = hex::runs(tree, classes);
     let parts = NAMES.iter().filter(|(class, _)| runs.iter().any(|run| run.class == *class));
-    // Each entry has its own place, because renderers differ in the spaces that they keep.
+    // Position each entry explicitly, because renderers collapse whitespace differently.
     let legend = parts.scan(LEFT, |next, (class, name)| {
         let column = *next;
         *next += name.len() + 4;

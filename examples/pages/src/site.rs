@@ -45,7 +45,7 @@ pub struct Site {
     explainer: Option<Vec<u8>>,
 }
 
-/// A page that was written.
+/// Progress report for a page that has just been written.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Progress<'a> {
     /// File name of the page.
@@ -54,7 +54,7 @@ pub struct Progress<'a> {
     pub size: usize,
     /// Number of pages written so far.
     pub done: usize,
-    /// Number of pages in all.
+    /// Total number of pages.
     pub pages: usize,
 }
 
@@ -89,7 +89,7 @@ impl Site {
         self
     }
 
-    /// Adds a box to each page that explains the reader's own bytes. `wasm` is the result of
+    /// Adds an interactive decoder for pasted bytes to each page. `wasm` is the result of
     /// [`build_explainer`](crate::build_explainer).
     #[must_use]
     pub fn explainer(mut self, wasm: impl Into<Vec<u8>>) -> Self {
@@ -97,8 +97,8 @@ impl Site {
         self
     }
 
-    /// Writes the site to `folder` and calls `progress` after each page. Creates the folder if needed,
-    /// replaces files of the same names, and leaves other files alone.
+    /// Writes the site to `folder` and calls `progress` after each page. Creates the directory if
+    /// needed, overwrites files with the same names, and leaves other files alone.
     ///
     /// # Errors
     /// If a file cannot be written.

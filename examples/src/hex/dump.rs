@@ -1,4 +1,4 @@
-//! Reads dumps: rows whose offsets count the bytes, among titles and rulers.
+//! Parses hex dumps: rows that start with byte offsets. Titles and column rulers are skipped.
 
 use std::mem;
 
@@ -6,13 +6,13 @@ use super::row::Row;
 use super::{Error, Pasted, choose, is_hex};
 
 const BASES: [(u32, &str); 3] = [(16, "hex"), (10, "decimal"), (8, "octal")];
-/// The most bytes in a dump. A `*` can stand for any number of them.
+/// Maximum decoded size of a dump. A `*` row can expand to any size.
 const LARGEST: usize = 64 << 20;
 const TOO_LARGE: &str = "the dump has more than 64 MiB; pass the file itself";
 const TWO_DIRECTIONS: &str = "a dump with another indent begins, as for the other direction of a \
                               stream in Wireshark; pass one direction, or the capture";
 
-/// Whether a text has a row that is one beyond doubt, or two rows whose offsets count their bytes.
+/// Whether the text has an unambiguous dump row, or two rows with consistent offsets.
 pub(super) fn is_dump(text: &str) -> bool {
     let mut before: Option<Row<'_>> = None;
     text.lines().any(|line| {
@@ -30,7 +30,7 @@ pub(super) fn is_dump(text: &str) -> bool {
     })
 }
 
-/// Reads the dumps in a text, one after the other.
+/// Parses and concatenates all dumps in the text.
 pub(super) fn read(text: &str) -> Result<Pasted, Error> {
     let mut dump = Dump::default();
     let mut all = Pasted::default();
@@ -58,11 +58,11 @@ pub struct Dump {
     block: Option<Block>,
 }
 
-/// Rows that follow each other.
+/// A run of consecutive rows.
 #[derive(Debug)]
 struct Block {
     first_line: usize,
-    /// The ways to read the rows that their offsets have not ruled out.
+    /// The interpretations that are still consistent with the offsets.
     readings: Vec<Reading>,
     /// The number of digits in an offset.
     digits: usize,
@@ -88,7 +88,7 @@ impl Dump {
     /// Reads a line. Returns the previous block if the line begins a new one.
     ///
     /// # Errors
-    /// If a row is broken or missing, or if the previous block can be read in several ways.
+    /// If a row is malformed or missing, or the previous block is ambiguous.
     pub fn push(&mut self, line: &str) -> Result<Option<Pasted>, Error> {
         self.lines += 1;
         let number = self.lines;
@@ -116,7 +116,7 @@ impl Dump {
             }
             (_, Some(block)) if line.trim() == "*" => block.repeats = true,
             _ if has_bytes(line) => {
-                let broken = || Error::at(line, line, "this row lacks its offset");
+                let broken = || Error::at(line, line, "this row has no offset");
                 return Err(at_line(Error::no_digit(line, line.trim()).unwrap_or_else(broken)));
             }
             _ => {}
@@ -124,7 +124,7 @@ impl Dump {
         Ok(None)
     }
 
-    /// The bytes of the current block so far, in the likeliest reading.
+    /// The current block's bytes so far, in the most likely interpretation.
     pub fn bytes(&self) -> &[u8] {
         let reading = self.block.as_ref().and_then(|block| block.readings.first());
         reading.map_or(&[], |reading| &reading.bytes)
@@ -133,13 +133,13 @@ impl Dump {
     /// Ends the current block and returns it.
     ///
     /// # Errors
-    /// If the block ends in `*`, or can be read in several ways.
+    /// If the block ends in `*` or is ambiguous.
     pub fn finish(&mut self) -> Result<Option<Pasted>, Error> {
         let Some(mut block) = self.block.take() else { return Ok(None) };
         if block.repeats {
-            return Err(self.error("no offset says how many rows the last * stands for"));
+            return Err(self.error("the last * must be followed by an offset"));
         }
-        // Only `od`, with its seven digits, prints offsets in another base without being asked.
+        // Only `od`, recognizable by its seven-digit offsets, defaults to a base other than hex.
         if block.digits != 7 && block.readings.iter().any(|reading| reading.base.0 == 16) {
             block.readings.retain(|reading| reading.base.0 == 16);
         }
@@ -193,7 +193,8 @@ impl Block {
     }
 
     fn push(&mut self, row: &Row<'_>) -> Result<(), &'static str> {
-        let mut problem = "this offset does not follow the bytes above; a row is missing or broken";
+        let mut problem =
+            "this offset does not follow the bytes above; a row is missing or malformed";
         let repeats = mem::take(&mut self.repeats);
         let length = self.row;
         self.readings.retain_mut(|reading| {
@@ -231,7 +232,8 @@ fn number(row: &Row<'_>, base: u32) -> Option<usize> {
     usize::from_str_radix(row.offset, base).ok()
 }
 
-/// Whether a line that is no row has bytes in it. A ruler counts from 0.
+/// Whether a line that is not a row appears to contain data. A column ruler, which counts up from
+/// 0, does not.
 fn has_bytes(line: &str) -> bool {
     let words: Vec<&str> = line.split_whitespace().collect();
     let is_group = |word: &&str| is_hex(word) && matches!(word.len(), 2 | 4);

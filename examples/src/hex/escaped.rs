@@ -2,12 +2,12 @@
 
 use super::{Error, Pasted, choose};
 
-/// The ways in which languages differ.
+/// Language-specific escape rules.
 #[derive(Debug, Clone, Copy)]
 struct Dialect {
-    /// Whether digits after `\0` belong to it, as everywhere but in Rust.
+    /// Whether octal escapes exist. Only Rust has none.
     has_octal: bool,
-    /// Whether a character above U+007F is its UTF-8, as in Go, and not one byte, as in Python.
+    /// Whether a character above U+007F is encoded as UTF-8 (Go) or as a single byte (Python).
     is_utf8: bool,
 }
 
@@ -19,7 +19,7 @@ struct Literal<'t> {
     after: &'t str,
 }
 
-/// Reads the strings of a text, one after the other; `None` if it has no escaped string.
+/// Parses and concatenates the string literals in the text; `None` if it has no escaped string.
 pub(super) fn read(text: &str) -> Option<Result<Pasted, Error>> {
     let mut literals: Vec<Literal<'_>> = text.lines().flat_map(literals).collect();
     let trimmed = text.trim().trim_matches('`');
@@ -41,7 +41,7 @@ pub(super) fn read(text: &str) -> Option<Result<Pasted, Error>> {
 
 fn bytes(text: &str, literals: &[Literal<'_>]) -> Result<Pasted, Error> {
     if let Some(cut) = literals.iter().find(|literal| literal.after.starts_with("...")) {
-        let problem = "the string was cut short when it was printed; give strace a larger -s";
+        let problem = "the string was truncated when it was printed; run strace with a larger -s";
         return Err(Error::at(text, cut.after, problem));
     }
     let mut dialects = vec![
@@ -51,7 +51,7 @@ fn bytes(text: &str, literals: &[Literal<'_>]) -> Result<Pasted, Error> {
     if literals.iter().all(Literal::has_prefix) {
         dialects = vec![
             ("a string with octal escapes", Dialect { has_octal: true, is_utf8: true }),
-            ("a string of Rust", Dialect { has_octal: false, is_utf8: true }),
+            ("a Rust string", Dialect { has_octal: false, is_utf8: true }),
         ];
     }
     let mut readings = Vec::new();
@@ -64,7 +64,7 @@ fn bytes(text: &str, literals: &[Literal<'_>]) -> Result<Pasted, Error> {
         }
     }
     if let Some(place) = mistake.filter(|_| readings.is_empty()) {
-        return Err(Error::at(text, place, "this escape or character stands for no byte"));
+        return Err(Error::at(text, place, "this escape or character does not represent a byte"));
     }
     let start = literals.first().map_or(text, |literal| literal.content);
     choose(readings, "print the bytes in hex").map_err(|problem| Error::at(text, start, problem))
@@ -75,7 +75,7 @@ impl Literal<'_> {
         self.before.ends_with(['b', 'B'])
     }
 
-    /// Whether the string is a part of the bytes, and not a key, a path or an address beside them.
+    /// Whether the literal is part of the data, rather than a nearby key, path or address.
     fn holds_bytes(&self) -> bool {
         let length = self.after.strip_prefix(", ").unwrap_or_default();
         self.content.contains('\\')
@@ -87,7 +87,7 @@ impl Literal<'_> {
     }
 }
 
-/// Finds the literals of a line. An apostrophe in a word opens none.
+/// Finds the string literals in a line, ignoring apostrophes inside words.
 fn literals(line: &str) -> Vec<Literal<'_>> {
     let mut found = Vec::new();
     let mut open: Option<(usize, char)> = None;
@@ -116,7 +116,7 @@ fn literals(line: &str) -> Vec<Literal<'_>> {
     found
 }
 
-/// Appends the bytes of a literal. The error is the place of a mistake.
+/// Appends a literal's bytes. On error, returns the input from the invalid position.
 fn unescape<'t>(mut rest: &'t str, dialect: Dialect, bytes: &mut Vec<u8>) -> Result<(), &'t str> {
     while !rest.is_empty() {
         rest = next(rest, dialect, bytes).ok_or(rest)?;
@@ -145,7 +145,7 @@ fn next<'t>(text: &'t str, dialect: Dialect, bytes: &mut Vec<u8>) -> Option<&'t 
                 '\\' | '\'' | '"' | '/' => (letter.into(), after),
                 '0' => (0, after),
                 'e' => (0x1b, after),
-                // These letters stand for the bytes from 7 on.
+                // These escapes map to bytes 7 to 13.
                 _ => (7 + u32::try_from("abtnvfr".find(letter)?).ok()?, after),
             };
             (number, rest, matches!(letter, 'u' | 'U'))
@@ -153,7 +153,7 @@ fn next<'t>(text: &'t str, dialect: Dialect, bytes: &mut Vec<u8>) -> Option<&'t 
         (char, rest) => (char.into(), rest, true),
     };
     match is_char && dialect.is_utf8 {
-        // A decoder has put U+FFFD in the place of bytes, which are lost.
+        // U+FFFD means that a lossy decoder has discarded the original bytes.
         true => {
             let char = char::from_u32(number).filter(|char| *char != '\u{fffd}')?;
             bytes.extend(char.encode_utf8(&mut [0; 4]).bytes());

@@ -4,7 +4,7 @@ use super::{Error, Pasted, choose, is_hex, pairs};
 
 const ADVICE: &str = "write 0x before hex numbers, or + before a decimal one";
 
-/// A number of a list, or a run of hex digits.
+/// A list element, or a run of hex digits.
 #[derive(Debug)]
 struct Word<'t> {
     sign: Option<char>,
@@ -13,7 +13,7 @@ struct Word<'t> {
     digits: &'t str,
 }
 
-/// What stands between a pair of brackets.
+/// The text between a pair of brackets.
 #[derive(Debug, Clone, Copy)]
 struct Group<'t> {
     bracket: char,
@@ -29,7 +29,7 @@ pub(super) fn read(text: &str) -> Result<Pasted, Error> {
     };
     if let Some(word) = words.iter().find(|word| !is_hex(word.digits)) {
         return Err(match word.digits.starts_with("...") || word.digits.starts_with('…') {
-            true => Error::at(text, word.digits, "the list was cut short when it was printed"),
+            true => Error::at(text, word.digits, "the list was truncated when it was printed"),
             false => Error::no_digit(text, word.digits)
                 .unwrap_or_else(|| Error::at(text, word.digits, "the digits are missing")),
         });
@@ -41,7 +41,7 @@ pub(super) fn read(text: &str) -> Result<Pasted, Error> {
     }
 }
 
-/// Reads words of any number of bytes. A byte may be split only where a line was wrapped.
+/// Parses runs of hex digits. A byte may be split only at a line break.
 fn run(text: &str, words: &[Word<'_>]) -> Result<Vec<u8>, Error> {
     let is_wrapped = words.len() == text.lines().filter(|line| !line.trim().is_empty()).count();
     let odd = |word: &Word<'_>, count: usize| {
@@ -51,13 +51,13 @@ fn run(text: &str, words: &[Word<'_>]) -> Result<Vec<u8>, Error> {
     let mut digits = String::new();
     for word in words {
         if word.sign.is_some() {
-            return Err(Error::at(text, word.digits, "hex digits have no sign"));
+            return Err(Error::at(text, word.digits, "hex digits cannot have a sign"));
         }
         if word.digits.len() % 2 == 1 && (!is_wrapped || word.is_hex && word.digits.len() > 1) {
             let all: usize = words.iter().map(|word| word.digits.len()).sum();
             return Err(odd(word, if all % 2 == 1 { all } else { word.digits.len() }));
         }
-        // A prefix begins a byte, so `0x3` is one.
+        // A prefix starts a new byte, so `0x3` is a complete byte.
         digits += if word.is_hex && word.digits.len() == 1 { "0" } else { "" };
         digits += word.digits;
     }
@@ -78,7 +78,7 @@ fn numbers(text: &str, words: &[Word<'_>], bracket: Option<char>) -> Result<Past
     let bases =
         [(10, "decimal", is_decimal), (16, "hex", is_hex), (8, "octal", is_padded && all_have(3))];
     let mut readings = Vec::new();
-    // The word at which the reading fails that gets furthest.
+    // Report the error from the interpretation that gets furthest.
     let mut furthest = None;
     for (base, name, _) in bases.into_iter().filter(|(.., is_possible)| *is_possible) {
         let bytes: Vec<u8> = words.iter().map_while(|word| word.byte(base)).collect();
@@ -93,7 +93,7 @@ fn numbers(text: &str, words: &[Word<'_>], bracket: Option<char>) -> Result<Past
         let problem = "this number is not a byte in the base of the others";
         return Err(Error::at(text, place(index.unwrap_or(0)), problem));
     }
-    // Braces hold source code and Erlang's brackets its terms, whose plain numbers are decimal.
+    // Unprefixed numbers are decimal in source code braces and in Erlang binaries.
     if matches!(bracket, Some('{' | '«')) {
         readings.truncate(1);
     }
@@ -130,7 +130,7 @@ fn words(text: &str) -> impl Iterator<Item = Word<'_>> {
     words.filter(|word| !word.is_empty()).map(Word::new)
 }
 
-/// Finds the brackets that hold bytes, among those of types, lengths and timestamps.
+/// Finds the bracketed byte lists, skipping brackets around types, lengths and timestamps.
 fn lists(text: &str) -> Vec<Group<'_>> {
     let mut groups = Vec::new();
     let mut open = None;
@@ -150,7 +150,7 @@ fn lists(text: &str) -> Vec<Group<'_>> {
         let items = group.content.split([',', ' ', '\t', '\n']).filter(|item| !item.is_empty());
         let is_number = |item: &&str| is_hex(Word::new(item).digits);
         let first: Vec<&str> = items.take(least).collect();
-        // One of them may have a mistake, which is then reported.
+        // Tolerate an invalid element here, so that it is reported later.
         first.len() == least && first.iter().copied().filter(is_number).count() > least / 2
     };
     let is_all = groups.len() == 1 && text.trim_start().starts_with(['[', '{', '(', '<']);
@@ -161,7 +161,7 @@ fn lists(text: &str) -> Vec<Group<'_>> {
     groups
 }
 
-/// Replaces comments and casts by spaces, so that all else keeps its line and column.
+/// Replaces comments and casts with spaces, preserving line and column numbers.
 fn without_comments(text: &str) -> String {
     const PAIRS: [(&str, &str); 4] = [("/*", "*/"), ("//", "\n"), (" # ", "\n"), ("(byte", ")")];
     let mut kept = String::with_capacity(text.len());

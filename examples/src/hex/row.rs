@@ -2,9 +2,9 @@
 
 use super::{Error, is_hex, offset, pairs};
 
-/// The most groups of digits in a row; `xxd -c 256 -g 1` prints that many.
+/// Maximum number of digit groups per row, as printed by `xxd -c 256 -g 1`.
 const GROUPS: usize = 256;
-/// More spaces than this end the groups; `hexdump -x` prints that many between them.
+/// Maximum number of spaces between groups, as printed by `hexdump -x`.
 const WIDEST_GAP: usize = 4;
 
 /// A line that begins with an offset.
@@ -15,9 +15,9 @@ pub(super) struct Row<'l> {
     pub(super) offset: &'l str,
     /// The groups of hex digits.
     pub(super) groups: Vec<&'l str>,
-    /// What follows the groups.
+    /// The text column after the groups.
     pub(super) text: &'l str,
-    /// Whether a colon, a bar or `0x` marks the offset as one.
+    /// Whether the offset is marked by a colon, a bar or `0x`.
     is_marked: bool,
     /// The number of spaces before the first group.
     lead: usize,
@@ -63,7 +63,8 @@ impl<'l> Row<'l> {
         Some(row)
     }
 
-    /// Gives back the groups that belong to the text column, like `cafe` after `63 61 66 65`.
+    /// Moves groups that belong to the text column back into it, such as `cafe` after
+    /// `63 61 66 65`.
     fn find_text_among_groups(&mut self) {
         let mut bytes = self.bytes(false);
         for (index, group) in self.groups.iter().enumerate().skip(1).rev() {
@@ -88,7 +89,7 @@ impl<'l> Row<'l> {
         }
     }
 
-    /// Whether the row is from `hexdump` or `od`, which print words in the order of their machine.
+    /// Whether the row is from `hexdump` or `od`, which print words in native byte order.
     pub(super) fn may_be_swapped(&self) -> bool {
         !self.is_marked && matches!(self.offset.len(), 6 | 7) && self.word() > 1
     }
@@ -108,7 +109,7 @@ impl<'l> Row<'l> {
         self.groups.first().map_or(0, |group| group.len() / 2)
     }
 
-    /// Whether the offset stands apart from the groups, by its width or by what follows it.
+    /// Whether the offset is distinguishable from the groups by its width or separator.
     pub(super) fn is_plausible(&self) -> bool {
         self.word() > 0 && (self.is_marked || self.lead > 1 || self.offset.len() != 2 * self.word())
     }
@@ -120,7 +121,7 @@ impl<'l> Row<'l> {
         self.word() > 0 && (self.is_marked || is_first || has_text || self.offset.len() == 7)
     }
 
-    /// Checks that what follows the groups is a text column, and not bytes with a mistake in them.
+    /// Checks that the rest of the row is a text column rather than malformed hex.
     pub(super) fn check(&self) -> Result<(), Error> {
         if self.text.is_empty() || shows(self.text, &self.bytes(false)) && self.word() > 0 {
             return Ok(());
@@ -130,7 +131,8 @@ impl<'l> Row<'l> {
             let problem = "the text column shows that the words are swapped; dump single bytes";
             return Err(Error::at(self.line, text, problem));
         }
-        // People blank out names in the text column, so a column that stands apart may say anything.
+        // Users may redact the text column, so accept any content if the column is clearly
+        // separated.
         let is_group = |word: &str| is_hex(word) && word.len() == 2 * self.word();
         let is_apart = text.starts_with('|')
             || self.text.len() - text.len() > 1 && !text.split_whitespace().any(is_group);
@@ -143,7 +145,8 @@ impl<'l> Row<'l> {
     }
 }
 
-/// Whether a text has the letters and digits of the bytes. Tools differ in all other characters.
+/// Whether `text` has the same letters and digits as `bytes`. Tools render other characters
+/// differently.
 fn shows(text: &str, bytes: &[u8]) -> bool {
     let letters = bytes.iter().copied().filter(u8::is_ascii_alphanumeric);
     text.bytes().filter(u8::is_ascii_alphanumeric).eq(letters)

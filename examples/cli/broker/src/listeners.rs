@@ -60,7 +60,7 @@ fn lacks(Listener { security, .. }: &Listener, offered: Offered) -> Option<&'sta
         Some("TLS: pass --tls")
     } else if security.certificate {
         Some(
-            "client certificates, which are not supported here: pass --config ssl.client.auth=none",
+            "clients' certificates, which are not checked here: pass --config ssl.client.auth=none",
         )
     } else {
         None

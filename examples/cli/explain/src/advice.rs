@@ -1,4 +1,4 @@
-//! Suggests what bytes are when they do not match the arguments.
+//! Suggests other options when the input does not decode as specified.
 
 use kafka_wire::MessageKind;
 use kafka_wire::explain::{Form, Guess};
@@ -8,7 +8,7 @@ use crate::arguments::form_name;
 use crate::capture::Request;
 use crate::subject::Shape;
 
-/// Finds the guess worth telling about `bytes`, which do not decode as `stated`.
+/// Picks the best guess to suggest for `bytes`, which do not decode as `stated`.
 pub(crate) fn likeliest<'g>(
     guesses: &'g [Guess],
     bytes: &[u8],
@@ -20,7 +20,7 @@ pub(crate) fn likeliest<'g>(
         Some(Shape::Message { schema, form: Form::Frame, .. }) => Some(schema.kind),
         _ => None,
     };
-    // Such bytes are what they are stated to be, only broken.
+    // The input looks like a malformed frame of the specified kind.
     let is_as_stated = match stated_frame {
         Some(MessageKind::Request) => Request::names_client(bytes),
         Some(_) => is_sized,
@@ -30,7 +30,8 @@ pub(crate) fn likeliest<'g>(
         Form::Frame | Form::WithoutSize => guess.schema.kind == MessageKind::Request,
         form => form == Form::MetadataRecord,
     };
-    // Any frame is also a message whose only field is bytes, and a few bytes fit many responses.
+    // Skip weak guesses: any frame also decodes as a message with a single bytes field, and short
+    // inputs match many responses.
     let is_telling = |guess: &&Guess| {
         guess.doubts.is_empty()
             && (has_header(guess) || !is_as_stated && (!is_sized || guess.form == Form::Frame))
@@ -39,17 +40,18 @@ pub(crate) fn likeliest<'g>(
     telling().find(|it| has_header(it) || it.form == Form::Frame).or_else(|| telling().next())
 }
 
-/// Says what the bytes look like, and which options to use. There are `guesses` in all.
+/// Describes the best guess and the options to use for it. `guesses` is the total number of
+/// guesses.
 pub(crate) fn advice(best: &Guess, guesses: usize) -> String {
-    let more = if guesses > 1 { "; --guess lists what else they may be" } else { "" };
-    format!("these bytes look like {}; write {}{more}", described(best), options(best))
+    let more = if guesses > 1 { "; --guess lists other candidates" } else { "" };
+    format!("these bytes look like {}; use {}{more}", described(best), options(best))
 }
 
-/// Advises `--form batches` if the bytes begin with a record batch.
+/// Suggests `--form batches` if the input starts with a record batch.
 pub(crate) fn as_batches(bytes: &[u8]) -> Option<String> {
     let batch = Batches::new(bytes).next()?.ok()?;
     (batch.magic() == 2)
-        .then(|| "these bytes look like record batches; write `--form batches`".into())
+        .then(|| "these bytes look like record batches; use `--form batches`".into())
 }
 
 /// Describes a guess, such as `a response without its size: MetadataResponse v12`.
@@ -85,7 +87,7 @@ pub(crate) fn options(guess: &Guess) -> String {
     };
     let version = if says_version { String::new() } else { format!(" --version {version}") };
     match (schema.kind, guess.form) {
-        (MessageKind::Request, Form::Frame) => "none of the options that say what they are".into(),
+        (MessageKind::Request, Form::Frame) => "the default options".into(),
         (MessageKind::Response, _) => {
             format!("`--response --message {}{version}{form}`", api("Response"))
         }

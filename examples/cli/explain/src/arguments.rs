@@ -1,4 +1,4 @@
-//! The command line.
+//! Command-line arguments.
 
 use std::path::PathBuf;
 
@@ -8,14 +8,15 @@ use kafka_wire::explain::Form;
 use kafka_wire::messages::{SCHEMAS, request_schema, response_schema, schema};
 use kafka_wire::{ApiKey, ApiVersion, MessageKind, MessageSchema};
 
-/// Explains bytes of Kafka's protocol: which message they are, and every field with its place.
+/// Decodes Kafka protocol bytes, and shows the message type and every field with its offset.
 ///
-/// INPUT is bytes as text, or a file name; without it, the program reads standard input. A file holds text,
-/// raw bytes, or a capture (pcap or pcapng, also gzipped). Text can be hex, a dump (xxd, hexdump, od, Wireshark,
-/// tcpdump -x, Netty, Format-Hex), a list of numbers, an escaped string or base64. From a capture, the program
-/// reassembles the connections and matches each response to its request.
+/// INPUT is bytes written as text, or a file name; the default is standard input. A file can
+/// contain text, raw bytes, or a packet capture (pcap or pcapng, optionally gzipped). Text can be
+/// hex, a dump (xxd, hexdump, od, Wireshark, tcpdump -x, Netty, Format-Hex), a list of numbers, an
+/// escaped string or base64. For a capture, TCP streams are reassembled and responses are matched
+/// to requests.
 ///
-/// Without an option that says otherwise, the bytes are a request frame.
+/// By default, the input is decoded as a request frame.
 #[derive(Debug, Parser)]
 #[command(name = "explain", after_help = EXAMPLES, verbatim_doc_comment)]
 pub struct Args {
@@ -23,62 +24,62 @@ pub struct Args {
     #[arg(value_name = "INPUT")]
     pub(crate) input: Vec<String>,
 
-    /// The message: its name, such as FetchResponse, or its API, such as Fetch or 1
-    #[arg(long, short, value_name = "NAME", help_heading = "What the bytes are")]
+    /// Message name (FetchResponse), API name (Fetch) or API key (1)
+    #[arg(long, short, value_name = "NAME", help_heading = "Input format")]
     message: Option<String>,
-    /// The version of the message; a request frame contains it
+    /// Message version; not needed for a request frame
     #[arg(
         long = "version",
         short = 'v',
         value_name = "N",
         allow_negative_numbers = true,
-        help_heading = "What the bytes are"
+        help_heading = "Input format"
     )]
     version: Option<ApiVersion>,
-    /// The bytes are a response
-    #[arg(long, short, help_heading = "What the bytes are")]
+    /// Decode the input as a response
+    #[arg(long, short, help_heading = "Input format")]
     pub(crate) response: bool,
-    /// What surrounds the message; the default is frame for requests and responses, else body
-    #[arg(long, short, value_name = "FORM", help_heading = "What the bytes are")]
+    /// Message framing; defaults to frame for requests and responses, otherwise body
+    #[arg(long, short, value_name = "FORM", help_heading = "Input format")]
     form: Option<FormName>,
-    /// List the messages and versions that all of the bytes decode as, the likeliest first
+    /// List the messages and versions that match the whole input, most likely first
     #[arg(
         long,
         short,
         conflicts_with_all = ["version", "html"],
-        help_heading = "What the bytes are"
+        help_heading = "Input format"
     )]
     pub(crate) guess: bool,
-    /// The topic that records belong to, to decode those of Kafka's own logs
-    #[arg(long, value_name = "TOPIC", help_heading = "What the bytes are")]
+    /// Topic of the records; needed to decode records of Kafka's internal topics
+    #[arg(long, value_name = "TOPIC", help_heading = "Input format")]
     pub(crate) log: Option<String>,
 
-    /// Show only these APIs of a capture: Produce,Fetch
+    /// Show only these APIs, for example Produce,Fetch
     #[arg(long, value_name = "APIS", value_delimiter = ',', help_heading = "Captures")]
     pub(crate) only: Vec<String>,
-    /// Show one line per frame of a capture
+    /// Show one line per frame
     #[arg(long, conflicts_with_all = ["json", "html", "guess"], help_heading = "Captures")]
     pub(crate) list: bool,
 
     /// Print one JSON object per line
     #[arg(long, conflicts_with = "html", help_heading = "Output")]
     pub(crate) json: bool,
-    /// Write a page for a browser
+    /// Write an HTML page
     #[arg(long, value_name = "FILE", help_heading = "Output")]
     pub(crate) html: Option<PathBuf>,
-    /// Let --html replace a file that is not a page of this program
+    /// Allow --html to overwrite a file that this program did not generate
     #[arg(long, requires = "html", help_heading = "Output")]
     pub(crate) force: bool,
-    /// Show SASL tokens, SCRAM and delegation keys, passwords in configs, and bytes that may hold them
+    /// Show SASL tokens, SCRAM and delegation keys, config passwords, and possibly secret bytes
     #[arg(long, help_heading = "Output")]
     pub(crate) show_secrets: bool,
-    /// Show all bytes in hex, and not only the first 1024
+    /// Show all bytes in hex instead of the first 1024
     #[arg(long, help_heading = "Output")]
     pub(crate) all_bytes: bool,
     /// Stop decompressing the records of a frame after this many bytes
     #[arg(long, value_name = "BYTES", default_value_t = 16 << 20, help_heading = "Output")]
     pub(crate) decompress: usize,
-    /// Stop reading a frame after about this many rows of its tree
+    /// Stop decoding a frame after about this many tree rows
     #[arg(long, value_name = "N", default_value_t = 1_000_000, help_heading = "Output")]
     pub(crate) rows: usize,
 }
@@ -94,14 +95,14 @@ Examples:
 Secrets are hidden in every output unless you pass --show-secrets.
 
 Limits:
-  A frame or batch has at most 128 MiB, and a text 64 MiB unless it is a dump of packets.
-  Captures, frames and batches stream. Batches are shown in parts of about 256 KiB.
-  A missing packet is awaited for 32 MiB of later ones, or for a second on a pipe.
-  The latest 10,000 connections and 50,000 unanswered requests are followed.
-  A page has at most 1,000 frames and 200,000 rows, and says what it leaves out.
+  A frame or batch is limited to 128 MiB. Text input is limited to 64 MiB, except for packet dumps.
+  Captures, frames and batches are streamed. Batches are shown in chunks of about 256 KiB.
+  A missing packet counts as lost after 32 MiB of later packets, or after one second on a pipe.
+  The latest 10,000 connections and 50,000 in-flight requests are tracked.
+  An HTML page is limited to 1,000 frames and 200,000 rows, and reports what it omits.
 
-Exit status: 0 all of it decodes; 1 something is broken or not recognized; 2 wrong usage, unreadable
-input or a failed write";
+Exit status: 0 everything decodes; 1 some input is malformed or unrecognized; 2 usage error,
+unreadable input or a failed write";
 
 /// The command-line names of [`Form`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
@@ -114,13 +115,13 @@ enum FormName {
     Body,
     /// An int16 (the version, or a coordinator key's record type) and the message
     Prefixed,
-    /// The value of a record of the metadata log
+    /// The value of a metadata log record
     MetadataRecord,
     /// Record batches, as in a log segment
     Batches,
 }
 
-/// How the arguments describe the bytes.
+/// The input format specified on the command line.
 #[derive(Debug, Clone, Copy)]
 pub(crate) enum Stated {
     /// A request; its header names the API and version.
@@ -134,7 +135,7 @@ pub(crate) enum Stated {
 }
 
 impl Args {
-    /// Returns how the arguments describe the bytes.
+    /// Validates the options and returns the input format that they specify.
     pub(crate) fn stated(&self) -> Result<Stated, String> {
         if self.form == Some(FormName::Batches) {
             return match (&self.message, self.version, self.response) {
@@ -148,7 +149,7 @@ impl Args {
         let Some(name) = &self.message else {
             return match (self.response, self.version, self.form) {
                 (true, ..) => Err(
-                    "a response does not say what it answers; add --message NAME and --version N, or \
+                    "a response does not contain its API key; add --message NAME and --version N, or \
                      try --guess"
                         .into(),
                 ),
@@ -169,7 +170,7 @@ impl Args {
         let says_version = match form {
             Form::Frame | Form::WithoutSize if !is_framed => {
                 let name = schema.name();
-                return Err(format!("{name} has no header; remove --form, or write --form body"));
+                return Err(format!("{name} has no header; remove --form, or use --form body"));
             }
             Form::Frame | Form::WithoutSize => schema.kind == MessageKind::Request,
             Form::Prefixed => schema.kind != MessageKind::CoordinatorKey,
@@ -183,7 +184,7 @@ impl Args {
                 Err(format!("{name} has no version {version}; it has {versions}"))
             }
             (None, false) => Err(format!(
-                "the bytes do not say their version; add --version N, one of {}",
+                "the input does not contain its version; add --version N, one of {}",
                 schema.versions
             )),
             (version, _) => Ok(Stated::Message { schema, version, form }),
@@ -224,7 +225,7 @@ fn message(name: &str, response: bool) -> Result<&'static MessageSchema, String>
     if let Some(schema) = schema(name) {
         return match (response, schema.kind) {
             (true, MessageKind::Request) => Err(format!(
-                "{name} is a request; remove --response, or write --message {}",
+                "{name} is a request; remove --response, or use --message {}",
                 name.replace("Request", "Response")
             )),
             _ => Ok(schema),
@@ -232,7 +233,7 @@ fn message(name: &str, response: bool) -> Result<&'static MessageSchema, String>
     }
     if let Ok(key) = api(name) {
         let schema = if response { response_schema(key) } else { request_schema(key) };
-        return schema.ok_or_else(|| format!("api key {} has no message here", key.0));
+        return schema.ok_or_else(|| format!("no message is known for API key {}", key.0));
     }
     let names = SCHEMAS.iter().map(|schema| schema.name());
     Err(unknown("message", name, names))

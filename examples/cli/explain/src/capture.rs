@@ -1,11 +1,11 @@
-//! Finds Kafka's frames in captured packets, while they arrive.
+//! Extracts Kafka frames from a stream of captured packets.
 //!
-//! `file.rs` reads the file, `packet.rs` parses the headers of a packet, `stream.rs` puts the segments
-//! of one direction in order, `frames.rs` cuts frames out of them, `connection.rs` tells the client
-//! from the server, and `matching.rs` matches responses to requests.
+//! `file.rs` reads the file, `packet.rs` parses packet headers, `stream.rs` reassembles each TCP
+//! direction, `frames.rs` splits it into frames, `connection.rs` identifies the client and the
+//! server, and `matching.rs` matches responses to requests.
 //!
-//! All segments pass through one queue. A segment that lacks bytes before it holds up the queue until
-//! they come or the wait is given up, so a response never overtakes its request.
+//! All segments pass through one queue. A segment after a gap blocks the queue until the gap is
+//! filled or the wait expires, so a response never overtakes its request.
 
 mod connection;
 pub(crate) mod file;
@@ -32,26 +32,26 @@ use recent::Recent;
 pub(crate) use request::{Request, removal};
 use stream::{Reach, Stamp};
 
-/// The memory for packets that wait for missing bytes.
+/// Memory budget for packets queued behind a gap.
 const WINDOW: usize = 32 << 20;
-/// The memory of a waiting packet beside its bytes, and of a connection that waits to be closed.
+/// Estimated memory overhead of a queued packet, and of a queued connection close.
 const PACKET_COST: usize = 400;
 const CONNECTION_COST: usize = 2_000;
 /// How long to wait for missing bytes while packets arrive from a pipe.
 const PATIENCE: Duration = Duration::from_secs(1);
-/// The number of connections that are always followed.
+/// At least this many recent connections are tracked.
 const CONNECTIONS: usize = 10_000;
 
 /// A packet of a capture.
 #[derive(Debug)]
 pub(crate) struct Packet {
-    /// The time since 1970, if the capture has times.
+    /// Time since the Unix epoch, if the capture has timestamps.
     pub(crate) time: Option<Duration>,
     pub(crate) link: Link,
     pub(crate) bytes: Bytes,
 }
 
-/// Something that a connection carried, or that is known about it.
+/// A frame, diagnostic or close event on a connection.
 #[derive(Debug)]
 pub(crate) struct Event {
     pub(crate) from: SocketAddr,
@@ -69,7 +69,7 @@ pub(crate) enum EventKind {
     Closed(Protocol),
 }
 
-/// A frame of a connection, or bytes in its place.
+/// A frame, or a run of unframed bytes.
 #[derive(Debug)]
 pub(crate) struct Frame {
     pub(crate) cut: Cut,
@@ -81,7 +81,7 @@ pub(crate) struct Frame {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Protocol {
     Kafka,
-    /// TLS, whatever it encrypts.
+    /// TLS, with an unknown inner protocol.
     Tls,
     Other,
 }
@@ -90,20 +90,20 @@ pub(crate) enum Protocol {
 #[derive(Debug, Default)]
 pub(crate) struct Capture {
     pub(crate) packets: usize,
-    /// The latest connection between two addresses, the lower one first.
+    /// The latest connection for each address pair, keyed with the lower address first.
     latest: Recent<[SocketAddr; 2], usize, CONNECTIONS>,
-    /// The connections by the number of their first packet.
+    /// Connections, keyed by the number of their first packet.
     connections: HashMap<usize, Connection>,
     queue: VecDeque<Queued>,
-    /// The sum of the costs in the queue.
+    /// Estimated memory use of the queue.
     cost: usize,
-    /// How long the input has kept the program waiting so far.
+    /// Total time spent waiting for input.
     waited: Duration,
     is_over: bool,
     sink: Sink,
 }
 
-/// What all connections share.
+/// State shared by all connections.
 #[derive(Debug, Default)]
 struct Sink {
     matching: Matching,
@@ -113,7 +113,7 @@ struct Sink {
 #[derive(Debug)]
 struct Queued {
     connection: usize,
-    /// The side that sent a segment, and how far that reaches; `None` closes the connection.
+    /// The segment's sender and end position. `None` closes the connection.
     segment: Option<(usize, Reach)>,
     cost: usize,
     deadline: Duration,
@@ -139,19 +139,19 @@ impl Capture {
         }
     }
 
-    /// Notes that the input kept the program waiting.
+    /// Records time spent waiting for input.
     pub(crate) fn wait(&mut self, time: Duration) {
         self.waited += time;
     }
 
-    /// Notes that no more packets come.
+    /// Signals the end of the input.
     pub(crate) fn end(&mut self) {
         self.is_over = true;
         let open = self.latest.take_all();
         self.close(open);
     }
 
-    /// Returns the next event that is certain.
+    /// Returns the next event that later packets cannot change.
     pub(crate) fn next(&mut self) -> Option<Event> {
         while self.sink.events.is_empty() {
             let first = self.queue.front()?;
@@ -171,7 +171,7 @@ impl Capture {
         self.sink.events.pop_front()
     }
 
-    /// Queues the end of connections, in the order in which they began.
+    /// Queues a close for each connection, oldest first.
     fn close(&mut self, mut ids: Vec<usize>) {
         ids.sort_unstable();
         for id in ids {

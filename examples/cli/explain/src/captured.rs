@@ -17,9 +17,9 @@ use crate::input::Packets;
 use crate::output::Output;
 use crate::view::Scope;
 
-/// How often to look at the frames that wait, while no packet comes.
+/// How often to check queued frames while no packets arrive.
 const TICK: Duration = Duration::from_millis(100);
-const LINKS: &str = "Ethernet, raw IP, loopback, Linux cooked, PKTAP and NFLOG are";
+const LINKS: &str = "use Ethernet, raw IP, loopback, Linux cooked, PKTAP or NFLOG";
 
 /// Which parts of a capture to show.
 #[derive(Debug)]
@@ -30,7 +30,7 @@ pub(crate) struct Wanted {
     pub(crate) list: bool,
 }
 
-/// What a capture has held so far.
+/// Prints capture events and accumulates the summary.
 struct Report<'r> {
     wanted: &'r Wanted,
     scope: Scope,
@@ -67,7 +67,7 @@ pub(crate) fn show(
         if let Ok(packet) = packet {
             capture.push(&packet);
             if !packet.link.is_read() && unread_links.insert(packet.link) {
-                let text = format!("{} is not read; {LINKS}", packet.link);
+                let text = format!("{} is not supported; {LINKS}", packet.link);
                 report.out.error(&format!("packet {}", capture.packets), &text)?;
             }
         }
@@ -81,7 +81,7 @@ pub(crate) fn show(
     }
     out.line(&summary(capture.packets, &connections))?;
     if !has_frames && unread_links.is_empty() {
-        out.error("", "the packets hold no frames of Kafka")?;
+        out.error("", "the packets contain no Kafka frames")?;
     }
     let error = packets.finish()?;
     error.iter().try_for_each(|error| out.error("", error))?;
@@ -127,7 +127,7 @@ fn summary(packets: usize, connections: &BTreeMap<Protocol, usize>) -> String {
     format!("{packets} packets, {all} {connection}{colon}{counts}")
 }
 
-/// Remembers the names of topics that a response lists with their ids.
+/// Records the topic id to name mappings in a response.
 fn learn_topics(frame: &Frame, scope: &mut Scope) {
     let Meaning::Response { request, .. } = &frame.meaning else { return };
     let tells = [ApiKey::METADATA, ApiKey::CREATE_TOPICS, ApiKey::DESCRIBE_TOPIC_PARTITIONS];

@@ -1,4 +1,4 @@
-//! Shows bytes that are given directly, not in a capture.
+//! Explains input that is not a packet capture.
 
 mod ahead;
 pub(crate) mod guesses;
@@ -73,7 +73,7 @@ fn request(frame: &[u8]) -> Option<(&'static MessageSchema, ApiVersion)> {
     is_known.then_some((schema, version))
 }
 
-/// How to read the bytes; `None` if they are stated to be a request, and are none.
+/// Determines how to decode the bytes; `None` if a request was expected but not found.
 fn shape(stated: Stated, bytes: &[u8]) -> Option<Shape> {
     Some(match stated {
         Stated::Batches => Shape::Batches,
@@ -88,7 +88,7 @@ fn shape(stated: Stated, bytes: &[u8]) -> Option<Shape> {
     })
 }
 
-/// Shows the batches at `start` of the input.
+/// Shows the batches at input offset `start`.
 fn batches(bytes: &[u8], start: usize, scope: &Scope, out: &mut Output) -> io::Result<bool> {
     let view = View::new(Shape::Batches, bytes, start, scope.clone());
     let is_whole = view.tree.error().is_none();
@@ -107,7 +107,7 @@ fn message(bytes: &[u8], shape: Shape, scope: &Scope, out: &mut Output) -> io::R
     let error = view.tree.error().map(error_text);
     let guesses = if error.is_some() { guess(SCHEMAS, bytes, &scope.options) } else { Vec::new() };
     let best = likeliest(&guesses, bytes, Some(&shape));
-    // Read as the wrong message, the secrets of the right one can be in any row.
+    // Decoding with the wrong schema can put the actual message's secrets in any row.
     let is_mistaken = best.is_some_and(|best| carries_secrets(best.schema))
         || !carries_secrets(schema) && is_secret_request(bytes);
     if !scope.shows_secrets && error.is_some() && is_mistaken {
@@ -138,7 +138,7 @@ fn message(bytes: &[u8], shape: Shape, scope: &Scope, out: &mut Output) -> io::R
     Ok(false)
 }
 
-/// The right size of a frame in which only the size is wrong.
+/// Returns the correct size if the size prefix is the frame's only error.
 fn right_size(bytes: &[u8], shape: &Shape, scope: &Scope) -> Option<u32> {
     let Shape::Message { form: Form::Frame, .. } = shape else { return None };
     let mut bytes = bytes.to_vec();
@@ -170,7 +170,7 @@ fn metadata_version(bytes: &[u8]) -> Option<ApiVersion> {
     i16::try_from(number).ok()
 }
 
-/// Compares the size that a frame states with the number of bytes that follow.
+/// Compares a frame's size prefix with the number of bytes that follow.
 fn size(frame: &[u8]) -> Option<String> {
     let (size, rest) = frame.split_first_chunk()?;
     let stated = i32::from_be_bytes(*size);
@@ -207,7 +207,7 @@ fn no_request(bytes: &[u8], scope: &Scope, out: &mut Output) -> io::Result<bool>
             ),
             None => format!("not a request frame: there is no API with key {}", key.0),
         },
-        (_, None) => "not a request frame: one has at least 8 bytes".into(),
+        (_, None) => "not a request frame: expected at least 8 bytes".into(),
     };
     let content = Content::Opaque { size: bytes.len(), error: Some(error.clone()) };
     let mut subject = Subject::new(format!("{} bytes", bytes.len()), bytes, content);
@@ -221,7 +221,7 @@ fn no_request(bytes: &[u8], scope: &Scope, out: &mut Output) -> io::Result<bool>
         let guesses = guess(SCHEMAS, bytes, &scope.options);
         let text = match likeliest(&guesses, bytes, None) {
             Some(best) => advice(best, guesses.len()),
-            None if guesses.is_empty() => "no message decodes as all of these bytes".into(),
+            None if guesses.is_empty() => "no known message matches the whole input".into(),
             None => "--guess lists the messages that these bytes happen to fit".into(),
         };
         out.error("", &as_batches(bytes).unwrap_or(text))?;

@@ -6,7 +6,7 @@ use maud::{Markup, PreEscaped, html};
 use crate::subject::{Content, Subject};
 use crate::view::{Inner, View};
 
-/// The most frames on a page, and the most rows of trees and of hex.
+/// Maximum number of frames, and of tree and hex rows, per page.
 const FRAMES: usize = 1_000;
 const ROWS: usize = 200_000;
 /// The number of bytes in a row.
@@ -18,7 +18,7 @@ pub(crate) struct Document {
     sections: String,
     frames: usize,
     rows: usize,
-    /// The number of frames, trees inside of frames, and lines for which there is no room.
+    /// Counts of the frames, nested trees and lines omitted because of the limits.
     left_out: [usize; 3],
 }
 
@@ -61,7 +61,7 @@ impl Document {
         }
     }
 
-    /// Says what the page leaves out, if anything.
+    /// Describes what the page omits, if anything.
     pub(crate) fn omissions(&self) -> Option<String> {
         let counts = self.left_out.into_iter().zip(["frame", "inner tree", "note"]);
         let counted = |(count, what)| match count {
@@ -112,7 +112,7 @@ impl Document {
         }
     }
 
-    /// Takes room for this many rows, if the page has it.
+    /// Reserves `rows` rows. Returns `false` if they would exceed the limit.
     fn has_room(&mut self, rows: usize) -> bool {
         let has_room = self.rows + rows <= ROWS;
         self.rows += if has_room { rows } else { 0 };
@@ -124,7 +124,7 @@ impl Document {
     }
 }
 
-/// Renders a tree with zeros for its secrets, and for the bytes from `unknown` on.
+/// Renders a tree, zeroing its secrets and all bytes from offset `unknown`.
 fn tree(view: &View<'_>, unknown: usize) -> Markup {
     let mut masked = view.secrets.mask(view.tree.bytes());
     masked.get_mut(unknown..).unwrap_or_default().fill(0);

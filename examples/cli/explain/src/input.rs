@@ -1,4 +1,4 @@
-//! Opens the input, and tells captures, text and raw bytes apart.
+//! Opens the input and detects whether it is a capture, text or raw bytes.
 
 use std::fs::{self, File};
 use std::io::{self, BufReader, Cursor, ErrorKind, Read};
@@ -13,16 +13,16 @@ use flate2::read::MultiGzDecoder;
 use crate::capture::{Packet, file};
 use crate::text::{self, Text};
 
-/// The fewest bytes from which to recognize the input; the shortest request has 14.
+/// Minimum number of bytes for format detection; the shortest request has 14.
 const SNIFFED: usize = 12;
-/// The most packets that are read ahead.
+/// Maximum number of packets to read ahead.
 const AHEAD: usize = 64;
 
 pub(crate) type Reader = Box<dyn Read + Send>;
 
 /// Where the input comes from.
 pub(crate) struct Source {
-    /// The file, unless the arguments are the text.
+    /// The input file; `None` if the bytes were passed as arguments.
     pub(crate) path: Option<PathBuf>,
     /// The size of a regular file.
     pub(crate) size: Option<u64>,
@@ -36,11 +36,11 @@ pub(crate) enum Input {
     Packets(Packets),
 }
 
-/// Packets that a thread reads, so that waiting for them can time out.
+/// Packets read by a background thread, so that waiting for them can time out.
 #[derive(Debug)]
 pub(crate) struct Packets {
     pub(crate) receiver: Receiver<Packet>,
-    /// Whether the packets come from a pipe, and may be captured right now.
+    /// Whether the packets come from a pipe, which may be a live capture.
     pub(crate) is_live: bool,
     thread: JoinHandle<io::Result<Option<String>>>,
 }
@@ -68,7 +68,8 @@ impl Source {
         Ok(Self { path: path.map(PathBuf::from), size, name: name.into(), reader })
     }
 
-    /// Recognizes the input. If that took a choice, a note says which.
+    /// Detects the input format. If it was ambiguous, also returns a note on the interpretation
+    /// chosen.
     pub(crate) fn recognize(self, progress: &ProgressBar) -> io::Result<(Input, Option<String>)> {
         let Self { size, name, reader, .. } = self;
         let named = about(&name);
@@ -106,7 +107,8 @@ impl Source {
 }
 
 impl Packets {
-    /// `read` passes on packets until that returns false, and returns why a capture ends early.
+    /// Runs `read` on a new thread. It emits packets until its callback returns `false`, and
+    /// returns the reason if the capture ends early.
     fn new(
         is_live: bool,
         read: impl FnOnce(&mut dyn FnMut(Packet) -> bool) -> io::Result<Option<String>> + Send + 'static,
@@ -131,13 +133,13 @@ impl Read for Named {
     }
 }
 
-/// Whether an argument that is no file was likely meant as one.
+/// Whether an argument looks like a file name, even though no such file exists.
 fn is_file_name(argument: &str) -> bool {
     !argument.contains([' ', '\\', '\n', ','])
         && (argument.contains(['.', '/']) || argument.starts_with(char::is_alphabetic))
 }
 
-/// Removes gzip's compression. Returns the first bytes, and a reader of all bytes.
+/// Decompresses gzipped input. Returns the first bytes, and a reader over the whole input.
 fn unzipped(reader: Reader) -> io::Result<(Vec<u8>, Reader)> {
     let (head, reader) = peek(reader)?;
     match head.starts_with(&[0x1f, 0x8b, 8]) {
@@ -146,13 +148,13 @@ fn unzipped(reader: Reader) -> io::Result<(Vec<u8>, Reader)> {
     }
 }
 
-/// Reads the bytes that are at hand, without waiting for more than a few.
+/// Peeks at the available bytes, blocking only until there are enough to detect the format.
 fn peek(mut reader: Reader) -> io::Result<(Vec<u8>, Reader)> {
     let mut head = Vec::new();
     let mut buffer = [0; 4096];
     while head.len() < SNIFFED {
         match reader.read(&mut buffer) {
-            // A terminal would wait for input again.
+            // Drop the reader at EOF, because a terminal would block on the next read.
             Ok(0) => return Ok((head.clone(), Box::new(Cursor::new(head)))),
             Ok(count) => head.extend(buffer.iter().take(count)),
             Err(error) if error.kind() == ErrorKind::Interrupted => {}

@@ -1,4 +1,4 @@
-//! Explains bytes of Kafka's protocol.
+//! Decodes and annotates Kafka protocol bytes.
 //!
 //! `cargo run -p explain -- 0000000e 0012 …`; see `--help`.
 //!

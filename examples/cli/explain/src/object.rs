@@ -1,4 +1,4 @@
-//! Renders subjects as JSON. The rows of a tree are written one by one, since there can be a million.
+//! Renders subjects as JSON. Tree rows are streamed, because there can be a million of them.
 
 use std::io::{self, Write};
 
@@ -78,7 +78,7 @@ fn body(view: &View<'_>, shape: &Shape) -> Option<Value> {
     Some(json)
 }
 
-/// Writes `object`, which has keys, with the rows and the error of a tree as its last ones.
+/// Writes the non-empty `object` with the tree's rows and error appended.
 fn with_tree(out: &mut impl Write, object: Value, view: &View<'_>) -> io::Result<()> {
     let mut keys = object.to_string();
     drop(object);
@@ -138,7 +138,7 @@ fn row(out: &mut impl Write, row: Row<'_>, view: &View<'_>) -> io::Result<()> {
     out.write_all(b"}")
 }
 
-/// The value of a row that has no bytes as its value: the count for an array.
+/// Returns a row's value, or the element count for an array. The caller handles byte values.
 fn value(row: Row<'_>) -> Option<Value> {
     use inspect::Content;
     Some(match row.node.content() {
@@ -153,14 +153,14 @@ fn value(row: Row<'_>) -> Option<Value> {
     })
 }
 
-/// Writes a further key with a text from the catalogue, if there is one.
+/// Appends a key with a trusted string from the message catalogue, unless `text` is `None`.
 fn text(out: &mut impl Write, key: &str, text: Option<&str>) -> io::Result<()> {
     let Some(text) = text else { return Ok(()) };
     write!(out, ",\"{key}\":")?;
     Ok(serde_json::to_writer(out, text)?)
 }
 
-/// Writes a further key.
+/// Appends a key and value to the open object.
 fn key(out: &mut impl Write, key: &str, value: &Value) -> io::Result<()> {
     write!(out, ",\"{key}\":")?;
     write(out, value)

@@ -17,7 +17,7 @@ use crate::object;
 use crate::page::Page;
 use crate::subject::Subject;
 
-/// Standard output, standard error, and the page.
+/// Writes to standard output, standard error and the HTML file.
 #[derive(Debug)]
 pub(crate) struct Output {
     out: BufWriter<StdoutLock<'static>>,
@@ -33,7 +33,7 @@ enum Format {
 }
 
 impl Output {
-    /// Fails early if the page would replace the input or a file of the user.
+    /// Fails early if the HTML page would overwrite the input or an unrelated file.
     pub(crate) fn new(args: &Args, source: &Source) -> io::Result<Self> {
         let stdout = io::stdout().lock();
         let format = match (&args.html, args.json) {
@@ -50,7 +50,8 @@ impl Output {
         };
         let progress = match (&source.path, source.size.filter(|_| args.html.is_some())) {
             (None, _) => ProgressBar::hidden(),
-            // A page prints nothing, so its bar is shown whatever standard output is.
+            // With `--html` nothing goes to standard output, so the bar is shown even on a
+            // terminal.
             (_, Some(size)) => progress::steps(size).with_message("bytes"),
             (_, None) => progress::bytes(source.size),
         };
@@ -96,7 +97,7 @@ impl Output {
         Ok(())
     }
 
-    /// Prints an error to standard error. `place` says what it is about.
+    /// Prints an error to standard error, prefixed with `place` unless that is empty.
     pub(crate) fn error(&mut self, place: &str, error: &str) -> io::Result<()> {
         self.flush()?;
         let colon = if place.is_empty() { "" } else { ": " };

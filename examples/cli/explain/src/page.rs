@@ -12,13 +12,13 @@ use crate::view::{Inner, View, error_text};
 
 /// The number of bytes in a row.
 const ROW: usize = 16;
-/// The most rows shown for many bytes.
+/// Number of leading hex rows shown without `--all-bytes`.
 const SHOWN_ROWS: usize = 64;
 /// The rows shown before and after an error.
 const ROWS_AROUND: usize = 4;
-/// The widest column of nodes.
+/// Maximum width of the node column.
 const WIDEST: usize = 84;
-/// The most lines that are held to align them.
+/// Maximum number of lines buffered for column alignment.
 const ALIGNED: usize = 10_000;
 
 /// Writes a subject as text.
@@ -36,7 +36,7 @@ struct Line {
     depth: usize,
     tone: Tone,
     text: String,
-    /// The position of its bytes.
+    /// The node's offset and size.
     place: String,
     note: Cow<'static, str>,
 }

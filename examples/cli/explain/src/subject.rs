@@ -1,4 +1,4 @@
-//! Bytes and what is known about them.
+//! The unit of output: some bytes and their interpretation.
 
 use kafka_wire::explain::{Form, Secrets};
 use kafka_wire::inspect::Tree;
@@ -18,7 +18,7 @@ pub(crate) struct Subject<'a> {
     pub(crate) bytes: &'a [u8],
     /// The offset of the bytes in a log segment, else 0.
     pub(crate) start: usize,
-    /// The offset from which the bytes may be secret, because nothing is known about them.
+    /// Bytes from this offset are hidden, because they were not decoded and may be secret.
     pub(crate) unknown: usize,
     pub(crate) content: Content<'a>,
 }
@@ -27,7 +27,7 @@ pub(crate) struct Subject<'a> {
 #[allow(clippy::large_enum_variant, reason = "one exists at a time")]
 pub(crate) enum Content<'a> {
     Tree(Shape, View<'a>),
-    /// Bytes without a tree: their number, of which the subject may have only the first, and the error.
+    /// Undecoded bytes. `size` is their total length; the subject may hold only a prefix.
     Opaque {
         size: usize,
         error: Option<String>,
@@ -57,7 +57,7 @@ impl<'a> Subject<'a> {
         Self { heading, notes, keys, bytes, start: 0, unknown: usize::MAX, content }
     }
 
-    /// Hides the bytes from `at` on, and says so.
+    /// Hides the bytes from offset `at`, and adds a note about it.
     pub(crate) fn hide_from(&mut self, at: usize) {
         self.unknown = at;
         if at < self.bytes.len() {
@@ -91,7 +91,7 @@ impl<'a> Subject<'a> {
     }
 }
 
-/// Where the secrets of a frame without a tree begin.
+/// Returns the offset of the first possible secret in an undecoded frame.
 pub(crate) fn first_secret(frame: &[u8]) -> usize {
     Secrets::in_undecoded(frame, None).ranges().first().map_or(usize::MAX, |range| range.start)
 }

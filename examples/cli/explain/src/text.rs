@@ -1,4 +1,4 @@
-//! Reads text: bytes in any form of `examples::hex` or in base64, or a dump of packets.
+//! Parses text input: any format of `examples::hex`, base64, or a packet dump.
 
 use std::io::{self, BufReader, Read};
 use std::mem;
@@ -12,13 +12,13 @@ use examples::text::{Lines, sniff};
 use crate::capture::{Link, Packet, Segment, proxy_header};
 use crate::input::Reader;
 
-/// The most bytes in a text, or in a line of a dump of packets.
+/// Maximum size of text input, or of one line in a packet dump.
 const LARGEST: usize = 64 << 20;
-const TOO_LARGE: &str = "the text has more than 64 MiB; pass the bytes themselves";
+const TOO_LARGE: &str = "the text has more than 64 MiB; pass the raw bytes instead";
 const FORMS: &str = "text is read as hex digits, a dump (xxd, hexdump, od, Wireshark, tcpdump -x, \
                      Netty, Format-Hex), a list of numbers, an escaped string or base64";
 
-/// The content of a text.
+/// Parsed text input.
 pub(crate) enum Text {
     Bytes(Pasted),
     Packets(PacketDump),
@@ -32,7 +32,7 @@ pub(crate) struct PacketDump {
 
 /// Whether the input that begins with these bytes is text, in whatever encoding.
 pub(crate) fn is_text(head: &[u8]) -> bool {
-    // The head may end inside of a character.
+    // `head` may end in the middle of a character.
     let mut cuts =
         (0..if head.len() > 64 { 4 } else { 1 }).filter_map(|cut| head.get(..head.len() - cut));
     // Lines in a legacy code page, or with a stray control character, are text too.
@@ -45,7 +45,7 @@ pub(crate) fn is_text(head: &[u8]) -> bool {
     is_almost_text || cuts.any(|head| sniff(head).is_some())
 }
 
-/// Removes the codes with which a tool has colored a line.
+/// Strips ANSI color codes.
 fn without_colors(line: String) -> String {
     if !line.contains('\x1b') {
         return line;
@@ -57,7 +57,7 @@ fn without_colors(line: String) -> String {
     first.into_iter().chain(parts).collect()
 }
 
-/// Reads a text to its end, or until it turns out to be a dump of packets.
+/// Reads text to the end, or until it is recognized as a packet dump.
 pub(crate) fn read(reader: Reader) -> io::Result<Text> {
     let mut lines = Lines::new(BufReader::new(ShortLines { reader, length: 0 }));
     let mut text = String::new();
@@ -67,7 +67,7 @@ pub(crate) fn read(reader: Reader) -> io::Result<Text> {
         if text.len() > LARGEST {
             return Err(io::Error::other(TOO_LARGE));
         }
-        // `bytes` reports the mistakes.
+        // Parse errors are reported later, by `bytes`.
         dump.take_if(|dump| dump.push(&line).is_err());
         if dump.as_ref().is_some_and(|dump| Link::of_dump(dump.bytes()).is_some()) {
             return Ok(Text::Packets(PacketDump { read: text, rest: lines }));
@@ -76,7 +76,7 @@ pub(crate) fn read(reader: Reader) -> io::Result<Text> {
     bytes(&text).map(Text::Bytes)
 }
 
-/// Reads the bytes of a whole text.
+/// Parses complete text input into bytes.
 pub(crate) fn bytes(text: &str) -> io::Result<Pasted> {
     match hex::pasted(text).or_else(|error| base64(text).ok_or(error)) {
         Ok(pasted) if pasted.bytes.is_empty() => {
@@ -90,8 +90,8 @@ fn unreadable(error: hex::Error) -> io::Error {
     io::Error::other(format!("{error}\n{FORMS}"))
 }
 
-/// Decodes base64 in either alphabet. Any word is base64, so a short one must begin with a small byte,
-/// as most of Kafka's messages do, or end in padding.
+/// Decodes standard or URL-safe base64. Almost any word is valid base64, so short input must end in
+/// padding or start with a small byte, as most Kafka messages do.
 fn base64(text: &str) -> Option<Pasted> {
     let text = hex::unwrapped(text);
     let lines = text.trim().trim_matches(['"', '\'', '`']).lines().map(str::trim);
@@ -110,16 +110,17 @@ fn base64(text: &str) -> Option<Pasted> {
 }
 
 impl PacketDump {
-    /// Passes each packet to `emit` as soon as its last row is read, until that returns false.
+    /// Passes each packet to `emit` as soon as its last row is read, until `emit` returns `false`.
     pub(crate) fn read(self, emit: &mut dyn FnMut(Packet) -> bool) -> io::Result<()> {
         let mut emit = |bytes: &[u8]| {
             let link = Link::of_dump(bytes).unwrap_or(Link::IP);
             emit(Packet { time: None, link, bytes: Bytes::copy_from_slice(bytes) })
         };
         let mut dump = Dump::default();
-        // Whether the current block was passed on; more rows can only be padding.
+        // Whether the current block has been emitted; further rows can only be padding.
         let mut is_passed = false;
-        // Whether the next block is no packet, but bytes that tshark has reassembled or decompressed.
+        // Whether the next block is data that tshark reassembled or decompressed, rather than a
+        // packet.
         let mut is_derived = false;
         let read = self.read.lines().map(|line| Ok(line.to_owned()));
         for line in read.chain(self.rest) {
@@ -151,7 +152,7 @@ impl PacketDump {
     }
 }
 
-/// A reader that fails on a line without end, before it fills the memory.
+/// A reader that limits line length to bound memory use.
 struct ShortLines {
     reader: Reader,
     length: usize,

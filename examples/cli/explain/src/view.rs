@@ -1,4 +1,4 @@
-//! A tree with its secrets and with the trees inside its fields, as all outputs walk it.
+//! A decoded tree with its secrets and nested trees, shared by all output formats.
 
 use std::borrow::Cow;
 
@@ -10,10 +10,10 @@ use kafka_wire::{ApiKey, ApiVersion, DecodeError, DecodeErrorKind, DecodeOptions
 use crate::arguments::Args;
 use crate::subject::Shape;
 
-/// How deep to follow messages inside messages.
+/// Maximum nesting depth of embedded messages.
 const DEEPEST: usize = 6;
 
-/// The limits for reading bytes, and the facts that the bytes do not contain.
+/// Decoding limits, and context that the input itself does not contain.
 #[derive(Debug, Clone)]
 pub(crate) struct Scope {
     pub(crate) context: Context,
@@ -46,7 +46,7 @@ impl Scope {
         self
     }
 
-    /// Sets the request to which an Envelope holds the response.
+    /// Sets the API and version of the response inside an Envelope.
     pub(crate) fn with_enveloped(mut self, enveloped: Option<(ApiKey, ApiVersion)>) -> Self {
         if let Some((api_key, version)) = enveloped {
             self.context = self.context.with_enveloped(api_key, version);
@@ -55,20 +55,20 @@ impl Scope {
     }
 }
 
-/// A tree, and its place in the input.
+/// A tree and its position in the input.
 #[derive(Debug)]
 pub(crate) struct View<'a> {
     pub(crate) tree: Tree<'a>,
     pub(crate) secrets: Secrets,
     /// The offset of the tree's bytes.
     pub(crate) start: usize,
-    /// If false, the bytes are decompressed ones.
+    /// `false` if the bytes come from decompression.
     pub(crate) is_in_input: bool,
     inside: Vec<Inside<'a>>,
     scope: Scope,
     /// The depth of the topmost rows to show; their parents are left out.
     top: usize,
-    /// The number of trees around this one.
+    /// Nesting depth of this tree.
     level: usize,
 }
 
@@ -91,7 +91,7 @@ pub(crate) enum Inner<'v> {
 }
 
 impl<'a> View<'a> {
-    /// Reads `bytes`, which are at `start` of the input.
+    /// Decodes `bytes`, which are at input offset `start`.
     pub(crate) fn new(shape: Shape, bytes: &'a [u8], start: usize, scope: Scope) -> Self {
         let prefix = match shape {
             Shape::Message { form, .. } => form.prefix(bytes),
@@ -121,7 +121,7 @@ impl<'a> View<'a> {
         })
     }
 
-    /// Reads what the bytes of a row contain.
+    /// Decodes the message or records embedded in a row.
     pub(crate) fn enter<'v>(&self, row: Row<'v>) -> Option<Inner<'v>> {
         let what = row.inside?;
         let level = self.level + 1;
@@ -134,7 +134,7 @@ impl<'a> View<'a> {
                 Inner::Message(*message, View { is_in_input: self.is_in_input, ..view })
             }
             What::Records { batch, log } => {
-                // The tree around it and the decompressed bytes take memory too.
+                // Leave memory for the enclosing tree and the decompressed bytes.
                 let memory = self.scope.options.memory_limit(batch.len()) / 2;
                 let tree = Tree::batches(batch, &self.scope.options.with_memory_limit(memory));
                 // Messages of magic 0 and 1 have no rows for records.
@@ -147,7 +147,8 @@ impl<'a> View<'a> {
             What::Undecompressed(error) => return Some(Inner::Undecompressed(error)),
             _ => return None,
         };
-        // If the content does not say why the row is secret, the bytes around it are in doubt.
+        // A secret row with no secrets inside is hidden because the enclosing bytes are suspect, so
+        // hide its content too.
         let is_in_doubt = matches!(&inner, Inner::Message(_, view) | Inner::Records(view) if view.secrets.is_empty());
         (!row.is_secret || !is_in_doubt).then_some(inner)
     }
@@ -174,7 +175,7 @@ impl Row<'_> {
 
 const TOO_MANY_ROWS: &str = "the rest is left out; --rows raises the limit";
 
-/// The text of an error, with the way out if it is a limit.
+/// Formats an error, with a hint about `--rows` if it is the memory limit.
 pub(crate) fn error_text(error: &DecodeError) -> String {
     match is_limit(error.kind()) {
         true => format!("{error}; {TOO_MANY_ROWS}"),

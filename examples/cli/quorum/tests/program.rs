@@ -487,7 +487,8 @@ async fn a_listener_that_wants_sasl_or_tls_is_named() -> io::Result<()> {
     let nodes = Nodes::<2>::bind().await?;
     let ports = nodes.ports;
     nodes.serve(guarded);
-    for (port, wanted) in ports.into_iter().zip(["wants SASL authentication (PLAIN)", "wants TLS"])
+    for (port, wanted) in
+        ports.into_iter().zip(["requires SASL authentication (PLAIN)", "requires TLS"])
     {
         let run = move || {
             program().args(["--bootstrap", &format!("127.0.0.1:{port}"), "describe"]).output()
@@ -511,7 +512,7 @@ fn wrong_usage_ends_with_2() {
             &["--bootstrap", "x:1", "--timeout", "1e18", "describe"],
             "seconds above 0, at most a year",
         ),
-        (&["--bootstrap", "nowhere", "describe"], "write HOST:PORT, such as localhost:9092"),
+        (&["--bootstrap", "nowhere", "describe"], "expected HOST:PORT, such as localhost:9092"),
         (&["--bootstrap", "localhost:1", "describe"], "quorum: cannot connect to localhost:1: "),
     ] {
         let output = program().args(arguments).output().expect("the program runs");

@@ -1,4 +1,4 @@
-//! Exports [`pages::explain_text`] to a page.
+//! WebAssembly exports for calling [`pages::explain_text`] from a page.
 //!
 //! The page calls [`input`], writes its text to the returned address, calls [`explain`], and reads the
 //! returned number of bytes at the address that [`output`] returns.

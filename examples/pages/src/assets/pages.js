@@ -3,7 +3,7 @@
   // The offset and size that follow a node's value.
   const PLACE = /^0x([0-9a-f]+), (\d+)B$/;
 
-  // Highlights the bytes of a node and the node of bytes, collapses nodes, and adds keyboard navigation and ARIA roles.
+  // Sets up linked highlighting of nodes and bytes, collapsing, keyboard navigation and ARIA roles.
   function link(view) {
     if (view.linked) return;
     view.linked = true;
@@ -62,7 +62,8 @@
     view.addEventListener('focusin', event => { focused = event.target; show(focused); });
     view.addEventListener('focusout', () => { focused = null; showFocused(); });
 
-    // Tab stops once at the bytes and once at the nodes; arrow keys move inside.
+    // Roving tabindex: the bytes and the tree each have one tab stop, and arrow keys move within
+    // them.
     hex.setAttribute('role', 'listbox');
     hex.setAttribute('aria-label', 'Bytes');
     tree.setAttribute('role', 'tree');
@@ -103,14 +104,15 @@
 
   const isShown = node => !node.element.parentElement.closest('[aria-expanded=false]');
 
-  // Collapses or expands a node with children whose `aria-expanded` is `from`. Returns -1, the index of no node, if it did.
+  // Toggles a parent node whose `aria-expanded` equals `from`. Returns -1 if it did, so that focus
+  // stays put.
   function toggle(item, from = item.ariaExpanded) {
     if (!from || item.ariaExpanded !== from) return;
     item.ariaExpanded = from === 'false';
     return -1;
   }
 
-  // The columns of a node as one line: `size: int32 = 58, at 0x00, 4B; bytes after this one number`.
+  // Joins a node's columns into one line: `name: type = value, at offset, size; meaning`.
   function label(item) {
     const before = { B: '', I: ': ', SAMP: ' = ', SMALL: ', at ', SPAN: '; ' }, row = item.firstElementChild;
     return [...row.children].map(cell => before[cell.tagName] + cell.textContent).join('') || row.textContent;
@@ -185,7 +187,7 @@
     find();
   }
 
-  // The box for the reader's bytes. Its script is large, so the page loads it on first use.
+  // The interactive decoder. Its script is large, so it is loaded on first use.
   const own = document.getElementById('own');
   let loaded;
   function load() {

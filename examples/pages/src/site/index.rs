@@ -61,7 +61,7 @@ fn row(subject: &Subject) -> Markup {
     }
 }
 
-/// Joins a fact of all messages of a subject; once if it is the same for each.
+/// Lists one property of each message on a page, without repeating equal values.
 fn differing(subject: &Subject, fact: impl Fn(&MessageSchema) -> String) -> String {
     let mut facts: Vec<String> = subject.messages.iter().map(|schema| fact(schema)).collect();
     facts.dedup();

@@ -100,7 +100,7 @@ fn version(
     })
 }
 
-/// Renders the box that explains the reader's bytes.
+/// Renders the interactive decoder's form.
 fn own_bytes(subject: &Subject) -> Markup {
     // A single version has no switch for the script to read.
     let alone = match subject.versions()[..] {

@@ -12,7 +12,7 @@ pub(super) struct Subject {
     pub(super) messages: Vec<&'static MessageSchema>,
 }
 
-/// Equal for messages that share a page; `None` for a message that has its own.
+/// Grouping key for messages that share a page; `None` for a standalone message.
 type Common = Option<(bool, Option<&'static str>, Option<i16>)>;
 
 /// Groups `messages`: APIs by key, then records by log, then the rest by name.
@@ -71,8 +71,8 @@ fn stem(name: &str, suffix: &str, instead: &str) -> String {
     name.strip_suffix(suffix).map_or_else(|| name.into(), |stem| format!("{stem}{instead}"))
 }
 
-/// Returns an unused file name of letters, digits and underscores. Compares names without case, because
-/// some file systems do.
+/// Returns an unused file name of letters, digits and underscores. The comparison ignores case,
+/// because some file systems do.
 fn free_name(name: &str, taken: &[String]) -> String {
     let plain: String =
         name.chars().map(|c| if c.is_ascii_alphanumeric() { c } else { '_' }).collect();

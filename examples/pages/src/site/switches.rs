@@ -1,5 +1,5 @@
-//! Switches that choose the message, version and sample to show. Radio buttons and a style sheet
-//! implement them, so they work without the script.
+//! Selectors for the message, version and sample. They use radio buttons and CSS, so they work
+//! without JavaScript.
 
 use std::fmt::Write as _;
 
@@ -60,7 +60,7 @@ fn choice(
     }
 }
 
-/// Names a message within its subject.
+/// Returns a message's label on its page, such as `Request`.
 pub(super) fn kind(schema: &MessageSchema) -> &'static str {
     match schema.kind {
         MessageKind::Request => "Request",

@@ -1,4 +1,4 @@
-//! Finds out what a connection carries and which side is the client.
+//! Detects a connection's protocol and which side is the client.
 
 use std::collections::VecDeque;
 use std::mem;
@@ -13,10 +13,10 @@ use super::request::Request;
 use super::stream::{Piece, Reach, Stamp, Stream};
 use super::{Event, EventKind, Frame, Protocol, Sink};
 
-/// The most pieces, and bytes, to hold while it is not known who sends the requests.
+/// Maximum number of pieces and bytes to buffer until the client is identified.
 const HELD: usize = 16;
 const HELD_BYTES: usize = 8 << 10;
-/// The number of bytes from which to recognize a request.
+/// Number of bytes examined to recognize a request.
 const TRIED: usize = 512;
 
 /// The two directions of a connection. A side is 0 or 1.
@@ -29,7 +29,7 @@ pub(super) struct Connection {
     /// The side that sent the first bytes.
     speaker: Option<usize>,
     state: State,
-    /// Whether raw SASL tokens may come.
+    /// Whether raw SASL tokens are expected.
     tokens: bool,
     /// The number of bytes that were not captured.
     lost: usize,
@@ -45,7 +45,7 @@ struct Side {
 
 #[derive(Debug)]
 enum State {
-    /// No request was seen so far. It holds the latest pieces with their sides.
+    /// No request has been seen yet. Buffers the latest pieces and their senders.
     Unknown(VecDeque<(usize, Piece)>),
     Kafka {
         client: usize,
@@ -87,7 +87,7 @@ impl Connection {
         self.side_mut(side).stream.push(segment, packet, stamp)
     }
 
-    /// Reads the bytes of a side up to `reach`. Returns false if it waits for missing ones.
+    /// Processes one side's bytes up to `reach`. Returns `false` if it must wait for missing bytes.
     pub(super) fn release(
         &mut self,
         side: usize,
@@ -124,7 +124,8 @@ impl Connection {
             self.emit(client, EventKind::Note(text), sink);
         }
         if protocol == Protocol::Kafka && late > 0 {
-            let text = format!("{late} bytes came too late to be put in order, and are not shown");
+            let text =
+                format!("{late} bytes arrived too late to be reassembled, and are not shown");
             self.emit(client, EventKind::Fault(text), sink);
         }
         self.emit(client, EventKind::Closed(protocol), sink);
@@ -162,7 +163,7 @@ impl Connection {
         }
     }
 
-    /// Looks for the client in the held pieces, and reads them if it is found.
+    /// Tries to identify the client from the buffered pieces, and processes them on success.
     fn decide(&mut self, is_over: bool, sink: &mut Sink) {
         let State::Unknown(held) = &mut self.state else { return };
         let mut held = mem::take(held);
@@ -178,7 +179,7 @@ impl Connection {
             }
             return;
         }
-        // A frame's size begins with a zero, so the pieces of most other protocols are not held.
+        // A frame's size prefix starts with a zero byte, so most other protocols are not buffered.
         while (is_full(&held) || held.front().is_some_and(|(_, it)| !it.bytes.starts_with(&[0])))
             && let Some((side, piece)) = held.pop_front()
         {
@@ -187,7 +188,7 @@ impl Connection {
         self.state = State::Unknown(held);
     }
 
-    /// Emits the frames of a side that are complete, or all if that side `is_over`.
+    /// Emits one side's complete frames. If `is_over`, also emits the incomplete remainder.
     fn cut(&mut self, side: usize, is_over: bool, sink: &mut Sink) {
         let State::Kafka { client } = self.state else { return };
         let id = self.id;
@@ -228,8 +229,9 @@ fn is_full(held: &VecDeque<(usize, Piece)>) -> bool {
     held.len() > HELD || held.iter().map(|(_, piece)| piece.bytes.len()).sum::<usize>() > HELD_BYTES
 }
 
-/// Finds the side that sends requests. A response's correlation id can look like an api key and a
-/// version, so a bare header counts only from the opener, or if the choice `is_due`.
+/// Finds the side that sends requests. A response's correlation id can look like an API key and
+/// version, so a plausible header alone is accepted only from the side that opened the connection,
+/// or when `is_due` forces a decision.
 fn client(held: &VecDeque<(usize, Piece)>, opener: Option<usize>, is_due: bool) -> Option<usize> {
     let mut headers = Vec::new();
     for (index, (side, piece)) in held.iter().enumerate() {
@@ -250,13 +252,13 @@ fn client(held: &VecDeque<(usize, Piece)>, opener: Option<usize>, is_due: bool) 
     headers.iter().rev().copied().max_by_key(count).filter(|_| is_due)
 }
 
-/// Whether the bytes start with a TLS record of a handshake or of data.
+/// Whether the bytes start with a TLS handshake or application data record.
 fn is_tls(bytes: &[u8]) -> bool {
     matches!(bytes, [0x16 | 0x17, 3, 0..=4, ..])
 }
 
-/// The length of the header that a load balancer puts before a client's bytes, in version 1 or 2 of
-/// the PROXY protocol.
+/// Returns the length of the PROXY protocol header (v1 or v2) that a load balancer prepended, if
+/// any.
 pub(crate) fn proxy_header(bytes: &[u8]) -> Option<usize> {
     if bytes.starts_with(b"PROXY ") {
         return bytes.iter().take(107).position(|byte| *byte == b'\n').map(|end| end + 1);

@@ -15,9 +15,9 @@ use super::{Link, Packet};
 /// The size of the read buffer. A packet has at most 256 KiB; other blocks of pcapng may be larger.
 const BUFFER: usize = 1 << 20;
 
-/// The first second that a date with four digits cannot show.
+/// The first Unix time whose year has five digits.
 const YEAR_10000: u64 = 253_402_300_800;
-const CUT_SHORT: &str = "the capture is cut short";
+const CUT_SHORT: &str = "the capture is truncated";
 
 /// The magic numbers of pcapng, and of pcap in both byte orders with micro- and nanoseconds.
 const MAGIC: [[u8; 4]; 5] = [
@@ -37,14 +37,15 @@ pub(crate) fn is_capture(bytes: &[u8]) -> bool {
 #[derive(Debug, Clone, Copy)]
 struct Interface {
     link: Linktype,
-    /// The time units in a second.
+    /// Timestamp units per second.
     resolution: u128,
     /// The seconds to add to each timestamp.
     offset: i64,
 }
 
 impl Interface {
-    /// The parser reads the offset as little-endian, and knows no binary resolutions.
+    /// Works around the parser, which always reads the offset as little-endian and does not support
+    /// power-of-two resolutions.
     fn of(block: &InterfaceDescriptionBlock<'_>, is_big_endian: bool) -> Self {
         let base: u128 = if block.if_tsresol < 0x80 { 10 } else { 2 };
         let resolution = base.checked_pow((block.if_tsresol & 0x7f).into()).unwrap_or(u128::MAX);
@@ -61,7 +62,7 @@ impl Interface {
     }
 
     fn packet(&self, units: Option<u128>, bytes: &[u8], length: u32) -> Packet {
-        // The upper bits tell of a checksum after each packet, which the length of IP leaves out.
+        // The upper bits describe a trailing frame checksum, which the IP length already excludes.
         let link = Link(u16::try_from(self.link.0 & 0xffff).unwrap_or_default());
         let bytes = bytes.get(..length.try_into().unwrap_or(usize::MAX)).unwrap_or(bytes);
         let time = units.and_then(|units| self.time(units));
@@ -69,12 +70,12 @@ impl Interface {
     }
 }
 
-/// Passes each packet to `emit` as soon as it is read, until that returns false.
+/// Passes each packet to `emit` as soon as it is read, until `emit` returns `false`.
 pub(crate) fn read(
     mut input: impl Read,
     mut emit: impl FnMut(Packet) -> bool,
 ) -> Result<(), String> {
-    // The parser needs the whole header from its first read, which a pipe does not promise.
+    // The parser needs the whole header in its first read, which a pipe does not guarantee.
     let mut header = vec![0; 24];
     input.read_exact(&mut header).map_err(|_| CUT_SHORT)?;
     let length = match *header.as_slice() {
@@ -113,12 +114,12 @@ fn about(error: &PcapError<&[u8]>) -> String {
         PcapError::UnexpectedEof | PcapError::Incomplete(_) => CUT_SHORT,
         PcapError::BufferTooSmall => "the capture has a block of more than 1 MiB",
         PcapError::ReadError => "the rest of the capture cannot be read",
-        _ => "the capture is broken",
+        _ => "the capture is corrupt",
     }
     .into()
 }
 
-/// What the headers so far say about the packets that follow.
+/// Byte order and interfaces of the current section of the file.
 #[derive(Debug, Default)]
 struct Section {
     is_big_endian: bool,
@@ -160,6 +161,6 @@ impl Section {
 
     fn interface(&self, id: u32) -> Result<&Interface, &'static str> {
         let interface = usize::try_from(id).ok().and_then(|id| self.interfaces.get(id));
-        interface.ok_or("the capture has a packet of an interface that it does not describe")
+        interface.ok_or("the capture has a packet from an undeclared interface")
     }
 }

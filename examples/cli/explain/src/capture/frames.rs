@@ -1,4 +1,4 @@
-//! Cuts one direction of a connection into frames.
+//! Splits one direction of a connection into frames.
 
 use std::collections::VecDeque;
 use std::mem;
@@ -6,37 +6,38 @@ use std::mem;
 use super::request::HEAD;
 use super::stream::{Piece, Stamp};
 
-/// The largest frame. Kafka's brokers accept up to 100 MiB.
+/// Maximum frame size. Kafka brokers accept up to 100 MiB.
 const LARGEST: usize = 128 << 20;
-/// The largest frame accepted where the start of a frame is not known.
+/// Maximum frame size while resynchronizing to a frame boundary.
 const LARGEST_AT_ENTRY: usize = 16 << 20;
-/// The most bytes to keep of a run that is no frame.
+/// Maximum number of bytes kept from a run of unframed data.
 const KEPT: usize = 1024;
 const SIZE: usize = 4;
 
 /// A frame, or bytes that are not a frame.
 #[derive(Debug, Default)]
 pub(crate) struct Cut {
-    /// The first bytes; for a frame, all up to the first that was not captured.
+    /// The leading bytes. For a frame, everything before the first uncaptured byte.
     pub(crate) bytes: Vec<u8>,
-    /// The number of its bytes, captured or not.
+    /// Total size, including uncaptured bytes.
     pub(crate) size: usize,
-    /// The number of its bytes that were not captured.
+    /// Number of uncaptured bytes.
     pub(crate) missing: usize,
     /// Whether the bytes are a frame, whose size and end are known.
     pub(crate) is_frame: bool,
-    /// The last packet with bytes of it.
+    /// The last packet that contributed bytes.
     pub(crate) stamp: Stamp,
 }
 
-/// Cuts frames. After bytes that are none, it continues at the next segment that begins with one.
+/// Splits a stream into frames. After unframed data, it resynchronizes at the next segment that
+/// starts with a frame.
 #[derive(Debug, Default)]
 pub(super) struct Cutter {
     pieces: VecDeque<Piece>,
     current: Cut,
-    /// The number of bytes that the current frame lacks.
+    /// Number of bytes still needed for the current frame.
     left: usize,
-    /// Whether the next piece need not begin a frame.
+    /// Whether frame synchronization is lost, so the next piece may start mid-frame.
     pub(super) is_astray: bool,
 }
 
@@ -52,8 +53,8 @@ impl Cutter {
         self.current.take(&mut piece, length, KEPT);
     }
 
-    /// Returns the next cut that is complete, or that cannot be completed because the stream `is_over`.
-    /// `begins` tells from the first bytes of a segment, and from its length, whether it begins a frame.
+    /// Returns the next complete cut or, if the stream `is_over`, an incomplete one. `begins`
+    /// receives a segment's first bytes and length, and decides whether it starts a frame.
     pub(super) fn next(
         &mut self,
         is_over: bool,
@@ -106,8 +107,8 @@ impl Cutter {
 }
 
 impl Cut {
-    /// Takes up to `most` bytes of a piece, and keeps them while it has fewer than `kept`. Returns
-    /// their number.
+    /// Consumes up to `most` bytes of `piece`, storing at most `kept` bytes in total. Returns the
+    /// number consumed.
     fn take(&mut self, piece: &mut Piece, most: usize, kept: usize) -> usize {
         let count = piece.len().min(most);
         let captured = piece.bytes.len().min(count);
@@ -123,7 +124,8 @@ impl Cut {
     }
 }
 
-/// Joins up to `length` bytes from the start of `pieces`, and tells whether later pieces can add more.
+/// Concatenates up to `length` leading bytes of `pieces`. Also returns whether later pieces could
+/// add more.
 pub(super) fn head<'p>(pieces: impl Iterator<Item = &'p Piece>, length: usize) -> (Vec<u8>, bool) {
     let mut head = Vec::new();
     for piece in pieces {

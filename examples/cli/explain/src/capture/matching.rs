@@ -14,7 +14,7 @@ use super::recent::Recent;
 use super::request::Request;
 use super::stream::Stamp;
 
-/// The number of unanswered requests that are always remembered.
+/// At least this many recent in-flight requests are tracked.
 const IN_FLIGHT: usize = 50_000;
 
 #[derive(Debug)]
@@ -31,9 +31,9 @@ pub(crate) enum Meaning {
     },
     /// A response whose request was not captured.
     Unmatched,
-    /// A SASL token without a header, as clients send it after SaslHandshake 0.
+    /// A raw SASL token, which clients send without a header after SaslHandshake v0.
     Token,
-    /// Bytes between frames, or a client's frame that is no request.
+    /// Bytes between frames, or a client frame that is not a request.
     Gap,
 }
 
@@ -49,7 +49,7 @@ struct InFlight {
 }
 
 impl Matching {
-    /// Reads a client's frame. `tokens` says whether raw SASL tokens may come, and is updated.
+    /// Classifies a client frame. `tokens` tracks whether raw SASL tokens are expected.
     pub(super) fn request(&mut self, connection: usize, cut: &Cut, tokens: &mut bool) -> Meaning {
         let request =
             Request::read(&cut.bytes).filter(|_| !*tokens || Request::decodes(&cut.bytes));
@@ -65,7 +65,7 @@ impl Matching {
         Meaning::Request(request)
     }
 
-    /// Reads a server's frame.
+    /// Classifies a server frame.
     pub(super) fn response(&mut self, connection: usize, cut: &Cut, tokens: bool) -> Meaning {
         match correlation_id(&cut.bytes).and_then(|id| self.0.remove(&(connection, id))) {
             Some(InFlight { request, stamp, enveloped }) => {
@@ -78,8 +78,8 @@ impl Matching {
         }
     }
 
-    /// Whether a segment of `length` bytes begins with a response: a request waits for it, or it ends
-    /// with the segment.
+    /// Whether a segment of `length` bytes starts with a response: either its correlation id
+    /// matches an in-flight request, or its size prefix matches the segment length.
     pub(super) fn begins_response(&self, connection: usize, head: &[u8], length: usize) -> bool {
         let size = head.first_chunk().and_then(|size| u32::from_be_bytes(*size).try_into().ok());
         correlation_id(head).is_some_and(|id| self.0.contains(&(connection, id)))

@@ -5,23 +5,24 @@ use std::net::{IpAddr, SocketAddr};
 
 use etherparse::{EtherType, IpNumber, LaxNetSlice, LaxSlicedPacket, TransportSlice};
 
-/// The most headers of links and tunnels around a segment.
+/// Maximum nesting of link and tunnel headers around a segment.
 const DEEPEST: usize = 4;
-/// The UDP ports of VXLAN: the registered one, and that of Linux.
+/// VXLAN's UDP ports: the IANA port and the Linux default.
 const VXLAN: [u16; 2] = [4789, 8472];
 
-/// The type of a packet's first header, as captures number it.
+/// A pcap link-layer type (`LINKTYPE_*`).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Link(pub(crate) u16);
 
-/// The link headers that are read.
+/// The supported link-layer headers.
 #[derive(Debug, Clone, Copy)]
 enum Header {
     Ethernet,
     Ip,
     /// A four-byte protocol family, as on the loopback interface of BSD and macOS.
     Loopback,
-    /// The header of `tcpdump -i any` on Linux: where its protocol is, and its length.
+    /// The header of `tcpdump -i any` on Linux, with the protocol field's offset and the header
+    /// length.
     Cooked(usize, usize),
     /// The header of `tcpdump -i any` on macOS.
     Pktap,
@@ -49,7 +50,7 @@ impl Link {
         self.header().is_some()
     }
 
-    /// The link with which the bytes of a dump are a TCP segment, if there is one.
+    /// Finds a link type with which the dumped bytes parse as a TCP segment.
     pub(crate) fn of_dump(bytes: &[u8]) -> Option<Self> {
         let links = [1, 101, 113, 276, 258, 239].map(Self).into_iter();
         let is_loopback = matches!(bytes, [2 | 24 | 28 | 30, 0, 0, 0, ..] | [0, 0, 0, 2, ..]);
@@ -91,7 +92,8 @@ pub(crate) struct Segment<'a> {
     pub(super) bytes: &'a [u8],
     /// The number of bytes after `bytes` that the capture cut off.
     pub(super) lost: usize,
-    /// Whether the packet has all bytes that its header states. With TCP offload it may state none.
+    /// Whether the captured length matches the IP header's. With TCP offload, the header's may be
+    /// zero.
     pub(crate) is_whole: bool,
 }
 

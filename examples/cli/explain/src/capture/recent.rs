@@ -1,4 +1,4 @@
-//! A map that forgets its oldest entries.
+//! A bounded map with two-generation eviction.
 
 use std::collections::HashMap;
 use std::hash::Hash;
@@ -18,7 +18,7 @@ impl<K, V, const KEPT: usize> Default for Recent<K, V, KEPT> {
 }
 
 impl<K: Eq + Hash, V, const KEPT: usize> Recent<K, V, KEPT> {
-    /// Adds an entry. Returns the values that are forgotten.
+    /// Inserts an entry and returns the evicted values.
     pub(super) fn insert(&mut self, key: K, value: V) -> Vec<V> {
         self.old.remove(&key);
         self.young.insert(key, value);

@@ -5,7 +5,7 @@ use kafka_wire::inspect::Tree;
 use kafka_wire::messages::request_schema;
 use kafka_wire::{ApiKey, ApiVersion, DecodeOptions};
 
-/// The number of bytes up to the client id, which tell a request from other bytes.
+/// Number of frame bytes before the client id's text; enough to recognize a request.
 pub(super) const HEAD: usize = 14;
 
 /// The first fields of a request's header.
@@ -17,8 +17,9 @@ pub(crate) struct Request {
 }
 
 impl Request {
-    /// Reads the fields that all header versions have; `None` if the frame cannot be a request, of
-    /// this Kafka or a later one. So the letters of a SASL token are never shown as a header.
+    /// Reads the fields common to all header versions. Returns `None` if the frame is not a
+    /// plausible request in any current or future Kafka release, so that a SASL token is never
+    /// shown as a header.
     pub(super) fn read(frame: &[u8]) -> Option<Self> {
         let correlation_id = frame.get(8..)?.first_chunk().copied().map(i32::from_be_bytes)?;
         let api_key = ApiKey(int16(frame, 4)?);
@@ -33,13 +34,13 @@ impl Request {
         })
     }
 
-    /// Whether bytes at an unknown place in a stream begin like a request.
+    /// Whether bytes at an arbitrary stream position look like the start of a request.
     pub(crate) fn begins(bytes: &[u8]) -> bool {
         let is_named = Self::read(bytes).is_some_and(|request| request.api_key.name().is_some());
         is_named && client_id_fits(bytes)
     }
 
-    /// Whether bytes begin with a frame that decodes as a request. A response or a token seldom does.
+    /// Whether the first frame decodes as a request, which is unlikely for a response or a token.
     pub(super) fn decodes(bytes: &[u8]) -> bool {
         let options = DecodeOptions::new();
         let Ok(Split::Frame { frame, .. }) = split(bytes, &options) else { return false };
@@ -47,7 +48,7 @@ impl Request {
         schema.is_some_and(|schema| Tree::request_frame(schema, frame, &options).error().is_none())
     }
 
-    /// Whether a frame has a readable client id, which a response seldom has in that place.
+    /// Whether the frame has a printable client id, which is unlikely for a response.
     pub(crate) fn names_client(frame: &[u8]) -> bool {
         Self::client_id(frame).is_some_and(|id| !id.is_empty() && !id.contains(char::is_control))
     }
@@ -59,17 +60,17 @@ impl Request {
     }
 }
 
-/// Says which release of Kafka removed this API or version, if one did.
+/// Describes which Kafka release removed this API or version, if any.
 pub(crate) fn removal(api_key: ApiKey, version: ApiVersion) -> Option<String> {
     let name = api_key.name()?;
-    // The APIs of share groups had a version 0 only for early access.
+    // Version 0 of the share group APIs was only for early access.
     let release = if api_key >= ApiKey::SHARE_GROUP_HEARTBEAT { "4.1" } else { "4.0" };
     let removed = match request_schema(api_key) {
         Some(schema) if !(0..schema.versions.min()).contains(&version) => return None,
         Some(_) => format!("version {version} of {name}"),
         None => name.into(),
     };
-    Some(format!("Kafka {release} removed {removed}; only older brokers speak it"))
+    Some(format!("Kafka {release} removed {removed}; only older brokers support it"))
 }
 
 fn client_id_fits(frame: &[u8]) -> bool {

@@ -1,4 +1,4 @@
-//! Puts the segments of one direction of a connection in order.
+//! TCP reassembly for one direction of a connection.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -7,14 +7,14 @@ use bytes::{Buf as _, Bytes};
 
 use super::packet::Segment;
 
-/// The farthest that a segment lies behind the one before it. A number further back has wrapped
-/// around, after a large gap.
+/// Maximum backward jump between consecutive segments. A sequence number further back is treated as
+/// a wraparound after a large gap.
 const FURTHEST_BACK: u32 = 64 << 20;
 
-/// The packet that brought some bytes.
+/// The number and timestamp of a packet.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Stamp {
-    /// The number of the packet, from 1, as Wireshark counts.
+    /// One-based packet number, as in Wireshark.
     pub(crate) packet: usize,
     pub(crate) time: Option<Duration>,
 }
@@ -43,20 +43,21 @@ pub(super) struct Stream {
     origin: Option<u32>,
     /// The position of the latest segment.
     latest: i64,
-    /// The positions of the first byte that was passed on, and of the next; `None` while an earlier
-    /// segment may still come.
+    /// Positions of the first delivered byte and of the next byte to deliver; `None` while an
+    /// earlier segment may still arrive.
     passed: Option<(i64, i64)>,
-    /// The segments that wait, by position and packet.
+    /// Undelivered segments, keyed by position and packet number.
     waiting: BTreeMap<(i64, usize), Piece>,
     /// Whether the capture has the start of the connection.
     pub(super) has_start: bool,
     is_ended: bool,
-    /// The number of bytes that came after later ones were passed on as the first.
+    /// Number of bytes that precede the first delivered byte but arrived after it.
     pub(super) late: usize,
 }
 
 impl Stream {
-    /// Adds a segment of `packet`. Returns how far it reaches, unless it brings nothing.
+    /// Adds a segment of `packet`. Returns its end position, or `None` if there is nothing to
+    /// deliver.
     pub(super) fn push(
         &mut self,
         segment: &Segment<'_>,
@@ -94,12 +95,13 @@ impl Stream {
         self.origin.is_some() && !self.has_start
     }
 
-    /// Whether all bytes up to `reach` were passed on.
+    /// Whether all bytes up to `reach` have been delivered.
     pub(super) fn has_reached(&self, reach: Reach) -> bool {
         self.passed.is_some_and(|(_, next)| next >= reach.end)
     }
 
-    /// Passes on the next bytes before `reach`. If they are missing, it waits for them or `gives_up`.
+    /// Delivers the next bytes before `reach`. At a gap, returns `None` or, if `gives_up`, reports
+    /// the bytes as lost.
     pub(super) fn pop(&mut self, reach: Reach, gives_up: bool) -> Option<Piece> {
         let upcoming = |waiting: &BTreeMap<(i64, usize), Piece>| {
             waiting.first_key_value().map_or(reach.end, |((start, _), _)| *start)
@@ -116,13 +118,13 @@ impl Stream {
         };
         piece.skip(distance(start, *next));
         *next += piece.length();
-        // Drops the segments that only repeat bytes.
+        // Drop retransmitted segments.
         while let Some(first) = self.waiting.first_entry()
             && first.key().0 + first.get().length() <= *next
         {
             first.remove();
         }
-        // An emptied map keeps a node, which adds up over many connections.
+        // An emptied `BTreeMap` keeps one node allocated, which adds up over many connections.
         if self.waiting.is_empty() {
             self.waiting = BTreeMap::new();
         }
@@ -155,7 +157,7 @@ impl Piece {
     }
 }
 
-/// How far `to` lies after `from`; 0 if it lies before.
+/// Returns `to - from`, or 0 if that is negative.
 fn distance(from: i64, to: i64) -> usize {
     usize::try_from(to - from).unwrap_or(0)
 }

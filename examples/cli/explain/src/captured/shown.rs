@@ -14,7 +14,7 @@ use crate::output::Output;
 use crate::subject::{Content, Shape, Subject, first_secret};
 use crate::view::{Scope, View, error_text};
 
-/// A frame and its way.
+/// A frame with its source and destination.
 pub(super) struct Shown<'f> {
     pub(super) frame: &'f Frame,
     pub(super) from: SocketAddr,
@@ -34,7 +34,8 @@ impl Shown<'_> {
         only.is_empty() || self.request().is_some_and(|request| only.contains(&request.api_key))
     }
 
-    /// Shows the frame, or only its heading in a `list`. Returns whether it is whole and decodes.
+    /// Shows the frame, or only its heading if `list` is set. Returns whether it is complete and
+    /// decodes.
     pub(super) fn show(&self, list: bool, out: &mut Output) -> io::Result<bool> {
         let shape = self.shape();
         let cut = &self.frame.cut;
@@ -113,7 +114,7 @@ impl Shown<'_> {
             false => request_schema(request.api_key),
         }?;
         let shape = |version| Shape::Message { schema, version, form: Form::Frame };
-        // A broker that does not support the requested version of ApiVersions answers in version 0.
+        // A broker that does not support the requested ApiVersions version responds with version 0.
         let oldest = is_response
             && request.api_key == ApiKey::API_VERSIONS
             && shape(request.version)
@@ -124,7 +125,7 @@ impl Shown<'_> {
         Some(shape(if oldest { 0 } else { request.version }))
     }
 
-    /// The client id of a request, unless a wrong length may have moved a secret into it.
+    /// Returns the request's client id, unless a corrupt length may have extended it into a secret.
     fn client_id(&self, request: &Request) -> Option<&str> {
         let bytes = &self.frame.cut.bytes;
         let is_safe = self.scope.shows_secrets

@@ -1,16 +1,16 @@
-//! Reads one frame, or some batches, at a time.
+//! Reads the input one frame, or one chunk of batches, at a time.
 
 use std::io::{self, Read as _};
 
 use crate::capture::proxy_header;
 use crate::input::Reader;
 
-/// The most bytes in a frame, a message or a batch.
+/// Maximum size of a frame, message or batch.
 const LARGEST: usize = 128 << 20;
-/// The number of bytes after which batches are shown.
+/// Batches are shown in chunks of about this size.
 const PART: usize = 256 << 10;
 
-/// Bytes that are read as far as they are needed.
+/// A lookahead buffer that reads on demand.
 pub(super) struct Ahead {
     reader: Reader,
     pub(super) bytes: Vec<u8>,
@@ -42,13 +42,13 @@ impl Ahead {
     pub(super) fn all(&mut self) -> io::Result<usize> {
         match self.fill(LARGEST + 1)? {
             true => Err(io::Error::other(
-                "more than 128 MiB do not divide into frames; for a log segment write --form batches",
+                "more than 128 MiB of input cannot be split into frames; for a log segment use --form batches",
             )),
             false => Ok(self.bytes.len()),
         }
     }
 
-    /// Reads the size at `at` and the bytes that it counts. Returns their end, if all are there.
+    /// Reads the size-prefixed data at `at`. Returns its end offset if it is complete.
     fn sized(&mut self, at: usize) -> io::Result<Option<usize>> {
         self.fill(at + 4)?;
         match self.bytes.get(at..).and_then(frame_length).filter(|it| (5..=LARGEST).contains(it)) {
@@ -57,8 +57,8 @@ impl Ahead {
         }
     }
 
-    /// Reads the next frame, and returns its end. The bytes after it count to it, unless they are a
-    /// whole frame or `begins` knows them as the start of one.
+    /// Reads the next frame and returns its end offset. Trailing bytes are included, unless they
+    /// form a complete frame or `begins` recognizes them as the start of one.
     pub(super) fn frame(&mut self, begins: impl Fn(&[u8]) -> bool) -> io::Result<usize> {
         if let Some(end) = self.sized(0)? {
             self.fill(end + 8)?;
@@ -83,7 +83,7 @@ impl Ahead {
     }
 }
 
-/// The number of bytes in a frame, by its size prefix.
+/// Total frame length according to its size prefix.
 pub(super) fn frame_length(frame: &[u8]) -> Option<usize> {
     Some(4 + usize::try_from(i32::from_be_bytes(*frame.first_chunk()?)).ok()?)
 }

@@ -1,4 +1,4 @@
-//! Lists the messages that bytes may be.
+//! Implements `--guess`.
 
 use std::io;
 
@@ -14,10 +14,10 @@ use crate::input::Reader;
 use crate::output::Output;
 use crate::view::Scope;
 
-/// The most guesses to list.
+/// Maximum number of guesses to list.
 const GUESSES: usize = 20;
 
-/// Lists the messages that the bytes of `reader` may be. Returns whether there are any.
+/// Lists the messages that match the input. Returns whether there are any.
 pub(crate) fn list(
     reader: Reader,
     only_responses: bool,
@@ -45,13 +45,13 @@ pub(crate) fn list(
         out.line(&format!("… and {} others that are less likely", guesses.len() - GUESSES))?;
     }
     if guesses.is_empty() {
-        out.error("", "no message that this program knows decodes as all of these bytes")?;
+        out.error("", "no known message matches the whole input")?;
     }
     Ok(!guesses.is_empty())
 }
 
-/// Whether the texts that guesses quote may be secret: by the best guess, by the header, or as a
-/// config in any guess.
+/// Whether strings quoted in the guesses may be secret. This is the case if the best guess or the
+/// request header indicates secrets, or if any guess finds a sensitive config.
 fn may_quote_secrets(guesses: &[Guess], bytes: &[u8], scope: &Scope) -> bool {
     let has_secrets = |(index, guess): (usize, &Guess)| {
         let tree = guess.form.tree(guess.schema, guess.versions.max(), bytes, &scope.options);

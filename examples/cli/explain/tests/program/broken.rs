@@ -73,7 +73,7 @@ fn a_frame_without_its_size_is_recognized() {
     let done = explain(&[&without], b"");
     assert_eq!(done.code, Some(1));
     let advice = "these bytes look like a request without its size, EndQuorumEpochRequest v1; \
-                  write `--message EndQuorumEpochRequest --form no-size`";
+                  use `--message EndQuorumEpochRequest --form no-size`";
     assert!(done.err.contains(advice), "{}", done.err);
     let done = explain(&["--message", "EndQuorumEpochRequest", "--form", "no-size", &without], b"");
     assert_eq!((done.code, done.err.as_str()), (Some(0), ""));
@@ -120,7 +120,7 @@ fn batches_taken_for_a_request_are_recognized() {
         &[],
         &crate::nested::batch(kafka_wire::records::Compression::NONE, &[(None, None)]),
     );
-    assert!(done.err.ends_with("write `--form batches`\n"), "{}", done.err);
+    assert!(done.err.ends_with("use `--form batches`\n"), "{}", done.err);
 }
 
 #[test]
@@ -128,7 +128,7 @@ fn bytes_that_are_nothing() {
     let done = explain(&[], &[0xff; 40]);
     assert_eq!(done.code, Some(1));
     assert!(done.out.contains("not a request frame: there is no API with key -1"), "{}", done.out);
-    assert!(done.err.contains("no message decodes as all of these bytes"), "{}", done.err);
+    assert!(done.err.contains("no known message matches the whole input"), "{}", done.err);
 }
 
 #[test]

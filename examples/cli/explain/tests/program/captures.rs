@@ -181,7 +181,7 @@ fn tls_is_recognized() {
     assert_eq!(done.code, Some(1));
     assert!(done.out.contains("1 connection: 1 of TLS"), "{}", done.out);
     assert!(done.out.contains("TLS, which hides what it carries"), "{}", done.out);
-    assert!(done.err.contains("the packets hold no frames of Kafka"), "{}", done.err);
+    assert!(done.err.contains("the packets contain no Kafka frames"), "{}", done.err);
 }
 
 #[test]
@@ -271,6 +271,6 @@ fn a_capture_that_is_cut_short() {
     let capture = pcap(&packets(&talk(Talk::new()).segments), ETHERNET);
     let done = explain(&[], &capture[..capture.len() - 3]);
     assert_eq!(done.code, Some(1));
-    assert!(done.err.contains("the capture is cut short"), "{}", done.err);
+    assert!(done.err.contains("the capture is truncated"), "{}", done.err);
     assert!(done.out.contains("ApiVersionsResponse v3"), "{}", done.out);
 }

@@ -52,5 +52,5 @@ fn the_likeliest_is_first() {
 fn what_decodes_as_nothing() {
     let done = explain(&["--guess", &hex(&[0xff; 30])], b"");
     assert_eq!(done.code, Some(1), "{}", done.out);
-    assert!(done.err.contains("no message that this program knows decodes as all of these bytes"));
+    assert!(done.err.contains("no known message matches the whole input"));
 }

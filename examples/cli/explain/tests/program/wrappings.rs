@@ -45,7 +45,7 @@ fn another_link_is_named() {
     let done = explain(&[], &pcap(&[vec![0; 60]], 127));
     assert_eq!(done.code, Some(1));
     assert!(
-        done.err.contains("link type 127 (IEEE 802.11 with radiotap) is not read"),
+        done.err.contains("link type 127 (IEEE 802.11 with radiotap) is not supported"),
         "{}",
         done.err
     );

@@ -239,8 +239,8 @@ fn wrong_usage_ends_with_2() {
         wrong(&[&both, arguments].concat(), line);
     }
     wrong(&[listen], "--upstream <HOST:PORT>");
-    wrong(&[listen, "--upstream=nowhere"], "write HOST:PORT, such as localhost:9092");
-    wrong(&["--listen=:9092", upstream], "write HOST:PORT, such as localhost:9092");
+    wrong(&[listen, "--upstream=nowhere"], "expected HOST:PORT, such as localhost:9092");
+    wrong(&["--listen=:9092", upstream], "expected HOST:PORT, such as localhost:9092");
     wrong(&["--listen=0.0.0.0:0", upstream], "clients cannot connect to 0.0.0.0; add --advertise");
 }
 
