@@ -1,4 +1,4 @@
-//! Tests what the command adds to its programs. `.ci/command` installs it, and runs each of them.
+//! Tests the top-level command. `.ci/command` installs it and runs each subcommand.
 
 use std::process::Command;
 

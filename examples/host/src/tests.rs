@@ -1,4 +1,5 @@
-//! The host on a store in memory. `tests/interop/checks/security.py` has TLS, and Kafka's clients.
+//! Tests the host on an in-memory store. `tests/interop/checks/security.py` covers TLS and Kafka's
+//! clients.
 
 #![allow(clippy::indexing_slicing, clippy::unwrap_used, reason = "a panic fails the test")]
 

@@ -1,4 +1,4 @@
-//! Bytes explained by schemas in Kafka's JSON.
+//! Tests the interactive decoder with Kafka's JSON schemas.
 
 use kafka_wire::inspect::{sample, schema_json};
 use kafka_wire::messages::{EndQuorumEpochRequest, EndQuorumEpochResponse, SCHEMAS};

@@ -1,4 +1,4 @@
-//! Tests the files of sites.
+//! Tests the generated site files.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};

@@ -1,7 +1,8 @@
 //! How the coordinators' costs grow with the number of groups, members, topics and partitions.
 //!
-//! Each figure is the median CPU time of short samples, taken in turn on the small and the large case, so that
-//! other programs disturb the ratio little. The exit code is 1 if a ratio is past its bound.
+//! Each result is the median CPU time of short samples. Samples alternate between the small and the
+//! large case, so other load barely affects the ratio. The exit code is 1 if a ratio exceeds its
+//! limit.
 
 use std::hint::black_box;
 use std::process::ExitCode;

@@ -1,4 +1,4 @@
-//! The CPU time of the thread, so that a neighbour's load costs less than with a clock.
+//! Thread CPU time, which is less sensitive to other load than wall-clock time.
 
 /// Nanoseconds.
 pub fn cpu_ns() -> u64 {

@@ -1,5 +1,5 @@
-//! Times in rounds: in each round, each operation runs one batch, in an order that changes by round.
-//! Only ratios within a round mean something.
+//! Interleaved timing: in each round, each operation runs one batch, in varying order. Only ratios
+//! within a round are meaningful.
 
 use crate::cpu_time::cpu_ns;
 use crate::frames::Rng;

@@ -1,4 +1,4 @@
-//! What a user of rdkafka or rskafka writes. `docs/testing.md` quotes these tests.
+//! Typical tests by a user of rdkafka or rskafka. `docs/testing.md` quotes them.
 
 use std::time::Duration;
 

@@ -1,4 +1,4 @@
-//! Tests how the program starts and ends.
+//! Tests startup and shutdown.
 #![cfg(unix)]
 
 use std::io::{BufRead, BufReader, Read, Write};

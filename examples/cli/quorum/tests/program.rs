@@ -1,4 +1,4 @@
-//! Tests the program with voters that give scripted answers.
+//! Tests the binary against mock voters with scripted responses.
 
 use std::collections::VecDeque;
 use std::io;

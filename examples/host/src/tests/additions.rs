@@ -1,4 +1,5 @@
-//! What a program adds. `examples/hosted_broker` tests a changed server and a metric.
+//! Tests application extensions. `examples/hosted_broker` tests a customized server and a custom
+//! metric.
 
 use std::cell::Cell;
 use std::future::pending;

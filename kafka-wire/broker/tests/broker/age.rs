@@ -1,4 +1,4 @@
-//! A judge for age: under one steady workload, an old broker costs what a young one does.
+//! Aging test: under a steady workload, the broker's resource use must not grow over time.
 
 use std::collections::BTreeMap;
 

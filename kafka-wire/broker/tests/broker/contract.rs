@@ -1,4 +1,5 @@
-//! The test of a store's contract passes right stores, and names the rules that a wrong one breaks.
+//! The store conformance test accepts correct stores, and reports the rules that faulty ones
+//! violate.
 
 use std::ops::Range;
 use std::sync::Arc;

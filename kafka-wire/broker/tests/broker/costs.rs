@@ -1,4 +1,4 @@
-//! What the broker asks of its store, counted in calls and bytes.
+//! Counts the broker's store calls and bytes.
 
 use std::time::Duration;
 

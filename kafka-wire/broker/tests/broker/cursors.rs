@@ -1,4 +1,5 @@
-//! A host follows topics and committed records, and keeps its place in a group's offsets.
+//! An embedding application follows topics and committed records, and saves its position as group
+//! offsets.
 
 use std::time::Duration;
 

@@ -1,4 +1,4 @@
-//! Damaged and missing blocks: what stays readable, and the ways out.
+//! Tests corrupt and missing blocks: what stays readable, and how to recover.
 
 use kafka_broker::{Block, Broker, Config, ErrorKind};
 use kafka_wire::ErrorCode as E;

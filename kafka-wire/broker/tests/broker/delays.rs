@@ -1,4 +1,4 @@
-//! Takeovers in which one call of the store is slow, on its way there or on its way back.
+//! Tests failovers in which one store call's request or response is delayed.
 
 use std::ops::Range;
 use std::sync::{Arc, Mutex};

@@ -1,4 +1,4 @@
-//! What a broker logs, and what it does not.
+//! Tests the broker's log output.
 
 use std::cell::RefCell;
 use std::fmt::{self, Write};

@@ -1,4 +1,4 @@
-//! What clients see while the store fails, hangs, or returns other bytes than it was given.
+//! Tests what clients see when the store fails, hangs or returns corrupt data.
 
 use std::time::Duration;
 

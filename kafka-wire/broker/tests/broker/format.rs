@@ -1,4 +1,5 @@
-//! The stored format: a store from the first version opens whole, and one from a newer version is refused.
+//! Storage format compatibility: a store in the first format opens intact, and one in a newer
+//! format is rejected.
 
 use std::time::Duration;
 

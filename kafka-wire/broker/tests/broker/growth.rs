@@ -1,4 +1,4 @@
-//! What starts and housekeeping cost on a store that takes time, with many partitions and long logs.
+//! Tests the cost of startup and housekeeping on a slow store, with many partitions and long logs.
 
 use std::sync::Mutex;
 use std::time::Duration;

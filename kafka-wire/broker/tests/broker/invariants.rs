@@ -1,4 +1,4 @@
-//! What happens after a bug of the broker itself.
+//! Tests the broker's reaction to its own bugs.
 
 use std::future::pending;
 use std::sync::Arc;

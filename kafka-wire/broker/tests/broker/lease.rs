@@ -1,4 +1,4 @@
-//! Only the owner of a store answers.
+//! Only the store's current owner responds to requests.
 
 use std::future::pending;
 use std::sync::Arc;

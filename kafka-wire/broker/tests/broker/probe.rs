@@ -1,4 +1,4 @@
-//! A store in memory that a test can watch, slow down, stop and damage.
+//! An in-memory store that tests can observe, slow down, pause and corrupt.
 
 use std::ops::Range;
 use std::sync::{Arc, Mutex, MutexGuard};

@@ -1,4 +1,4 @@
-//! A store in memory whose every call takes 30 ms, and which counts its calls.
+//! An in-memory store with 30 ms latency that counts its calls.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;

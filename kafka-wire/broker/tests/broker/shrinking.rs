@@ -1,4 +1,4 @@
-//! The index of a compacted log: that it shrinks, and that it still tells what it did.
+//! A compacted log's index shrinks without changing lookup results.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};

@@ -1,4 +1,5 @@
-//! Clients against a store that waits, fails and crashes, on a paused clock. A seed repeats exactly.
+//! Deterministic simulation: clients run against a store with injected delays, failures and
+//! crashes, on a paused clock. Each seed is exactly reproducible.
 //!
 //! `SEEDS=0..500 cargo test -p kafka-broker simulation` plays other seeds, and `SEEDS=17` only one.
 

@@ -1,4 +1,4 @@
-//! A start on a store that fails, that has gone back in time, or whose last broker had another clock.
+//! Tests startup with a failing store, a rolled-back store, and clock skew between brokers.
 
 use std::future::pending;
 use std::sync::Arc;

@@ -1,4 +1,4 @@
-//! What a broker's status and its errors tell the host.
+//! Tests the status and errors that the broker reports to the application.
 
 use std::error::Error as _;
 use std::panic::{RefUnwindSafe, UnwindSafe};

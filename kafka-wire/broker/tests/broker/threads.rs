@@ -1,4 +1,4 @@
-//! Tests how clients share the threads for long work.
+//! Tests how clients share the worker threads for long-running work.
 
 use std::net::IpAddr;
 use std::sync::{Arc, mpsc};

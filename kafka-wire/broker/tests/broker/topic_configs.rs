@@ -1,4 +1,4 @@
-//! The configs of topics that the host declares.
+//! Tests custom topic configs.
 
 use kafka_broker::{Broker, Config, ErrorKind, MemoryStore};
 use kafka_wire::ErrorCode as E;

@@ -1,4 +1,4 @@
-//! What producers see of the host's validator.
+//! Tests record validators from the producer's side.
 
 use std::future::pending;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};

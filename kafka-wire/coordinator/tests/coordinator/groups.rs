@@ -1,5 +1,5 @@
-//! The group coordinator. The interop check `groups` compares it with Kafka's and restarts it after
-//! every step; these tests cover what Kafka's cannot judge.
+//! Tests the group coordinator. The interop check `groups` compares it with Kafka's and restarts it
+//! after every step; these tests cover cases where Kafka cannot serve as the oracle.
 
 mod assignors;
 mod guard;

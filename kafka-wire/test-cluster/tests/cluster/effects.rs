@@ -1,6 +1,6 @@
-//! Walks the table of configs: each takes effect, or the log names it as without effect when it is set.
+//! Checks that every config either takes effect, or is logged as having no effect when it is set.
 //!
-//! A config takes effect if a [`Tour`] of the cluster sees something else with it than without it.
+//! A config takes effect if a [`Tour`] of the cluster gives different results with and without it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;

@@ -1,4 +1,5 @@
-//! What a test learns of the cluster: the transcript, waits that time out, panics, and its contents.
+//! Tests diagnostics: the transcript, wait timeouts, panics, and inspection of the cluster's
+//! contents.
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::time::Duration;

@@ -1,4 +1,4 @@
-//! What faults choose, and what they do.
+//! Tests fault injection: which requests a fault matches, and its effect.
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -1,4 +1,4 @@
-//! Groups on several nodes, with the clock and the waits.
+//! Tests groups on several nodes, using the clock and the wait helpers.
 
 use std::time::Duration;
 

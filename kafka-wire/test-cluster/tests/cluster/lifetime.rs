@@ -1,4 +1,4 @@
-//! How clusters start and stop.
+//! Tests cluster startup and shutdown.
 
 use std::io::{Read, Write};
 use std::net::TcpStream;

@@ -1,4 +1,4 @@
-//! Reaches each limit.
+//! Tests each limit by reaching it.
 
 use kafka_test_cluster::Limits;
 use kafka_wire::ErrorCode;

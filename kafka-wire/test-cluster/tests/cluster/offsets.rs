@@ -1,4 +1,4 @@
-//! Requests that name one thing many times.
+//! Tests requests with many duplicate entries.
 
 use kafka_wire::ErrorCode;
 use kafka_wire::messages::list_offsets::{ListOffsetsPartition, ListOffsetsTopic};

@@ -1,4 +1,4 @@
-//! Where an injected error stands in its response.
+//! Tests which response field carries an injected error.
 
 use std::time::Duration;
 

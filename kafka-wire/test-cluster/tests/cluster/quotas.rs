@@ -1,4 +1,4 @@
-//! Tests the quotas on bytes.
+//! Tests byte-rate quotas.
 //!
 //! A throttled connection pauses, so most requests get a new one. The clock runs meanwhile, so the rates
 //! are low and the times are compared in whole minutes.

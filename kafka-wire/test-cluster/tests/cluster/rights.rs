@@ -1,4 +1,4 @@
-//! What ACLs allow. The expected values are Kafka's.
+//! Tests ACL permissions. The expected values are Kafka's.
 
 use kafka_wire::ErrorCode as E;
 use kafka_wire::messages::create_acls::AclCreation;

@@ -1,4 +1,4 @@
-//! Transactions from the producer's requests to what a consumer reads.
+//! Tests transactions end to end, from producer to consumer.
 
 use std::time::Duration;
 

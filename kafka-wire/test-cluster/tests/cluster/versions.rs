@@ -1,4 +1,4 @@
-//! Tests that the cluster answers every version that it advertises.
+//! Tests that the cluster handles every version that it advertises.
 
 use bytes::Bytes;
 use kafka_wire::frame::RequestFrame;

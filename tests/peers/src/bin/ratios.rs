@@ -1,4 +1,4 @@
-//! The times of our code as parts of the baseline's: medians of the ratios within a round.
+//! Times our code relative to the baseline, as the median of the per-round ratios.
 //!
 //! usage: ratios ROWS [--check]
 //!

@@ -1,5 +1,5 @@
-//! Measures what the server costs, each time in a child process that serves loopback, and fails if a
-//! figure misses its bound. It needs Linux, valgrind, strace, and `ulimit -n` above 10,000.
+//! Measures the server's overhead in a child process on loopback, and fails if a result exceeds its
+//! limit. Requires Linux, valgrind, strace, and `ulimit -n` above 10,000.
 //!
 //! `cargo bench -p server-tests`; with `BROKER=PROGRAM`, it also counts that broker's system calls.
 #![allow(clippy::unwrap_used, reason = "a benchmark fails by panicking")]

@@ -1,4 +1,4 @@
-//! Tests what the library answers itself: ApiVersions and SASL.
+//! Tests the built-in handling of ApiVersions and SASL.
 
 use std::time::Duration;
 

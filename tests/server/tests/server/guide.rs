@@ -1,4 +1,5 @@
-//! Tests the guides to brokers, servers and coordinators: their blocks of Rust are in files that are compiled.
+//! Checks that the Rust blocks in the broker, server and coordinator guides appear in compiled
+//! files.
 
 use std::fs;
 use std::path::Path;

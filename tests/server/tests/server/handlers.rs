@@ -1,4 +1,4 @@
-//! Tests what handlers get, and what becomes of their replies.
+//! Tests handler inputs and response delivery.
 
 use std::fmt;
 use std::sync::Mutex;

@@ -1,4 +1,4 @@
-//! Tests the memory for requests and responses, which all connections share.
+//! Tests the request and response memory budgets that all connections share.
 
 use std::time::Duration;
 

@@ -1,4 +1,4 @@
-//! Tests handlers that pass a request on, and change its answer.
+//! Tests handlers that delegate a request and modify its response.
 
 use std::sync::Arc;
 use std::time::Duration;

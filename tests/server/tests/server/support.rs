@@ -1,4 +1,4 @@
-//! A server whose requests say how to answer them, and connections to it.
+//! A test server whose behavior is scripted by each request, and connection helpers.
 
 use std::io;
 use std::sync::Arc;

@@ -1,4 +1,4 @@
-//! Tests SASL mechanisms that wait.
+//! Tests asynchronous SASL mechanisms.
 
 use std::future::pending;
 use std::time::Duration;

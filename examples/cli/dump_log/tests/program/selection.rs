@@ -1,4 +1,4 @@
-//! Tests which files and records are printed, and as what.
+//! Tests file discovery, kind detection and record filters.
 
 use std::fs;
 use std::process::Command;

@@ -1,4 +1,4 @@
-//! Tests the library's decision what is secret, which all programs share.
+//! Tests the library's secret detection, which all tools share.
 
 use bytes::Bytes;
 use kafka_wire::explain::{Secrets, carries_secrets, is_secret_config};

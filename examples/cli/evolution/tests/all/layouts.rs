@@ -1,5 +1,5 @@
-//! Checks the comparison against an independent verdict: whether the layouts of each version are
-//! equal.
+//! Checks the comparison against an independent oracle: whether each version's wire layout is
+//! unchanged.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! Deep and wide schemas are compared whole, or refused.
+//! Deep and wide schemas are either compared completely or rejected.
 
 use kafka_wire::evolution::{Rule, compare};
 use kafka_wire::schemas::OwnedMessage;

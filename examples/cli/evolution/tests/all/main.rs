@@ -1,4 +1,4 @@
-//! Compares verdicts written before the code, and runs the program.
+//! Tests the schema comparison and the binary.
 
 #![allow(clippy::indexing_slicing, clippy::unwrap_used, reason = "a test fails by its panic")]
 

@@ -1,4 +1,4 @@
-//! Schemas read at run time work like those of the derive.
+//! Schemas loaded at run time behave like derived ones.
 
 use std::collections::HashMap;
 use std::fs;

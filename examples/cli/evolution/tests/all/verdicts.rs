@@ -1,4 +1,5 @@
-//! Checks 80 changes of Kafka's schemas, whose verdicts were written before the code.
+//! Checks 80 changes to Kafka's schemas against expected results specified before the
+//! implementation.
 
 use kafka_wire::evolution::{Difference, Level, compare};
 

@@ -1,4 +1,4 @@
-//! Prints bytes as tools and languages do.
+//! Formats bytes the way various tools and languages print them.
 
 use crate::hex;
 

@@ -1,4 +1,4 @@
-//! Tests guesses about bytes of which nothing is known.
+//! Tests `--guess` on unidentified bytes.
 
 use kafka_wire::messages::{ConsumerProtocolSubscription, ListGroupsResponse, TopicRecord};
 use kafka_wire::{KafkaMessage, version_prefixed};

@@ -1,4 +1,4 @@
-//! Tests that no output shows a secret, wherever it is, unless it is asked for.
+//! Tests that no output reveals a secret without `--show-secrets`.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;

@@ -1,4 +1,4 @@
-//! Tests that output harms neither files nor terminals, and that its failure is noticed.
+//! Tests overwrite protection, terminal escaping and write errors.
 
 use std::fs;
 

@@ -1,4 +1,4 @@
-//! Tests text as people paste and save it.
+//! Tests pasted text in various formats and encodings.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::{STANDARD, URL_SAFE_NO_PAD};

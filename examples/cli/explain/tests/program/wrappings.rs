@@ -1,4 +1,4 @@
-//! Tests what can surround a connection's bytes: file formats, link headers and tunnels.
+//! Tests capture file formats, link-layer headers and tunnels.
 
 use std::io::Write as _;
 

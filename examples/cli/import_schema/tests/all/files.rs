@@ -1,4 +1,4 @@
-//! An import changes only the importer's own files, and all of them or none.
+//! An import changes only generated files, and changes either all of them or none.
 #![allow(clippy::unwrap_used, reason = "what is missing fails the test")]
 
 use std::fs;

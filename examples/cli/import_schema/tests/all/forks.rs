@@ -1,4 +1,5 @@
-//! Schemas of Kafka before 4.0 and of its forks, and folders with files that `--only` leaves out.
+//! Tests schemas from Kafka before 4.0 and from forks, and directories with files that `--only`
+//! excludes.
 
 use crate::support::folder::{DISK, Folder, VOTE, run, stdout};
 use crate::support::project::Project;

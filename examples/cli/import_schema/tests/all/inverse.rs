@@ -1,4 +1,4 @@
-//! Schemas exported by `inspect` import to the files that they came from.
+//! Round trip: importing the schemas that `inspect` exports reproduces the original files.
 
 use std::fs;
 use std::path::{Path, PathBuf};

@@ -1,5 +1,5 @@
-//! Rehearses a new Kafka with an invented release: a new version, a new field, a renamed field, a new API
-//! and a removed API.
+//! Simulates a Kafka upgrade with a fictional release: a new version, a new field, a renamed field,
+//! a new API and a removed API.
 #![allow(clippy::indexing_slicing, clippy::unwrap_used, reason = "what is missing fails the test")]
 
 use std::fs;

@@ -1,4 +1,4 @@
-//! Helpers of several tests: a folder of schemas, a crate, and a schema.
+//! Shared fixtures: a schema directory, a crate, and a schema.
 #![allow(clippy::indexing_slicing, clippy::unwrap_used, reason = "what is missing fails the test")]
 
 pub(crate) mod folder;

@@ -1,4 +1,4 @@
-//! Whatever a schema says ends up as inert text.
+//! Text in a schema cannot inject code or markup into the generated Rust.
 #![allow(clippy::indexing_slicing, clippy::unwrap_used, reason = "what is missing fails the test")]
 
 use std::path::Path;

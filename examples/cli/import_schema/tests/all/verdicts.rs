@@ -1,5 +1,5 @@
-//! Small schemas with the expected verdict of every rule of Kafka's generator. The importer must
-//! refuse the invalid ones, and so must the derive, if they are written as Rust anyway.
+//! Small schemas with the expected result for every rule of Kafka's generator. The importer must
+//! reject the invalid ones, and the derive must reject their Rust equivalents.
 #![allow(clippy::indexing_slicing, clippy::unwrap_used, reason = "what is missing fails the test")]
 
 use std::collections::{BTreeMap, BTreeSet};

@@ -1,4 +1,4 @@
-//! Starts the program, and brokers in the test's process.
+//! Starts the proxy and in-process mock brokers.
 
 use std::io::{self, BufRead, BufReader, Read};
 use std::process::{Child, Command, Stdio};

@@ -1,4 +1,4 @@
-//! Tests that the library's limits, signals and log are in force.
+//! Tests the proxy's limits, signal handling and non-blocking log.
 
 use std::io;
 

@@ -1,4 +1,4 @@
-//! Tests the program between a client and brokers in the test's process.
+//! Tests the proxy between a client and in-process mock brokers.
 #![cfg(unix)]
 
 mod brokers;

@@ -1,4 +1,4 @@
-//! Tests that refusals, new names and hidden addresses hold whatever the client sends.
+//! Tests that a client cannot bypass request rejection, topic renaming or address hiding.
 
 use std::io;
 

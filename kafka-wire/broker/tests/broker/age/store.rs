@@ -1,4 +1,4 @@
-//! A store that takes time, counts its calls, and keeps nothing of its own history.
+//! A store that simulates latency, counts calls, and keeps no history.
 
 use std::collections::BTreeMap;
 use std::ops::Range;

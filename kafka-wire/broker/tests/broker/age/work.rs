@@ -1,4 +1,4 @@
-//! A workload whose state is steady. Each step has its own connection, producers, groups and topic.
+//! A steady-state workload. Each step has its own connection, producers, groups and topic.
 
 use std::collections::BTreeMap;
 use std::time::Duration;

@@ -1,4 +1,4 @@
-//! A cursor detects a second restore, and never reports a cut for a log that has lost nothing.
+//! A cursor detects a second restore, and never reports truncation for a log that has lost nothing.
 
 use kafka_broker::__testing::remember_epochs;
 use kafka_broker::{Broker, Gap, Position, Record};

@@ -1,4 +1,4 @@
-//! Holds the tables of `docs/broker-reference.md` against what a broker advertises and logs.
+//! Compares the tables in `docs/broker-reference.md` with what the broker advertises and logs.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;

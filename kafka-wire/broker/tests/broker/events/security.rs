@@ -1,4 +1,4 @@
-//! The audit trail, and settings about security: what is described is in force.
+//! Tests the audit log, and that the reported security settings are in effect.
 
 use std::future::pending;
 use std::net::SocketAddr;

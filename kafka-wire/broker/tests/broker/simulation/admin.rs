@@ -1,4 +1,4 @@
-//! Operators, who create and delete topics and delete records.
+//! Simulated operators that create and delete topics, and delete records.
 
 use std::sync::Arc;
 

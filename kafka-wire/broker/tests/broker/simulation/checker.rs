@@ -1,4 +1,4 @@
-//! Holds the history against what a broker serves after a last crash.
+//! Compares the history with what the broker serves after a final crash.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;

@@ -1,4 +1,4 @@
-//! Consumers that read at the end of a log or anywhere in it, and look offsets up by time.
+//! Consumers that tail a log or read at random offsets, and look up offsets by timestamp.
 
 use std::convert::Infallible;
 use std::future::pending;

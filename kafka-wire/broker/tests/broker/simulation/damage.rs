@@ -1,4 +1,5 @@
-//! Damages a block of a partition, perhaps with its entry of the index, and starts once to skip it.
+//! Corrupts a partition block, and optionally its index entry, then starts the broker once to skip
+//! it.
 
 use std::ops::Range;
 use std::sync::Arc;

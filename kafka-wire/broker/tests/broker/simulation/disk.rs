@@ -1,4 +1,5 @@
-//! The storage that all processes share. It does all that the contract allows, and checks the broker's part.
+//! The storage shared by all processes. It exercises every behavior that the store contract allows,
+//! and checks that the broker follows the contract.
 
 use std::collections::BTreeMap;
 use std::ops::Range;

@@ -1,4 +1,4 @@
-//! What the clients have asked and were told.
+//! The recorded client operations and their results.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,4 +1,4 @@
-//! A client's connection, which it gives up now and then.
+//! A client connection that is dropped at random.
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -1,5 +1,5 @@
-//! A reader of the topics of offsets and of transactions, as a monitor is. It must find what the
-//! coordinators have acknowledged.
+//! Reads the internal offsets and transaction topics, like a monitoring tool. It must find
+//! everything that the coordinators have acknowledged.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! The broker's processes, and the trouble that befalls them.
+//! Simulated broker processes and the faults injected into them.
 
 use std::sync::Arc;
 

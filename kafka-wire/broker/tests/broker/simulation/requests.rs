@@ -1,4 +1,5 @@
-//! Generated requests of every API, aimed at what exists. Whatever they store, the next start must load.
+//! Generated requests for every API, targeting existing resources. Whatever they store must load at
+//! the next startup.
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -1,4 +1,4 @@
-//! A writer to topics with a retention, and the checks of what is left.
+//! Produces to topics with retention limits, and checks which records remain.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

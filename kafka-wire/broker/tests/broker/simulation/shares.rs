@@ -1,4 +1,5 @@
-//! A member of a share group. It must get each record, and none again once it has been accepted.
+//! A share group member. It must receive every record, and an accepted record must never be
+//! redelivered.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

@@ -1,4 +1,4 @@
-//! All that a broker has besides records, and the logs that are left in the storage.
+//! The broker's state other than records, and the logs that remain in storage.
 
 use std::sync::Arc;
 

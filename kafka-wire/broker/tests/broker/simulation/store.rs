@@ -1,4 +1,4 @@
-//! One process's way to the storage, on which calls wait, fail, land late, or are cut off for long.
+//! One process's store handle. Calls can be delayed, fail, take effect late, or hit a long outage.
 
 use std::ops::Range;
 use std::panic::{AssertUnwindSafe, catch_unwind};

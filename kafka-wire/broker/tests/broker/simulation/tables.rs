@@ -1,5 +1,5 @@
-//! Writers to compacted topics, who share their keys, and a reader. What they see is held against all
-//! that the storage was ever given.
+//! Producers with shared keys on compacted topics, and a reader. What they see is compared with
+//! everything ever written to storage.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

@@ -1,4 +1,4 @@
-//! What all parts of one seed share: chance, the clock, the storage, the processes and the history.
+//! State shared within one run: the random generator, clock, storage, processes and history.
 
 use std::collections::BTreeMap;
 use std::ops::Range;

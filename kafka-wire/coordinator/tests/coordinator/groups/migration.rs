@@ -1,4 +1,4 @@
-//! Groups that change their protocol, in the cases where Kafka's coordinator cannot judge.
+//! Tests group protocol migration in cases where Kafka cannot serve as the oracle.
 
 use std::collections::BTreeSet;
 

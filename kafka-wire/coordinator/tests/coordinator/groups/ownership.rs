@@ -1,4 +1,4 @@
-//! In the consumer protocol, no partition ever has two owners, and every group comes to rest.
+//! In the consumer protocol, no partition ever has two owners, and every group converges.
 
 use std::collections::BTreeSet;
 

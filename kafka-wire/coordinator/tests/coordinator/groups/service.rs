@@ -1,4 +1,4 @@
-//! The coordinator in a server, reached by clients over streams in memory.
+//! Tests the coordinator in a server, with clients on in-memory streams.
 
 use std::io;
 use std::sync::atomic::AtomicI64;

@@ -1,4 +1,4 @@
-//! Answers wait for their records, and a failed write acknowledges nothing.
+//! Responses wait until their records are stored, and a failed write acknowledges nothing.
 
 use kafka_coordinator::groups::{Client, GroupRequest, GroupResponse, Groups, Output, Topic};
 use kafka_coordinator::{Mark, Record};

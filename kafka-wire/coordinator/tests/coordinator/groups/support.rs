@@ -1,4 +1,4 @@
-//! A coordinator with a log in memory, and the requests that tests send to it.
+//! A coordinator with an in-memory log, and request builders.
 
 use kafka_coordinator::Record;
 use kafka_coordinator::groups::{

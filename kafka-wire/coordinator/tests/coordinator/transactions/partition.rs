@@ -1,4 +1,4 @@
-//! The checks of a partition, its last stable offset and its aborted transactions.
+//! Tests a partition's producer validation, last stable offset and aborted transactions.
 
 use kafka_coordinator::Producer;
 use kafka_coordinator::transactions::Protocol::{V1, V2};

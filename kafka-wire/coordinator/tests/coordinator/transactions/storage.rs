@@ -1,4 +1,4 @@
-//! What waits for a write, what a failed write does, and what a restart keeps.
+//! Tests durability: pending writes, failed writes and restarts.
 
 use bytes::Bytes;
 use kafka_coordinator::transactions::Protocol::{V1, V2};

@@ -1,4 +1,4 @@
-//! A coordinator with a log in memory, and builders for requests and batches.
+//! A coordinator with an in-memory log, and builders for requests and batches.
 
 use kafka_coordinator::transactions::{
     Marker, Markers, Output, Protocol, TransactionConfig, TransactionRequest, TransactionResponse,

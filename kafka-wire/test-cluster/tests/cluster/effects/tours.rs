@@ -1,4 +1,4 @@
-//! Tours of a cluster, which write down what a client sees.
+//! Scenarios that exercise a cluster and record what a client sees.
 
 use std::time::{Duration, SystemTime};
 

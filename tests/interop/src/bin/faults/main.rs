@@ -1,5 +1,5 @@
-//! Runs a client's transactional copy while leaders and coordinators move, nodes stop, and answers
-//! are lost after their effect. Every record must arrive exactly once and in order.
+//! Runs a client's transactional copy while leaders and coordinators move, nodes stop, and
+//! responses to applied requests are dropped. Every record must arrive exactly once and in order.
 //!
 //! usage: faults ROUNDS COMMAND...
 //!

@@ -1,4 +1,4 @@
-//! Answers requests with errors, for the comparison with Kafka's classes.
+//! Builds error responses for requests, for comparison with Kafka's classes.
 //!
 //! An input line has "api", "version", "hex" (the body of a request), "code", "text" and
 //! "throttle". The output adds "refusal", the body of the response, which is null if none is

@@ -1,5 +1,5 @@
-//! No request multiplies memory. Each API of both coordinators gets requests with long names, in
-//! which one list has many entries, against a state with much to repeat.
+//! Checks for memory amplification. Each API of both coordinators gets requests with long names and
+//! one long list, against a large state that the response could repeat.
 
 use kafka_coordinator::groups::{self, Client, GroupConfig, GroupRequest, Groups, Topic};
 use kafka_coordinator::transactions::{

@@ -1,5 +1,5 @@
-//! Compares what both coordinators did in a step, and lists the differences that have a reason.
-//! Those that end a history are in `parting.rs` and `migration.rs`.
+//! Compares both coordinators' results for a step, and lists the expected differences. Differences
+//! that end a history are in `parting.rs` and `migration.rs`.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,4 +1,4 @@
-//! Makes the choices that Kafka makes by hash, so that both coordinators stay in step.
+//! Mirrors Kafka's hash-dependent choices, so that both coordinators stay in sync.
 
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard};

@@ -1,4 +1,5 @@
-//! Replays histories that Kafka's group coordinator answered, and compares every answer and record.
+//! Differential test: replays histories recorded from Kafka's group coordinator, and compares every
+//! response and record.
 //!
 //! Reads one history a line, as `checks/group_histories.py` writes them. Prints each difference that
 //! is not listed in `compare.rs`, `parting.rs` or `migration.rs`, then the counts. The exit code is 1 if

@@ -1,5 +1,5 @@
-//! Counts the conversions of groups, and lists the faults of Kafka around them. As in `parting.rs`,
-//! each fault accepts only its own difference, in its own group.
+//! Counts group conversions, and lists the related Kafka bugs. As in `parting.rs`, each bug excuses
+//! only one specific difference, in the affected group.
 
 use std::collections::BTreeMap;
 

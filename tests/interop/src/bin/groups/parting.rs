@@ -1,5 +1,5 @@
-//! The faults of Kafka after which the two sides go different ways. Each accepts only its own
-//! difference, in its own group.
+//! Known Kafka bugs after which the two coordinators diverge. Each excuses only one specific
+//! difference, in the affected group.
 
 use std::collections::BTreeMap;
 

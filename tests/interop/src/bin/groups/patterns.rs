@@ -1,4 +1,4 @@
-//! Answers the same lines as `Patterns.java`, by listing transactional ids.
+//! Processes the same input lines as `Patterns.java`, by listing transactional ids.
 
 use std::io::{BufRead, stdin};
 

@@ -1,7 +1,7 @@
-//! Shows that every check can fail: `mutate [PATTERN…]`.
+//! Mutation test that shows that every check can fail: `mutate [PATTERN…]`.
 //!
 //! Each check runs through a proxy in front of the test cluster. The proxy changes one field of one
-//! answer, and tries field after field until an expectation in the check's own file fails. A
+//! response, and tries field after field until an expectation in the check's own file fails. A
 //! failure in a shared step does not count. Successes and lengths come last, because nearly every
 //! check notices those. A check that the cluster fails anyway must fail in another way.
 

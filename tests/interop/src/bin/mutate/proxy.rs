@@ -1,4 +1,4 @@
-//! A test cluster behind a proxy that changes one field of one answer.
+//! A test cluster behind a proxy that mutates one field of one response.
 
 use std::io::{self, Read, Write};
 use std::net::{Shutdown, TcpListener, TcpStream};

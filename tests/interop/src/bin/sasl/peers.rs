@@ -1,4 +1,4 @@
-//! The outcome of a frame, at Kafka and at our server.
+//! Sends a frame to Kafka or to our server, and reports the outcome.
 
 use std::io::{self, ErrorKind, Read, Write};
 use std::net::TcpStream;

@@ -1,5 +1,5 @@
-//! A server's path and a client's in the baseline: a server reads a request and writes its response, a client
-//! writes a request and reads its response.
+//! The baseline's server and client paths: a server reads a request and writes its response, and a
+//! client does the reverse.
 
 use std::hint::black_box;
 use std::marker::PhantomData;

@@ -1,4 +1,4 @@
-//! The messages of the workloads, once for each ownership.
+//! The workloads' messages, in one variant per ownership model.
 
 /// Defines the messages, with `$str` for strings and `$ints` for lists of int32, whose lifetime is
 /// `$ints_of` if they have one.

@@ -1,5 +1,5 @@
-//! A server's path and a client's. The server matches an enum of APIs and answers with the
-//! request's responder. Both write into a `SendBuffer`, which is then drained as by a socket.
+//! Our server and client paths. The server matches on an enum of APIs and replies through the
+//! request's responder. Both write into a `SendBuffer`, which is then drained as a socket would.
 
 use std::hint::black_box;
 use std::marker::PhantomData;

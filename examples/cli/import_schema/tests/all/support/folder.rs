@@ -1,4 +1,4 @@
-//! A folder with schemas, which the program imports as Rust.
+//! A directory of schemas to run the importer on.
 
 use std::fs;
 use std::path::{Path, PathBuf};
