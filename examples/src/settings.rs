@@ -140,6 +140,12 @@ pub fn pair(text: &str) -> Result<(String, String), &'static str> {
     Ok((key.trim().into(), value.trim().into()))
 }
 
+/// Whether `value` contains a `${...}` placeholder. Kafka can expand these, but this broker cannot.
+#[must_use]
+pub fn has_placeholder(value: &str) -> bool {
+    value.split_once("${").is_some_and(|(_, rest)| rest.contains('}'))
+}
+
 /// Reads a file that a setting names: keys, users or more settings.
 ///
 /// # Errors

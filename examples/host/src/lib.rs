@@ -32,6 +32,9 @@ pub use args::Args;
 pub use declared::Settings;
 pub use opened::{Opened, Stop};
 pub use program::Program;
+// Shared with `postgres_broker`. Not public API.
+#[doc(hidden)]
+pub use tls::may_sign as __may_sign;
 pub use topics::Topics;
 
 /// The version of this library, and of the `kafka-broker` in it.

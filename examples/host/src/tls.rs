@@ -11,6 +11,7 @@ use tokio::task::spawn_blocking;
 use tokio::time::sleep;
 use tokio_rustls::TlsAcceptor;
 use tokio_rustls::rustls::crypto::{CryptoProvider, ring};
+use tokio_rustls::rustls::server::NoServerSessionStorage;
 use tokio_rustls::rustls::sign::{CertifiedKey, SingleCertAndKey};
 use tokio_rustls::rustls::version::{TLS12, TLS13};
 use tokio_rustls::rustls::{ServerConfig, SupportedProtocolVersion};
@@ -28,6 +29,7 @@ use identity::identity;
 use store::{Contents, Store};
 use subject::subject;
 use trust::Trust;
+pub use trust::may_sign;
 
 /// How often the files are read. Their times would miss a swapped link, and events a network's disk.
 const PAUSE: Duration = Duration::from_secs(1);
@@ -129,7 +131,6 @@ impl Tls {
         let expiry = self.expiry.clone();
         let refreshed = spawn_blocking(move || {
             let mut files = files.lock().unwrap_or_else(PoisonError::into_inner);
-            // A new acceptor has no sessions to resume, so it checks each client again.
             if files.reload() {
                 acceptor.send_replace(files.acceptor()?);
                 expiry.send_replace(files.expiry());
@@ -179,7 +180,13 @@ impl Files {
             None => builder.with_no_client_auth(),
         };
         let keys = SingleCertAndKey::from(Arc::clone(&self.keys.value));
-        Ok(Arc::new(builder.with_cert_resolver(Arc::new(keys))).into())
+        let mut config = builder.with_cert_resolver(Arc::new(keys));
+        if self.trust.is_some() {
+            // Session resumption skips the verifier, so it would accept an expired client certificate.
+            config.session_storage = Arc::new(NoServerSessionStorage {});
+            config.send_tls13_tickets = 0;
+        }
+        Ok(Arc::new(config).into())
     }
 }
 

@@ -347,7 +347,7 @@ def renewal(command: list[str], folder: pathlib.Path) -> str:
 
         # The good trust store beside the bad key counts.
         swap("bad")
-        logged(host, "ERROR.*the private key is not that of")
+        logged(host, "ERROR.*the private key does not match")
         check(settled(lambda: served(host, "old_app"), bool) == new, "the last good key is not served")
 
         swap("expired")

@@ -3,6 +3,7 @@
 use std::io;
 use std::sync::Arc;
 
+use kafka_broker::kafka_wire::server::__truncated as truncated;
 use tokio_rustls::rustls::{CertificateError, Error, OtherError};
 use x509_parser::oid_registry::{OID_EC_P256, OID_NIST_EC_P384, OID_SIG_ED25519};
 use x509_parser::parse_x509_certificate;
@@ -54,15 +55,12 @@ pub(super) fn out_of_date(der: &[u8]) -> Option<String> {
     }
 }
 
-/// Why the broker cannot serve a certificate that has no [`flaw`].
-pub(super) fn own_key(error: Error) -> String {
-    match error {
-        Error::InconsistentKeys(_) => "the private key is not that of the first certificate".into(),
-        Error::InvalidCertificate(_) => {
-            format!("the certificate has a malformed or unknown critical extension; {ADVICE}")
-        }
-        _ => format!("the private key is malformed, or is not {KEYS}; {ADVICE}"),
-    }
+/// The error for a broker key that rustls cannot load.
+pub(super) fn unusable_private_key() -> String {
+    format!(
+        "the private key is malformed or of an unsupported type, such as P-521 or DSA (supported: \
+         {KEYS}); {ADVICE}"
+    )
 }
 
 /// Why no chain leads from a client's certificate to an authority.
@@ -72,8 +70,9 @@ pub(super) fn chain(der: &[u8], error: &Error) -> String {
     let Error::InvalidCertificate(error) = error else { return format!("is refused: {error}") };
     let is_authority = parse_x509_certificate(der).is_ok_and(|(_, it)| it.is_ca());
     match error {
+        // Never suggest trusting this certificate: its owner could then sign one for any principal.
         _ if is_authority => {
-            format!("is an authority's (CA:TRUE); add it to the trust store, or {ADVICE}")
+            format!("is a CA certificate (CA:TRUE), not a client certificate; {ADVICE}")
         }
         UnknownIssuer | BadSignature => {
             "is not in the trust store, and no authority (CA:TRUE) there has signed it".into()
@@ -94,7 +93,7 @@ pub(super) fn chain(der: &[u8], error: &Error) -> String {
 
 /// The error that carries a text through rustls to [`handshake`].
 pub(super) fn refusal(der: &[u8], why: &str) -> Error {
-    let subject = format!("{:.200}", subject(der).unwrap_or_default());
+    let subject = truncated(&subject(der).unwrap_or_default());
     let text = io::Error::other(format!("the certificate {subject:?} {why}"));
     CertificateError::Other(OtherError(Arc::new(text))).into()
 }

@@ -12,21 +12,27 @@ use super::{explain, provider};
 
 pub(super) fn identity(Contents { chain, key, .. }: Contents) -> Result<Arc<CertifiedKey>, String> {
     let own = chain.first().ok_or("expected a certificate with its private key")?;
-    if let Some(flaw) = explain::flaw(own) {
-        return Err(format!("the certificate {flaw}"));
-    }
+    let (_, certificate) =
+        parse_x509_certificate(own).map_err(|_| "the certificate is malformed")?;
+    let public = certificate.public_key();
     let key = key.ok_or(
         "expected an unencrypted private key beside the certificate; decrypt one with `openssl pkey \
          -in old.key -out new.key`",
     )?;
 
-    let key = with_public_key(&key, own).unwrap_or(key);
-    CertifiedKey::from_der(chain, key, &provider()).map(Arc::new).map_err(explain::own_key)
+    let key = with_public_key(&key, &public.subject_public_key.data).unwrap_or(key);
+    let key = provider().key_provider.load_private_key(key);
+    let key = key.map_err(|_| explain::unusable_private_key())?;
+    // `CertifiedKey::from_der` makes the same check, but rejects X.509 version 1 certificates.
+    if key.public_key().as_deref() != Some(public.raw) {
+        return Err("the private key does not match the first certificate".into());
+    }
+    Ok(Arc::new(CertifiedKey::new(chain, key)))
 }
 
 /// Java writes an elliptic key without its public half, which ring needs. This takes that half from the
 /// certificate, and ring checks that the two fit. `None` for any other key.
-fn with_public_key(key: &PrivateKeyDer<'_>, certificate: &[u8]) -> Option<PrivateKeyDer<'static>> {
+fn with_public_key(key: &PrivateKeyDer<'_>, public: &[u8]) -> Option<PrivateKeyDer<'static>> {
     // PKCS#8 has a version, the algorithm and the key (RFC 5208).
     let inner = parse_der(key.secret_der(), |der| {
         der.read_sequence(|fields| {
@@ -44,8 +50,6 @@ fn with_public_key(key: &PrivateKeyDer<'_>, certificate: &[u8]) -> Option<Privat
     });
     let secret = secret.ok()?;
 
-    let (_, certificate) = parse_x509_certificate(certificate).ok()?;
-    let public = &certificate.public_key().subject_public_key.data;
     let whole = construct_der(|der| {
         der.write_sequence(|fields| {
             fields.next().write_u8(1);

@@ -2,13 +2,14 @@
 
 use std::path::{Path, PathBuf};
 
-use examples::settings::read_file;
+use examples::settings::{has_placeholder, read_file};
 use examples::text;
 use p12_keystore::error::Error;
-use p12_keystore::{Certificate, KeyStore, KeyStoreEntry, Pkcs12ImportPolicy};
+use p12_keystore::{Certificate, CertificateBag, Pkcs12Archive};
 use tokio_rustls::rustls::pki_types::pem::PemObject;
 use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer, PrivatePkcs8KeyDer};
 use tracing::{error, info};
+use x509_parser::parse_x509_certificate;
 
 /// Java takes PKCS#12 under the type JKS too. Here, the file's first bytes always decide.
 const TYPES: [&str; 3] = ["JKS", "PEM", "PKCS12"];
@@ -119,25 +120,58 @@ fn of_pem(bytes: &[u8]) -> Result<Contents, String> {
 }
 
 fn of_pkcs12(bytes: &[u8], password: &str) -> Result<Contents, String> {
-    let store = KeyStore::from_pkcs12(bytes, password, Pkcs12ImportPolicy::Strict);
-    let store = store.map_err(|error| match error {
-        Error::MacError(_) => "the store's password is missing or wrong".to_owned(),
+    let archive = Pkcs12Archive::from_pkcs12(bytes, password).map_err(|error| match error {
+        Error::MacError(_) if has_placeholder(password) => {
+            "the password is a ${...} placeholder, but config providers are unsupported; set the \
+             password itself"
+                .to_owned()
+        }
+        Error::MacError(_) => "the password is missing or wrong".to_owned(),
         error => {
-            format!("expected PEM, or PKCS#12 with one password for the store and its key: {error}")
+            format!("expected PEM, or PKCS#12 with one password for the file and its key: {error}")
         }
     })?;
 
-    let der = |certificate: &Certificate| CertificateDer::from(certificate.as_der().to_vec());
-    // As in Java, a key's own certificate is trusted, but not the rest of its chain.
-    let trusted = store.entries().filter_map(|(_, entry)| match entry {
-        KeyStoreEntry::Certificate(certificate) => Some(der(certificate)),
-        KeyStoreEntry::PrivateKeyChain(own) => own.certs().first().map(der),
-        KeyStoreEntry::Secret(_) => None,
+    let identities = archive.keys.iter().filter_map(|key| {
+        let id: &[u8] = key.local_key_id.as_ref()?.as_ref();
+        let leaf = &archive.certs.iter().find(|it| it.local_key_id.as_deref() == Some(id))?.cert;
+        let alias = key.friendly_name.as_deref().unwrap_or_else(|| leaf.subject());
+        Some((alias, &key.key, leaf))
     });
-    let own = store.private_key_chain().map(|(_, own)| own);
+    // As in Java, the certificate of a key entry is trusted, but the rest of its chain is not.
+    let trusted = archive.certs.iter().filter(|it| it.trusted && it.local_key_id.is_none());
+    let trusted = trusted.map(|it| &it.cert).chain(identities.clone().map(|(.., leaf)| leaf));
+
+    let first = identities.min_by_key(|(alias, ..)| *alias);
+    let chain = first.into_iter().flat_map(|(.., leaf)| build_chain(leaf, &archive.certs));
+    let der = |certificate: &Certificate| CertificateDer::from(certificate.as_der().to_vec());
     Ok(Contents {
-        key: own.map(|own| PrivatePkcs8KeyDer::from(own.key().as_der().to_vec()).into()),
-        chain: own.iter().flat_map(|own| own.certs()).map(der).collect(),
-        trusted: trusted.collect(),
+        key: first.map(|(_, key, _)| PrivatePkcs8KeyDer::from(key.as_der().to_vec()).into()),
+        chain: chain.map(der).collect(),
+        trusted: trusted.map(der).collect(),
+    })
+}
+
+/// Returns `leaf` followed by its issuers. PKCS#12 stores certificates in no particular order.
+fn build_chain<'a>(leaf: &'a Certificate, bags: &'a [CertificateBag]) -> Vec<&'a Certificate> {
+    let mut chain = vec![leaf];
+    while let Some(last) = chain.last().filter(|it| it.issuer() != it.subject())
+        && let Some(issuer) = find_issuer(last, bags).filter(|it| !chain.contains(it))
+    {
+        chain.push(issuer);
+    }
+    chain
+}
+
+/// After a CA renewal, several certificates can have the issuer's name. Prefers one whose key signed
+/// `child`, and then one that is currently valid.
+fn find_issuer<'a>(child: &Certificate, bags: &'a [CertificateBag]) -> Option<&'a Certificate> {
+    let (_, signed) = parse_x509_certificate(child.as_der()).ok()?;
+    let candidates = bags.iter().filter(|it| !it.trusted && it.cert.subject() == child.issuer());
+    // Reversed, so that a tie goes to the first certificate in the file.
+    candidates.map(|it| &it.cert).rev().max_by_key(|candidate| {
+        let (_, issuer) = parse_x509_certificate(candidate.as_der()).ok()?;
+        let has_signed = signed.verify_signature(Some(issuer.public_key())).is_ok();
+        Some((has_signed, issuer.validity().is_valid()))
     })
 }

@@ -16,7 +16,6 @@ use tokio_rustls::rustls::{
     SignatureScheme,
 };
 use tracing::warn;
-use x509_parser::certificate::X509Certificate;
 use x509_parser::parse_x509_certificate;
 use x509_parser::x509::X509Version;
 
@@ -47,7 +46,14 @@ impl Trust {
         for der in &listed {
             let (_, certificate) =
                 parse_x509_certificate(der).map_err(|_| "a certificate is malformed")?;
-            if may_sign(&certificate) {
+            if may_sign(der) {
+                if certificate.version() == X509Version::V1 {
+                    warn!(
+                        subject = certificate.subject().to_string(),
+                        "treating a self-signed X.509 version 1 certificate as a CA; if it belongs to \
+                         a client, remove it from the truststore"
+                    );
+                }
                 let unusable = |error| format!("cannot use {}: {error}", certificate.subject());
                 roots.add(der.clone()).map_err(unusable)?;
                 issuers.insert(certificate.subject().as_raw().to_vec());
@@ -68,18 +74,16 @@ impl Trust {
     }
 }
 
-fn may_sign(certificate: &X509Certificate<'_>) -> bool {
-    // Version 1 has no extensions to say so. Java takes it for an authority, as old roots need.
+/// Whether a DER certificate is a CA certificate that may sign other certificates.
+///
+/// Filter both trust anchors and intermediates with this. rustls accepts any certificate as a trust
+/// anchor, and ignores the key usage of intermediates.
+#[must_use]
+pub fn may_sign(der: &[u8]) -> bool {
+    let Ok((_, certificate)) = parse_x509_certificate(der) else { return false };
+    // Version 1 has no extensions. Java and OpenSSL treat it as a CA if it is self-signed.
     if certificate.version() == X509Version::V1 {
-        let is_root = certificate.subject().as_raw() == certificate.issuer().as_raw();
-        if is_root {
-            warn!(
-                subject = certificate.subject().to_string(),
-                "takes a self-signed certificate of X.509 version 1 for an authority; if it is a \
-                 client's, remove it from the trust store"
-            );
-        }
-        return is_root;
+        return certificate.subject().as_raw() == certificate.issuer().as_raw();
     }
     let usage = certificate.key_usage();
     certificate.is_ca() && usage.is_ok_and(|usage| usage.is_none_or(|it| it.value.key_cert_sign()))
@@ -99,8 +103,9 @@ impl ClientCertVerifier for Trust {
             return Ok(ClientCertVerified::assertion());
         }
 
+        let signers = Vec::from_iter(intermediates.iter().filter(|it| may_sign(it)).cloned());
         let verified = match &self.authorities {
-            Some(authorities) => authorities.verify_client_cert(own, intermediates, now),
+            Some(authorities) => authorities.verify_client_cert(own, &signers, now),
             None => Err(CertificateError::UnknownIssuer.into()),
         };
         verified.map_err(|error| explain::refusal(own, &explain::chain(own, &error)))
