@@ -10,7 +10,7 @@ use std::iter::Peekable;
 use std::path::Path;
 use std::vec::IntoIter;
 
-use examples::settings::read_file;
+use examples::settings::{has_placeholder, read_file};
 use examples::text;
 
 use super::PlainUsers;
@@ -20,6 +20,7 @@ const SCRAM: &str = "org.apache.kafka.common.security.scram.ScramLoginModule";
 const FLAGS: [&str; 4] = ["optional", "required", "requisite", "sufficient"];
 const OPTION: &str = "-Djava.security.auth.login.config=";
 const SIGNS: [char; 4] = ['{', '}', ';', '='];
+const PLACEHOLDER: &str = "${...} placeholders are unsupported; write the value itself";
 
 struct Module {
     class: String,
@@ -89,8 +90,8 @@ fn users(modules: Vec<Module>) -> Result<PlainUsers, String> {
     for (name, password) in modules.flat_map(|it| it.options) {
         let Some(user) = name.strip_prefix("user_") else { continue };
         // Kafka may replace it. Here, the name of the variable would become the password.
-        if password.split_once("${").is_some_and(|(_, rest)| rest.contains('}')) {
-            return Err(format!("the password of {user:?} has a variable; write its value"));
+        if has_placeholder(&password) {
+            return Err(format!("password of {user:?}: {PLACEHOLDER}"));
         }
         users.insert(user.into(), password.into_bytes().into());
     }
@@ -103,8 +104,7 @@ impl Parser {
         let mut line = 1;
         let mut rest = text;
         while !rest.is_empty() {
-            let unfinished = || format!("line {line}: a quote or a comment does not end");
-            let (token, after) = first_token(rest).ok_or_else(unfinished)?;
+            let (token, after) = first_token(rest).map_err(|why| format!("line {line}: {why}"))?;
             tokens.extend(token.map(|token| (line, token)));
             line += rest.split_at(rest.len() - after.len()).0.matches('\n').count();
             rest = after;
@@ -117,6 +117,9 @@ impl Parser {
         while self.0.peek().is_some() {
             let name = self.text("the name of a section")?;
             self.sign('{')?;
+            if sections.iter().any(|(other, _)| *other == name) {
+                return Err(format!("duplicate section {name:?}; remove one"));
+            }
             let mut modules = Vec::new();
             while !self.skips('}') {
                 modules.push(self.module()?);
@@ -174,39 +177,63 @@ impl Parser {
     }
 }
 
-/// Splits a token, a blank or a comment off `text`. `None` if it does not end.
-fn first_token(text: &str) -> Option<(Option<Token>, &str)> {
+/// Splits the first token off `text`. Whitespace and comments yield no token.
+fn first_token(text: &str) -> Result<(Option<Token>, &str), &'static str> {
     if let Some(comment) = text.strip_prefix("/*") {
-        return Some((None, comment.split_once("*/")?.1));
+        return Ok((None, comment.split_once("*/").ok_or("unterminated comment")?.1));
     }
     if text.starts_with("//") {
-        return Some((None, text.split_once('\n').map_or("", |(_, rest)| rest)));
+        return Ok((None, text.split_once(['\n', '\r']).map_or("", |(_, rest)| rest)));
+    }
+    if text.starts_with("${") {
+        return Err(PLACEHOLDER);
     }
 
     let mut chars = text.chars();
-    let token = match chars.next()? {
-        blank if blank.is_whitespace() => None,
-        sign if SIGNS.contains(&sign) => Some(Token::Sign(sign)),
-        quote @ ('"' | '\'') => Some(Token::Text(quoted(&mut chars, quote)?)),
-        _ => {
-            let ends = |char: char| char.is_whitespace() || SIGNS.contains(&char);
+    let token = match chars.next() {
+        None | Some(..=' ') => None,
+        Some(sign) if SIGNS.contains(&sign) => Some(Token::Sign(sign)),
+        Some(quote @ ('"' | '\'')) => Some(Token::Text(quoted(&mut chars, quote)?)),
+        Some(_) => {
+            let ends = |char: char| char <= ' ' || SIGNS.contains(&char);
             let (word, rest) = text.split_at(text.find(ends).unwrap_or(text.len()));
-            return Some((Some(Token::Text(word.into())), rest));
+            if !is_word(word) {
+                return Err("unquoted text starts with a digit or contains a special character; \
+                            put it in double quotes, or start a comment with ` //`");
+            }
+            return Ok((Some(Token::Text(word.into())), rest));
         }
     };
-    Some((token, chars.as_str()))
+    Ok((token, chars.as_str()))
+}
+
+/// Whether Java's `StreamTokenizer` reads `text` as a single word. Anything else is an error there,
+/// except that `/` comments out the rest of the line.
+fn is_word(text: &str) -> bool {
+    let is_letter = |char: char| {
+        matches!(char, 'a'..='z' | 'A'..='Z' | '_' | '$' | '*' | '\u{a0}'..)
+            && !char.is_whitespace()
+    };
+    text.starts_with(is_letter)
+        && text.chars().all(|char| is_letter(char) || matches!(char, '0'..='9' | '.' | '-'))
 }
 
 /// Reads up to the closing quote, which must be on the same line.
-fn quoted(chars: &mut impl Iterator<Item = char>, quote: char) -> Option<String> {
+fn quoted(chars: &mut impl Iterator<Item = char>, quote: char) -> Result<String, &'static str> {
+    const UNTERMINATED: &str = "unterminated quoted string";
     let mut text = String::new();
     loop {
-        text.push(match chars.next().filter(|char| *char != '\n')? {
-            end if end == quote => return Some(text),
-            '\\' => match chars.next()? {
+        text.push(match chars.next().ok_or(UNTERMINATED)? {
+            '\n' | '\r' => return Err(UNTERMINATED),
+            end if end == quote => return Ok(text),
+            '\\' => match chars.next().ok_or(UNTERMINATED)? {
                 'n' => '\n',
                 'r' => '\r',
                 't' => '\t',
+                // Java reads these as control characters and octal codes, which is rarely intended.
+                'a' | 'b' | 'f' | 'v' | '0'..='7' => {
+                    return Err("unsupported escape sequence; remove or double the backslash");
+                }
                 other => other,
             },
             other => other,

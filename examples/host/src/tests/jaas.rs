@@ -31,9 +31,9 @@ fn a_mistake_is_named_without_the_password() {
     let in_section = |module: &str| format!("KafkaServer {{\n{module}\n}};");
     for (file, expected) in [
         (in_section(&format!(r#"{PLAIN} user_a="secret""#)), "line 3: expected an option or `;`"),
-        (in_section(&format!(r#"{PLAIN} user_a="secret;"#)), "line 2: a quote or a comment"),
+        (in_section(&format!(r#"{PLAIN} user_a="secret;"#)), "line 2: unterminated quote"),
         (in_section(&format!("{PLAIN} user_a=top secret;")), "line 2: expected `=`"),
-        (in_section(&format!(r#"{PLAIN} user_a="${{secret}}";"#)), "has a variable"),
+        (in_section(&format!(r#"{PLAIN} user_a="${{secret}}";"#)), "placeholders are unsupported"),
         (in_section(&format!("{PLAIN}; com.example.Ldap required;")), "unsupported login module"),
         (in_section(&format!("{SCRAM};")), "PLAIN needs the module"),
         (format!("KafkaClient {{ {PLAIN}; }};"), "expected a section KafkaServer"),
@@ -53,4 +53,29 @@ fn the_setting_for_scram_has_only_kafkas_module() {
     for text in [format!("{longer_name};"), format!("{SCRAM}; com.example.Ldap required;")] {
         assert!(check_scram(&text).is_err(), "{text}");
     }
+}
+
+#[test]
+fn rejects_text_that_java_rejects_or_reads_differently() {
+    for (options, expected) in [
+        (r#"user_a=x// user_old="secret""#, "unquoted text"),
+        (r#"user_a=x/y user_old="secret""#, "unquoted text"),
+        (r#"user_a=x/* user_old="secret" user_b=*/"#, "unquoted text"),
+        (r#"/user_a="x" user_old="secret""#, "unquoted text"),
+        (r#"#user_a="x" user_old="secret""#, "unquoted text"),
+        (r#"--user_a="x" user_old="secret""#, "unquoted text"),
+        (r#"user_a=\"secret\""#, "unquoted text"),
+        ("user_a=x\u{a0}user_old=secret", "unquoted text"),
+        ("user_a=1secret", "unquoted text"),
+        (r#"user_a="secret\101""#, "unsupported escape"),
+        ("user_a=\"secret\r\"", "unterminated quote"),
+        ("user_a=${file:secret:a}", "placeholders are unsupported"),
+    ] {
+        let error = users_of_setting(&format!("{PLAIN} {options}\n;")).unwrap_err();
+        assert!(error.contains(expected) && !error.contains("secret"), "{options}: {error}");
+    }
+
+    let section = format!(r#"KafkaServer {{ {PLAIN} user_a=é1.-_$ "user_b@c"="1/#"; }};"#);
+    assert_eq!(logins(&section, "A"), ["a:é1.-_$", "b@c:1/#"]);
+    assert!(users_of_file(&section.repeat(2), "A").unwrap_err().contains("duplicate section"));
 }
