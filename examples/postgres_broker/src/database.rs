@@ -150,8 +150,8 @@ impl Source {
     async fn cancel(self, connection: Object<Self>) {
         let Connection { client, era } = &*connection;
         let ended = async {
-            client.cancel_token().cancel_query(self.servers.tls.connector.clone()).await?;
-            client.batch_execute("").await
+            client.cancel_token().cancel_query(self.servers.tls.connector().await?).await?;
+            client.batch_execute("").await.map_err(Failure::from)
         };
         if !matches!(timeout(CANCEL_TIMEOUT, ended).await, Ok(Ok(()))) {
             self.end_era(*era);

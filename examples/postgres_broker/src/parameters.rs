@@ -8,6 +8,29 @@ use tokio_postgres::config::Host;
 
 use crate::Failure;
 
+/// All supported parameters. They are checked here because the driver's error quotes an unknown one.
+const SUPPORTED: [&str; 20] = [
+    "application_name",
+    "channel_binding",
+    "connect_timeout",
+    "dbname",
+    "host",
+    "hostaddr",
+    "keepalives",
+    "keepalives_idle",
+    "keepalives_interval",
+    "keepalives_retries",
+    "load_balance_hosts",
+    "options",
+    "password",
+    "port",
+    "sslmode",
+    "sslnegotiation",
+    "sslrootcert",
+    "target_session_attrs",
+    "tcp_user_timeout",
+    "user",
+];
 /// The parameters that the driver lacks, or knows only in part.
 const OWN: [&str; 2] = ["sslmode", "sslrootcert"];
 /// The parameters that have an entry for each server.
@@ -22,6 +45,8 @@ const DEFAULTS: [(&str, &str); 6] = [
     ("PGCHANNELBINDING", "channel_binding"),
     ("PGCONNECT_TIMEOUT", "connect_timeout"),
 ];
+/// As in libpq, an empty value is an error for these variables. Others are ignored if empty.
+const NEVER_EMPTY: [&str; 2] = ["PGCHANNELBINDING", "PGSSLMODE"];
 /// How the names of libpq's variables about security start.
 const SECURITY: [&str; 6] = ["PGSSL", "PGGSS", "PGKRB", "PGREQUIRE", "PGOAUTH", "PGPASSFILE"];
 /// These ask for what the broker does anyway.
@@ -56,12 +81,27 @@ impl Parameters {
         } else {
             ("", split_pairs(url)?)
         };
+        if let Some(index) = pairs.iter().position(|(key, _)| !SUPPORTED.contains(&key.as_str())) {
+            let (number, supported) = (index + 1, SUPPORTED.join(", "));
+            return Err(format!(
+                "parameter {number} of the connection string is unknown; use only {supported}"
+            )
+            .into());
+        }
         let for_driver = pairs.iter().filter(|(key, _)| !OWN.contains(&key.as_str()));
         let given = parse(base, for_driver)?;
 
         let mut parameters = Self { base: base.into(), pairs, given };
-        for (name, value) in env::vars_os().filter(|(_, value)| !value.is_empty()) {
-            parameters.take_variable(&name.to_string_lossy(), &value.to_string_lossy())?;
+        if parameters.may_expose_password() {
+            return Err("malformed connection string; check its separators, and percent-encode \
+                        special characters in a URL, such as %40 for @"
+                .into());
+        }
+        for (name, value) in env::vars_os() {
+            let name = name.to_string_lossy();
+            if !value.is_empty() || NEVER_EMPTY.contains(&&*name) {
+                parameters.take_variable(&name, &value.to_string_lossy())?;
+            }
         }
         Ok(parameters)
     }
@@ -86,10 +126,25 @@ impl Parameters {
         Ok(config)
     }
 
+    /// Whether a wrong separator or an unescaped `@` has moved the password into a value that
+    /// connection errors quote, such as the host or the database name.
+    fn may_expose_password(&self) -> bool {
+        let is_malformed =
+            |host: &Host| matches!(host, Host::Tcp(name) if name.contains(['@', '&', '=']));
+        let dbname = self.given.get_dbname();
+        let pairs = self.pairs.iter().filter(|(key, _)| key != "password" && key != "options");
+        let mut values = pairs.map(|(_, value)| value.as_str()).chain(dbname);
+
+        self.given.get_hosts().iter().any(is_malformed)
+            || dbname.is_some_and(|name| name.contains('@') && name.contains(['/', ':']))
+            || values.any(|value| value.to_ascii_lowercase().contains("password="))
+    }
+
     fn take_variable(&mut self, name: &str, value: &str) -> Result<(), String> {
         if let Some((_, key)) = DEFAULTS.iter().find(|default| default.0 == name) {
-            // The last pair wins.
-            self.pairs.insert(0, ((*key).into(), value.into()));
+            if self.get(key).is_none() {
+                self.pairs.push(((*key).into(), value.into()));
+            }
             return Ok(());
         }
 
@@ -99,8 +154,8 @@ impl Parameters {
                  the URL, as in postgres://USER@HOST:PORT/DATABASE, or unset {name}"
             ));
         }
-        let is_about_security = SECURITY.iter().any(|start| name.starts_with(start));
-        if is_about_security && !FULFILLED.contains(&format!("{name}={value}").as_str()) {
+        let affects_security = SECURITY.iter().any(|start| name.starts_with(start));
+        if affects_security && !FULFILLED.contains(&format!("{name}={value}").as_str()) {
             return Err(format!(
                 "{name} is set, and the broker cannot do what it asks; unset it, and use \
                  PGSSLMODE, PGSSLROOTCERT, PGCHANNELBINDING and PGPASSWORD"
@@ -156,9 +211,14 @@ fn parse<'a>(
 }
 
 fn split_url(url: &str) -> Result<(&str, Pairs), Failure> {
-    // The driver allows a `?` in the password.
-    let host = url.find('@').unwrap_or(0);
-    let mark = url.match_indices('?').map(|(at, _)| at).find(|at| *at > host);
+    // A password may contain `?` and a parameter may contain `@`. So a `?` before the first `@` starts
+    // the query only if it is followed by a known parameter, or by any parameter after a path.
+    let before_host = url.split_once('@').map_or("", |(before, _)| before);
+    let mark = url.match_indices('?').map(|(at, _)| at).find(|at| {
+        let Some((address, query)) = before_host.split_at_checked(at + 1) else { return true };
+        let has_path = address.matches('/').count() > 2;
+        query.split_once('=').is_some_and(|(key, _)| has_path || SUPPORTED.contains(&key))
+    });
     let (base, query) = url.split_at(mark.unwrap_or(url.len()));
 
     let decode = |text| percent_decode_str(text).decode_utf8().map(String::from);
@@ -177,7 +237,8 @@ fn split_pairs(text: &str) -> Result<Pairs, Failure> {
     let mut pairs = Vec::new();
     let mut rest = text.trim_start();
     while !rest.is_empty() {
-        let (key, after) = rest.split_once('=').ok_or(EXPECTED)?;
+        let (key, after) =
+            rest.split_once('=').filter(|(key, _)| !key.contains(':')).ok_or(EXPECTED)?;
         let quoted = after.trim_start().strip_prefix('\'');
         let mut letters = quoted.unwrap_or_else(|| after.trim_start()).chars();
 

@@ -1,7 +1,7 @@
 //! Connects to the server that takes writes, among those of the URL.
 
 use std::fmt;
-use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
 use std::time::Duration;
 
 use deadpool_postgres::ClientWrapper;
@@ -32,6 +32,8 @@ struct Server {
     name: String,
     config: Config,
     attempts: &'static [SslMode],
+    /// Whether the latest connection fell back to plaintext, so that a pool logs only one warning.
+    has_fallen_back: AtomicBool,
 }
 
 impl Servers {
@@ -96,10 +98,10 @@ impl Server {
             if let Some(address) = addresses.get(index) {
                 config.hostaddr(*address);
             }
-            match host {
+            let (name, attempts) = match host {
                 Host::Tcp(host) => {
                     config.host(&host);
-                    Self { name: format!("{host}:{port}"), config, attempts: tls.attempts }
+                    (format!("{host}:{port}"), tls.attempts)
                 }
                 #[cfg(unix)]
                 Host::Unix(folder) => {
@@ -107,9 +109,10 @@ impl Server {
                     // A socket in a folder has no TLS, whatever `sslmode` says.
                     let attempts =
                         if addresses.is_empty() { &[SslMode::Disable] } else { tls.attempts };
-                    Self { name: folder.display().to_string(), config, attempts }
+                    (folder.display().to_string(), attempts)
                 }
-            }
+            };
+            Self { name, config, attempts, has_fallen_back: AtomicBool::new(false) }
         };
         Ok(hosts.into_iter().zip(ports).enumerate().map(server).collect())
     }
@@ -118,10 +121,12 @@ impl Server {
         let mut config = self.config.clone();
         config.options(format!("{OPTIONS} {options} {}", config.get_options().unwrap_or_default()));
 
+        let connector = tls.connector().await.map_err(|error| with_causes(&*error))?;
         let mut errors = Vec::new();
         for mode in self.attempts {
-            match config.ssl_mode(*mode).connect(tls.connector.clone()).await {
+            match config.ssl_mode(*mode).connect(connector.clone()).await {
                 Ok((client, connection)) => {
+                    self.log_fallback(errors.first().filter(|_| *mode == SslMode::Disable));
                     let task = tokio::spawn(async {
                         if let Err(error) = connection.await {
                             tracing::warn!("a connection has ended: {}", with_causes(&error));
@@ -134,6 +139,21 @@ impl Server {
         }
         errors.dedup();
         Err(errors.join(", and then "))
+    }
+
+    /// Warns if a new connection is unencrypted because the TLS attempt failed with `cause`.
+    fn log_fallback(&self, cause: Option<&String>) {
+        let has_warned = self.has_fallen_back.swap(cause.is_some(), Relaxed);
+        if let Some(cause) = cause.filter(|_| !has_warned) {
+            tracing::warn!(
+                server = self.name,
+                cause,
+                "TLS connection to PostgreSQL failed; falling back to plaintext. For TLS, the server \
+                 needs an X.509 version 3 certificate with CA:FALSE and an RSA, P-256, P-384 or \
+                 Ed25519 key, signed by a CA in sslrootcert if that is set. Set sslmode=require to \
+                 forbid the fallback, or sslmode=disable to accept plaintext"
+            );
+        }
     }
 }
 

@@ -5,6 +5,7 @@ use std::net::IpAddr;
 use std::path::Path;
 use std::sync::Arc;
 
+use host::__may_sign as may_sign;
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
 use rustls::client::verify_server_cert_signed_by_trust_anchor;
 use rustls::crypto::{self, WebPkiSupportedAlgorithms, ring};
@@ -13,6 +14,7 @@ use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
 use rustls::{
     CertificateError, ClientConfig, DigitallySignedStruct, Error, RootCertStore, SignatureScheme,
 };
+use tokio::task::spawn_blocking;
 use tokio_postgres::config::SslMode::{self, Disable, Prefer, Require};
 use tokio_postgres_rustls::MakeRustlsConnect;
 use x509_parser::certificate::X509Certificate;
@@ -23,10 +25,12 @@ use x509_parser::x509::X509Version;
 use crate::Failure;
 use crate::parameters::Parameters;
 
+#[derive(Clone)]
 pub(crate) struct Tls {
     /// The ways to connect to a server, in the order in which they are tried.
     pub(crate) attempts: &'static [SslMode],
-    pub(crate) connector: MakeRustlsConnect,
+    sslmode: String,
+    sslrootcert: Option<String>,
 }
 
 #[derive(Debug)]
@@ -51,7 +55,7 @@ impl Tls {
             "require" | "verify-ca" | "verify-full" => &[Require],
             _ => {
                 let modes = "disable, allow, prefer, require, verify-ca or verify-full";
-                return Err(format!("sslmode is {mode:?}; write {modes}").into());
+                return Err(format!("invalid sslmode; write {modes}").into());
             }
         };
         // Anybody can get a certificate from one of the system's authorities.
@@ -62,7 +66,22 @@ impl Tls {
             return Err("sslnegotiation=direct needs sslmode=require, or a stricter mode".into());
         }
 
-        let listed = if mode == "disable" { None } else { trusted(root)? };
+        let tls = Self { attempts, sslmode: mode.into(), sslrootcert: root.map(String::from) };
+        // Report an unusable `sslrootcert` at startup.
+        tls.load_connector()?;
+        Ok(tls)
+    }
+
+    /// Returns a connector for one connection. Like libpq, this rereads `sslrootcert` every time, so
+    /// a CA rotation needs no restart.
+    pub(crate) async fn connector(&self) -> Result<MakeRustlsConnect, Failure> {
+        let tls = self.clone();
+        spawn_blocking(move || tls.load_connector()).await?
+    }
+
+    fn load_connector(&self) -> Result<MakeRustlsConnect, Failure> {
+        let mode = self.sslmode.as_str();
+        let listed = if mode == "disable" { None } else { trusted(self.sslrootcert.as_deref())? };
         if listed.is_none() && mode.starts_with("verify") {
             let advice = "set sslrootcert to a file with the server's authority, or to `system`";
             return Err(format!("sslmode={mode} has nothing to verify with; {advice}").into());
@@ -71,7 +90,7 @@ impl Tls {
         #[allow(deprecated, reason = "ring builds quickly, but has no post-quantum TLS")]
         let provider = Arc::new(ring::default_provider());
         let mut authorities = RootCertStore::empty();
-        authorities.add_parsable_certificates(listed.iter().flatten().filter(may_sign).cloned());
+        authorities.add_parsable_certificates(signers(listed.as_deref().unwrap_or_default()));
         let verifier = Verifier {
             listed,
             authorities,
@@ -86,7 +105,7 @@ impl Tls {
             .with_no_client_auth();
         // A server demands this with `sslnegotiation=direct`.
         config.alpn_protocols = vec![b"postgresql".into()];
-        Ok(Self { attempts, connector: MakeRustlsConnect::new(config) })
+        Ok(MakeRustlsConnect::new(config))
     }
 }
 
@@ -107,9 +126,8 @@ fn trusted(root: Option<&str>) -> Result<Option<Vec<CertificateDer<'static>>>, S
     }
 }
 
-/// rustls would take any listed certificate for an authority. Version 1 cannot say whether it is one.
-fn may_sign(der: &&CertificateDer<'_>) -> bool {
-    parse(der).is_ok_and(|it| it.is_ca() || it.version() == X509Version::V1)
+fn signers<'a>(certificates: &[CertificateDer<'a>]) -> Vec<CertificateDer<'a>> {
+    certificates.iter().filter(|it| may_sign(it)).cloned().collect()
 }
 
 fn parse(der: &[u8]) -> Result<X509Certificate<'_>, Error> {
@@ -170,7 +188,7 @@ impl ServerCertVerifier for Verifier {
             let chain = verify_server_cert_signed_by_trust_anchor(
                 &own.try_into()?,
                 &self.authorities,
-                intermediates,
+                &signers(intermediates),
                 now,
                 self.algorithms.all,
             );

@@ -270,3 +270,37 @@ async fn a_log_that_is_refused_or_broken_fails_no_other() {
         assert_eq!(logs[index].read(0, 100).await.unwrap(), [block(0, first), block(1, 3)]);
     }
 }
+
+/// The broker's error for `url`, in an environment without `PG*` variables. A valid URL gets as far as
+/// the invalid `--set`, so nothing connects.
+fn startup_error(url: &str) -> String {
+    let mut broker = std::process::Command::new(env!("CARGO_BIN_EXE_postgres_broker"));
+    for (name, _) in std::env::vars_os().filter(|it| it.0.to_string_lossy().starts_with("PG")) {
+        broker.env_remove(name);
+    }
+    let output = broker.args(["--url", url, "--listen=127.0.0.1:0", "--set=x"]).output().unwrap();
+    String::from_utf8(output.stderr).unwrap()
+}
+
+#[test]
+fn errors_never_quote_the_password_of_a_connection_string() {
+    for (url, expected) in [
+        ("postgres://127.0.0.1/db?user=me@corp&password=secret", "--set"),
+        ("postgres://127.0.0.1?user=me@corp&password=secret", "--set"),
+        ("postgres://app:a?b=/secret@127.0.0.1/db?sslmode=require", "--set"),
+        ("\"postgres://app:secret@127.0.0.1/db?sslmode=require\"", "expected postgres://"),
+        ("jdbc:postgresql://app:secret@127.0.0.1/db?ssl=true", "expected postgres://"),
+        ("postgres://127.0.0.1/db?typo=1&password=a@secret", "parameter 1 "),
+        ("postgres://127.0.0.1/db?password=a&secret=b", "parameter 2 "),
+        ("host=127.0.0.1 password=a secret user=app", "parameter 3 "),
+        ("postgres://app:a@secret@127.0.0.1/db", "malformed"),
+        ("postgres://app:a@secret/b@127.0.0.1/db", "malformed"),
+        ("postgres://127.0.0.1/db&password=secret", "malformed"),
+        ("postgres://127.0.0.1/db?sslrootcert=a?password=secret", "malformed"),
+        ("host=127.0.0.1 user= password=secret", "malformed"),
+        ("postgres://127.0.0.1/db?sslmode=require;pwd=secret", "invalid sslmode"),
+    ] {
+        let error = startup_error(url);
+        assert!(error.contains(expected) && !error.contains("secret"), "{url}: {error}");
+    }
+}
