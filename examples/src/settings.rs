@@ -9,10 +9,12 @@ use tracing::warn;
 
 use crate::{escape, text};
 
+mod errors;
 mod listeners;
 mod properties;
 mod variables;
 
+pub use errors::Errors;
 pub use listeners::{Listener, Security};
 
 const LARGEST_FILE: u64 = 1 << 20;
@@ -69,41 +71,52 @@ pub struct Setting {
 pub struct Settings(Vec<Setting>);
 
 impl Settings {
-    /// Reads a file, the variables if `from_env` is set, and flags. `unknown` returns the error for a
-    /// name that the broker does not know. As in Kafka, such a setting is left out with a warning.
+    /// Reads the properties file, the environment variables if `from_env` is set, and the flags.
+    /// Invalid environment variables are recorded in `errors`.
     ///
     /// # Errors
-    /// If the file cannot be read, or an unknown setting is a flag or is about security.
+    /// Fails if the file cannot be read, because validating the rest would report misleading errors.
     pub fn read(
         file: Option<&Path>,
         from_env: bool,
         flags: &[(String, String)],
-        unknown: impl Fn(&str) -> Option<String>,
+        errors: &mut Errors,
     ) -> Result<Self, String> {
         let sources = [
             (Source::File, file.map(of_file).transpose()?.unwrap_or_default()),
-            (Source::Environment, if from_env { variables::read()? } else { Vec::new() }),
+            (Source::Environment, if from_env { variables::read(errors) } else { Vec::new() }),
             (Source::Flag, flags.to_vec()),
         ];
+        let settings = sources.into_iter().flat_map(|(source, pairs)| {
+            pairs.into_iter().map(move |(name, value)| Setting { name, value, source })
+        });
+        Ok(Self(settings.collect()))
+    }
 
-        let mut known = Vec::new();
-        for (source, pairs) in sources {
-            for (name, value) in pairs {
-                let setting = Setting { name, value, source };
-                let text = explain_foreign(&setting).or_else(|| unknown(&setting.name));
-                match text.map(|text| escape::line(&text).into_owned()) {
-                    None => known.push(setting),
-                    Some(text) if source == Source::Flag => return Err(text),
-                    Some(text) if setting.is_about_security() => {
-                        return Err(format!(
-                            "cannot ignore the {text}; it is about security, so correct or remove it"
-                        ));
-                    }
-                    Some(text) => warn!("ignores the {text}"),
-                }
+    /// Removes the settings for which `explain_unknown` returns a message. As in Kafka, they only cause
+    /// a warning, unless they come from a flag or affect security.
+    ///
+    /// Pass no `listeners` if they are invalid.
+    pub fn remove_unknown(
+        &mut self,
+        explain_unknown: impl Fn(&str) -> Option<String>,
+        listeners: &[Listener],
+        errors: &mut Errors,
+    ) {
+        self.0.retain(|setting| {
+            let text = explain_foreign(setting).or_else(|| explain_unknown(&setting.name));
+            let Some(text) = text.as_deref().map(escape::line) else { return true };
+            if setting.name == "security.protocol" {
+                check_client_protocol(&setting.value, listeners, errors);
+            } else if setting.source == Source::Flag {
+                errors.push(text);
+            } else if setting.is_about_security() {
+                errors.push(format!("{text}; it may affect security, so correct or remove it"));
+            } else {
+                warn!("ignoring {text}");
             }
-        }
-        Ok(Self(known))
+            false
+        });
     }
 
     /// The setting that counts for a name.
@@ -188,6 +201,19 @@ fn of_file(path: &Path) -> Result<Vec<(String, String)>, String> {
 
 fn cannot_read(path: &Path, why: impl Display) -> String {
     format!("cannot read {}: {why}", path.display())
+}
+
+/// `security.protocol` is a client setting, but many compose files pass it to the broker. Ignoring it
+/// is safe only if a listener already uses that protocol.
+fn check_client_protocol(protocol: &str, listeners: &[Listener], errors: &mut Errors) {
+    if listeners.iter().any(|it| it.security.protocol().eq_ignore_ascii_case(protocol)) {
+        warn!("ignoring the client setting security.protocol; each listener has its own protocol");
+    } else if !listeners.is_empty() {
+        errors.push(format!(
+            "security.protocol is a client setting, and no listener uses {protocol:?}; set the \
+             protocol in listeners or listener.security.protocol.map, or remove the setting"
+        ));
+    }
 }
 
 /// The advice for a name that belongs to another product than Kafka's broker.

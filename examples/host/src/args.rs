@@ -4,10 +4,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use examples::address::HostPort;
-use examples::settings::{Settings, pair};
-use kafka_broker::Config;
-
-use crate::declared::Declared;
+use examples::settings::{Errors, Settings, pair};
 
 // A doc comment would replace the description of the program in its help.
 #[expect(missing_docs, missing_debug_implementations, reason = "a setting may be secret")]
@@ -66,13 +63,11 @@ impl Args {
         Some(id.to_string_lossy().trim().to_owned()).filter(|id| !id.is_empty())
     }
 
-    pub(crate) fn settings(&self, declared: &Declared) -> Result<Settings, String> {
-        // An error of clap would repeat the text, which may be a password.
+    pub(crate) fn read_settings(&self, errors: &mut Errors) -> Result<Settings, String> {
+        // Parsed here because clap's error would quote the argument, which may be a password.
         let flags = self.set.iter().map(|text| pair(text).map_err(|_| "--set takes KEY=VALUE"));
-        let flags = flags.collect::<Result<Vec<_>, _>>()?;
-        let unknown =
-            |name: &str| Config::explain_unknown(name).filter(|_| !declared.has_setting(name));
-        Settings::read(self.properties.as_deref(), self.from_env, &flags, unknown)
+        let flags = Vec::from_iter(flags.filter_map(|flag| errors.check(flag)));
+        Settings::read(self.properties.as_deref(), self.from_env, &flags, errors)
     }
 }
 

@@ -4,10 +4,11 @@ use std::collections::BTreeMap;
 use std::fmt::{self, Display};
 use std::str::FromStr;
 
+use examples::settings::Errors;
 use kafka_broker::kafka_wire::server::AsyncMechanism;
 
 use crate::Failure;
-use crate::sasl::Mechanism;
+use crate::sasl::{CustomMechanisms, Mechanism};
 
 /// The values of the settings that a [`Program`](crate::Program) has declared.
 #[derive(Clone)]
@@ -72,27 +73,29 @@ impl Declared {
         self.settings.contains_key(name)
     }
 
-    /// Picks the declared settings from all that are `given`, and checks them.
-    pub(crate) fn settings(
+    /// Validates the declared settings in `sources`, and builds the mechanisms if all are valid.
+    pub(crate) fn resolve(
         &self,
-        given: &examples::settings::Settings,
-    ) -> Result<Settings, String> {
-        let mut values = BTreeMap::new();
+        sources: &examples::settings::Settings,
+        errors: &mut Errors,
+    ) -> (Settings, CustomMechanisms) {
+        let mut settings = Settings(BTreeMap::new());
+        let mut is_valid = true;
         for (name, Setting { default, check }) in &self.settings {
-            let value = given.get(name).map(|it| &it.value);
-            check(value.unwrap_or(default)).map_err(|why| match value {
+            let value = sources.get(name).map(|it| &it.value);
+            let checked = check(value.unwrap_or(default)).map_err(|why| match value {
                 Some(_) => format!("invalid {name}: {why}"),
                 None => format!("{name} is missing: {why}"),
-            })?;
-            values.insert(name.clone(), value.unwrap_or(default).clone());
+            });
+            is_valid &= errors.check(checked).is_some();
+            settings.0.insert(name.clone(), value.unwrap_or(default).clone());
         }
-        Ok(Settings(values))
-    }
 
-    pub(crate) fn mechanisms(&self, settings: &Settings) -> Result<Vec<Mechanism>, String> {
-        let made = self.mechanisms.iter().map(|(name, make)| {
-            make(settings).map_err(|error| format!("the mechanism {name}: {error}"))
-        });
-        made.collect()
+        let mut mechanisms = CustomMechanisms::new();
+        for (name, make) in &self.mechanisms {
+            let build = || make(&settings).map_err(|why| format!("SASL mechanism {name}: {why}"));
+            mechanisms.insert(name.clone(), is_valid.then(build).and_then(|it| errors.check(it)));
+        }
+        (settings, mechanisms)
     }
 }

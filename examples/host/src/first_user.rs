@@ -13,7 +13,10 @@ pub(crate) struct FirstUser {
 
 impl FirstUser {
     pub(crate) fn new(args: &Args, listeners: &[Listener]) -> Result<Option<Self>, String> {
-        let (Some(name), Some(file)) = (&args.first_user, &args.first_password_file) else {
+        // Without listeners, their definitions are invalid and have already been reported.
+        let (Some(name), Some(file), [_, ..]) =
+            (&args.first_user, &args.first_password_file, listeners)
+        else {
             return Ok(None);
         };
         if !listeners.iter().any(|it| it.security.sasl) {

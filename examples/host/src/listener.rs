@@ -117,7 +117,7 @@ pub(crate) fn describe(listeners: &[Listener], config: Config) -> Config {
     for Listener { name, address, guard, .. } in listeners {
         let name = if name.is_empty() { "PLAINTEXT" } else { name };
         addresses.push(format!("{name}://{address}"));
-        protocols.push(format!("{name}:{}", guard.protocol()));
+        protocols.push(format!("{name}:{}", guard.protocol));
     }
     config
         .with_described("listeners", addresses.join(","))

@@ -3,6 +3,7 @@
 use std::io;
 use std::sync::Arc;
 
+use examples::settings::Errors;
 use futures_util::future::join_all;
 use kafka_broker::kafka_wire::server::Server;
 use kafka_broker::{Config, ErrorKind};
@@ -35,27 +36,37 @@ pub(crate) struct Process {
 }
 
 impl Process {
-    /// Checks all that does not need the store, so that a standby does not fail at its takeover.
+    /// Reads, classifies and validates the configuration, and reports all errors together. This does
+    /// not need the store, so a standby finds mistakes at startup rather than during a failover.
     pub(crate) async fn new(
         args: &Args,
         declared: &Declared,
         stop: CancellationToken,
     ) -> Result<Self, Failure> {
-        let mut given = args.settings(declared)?;
-        let settings = declared.settings(&given)?;
-        let mechanisms = declared.mechanisms(&settings)?;
-        let wanted = given.strict_listeners(args.listen.as_deref(), args.advertise.as_deref())?;
-        let first_user = FirstUser::new(args, &wanted)?;
+        let mut errors = Errors::default();
+        let mut sources = args.read_settings(&mut errors)?;
 
-        let mut security = Security::new(&given, &settings.0);
+        // If any listener is invalid, continue with none to avoid misleading follow-up errors.
+        let (listen, advertise) = (args.listen.as_deref(), args.advertise.as_deref());
+        let specs = errors.scope("", |errors| sources.strict_listeners(listen, advertise, errors));
+        let specs = specs.unwrap_or_default();
+        let unknown =
+            |name: &str| Config::explain_unknown(name).filter(|_| !declared.has_setting(name));
+        sources.remove_unknown(unknown, &specs, &mut errors);
+
+        let (settings, mechanisms) = declared.resolve(&sources, &mut errors);
+        let first_user = errors.check(FirstUser::new(args, &specs)).flatten();
+        let mut security = Security::new(&sources, &settings.0);
         let mut listeners = Vec::new();
-        for listener in wanted {
-            let guard = security.of_listener(&listener, &mechanisms)?;
-            listeners.push(Listener::bind(listener, guard).await?);
+        for spec in specs {
+            if let Some(guard) = security.of_listener(&spec, &mechanisms, &mut errors) {
+                listeners.extend(errors.check(Listener::bind(spec, guard).await));
+            }
         }
 
-        let first = listeners.first().ok_or("there is no listener for clients")?;
-        let mut config = Config::new(first.advertised.to_string())
+        // There is a listener unless an error was recorded. The placeholder lets validation continue.
+        let address = listeners.first().map(|it| it.advertised.to_string());
+        let mut config = Config::new(address.as_deref().unwrap_or("localhost:0"))
             .with_lease(args.lease())
             .with_skip_damaged(args.skip_damaged);
         for listener in listeners.iter().filter(|it| !it.name.is_empty()) {
@@ -66,8 +77,8 @@ impl Process {
         }
         // `open` knows the store, and may describe it better.
         config = config.with_described("log.dirs", "/store");
-        config = security.configure(listener::describe(&listeners, config))?;
-        config.check()?;
+        config = security.configure(listener::describe(&listeners, config), &mut errors);
+        errors.report()?;
 
         let state = State::new(args.lease());
         Ok(Self {

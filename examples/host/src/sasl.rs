@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use examples::settings::Errors;
 use kafka_broker::Broker;
 use kafka_broker::kafka_wire::SecretBytes;
 use kafka_broker::kafka_wire::sasl::{
@@ -19,6 +20,9 @@ pub(crate) use mechanism::Mechanism;
 use plain::PlainByScram;
 
 pub(crate) const DEFAULT_MECHANISMS: &str = "SCRAM-SHA-256,SCRAM-SHA-512";
+
+/// The application's mechanisms by name. `None` means that a configuration error prevented building one.
+pub(crate) type CustomMechanisms = BTreeMap<String, Option<Mechanism>>;
 
 /// The passwords for PLAIN, by user.
 type PlainUsers = BTreeMap<String, SecretBytes>;
@@ -43,16 +47,18 @@ impl Sasl {
     /// `get` returns the value of a setting for the listener.
     pub(crate) fn new<'a>(
         listener: &str,
-        declared: &[Mechanism],
+        declared: &CustomMechanisms,
         get: &mut impl FnMut(&str) -> Option<&'a str>,
-    ) -> Result<Self, String> {
+        errors: &mut Errors,
+    ) -> Option<Self> {
         let mut mechanisms = Vec::<PasswordMechanism>::new();
         let mut own = Vec::new();
         for name in get("sasl.enabled.mechanisms").unwrap_or(DEFAULT_MECHANISMS).split(',') {
             let name = name.trim();
-            match declared.iter().find(|it| it.name == name) {
-                Some(mechanism) => own.push(mechanism.clone()),
-                None => mechanisms.push(name.parse().map_err(|_| unsupported(name, declared))?),
+            match (declared.get(name), name.parse()) {
+                (Some(mechanism), _) => own.extend(mechanism.clone()),
+                (None, Ok(mechanism)) => mechanisms.push(mechanism),
+                (None, Err(_)) => errors.push(unsupported(name, declared)),
             }
         }
 
@@ -63,12 +69,14 @@ impl Sasl {
             let about = |error| format!("{name}: {error}");
             match (mechanism, get(&name)) {
                 (PasswordMechanism::Plain, Some(text)) => {
-                    plain_users = Some(jaas::users_of_setting(text).map_err(about)?);
+                    plain_users = Some(jaas::users_of_setting(text).map_err(about));
                 }
-                (PasswordMechanism::Plain, None) => plain_users = jaas::users_of_process(listener)?,
+                (PasswordMechanism::Plain, None) => {
+                    plain_users = jaas::users_of_process(listener).transpose()
+                }
                 // Kafka needs this setting, though its module for SCRAM only looks into the store.
                 (_, Some(text)) => {
-                    jaas::check_scram(text).map_err(about)?;
+                    errors.check(jaas::check_scram(text).map_err(about));
                     has_jaas = !mechanisms.contains(&PasswordMechanism::Plain);
                 }
                 (_, None) => {}
@@ -81,12 +89,13 @@ impl Sasl {
         }
 
         let lifetime = get("connections.max.reauth.ms").map_or(Ok(0), str::parse);
-        let lifetime = lifetime.map_err(|_| "invalid connections.max.reauth.ms; write a number")?;
-        Ok(Self {
+        let lifetime = lifetime.map_err(|_| "invalid connections.max.reauth.ms; write a number");
+        let lifetime = errors.check(lifetime);
+        Some(Self {
             mechanisms,
             own,
-            plain_users: plain_users.map(Arc::new),
-            longest_session_ms: lifetime,
+            plain_users: errors.check(plain_users.transpose())?.map(Arc::new),
+            longest_session_ms: lifetime?,
         })
     }
 
@@ -127,8 +136,8 @@ impl Credentials for Users {
     }
 }
 
-fn unsupported(name: &str, declared: &[Mechanism]) -> String {
-    let own: String = declared.iter().flat_map(|it| [it.name.as_str(), ", "]).collect();
+fn unsupported(name: &str, declared: &CustomMechanisms) -> String {
+    let own: String = declared.keys().flat_map(|name| [name.as_str(), ", "]).collect();
     format!(
         "unsupported {name:?} in sasl.enabled.mechanisms; write {own}PLAIN, SCRAM-SHA-256 or \
          SCRAM-SHA-512"

@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use examples::settings::{Listener, Settings};
+use examples::settings::{Errors, Listener, Settings};
 use kafka_broker::Config;
 use tracing::warn;
 
-use crate::sasl::{self, Mechanism, Sasl};
+use crate::sasl::{self, CustomMechanisms, Sasl};
 use crate::tls::Tls;
 
 mod verdict;
@@ -16,6 +16,15 @@ use verdict::{AUTHORIZER, Verdict};
 const KAFKAS_AUTHORIZERS: [&str; 2] = [
     "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
     "kafka.security.authorizer.AclAuthorizer",
+];
+
+/// Listener settings that must not be empty. An unset variable in a compose file yields an empty value,
+/// and falling back to the default would weaken security.
+const NEVER_EMPTY: [&str; 4] = [
+    "connections.max.reauth.ms",
+    "plain.sasl.jaas.config",
+    "sasl.enabled.mechanisms",
+    "ssl.client.auth",
 ];
 
 /// Reads settings, and remembers which of them have taken effect.
@@ -30,6 +39,7 @@ pub(crate) struct Security<'a> {
 
 /// What a listener checks before it serves a client.
 pub(crate) struct Guard {
+    pub(crate) protocol: &'static str,
     pub(crate) tls: Option<Tls>,
     pub(crate) sasl: Option<Sasl>,
 }
@@ -46,8 +56,9 @@ impl<'a> Security<'a> {
     pub(crate) fn of_listener(
         &mut self,
         listener: &Listener,
-        own: &[Mechanism],
-    ) -> Result<Guard, String> {
+        own: &CustomMechanisms,
+        errors: &mut Errors,
+    ) -> Option<Guard> {
         let name = listener.name.as_str();
         let demands = listener.security;
         let prefix = format!("listener.name.{}.", name.to_lowercase());
@@ -57,25 +68,27 @@ impl<'a> Security<'a> {
             let own = self.settings.get(&format!("{prefix}{setting}"));
             let common = self.settings.get(setting).filter(|_| is_inherited);
             self.used.extend(own.iter().chain(&common).map(|it| it.name.as_str()));
-            own.or(common).map(|it| it.value.as_str()).filter(|value| !value.is_empty())
+            own.or(common)
+                .map(|it| it.value.as_str())
+                .filter(|value| !value.is_empty() || NEVER_EMPTY.contains(&setting))
         };
 
-        let about = |error| format!("the listener {name}: {error}");
-        let tls = demands.tls.then(|| Tls::new(&mut get)).transpose().map_err(about)?;
-        let sasl =
-            demands.sasl.then(|| Sasl::new(name, own, &mut get)).transpose().map_err(about)?;
+        let guard = errors.scope(&format!("listener {name}: "), |errors| {
+            let tls = if demands.tls { Tls::new(&mut get, errors).map(Some) } else { Some(None) };
+            let sasl =
+                if demands.sasl { Some(Sasl::new(name, own, &mut get, errors)?) } else { None };
+            Some(Guard { protocol: demands.protocol(), tls: tls?, sasl })
+        });
         self.served.push(name.to_lowercase());
-        for (name, format) in tls.iter().flat_map(Tls::types) {
+        for (name, format) in guard.iter().flat_map(|it| &it.tls).flat_map(Tls::types) {
             self.defaults.insert(name, format);
         }
-        Ok(Guard { tls, sasl })
+        guard
     }
 
-    /// Gives the broker the settings that are left for it, and has it describe the others.
-    ///
-    /// # Errors
-    /// If a setting is about security, and the broker would ignore it.
-    pub(crate) fn configure(self, mut config: Config) -> Result<Config, String> {
+    /// Passes the settings that no listener has used to the broker, and lets it describe the others.
+    /// Records an error for each invalid value, and for each security setting that would be ignored.
+    pub(crate) fn configure(self, mut config: Config, errors: &mut Errors) -> Config {
         let Self { settings, used, served, defaults } = self;
         if let Some(class) = settings.get(AUTHORIZER).map(|it| it.value.as_str())
             && !(class.is_empty() || KAFKAS_AUTHORIZERS.contains(&class))
@@ -86,7 +99,8 @@ impl<'a> Security<'a> {
         for (name, value) in defaults {
             config = config.with_described(name, value);
         }
-        let mut mistakes = BTreeSet::new();
+        let base = config.clone();
+        let mut accepted = Vec::new();
         for setting in settings.of_broker() {
             let name = setting.name.as_str();
             if used.contains(name) {
@@ -94,35 +108,27 @@ impl<'a> Security<'a> {
                 continue;
             }
 
-            config = config.set(name, &setting.value);
-            // A later source may have replaced the value.
+            // A later source may have overridden the value.
             match Verdict::of(settings.get(name).unwrap_or(setting), settings, &served) {
-                Verdict::Accepted => {}
-                Verdict::Unused(advice) => {
-                    mistakes.insert(format!("{name} is unused here; {advice}"));
+                Verdict::Accepted => {
+                    config = config.set(name, &setting.value);
+                    accepted.push(setting);
                 }
+                // The listeners are invalid, so it is unknown whether one would use the setting.
+                Verdict::Unused(_) if served.is_empty() => {}
+                Verdict::Unused(advice) => errors.push(format!("{name} is unused here; {advice}")),
                 Verdict::Unsupported(advice) => {
-                    mistakes.insert(format!("{name} is unsupported; {advice}"));
+                    errors.push(format!("{name} is unsupported; {advice}"))
                 }
             }
         }
 
-        if mistakes.is_empty() {
-            return Ok(config);
+        // `Config::check` stops at the first error, so find the others one setting at a time.
+        if errors.check(config.check()).is_none() {
+            for setting in accepted {
+                errors.check(base.clone().set(&setting.name, &setting.value).check());
+            }
         }
-        let mistakes = Vec::from_iter(mistakes).join("\n  ");
-        Err(format!("these settings about security would have no effect:\n  {mistakes}"))
-    }
-}
-
-impl Guard {
-    /// Kafka's name for this security.
-    pub(crate) fn protocol(&self) -> &'static str {
-        match (&self.sasl, &self.tls) {
-            (None, None) => "PLAINTEXT",
-            (None, Some(_)) => "SSL",
-            (Some(_), None) => "SASL_PLAINTEXT",
-            (Some(_), Some(_)) => "SASL_SSL",
-        }
+        config
     }
 }

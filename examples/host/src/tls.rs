@@ -4,6 +4,7 @@ use std::io;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
+use examples::settings::Errors;
 use kafka_broker::kafka_wire::server::Peer;
 use tokio::net::TcpStream;
 use tokio::sync::watch;
@@ -52,39 +53,36 @@ struct Files {
 }
 
 impl Tls {
-    /// `get` returns the value of a setting for one listener.
-    pub(crate) fn new<'a>(get: &mut impl FnMut(&str) -> Option<&'a str>) -> Result<Self, String> {
-        let versions = get("ssl.enabled.protocols").unwrap_or("TLSv1.2,TLSv1.3").split(',');
-        let versions = versions.map(|name| match name.trim() {
-            "TLSv1.2" => Ok(&TLS12),
-            "TLSv1.3" => Ok(&TLS13),
-            _ => {
-                Err(format!("unsupported {name:?} in ssl.enabled.protocols; write TLSv1.2,TLSv1.3"))
-            }
-        });
-        let versions = versions.collect::<Result<_, _>>()?;
+    /// `get` looks up a setting for this listener.
+    pub(crate) fn new<'a>(
+        get: &mut impl FnMut(&str) -> Option<&'a str>,
+        errors: &mut Errors,
+    ) -> Option<Self> {
+        let versions = errors.check(protocol_versions(get("ssl.enabled.protocols")));
 
-        // In PKCS#12 from keytool, the key has the password of its store.
+        // Accepted but not needed: keytool protects a PKCS#12 key with the keystore password.
         get("ssl.key.password");
-        let keys = Store::open("ssl.keystore", get, identity)?;
+        let keys = errors.check(Store::open("ssl.keystore", get, identity));
 
         let trust = match get("ssl.client.auth").map(str::to_lowercase).as_deref() {
-            None | Some("none") => None,
+            None | Some("none") => Ok(None),
             Some(mode @ ("required" | "requested")) => {
                 let is_required = mode == "required";
                 let trust = move |it: Contents| Trust::new(it.trusted, is_required).map(Arc::new);
-                Some(Store::open("ssl.truststore", get, trust)?)
+                Store::open("ssl.truststore", get, trust).map(Some)
             }
-            Some(_) => {
-                return Err("invalid ssl.client.auth; write required, requested or none".into());
+            Some(mode) => {
+                Err(format!("invalid ssl.client.auth {mode:?}; write required, requested or none"))
             }
         };
+        let trust = errors.check(trust);
 
-        let mut files = Files { versions, keys, trust, has_warned: false };
+        let mut files =
+            Files { versions: versions?, keys: keys?, trust: trust?, has_warned: false };
         files.check_dates();
-        let acceptor = watch::Sender::new(files.acceptor()?);
+        let acceptor = watch::Sender::new(errors.check(files.acceptor())?);
         let expiry = watch::Sender::new(files.expiry());
-        Ok(Self { files: Arc::new(Mutex::new(files)), acceptor, expiry })
+        Some(Self { files: Arc::new(Mutex::new(files)), acceptor, expiry })
     }
 
     /// The Unix time at which the certificate that is served expires.
@@ -188,6 +186,29 @@ impl Files {
         }
         Ok(Arc::new(config).into())
     }
+}
+
+/// Parses `ssl.enabled.protocols`. Obsolete versions are skipped, because Kafka's documentation lists
+/// some of them.
+fn protocol_versions(list: Option<&str>) -> Result<Vec<&'static SupportedProtocolVersion>, String> {
+    const DEFAULT: &str = "TLSv1.2,TLSv1.3";
+    let mut versions = Vec::new();
+    for name in list.unwrap_or(DEFAULT).split(',').map(str::trim) {
+        match name {
+            "TLSv1.2" => versions.push(&TLS12),
+            "TLSv1.3" => versions.push(&TLS13),
+            "SSLv2" | "SSLv2Hello" | "SSLv3" | "TLSv1" | "TLSv1.1" => {
+                warn!("ignoring the obsolete protocol {name} in ssl.enabled.protocols");
+            }
+            _ => return Err(format!("unknown {name:?} in ssl.enabled.protocols; write {DEFAULT}")),
+        }
+    }
+    if versions.is_empty() {
+        return Err(format!(
+            "ssl.enabled.protocols lists only obsolete protocols; write {DEFAULT}"
+        ));
+    }
+    Ok(versions)
 }
 
 fn provider() -> Arc<CryptoProvider> {

@@ -4,7 +4,7 @@ use std::net::IpAddr;
 
 use tracing::warn;
 
-use super::{Setting, Settings, Source};
+use super::{Errors, Setting, Settings, Source};
 use crate::address::HostPort;
 
 /// The settings that only describe listeners.
@@ -48,6 +48,19 @@ pub struct Security {
 struct Entry {
     name: String,
     address: HostPort,
+}
+
+impl Security {
+    /// Kafka's name for the security protocol.
+    #[must_use]
+    pub fn protocol(self) -> &'static str {
+        match (self.sasl, self.tls) {
+            (false, false) => "PLAINTEXT",
+            (false, true) => "SSL",
+            (true, false) => "SASL_PLAINTEXT",
+            (true, true) => "SASL_SSL",
+        }
+    }
 }
 
 impl Settings {
@@ -98,20 +111,27 @@ impl Settings {
         Ok(listeners)
     }
 
-    /// Same as [`listeners`](Self::listeners), for a broker that guesses no more than Kafka does.
+    /// Like [`listeners`](Self::listeners), but as strict as Kafka: it also records an error for each empty
+    /// list, listener without a protocol, and advertised listener that does not exist.
     ///
-    /// As in Kafka's image, variables without `listeners` listen on all interfaces at the advertised
-    /// ports. Otherwise the default is loopback, so an empty host was written, and means all interfaces.
-    ///
-    /// # Errors
-    /// Also if a listener has no protocol, or an advertised listener does not exist.
+    /// As in Kafka's image, if the environment sets only `advertised.listeners`, the broker listens on
+    /// those ports on all interfaces. Otherwise the default is loopback. An empty host in the result
+    /// means all interfaces.
     pub fn strict_listeners(
         &mut self,
         listen: Option<&str>,
         advertise: Option<&str>,
-    ) -> Result<Vec<Listener>, String> {
+        errors: &mut Errors,
+    ) -> Option<Vec<Listener>> {
+        // Falling back to the default could turn a secured listener into a plaintext one.
+        for name in ["advertised.listeners", "listener.security.protocol.map", "listeners"] {
+            if self.get(name).is_some() && items(self.get(name)).next().is_none() {
+                errors.push(format!("{name} is empty; set a value, or remove the setting"));
+            }
+        }
+
         let setting = self.get("advertised.listeners");
-        let advertised = self.entries(setting, "advertise")?;
+        let advertised = errors.check(self.entries(setting, "advertise")).unwrap_or_default();
         if setting.is_some_and(|it| it.source == Source::Environment)
             && self.get("listeners").is_none()
         {
@@ -121,13 +141,13 @@ impl Settings {
             self.0.insert(0, Setting { name, value, source: Source::Environment });
         }
 
-        let written = self.entries(self.get("listeners"), "listen on")?;
-        let mut listeners = self.listeners(listen, advertise)?;
+        let written = errors.check(self.entries(self.get("listeners"), "listen on"))?;
+        let mut listeners = errors.check(self.listeners(listen, advertise))?;
         for listener in &mut listeners {
             let name = &listener.name;
-            if !(name.is_empty() || PROTOCOLS.contains(&&**name) || self.protocol(name)?.is_some())
+            if !name.is_empty() && !PROTOCOLS.contains(&&**name) && self.protocol(name) == Ok(None)
             {
-                return Err(format!(
+                errors.push(format!(
                     "the listener {name} has no protocol; add it to listener.security.protocol.map"
                 ));
             }
@@ -138,12 +158,13 @@ impl Settings {
 
         let names = written.iter().map(|it| &it.name).chain(listeners.iter().map(|it| &it.name));
         let exists = |entry: &Entry| names.clone().any(|name| *name == entry.name);
-        match advertised.iter().find(|it| !it.name.is_empty() && !exists(it)) {
-            Some(Entry { name, .. }) => {
-                Err(format!("the advertised listener {name} does not exist; add it to listeners"))
-            }
-            None => Ok(listeners),
+        for Entry { name, .. } in advertised.iter().filter(|it| !it.name.is_empty() && !exists(it))
+        {
+            errors.push(format!(
+                "the advertised listener {name} does not exist; add it to listeners"
+            ));
         }
+        Some(listeners)
     }
 
     /// Whether a listener of this name is a controller's, and so is not served.
@@ -219,8 +240,9 @@ impl Settings {
         // With SASL, only a listener's own setting counts (KIP-684).
         let own = self.get(&format!("listener.name.{}.ssl.client.auth", name.to_lowercase()));
         let client_auth = own.or_else(|| self.get("ssl.client.auth").filter(|_| !sasl));
-        let certificate =
-            tls && client_auth.is_some_and(|it| it.value.eq_ignore_ascii_case("required"));
+        // Fail closed: an empty or misspelled value counts as `required`.
+        let is_optional = |mode: &str| matches!(&*mode.to_lowercase(), "none" | "requested");
+        let certificate = tls && client_auth.is_some_and(|it| !is_optional(&it.value));
         Ok(Security { sasl, tls, certificate })
     }
 

@@ -1,7 +1,5 @@
 //! Reads a `.properties` file as Java does.
 
-use std::str::Chars;
-
 const BLANK: [char; 3] = [' ', '\t', '\x0c'];
 
 /// The names and values in their order. The error names the line.
@@ -21,14 +19,13 @@ pub(super) fn read(text: &str) -> Result<Vec<(String, String)>, String> {
             line = lines.next().map_or("", |(_, line)| line);
             whole.push_str(line);
         }
-        let malformed = || format!("line {number}: \\u needs four hexadecimal digits");
-        pairs.push(pair(&whole).ok_or_else(malformed)?);
+        pairs.push(pair(&whole).map_err(|why| format!("line {number}: {why}"))?);
     }
     Ok(pairs)
 }
 
 /// The name ends at the first `=`, `:` or blank that is not escaped.
-fn pair(line: &str) -> Option<(String, String)> {
+fn pair(line: &str) -> Result<(String, String), String> {
     let mut is_escaped = false;
     let end = line.find(|char| {
         let ends = !is_escaped && (matches!(char, '=' | ':') || BLANK.contains(&char));
@@ -39,16 +36,24 @@ fn pair(line: &str) -> Option<(String, String)> {
     let (name, rest) = line.split_at(end.unwrap_or(line.len()));
     let rest = rest.trim_start_matches(BLANK);
     let value = rest.strip_prefix(['=', ':']).unwrap_or(rest);
-    Some((unescape(name.chars())?.trim().into(), unescape(value.chars())?.trim().into()))
+    Ok((unescape(name)?.trim().into(), unescape(value)?.trim().into()))
 }
 
-fn unescape(mut chars: Chars<'_>) -> Option<String> {
+/// Decodes escape sequences and line continuations. A newline without a backslash is kept.
+pub(super) fn unescape(text: &str) -> Result<String, String> {
+    const MALFORMED: &str = "\\u must be followed by four hexadecimal digits";
+    let text = text.replace("\r\n", "\n");
+    let mut chars = text.chars();
     let mut units = Vec::new();
     while let Some(char) = chars.next() {
-        let char = match (char == '\\').then(|| chars.next()).flatten() {
+        let char = match (char == '\\').then(|| chars.next().unwrap_or('\n')) {
+            Some('\n' | '\r') => {
+                chars = chars.as_str().trim_start_matches(BLANK).chars();
+                continue;
+            }
             Some('u') => {
-                let (digits, rest) = chars.as_str().split_at_checked(4)?;
-                units.push(u16::from_str_radix(digits, 16).ok()?);
+                let (digits, rest) = chars.as_str().split_at_checked(4).ok_or(MALFORMED)?;
+                units.push(u16::from_str_radix(digits, 16).map_err(|_| MALFORMED)?);
                 chars = rest.chars();
                 continue;
             }
@@ -60,5 +65,17 @@ fn unescape(mut chars: Chars<'_>) -> Option<String> {
         };
         units.extend_from_slice(char.encode_utf16(&mut [0; 2]));
     }
-    Some(String::from_utf16_lossy(&units))
+    Ok(String::from_utf16_lossy(&units))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::unescape;
+
+    #[test]
+    fn joins_continued_lines_and_keeps_bare_newlines() {
+        let text = "a \\\n  b\\\r\n\tc\nd=\\\"\\u00e9\\\" \\\\\ne\\";
+        assert_eq!(unescape(text).as_deref(), Ok("a bc\nd=\"é\" \\\ne"));
+        assert!(unescape("\\user_a").is_err());
+    }
 }

@@ -4,7 +4,7 @@ use std::env;
 use std::net::{IpAddr, SocketAddr};
 use std::path::Path;
 
-use super::read_password;
+use super::{Errors, properties, read_password};
 
 /// The variables that the image has for other purposes, without `KAFKA_`.
 const OTHERS: [&str; 11] = [
@@ -32,7 +32,7 @@ const FILES: [(&str, &str); 5] = [
 ];
 
 /// The settings in the variables of the process. `_` stands for `.`, `__` for `_`, and `___` for `-`.
-pub(super) fn read() -> Result<Vec<(String, String)>, String> {
+pub(super) fn read(errors: &mut Errors) -> Vec<(String, String)> {
     let mut pairs = Vec::new();
     let mut of_files = Vec::new();
     for (name, value) in env::vars_os() {
@@ -42,26 +42,34 @@ pub(super) fn read() -> Result<Vec<(String, String)>, String> {
             continue;
         }
 
+        let in_variable = |why| format!("KAFKA_{name}: {why}");
         match FILES.iter().find(|(variable, _)| *variable == name) {
             Some(_) if value.is_empty() => {}
             Some(&(_, setting)) => {
                 let path = Path::new(SECRETS).join(value);
                 let value = match setting.ends_with(".password") {
-                    true => read_password(&path).map_err(|why| format!("KAFKA_{name}: {why}"))?,
-                    false => path.display().to_string(),
+                    true => errors.check(read_password(&path).map_err(in_variable)),
+                    false => Some(path.display().to_string()),
                 };
-                of_files.push((setting.into(), value));
+                of_files.extend(value.map(|value| (setting.into(), value)));
             }
             None => {
                 let dotted = name.to_lowercase().replace('_', ".");
-                pairs.push((dotted.replace("...", "-").replace("..", "_"), value));
+                let setting = dotted.replace("...", "-").replace("..", "_");
+                // Kafka's image decodes every value as a property. Here, passwords and paths keep
+                // their backslashes, because existing deployments rely on that.
+                let value = match setting.ends_with("sasl.jaas.config") {
+                    true => errors.check(properties::unescape(&value).map_err(in_variable)),
+                    false => Some(value),
+                };
+                pairs.extend(value.map(|value| (setting, value)));
             }
         }
     }
 
     // In the image, these replace the variables of the settings themselves.
     pairs.append(&mut of_files);
-    Ok(pairs)
+    pairs
 }
 
 /// The variable for a setting, without `KAFKA_`.

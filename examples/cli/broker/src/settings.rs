@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use examples::settings::{self, Setting, Source, pair};
+use examples::settings::{self, Errors, Setting, Source, pair};
 use kafka_broker::Config;
 use kafka_test_cluster::Builder;
 
@@ -47,9 +47,12 @@ impl Settings {
         options: impl FnOnce(Builder) -> Builder,
     ) -> Result<Builder, String> {
         let file = self.properties.as_deref();
-        let all =
-            settings::Settings::read(file, self.from_env, &self.config, Config::explain_unknown)?;
-        let listeners = all.listeners(self.listen.as_deref(), self.advertise.as_deref())?;
+        let mut errors = Errors::default();
+        let mut all = settings::Settings::read(file, self.from_env, &self.config, &mut errors)?;
+        let listeners = all.listeners(self.listen.as_deref(), self.advertise.as_deref());
+        let listeners = errors.check(listeners).unwrap_or_default();
+        all.remove_unknown(Config::explain_unknown, &listeners, &mut errors);
+        errors.report()?;
         let listeners = served(listeners, offered, self.advertise.is_some())?;
 
         let configs = all.of_broker().filter(|it| !matches!(&*it.name, "node.id" | "broker.id"));

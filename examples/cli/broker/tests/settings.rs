@@ -146,11 +146,11 @@ fn an_unknown_name_is_a_warning_in_a_file_unless_it_is_about_security() {
 
     for (file, options, error) in [
         ("", "--config port=1", "unknown config port"),
-        ("authoriser.class.name=x", "", "it is about security"),
-        ("listners=SASL_SSL://:9092", "", "it is about security"),
-        ("", "--from-env KAFKA_SUPER_USER=User:admin", "it is about security"),
+        ("authoriser.class.name=x", "", "it may affect security"),
+        ("listners=SASL_SSL://:9092", "", "it may affect security"),
+        ("", "--from-env KAFKA_SUPER_USER=User:admin", "it may affect security"),
         ("", "--from-env KAFKA_CFG_SSL_CLIENT_AUTH=required", "write KAFKA_SSL_CLIENT_AUTH;"),
-        ("", "--from-env KAFKA_SERVICE_PORT_TLS=required", "it is about security"),
+        ("", "--from-env KAFKA_SERVICE_PORT_TLS=required", "it may affect security"),
         ("", "--from-env KAFKA_SSL_KEY_CREDENTIALS=none", "/etc/kafka/secrets"),
         ("listeners=SASL_PLAINTEXT://:9092", "", "needs users"),
         ("listeners=A://:1\nlistener.security.protocol.map=A:SLL", "", "unknown protocol"),
@@ -163,8 +163,10 @@ fn an_unknown_name_is_a_warning_in_a_file_unless_it_is_about_security() {
 #[cfg(feature = "tls")]
 #[test]
 fn a_listener_that_demands_certificates_is_not_served_without_them() {
-    let mut broker = Broker::start("listeners=SSL://:0\nssl.client.auth=required", "--tls");
-    assert!(broker.ready.is_null() && broker.said().contains("needs clients' certificates"));
+    for setting in ["ssl.client.auth=required", "listener.name.ssl.ssl.client.auth="] {
+        let mut broker = Broker::start(&format!("listeners=SSL://:0\n{setting}"), "--tls");
+        assert!(broker.ready.is_null() && broker.said().contains("needs clients' certificates"));
+    }
 }
 
 #[test]

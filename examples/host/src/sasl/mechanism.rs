@@ -8,7 +8,6 @@ use kafka_broker::kafka_wire::server::{AsyncMechanism, Server};
 /// A type-erased [`AsyncMechanism`] with its name.
 #[derive(Clone)]
 pub(crate) struct Mechanism {
-    pub(super) name: String,
     offer: Rc<dyn Fn(Server, u64) -> Server>,
 }
 
@@ -25,7 +24,7 @@ impl Mechanism {
             let limited = Limited { mechanism: mechanism.clone(), longest_ms };
             server.with_sasl_mechanism(offered.as_str(), limited)
         };
-        Self { name: name.into(), offer: Rc::new(offer) }
+        Self { offer: Rc::new(offer) }
     }
 
     /// A session lasts at most `longest_ms`, unless that is 0.

@@ -64,7 +64,9 @@ impl Verdict {
         let has_authorizer = all.get(AUTHORIZER).is_some_and(|it| !it.value.is_empty());
         let is_applied =
             OF_BROKER.contains(&&**name) || has_authorizer && OF_AUTHORIZER.contains(&&**name);
-        if is_applied || value.is_empty() || !setting.is_about_security() {
+        // Kafka rejects an empty class name rather than running without the class.
+        let is_unset = value.is_empty() && !name.ends_with(".class");
+        if is_applied || is_unset || !setting.is_about_security() {
             return Self::Accepted;
         }
 

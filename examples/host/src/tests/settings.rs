@@ -83,6 +83,8 @@ async fn accepts_security_settings_that_hold() {
         (PLAIN, "authorizer.class.name=any --set=super.users=User:admin"),
         (SASL, "listener.name.sasl_plaintext.sasl.enabled.mechanisms=SCRAM-SHA-512"),
         (SASL, "connections.max.reauth.ms=1000"),
+        (SASL, "security.protocol=sasl_plaintext"),
+        (PLAIN, "authorizer.class.name= --set=sasl.enabled.mechanisms= --set=ssl.cipher.suites="),
         (SASL, "sasl.enabled.mechanisms=PLAIN --set=sasl.server.max.receive.size=1000"),
         (PLAIN, "ssl.truststore.location=ca.crt --set=ssl.truststore.password=secret"),
         (PLAIN, "listener.name.controller.ssl.client.auth=required"),
@@ -97,4 +99,59 @@ async fn accepts_security_settings_that_hold() {
 async fn finds_an_invalid_value_without_the_store() {
     let error = refusal(&format!("{PLAIN} --set=num.partitions=many")).await.unwrap();
     assert!(error.contains("num.partitions"), "{error}");
+}
+
+#[tokio::test]
+async fn an_empty_value_never_weakens_security() {
+    let plain = format!("{SASL} --set=sasl.enabled.mechanisms=PLAIN");
+    let mutual = format!("{TLS} --set=ssl.client.auth=required");
+    let cases = [
+        (TLS, "", "ssl.client.auth"),
+        (&mutual, "listener.name.ssl.", "ssl.client.auth"),
+        (TLS, "listener.name.ssl.", "principal.builder.class"),
+        (SASL, "", "sasl.enabled.mechanisms"),
+        (SASL, "", "connections.max.reauth.ms"),
+        (&plain, "listener.name.sasl_plaintext.", "plain.sasl.jaas.config"),
+        (&plain, "listener.name.sasl_plaintext.", "plain.sasl.server.callback.handler.class"),
+        (PLAIN, "", "listeners"),
+        (PLAIN, "", "advertised.listeners"),
+        (PLAIN, "", "listener.security.protocol.map"),
+    ];
+    for (flags, prefix, name) in cases {
+        let error = refusal(&format!("{flags} --set={prefix}{name}=")).await.expect(name);
+        assert!(error.contains(name), "{name}: {error}");
+    }
+}
+
+#[tokio::test]
+async fn reports_every_error_once() {
+    let mistakes = [
+        ("ssl.keystore.tpye", "PEM"),
+        ("super.user", "User:admin"),
+        ("security.protocol", "SSL"),
+        ("ssl.enabled.protocols", "TLSv1,TLSv1.1"),
+        ("ssl.keystore.type", "PKCS11"),
+        ("sasl.enabled.mechanisms", "GSSAPI"),
+        ("connections.max.reauth.ms", "soon"),
+        ("ssl.cipher.suites", "any"),
+        ("allow.everyone.if.no.acl.found", "false"),
+        ("num.partitions", "many"),
+        ("log.retention.ms", "long"),
+    ];
+    let flags = mistakes.map(|(name, value)| format!("--set={name}={value}")).join(" ");
+    let valid = "--set=listeners=SASL_SSL://127.0.0.1:0 --set=ssl.keystore.location=a";
+    let error = refusal(&format!("{valid} {flags}")).await.unwrap();
+
+    assert!(error.starts_with("11 configuration errors"), "{error}");
+    for (line, (name, _)) in error.lines().skip(1).zip(mistakes) {
+        assert!(line.contains(name), "{name}: {error}");
+    }
+}
+
+#[tokio::test]
+async fn invalid_listeners_cause_no_follow_up_errors() {
+    let flags = "--set=listeners=A://127.0.0.1:0,B://127.0.0.1:0 --set=ssl.keystore.location=a \
+                 --set=security.protocol=SSL --first-user=a --first-password-file=b";
+    let error = refusal(flags).await.unwrap();
+    assert!(error.starts_with("2 ") && error.matches("has no protocol").count() == 2, "{error}");
 }

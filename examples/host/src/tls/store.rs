@@ -38,12 +38,13 @@ impl<T> Store<T> {
         get: &mut impl FnMut(&str) -> Option<&'a str>,
         make: impl Fn(Contents) -> Result<T, String> + Send + 'static,
     ) -> Result<Self, String> {
+        // Look up every setting before failing, or the rest would be reported as unused.
+        let password = get(&format!("{name}.password")).unwrap_or_default().to_owned();
+        let path = get(&format!("{name}.location")).map(PathBuf::from);
         let is_known = |kind: &str| TYPES.iter().any(|known| kind.eq_ignore_ascii_case(known));
         if !get(&format!("{name}.type")).is_none_or(is_known) {
             return Err(format!("unsupported {name}.type; write PEM or PKCS12"));
         }
-        let password = get(&format!("{name}.password")).unwrap_or_default().to_owned();
-        let path = get(&format!("{name}.location")).map(PathBuf::from);
         let path = path
             .ok_or_else(|| format!("{name}.location is missing; name a file in PEM or PKCS#12"))?;
 
