@@ -1,4 +1,4 @@
-//! A broker's settings as Kafka takes them: from a `server.properties`, from variables and from flags.
+//! Reads Kafka-style broker settings from `server.properties`, environment variables and flags.
 
 use std::fmt::Display;
 use std::fs::File;
@@ -19,7 +19,7 @@ pub use listeners::{Listener, Security};
 
 const LARGEST_FILE: u64 = 1 << 20;
 
-/// How the words begin that show a name to be about security.
+/// A setting is treated as security-related if a word in its name has one of these prefixes.
 const SECURITY_WORDS: [&str; 20] = [
     "acl",
     "auth",
@@ -43,30 +43,30 @@ const SECURITY_WORDS: [&str; 20] = [
     "truststore",
 ];
 
-/// Where a setting comes from. A later source wins.
+/// The origin of a setting. Later variants override earlier ones.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Source {
-    /// The `server.properties`.
+    /// The `server.properties` file.
     File,
-    /// A `KAFKA_*` variable.
+    /// A `KAFKA_*` environment variable.
     Environment,
     /// The command line.
     Flag,
 }
 
-/// One name and its value. The value may be a password, so there is no `Debug`.
+/// A single setting. It does not implement `Debug`, because the value may be a password.
 #[expect(missing_debug_implementations, reason = "values may be secret")]
 #[derive(Clone)]
 pub struct Setting {
-    /// Its name in `server.properties`.
+    /// The name, as written in `server.properties`.
     pub name: String,
-    /// Its value, without blanks around it.
+    /// The value, without surrounding whitespace.
     pub value: String,
-    /// Where it comes from.
+    /// Where the setting comes from.
     pub source: Source,
 }
 
-/// All settings, in the order in which they replace each other.
+/// The settings from all sources. Later entries override earlier ones.
 #[expect(missing_debug_implementations, reason = "values may be secret")]
 pub struct Settings(Vec<Setting>);
 
@@ -119,13 +119,13 @@ impl Settings {
         });
     }
 
-    /// The setting that counts for a name.
+    /// Returns the setting in effect for `name`.
     #[must_use]
     pub fn get(&self, name: &str) -> Option<&Setting> {
         self.0.iter().rfind(|setting| setting.name == name)
     }
 
-    /// The settings for the broker's `Config`: all but those that describe the
+    /// Returns the settings for the broker's `Config`, which excludes those that define the
     /// [listeners](Self::listeners).
     pub fn of_broker(&self) -> impl Iterator<Item = &Setting> {
         self.0.iter().filter(|setting| !listeners::SETTINGS.contains(&setting.name.as_str()))
@@ -133,21 +133,21 @@ impl Settings {
 }
 
 impl Setting {
-    /// Whether a broker that ignores this setting may be more open than its operator thinks.
+    /// Whether ignoring this setting could leave the broker less secure than its operator expects.
     #[must_use]
     pub fn is_about_security(&self) -> bool {
         let name = self.name.to_ascii_lowercase();
         let mut words = name.split(|char: char| !char.is_ascii_alphabetic());
-        // A misspelt `listeners` shows in its value.
+        // A misspelled `listeners` can only be recognized by its value.
         words.any(|word| SECURITY_WORDS.iter().any(|start| word.starts_with(start)))
             || ["SASL_", "SSL://", ":SSL"].iter().any(|protocol| self.value.contains(protocol))
     }
 }
 
-/// Reads the `KEY=VALUE` of a flag.
+/// Parses a `KEY=VALUE` argument.
 ///
 /// # Errors
-/// If it has no `=`.
+/// Fails if `text` contains no `=`.
 pub fn pair(text: &str) -> Result<(String, String), &'static str> {
     let (key, value) = text.split_once('=').ok_or("write KEY=VALUE")?;
     Ok((key.trim().into(), value.trim().into()))
@@ -159,15 +159,15 @@ pub fn has_placeholder(value: &str) -> bool {
     value.split_once("${").is_some_and(|(_, rest)| rest.contains('}'))
 }
 
-/// Reads a file that a setting names: keys, users or more settings.
+/// Reads a configuration file, such as a keystore, a JAAS file or a properties file.
 ///
 /// # Errors
-/// If the file cannot be read, or has 1 MiB or more. The error names the file.
+/// Fails if the file cannot be read, or is 1 MiB or larger. The error includes the path.
 pub fn read_file(path: &Path) -> Result<Vec<u8>, String> {
     let mut bytes = Vec::new();
     match File::open(path).and_then(|file| file.take(LARGEST_FILE).read_to_end(&mut bytes)) {
         Ok(length) if u64::try_from(length) == Ok(LARGEST_FILE) => {
-            Err(cannot_read(path, "it has 1 MiB or more"))
+            Err(cannot_read(path, "the file must be smaller than 1 MiB"))
         }
         Ok(_) => Ok(bytes),
         Err(error) => Err(cannot_read(path, error)),
@@ -177,7 +177,7 @@ pub fn read_file(path: &Path) -> Result<Vec<u8>, String> {
 /// Reads a file whose only line is a password. Blank lines may follow it.
 ///
 /// # Errors
-/// If the file cannot be read, or has no line or several.
+/// Fails if the file cannot be read, or does not contain exactly one line.
 pub fn read_password(path: &Path) -> Result<String, String> {
     let text = text::decode(&read_file(path)?).map_err(|error| cannot_read(path, error))?;
     let (password, rest) = text.split_once('\n').unwrap_or((&text, ""));
@@ -186,8 +186,8 @@ pub fn read_password(path: &Path) -> Result<String, String> {
     }
     if password.trim() != password {
         warn!(
-            "the password in {} starts or ends with a blank, which is ambiguous: the blank counts as \
-             part of the password",
+            "the password in {} starts or ends with whitespace, which is treated as part of the \
+             password",
             path.display()
         );
     }
@@ -216,12 +216,12 @@ fn check_client_protocol(protocol: &str, listeners: &[Listener], errors: &mut Er
     }
 }
 
-/// The advice for a name that belongs to another product than Kafka's broker.
+/// Describes a setting that belongs to another Kafka distribution.
 fn explain_foreign(Setting { name, source, .. }: &Setting) -> Option<String> {
     if name.starts_with("confluent.") {
-        return Some(format!("setting {name}, which belongs to Confluent Platform"));
+        return Some(format!("setting {name} (belongs to Confluent Platform)"));
     }
     let own = name.strip_prefix("cfg.").filter(|_| *source == Source::Environment)?;
     let own = variables::name_of(own);
-    Some(format!("variable KAFKA_CFG_{own}, which belongs to Bitnami's image; write KAFKA_{own}"))
+    Some(format!("variable KAFKA_CFG_{own} (belongs to Bitnami's image); write KAFKA_{own}"))
 }

@@ -1,4 +1,4 @@
-//! The flags that all durable brokers have.
+//! The command-line flags shared by all durable brokers.
 
 use std::path::PathBuf;
 use std::time::Duration;
@@ -6,44 +6,47 @@ use std::time::Duration;
 use examples::address::HostPort;
 use examples::settings::{Errors, Settings, pair};
 
-// A doc comment would replace the description of the program in its help.
+// A doc comment here would replace the binary's description in `--help`.
 #[expect(missing_docs, missing_debug_implementations, reason = "a setting may be secret")]
 #[derive(clap::Args)]
 #[group(id = "host")]
 pub struct Args {
-    /// A server.properties of Kafka. Variables and flags win over it.
+    /// A Kafka server.properties file. Environment variables and flags override it.
     #[arg(value_name = "PROPERTIES")]
     properties: Option<PathBuf>,
-    /// Also read settings from KAFKA_* variables and CLUSTER_ID, as Kafka's container image does.
+    /// Also read the KAFKA_* and CLUSTER_ID environment variables, as Kafka's container image does.
     #[arg(long)]
     from_env: bool,
-    /// A setting of Kafka's server.properties, such as num.partitions=3. May be given again.
+    /// Set a server.properties setting, such as num.partitions=3. Can be repeated.
     #[arg(long, value_name = "KEY=VALUE")]
     set: Vec<String>,
-    /// The only address to listen on [default: the setting `listeners`, or 127.0.0.1:9092].
+    /// Listen only on this address [default: the `listeners` setting, or 127.0.0.1:9092].
     #[arg(long, value_name = "HOST:PORT")]
     pub(crate) listen: Option<String>,
-    /// The address that clients are told, if it is another one.
+    /// The address to advertise to clients, if it differs from the listen address.
     #[arg(long, value_name = "HOST:PORT")]
     pub(crate) advertise: Option<String>,
-    /// Creates this user for SCRAM, unless the store has it.
+    /// Create this user if it does not exist, with both SCRAM-SHA-256 and SCRAM-SHA-512
+    /// credentials. The password stays valid until you change both: run
+    /// `kafka-configs.sh ... --alter --user NAME --add-config 'SCRAM-SHA-256=[password=NEW]'`, then
+    /// the same for SCRAM-SHA-512.
     #[arg(long, value_name = "NAME", requires = "first_password_file")]
     pub(crate) first_user: Option<String>,
-    /// The file with the password of --first-user.
+    /// The file that contains the password for --first-user.
     #[arg(long, value_name = "FILE", requires = "first_user")]
     pub(crate) first_password_file: Option<PathBuf>,
-    /// Serves /metrics, /health and /ready on this address.
+    /// Serve /metrics, /health and /ready on this address.
     #[arg(long, value_name = "HOST:PORT")]
     pub(crate) http: Option<String>,
-    /// The --http of a second process on this store, as http://HOST:PORT. One of the two serves, and
-    /// the other takes over when that ends.
+    /// The --http address of a second process on the same store, as http://HOST:PORT. One process
+    /// is active, and the other takes over if it stops.
     #[arg(long, value_name = "URL", requires = "http", value_parser = of_url)]
     pub(crate) standby: Option<HostPort>,
-    /// How long the broker answers without reaching its store, and so how long a start after a crash
-    /// waits. 0 turns the lease off.
+    /// How long the broker keeps serving when the store is unreachable. Startup after a crash waits
+    /// equally long. 0 disables the lease.
     #[arg(long, value_name = "MS", default_value_t = 5000)]
     lease_ms: u64,
-    /// Gives up damaged and missing blocks, and logs each. One start with this is enough.
+    /// Skip corrupt and missing blocks, and log each one. Needed for one startup only.
     #[arg(long)]
     pub(crate) skip_damaged: bool,
     /// Says that the store has been restored from a backup. When this process first serves, it has

@@ -1,4 +1,4 @@
-//! The settings and the SASL mechanisms that a program adds to Kafka's.
+//! Custom settings and SASL mechanisms that an application declares.
 
 use std::collections::BTreeMap;
 use std::fmt::{self, Display};
@@ -29,10 +29,10 @@ type Check = Box<dyn Fn(&str) -> Result<(), String>>;
 type MakeMechanism = Box<dyn Fn(&Settings) -> Result<Mechanism, Failure>>;
 
 impl Settings {
-    /// The value of a setting as a `T`, such as a `String` or a number.
+    /// Parses the value of a setting as `T`, such as a `String` or a number.
     ///
     /// # Errors
-    /// If the program has not declared the setting, or if its value is no `T`.
+    /// Fails if the setting was not declared, or if its value cannot be parsed as `T`.
     pub fn get<T: FromStr<Err: Display>>(&self, name: &str) -> Result<T, Failure> {
         let value = self.0.get(name);
         let value = value.ok_or_else(|| format!("{name} is not declared; call with_setting"))?;
@@ -40,7 +40,7 @@ impl Settings {
     }
 }
 
-/// Leaves out the values, which may be secret.
+/// Omits the values, which may be secret.
 impl fmt::Debug for Settings {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_tuple("Settings").field(&self.0.keys()).finish()

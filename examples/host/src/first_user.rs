@@ -1,4 +1,4 @@
-//! `--first-user`, who can then create the others.
+//! Creates the bootstrap user from `--first-user`, who can then create other users.
 
 use examples::settings::{Listener, read_password};
 use kafka_broker::kafka_wire::sasl::{Credentials, ScramHash};
@@ -21,14 +21,14 @@ impl FirstUser {
         };
         if !listeners.iter().any(|it| it.security.sasl) {
             return Err(
-                "no listener asks --first-user to log in; set listeners=SASL_SSL://HOST:PORT"
-                    .into(),
+                "--first-user requires a SASL listener; set listeners=SASL_SSL://HOST:PORT".into(),
             );
         }
         Ok(Some(Self { name: name.clone(), password: read_password(file)? }))
     }
 
-    /// Keeps the password of a user that exists, because an operator may have changed it.
+    /// Creates the user if needed. An existing user keeps its password, which an operator may have
+    /// changed.
     pub(crate) async fn create(&self, broker: &Broker) -> Result<(), Error> {
         let hashes = [ScramHash::Sha256, ScramHash::Sha512];
         if hashes.into_iter().any(|hash| broker.scram(&self.name, hash).is_some()) {

@@ -1,4 +1,4 @@
-//! One port for clients. A standby holds it, but refuses connections.
+//! A client listener. A standby binds the port, but does not accept connections.
 
 use std::io;
 use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr};
@@ -22,7 +22,7 @@ pub(crate) struct Listener {
     pub(crate) name: String,
     pub(crate) advertised: HostPort,
     address: SocketAddr,
-    /// Keeps the port while nothing listens on it.
+    /// A bound socket that reserves the port while the broker is not listening.
     held: Option<TcpSocket>,
     guard: Guard,
 }
@@ -45,14 +45,14 @@ impl Listener {
         if advertised.host.is_empty() {
             advertised.host = "localhost".into();
             warn!(
-                "advertises {advertised} for {address}, which only clients on this machine can reach; \
+                "advertising {advertised} for {address}, which only clients on this machine can reach; \
                  set advertised.listeners or --advertise"
             );
         }
         Ok(Self { name, advertised, address, held: Some(socket), guard })
     }
 
-    /// Takes the port back after the socket of [`listen`](Self::listen) has been dropped.
+    /// Reserves the port again after the socket from [`listen`](Self::listen) has been dropped.
     pub(crate) fn hold(&mut self) -> Result<(), String> {
         if self.held.is_none() {
             self.held = Some(bind(self.address).map_err(|error| self.about(&error))?);
@@ -83,7 +83,7 @@ impl Listener {
             server = sasl.require(server, broker);
             if !sasl.has_users(broker) {
                 warn!(
-                    "nobody can log in on the listener {}, because it has no user; give --first-user",
+                    "listener {} has no users, so no client can authenticate; add one with --first-user",
                     self.name
                 );
             }
@@ -96,7 +96,7 @@ impl Listener {
         match &self.guard.tls {
             None => server.serve(socket, stop.cancelled()).await,
             Some(tls) => {
-                // The files may have changed while this process stood by.
+                // The certificates may have changed while this process was the standby.
                 tls.refresh().await;
                 let wrap = |stream, peer| tls.accept(stream, peer);
                 let serving = server.serve_with_peer(socket, stop.cancelled(), wrap);
@@ -110,7 +110,7 @@ impl Listener {
     }
 }
 
-/// Lets DescribeConfigs show the listeners that are served.
+/// Adds the active listeners to `config`, so that DescribeConfigs reports them.
 pub(crate) fn describe(listeners: &[Listener], config: Config) -> Config {
     let mut addresses = Vec::new();
     let mut protocols = Vec::new();
@@ -124,7 +124,8 @@ pub(crate) fn describe(listeners: &[Listener], config: Config) -> Config {
         .with_described("listener.security.protocol.map", protocols.join(","))
 }
 
-/// As in Kafka, an empty host stands for all interfaces, with IPv6 if the machine has it.
+/// Binds the first available address of `host`. As in Kafka, an empty host means all interfaces,
+/// including IPv6 if available.
 async fn first_free(HostPort { host, port }: &HostPort) -> io::Result<TcpSocket> {
     if host.is_empty() {
         return match bind((Ipv6Addr::UNSPECIFIED, *port).into()) {
@@ -144,10 +145,11 @@ async fn first_free(HostPort { host, port }: &HostPort) -> io::Result<TcpSocket>
 
 fn bind(address: SocketAddr) -> io::Result<TcpSocket> {
     let socket = if address.is_ipv4() { TcpSocket::new_v4() } else { TcpSocket::new_v6() }?;
-    // The connections of an earlier start may linger. On Windows, the option would share the port.
+    // Connections from a previous run may be in TIME_WAIT. On Windows, this option would let other
+    // processes share the port.
     socket.set_reuseaddr(cfg!(unix))?;
     if address.ip() == Ipv6Addr::UNSPECIFIED {
-        // Systems differ in whether such a socket takes IPv4 too.
+        // The default for dual-stack sockets varies between operating systems.
         SockRef::from(&socket).set_only_v6(false)?;
     }
     socket.bind(address)?;

@@ -1,4 +1,4 @@
-//! Logins, by Kafka's settings.
+//! SASL authentication for a listener, configured by Kafka's `sasl.*` settings.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -29,11 +29,11 @@ type PlainUsers = BTreeMap<String, SecretBytes>;
 
 pub(crate) struct Sasl {
     mechanisms: Vec<PasswordMechanism>,
-    /// The program's mechanisms that the listener offers.
+    /// The custom mechanisms enabled on this listener.
     own: Vec<Mechanism>,
-    /// From JAAS. Without that, PLAIN has the users of the store.
+    /// The users from the JAAS configuration. If `None`, PLAIN uses the stored SCRAM credentials.
     plain_users: Option<Arc<PlainUsers>>,
-    /// 0 means no limit.
+    /// The value of `connections.max.reauth.ms`; 0 means no limit.
     longest_session_ms: u64,
 }
 
@@ -44,7 +44,7 @@ struct Users {
 }
 
 impl Sasl {
-    /// `get` returns the value of a setting for the listener.
+    /// `get` looks up a setting for this listener.
     pub(crate) fn new<'a>(
         listener: &str,
         declared: &CustomMechanisms,
@@ -74,7 +74,7 @@ impl Sasl {
                 (PasswordMechanism::Plain, None) => {
                     plain_users = jaas::users_of_process(listener).transpose()
                 }
-                // Kafka needs this setting, though its module for SCRAM only looks into the store.
+                // Kafka requires this setting, but SCRAM users always come from the store.
                 (_, Some(text)) => {
                     errors.check(jaas::check_scram(text).map_err(about));
                     has_jaas = !mechanisms.contains(&PasswordMechanism::Plain);
@@ -83,8 +83,8 @@ impl Sasl {
             }
         }
         if has_jaas || plain_users.is_some() {
-            // Kafka's broker ignores the setting without a mechanism. Beside one that counts, it
-            // misleads nobody.
+            // Kafka ignores `sasl.jaas.config` without a mechanism prefix. Mark it as used, because
+            // it is harmless when another JAAS configuration is in effect.
             get("sasl.jaas.config");
         }
 
@@ -99,7 +99,7 @@ impl Sasl {
         })
     }
 
-    /// Makes `server` demand a login.
+    /// Makes `server` require authentication.
     pub(crate) fn require(&self, server: Server, broker: &Broker) -> Server {
         let plain = self.plain_users.clone().unwrap_or_default();
         let passwords = Passwords::new(Users { plain, broker: broker.clone() })
@@ -117,7 +117,7 @@ impl Sasl {
     }
 
     pub(crate) fn has_users(&self, broker: &Broker) -> bool {
-        // Only the program knows the users of its mechanisms.
+        // The users of a custom mechanism are unknown here, so assume that it has some.
         !self.own.is_empty()
             || self.mechanisms.iter().any(|mechanism| match (mechanism, &self.plain_users) {
                 (PasswordMechanism::Plain, Some(users)) => !users.is_empty(),

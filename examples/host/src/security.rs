@@ -1,4 +1,4 @@
-//! What the settings demand of clients. A setting about security takes effect, or stops the start.
+//! Applies the security settings. If one cannot take effect, the broker fails to start.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -27,17 +27,17 @@ const NEVER_EMPTY: [&str; 4] = [
     "ssl.client.auth",
 ];
 
-/// Reads settings, and remembers which of them have taken effect.
+/// Builds each listener's security, and tracks which settings have been used.
 pub(crate) struct Security<'a> {
     settings: &'a Settings,
     used: BTreeSet<&'a str>,
-    /// The names of the listeners, in lower case.
+    /// The listener names, in lowercase.
     served: Vec<String>,
-    /// What is in force for a setting that nobody has given, where Kafka's default is not.
+    /// The defaults that differ from Kafka's, for DescribeConfigs.
     defaults: BTreeMap<&'a str, &'a str>,
 }
 
-/// What a listener checks before it serves a client.
+/// The TLS and SASL configuration of one listener.
 pub(crate) struct Guard {
     pub(crate) protocol: &'static str,
     pub(crate) tls: Option<Tls>,
@@ -45,7 +45,7 @@ pub(crate) struct Guard {
 }
 
 impl<'a> Security<'a> {
-    /// `declared` has the settings that the program applies itself, with their values.
+    /// `declared` contains the custom settings, which the application applies itself.
     pub(crate) fn new(settings: &'a Settings, declared: &'a BTreeMap<String, String>) -> Self {
         let used = declared.keys().map(String::as_str).collect();
         let mut defaults = BTreeMap::from([("sasl.enabled.mechanisms", sasl::DEFAULT_MECHANISMS)]);
@@ -63,7 +63,7 @@ impl<'a> Security<'a> {
         let demands = listener.security;
         let prefix = format!("listener.name.{}.", name.to_lowercase());
         let mut get = |setting: &str| {
-            // With SASL, only a listener's own setting counts (KIP-684).
+            // A SASL listener ignores `ssl.client.auth` without a listener prefix (KIP-684).
             let is_inherited = !(demands.sasl && setting == "ssl.client.auth");
             let own = self.settings.get(&format!("{prefix}{setting}"));
             let common = self.settings.get(setting).filter(|_| is_inherited);
@@ -93,7 +93,9 @@ impl<'a> Security<'a> {
         if let Some(class) = settings.get(AUTHORIZER).map(|it| it.value.as_str())
             && !(class.is_empty() || KAFKAS_AUTHORIZERS.contains(&class))
         {
-            warn!("does not load the class {class:?}, and enforces Kafka's ACLs in its place");
+            warn!(
+                "cannot load the authorizer class {class:?}; enforcing Kafka's standard ACLs instead"
+            );
         }
 
         for (name, value) in defaults {

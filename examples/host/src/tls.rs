@@ -1,4 +1,5 @@
-//! TLS by Kafka's settings, with files that may be replaced while the broker runs.
+//! TLS for a listener, configured by Kafka's `ssl.*` settings. Certificates reload without a
+//! restart.
 
 use std::io;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -32,23 +33,26 @@ use subject::subject;
 use trust::Trust;
 pub use trust::may_sign;
 
-/// How often the files are read. Their times would miss a swapped link, and events a network's disk.
+/// How often the files are reread. Modification times would miss a swapped symlink, and file system
+/// events do not work on network mounts.
 const PAUSE: Duration = Duration::from_secs(1);
 
-/// The TLS of one listener.
+/// The TLS state of one listener.
+#[derive(Clone)]
 pub(crate) struct Tls {
     files: Arc<Mutex<Files>>,
-    /// What the next handshake uses.
+    /// The acceptor for new connections.
     acceptor: watch::Sender<TlsAcceptor>,
     expiry: watch::Sender<Option<i64>>,
 }
 
-/// Each store has the last good contents of its file, so a bad key does not hold up a new trust store.
+/// The keystore and truststore reload independently, so an invalid key does not block a truststore
+/// update.
 struct Files {
     versions: Vec<&'static SupportedProtocolVersion>,
     keys: Store<Arc<CertifiedKey>>,
     trust: Option<Store<Arc<Trust>>>,
-    /// Whether the log has said that the present certificate is out of date.
+    /// Whether a warning about the current certificate's validity period has been logged.
     has_warned: bool,
 }
 
@@ -85,19 +89,20 @@ impl Tls {
         Some(Self { files: Arc::new(Mutex::new(files)), acceptor, expiry })
     }
 
-    /// The Unix time at which the certificate that is served expires.
+    /// When the broker's current certificate expires, in Unix seconds.
     pub(crate) fn expiry(&self) -> watch::Receiver<Option<i64>> {
         self.expiry.subscribe()
     }
 
-    /// The settings for the types of the stores, with the formats that their files have.
+    /// The detected file formats, as `ssl.*.type` settings for DescribeConfigs.
     pub(crate) fn types(&self) -> Vec<(&'static str, &'static str)> {
         let files = self.files.lock().unwrap_or_else(PoisonError::into_inner);
         let trust = files.trust.as_ref().map(|it| ("ssl.truststore.type", it.format()));
         [("ssl.keystore.type", files.keys.format())].into_iter().chain(trust).collect()
     }
 
-    /// Shakes hands, and names the client after its certificate.
+    /// Performs the handshake. The subject of the client certificate, if any, becomes the
+    /// principal.
     pub(crate) fn accept(
         &self,
         stream: TcpStream,
@@ -114,7 +119,7 @@ impl Tls {
         }
     }
 
-    /// Never returns.
+    /// Polls the keystore and truststore for changes. Never returns.
     pub(crate) async fn follow_files(&self) {
         loop {
             sleep(PAUSE).await;
@@ -122,7 +127,7 @@ impl Tls {
         }
     }
 
-    /// Takes the files that have changed.
+    /// Reloads the files that have changed.
     pub(crate) async fn refresh(&self) {
         let files = Arc::clone(&self.files);
         let acceptor = self.acceptor.clone();
@@ -137,13 +142,13 @@ impl Tls {
             Ok(())
         });
         if let Err(error) = refreshed.await.unwrap_or_else(|error| Err(error.to_string())) {
-            error!("cannot renew TLS: {error}");
+            error!("TLS reload failed: {error}");
         }
     }
 }
 
 impl Files {
-    /// Returns whether a store has new contents.
+    /// Returns whether the keystore or the truststore changed.
     fn reload(&mut self) -> bool {
         let has_new_keys = self.keys.reload();
         let has_new_trust = self.trust.as_mut().is_some_and(Store::reload);
@@ -162,7 +167,7 @@ impl Files {
             && let Some(why) = own.and_then(|it| explain::out_of_date(it))
         {
             warn!(
-                "the certificate in {} {why}, so clients will refuse it",
+                "the certificate in {} {why}, so clients will reject it",
                 self.keys.path.display()
             );
             self.has_warned = true;

@@ -1,23 +1,22 @@
-//! `--topic`, for the programs that want that flag.
+//! The optional `--topic` flag, which creates topics at startup.
 
 use std::num::NonZeroUsize;
 
 use kafka_broker::kafka_wire::ErrorCode;
 use kafka_broker::{Broker, Error, ErrorKind};
 
-// A doc comment would replace the description of the program in its help.
+// A doc comment here would replace the binary's description in `--help`.
 #[expect(missing_docs, reason = "clap would show them")]
 #[derive(Debug, clap::Args)]
 #[group(id = "host-topics")]
 pub struct Topics {
-    /// Creates this topic, unless the store has it. It has one partition unless you give a number. May
-    /// be given again.
+    /// Create this topic if it does not exist, with one partition by default. Can be repeated.
     #[arg(long, value_name = "NAME[:PARTITIONS]", value_parser = topic)]
     topic: Vec<(String, NonZeroUsize)>,
 }
 
 impl Topics {
-    /// Creates the topics of the flag `--topic`. A topic that exists keeps its partitions.
+    /// Creates the topics named by `--topic`. Existing topics are left unchanged.
     ///
     /// # Errors
     /// Same as [`Broker::create_topic`].
@@ -31,7 +30,8 @@ impl Topics {
     }
 }
 
-/// The broker checks a name too, but a standby would learn of that only at its takeover.
+/// Parses `NAME[:PARTITIONS]`. The broker also validates the name, but a standby would not find out
+/// until failover.
 fn topic(text: &str) -> Result<(String, NonZeroUsize), &'static str> {
     let (name, partitions) = text.split_once(':').unwrap_or((text, "1"));
     let is_legal = |byte: u8| byte.is_ascii_alphanumeric() || b"._-".contains(&byte);
@@ -41,5 +41,8 @@ fn topic(text: &str) -> Result<(String, NonZeroUsize), &'static str> {
             "write a name of 1 to 249 ASCII letters, digits, `.`, `_` and `-`, but not `.` or `..`",
         );
     }
-    Ok((name.into(), partitions.parse().map_err(|_| "write NAME:PARTITIONS, with 1 or more")?))
+    Ok((
+        name.into(),
+        partitions.parse().map_err(|_| "write NAME:PARTITIONS, with at least 1 partition")?,
+    ))
 }

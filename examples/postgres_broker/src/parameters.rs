@@ -1,4 +1,5 @@
-//! What the URL and libpq's `PG*` variables say about the connection.
+//! Parses the connection string and libpq's `PG*` environment variables. Errors never quote
+//! unparsed text, because it may contain the password.
 
 use std::env;
 
@@ -31,12 +32,12 @@ const SUPPORTED: [&str; 20] = [
     "tcp_user_timeout",
     "user",
 ];
-/// The parameters that the driver lacks, or knows only in part.
+/// The parameters handled here, because the driver does not fully support them.
 const OWN: [&str; 2] = ["sslmode", "sslrootcert"];
 /// The parameters that have an entry for each server.
 const OF_SERVERS: [&str; 3] = ["host", "hostaddr", "port"];
 
-/// The variables that stand in for a parameter which the URL lacks.
+/// The environment variables that provide defaults for parameters missing from the URL.
 const DEFAULTS: [(&str, &str); 6] = [
     ("PGPASSWORD", "password"),
     ("PGSSLMODE", "sslmode"),
@@ -47,9 +48,9 @@ const DEFAULTS: [(&str, &str); 6] = [
 ];
 /// As in libpq, an empty value is an error for these variables. Others are ignored if empty.
 const NEVER_EMPTY: [&str; 2] = ["PGCHANNELBINDING", "PGSSLMODE"];
-/// How the names of libpq's variables about security start.
+/// Name prefixes of libpq's security-related environment variables.
 const SECURITY: [&str; 6] = ["PGSSL", "PGGSS", "PGKRB", "PGREQUIRE", "PGOAUTH", "PGPASSFILE"];
-/// These ask for what the broker does anyway.
+/// Values that match the broker's fixed behavior, and so are safe to ignore.
 const FULFILLED: [&str; 9] = [
     "PGGSSDELEGATION=0",
     "PGGSSENCMODE=disable",
@@ -64,17 +65,18 @@ const FULFILLED: [&str; 9] = [
 
 type Pairs = Vec<(String, String)>;
 
-/// A URL, or libpq's other form, `host=db user=app`.
+/// A parsed connection string: a URL, or libpq's key-value form such as `host=db user=app`.
 pub(crate) struct Parameters {
-    /// The URL before its `?`. It is empty in the other form.
+    /// The URL without its query. Empty for the key-value form.
     base: String,
     pairs: Pairs,
-    /// The driver's view of the URL alone.
+    /// The connection string as parsed by the driver, without defaults from the environment.
     pub(crate) given: Config,
 }
 
 impl Parameters {
-    /// Fails if libpq would connect elsewhere, or more securely, because of a variable.
+    /// Fails if `url` is malformed, or if an environment variable would make libpq connect
+    /// elsewhere or more securely than the broker can.
     pub(crate) fn new(url: &str) -> Result<Self, Failure> {
         let (base, pairs) = if url.starts_with("postgres://") || url.starts_with("postgresql://") {
             split_url(url)?
@@ -157,14 +159,15 @@ impl Parameters {
         let affects_security = SECURITY.iter().any(|start| name.starts_with(start));
         if affects_security && !FULFILLED.contains(&format!("{name}={value}").as_str()) {
             return Err(format!(
-                "{name} is set, and the broker cannot do what it asks; unset it, and use \
+                "{name} is set, but the broker does not support it; unset it, and use \
                  PGSSLMODE, PGSSLROOTCERT, PGCHANNELBINDING and PGPASSWORD"
             ));
         }
         Ok(())
     }
 
-    /// What the URL lacks, if this variable would lead libpq to another server, role or database.
+    /// If this variable would make libpq use another server, role or database, returns the part to
+    /// add to the URL.
     fn redirection(&self, name: &str, value: &str) -> Option<&'static str> {
         let given = &self.given;
         let user = given.get_user().map(String::from).or_else(|| whoami::username().ok());
@@ -185,7 +188,7 @@ impl Parameters {
         redirects.then_some(missing)
     }
 
-    /// The driver cannot tell, because it fills in the default.
+    /// Whether the port is explicit. The driver cannot tell, because it fills in the default.
     fn has_port(&self) -> bool {
         let address = self.base.split_once("://").map_or("", |(_, address)| address);
         let after_user = address.split_once('@').map_or(address, |(_, rest)| rest);
@@ -195,7 +198,7 @@ impl Parameters {
     }
 }
 
-/// Lets the driver read `pairs` after `base`.
+/// Reassembles `base` and `pairs` into a connection string, and parses it with the driver.
 fn parse<'a>(
     base: &str,
     pairs: impl Iterator<Item = &'a (String, String)>,
@@ -224,7 +227,7 @@ fn split_url(url: &str) -> Result<(&str, Pairs), Failure> {
     let decode = |text| percent_decode_str(text).decode_utf8().map(String::from);
     let mut pairs = Vec::new();
     for pair in query.trim_start_matches('?').split_terminator('&') {
-        let (key, value) = pair.split_once('=').ok_or("a parameter of the URL lacks its `=`")?;
+        let (key, value) = pair.split_once('=').ok_or("a URL parameter is missing its `=`")?;
         pairs.push((decode(key)?, decode(value)?));
     }
     Ok((base, pairs))
@@ -232,7 +235,7 @@ fn split_url(url: &str) -> Result<(&str, Pairs), Failure> {
 
 /// Reads `key=value key='a value'`, in which a backslash escapes the next character.
 fn split_pairs(text: &str) -> Result<Pairs, Failure> {
-    const EXPECTED: &str = "expected postgres://USER@HOST:PORT/DATABASE, or pairs of KEY=VALUE";
+    const EXPECTED: &str = "expected postgres://USER@HOST:PORT/DATABASE, or KEY=VALUE pairs";
 
     let mut pairs = Vec::new();
     let mut rest = text.trim_start();

@@ -1,4 +1,4 @@
-//! Connects to the server that takes writes, among those of the URL.
+//! Finds the writable primary among the hosts in the URL, and connects to it.
 
 use std::fmt;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
@@ -13,16 +13,18 @@ use crate::parameters::Parameters;
 use crate::tls::Tls;
 use crate::{Failure, with_causes};
 
-/// A commit must be durable when it returns. A write that waits for a log's row must then see that
-/// row's newest version, which stricter levels of isolation answer with an error. The timeout is the
-/// broker's, and ends a statement whose cancellation does not arrive.
+/// Session settings. A commit must be durable when it returns. A write that waits for a log's row
+/// lock must then see the row's latest version; isolation levels above `read committed` return an
+/// error instead. The statement timeout matches the broker's, and ends a statement whose cancel
+/// request is lost.
 const OPTIONS: &str = r"-c synchronous_commit=on -c default_transaction_isolation=read\ committed -c statement_timeout=30s";
-/// The default of `connect_timeout`, which is for each server, and includes TLS and the login.
+/// The default `connect_timeout`. It applies per server, and includes TLS and authentication.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
 
 pub(crate) struct Servers {
     servers: Vec<Server>,
-    /// The server that took the last connection. It is asked first, so a dead one costs time only once.
+    /// The server that accepted the last connection. It is tried first, so a dead server causes
+    /// only one delay.
     current: AtomicUsize,
     timeout: Duration,
     pub(crate) tls: Tls,
@@ -37,7 +39,7 @@ struct Server {
 }
 
 impl Servers {
-    /// Makes no connection.
+    /// Parses `url` without connecting.
     pub(crate) fn new(url: &str) -> Result<Self, Failure> {
         let parameters = Parameters::new(url)?;
         let tls = Tls::new(&parameters)?;
@@ -45,14 +47,16 @@ impl Servers {
         let mut common = parameters.common()?;
         let timeout = common.get_connect_timeout().copied().unwrap_or(CONNECT_TIMEOUT);
         common.target_session_attrs(TargetSessionAttrs::ReadWrite);
-        // The driver's timeout is only for TCP. This leaves time for a host's second address.
+        // The driver's timeout covers only the TCP connect. Halving it leaves time to try a host's
+        // second address.
         common.connect_timeout(timeout / 2);
 
         let servers = Server::list(&parameters.given, &common, &tls)?;
         Ok(Self { servers, current: AtomicUsize::new(0), timeout, tls })
     }
 
-    /// `options` are more settings of the session. The error says what each server has answered.
+    /// Connects with the additional session settings in `options`. The error lists each server's
+    /// failure.
     pub(crate) async fn connect(&self, options: &str) -> Result<ClientWrapper, String> {
         let in_turn = self.servers.iter().enumerate().cycle().skip(self.current.load(Relaxed));
         let mut errors = Vec::new();
@@ -63,7 +67,7 @@ impl Servers {
                     return Ok(client);
                 }
                 Ok(Err(error)) => error,
-                Err(_) => format!("no answer within {:?}", self.timeout),
+                Err(_) => format!("no response within {:?}", self.timeout),
             };
             errors.push(format!("{}: {error}", server.name));
         }
@@ -72,11 +76,12 @@ impl Servers {
 }
 
 impl Server {
-    /// One for each host of `given`. The driver would wait for a silent host for good.
+    /// Returns one server per host, so that each gets a timeout. The driver would wait forever for
+    /// an unresponsive host.
     fn list(given: &Config, common: &Config, tls: &Tls) -> Result<Vec<Self>, &'static str> {
         let addresses = given.get_hostaddrs();
         let hosts = match given.get_hosts() {
-            // TLS needs a name.
+            // TLS requires a server name.
             [] => addresses.iter().map(|address| Host::Tcp(address.to_string())).collect(),
             hosts => hosts.to_vec(),
         };
@@ -89,7 +94,7 @@ impl Server {
             return Err("the URL has no host; write postgres://USER@HOST:PORT/DATABASE");
         }
         if ports.len() != hosts.len() || ![0, hosts.len()].contains(&addresses.len()) {
-            return Err("the URL's numbers of hosts, ports and addresses differ");
+            return Err("the URL must list the same number of hosts, ports and addresses");
         }
 
         let server = |(index, (host, port)): (usize, (Host, u16))| {
@@ -106,7 +111,7 @@ impl Server {
                 #[cfg(unix)]
                 Host::Unix(folder) => {
                     config.host_path(&folder);
-                    // A socket in a folder has no TLS, whatever `sslmode` says.
+                    // Unix sockets never use TLS, regardless of `sslmode`.
                     let attempts =
                         if addresses.is_empty() { &[SslMode::Disable] } else { tls.attempts };
                     (folder.display().to_string(), attempts)
@@ -129,7 +134,7 @@ impl Server {
                     self.log_fallback(errors.first().filter(|_| *mode == SslMode::Disable));
                     let task = tokio::spawn(async {
                         if let Err(error) = connection.await {
-                            tracing::warn!("a connection has ended: {}", with_causes(&error));
+                            tracing::warn!("PostgreSQL connection lost: {}", with_causes(&error));
                         }
                     });
                     return Ok(ClientWrapper::new(client, task));

@@ -27,7 +27,7 @@ use crate::parameters::Parameters;
 
 #[derive(Clone)]
 pub(crate) struct Tls {
-    /// The ways to connect to a server, in the order in which they are tried.
+    /// The modes to try for each connection, in order.
     pub(crate) attempts: &'static [SslMode],
     sslmode: String,
     sslrootcert: Option<String>,
@@ -58,7 +58,7 @@ impl Tls {
                 return Err(format!("invalid sslmode; write {modes}").into());
             }
         };
-        // Anybody can get a certificate from one of the system's authorities.
+        // Anyone can get a certificate from a public CA, so the hostname must be checked too.
         if is_system && mode != "verify-full" {
             return Err("sslrootcert=system needs sslmode=verify-full".into());
         }
@@ -83,8 +83,8 @@ impl Tls {
         let mode = self.sslmode.as_str();
         let listed = if mode == "disable" { None } else { trusted(self.sslrootcert.as_deref())? };
         if listed.is_none() && mode.starts_with("verify") {
-            let advice = "set sslrootcert to a file with the server's authority, or to `system`";
-            return Err(format!("sslmode={mode} has nothing to verify with; {advice}").into());
+            let advice = "set sslrootcert to the server's CA certificate file, or to `system`";
+            return Err(format!("sslmode={mode} requires a root certificate; {advice}").into());
         }
 
         #[allow(deprecated, reason = "ring builds quickly, but has no post-quantum TLS")]
@@ -103,7 +103,7 @@ impl Tls {
             .dangerous()
             .with_custom_certificate_verifier(Arc::new(verifier))
             .with_no_client_auth();
-        // A server demands this with `sslnegotiation=direct`.
+        // PostgreSQL requires ALPN with `sslnegotiation=direct`.
         config.alpn_protocols = vec![b"postgresql".into()];
         Ok(MakeRustlsConnect::new(config))
     }
@@ -121,7 +121,7 @@ fn trusted(root: Option<&str>) -> Result<Option<Vec<CertificateDer<'static>>>, S
 
     match CertificateDer::pem_file_iter(path).and_then(Iterator::collect::<Result<Vec<_>, _>>) {
         Ok(listed) if !listed.is_empty() => Ok(Some(listed)),
-        Ok(_) => Err(format!("sslrootcert {} has no certificate in PEM", path.display())),
+        Ok(_) => Err(format!("sslrootcert {} contains no PEM certificate", path.display())),
         Err(error) => Err(format!("cannot read sslrootcert {}: {error}", path.display())),
     }
 }
@@ -134,7 +134,8 @@ fn parse(der: &[u8]) -> Result<X509Certificate<'_>, Error> {
     Ok(parse_x509_certificate(der).map_err(|_| CertificateError::BadEncoding)?.1)
 }
 
-/// Unlike rustls, libpq takes the common name if no alternative name is of the host's kind.
+/// Checks the hostname as libpq does. Unlike rustls, it falls back to the common name if no subject
+/// alternative name has the host's type (DNS name or IP address).
 fn has_name(certificate: &X509Certificate<'_>, host: &str) -> bool {
     let address = host.parse::<IpAddr>().ok();
     let matches = |name: &str| match (name.strip_prefix("*."), host.split_once('.')) {
@@ -180,10 +181,13 @@ impl ServerCertVerifier for Verifier {
         if !certificate.validity().is_valid() {
             return refuse("has expired, or is not valid yet");
         }
-        // A self-signed certificate is its own authority, which rustls does not allow in a chain.
+        // A certificate in `sslrootcert` is trusted directly, because rustls rejects a self-signed
+        // CA certificate as a server certificate.
         if !listed.contains(own) {
             if certificate.version() != X509Version::V3 {
-                return refuse("is older than X.509 version 3; add it to sslrootcert itself");
+                return refuse(
+                    "is older than X.509 version 3; reissue it, or add it to sslrootcert",
+                );
             }
             let chain = verify_server_cert_signed_by_trust_anchor(
                 &own.try_into()?,
@@ -199,7 +203,7 @@ impl ServerCertVerifier for Verifier {
 
         let host = host.to_str();
         if self.checks_name && !has_name(&certificate, &host) {
-            return refuse(&format!("is not for the host {host}"));
+            return refuse(&format!("does not match the host {host}"));
         }
         Ok(ServerCertVerified::assertion())
     }
@@ -213,7 +217,7 @@ impl ServerCertVerifier for Verifier {
         crypto::verify_tls12_signature(message, own, signature, &self.algorithms)
     }
 
-    /// Takes only the key, so that a certificate of version 1 works too.
+    /// Verifies against the raw public key, so that X.509 version 1 certificates work too.
     fn verify_tls13_signature(
         &self,
         message: &[u8],

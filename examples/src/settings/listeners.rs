@@ -1,4 +1,4 @@
-//! The listeners for clients, each with the address that it advertises and with its security.
+//! Resolves the client listeners, with their advertised addresses and security protocols.
 
 use std::net::IpAddr;
 
@@ -19,27 +19,28 @@ pub(super) const SETTINGS: [&str; 5] = [
 const DEFAULT_PORT: u16 = 9092;
 const PROTOCOLS: [&str; 4] = ["PLAINTEXT", "SASL_PLAINTEXT", "SASL_SSL", "SSL"];
 
-/// A listener for clients. An empty host is the program's to choose.
+/// A client listener. The caller decides what an empty host means.
 #[derive(Debug, Clone)]
 pub struct Listener {
-    /// In capitals; empty if only an address was given.
+    /// The listener name in uppercase; empty if only an address was given.
     pub name: String,
     /// The address to listen on.
     pub address: HostPort,
-    /// The address that clients are told, if one was given. It is never a wildcard.
+    /// The advertised address, if configured. It is never a wildcard address.
     pub advertised: Option<HostPort>,
-    /// What its protocol demands of clients.
+    /// The listener's security requirements.
     pub security: Security,
 }
 
-/// What a listener demands of its clients. A program that cannot do so must not serve it.
+/// A listener's security requirements. A broker that cannot enforce them must not serve the
+/// listener.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Security {
-    /// A login.
+    /// Clients must authenticate with SASL.
     pub sasl: bool,
-    /// TLS.
+    /// Clients must use TLS.
     pub tls: bool,
-    /// A certificate, by `ssl.client.auth=required`.
+    /// Clients must present a certificate (`ssl.client.auth=required`).
     pub certificate: bool,
 }
 
@@ -64,14 +65,14 @@ impl Security {
 }
 
 impl Settings {
-    /// The listeners that are not a controller's; the one between brokers comes last. There is at least
-    /// one.
+    /// Returns at least one listener. Controller listeners are excluded, and the inter-broker
+    /// listener comes last.
     ///
-    /// `listen` moves the first listener, or the one that it names, and leaves out the others.
-    /// `advertise` is what that listener's clients are told.
+    /// `listen` overrides the address of the listener that it names, or else of the first, and
+    /// drops all other listeners. `advertise` overrides that listener's advertised address.
     ///
     /// # Errors
-    /// If an address or a protocol is malformed, or two listeners have one name.
+    /// Fails if an address or protocol is malformed, or if two listeners have the same name.
     pub fn listeners(
         &self,
         listen: Option<&str>,
@@ -100,7 +101,8 @@ impl Settings {
                 Some(text) => Some(Entry::new(text, "advertise")?),
                 None => self.advertised(&entry, &advertised, listen.is_some())?,
             };
-            // Without a name of its own, a listener has the protocol that it advertises.
+            // An unnamed listener takes the name, and thus the protocol, of its advertised
+            // listener.
             let name = advertised.iter().map(|it| &it.name).find(|_| entry.name.is_empty());
             let name = name.unwrap_or(&entry.name).clone();
 
@@ -167,15 +169,16 @@ impl Settings {
         Some(listeners)
     }
 
-    /// Whether a listener of this name is a controller's, and so is not served.
+    /// Whether `listener` names a controller listener. Those are not served.
     #[must_use]
     pub fn is_controller(&self, listener: &str) -> bool {
         listener.eq_ignore_ascii_case("CONTROLLER")
             || self.lists("controller.listener.names", listener)
     }
 
-    /// What a listener advertises. If a flag has moved it away from the address that the file or a
-    /// variable gives, that address would send clients to another broker.
+    /// Returns a listener's advertised address. If a flag has moved the listener, an advertised
+    /// address from the file or the environment is dropped, because it would send clients to
+    /// another broker.
     fn advertised(
         &self,
         listener: &Entry,
@@ -204,11 +207,14 @@ impl Settings {
         if has_port && has_host {
             return Ok(Some(advertised.clone()));
         }
-        warn!("does not advertise {}, because a flag has moved its listener", advertised.address);
+        warn!(
+            "not advertising {}, because a flag overrides the listener's address",
+            advertised.address
+        );
         Ok(None)
     }
 
-    /// What `listener.security.protocol.map` has for a listener.
+    /// Looks up a listener in `listener.security.protocol.map`.
     fn protocol(&self, name: &str) -> Result<Option<String>, String> {
         let name = if name.is_empty() { "PLAINTEXT" } else { name };
         let map = items(self.get("listener.security.protocol.map"));
@@ -224,7 +230,8 @@ impl Settings {
         Ok(protocol)
     }
 
-    /// A name that the map lacks is its own protocol, or else stands for plain text.
+    /// If the listener is not in the protocol map, its protocol is inferred from its name and
+    /// defaults to plaintext.
     fn security(&self, name: &str) -> Result<Security, String> {
         let (sasl, tls) = match self.protocol(name)?.as_deref() {
             None => (name.starts_with("SASL_"), name.ends_with("SSL")),
@@ -237,7 +244,7 @@ impl Settings {
             }
         };
 
-        // With SASL, only a listener's own setting counts (KIP-684).
+        // A SASL listener ignores `ssl.client.auth` without a listener prefix (KIP-684).
         let own = self.get(&format!("listener.name.{}.ssl.client.auth", name.to_lowercase()));
         let client_auth = own.or_else(|| self.get("ssl.client.auth").filter(|_| !sasl));
         // Fail closed: an empty or misspelled value counts as `required`.
@@ -246,7 +253,8 @@ impl Settings {
         Ok(Security { sasl, tls, certificate })
     }
 
-    /// The entries of a list that are for clients, the best first.
+    /// Parses a listener list, without controller listeners and with the inter-broker listener
+    /// last.
     fn entries(&self, list: Option<&Setting>, verb: &str) -> Result<Vec<Entry>, String> {
         let mut entries =
             items(list).map(|text| Entry::new(text, verb)).collect::<Result<Vec<_>, _>>()?;
@@ -261,7 +269,7 @@ impl Settings {
 }
 
 impl Entry {
-    /// `verb` says what the address is for.
+    /// `verb` completes the error message "cannot … ADDRESS".
     fn new(text: &str, verb: &str) -> Result<Self, String> {
         let text = text.trim();
         let (name, address) = text.split_once("://").unwrap_or(("", text));
@@ -274,8 +282,8 @@ impl Entry {
         let host = host.trim_matches(['[', ']']);
         if !host.chars().all(|char| char.is_alphanumeric() || "-._:%".contains(char)) {
             return Err(format!(
-                "cannot {verb} {}: {host:?} is no host, and variables are not expanded here; write a \
-                 name or an IP address",
+                "cannot {verb} {}: {host:?} is not a valid host (variables are not expanded); write a \
+                 hostname or an IP address",
                 text.escape_debug()
             ));
         }
@@ -296,7 +304,7 @@ fn without_wildcard(address: HostPort) -> HostPort {
     if address.host.is_empty() || !is_wildcard(&address.host) {
         return address;
     }
-    warn!("does not advertise the host of {address}, which clients cannot connect to");
+    warn!("not advertising the wildcard host in {address}, which clients cannot connect to");
     HostPort { host: String::new(), ..address }
 }
 

@@ -2,7 +2,7 @@
 
 const BLANK: [char; 3] = [' ', '\t', '\x0c'];
 
-/// The names and values in their order. The error names the line.
+/// Returns the key-value pairs in file order. An error includes the line number.
 pub(super) fn read(text: &str) -> Result<Vec<(String, String)>, String> {
     let mut lines = (1_usize..).zip(text.lines().map(|it| it.trim_start_matches(BLANK)));
     let mut pairs = Vec::new();
@@ -12,7 +12,7 @@ pub(super) fn read(text: &str) -> Result<Vec<(String, String)>, String> {
             continue;
         }
 
-        // An odd number of backslashes at its end continues a line.
+        // A line that ends in an odd number of backslashes continues on the next line.
         let mut whole = line.to_owned();
         while (line.len() - line.trim_end_matches('\\').len()) % 2 == 1 {
             whole.pop();
@@ -24,7 +24,7 @@ pub(super) fn read(text: &str) -> Result<Vec<(String, String)>, String> {
     Ok(pairs)
 }
 
-/// The name ends at the first `=`, `:` or blank that is not escaped.
+/// Splits a line at the first unescaped `=`, `:` or whitespace.
 fn pair(line: &str) -> Result<(String, String), String> {
     let mut is_escaped = false;
     let end = line.find(|char| {

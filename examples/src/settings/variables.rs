@@ -1,4 +1,4 @@
-//! The `KAFKA_*` variables, as Kafka's container image reads them.
+//! Maps `KAFKA_*` environment variables to settings, as Kafka's container image does.
 
 use std::env;
 use std::net::{IpAddr, SocketAddr};
@@ -6,7 +6,7 @@ use std::path::Path;
 
 use super::{Errors, properties, read_password};
 
-/// The variables that the image has for other purposes, without `KAFKA_`.
+/// The image's variables that are not broker settings, without the `KAFKA_` prefix.
 const OTHERS: [&str; 11] = [
     "GC_LOG_OPTS",
     "HEAP_OPTS",
@@ -22,7 +22,7 @@ const OTHERS: [&str; 11] = [
 ];
 
 const SECRETS: &str = "/etc/kafka/secrets";
-/// The variables that name a file in [`SECRETS`], and the settings that follow from them.
+/// The variables that name a file in [`SECRETS`], and the setting that each one provides.
 const FILES: [(&str, &str); 5] = [
     ("SSL_KEYSTORE_CREDENTIALS", "ssl.keystore.password"),
     ("SSL_KEYSTORE_FILENAME", "ssl.keystore.location"),
@@ -31,7 +31,8 @@ const FILES: [(&str, &str); 5] = [
     ("SSL_TRUSTSTORE_FILENAME", "ssl.truststore.location"),
 ];
 
-/// The settings in the variables of the process. `_` stands for `.`, `__` for `_`, and `___` for `-`.
+/// Reads settings from the environment. In a name, `_` means `.`, `__` means `_`, and `___` means
+/// `-`.
 pub(super) fn read(errors: &mut Errors) -> Vec<(String, String)> {
     let mut pairs = Vec::new();
     let mut of_files = Vec::new();
@@ -67,17 +68,17 @@ pub(super) fn read(errors: &mut Errors) -> Vec<(String, String)> {
         }
     }
 
-    // In the image, these replace the variables of the settings themselves.
+    // As in the image, the file variables override variables that set the same setting directly.
     pairs.append(&mut of_files);
     pairs
 }
 
-/// The variable for a setting, without `KAFKA_`.
+/// Returns the environment variable for a setting, without the `KAFKA_` prefix.
 pub(super) fn name_of(setting: &str) -> String {
     setting.replace('_', "__").replace('-', "___").replace('.', "_").to_uppercase()
 }
 
-/// Whether Kubernetes has made this variable for a service called `kafka` or `kafka-…`.
+/// Whether Kubernetes injected this variable for a service named `kafka` or `kafka-…`.
 fn is_service_link(name: &str, value: &str) -> bool {
     let is_host = value.parse::<IpAddr>().is_ok();
     let is_port = |text: &str| text.parse::<u16>().is_ok();
@@ -101,6 +102,6 @@ fn is_service_link(name: &str, value: &str) -> bool {
         }
         _ => false,
     };
-    // The name of a port may follow these two words.
+    // `SERVICE_PORT` may be followed by a port name.
     has_form || is_port(value) && words.windows(2).any(|pair| pair == ["SERVICE", "PORT"])
 }

@@ -72,7 +72,7 @@ def wildcard(command: list[str], folder: pathlib.Path) -> str:
             host.stop()
         log = host.output.read_text()
         check((node["Host"], node["Port"]) == ("localhost", host.port), f"it advertises {node}")
-        check("advertises localhost" in log and (f"listens on {address}" in log or not is_flag), f"its log is:\n{log}")
+        check("advertising localhost" in log and (f"listens on {address}" in log or not is_flag), f"its log is:\n{log}")
     return "is not advertised"
 
 

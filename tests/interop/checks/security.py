@@ -137,7 +137,7 @@ def client_certificates(command: list[str], folder: pathlib.Path) -> str:
             found = [name for name in names if writes(name)]
             check(found == allowed, f"with certificates {mode}, these have written: {found}")
             host.stop()
-    check("does not load the class" in host.output.read_text(), "no warning names the foreign authorizer")
+    check("cannot load the authorizer class" in host.output.read_text(), "no warning names the foreign authorizer")
     return f"User:{principal} writes"
 
 
@@ -261,7 +261,7 @@ def plain_with_stored_users(command: list[str], folder: pathlib.Path) -> str:
     host = Host(folder)
     command = [*command, f"--set=listeners=SASL_PLAINTEXT://{host.address}", "--set=sasl.enabled.mechanisms=PLAIN"]
     with host.running(command):
-        logged(host, "nobody can log in")
+        logged(host, "has no users")
         host.stop()
 
     def writes(user: str, password: str) -> bool:
@@ -271,7 +271,7 @@ def plain_with_stored_users(command: list[str], folder: pathlib.Path) -> str:
     (folder / "password.txt").write_text("old \n")
     with host.running([*command, "--first-user=admin", "--first-password-file=password.txt"]):
         host.becomes("serving")
-        logged(host, "ends with a blank")
+        logged(host, "ends with whitespace")
         logins = [("admin", "old "), ("admin", "old"), ("eve\nINFO forged", "old ")]
         check([writes(*login) for login in logins] == [True, False, False], "the password does not count")
         logged(host, re.escape(r'user="eve\nINFO forged"'))
@@ -308,7 +308,7 @@ def trust(command: list[str], folder: pathlib.Path) -> str:
     with with_certificates(command, folder, "broker.pem", "trusted.pem") as host:
         found = [name for name in (*signers, "twin", "large", "listed_authority") if served(host, name)]
         check(found == ["broker", "signed", "alone", "listed", "listed_authority"], f"these are served: {found}")
-        logged(host, '"CN=by_alone" is not in the trust store')
+        logged(host, '"CN=by_alone" is not in the truststore')
 
         shell(advice(logged(host, "P-521")) + "; cat new.crt new.key >new.pem", folder)
         check(served(host, "new"), "the certificate of the advice is refused")
@@ -351,7 +351,7 @@ def renewal(command: list[str], folder: pathlib.Path) -> str:
         check(settled(lambda: served(host, "old_app"), bool) == new, "the last good key is not served")
 
         swap("expired")
-        logged(host, "WARN.*has expired")
+        logged(host, "WARN.*expired on")
         logged(host, "ERROR.*cannot read data/trusted.pem")
         check(served(host, "old_app") and not served(host), "the last good trust store does not count")
     return "new files count, and bad ones do not"

@@ -82,7 +82,7 @@ fn a_flag_that_moves_the_listener_moves_the_advertised_address() {
                 advertised.listeners=PLAINTEXT://localhost:9092,CONTROLLER://localhost:9093";
     for option in ["--listen 127.0.0.1:0", "--config listeners=PLAINTEXT://:0"] {
         let mut broker = Broker::start(file, option);
-        assert!(broker.said().contains("does not advertise localhost:9092"));
+        assert!(broker.said().contains("not advertising localhost:9092"));
         assert!(broker.servers().starts_with("127.0.0.1:"));
         assert_eq!(told(broker.servers()).unwrap(), broker.servers());
     }

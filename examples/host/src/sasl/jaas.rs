@@ -1,4 +1,5 @@
-//! Reads the users of PLAIN from Java's login configuration, JAAS. No error quotes a value.
+//! Parses PLAIN users from JAAS, Java's login configuration format. Errors never quote option
+//! values.
 //!
 //! ```text
 //! file     (SECTION { module* } ;)*
@@ -30,14 +31,14 @@ struct Module {
 #[derive(PartialEq)]
 enum Token {
     Sign(char),
-    /// A word, or what stands in quotes.
+    /// A word, or the contents of a quoted string.
     Text(String),
 }
 
-/// The tokens that are left, each with the number of its line.
+/// The remaining tokens, each with its line number.
 struct Parser(Peekable<IntoIter<(usize, Token)>>);
 
-/// The users in a listener's `plain.sasl.jaas.config`.
+/// Parses the users in a listener's `plain.sasl.jaas.config`.
 pub(crate) fn users_of_setting(text: &str) -> Result<PlainUsers, String> {
     users(vec![Parser::new(text)?.setting()?])
 }
@@ -46,18 +47,18 @@ pub(crate) fn users_of_setting(text: &str) -> Result<PlainUsers, String> {
 pub(crate) fn check_scram(text: &str) -> Result<(), String> {
     match Parser::new(text)?.setting()?.class == SCRAM {
         true => Ok(()),
-        false => Err(format!("it has another module than {SCRAM}; remove it")),
+        false => Err(format!("unsupported login module; write {SCRAM}")),
     }
 }
 
-/// The users in the file that `KAFKA_OPTS` names, if it names one. Kafka's scripts read this variable
-/// also outside a container.
+/// Reads the users from the JAAS file named in `KAFKA_OPTS`, if any. This does not depend on
+/// `--from-env`, because Kafka's scripts also read that variable outside containers.
 pub(super) fn users_of_process(listener: &str) -> Result<Option<PlainUsers>, String> {
     let options = env::var_os("KAFKA_OPTS").unwrap_or_default();
     let options = options.to_string_lossy();
     let Some((_, rest)) = options.rsplit_once(OPTION) else { return Ok(None) };
 
-    // Java takes a URL too, and a second `=` to exclude its other files.
+    // Java also accepts a URL, and a second `=` that disables its default JAAS files.
     let name = rest.split_whitespace().next().unwrap_or_default();
     let name = name.trim_start_matches('=').trim_matches(['"', '\'']);
     let path = Path::new(name.strip_prefix("file:").unwrap_or(name));
@@ -66,7 +67,7 @@ pub(super) fn users_of_process(listener: &str) -> Result<Option<PlainUsers>, Str
     users.map(Some).map_err(|error| format!("{}: {error}", path.display()))
 }
 
-/// As in Kafka, a listener's own section wins over `KafkaServer`.
+/// Parses the users in a JAAS file. As in Kafka, the listener's section overrides `KafkaServer`.
 pub(crate) fn users_of_file(text: &str, listener: &str) -> Result<PlainUsers, String> {
     let mut sections = Parser::new(text)?.file()?;
     let own = format!("{}.KafkaServer", listener.to_lowercase());
@@ -84,12 +85,12 @@ fn users(modules: Vec<Module>) -> Result<PlainUsers, String> {
         return Err(format!("PLAIN needs the module {PLAIN}"));
     }
 
-    // The first module wins, and within a module the last option.
+    // For a duplicate user, the first module wins; within a module, the last option wins.
     let mut users = PlainUsers::new();
     let modules = modules.into_iter().rev().filter(|it| it.class == PLAIN);
     for (name, password) in modules.flat_map(|it| it.options) {
         let Some(user) = name.strip_prefix("user_") else { continue };
-        // Kafka may replace it. Here, the name of the variable would become the password.
+        // Kafka may expand a placeholder. Here, its literal text would become the password.
         if has_placeholder(&password) {
             return Err(format!("password of {user:?}: {PLACEHOLDER}"));
         }
@@ -115,7 +116,7 @@ impl Parser {
     fn file(mut self) -> Result<Vec<(String, Vec<Module>)>, String> {
         let mut sections = Vec::new();
         while self.0.peek().is_some() {
-            let name = self.text("the name of a section")?;
+            let name = self.text("a section name")?;
             self.sign('{')?;
             if sections.iter().any(|(other, _)| *other == name) {
                 return Err(format!("duplicate section {name:?}; remove one"));
@@ -134,7 +135,7 @@ impl Parser {
         let module = self.module()?;
         match self.0.peek() {
             None => Ok(module),
-            Some(_) => Err(self.expected("the end after one module")),
+            Some(_) => Err(self.expected("only one module")),
         }
     }
 
@@ -172,7 +173,7 @@ impl Parser {
     fn expected(&mut self, what: &str) -> String {
         match self.0.peek() {
             Some((line, _)) => format!("line {line}: expected {what}"),
-            None => format!("expected {what} at the end"),
+            None => format!("expected {what}, found the end of the text"),
         }
     }
 }

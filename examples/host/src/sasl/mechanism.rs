@@ -1,4 +1,4 @@
-//! A mechanism that can wait, with a listener's limit on sessions.
+//! Wraps an async SASL mechanism to enforce the listener's maximum session lifetime.
 
 use std::rc::Rc;
 
@@ -27,7 +27,7 @@ impl Mechanism {
         Self { offer: Rc::new(offer) }
     }
 
-    /// A session lasts at most `longest_ms`, unless that is 0.
+    /// Enables the mechanism on `server`. Sessions last at most `longest_ms`; 0 means no limit.
     pub(super) fn offer(&self, server: Server, longest_ms: u64) -> Server {
         (self.offer)(server, longest_ms)
     }

@@ -1,4 +1,5 @@
-//! PLAIN (RFC 4616) against the SCRAM credentials in the store, which has no passwords.
+//! Verifies PLAIN (RFC 4616) passwords against SCRAM credentials, because the store keeps no
+//! plaintext passwords.
 
 use std::hint::black_box;
 use std::sync::atomic::{AtomicU32, Ordering};
@@ -14,9 +15,9 @@ use tokio::task::spawn_blocking;
 
 const HASHES: [ScramHash; 2] = [ScramHash::Sha256, ScramHash::Sha512];
 
-/// Anybody can ask for a hash, so logins get only this many threads. The others wait in turn.
+/// Limits concurrent password hashing, because unauthenticated clients can trigger it.
 static THREADS: Semaphore = Semaphore::const_new(2);
-/// The most iterations of a credential that this process has met. Each hash takes that many.
+/// The highest iteration count that this process has seen. Every check is padded to this cost.
 static ITERATIONS: AtomicU32 = AtomicU32::new(ScramCredential::DEFAULT_ITERATIONS);
 
 #[derive(Clone)]
@@ -28,10 +29,11 @@ impl PlainByScram {
         let credentials = HASHES.map(|hash| (hash, self.0.scram(user, hash)));
         let password = password.to_owned();
         let checked = spawn_blocking(move || {
-            // The hash goes on if its client leaves, so the permit stays with it.
+            // Hashing continues if the client disconnects, so the blocking task owns the permit.
             let _thread = thread;
             let results = credentials.map(|(hash, stored)| compare(hash, stored, &password));
-            // Both must agree, or else a password that was replaced for one hash would stay valid.
+            // Every stored credential must match, so that changing either one revokes the old
+            // password.
             results.contains(&Some(true)) && !results.contains(&Some(false))
         });
         checked.await.unwrap_or(false)
@@ -58,8 +60,8 @@ impl AsyncMechanism for PlainByScram {
     }
 }
 
-/// Whether `password` made the credential, if there is one. The work is the same without one, so
-/// that the time does not tell which users exist.
+/// Checks `password` against a stored credential, or returns `None` if there is none. Both cases do
+/// the same work, so timing does not reveal which users exist.
 fn compare(hash: ScramHash, stored: Option<ScramCredential>, password: &str) -> Option<bool> {
     let own = stored.as_ref().map_or(ScramCredential::DEFAULT_ITERATIONS, |it| it.iterations);
     let most = ITERATIONS.fetch_max(own, Ordering::Relaxed).max(own);

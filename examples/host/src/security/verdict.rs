@@ -1,4 +1,4 @@
-//! Judges a setting that no listener has used.
+//! Classifies the settings that no listener has used.
 
 use examples::settings::{Setting, Settings};
 
@@ -9,9 +9,9 @@ const OF_BROKER: [&str; 3] =
     [AUTHORIZER, "connection.failed.authentication.delay.ms", "sasl.server.max.receive.size"];
 const OF_AUTHORIZER: [&str; 2] = ["allow.everyone.if.no.acl.found", "super.users"];
 
-/// How the names begin whose settings cannot leave the broker more open than its operator thinks.
+/// Name prefixes of the settings that can be ignored without weakening security.
 const HARMLESS: [&str; 15] = [
-    // They are for the connections that a node makes, and one process makes none.
+    // These configure outgoing connections to other nodes, which a single broker never makes.
     "early.start.listeners",
     "sasl.kerberos.service.name",
     "sasl.mechanism.controller.protocol",
@@ -19,23 +19,23 @@ const HARMLESS: [&str; 15] = [
     "security.inter.broker.protocol",
     "ssl.endpoint.identification.algorithm",
     "zookeeper.",
-    // They choose among Java's implementations and formats.
+    // These select Java implementations and file formats.
     "ssl.keymanager.algorithm",
     "ssl.keystore.type",
     "ssl.secure.random.implementation",
     "ssl.trustmanager.algorithm",
     "ssl.truststore.type",
-    // They loosen Kafka's checks of a key store that a client sets.
+    // These relax Kafka's checks on dynamic keystore updates.
     "ssl.allow.dn.changes",
     "ssl.allow.san.changes",
-    // It names Java's context. `ssl.enabled.protocols` chooses the versions.
+    // This selects Java's `SSLContext`; the versions come from `ssl.enabled.protocols`.
     "ssl.protocol",
 ];
 
-/// Kafka's brokers have a trust store for each other, even if clients show no certificate.
+/// Harmless without mTLS, because Kafka also needs a truststore for inter-broker connections.
 const TRUST_STORE: [&str; 2] = ["ssl.truststore.location", "ssl.truststore.password"];
 
-/// Values that ask for what the broker does anyway.
+/// Values that match the broker's behavior when it ignores the setting.
 const GIVEN: [(&str, &str); 5] = [
     ("allow.everyone.if.no.acl.found", "true"),
     ("connections.max.reauth.ms", "0"),
@@ -49,16 +49,16 @@ const GIVEN: [(&str, &str); 5] = [
 
 #[derive(Debug)]
 pub(super) enum Verdict {
-    /// The broker applies it, or may ignore it.
+    /// The broker applies the setting, or can safely ignore it.
     Accepted,
-    /// It would work with other settings. The text is advice.
+    /// The setting has no effect without another one. Contains a suggested fix.
     Unused(&'static str),
-    /// Kafka has it, and this broker does not. The text is advice.
+    /// Kafka supports the setting, but this broker does not. Contains a suggested fix.
     Unsupported(&'static str),
 }
 
 impl Verdict {
-    /// `served` has the names of the listeners, in lower case.
+    /// `served` contains the listener names, in lowercase.
     pub(super) fn of(setting: &Setting, all: &Settings, served: &[String]) -> Self {
         let Setting { name, value, .. } = setting;
         let has_authorizer = all.get(AUTHORIZER).is_some_and(|it| !it.value.is_empty());
@@ -73,7 +73,8 @@ impl Verdict {
         let of_listener = name.strip_prefix("listener.name.").and_then(|it| it.split_once('.'));
         let own = of_listener.map_or(name.as_str(), |(_, own)| own);
         let listener = of_listener.map(|(listener, _)| listener);
-        // After a misspelt name, a listener would use the common trust store in place of its own.
+        // If the listener name is misspelled, the real listener would silently use the global
+        // truststore.
         let is_served = listener.is_none_or(|listener| served.iter().any(|it| it == listener));
         let is_harmless = listener.is_some_and(|listener| all.is_controller(listener))
             || is_served && TRUST_STORE.contains(&own)
@@ -97,11 +98,11 @@ impl Verdict {
         let is_of_sasl = ends(&["connections.max.reauth.ms", "sasl.enabled.mechanisms"]);
 
         Self::Unused(if ends(&["sasl.jaas.config"]) {
-            "write listener.name.LISTENER.MECHANISM.sasl.jaas.config, in lower case, for a listener with \
-             SASL and a mechanism in sasl.enabled.mechanisms"
+            "write listener.name.LISTENER.MECHANISM.sasl.jaas.config, in lowercase, with a SASL listener \
+             and a mechanism from sasl.enabled.mechanisms"
         } else if is_of_listener && (is_of_tls || is_of_sasl) {
-            "name a listener with that protocol, in lower case; in a variable, write `__` for each `_` \
-             of its name"
+            "name a listener that uses this protocol, in lowercase; in an environment variable, write \
+             `__` for each `_` in the listener name"
         } else if name == "ssl.client.auth" {
             "add a listener with the protocol SSL; for SASL_SSL, write \
              listener.name.LISTENER.ssl.client.auth"
@@ -120,15 +121,15 @@ impl Verdict {
 fn in_place_of(unsupported: &str) -> &'static str {
     let has = |parts: &[&str]| parts.iter().any(|part| unsupported.contains(part));
     if has(&["kerberos", "oauthbearer", "callback.handler"]) {
-        "remove it, and let clients log in with PLAIN, SCRAM or a certificate"
+        "remove it, and authenticate clients with PLAIN, SCRAM or a certificate"
     } else if has(&["principal"]) {
-        "remove it, and write a certificate's whole subject in ACLs, as in User:CN=app,O=Shop"
+        "remove it, and write a certificate's full subject in ACLs, as in User:CN=app,O=Shop"
     } else if has(&["ssl.keystore.key", "ssl.keystore.certificate.chain"]) {
-        "put the key and its certificates into a file, and name that in ssl.keystore.location"
+        "put the key and its certificates in a file, and set ssl.keystore.location"
     } else if has(&["ssl.truststore.certificates"]) {
-        "put the certificates into a file, and name that in ssl.truststore.location"
+        "put the certificates in a file, and set ssl.truststore.location"
     } else if has(&["ssl.cipher.suites"]) {
-        "remove it: all suites of the broker have forward secrecy and authenticated encryption"
+        "remove it; all enabled cipher suites have forward secrecy and authenticated encryption"
     } else {
         "remove it if you can do without it"
     }

@@ -1,4 +1,4 @@
-//! The users that a JAAS text gives.
+//! Parsing users from JAAS configurations.
 
 use crate::sasl::jaas::{check_scram, users_of_file, users_of_setting};
 

@@ -1,4 +1,4 @@
-//! Which settings stop a start.
+//! Settings that the broker accepts or rejects at startup.
 
 use super::*;
 
@@ -66,7 +66,7 @@ async fn a_listener_is_never_more_open_than_its_settings() {
         (&format!("{PLAIN} {map}=PLAINTEXT:SSL"), "ssl.keystore.location is missing"),
         (&format!("--set=listeners=OUT://127.0.0.1:0 {map}=UOT:SSL"), "OUT has no protocol"),
         (&format!("{SASL} --set=advertised.listeners=SASL_SSL://a:1"), "SASL_SSL does not exist"),
-        (&format!("{PLAIN} --first-user=a --first-password-file=b"), "no listener asks"),
+        (&format!("{PLAIN} --first-user=a --first-password-file=b"), "requires a SASL listener"),
         (&format!("{TLS} --set=ssl.keystore.location=Cargo.toml"), "expected a certificate"),
     ];
     for (flags, expected) in cases {

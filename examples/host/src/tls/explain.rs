@@ -1,4 +1,4 @@
-//! Says in words why a certificate does not work. Most texts go on after "the certificate".
+//! Readable messages for certificate errors. Most complete the sentence "the certificate …".
 
 use std::io;
 use std::sync::Arc;
@@ -14,22 +14,22 @@ use x509_parser::x509::{SubjectPublicKeyInfo, X509Version};
 use super::subject::subject;
 
 const KEYS: &str = "RSA with 2048 to 4096 bits, P-256, P-384 or Ed25519";
-const ADVICE: &str = "make a new one with `openssl req -x509 -newkey rsa:2048 -nodes -days 365 \
+const ADVICE: &str = "create a new certificate with `openssl req -x509 -newkey rsa:2048 -nodes -days 365 \
     -subj /CN=NAME -addext subjectAltName=DNS:NAME -addext basicConstraints=CA:FALSE -CA ca.crt \
     -CAkey ca.key -keyout new.key -out new.crt`";
 
-/// Why rustls cannot take a certificate, whoever has signed it.
+/// Explains why rustls cannot verify a client certificate, regardless of its issuer.
 pub(super) fn flaw(der: &[u8]) -> Option<String> {
     let cause = match parse_x509_certificate(der) {
         Err(_) => "is malformed".into(),
         Ok((_, it)) if it.version() != X509Version::V3 => {
             format!(
-                "has X.509 version {}, and only version 3 works",
+                "is X.509 version {}, but client certificates must be version 3",
                 it.version().0.saturating_add(1)
             )
         }
         Ok((_, it)) if !is_supported(it.public_key()) => {
-            format!("has an unsupported key, such as P-521 or DSA, and not {KEYS}")
+            format!("has an unsupported key type, such as P-521 or DSA (supported: {KEYS})")
         }
         Ok(_) => return None,
     };
@@ -49,7 +49,7 @@ pub(super) fn out_of_date(der: &[u8]) -> Option<String> {
     let (_, certificate) = parse_x509_certificate(der).ok()?;
     let dates = certificate.validity();
     match ASN1Time::now() {
-        now if now > dates.not_after => Some(format!("has expired on {}", dates.not_after)),
+        now if now > dates.not_after => Some(format!("expired on {}", dates.not_after)),
         now if now < dates.not_before => Some(format!("is not valid before {}", dates.not_before)),
         _ => None,
     }
@@ -63,11 +63,11 @@ pub(super) fn unusable_private_key() -> String {
     )
 }
 
-/// Why no chain leads from a client's certificate to an authority.
+/// Explains why a client certificate does not chain to a trusted CA.
 pub(super) fn chain(der: &[u8], error: &Error) -> String {
     use CertificateError::*;
 
-    let Error::InvalidCertificate(error) = error else { return format!("is refused: {error}") };
+    let Error::InvalidCertificate(error) = error else { return format!("was rejected: {error}") };
     let is_authority = parse_x509_certificate(der).is_ok_and(|(_, it)| it.is_ca());
     match error {
         // Never suggest trusting this certificate: its owner could then sign one for any principal.
@@ -75,30 +75,31 @@ pub(super) fn chain(der: &[u8], error: &Error) -> String {
             format!("is a CA certificate (CA:TRUE), not a client certificate; {ADVICE}")
         }
         UnknownIssuer | BadSignature => {
-            "is not in the trust store, and no authority (CA:TRUE) there has signed it".into()
+            "is not in the truststore and does not chain to a CA in it; every issuer needs CA:TRUE, and \
+             keyCertSign if it has a key usage".into()
         }
         UnsupportedSignatureAlgorithmContext { .. }
         | UnsupportedSignatureAlgorithmForPublicKeyContext { .. } => format!(
-            "has an unsupported signature in its chain, such as one with SHA-1 or P-521; with an \
-             authority that has {KEYS}, {ADVICE}"
+            "has an unsupported signature in its chain, such as SHA-1 or P-521; using a CA whose \
+             key is {KEYS}, {ADVICE}"
         ),
-        // These have no text for people.
+        // rustls has no readable message for these errors.
         Other(_) | BadEncoding | UnhandledCriticalExtension => format!(
-            "has a chain with a signer that is no authority (CA:TRUE) of X.509 version 3, or with a \
-             malformed or unknown critical extension; {ADVICE}"
+            "has an invalid chain: an issuer is not an X.509 version 3 CA (CA:TRUE), or a critical \
+             extension is malformed or unknown; {ADVICE}"
         ),
-        error => format!("is refused: {error}"),
+        error => format!("was rejected: {error}"),
     }
 }
 
-/// The error that carries a text through rustls to [`handshake`].
+/// Wraps an explanation in a rustls error, for [`handshake`] to unwrap.
 pub(super) fn refusal(der: &[u8], why: &str) -> Error {
     let subject = truncated(&subject(der).unwrap_or_default());
     let text = io::Error::other(format!("the certificate {subject:?} {why}"));
     CertificateError::Other(OtherError(Arc::new(text))).into()
 }
 
-/// Rewords the error of a handshake if it is about the client's certificate.
+/// Gives a handshake error a readable message if it concerns the client certificate.
 pub(super) fn handshake(error: io::Error) -> io::Error {
     let text = match error.get_ref().and_then(|cause| cause.downcast_ref()) {
         Some(Error::InvalidCertificate(CertificateError::Other(OtherError(cause)))) => {
@@ -107,10 +108,11 @@ pub(super) fn handshake(error: io::Error) -> io::Error {
                 None => format!("the certificate has a malformed or unknown extension; {ADVICE}"),
             }
         }
-        // A client sends none if it cannot sign with any algorithm that the broker offers.
+        // A client also omits its certificate if its key supports none of the broker's signature
+        // algorithms.
         Some(Error::NoCertificatesPresented) => format!(
-            "the client has sent no certificate: it has none, none from an issuer in the trust store, \
-             or one with a key such as P-521, and not {KEYS}; {ADVICE}"
+            "the client sent no certificate; it may have none, none from a trusted issuer, or an \
+             unsupported key type such as P-521 (supported: {KEYS}); {ADVICE}"
         ),
         _ => return error,
     };

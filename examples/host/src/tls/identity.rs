@@ -1,4 +1,4 @@
-//! The broker's own certificate with its key.
+//! Loads the broker's certificate chain and private key.
 
 use std::sync::Arc;
 
@@ -16,7 +16,7 @@ pub(super) fn identity(Contents { chain, key, .. }: Contents) -> Result<Arc<Cert
         parse_x509_certificate(own).map_err(|_| "the certificate is malformed")?;
     let public = certificate.public_key();
     let key = key.ok_or(
-        "expected an unencrypted private key beside the certificate; decrypt one with `openssl pkey \
+        "expected an unencrypted private key with the certificate; decrypt the key with `openssl pkey \
          -in old.key -out new.key`",
     )?;
 
@@ -30,8 +30,8 @@ pub(super) fn identity(Contents { chain, key, .. }: Contents) -> Result<Arc<Cert
     Ok(Arc::new(CertifiedKey::new(chain, key)))
 }
 
-/// Java writes an elliptic key without its public half, which ring needs. This takes that half from the
-/// certificate, and ring checks that the two fit. `None` for any other key.
+/// Adds the certificate's public key to an EC private key, because Java omits it and ring requires
+/// it. ring checks that the two match. Returns `None` for any other kind of key.
 fn with_public_key(key: &PrivateKeyDer<'_>, public: &[u8]) -> Option<PrivateKeyDer<'static>> {
     // PKCS#8 has a version, the algorithm and the key (RFC 5208).
     let inner = parse_der(key.secret_der(), |der| {
@@ -41,7 +41,7 @@ fn with_public_key(key: &PrivateKeyDer<'_>, public: &[u8]) -> Option<PrivateKeyD
             fields.next().read_bytes()
         })
     });
-    // An elliptic key has a version, the secret, and optional fields (RFC 5915).
+    // An EC key has a version, the secret, and optional fields (RFC 5915).
     let secret = parse_der(&inner.ok()?, |der| {
         der.read_sequence(|fields| {
             fields.next().read_u8()?;

@@ -1,4 +1,4 @@
-//! A key store or a trust store: a file in PEM or PKCS#12, and what has last been made of it.
+//! A reloadable keystore or truststore, in PEM or PKCS#12 format.
 
 use std::path::{Path, PathBuf};
 
@@ -11,7 +11,8 @@ use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer, PrivatePkcs
 use tracing::{error, info};
 use x509_parser::parse_x509_certificate;
 
-/// Java takes PKCS#12 under the type JKS too. Here, the file's first bytes always decide.
+/// The accepted values of `ssl.*.type`. The format is always detected from the file contents; Java
+/// also reads PKCS#12 files under the type JKS.
 const TYPES: [&str; 3] = ["JKS", "PEM", "PKCS12"];
 
 pub(super) struct Store<T> {
@@ -19,20 +20,20 @@ pub(super) struct Store<T> {
     pub(super) value: T,
     password: String,
     make: Box<dyn Fn(Contents) -> Result<T, String> + Send>,
-    /// The last read, so that each change is handled and logged once.
+    /// The result of the last read, so that each change is handled and logged only once.
     seen: Result<Vec<u8>, String>,
 }
 
 pub(super) struct Contents {
     pub(super) key: Option<PrivateKeyDer<'static>>,
-    /// The certificate of the key, and then its issuers.
+    /// The key's certificate, followed by its issuers.
     pub(super) chain: Vec<CertificateDer<'static>>,
-    /// What the file lists as a trust store.
+    /// The certificates to trust if the file is used as a truststore.
     pub(super) trusted: Vec<CertificateDer<'static>>,
 }
 
 impl<T> Store<T> {
-    /// Opens the file of the settings that start with `name`.
+    /// Loads the file configured by the settings with the prefix `name`, such as `ssl.keystore`.
     pub(super) fn open<'a>(
         name: &str,
         get: &mut impl FnMut(&str) -> Option<&'a str>,
@@ -45,15 +46,17 @@ impl<T> Store<T> {
         if !get(&format!("{name}.type")).is_none_or(is_known) {
             return Err(format!("unsupported {name}.type; write PEM or PKCS12"));
         }
-        let path = path
-            .ok_or_else(|| format!("{name}.location is missing; name a file in PEM or PKCS#12"))?;
+        let path = path.ok_or_else(|| {
+            format!("{name}.location is missing; set it to a PEM or PKCS#12 file")
+        })?;
 
         let bytes = read_file(&path)?;
         let value = load(&path, &bytes, &password, &make)?;
         Ok(Self { path, value, password, make: Box::new(make), seen: Ok(bytes) })
     }
 
-    /// Reads the file again, and returns whether there is a new value.
+    /// Rereads the file and returns whether `value` changed. An invalid file leaves `value`
+    /// unchanged.
     pub(super) fn reload(&mut self) -> bool {
         let read = read_file(&self.path);
         if read == self.seen {
@@ -63,12 +66,12 @@ impl<T> Store<T> {
 
         match read.and_then(|bytes| load(&self.path, &bytes, &self.password, &self.make)) {
             Ok(value) => {
-                info!("has read {} again", self.path.display());
+                info!("reloaded TLS certificates from {}", self.path.display());
                 self.value = value;
                 true
             }
             Err(error) => {
-                error!("keeps what the file had before: {error}");
+                error!("TLS reload failed; keeping the previous certificates: {error}");
                 false
             }
         }
@@ -89,7 +92,7 @@ fn load<T>(
     let path = path.display();
     let contents = match bytes {
         [0xfe, 0xed, 0xfe, 0xed, ..] | [0xce, 0xce, 0xce, 0xce, ..] => Err(format!(
-            "Java's own formats, JKS and JCEKS, are unsupported; convert the file with `keytool \
+            "the JKS and JCEKS formats are unsupported; convert the file with `keytool \
              -importkeystore -srckeystore {path} -destkeystore new.p12 -deststoretype PKCS12`"
         )),
         _ if is_der(bytes) => of_pkcs12(bytes, password),
@@ -98,23 +101,24 @@ fn load<T>(
     contents.and_then(make).map_err(|error| format!("{path}: {error}"))
 }
 
-/// Whether the bytes start as a long sequence of ASN.1, which no text does.
+/// Whether `bytes` starts with a long-form ASN.1 sequence header, which is never valid UTF-8.
 fn is_der(bytes: &[u8]) -> bool {
     matches!(bytes, [0x30, 0x80..=0x84, ..])
 }
 
 fn of_pem(bytes: &[u8]) -> Result<Contents, String> {
-    // The parser skips a block unless its first line is exact. That would drop a block that is
-    // indented, or that follows a file without a last newline.
+    // The PEM parser silently skips a block unless its BEGIN line is exact. Normalize indented
+    // blocks, and files that were concatenated without a trailing newline.
     let text = text::decode_or_latin1(bytes).replace('\u{feff}', "");
     let text = text.replace("----------BEGIN", "-----\n-----BEGIN");
     let text = Vec::from_iter(text.lines().map(str::trim)).join("\n");
 
     let chain: Result<Vec<_>, _> = CertificateDer::pem_slice_iter(text.as_bytes()).collect();
     // The parser's error may quote a line of the key.
-    let chain = chain.map_err(|_| "malformed PEM: a block does not end, or is not base64")?;
+    let chain =
+        chain.map_err(|_| "malformed PEM: a block is unterminated or is not valid base64")?;
     if chain.is_empty() {
-        return Err("expected a certificate, in PEM or PKCS#12".into());
+        return Err("expected a certificate in PEM or PKCS#12 format".into());
     }
     let key = PrivateKeyDer::from_pem_slice(text.as_bytes()).ok();
     Ok(Contents { key, trusted: chain.clone(), chain })

@@ -1,5 +1,5 @@
-//! The principal of a client's certificate: its subject as Java writes it (RFC 2253), so that ACLs
-//! from Kafka match.
+//! Formats a certificate subject as Java does (RFC 2253), so that principals match ACLs written for
+//! Kafka.
 
 use std::io;
 
@@ -53,7 +53,7 @@ fn text(value: &TaggedDerValue) -> Option<String> {
     }
 }
 
-/// No value can pass for several attributes.
+/// Escapes special characters, so that one value cannot impersonate several attributes.
 fn escape(text: &str) -> String {
     let inner = text.len() - text.trim_start_matches(' ').len()..text.trim_end_matches(' ').len();
     let mut escaped = String::new();

@@ -1,5 +1,5 @@
-//! Which certificates of clients are trusted. As in Java, a listed certificate is trusted as itself, and
-//! only an authority signs others. rustls alone would take each listed one for an authority.
+//! Verifies client certificates. As in Java, every certificate in the truststore is trusted
+//! directly, but only CA certificates may sign others.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -24,9 +24,9 @@ use super::{explain, provider};
 #[derive(Debug)]
 pub(super) struct Trust {
     listed: Vec<CertificateDer<'static>>,
-    /// Checks a chain, if an authority is listed.
+    /// The chain verifier. `None` if the truststore contains no CA.
     authorities: Option<Arc<dyn ClientCertVerifier>>,
-    /// Clients send only a certificate that one of these has issued.
+    /// The issuer names sent in the handshake. Clients use them to choose a certificate.
     issuers: Vec<DistinguishedName>,
     algorithms: WebPkiSupportedAlgorithms,
     is_required: bool,
