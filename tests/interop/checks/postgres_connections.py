@@ -82,6 +82,8 @@ def like_libpq(programs: pathlib.Path) -> str:
             clients.compare(clients.url("sslrootcert=ca.crt"), PGSSLMODE=mode)
         heeds_or_refuses_variables(clients)
         verifies_certificates(clients)
+        rejects_invalid_signer(clients)
+        follows_ca_rotation(clients)
         for kind in ("hostssl", "hostnossl"):
             clients.serve("signed", kind)
             for mode in MODES[:4]:
@@ -98,6 +100,8 @@ def heeds_or_refuses_variables(clients: Clients) -> None:
         clients.expect(f"postgres_broker: {name}", url, **{name: "1"})
     clients.expect("channel binding", url, PGCHANNELBINDING="require")
     clients.expect("write disable, allow", url, PGSSLMODE="yes")
+    clients.compare(url, PGSSLMODE="")
+    clients.compare(url, PGCHANNELBINDING="")
 
     # The URL wins, and these variables choose nothing else.
     clients.expect("plain", url, PGHOST="a", PGPORT="1", PGUSER="b", PGDATABASE="c", PGGSSENCMODE="disable")
@@ -128,6 +132,35 @@ def verifies_certificates(clients: Clients) -> None:
     clients.serve("old")
     clients.compare(clients.url("sslmode=require"))
     clients.expect("tls", clients.url("sslmode=verify-full&sslrootcert=old.crt"))
+
+
+def rejects_invalid_signer(clients: Clients) -> None:
+    steps = f"""openssl req -x509 {KEY} -subj /CN=middle -keyout middle.key -out middle.crt -CA ca.crt -CAkey ca.key \\
+            -addext keyUsage=digitalSignature
+        openssl req -x509 {KEY} -subj /CN=db -keyout leaf.key -out leaf.crt -CA middle.crt -CAkey middle.key \\
+            -addext basicConstraints=CA:FALSE
+        cat middle.crt >>leaf.crt"""
+    shell(steps, clients.postgres.folder)
+    clients.serve("leaf")
+    for root in ("ca", "middle"):
+        clients.compare(clients.url(f"sslmode=verify-ca&sslrootcert={root}.crt"))
+
+
+def follows_ca_rotation(clients: Clients) -> None:
+    """The broker warns about plaintext while `sslrootcert` is outdated, and uses TLS once the file is updated."""
+    postgres, host = clients.postgres, Host(clients.postgres.folder)
+    clients.serve("signed")
+    shell("cp other.crt rotated.crt", postgres.folder)
+    url = clients.url("sslrootcert=rotated.crt&application_name=rotation")
+    command = [clients.program, f"--url={url}", f"--listen={host.address}", "--lease-ms=1000"]
+    with host.running(command, clients.variables({})):
+        host.becomes("serving")
+        shell("cp ca.crt next.crt; mv next.crt rotated.crt", postgres.folder)
+        postgres.query("postgres", "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'app'")
+        has_tls = settled(lambda: "t" in postgres.query("postgres", HAS_TLS.format("rotation")), bool)
+        check(has_tls, "new connections do not use the updated sslrootcert")
+        warning = settled(host.output.read_text, lambda log: "falling back to plaintext" in log)
+        check("falling back to plaintext" in warning and "no valid chain" in warning, "the fallback was not logged")
 
 
 def only_the_primary(programs: pathlib.Path) -> str:

@@ -150,12 +150,13 @@ def failover(command: standby.Command, port: int, faults: list[str], is_full: bo
 
 def sqlite_parts(program: str, is_full: bool) -> dict[str, Part]:
     command = [program, "--data=broker.db"]
+    security_parts = security.PARTS + (security.SLOW_PARTS if is_full else [])
     return {
         "sqlite, standby": failover(lambda _: (command, {}), 0, ["kill", "stop"], is_full),
         "sqlite, compose": partial(compose, command),
         "sqlite, wildcard": partial(wildcard, command),
         "sqlite, hangup": partial(hangup, command),
-        **{f"sqlite, security, {part.__name__}": partial(part, command) for part in security.PARTS},
+        **{f"sqlite, security, {part.__name__}": partial(part, command) for part in security_parts},
         "sqlite, metrics": partial(metrics, command),
         "sqlite, backup": partial(restores, command, command, recipe("sqlite3 -readonly"), recipe("rm -f"), []),
     }

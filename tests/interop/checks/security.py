@@ -357,6 +357,108 @@ def renewal(command: list[str], folder: pathlib.Path) -> str:
     return "new files count, and bad ones do not"
 
 
+def issuers(command: list[str], folder: pathlib.Path) -> str:
+    for name in ("ca", "self_signed"):
+        certificate(folder, name, None, is_authority=True)
+    # Two intermediates share one name, and only the second may sign certificates.
+    for name, usage in (("old", "digitalSignature"), ("new", "keyCertSign")):
+        certificate(folder, name, subject="/CN=issuer", is_authority=True)
+        (folder / "extensions").write_text(f"basicConstraints=CA:TRUE\nkeyUsage={usage}")
+        shell(f"openssl x509 -in {name}.crt -CA ca.crt -CAkey ca.key -clrext -extfile extensions -out {name}", folder)
+        certificate(folder, f"by_{name}", name)
+    shell("cat old new | tee -a by_old.pem by_new.pem >issuers", folder)
+    shell("openssl pkcs12 -export -in by_new.crt -inkey by_new.key -certfile issuers -passout pass: -out keys", folder)
+
+    with with_certificates(command, folder, "keys", "ca.crt") as host:
+        found = [name for name in ("by_old", "by_new", "self_signed") if served(host, name)]
+        check(found == ["by_new"], f"these clients were accepted: {found}")
+        check("trust" not in logged(host, "CN=self_signed"), "the log suggests trusting a client's CA certificate")
+
+        # These clients also verify the broker's chain.
+        for version in (ssl.TLSVersion.TLSv1_2, ssl.TLSVersion.TLSv1_3):
+            context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+            context.maximum_version = version
+            context.load_verify_locations(folder / "ca.crt")
+            context.load_cert_chain(folder / "by_new.pem")
+            session = None
+            for _ in range(2):
+                stream = socket.create_connection(("127.0.0.1", host.port), 60)
+                with context.wrap_socket(stream, server_hostname="localhost", session=session) as tls:
+                    tls.sendall(PROBE)
+                    check(tls.recv(1000) and not tls.session_reused, f"{version.name} resumed an mTLS session")
+                    session = tls.session
+                    with contextlib.suppress(OSError):
+                        tls.unwrap()
+
+    error = refusal(command, folder, "ssl.keystore.location=keys", "ssl.keystore.password=${file:a:b}")
+    check("config providers are unsupported" in error, f"a placeholder password causes:\n{error}")
+    return "chains use the right issuer, and every connection is verified"
+
+
+def compose_with_sasl_ssl(command: list[str], folder: pathlib.Path) -> str:
+    certificate(folder, "ca", None, is_authority=True)
+    # OpenSSL 3.2 and later need -x509v1 to write version 1. Earlier releases do not have that option.
+    sign = "-in broker.csr -CA ca.crt -CAkey ca.key -out broker.crt"
+    steps = f"""openssl req -newkey rsa:2048 -nodes -subj /CN=localhost -keyout broker.key -out broker.csr
+        openssl req -x509v1 -config /dev/null {sign} || openssl x509 -req {sign}
+        openssl x509 -in broker.crt -text | grep 'Version: 1'
+        openssl pkcs12 -export -in broker.crt -inkey broker.key -passout 'pass:a\\tb' -out broker.p12
+        cat broker.crt ca.key >mismatched.pem"""
+    shell(steps, folder)
+    check("does not match" in refusal(command, folder, "ssl.keystore.location=mismatched.pem"), "wrong key accepted")
+
+    host = Host(folder)
+    address = f"localhost:{host.port}"
+    module = "org.apache.kafka.common.security.plain.PlainLoginModule required"
+    variables = {
+        "KAFKA_LISTENERS": f"SASL_SSL://{host.address}",
+        "KAFKA_ADVERTISED_LISTENERS": f"SASL_SSL://{address}",
+        "KAFKA_SECURITY_PROTOCOL": "SASL_SSL",
+        "KAFKA_SSL_ENABLED_PROTOCOLS": "TLSv1.2,TLSv1.1,TLSv1",
+        "KAFKA_SSL_KEYSTORE_LOCATION": "broker.p12",
+        "KAFKA_SSL_KEYSTORE_PASSWORD": "a\\tb",
+        "KAFKA_SASL_ENABLED_MECHANISMS": "PLAIN",
+        "KAFKA_LISTENER_NAME_SASL__SSL_PLAIN_SASL_JAAS_CONFIG": f'{module} \\\n  user_app=\\"a\\"\n  user_java="b";\n',
+        "KAFKA_GROUP_INITIAL_REBALANCE_DELAY_MS": "0",
+    }
+    common = ["security.protocol=SASL_SSL", "sasl.mechanism=PLAIN"]
+    librdkafka = [*common, f"ssl.ca.location={folder}/ca.crt", "sasl.username=app", "sasl.password=a"]
+    librdkafka += ["broker.address.family=v4", "ssl.endpoint.identification.algorithm=https"]
+    java = [*common, "ssl.truststore.type=PEM", f"ssl.truststore.location={folder}/ca.crt"]
+    with host.running([*command, "--from-env"], variables):
+        host.becomes("serving")
+        logged(host, "WARN.*obsolete protocol TLSv1.1")
+        logged(host, "WARN.*security.protocol")
+        check(write(address, "a", *librdkafka), "librdkafka cannot produce")
+        java_writes_and_reads(host, [*java, f'sasl.jaas.config={module} username="java" password="b";'])
+        records = run(["kcat", "-b", address, "-t", "t", "-Ce", *(f"-X{setting}" for setting in librdkafka)])
+        check(len(records.splitlines()) == 10, f"librdkafka consumed {records!r}")
+        host.stop()
+    return "Java and librdkafka produce and consume with a version 1 certificate"
+
+
+def password_change(command: list[str], folder: pathlib.Path) -> str:
+    host = Host(folder)
+    (folder / "password.txt").write_text("old")
+    module = "org.apache.kafka.common.security.scram.ScramLoginModule required"
+    java = ["security.protocol=SASL_PLAINTEXT", "sasl.mechanism=SCRAM-SHA-512"]
+    (folder / "admin.properties").write_text("\n".join([*java, f"sasl.jaas.config={module} username=admin password=old;"]))
+    script = block("sh", PAGE, 1).replace("localhost:9093", host.address)
+    script = script.replace("kafka-configs.sh", shlex.join([*JAVA, "kafka.admin.ConfigCommand"]))
+
+    first_user = ["--first-user=admin", "--first-password-file=password.txt"]
+    with host.running([*command, f"--set=listeners=SASL_PLAINTEXT://{host.address}", *first_user]):
+        host.becomes("serving")
+        shell(script, folder, "NEW_PASSWORD=new")
+        for mechanism in ("SCRAM-SHA-256", "SCRAM-SHA-512"):
+            sasl = ["security.protocol=sasl_plaintext", f"sasl.mechanism={mechanism}", "sasl.username=admin"]
+            valid = [word for word in ("old", "new") if write(host.address, "a", *sasl, f"sasl.password={word}")]
+            check(valid == ["new"], f"{mechanism} accepts {valid}")
+        host.stop()
+    return "the documented commands change both credentials"
+
+
+SLOW_PARTS = [compose_with_sasl_ssl, password_change]
 PARTS = [
     logins,
     client_certificates,
@@ -364,5 +466,6 @@ PARTS = [
     compose_with_key_stores,
     plain_with_stored_users,
     trust,
+    issuers,
     renewal,
 ]
