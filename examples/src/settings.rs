@@ -17,7 +17,7 @@ mod variables;
 pub use errors::Errors;
 pub use listeners::{Listener, Security};
 
-const LARGEST_FILE: u64 = 1 << 20;
+const MAX_FILE_BYTES: u64 = 1 << 20;
 
 /// A setting is treated as security-related if a word in its name has one of these prefixes.
 const SECURITY_WORDS: [&str; 20] = [
@@ -83,7 +83,7 @@ impl Settings {
         errors: &mut Errors,
     ) -> Result<Self, String> {
         let sources = [
-            (Source::File, file.map(of_file).transpose()?.unwrap_or_default()),
+            (Source::File, file.map(read_properties).transpose()?.unwrap_or_default()),
             (Source::Environment, if from_env { variables::read(errors) } else { Vec::new() }),
             (Source::Flag, flags.to_vec()),
         ];
@@ -165,8 +165,8 @@ pub fn has_placeholder(value: &str) -> bool {
 /// Fails if the file cannot be read, or is 1 MiB or larger. The error includes the path.
 pub fn read_file(path: &Path) -> Result<Vec<u8>, String> {
     let mut bytes = Vec::new();
-    match File::open(path).and_then(|file| file.take(LARGEST_FILE).read_to_end(&mut bytes)) {
-        Ok(length) if u64::try_from(length) == Ok(LARGEST_FILE) => {
+    match File::open(path).and_then(|file| file.take(MAX_FILE_BYTES).read_to_end(&mut bytes)) {
+        Ok(length) if u64::try_from(length) == Ok(MAX_FILE_BYTES) => {
             Err(cannot_read(path, "the file must be smaller than 1 MiB"))
         }
         Ok(_) => Ok(bytes),
@@ -194,7 +194,7 @@ pub fn read_password(path: &Path) -> Result<String, String> {
     Ok(password.into())
 }
 
-fn of_file(path: &Path) -> Result<Vec<(String, String)>, String> {
+fn read_properties(path: &Path) -> Result<Vec<(String, String)>, String> {
     let text = text::decode_or_latin1(&read_file(path)?);
     properties::read(&text).map_err(|error| cannot_read(path, error))
 }

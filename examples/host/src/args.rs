@@ -40,7 +40,7 @@ pub struct Args {
     pub(crate) http: Option<String>,
     /// The --http address of a second process on the same store, as http://HOST:PORT. One process
     /// is active, and the other takes over if it stops.
-    #[arg(long, value_name = "URL", requires = "http", value_parser = of_url)]
+    #[arg(long, value_name = "URL", requires = "http", value_parser = parse_standby_url)]
     pub(crate) standby: Option<HostPort>,
     /// How long the broker keeps serving when the store is unreachable. Startup after a crash waits
     /// equally long. 0 disables the lease.
@@ -74,7 +74,7 @@ impl Args {
     }
 }
 
-fn of_url(url: &str) -> Result<HostPort, &'static str> {
+fn parse_standby_url(url: &str) -> Result<HostPort, &'static str> {
     let address = url.strip_prefix("http://").map(|rest| rest.trim_end_matches('/'));
     let address = address.filter(|it| !it.contains(['/', '@'])).and_then(|it| it.parse().ok());
     address.ok_or("write http://HOST:PORT")

@@ -13,7 +13,7 @@ use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
 use tracing::{info, warn};
 
-use crate::security::Guard;
+use crate::security::ListenerSecurity;
 
 const BACKLOG: u32 = 1024;
 
@@ -24,19 +24,23 @@ pub(crate) struct Listener {
     address: SocketAddr,
     /// A bound socket that reserves the port while the broker is not listening.
     held: Option<TcpSocket>,
-    guard: Guard,
+    security: ListenerSecurity,
 }
 
 impl Listener {
-    pub(crate) async fn bind(wanted: settings::Listener, guard: Guard) -> Result<Self, String> {
-        let settings::Listener { name, address: given, advertised, .. } = wanted;
-        let bound = first_free(&given).await.and_then(|socket| Ok((socket.local_addr()?, socket)));
-        let (address, socket) = bound.map_err(|error| format!("{given}: {error}"))?;
+    pub(crate) async fn bind(
+        spec: settings::Listener,
+        security: ListenerSecurity,
+    ) -> Result<Self, String> {
+        let settings::Listener { name, address: configured, advertised, .. } = spec;
+        let bound =
+            bind_first(&configured).await.and_then(|socket| Ok((socket.local_addr()?, socket)));
+        let (address, socket) = bound.map_err(|error| format!("{configured}: {error}"))?;
 
         let own_host = match (address.ip().is_unspecified(), name.is_empty()) {
             (true, _) => String::new(),
             (false, true) => address.ip().to_string(),
-            (false, false) => given.host,
+            (false, false) => configured.host,
         };
         let mut advertised = advertised.unwrap_or(HostPort { host: own_host, port: 0 });
         if advertised.port == 0 {
@@ -49,7 +53,7 @@ impl Listener {
                  set advertised.listeners or --advertise"
             );
         }
-        Ok(Self { name, advertised, address, held: Some(socket), guard })
+        Ok(Self { name, advertised, address, held: Some(socket), security })
     }
 
     /// Reserves the port again after the socket from [`listen`](Self::listen) has been dropped.
@@ -67,7 +71,7 @@ impl Listener {
 
     /// The listener's name, and when its certificate expires. `None` without TLS.
     pub(crate) fn expiry(&self) -> Option<(String, watch::Receiver<Option<i64>>)> {
-        Some((self.name.clone(), self.guard.tls.as_ref()?.expiry()))
+        Some((self.name.clone(), self.security.tls.as_ref()?.expiry()))
     }
 
     /// Serves a clone of `server`, so that all listeners share its limits.
@@ -79,7 +83,7 @@ impl Listener {
         stop: &CancellationToken,
     ) {
         let mut server = server.clone().with_listener_name(self.name.as_str());
-        if let Some(sasl) = &self.guard.sasl {
+        if let Some(sasl) = &self.security.sasl {
             server = sasl.require(server, broker);
             if !sasl.has_users(broker) {
                 warn!(
@@ -93,14 +97,14 @@ impl Listener {
             "" => info!("listens on {}", self.address),
             name => info!("listens on {} as {name}", self.address),
         }
-        match &self.guard.tls {
+        match &self.security.tls {
             None => server.serve(socket, stop.cancelled()).await,
             Some(tls) => {
                 // The certificates may have changed while this process was the standby.
                 tls.refresh().await;
                 let wrap = |stream, peer| tls.accept(stream, peer);
                 let serving = server.serve_with_peer(socket, stop.cancelled(), wrap);
-                tokio::join!(serving, stop.run_until_cancelled(tls.follow_files()));
+                tokio::join!(serving, stop.run_until_cancelled(tls.watch_files()));
             }
         }
     }
@@ -114,10 +118,10 @@ impl Listener {
 pub(crate) fn describe(listeners: &[Listener], config: Config) -> Config {
     let mut addresses = Vec::new();
     let mut protocols = Vec::new();
-    for Listener { name, address, guard, .. } in listeners {
+    for Listener { name, address, security, .. } in listeners {
         let name = if name.is_empty() { "PLAINTEXT" } else { name };
         addresses.push(format!("{name}://{address}"));
-        protocols.push(format!("{name}:{}", guard.protocol));
+        protocols.push(format!("{name}:{}", security.protocol));
     }
     config
         .with_described("listeners", addresses.join(","))
@@ -126,7 +130,7 @@ pub(crate) fn describe(listeners: &[Listener], config: Config) -> Config {
 
 /// Binds the first available address of `host`. As in Kafka, an empty host means all interfaces,
 /// including IPv6 if available.
-async fn first_free(HostPort { host, port }: &HostPort) -> io::Result<TcpSocket> {
+async fn bind_first(HostPort { host, port }: &HostPort) -> io::Result<TcpSocket> {
     if host.is_empty() {
         return match bind((Ipv6Addr::UNSPECIFIED, *port).into()) {
             Err(error) if error.kind() != io::ErrorKind::AddrInUse => {

@@ -19,7 +19,7 @@ use crate::election::{Election, PAUSE};
 use crate::first_user::FirstUser;
 use crate::listener::{self, Listener};
 use crate::opened::Opened;
-use crate::security::Security;
+use crate::security::SecuritySettings;
 use crate::state::{Report, Role, Served, State};
 use crate::traffic::Traffic;
 
@@ -56,10 +56,10 @@ impl Process {
 
         let (settings, mechanisms) = declared.resolve(&sources, &mut errors);
         let first_user = errors.check(FirstUser::new(args, &specs)).flatten();
-        let mut security = Security::new(&sources, &settings.0);
+        let mut security = SecuritySettings::new(&sources, &settings.0);
         let mut listeners = Vec::new();
         for spec in specs {
-            if let Some(guard) = security.of_listener(&spec, &mechanisms, &mut errors) {
+            if let Some(guard) = security.for_listener(&spec, &mechanisms, &mut errors) {
                 listeners.extend(errors.check(Listener::bind(spec, guard).await));
             }
         }

@@ -30,11 +30,11 @@ type PlainUsers = BTreeMap<String, SecretBytes>;
 pub(crate) struct Sasl {
     mechanisms: Vec<PasswordMechanism>,
     /// The custom mechanisms enabled on this listener.
-    own: Vec<Mechanism>,
+    custom: Vec<Mechanism>,
     /// The users from the JAAS configuration. If `None`, PLAIN uses the stored SCRAM credentials.
     plain_users: Option<Arc<PlainUsers>>,
     /// The value of `connections.max.reauth.ms`; 0 means no limit.
-    longest_session_ms: u64,
+    max_session_ms: u64,
 }
 
 /// The users of one listener.
@@ -52,11 +52,11 @@ impl Sasl {
         errors: &mut Errors,
     ) -> Option<Self> {
         let mut mechanisms = Vec::<PasswordMechanism>::new();
-        let mut own = Vec::new();
+        let mut custom = Vec::new();
         for name in get("sasl.enabled.mechanisms").unwrap_or(DEFAULT_MECHANISMS).split(',') {
             let name = name.trim();
             match (declared.get(name), name.parse()) {
-                (Some(mechanism), _) => own.extend(mechanism.clone()),
+                (Some(mechanism), _) => custom.extend(mechanism.clone()),
                 (None, Ok(mechanism)) => mechanisms.push(mechanism),
                 (None, Err(_)) => errors.push(unsupported(name, declared)),
             }
@@ -72,7 +72,7 @@ impl Sasl {
                     plain_users = Some(jaas::users_of_setting(text).map_err(about));
                 }
                 (PasswordMechanism::Plain, None) => {
-                    plain_users = jaas::users_of_process(listener).transpose()
+                    plain_users = jaas::users_from_kafka_opts(listener).transpose()
                 }
                 // Kafka requires this setting, but SCRAM users always come from the store.
                 (_, Some(text)) => {
@@ -93,9 +93,9 @@ impl Sasl {
         let lifetime = errors.check(lifetime);
         Some(Self {
             mechanisms,
-            own,
+            custom,
             plain_users: errors.check(plain_users.transpose())?.map(Arc::new),
-            longest_session_ms: lifetime?,
+            max_session_ms: lifetime?,
         })
     }
 
@@ -104,21 +104,21 @@ impl Sasl {
         let plain = self.plain_users.clone().unwrap_or_default();
         let passwords = Passwords::new(Users { plain, broker: broker.clone() })
             .with_mechanisms(self.mechanisms.iter().copied())
-            .with_session_lifetime(Duration::from_millis(self.longest_session_ms));
+            .with_session_lifetime(Duration::from_millis(self.max_session_ms));
         let mut server = server.with_sasl(passwords);
 
         let has_no_jaas =
             self.plain_users.is_none() && self.mechanisms.contains(&PasswordMechanism::Plain);
         let by_scram = has_no_jaas.then(|| Mechanism::new("PLAIN", PlainByScram(broker.clone())));
-        for mechanism in self.own.iter().chain(&by_scram) {
-            server = mechanism.offer(server, self.longest_session_ms);
+        for mechanism in self.custom.iter().chain(&by_scram) {
+            server = mechanism.offer(server, self.max_session_ms);
         }
         server
     }
 
     pub(crate) fn has_users(&self, broker: &Broker) -> bool {
         // The users of a custom mechanism are unknown here, so assume that it has some.
-        !self.own.is_empty()
+        !self.custom.is_empty()
             || self.mechanisms.iter().any(|mechanism| match (mechanism, &self.plain_users) {
                 (PasswordMechanism::Plain, Some(users)) => !users.is_empty(),
                 _ => broker.has_users(),
@@ -137,9 +137,9 @@ impl Credentials for Users {
 }
 
 fn unsupported(name: &str, declared: &CustomMechanisms) -> String {
-    let own: String = declared.keys().flat_map(|name| [name.as_str(), ", "]).collect();
+    let custom: String = declared.keys().flat_map(|name| [name.as_str(), ", "]).collect();
     format!(
-        "unsupported {name:?} in sasl.enabled.mechanisms; write {own}PLAIN, SCRAM-SHA-256 or \
+        "unsupported {name:?} in sasl.enabled.mechanisms; write {custom}PLAIN, SCRAM-SHA-256 or \
          SCRAM-SHA-512"
     )
 }

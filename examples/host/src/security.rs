@@ -9,11 +9,11 @@ use tracing::warn;
 use crate::sasl::{self, CustomMechanisms, Sasl};
 use crate::tls::Tls;
 
-mod verdict;
+mod classify;
 
-use verdict::{AUTHORIZER, Verdict};
+use classify::{AUTHORIZER, Classification};
 
-const KAFKAS_AUTHORIZERS: [&str; 2] = [
+const KAFKA_AUTHORIZERS: [&str; 2] = [
     "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
     "kafka.security.authorizer.AclAuthorizer",
 ];
@@ -28,7 +28,7 @@ const NEVER_EMPTY: [&str; 4] = [
 ];
 
 /// Builds each listener's security, and tracks which settings have been used.
-pub(crate) struct Security<'a> {
+pub(crate) struct SecuritySettings<'a> {
     settings: &'a Settings,
     used: BTreeSet<&'a str>,
     /// The listener names, in lowercase.
@@ -38,13 +38,13 @@ pub(crate) struct Security<'a> {
 }
 
 /// The TLS and SASL configuration of one listener.
-pub(crate) struct Guard {
+pub(crate) struct ListenerSecurity {
     pub(crate) protocol: &'static str,
     pub(crate) tls: Option<Tls>,
     pub(crate) sasl: Option<Sasl>,
 }
 
-impl<'a> Security<'a> {
+impl<'a> SecuritySettings<'a> {
     /// `declared` contains the custom settings, which the application applies itself.
     pub(crate) fn new(settings: &'a Settings, declared: &'a BTreeMap<String, String>) -> Self {
         let used = declared.keys().map(String::as_str).collect();
@@ -53,18 +53,18 @@ impl<'a> Security<'a> {
         Self { settings, used, served: Vec::new(), defaults }
     }
 
-    pub(crate) fn of_listener(
+    pub(crate) fn for_listener(
         &mut self,
         listener: &Listener,
         own: &CustomMechanisms,
         errors: &mut Errors,
-    ) -> Option<Guard> {
+    ) -> Option<ListenerSecurity> {
         let name = listener.name.as_str();
-        let demands = listener.security;
+        let required = listener.security;
         let prefix = format!("listener.name.{}.", name.to_lowercase());
         let mut get = |setting: &str| {
             // A SASL listener ignores `ssl.client.auth` without a listener prefix (KIP-684).
-            let is_inherited = !(demands.sasl && setting == "ssl.client.auth");
+            let is_inherited = !(required.sasl && setting == "ssl.client.auth");
             let own = self.settings.get(&format!("{prefix}{setting}"));
             let common = self.settings.get(setting).filter(|_| is_inherited);
             self.used.extend(own.iter().chain(&common).map(|it| it.name.as_str()));
@@ -74,10 +74,10 @@ impl<'a> Security<'a> {
         };
 
         let guard = errors.scope(&format!("listener {name}: "), |errors| {
-            let tls = if demands.tls { Tls::new(&mut get, errors).map(Some) } else { Some(None) };
+            let tls = if required.tls { Tls::new(&mut get, errors).map(Some) } else { Some(None) };
             let sasl =
-                if demands.sasl { Some(Sasl::new(name, own, &mut get, errors)?) } else { None };
-            Some(Guard { protocol: demands.protocol(), tls: tls?, sasl })
+                if required.sasl { Some(Sasl::new(name, own, &mut get, errors)?) } else { None };
+            Some(ListenerSecurity { protocol: required.protocol(), tls: tls?, sasl })
         });
         self.served.push(name.to_lowercase());
         for (name, format) in guard.iter().flat_map(|it| &it.tls).flat_map(Tls::types) {
@@ -91,7 +91,7 @@ impl<'a> Security<'a> {
     pub(crate) fn configure(self, mut config: Config, errors: &mut Errors) -> Config {
         let Self { settings, used, served, defaults } = self;
         if let Some(class) = settings.get(AUTHORIZER).map(|it| it.value.as_str())
-            && !(class.is_empty() || KAFKAS_AUTHORIZERS.contains(&class))
+            && !(class.is_empty() || KAFKA_AUTHORIZERS.contains(&class))
         {
             warn!(
                 "cannot load the authorizer class {class:?}; enforcing Kafka's standard ACLs instead"
@@ -111,16 +111,18 @@ impl<'a> Security<'a> {
             }
 
             // A later source may have overridden the value.
-            match Verdict::of(settings.get(name).unwrap_or(setting), settings, &served) {
-                Verdict::Accepted => {
+            match Classification::of(settings.get(name).unwrap_or(setting), settings, &served) {
+                Classification::Accepted => {
                     config = config.set(name, &setting.value);
                     accepted.push(setting);
                 }
                 // The listeners are invalid, so it is unknown whether one would use the setting.
-                Verdict::Unused(_) if served.is_empty() => {}
-                Verdict::Unused(advice) => errors.push(format!("{name} is unused here; {advice}")),
-                Verdict::Unsupported(advice) => {
-                    errors.push(format!("{name} is unsupported; {advice}"))
+                Classification::Unused(_) if served.is_empty() => {}
+                Classification::Unused(hint) => {
+                    errors.push(format!("{name} is unused here; {hint}"))
+                }
+                Classification::Unsupported(hint) => {
+                    errors.push(format!("{name} is unsupported; {hint}"))
                 }
             }
         }

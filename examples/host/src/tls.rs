@@ -30,12 +30,12 @@ mod trust;
 use identity::identity;
 use store::{Contents, Store};
 use subject::subject;
-use trust::Trust;
+use trust::ClientVerifier;
 pub use trust::may_sign;
 
 /// How often the files are reread. Modification times would miss a swapped symlink, and file system
 /// events do not work on network mounts.
-const PAUSE: Duration = Duration::from_secs(1);
+const RELOAD_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The TLS state of one listener.
 #[derive(Clone)]
@@ -51,7 +51,7 @@ pub(crate) struct Tls {
 struct Files {
     versions: Vec<&'static SupportedProtocolVersion>,
     keys: Store<Arc<CertifiedKey>>,
-    trust: Option<Store<Arc<Trust>>>,
+    trust: Option<Store<Arc<ClientVerifier>>>,
     /// Whether a warning about the current certificate's validity period has been logged.
     has_warned: bool,
 }
@@ -72,7 +72,8 @@ impl Tls {
             None | Some("none") => Ok(None),
             Some(mode @ ("required" | "requested")) => {
                 let is_required = mode == "required";
-                let trust = move |it: Contents| Trust::new(it.trusted, is_required).map(Arc::new);
+                let trust =
+                    move |it: Contents| ClientVerifier::new(it.trusted, is_required).map(Arc::new);
                 Store::open("ssl.truststore", get, trust).map(Some)
             }
             Some(mode) => {
@@ -120,9 +121,9 @@ impl Tls {
     }
 
     /// Polls the keystore and truststore for changes. Never returns.
-    pub(crate) async fn follow_files(&self) {
+    pub(crate) async fn watch_files(&self) {
         loop {
-            sleep(PAUSE).await;
+            sleep(RELOAD_INTERVAL).await;
             self.refresh().await;
         }
     }
@@ -157,14 +158,14 @@ impl Files {
     }
 
     fn expiry(&self) -> Option<i64> {
-        let (_, own) = parse_x509_certificate(self.keys.value.cert.first()?).ok()?;
-        Some(own.validity().not_after.timestamp())
+        let (_, leaf) = parse_x509_certificate(self.keys.value.cert.first()?).ok()?;
+        Some(leaf.validity().not_after.timestamp())
     }
 
     fn check_dates(&mut self) {
-        let own = self.keys.value.cert.first();
+        let leaf = self.keys.value.cert.first();
         if !self.has_warned
-            && let Some(why) = own.and_then(|it| explain::out_of_date(it))
+            && let Some(why) = leaf.and_then(|it| explain::out_of_date(it))
         {
             warn!(
                 "the certificate in {} {why}, so clients will reject it",

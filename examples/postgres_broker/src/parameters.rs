@@ -33,9 +33,9 @@ const SUPPORTED: [&str; 20] = [
     "user",
 ];
 /// The parameters handled here, because the driver does not fully support them.
-const OWN: [&str; 2] = ["sslmode", "sslrootcert"];
+const TLS_PARAMETERS: [&str; 2] = ["sslmode", "sslrootcert"];
 /// The parameters that have an entry for each server.
-const OF_SERVERS: [&str; 3] = ["host", "hostaddr", "port"];
+const PER_SERVER: [&str; 3] = ["host", "hostaddr", "port"];
 
 /// The environment variables that provide defaults for parameters missing from the URL.
 const DEFAULTS: [(&str, &str); 6] = [
@@ -51,7 +51,7 @@ const NEVER_EMPTY: [&str; 2] = ["PGCHANNELBINDING", "PGSSLMODE"];
 /// Name prefixes of libpq's security-related environment variables.
 const SECURITY: [&str; 6] = ["PGSSL", "PGGSS", "PGKRB", "PGREQUIRE", "PGOAUTH", "PGPASSFILE"];
 /// Values that match the broker's fixed behavior, and so are safe to ignore.
-const FULFILLED: [&str; 9] = [
+const NO_OP_VALUES: [&str; 9] = [
     "PGGSSDELEGATION=0",
     "PGGSSENCMODE=disable",
     "PGGSSENCMODE=prefer",
@@ -71,7 +71,7 @@ pub(crate) struct Parameters {
     base: String,
     pairs: Pairs,
     /// The connection string as parsed by the driver, without defaults from the environment.
-    pub(crate) given: Config,
+    pub(crate) explicit: Config,
 }
 
 impl Parameters {
@@ -90,10 +90,10 @@ impl Parameters {
             )
             .into());
         }
-        let for_driver = pairs.iter().filter(|(key, _)| !OWN.contains(&key.as_str()));
-        let given = parse(base, for_driver)?;
+        let for_driver = pairs.iter().filter(|(key, _)| !TLS_PARAMETERS.contains(&key.as_str()));
+        let explicit = parse(base, for_driver)?;
 
-        let mut parameters = Self { base: base.into(), pairs, given };
+        let mut parameters = Self { base: base.into(), pairs, explicit };
         if parameters.may_expose_password() {
             return Err("malformed connection string; check its separators, and percent-encode \
                         special characters in a URL, such as %40 for @"
@@ -102,7 +102,7 @@ impl Parameters {
         for (name, value) in env::vars_os() {
             let name = name.to_string_lossy();
             if !value.is_empty() || NEVER_EMPTY.contains(&&*name) {
-                parameters.take_variable(&name, &value.to_string_lossy())?;
+                parameters.apply_variable(&name, &value.to_string_lossy())?;
             }
         }
         Ok(parameters)
@@ -114,15 +114,15 @@ impl Parameters {
 
     /// The driver's settings without any host or port.
     pub(crate) fn common(&self) -> Result<Config, Failure> {
-        let is_common = |key: &str| !OWN.contains(&key) && !OF_SERVERS.contains(&key);
+        let is_common = |key: &str| !TLS_PARAMETERS.contains(&key) && !PER_SERVER.contains(&key);
         let mut config = parse("", self.pairs.iter().filter(|(key, _)| is_common(key)))?;
-        if let Some(user) = self.given.get_user() {
+        if let Some(user) = self.explicit.get_user() {
             config.user(user);
         }
-        if let Some(password) = self.given.get_password() {
+        if let Some(password) = self.explicit.get_password() {
             config.password(password);
         }
-        if let Some(dbname) = self.given.get_dbname() {
+        if let Some(dbname) = self.explicit.get_dbname() {
             config.dbname(dbname);
         }
         Ok(config)
@@ -133,16 +133,16 @@ impl Parameters {
     fn may_expose_password(&self) -> bool {
         let is_malformed =
             |host: &Host| matches!(host, Host::Tcp(name) if name.contains(['@', '&', '=']));
-        let dbname = self.given.get_dbname();
+        let dbname = self.explicit.get_dbname();
         let pairs = self.pairs.iter().filter(|(key, _)| key != "password" && key != "options");
         let mut values = pairs.map(|(_, value)| value.as_str()).chain(dbname);
 
-        self.given.get_hosts().iter().any(is_malformed)
+        self.explicit.get_hosts().iter().any(is_malformed)
             || dbname.is_some_and(|name| name.contains('@') && name.contains(['/', ':']))
             || values.any(|value| value.to_ascii_lowercase().contains("password="))
     }
 
-    fn take_variable(&mut self, name: &str, value: &str) -> Result<(), String> {
+    fn apply_variable(&mut self, name: &str, value: &str) -> Result<(), String> {
         if let Some((_, key)) = DEFAULTS.iter().find(|default| default.0 == name) {
             if self.get(key).is_none() {
                 self.pairs.push(((*key).into(), value.into()));
@@ -157,7 +157,7 @@ impl Parameters {
             ));
         }
         let affects_security = SECURITY.iter().any(|start| name.starts_with(start));
-        if affects_security && !FULFILLED.contains(&format!("{name}={value}").as_str()) {
+        if affects_security && !NO_OP_VALUES.contains(&format!("{name}={value}").as_str()) {
             return Err(format!(
                 "{name} is set, but the broker does not support it; unset it, and use \
                  PGSSLMODE, PGSSLROOTCERT, PGCHANNELBINDING and PGPASSWORD"
@@ -169,19 +169,19 @@ impl Parameters {
     /// If this variable would make libpq use another server, role or database, returns the part to
     /// add to the URL.
     fn redirection(&self, name: &str, value: &str) -> Option<&'static str> {
-        let given = &self.given;
-        let user = given.get_user().map(String::from).or_else(|| whoami::username().ok());
+        let explicit = &self.explicit;
+        let user = explicit.get_user().map(String::from).or_else(|| whoami::username().ok());
         let is_user = user.as_deref() == Some(value);
 
         let (missing, redirects) = match name {
-            "PGHOST" => ("the host", given.get_hosts().is_empty()),
+            "PGHOST" => ("the host", explicit.get_hosts().is_empty()),
             "PGHOSTADDR" => {
-                let is_host = given.get_hosts() == [Host::Tcp(value.into())];
-                ("`?hostaddr=ADDRESS`", given.get_hostaddrs().is_empty() && !is_host)
+                let is_host = explicit.get_hosts() == [Host::Tcp(value.into())];
+                ("`?hostaddr=ADDRESS`", explicit.get_hostaddrs().is_empty() && !is_host)
             }
             "PGPORT" => ("the port", !self.has_port() && value != "5432"),
-            "PGUSER" => ("the user", given.get_user().is_none() && !is_user),
-            "PGDATABASE" => ("the database", given.get_dbname().is_none() && !is_user),
+            "PGUSER" => ("the user", explicit.get_user().is_none() && !is_user),
+            "PGDATABASE" => ("the database", explicit.get_dbname().is_none() && !is_user),
             "PGSERVICE" => ("the service's settings", true),
             _ => return None,
         };

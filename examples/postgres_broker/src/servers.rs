@@ -51,7 +51,7 @@ impl Servers {
         // second address.
         common.connect_timeout(timeout / 2);
 
-        let servers = Server::list(&parameters.given, &common, &tls)?;
+        let servers = Server::list(&parameters.explicit, &common, &tls)?;
         Ok(Self { servers, current: AtomicUsize::new(0), timeout, tls })
     }
 
@@ -78,14 +78,14 @@ impl Servers {
 impl Server {
     /// Returns one server per host, so that each gets a timeout. The driver would wait forever for
     /// an unresponsive host.
-    fn list(given: &Config, common: &Config, tls: &Tls) -> Result<Vec<Self>, &'static str> {
-        let addresses = given.get_hostaddrs();
-        let hosts = match given.get_hosts() {
+    fn list(explicit: &Config, common: &Config, tls: &Tls) -> Result<Vec<Self>, &'static str> {
+        let addresses = explicit.get_hostaddrs();
+        let hosts = match explicit.get_hosts() {
             // TLS requires a server name.
             [] => addresses.iter().map(|address| Host::Tcp(address.to_string())).collect(),
             hosts => hosts.to_vec(),
         };
-        let ports = match given.get_ports() {
+        let ports = match explicit.get_ports() {
             [] => vec![5432; hosts.len()],
             [port] => vec![*port; hosts.len()],
             ports => ports.to_vec(),

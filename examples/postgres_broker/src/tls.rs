@@ -83,8 +83,8 @@ impl Tls {
         let mode = self.sslmode.as_str();
         let listed = if mode == "disable" { None } else { trusted(self.sslrootcert.as_deref())? };
         if listed.is_none() && mode.starts_with("verify") {
-            let advice = "set sslrootcert to the server's CA certificate file, or to `system`";
-            return Err(format!("sslmode={mode} requires a root certificate; {advice}").into());
+            let hint = "set sslrootcert to the server's CA certificate file, or to `system`";
+            return Err(format!("sslmode={mode} requires a root certificate; {hint}").into());
         }
 
         #[allow(deprecated, reason = "ring builds quickly, but has no post-quantum TLS")]
@@ -167,43 +167,43 @@ fn has_name(certificate: &X509Certificate<'_>, host: &str) -> bool {
 impl ServerCertVerifier for Verifier {
     fn verify_server_cert(
         &self,
-        own: &CertificateDer<'_>,
+        leaf: &CertificateDer<'_>,
         intermediates: &[CertificateDer<'_>],
         host: &ServerName<'_>,
         _: &[u8],
         now: UnixTime,
     ) -> Result<ServerCertVerified, Error> {
         let Some(listed) = &self.listed else { return Ok(ServerCertVerified::assertion()) };
-        let certificate = parse(own)?;
+        let certificate = parse(leaf)?;
         let subject = certificate.subject();
-        let refuse = |why: &str| Err(Error::General(format!("the certificate {subject} {why}")));
+        let reject = |why: &str| Err(Error::General(format!("the certificate {subject} {why}")));
 
         if !certificate.validity().is_valid() {
-            return refuse("has expired, or is not valid yet");
+            return reject("has expired, or is not valid yet");
         }
         // A certificate in `sslrootcert` is trusted directly, because rustls rejects a self-signed
         // CA certificate as a server certificate.
-        if !listed.contains(own) {
+        if !listed.contains(leaf) {
             if certificate.version() != X509Version::V3 {
-                return refuse(
+                return reject(
                     "is older than X.509 version 3; reissue it, or add it to sslrootcert",
                 );
             }
             let chain = verify_server_cert_signed_by_trust_anchor(
-                &own.try_into()?,
+                &leaf.try_into()?,
                 &self.authorities,
                 &signers(intermediates),
                 now,
                 self.algorithms.all,
             );
             if let Err(error) = chain {
-                return refuse(&format!("has no valid chain to sslrootcert: {error}"));
+                return reject(&format!("has no valid chain to sslrootcert: {error}"));
             }
         }
 
         let host = host.to_str();
         if self.checks_name && !has_name(&certificate, &host) {
-            return refuse(&format!("does not match the host {host}"));
+            return reject(&format!("does not match the host {host}"));
         }
         Ok(ServerCertVerified::assertion())
     }
@@ -211,20 +211,20 @@ impl ServerCertVerifier for Verifier {
     fn verify_tls12_signature(
         &self,
         message: &[u8],
-        own: &CertificateDer<'_>,
+        leaf: &CertificateDer<'_>,
         signature: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, Error> {
-        crypto::verify_tls12_signature(message, own, signature, &self.algorithms)
+        crypto::verify_tls12_signature(message, leaf, signature, &self.algorithms)
     }
 
     /// Verifies against the raw public key, so that X.509 version 1 certificates work too.
     fn verify_tls13_signature(
         &self,
         message: &[u8],
-        own: &CertificateDer<'_>,
+        leaf: &CertificateDer<'_>,
         signature: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, Error> {
-        let key = parse(own)?.tbs_certificate.subject_pki.raw.into();
+        let key = parse(leaf)?.tbs_certificate.subject_pki.raw.into();
         crypto::verify_tls13_signature_with_raw_key(message, &key, signature, &self.algorithms)
     }
 

@@ -1,10 +1,10 @@
 //! Reads a `.properties` file as Java does.
 
-const BLANK: [char; 3] = [' ', '\t', '\x0c'];
+const WHITESPACE: [char; 3] = [' ', '\t', '\x0c'];
 
 /// Returns the key-value pairs in file order. An error includes the line number.
 pub(super) fn read(text: &str) -> Result<Vec<(String, String)>, String> {
-    let mut lines = (1_usize..).zip(text.lines().map(|it| it.trim_start_matches(BLANK)));
+    let mut lines = (1_usize..).zip(text.lines().map(|it| it.trim_start_matches(WHITESPACE)));
     let mut pairs = Vec::new();
 
     while let Some((number, mut line)) = lines.next() {
@@ -28,13 +28,13 @@ pub(super) fn read(text: &str) -> Result<Vec<(String, String)>, String> {
 fn pair(line: &str) -> Result<(String, String), String> {
     let mut is_escaped = false;
     let end = line.find(|char| {
-        let ends = !is_escaped && (matches!(char, '=' | ':') || BLANK.contains(&char));
+        let ends = !is_escaped && (matches!(char, '=' | ':') || WHITESPACE.contains(&char));
         is_escaped = !is_escaped && char == '\\';
         ends
     });
 
     let (name, rest) = line.split_at(end.unwrap_or(line.len()));
-    let rest = rest.trim_start_matches(BLANK);
+    let rest = rest.trim_start_matches(WHITESPACE);
     let value = rest.strip_prefix(['=', ':']).unwrap_or(rest);
     Ok((unescape(name)?.trim().into(), unescape(value)?.trim().into()))
 }
@@ -48,7 +48,7 @@ pub(super) fn unescape(text: &str) -> Result<String, String> {
     while let Some(char) = chars.next() {
         let char = match (char == '\\').then(|| chars.next().unwrap_or('\n')) {
             Some('\n' | '\r') => {
-                chars = chars.as_str().trim_start_matches(BLANK).chars();
+                chars = chars.as_str().trim_start_matches(WHITESPACE).chars();
                 continue;
             }
             Some('u') => {

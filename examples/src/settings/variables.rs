@@ -7,7 +7,7 @@ use std::path::Path;
 use super::{Errors, properties, read_password};
 
 /// The image's variables that are not broker settings, without the `KAFKA_` prefix.
-const OTHERS: [&str; 11] = [
+const IGNORED: [&str; 11] = [
     "GC_LOG_OPTS",
     "HEAP_OPTS",
     "JMX_HOSTNAME",
@@ -35,11 +35,11 @@ const FILES: [(&str, &str); 5] = [
 /// `-`.
 pub(super) fn read(errors: &mut Errors) -> Vec<(String, String)> {
     let mut pairs = Vec::new();
-    let mut of_files = Vec::new();
+    let mut from_files = Vec::new();
     for (name, value) in env::vars_os() {
         let Some(name) = name.to_str().and_then(|it| it.strip_prefix("KAFKA_")) else { continue };
         let value = value.to_string_lossy().trim().to_owned();
-        if OTHERS.contains(&name) || name.starts_with("WIRE_") || is_service_link(name, &value) {
+        if IGNORED.contains(&name) || name.starts_with("WIRE_") || is_service_link(name, &value) {
             continue;
         }
 
@@ -52,7 +52,7 @@ pub(super) fn read(errors: &mut Errors) -> Vec<(String, String)> {
                     true => errors.check(read_password(&path).map_err(in_variable)),
                     false => Some(path.display().to_string()),
                 };
-                of_files.extend(value.map(|value| (setting.into(), value)));
+                from_files.extend(value.map(|value| (setting.into(), value)));
             }
             None => {
                 let dotted = name.to_lowercase().replace('_', ".");
@@ -69,7 +69,7 @@ pub(super) fn read(errors: &mut Errors) -> Vec<(String, String)> {
     }
 
     // As in the image, the file variables override variables that set the same setting directly.
-    pairs.append(&mut of_files);
+    pairs.append(&mut from_files);
     pairs
 }
 

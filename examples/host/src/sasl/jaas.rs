@@ -20,7 +20,7 @@ const PLAIN: &str = "org.apache.kafka.common.security.plain.PlainLoginModule";
 const SCRAM: &str = "org.apache.kafka.common.security.scram.ScramLoginModule";
 const FLAGS: [&str; 4] = ["optional", "required", "requisite", "sufficient"];
 const OPTION: &str = "-Djava.security.auth.login.config=";
-const SIGNS: [char; 4] = ['{', '}', ';', '='];
+const SYMBOLS: [char; 4] = ['{', '}', ';', '='];
 const PLACEHOLDER: &str = "${...} placeholders are unsupported; write the value itself";
 
 struct Module {
@@ -30,7 +30,7 @@ struct Module {
 
 #[derive(PartialEq)]
 enum Token {
-    Sign(char),
+    Symbol(char),
     /// A word, or the contents of a quoted string.
     Text(String),
 }
@@ -53,7 +53,7 @@ pub(crate) fn check_scram(text: &str) -> Result<(), String> {
 
 /// Reads the users from the JAAS file named in `KAFKA_OPTS`, if any. This does not depend on
 /// `--from-env`, because Kafka's scripts also read that variable outside containers.
-pub(super) fn users_of_process(listener: &str) -> Result<Option<PlainUsers>, String> {
+pub(super) fn users_from_kafka_opts(listener: &str) -> Result<Option<PlainUsers>, String> {
     let options = env::var_os("KAFKA_OPTS").unwrap_or_default();
     let options = options.to_string_lossy();
     let Some((_, rest)) = options.rsplit_once(OPTION) else { return Ok(None) };
@@ -117,15 +117,15 @@ impl Parser {
         let mut sections = Vec::new();
         while self.0.peek().is_some() {
             let name = self.text("a section name")?;
-            self.sign('{')?;
+            self.symbol('{')?;
             if sections.iter().any(|(other, _)| *other == name) {
                 return Err(format!("duplicate section {name:?}; remove one"));
             }
             let mut modules = Vec::new();
-            while !self.skips('}') {
+            while !self.eat('}') {
                 modules.push(self.module()?);
             }
-            self.sign(';')?;
+            self.symbol(';')?;
             sections.push((name, modules));
         }
         Ok(sections)
@@ -147,9 +147,9 @@ impl Parser {
         }
 
         let mut options = Vec::new();
-        while !self.skips(';') {
+        while !self.eat(';') {
             let name = self.text("an option or `;`")?;
-            self.sign('=')?;
+            self.symbol('=')?;
             options.push((name, self.text("a value in quotes")?));
         }
         Ok(Module { class, options })
@@ -162,12 +162,12 @@ impl Parser {
         }
     }
 
-    fn sign(&mut self, sign: char) -> Result<(), String> {
-        if self.skips(sign) { Ok(()) } else { Err(self.expected(&format!("`{sign}`"))) }
+    fn symbol(&mut self, symbol: char) -> Result<(), String> {
+        if self.eat(symbol) { Ok(()) } else { Err(self.expected(&format!("`{symbol}`"))) }
     }
 
-    fn skips(&mut self, sign: char) -> bool {
-        self.0.next_if(|(_, token)| *token == Token::Sign(sign)).is_some()
+    fn eat(&mut self, symbol: char) -> bool {
+        self.0.next_if(|(_, token)| *token == Token::Symbol(symbol)).is_some()
     }
 
     fn expected(&mut self, what: &str) -> String {
@@ -193,10 +193,10 @@ fn first_token(text: &str) -> Result<(Option<Token>, &str), &'static str> {
     let mut chars = text.chars();
     let token = match chars.next() {
         None | Some(..=' ') => None,
-        Some(sign) if SIGNS.contains(&sign) => Some(Token::Sign(sign)),
+        Some(symbol) if SYMBOLS.contains(&symbol) => Some(Token::Symbol(symbol)),
         Some(quote @ ('"' | '\'')) => Some(Token::Text(quoted(&mut chars, quote)?)),
         Some(_) => {
-            let ends = |char: char| char <= ' ' || SIGNS.contains(&char);
+            let ends = |char: char| char <= ' ' || SYMBOLS.contains(&char);
             let (word, rest) = text.split_at(text.find(ends).unwrap_or(text.len()));
             if !is_word(word) {
                 return Err("unquoted text starts with a digit or contains a special character; \

@@ -12,34 +12,34 @@ pub(crate) struct Mechanism {
 }
 
 #[derive(Clone)]
-struct Limited<M> {
+struct SessionLimited<M> {
     mechanism: M,
-    longest_ms: u64,
+    max_session_ms: u64,
 }
 
 impl Mechanism {
     pub(crate) fn new(name: &str, mechanism: impl AsyncMechanism) -> Self {
         let offered = name.to_owned();
-        let offer = move |server: Server, longest_ms| {
-            let limited = Limited { mechanism: mechanism.clone(), longest_ms };
+        let offer = move |server: Server, max_session_ms| {
+            let limited = SessionLimited { mechanism: mechanism.clone(), max_session_ms };
             server.with_sasl_mechanism(offered.as_str(), limited)
         };
         Self { offer: Rc::new(offer) }
     }
 
-    /// Enables the mechanism on `server`. Sessions last at most `longest_ms`; 0 means no limit.
-    pub(super) fn offer(&self, server: Server, longest_ms: u64) -> Server {
-        (self.offer)(server, longest_ms)
+    /// Enables the mechanism on `server`. Sessions last at most `max_session_ms`; 0 means no limit.
+    pub(super) fn offer(&self, server: Server, max_session_ms: u64) -> Server {
+        (self.offer)(server, max_session_ms)
     }
 }
 
-impl<M: AsyncMechanism> AsyncMechanism for Limited<M> {
+impl<M: AsyncMechanism> AsyncMechanism for SessionLimited<M> {
     async fn step(&mut self, token: &[u8]) -> Result<ServerStep, Rejected> {
         let step = self.mechanism.step(token).await?;
-        let ends_earlier = step.lifetime_ms().is_some_and(|own| own < self.longest_ms);
-        if ends_earlier || self.longest_ms == 0 {
+        let ends_earlier = step.lifetime_ms().is_some_and(|own| own < self.max_session_ms);
+        if ends_earlier || self.max_session_ms == 0 {
             return Ok(step);
         }
-        Ok(step.with_lifetime_ms(self.longest_ms))
+        Ok(step.with_lifetime_ms(self.max_session_ms))
     }
 }

@@ -16,16 +16,16 @@ use tokio::task::spawn_blocking;
 const HASHES: [ScramHash; 2] = [ScramHash::Sha256, ScramHash::Sha512];
 
 /// Limits concurrent password hashing, because unauthenticated clients can trigger it.
-static THREADS: Semaphore = Semaphore::const_new(2);
+static HASH_PERMITS: Semaphore = Semaphore::const_new(2);
 /// The highest iteration count that this process has seen. Every check is padded to this cost.
-static ITERATIONS: AtomicU32 = AtomicU32::new(ScramCredential::DEFAULT_ITERATIONS);
+static MAX_ITERATIONS: AtomicU32 = AtomicU32::new(ScramCredential::DEFAULT_ITERATIONS);
 
 #[derive(Clone)]
 pub(super) struct PlainByScram(pub(super) Broker);
 
 impl PlainByScram {
-    async fn is_right(&self, user: &str, password: &str) -> bool {
-        let thread = THREADS.acquire().await;
+    async fn verify(&self, user: &str, password: &str) -> bool {
+        let thread = HASH_PERMITS.acquire().await;
         let credentials = HASHES.map(|hash| (hash, self.0.scram(user, hash)));
         let password = password.to_owned();
         let checked = spawn_blocking(move || {
@@ -53,7 +53,7 @@ impl AsyncMechanism for PlainByScram {
                 Rejected::new("the authorization identity must be the user").with_user(user)
             );
         }
-        if password.is_empty() || !self.is_right(user, password).await {
+        if password.is_empty() || !self.verify(user, password).await {
             return Err(Rejected::new("wrong user or password").with_user(user));
         }
         Ok(ServerStep::done(user))
@@ -64,7 +64,7 @@ impl AsyncMechanism for PlainByScram {
 /// the same work, so timing does not reveal which users exist.
 fn compare(hash: ScramHash, stored: Option<ScramCredential>, password: &str) -> Option<bool> {
     let own = stored.as_ref().map_or(ScramCredential::DEFAULT_ITERATIONS, |it| it.iterations);
-    let most = ITERATIONS.fetch_max(own, Ordering::Relaxed).max(own);
+    let most = MAX_ITERATIONS.fetch_max(own, Ordering::Relaxed).max(own);
     black_box(hash.salted_password(password, b"padding", most - own + 1));
 
     let salt = stored.as_ref().map_or(&b"decoy"[..], |it| it.salt.expose());

@@ -13,13 +13,13 @@ use x509_parser::x509::{SubjectPublicKeyInfo, X509Version};
 
 use super::subject::subject;
 
-const KEYS: &str = "RSA with 2048 to 4096 bits, P-256, P-384 or Ed25519";
-const ADVICE: &str = "create a new certificate with `openssl req -x509 -newkey rsa:2048 -nodes -days 365 \
+const KEY_TYPES: &str = "RSA with 2048 to 4096 bits, P-256, P-384 or Ed25519";
+const REISSUE_HINT: &str = "create a new certificate with `openssl req -x509 -newkey rsa:2048 -nodes -days 365 \
     -subj /CN=NAME -addext subjectAltName=DNS:NAME -addext basicConstraints=CA:FALSE -CA ca.crt \
     -CAkey ca.key -keyout new.key -out new.crt`";
 
 /// Explains why rustls cannot verify a client certificate, regardless of its issuer.
-pub(super) fn flaw(der: &[u8]) -> Option<String> {
+pub(super) fn unsupported(der: &[u8]) -> Option<String> {
     let cause = match parse_x509_certificate(der) {
         Err(_) => "is malformed".into(),
         Ok((_, it)) if it.version() != X509Version::V3 => {
@@ -29,11 +29,11 @@ pub(super) fn flaw(der: &[u8]) -> Option<String> {
             )
         }
         Ok((_, it)) if !is_supported(it.public_key()) => {
-            format!("has an unsupported key type, such as P-521 or DSA (supported: {KEYS})")
+            format!("has an unsupported key type, such as P-521 or DSA (supported: {KEY_TYPES})")
         }
         Ok(_) => return None,
     };
-    Some(format!("{cause}; {ADVICE}"))
+    Some(format!("{cause}; {REISSUE_HINT}"))
 }
 
 fn is_supported(key: &SubjectPublicKeyInfo<'_>) -> bool {
@@ -59,7 +59,7 @@ pub(super) fn out_of_date(der: &[u8]) -> Option<String> {
 pub(super) fn unusable_private_key() -> String {
     format!(
         "the private key is malformed or of an unsupported type, such as P-521 or DSA (supported: \
-         {KEYS}); {ADVICE}"
+         {KEY_TYPES}); {REISSUE_HINT}"
     )
 }
 
@@ -68,11 +68,11 @@ pub(super) fn chain(der: &[u8], error: &Error) -> String {
     use CertificateError::*;
 
     let Error::InvalidCertificate(error) = error else { return format!("was rejected: {error}") };
-    let is_authority = parse_x509_certificate(der).is_ok_and(|(_, it)| it.is_ca());
+    let is_ca = parse_x509_certificate(der).is_ok_and(|(_, it)| it.is_ca());
     match error {
         // Never suggest trusting this certificate: its owner could then sign one for any principal.
-        _ if is_authority => {
-            format!("is a CA certificate (CA:TRUE), not a client certificate; {ADVICE}")
+        _ if is_ca => {
+            format!("is a CA certificate (CA:TRUE), not a client certificate; {REISSUE_HINT}")
         }
         UnknownIssuer | BadSignature => {
             "is not in the truststore and does not chain to a CA in it; every issuer needs CA:TRUE, and \
@@ -81,19 +81,19 @@ pub(super) fn chain(der: &[u8], error: &Error) -> String {
         UnsupportedSignatureAlgorithmContext { .. }
         | UnsupportedSignatureAlgorithmForPublicKeyContext { .. } => format!(
             "has an unsupported signature in its chain, such as SHA-1 or P-521; using a CA whose \
-             key is {KEYS}, {ADVICE}"
+             key is {KEY_TYPES}, {REISSUE_HINT}"
         ),
         // rustls has no readable message for these errors.
         Other(_) | BadEncoding | UnhandledCriticalExtension => format!(
             "has an invalid chain: an issuer is not an X.509 version 3 CA (CA:TRUE), or a critical \
-             extension is malformed or unknown; {ADVICE}"
+             extension is malformed or unknown; {REISSUE_HINT}"
         ),
         error => format!("was rejected: {error}"),
     }
 }
 
 /// Wraps an explanation in a rustls error, for [`handshake`] to unwrap.
-pub(super) fn refusal(der: &[u8], why: &str) -> Error {
+pub(super) fn rejection(der: &[u8], why: &str) -> Error {
     let subject = truncated(&subject(der).unwrap_or_default());
     let text = io::Error::other(format!("the certificate {subject:?} {why}"));
     CertificateError::Other(OtherError(Arc::new(text))).into()
@@ -104,15 +104,17 @@ pub(super) fn handshake(error: io::Error) -> io::Error {
     let text = match error.get_ref().and_then(|cause| cause.downcast_ref()) {
         Some(Error::InvalidCertificate(CertificateError::Other(OtherError(cause)))) => {
             match cause.downcast_ref::<io::Error>() {
-                Some(refusal) => refusal.to_string(),
-                None => format!("the certificate has a malformed or unknown extension; {ADVICE}"),
+                Some(rejection) => rejection.to_string(),
+                None => {
+                    format!("the certificate has a malformed or unknown extension; {REISSUE_HINT}")
+                }
             }
         }
         // A client also omits its certificate if its key supports none of the broker's signature
         // algorithms.
         Some(Error::NoCertificatesPresented) => format!(
             "the client sent no certificate; it may have none, none from a trusted issuer, or an \
-             unsupported key type such as P-521 (supported: {KEYS}); {ADVICE}"
+             unsupported key type such as P-521 (supported: {KEY_TYPES}); {REISSUE_HINT}"
         ),
         _ => return error,
     };

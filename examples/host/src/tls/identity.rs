@@ -11,9 +11,9 @@ use super::store::Contents;
 use super::{explain, provider};
 
 pub(super) fn identity(Contents { chain, key, .. }: Contents) -> Result<Arc<CertifiedKey>, String> {
-    let own = chain.first().ok_or("expected a certificate with its private key")?;
+    let leaf = chain.first().ok_or("expected a certificate with its private key")?;
     let (_, certificate) =
-        parse_x509_certificate(own).map_err(|_| "the certificate is malformed")?;
+        parse_x509_certificate(leaf).map_err(|_| "the certificate is malformed")?;
     let public = certificate.public_key();
     let key = key.ok_or(
         "expected an unencrypted private key with the certificate; decrypt the key with `openssl pkey \

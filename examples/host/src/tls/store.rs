@@ -21,7 +21,7 @@ pub(super) struct Store<T> {
     password: String,
     make: Box<dyn Fn(Contents) -> Result<T, String> + Send>,
     /// The result of the last read, so that each change is handled and logged only once.
-    seen: Result<Vec<u8>, String>,
+    last_read: Result<Vec<u8>, String>,
 }
 
 pub(super) struct Contents {
@@ -52,17 +52,17 @@ impl<T> Store<T> {
 
         let bytes = read_file(&path)?;
         let value = load(&path, &bytes, &password, &make)?;
-        Ok(Self { path, value, password, make: Box::new(make), seen: Ok(bytes) })
+        Ok(Self { path, value, password, make: Box::new(make), last_read: Ok(bytes) })
     }
 
     /// Rereads the file and returns whether `value` changed. An invalid file leaves `value`
     /// unchanged.
     pub(super) fn reload(&mut self) -> bool {
         let read = read_file(&self.path);
-        if read == self.seen {
+        if read == self.last_read {
             return false;
         }
-        self.seen = read.clone();
+        self.last_read = read.clone();
 
         match read.and_then(|bytes| load(&self.path, &bytes, &self.password, &self.make)) {
             Ok(value) => {
@@ -79,7 +79,7 @@ impl<T> Store<T> {
 
     /// Kafka's name for the file's format.
     pub(super) fn format(&self) -> &'static str {
-        if self.seen.as_deref().is_ok_and(is_der) { "PKCS12" } else { "PEM" }
+        if self.last_read.as_deref().is_ok_and(is_der) { "PKCS12" } else { "PEM" }
     }
 }
 
@@ -95,8 +95,8 @@ fn load<T>(
             "the JKS and JCEKS formats are unsupported; convert the file with `keytool \
              -importkeystore -srckeystore {path} -destkeystore new.p12 -deststoretype PKCS12`"
         )),
-        _ if is_der(bytes) => of_pkcs12(bytes, password),
-        _ => of_pem(bytes),
+        _ if is_der(bytes) => parse_pkcs12(bytes, password),
+        _ => parse_pem(bytes),
     };
     contents.and_then(make).map_err(|error| format!("{path}: {error}"))
 }
@@ -106,7 +106,7 @@ fn is_der(bytes: &[u8]) -> bool {
     matches!(bytes, [0x30, 0x80..=0x84, ..])
 }
 
-fn of_pem(bytes: &[u8]) -> Result<Contents, String> {
+fn parse_pem(bytes: &[u8]) -> Result<Contents, String> {
     // The PEM parser silently skips a block unless its BEGIN line is exact. Normalize indented
     // blocks, and files that were concatenated without a trailing newline.
     let text = text::decode_or_latin1(bytes).replace('\u{feff}', "");
@@ -124,7 +124,7 @@ fn of_pem(bytes: &[u8]) -> Result<Contents, String> {
     Ok(Contents { key, trusted: chain.clone(), chain })
 }
 
-fn of_pkcs12(bytes: &[u8], password: &str) -> Result<Contents, String> {
+fn parse_pkcs12(bytes: &[u8], password: &str) -> Result<Contents, String> {
     let archive = Pkcs12Archive::from_pkcs12(bytes, password).map_err(|error| match error {
         Error::MacError(_) if has_placeholder(password) => {
             "the password is a ${...} placeholder, but config providers are unsupported; set the \

@@ -22,8 +22,8 @@ use x509_parser::x509::X509Version;
 use super::{explain, provider};
 
 #[derive(Debug)]
-pub(super) struct Trust {
-    listed: Vec<CertificateDer<'static>>,
+pub(super) struct ClientVerifier {
+    trusted: Vec<CertificateDer<'static>>,
     /// The chain verifier. `None` if the truststore contains no CA.
     authorities: Option<Arc<dyn ClientCertVerifier>>,
     /// The issuer names sent in the handshake. Clients use them to choose a certificate.
@@ -32,18 +32,18 @@ pub(super) struct Trust {
     is_required: bool,
 }
 
-impl Trust {
+impl ClientVerifier {
     pub(super) fn new(
-        listed: Vec<CertificateDer<'static>>,
+        trusted: Vec<CertificateDer<'static>>,
         is_required: bool,
     ) -> Result<Self, String> {
-        if listed.is_empty() {
+        if trusted.is_empty() {
             return Err("expected a trusted certificate; add one with `keytool -importcert`".into());
         }
 
         let mut roots = RootCertStore::empty();
         let mut issuers = BTreeSet::new();
-        for der in &listed {
+        for der in &trusted {
             let (_, certificate) =
                 parse_x509_certificate(der).map_err(|_| "a certificate is malformed")?;
             if may_sign(der) {
@@ -65,7 +65,7 @@ impl Trust {
         let authorities = (!roots.is_empty())
             .then(|| WebPkiClientVerifier::builder_with_provider(roots.into(), provider()).build());
         Ok(Self {
-            listed,
+            trusted,
             authorities: authorities.transpose().map_err(|error| error.to_string())?,
             issuers: issuers.into_iter().map(DistinguishedName::from).collect(),
             algorithms: provider().signature_verification_algorithms,
@@ -89,26 +89,26 @@ pub fn may_sign(der: &[u8]) -> bool {
     certificate.is_ca() && usage.is_ok_and(|usage| usage.is_none_or(|it| it.value.key_cert_sign()))
 }
 
-impl ClientCertVerifier for Trust {
+impl ClientCertVerifier for ClientVerifier {
     fn verify_client_cert(
         &self,
-        own: &CertificateDer<'_>,
+        leaf: &CertificateDer<'_>,
         intermediates: &[CertificateDer<'_>],
         now: UnixTime,
     ) -> Result<ClientCertVerified, Error> {
-        if let Some(why) = explain::flaw(own).or_else(|| explain::out_of_date(own)) {
-            return Err(explain::refusal(own, &why));
+        if let Some(why) = explain::unsupported(leaf).or_else(|| explain::out_of_date(leaf)) {
+            return Err(explain::rejection(leaf, &why));
         }
-        if self.listed.iter().any(|listed| listed == own) {
+        if self.trusted.iter().any(|trusted| trusted == leaf) {
             return Ok(ClientCertVerified::assertion());
         }
 
         let signers = Vec::from_iter(intermediates.iter().filter(|it| may_sign(it)).cloned());
         let verified = match &self.authorities {
-            Some(authorities) => authorities.verify_client_cert(own, &signers, now),
+            Some(authorities) => authorities.verify_client_cert(leaf, &signers, now),
             None => Err(CertificateError::UnknownIssuer.into()),
         };
-        verified.map_err(|error| explain::refusal(own, &explain::chain(own, &error)))
+        verified.map_err(|error| explain::rejection(leaf, &explain::chain(leaf, &error)))
     }
 
     fn client_auth_mandatory(&self) -> bool {
@@ -122,19 +122,19 @@ impl ClientCertVerifier for Trust {
     fn verify_tls12_signature(
         &self,
         message: &[u8],
-        own: &CertificateDer<'_>,
+        leaf: &CertificateDer<'_>,
         signature: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, Error> {
-        verify_tls12_signature(message, own, signature, &self.algorithms)
+        verify_tls12_signature(message, leaf, signature, &self.algorithms)
     }
 
     fn verify_tls13_signature(
         &self,
         message: &[u8],
-        own: &CertificateDer<'_>,
+        leaf: &CertificateDer<'_>,
         signature: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, Error> {
-        verify_tls13_signature(message, own, signature, &self.algorithms)
+        verify_tls13_signature(message, leaf, signature, &self.algorithms)
     }
 
     fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {

@@ -5,9 +5,9 @@ use examples::settings::{Setting, Settings};
 pub(super) const AUTHORIZER: &str = "authorizer.class.name";
 
 /// The broker applies these itself.
-const OF_BROKER: [&str; 3] =
+const BROKER_SETTINGS: [&str; 3] =
     [AUTHORIZER, "connection.failed.authentication.delay.ms", "sasl.server.max.receive.size"];
-const OF_AUTHORIZER: [&str; 2] = ["allow.everyone.if.no.acl.found", "super.users"];
+const AUTHORIZER_SETTINGS: [&str; 2] = ["allow.everyone.if.no.acl.found", "super.users"];
 
 /// Name prefixes of the settings that can be ignored without weakening security.
 const HARMLESS: [&str; 15] = [
@@ -36,7 +36,7 @@ const HARMLESS: [&str; 15] = [
 const TRUST_STORE: [&str; 2] = ["ssl.truststore.location", "ssl.truststore.password"];
 
 /// Values that match the broker's behavior when it ignores the setting.
-const GIVEN: [(&str, &str); 5] = [
+const NO_OP_VALUES: [(&str, &str); 5] = [
     ("allow.everyone.if.no.acl.found", "true"),
     ("connections.max.reauth.ms", "0"),
     (
@@ -48,7 +48,7 @@ const GIVEN: [(&str, &str); 5] = [
 ];
 
 #[derive(Debug)]
-pub(super) enum Verdict {
+pub(super) enum Classification {
     /// The broker applies the setting, or can safely ignore it.
     Accepted,
     /// The setting has no effect without another one. Contains a suggested fix.
@@ -57,13 +57,13 @@ pub(super) enum Verdict {
     Unsupported(&'static str),
 }
 
-impl Verdict {
+impl Classification {
     /// `served` contains the listener names, in lowercase.
     pub(super) fn of(setting: &Setting, all: &Settings, served: &[String]) -> Self {
         let Setting { name, value, .. } = setting;
         let has_authorizer = all.get(AUTHORIZER).is_some_and(|it| !it.value.is_empty());
-        let is_applied =
-            OF_BROKER.contains(&&**name) || has_authorizer && OF_AUTHORIZER.contains(&&**name);
+        let is_applied = BROKER_SETTINGS.contains(&&**name)
+            || has_authorizer && AUTHORIZER_SETTINGS.contains(&&**name);
         // Kafka rejects an empty class name rather than running without the class.
         let is_unset = value.is_empty() && !name.ends_with(".class");
         if is_applied || is_unset || !setting.is_about_security() {
@@ -79,15 +79,15 @@ impl Verdict {
         let is_harmless = listener.is_some_and(|listener| all.is_controller(listener))
             || is_served && TRUST_STORE.contains(&own)
             || HARMLESS.iter().any(|start| own.starts_with(start))
-            || GIVEN
+            || NO_OP_VALUES
                 .iter()
-                .any(|(known, given)| own.ends_with(known) && value.eq_ignore_ascii_case(given));
-        if is_harmless { Self::Accepted } else { Self::against(name, listener.is_some()) }
+                .any(|(known, no_op)| own.ends_with(known) && value.eq_ignore_ascii_case(no_op));
+        if is_harmless { Self::Accepted } else { Self::rejected(name, listener.is_some()) }
     }
 
-    fn against(name: &str, is_of_listener: bool) -> Self {
+    fn rejected(name: &str, has_listener_prefix: bool) -> Self {
         let ends = |ends: &[&str]| ends.iter().any(|end| name.ends_with(end));
-        let is_of_tls = ends(&TRUST_STORE)
+        let is_tls = ends(&TRUST_STORE)
             || ends(&[
                 "ssl.client.auth",
                 "ssl.enabled.protocols",
@@ -95,30 +95,30 @@ impl Verdict {
                 "ssl.keystore.location",
                 "ssl.keystore.password",
             ]);
-        let is_of_sasl = ends(&["connections.max.reauth.ms", "sasl.enabled.mechanisms"]);
+        let is_sasl = ends(&["connections.max.reauth.ms", "sasl.enabled.mechanisms"]);
 
         Self::Unused(if ends(&["sasl.jaas.config"]) {
             "write listener.name.LISTENER.MECHANISM.sasl.jaas.config, in lowercase, with a SASL listener \
              and a mechanism from sasl.enabled.mechanisms"
-        } else if is_of_listener && (is_of_tls || is_of_sasl) {
+        } else if has_listener_prefix && (is_tls || is_sasl) {
             "name a listener that uses this protocol, in lowercase; in an environment variable, write \
              `__` for each `_` in the listener name"
         } else if name == "ssl.client.auth" {
             "add a listener with the protocol SSL; for SASL_SSL, write \
              listener.name.LISTENER.ssl.client.auth"
-        } else if is_of_tls {
+        } else if is_tls {
             "add a listener with the protocol SSL or SASL_SSL, or remove it"
-        } else if is_of_sasl {
+        } else if is_sasl {
             "add a listener with the protocol SASL_SSL or SASL_PLAINTEXT, or remove it"
-        } else if OF_AUTHORIZER.contains(&name) {
+        } else if AUTHORIZER_SETTINGS.contains(&name) {
             "set authorizer.class.name, or remove it"
         } else {
-            return Self::Unsupported(in_place_of(name));
+            return Self::Unsupported(alternative_to(name));
         })
     }
 }
 
-fn in_place_of(unsupported: &str) -> &'static str {
+fn alternative_to(unsupported: &str) -> &'static str {
     let has = |parts: &[&str]| parts.iter().any(|part| unsupported.contains(part));
     if has(&["kerberos", "oauthbearer", "callback.handler"]) {
         "remove it, and authenticate clients with PLAIN, SCRAM or a certificate"
