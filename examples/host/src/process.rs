@@ -59,8 +59,8 @@ impl Process {
         let mut security = SecuritySettings::new(&sources, &settings.0);
         let mut listeners = Vec::new();
         for spec in specs {
-            if let Some(guard) = security.for_listener(&spec, &mechanisms, &mut errors) {
-                listeners.extend(errors.check(Listener::bind(spec, guard).await));
+            if let Some(secured) = security.for_listener(&spec, &mechanisms, &mut errors) {
+                listeners.extend(errors.check(Listener::bind(spec, secured).await));
             }
         }
 

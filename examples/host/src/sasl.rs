@@ -72,7 +72,7 @@ impl Sasl {
                     plain_users = Some(jaas::users_of_setting(text).map_err(about));
                 }
                 (PasswordMechanism::Plain, None) => {
-                    plain_users = jaas::users_from_kafka_opts(listener).transpose()
+                    plain_users = jaas::users_from_kafka_opts(listener).transpose();
                 }
                 // Kafka requires this setting, but SCRAM users always come from the store.
                 (_, Some(text)) => {

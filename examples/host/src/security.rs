@@ -56,7 +56,7 @@ impl<'a> SecuritySettings<'a> {
     pub(crate) fn for_listener(
         &mut self,
         listener: &Listener,
-        own: &CustomMechanisms,
+        custom: &CustomMechanisms,
         errors: &mut Errors,
     ) -> Option<ListenerSecurity> {
         let name = listener.name.as_str();
@@ -73,17 +73,17 @@ impl<'a> SecuritySettings<'a> {
                 .filter(|value| !value.is_empty() || NEVER_EMPTY.contains(&setting))
         };
 
-        let guard = errors.scope(&format!("listener {name}: "), |errors| {
+        let security = errors.scope(&format!("listener {name}: "), |errors| {
             let tls = if required.tls { Tls::new(&mut get, errors).map(Some) } else { Some(None) };
             let sasl =
-                if required.sasl { Some(Sasl::new(name, own, &mut get, errors)?) } else { None };
+                if required.sasl { Some(Sasl::new(name, custom, &mut get, errors)?) } else { None };
             Some(ListenerSecurity { protocol: required.protocol(), tls: tls?, sasl })
         });
         self.served.push(name.to_lowercase());
-        for (name, format) in guard.iter().flat_map(|it| &it.tls).flat_map(Tls::types) {
+        for (name, format) in security.iter().flat_map(|it| &it.tls).flat_map(Tls::types) {
             self.defaults.insert(name, format);
         }
-        guard
+        security
     }
 
     /// Passes the settings that no listener has used to the broker, and lets it describe the others.
@@ -119,10 +119,10 @@ impl<'a> SecuritySettings<'a> {
                 // The listeners are invalid, so it is unknown whether one would use the setting.
                 Classification::Unused(_) if served.is_empty() => {}
                 Classification::Unused(hint) => {
-                    errors.push(format!("{name} is unused here; {hint}"))
+                    errors.push(format!("{name} is unused here; {hint}"));
                 }
                 Classification::Unsupported(hint) => {
-                    errors.push(format!("{name} is unsupported; {hint}"))
+                    errors.push(format!("{name} is unsupported; {hint}"));
                 }
             }
         }

@@ -14,9 +14,9 @@ use x509_parser::x509::{SubjectPublicKeyInfo, X509Version};
 use super::subject::subject;
 
 const KEY_TYPES: &str = "RSA with 2048 to 4096 bits, P-256, P-384 or Ed25519";
-const REISSUE_HINT: &str = "create a new certificate with `openssl req -x509 -newkey rsa:2048 -nodes -days 365 \
-    -subj /CN=NAME -addext subjectAltName=DNS:NAME -addext basicConstraints=CA:FALSE -CA ca.crt \
-    -CAkey ca.key -keyout new.key -out new.crt`";
+const REISSUE_HINT: &str = "create a new certificate with `openssl req -x509 -newkey rsa:2048 \
+    -nodes -days 365 -subj /CN=NAME -addext subjectAltName=DNS:NAME \
+    -addext basicConstraints=CA:FALSE -CA ca.crt -CAkey ca.key -keyout new.key -out new.crt`";
 
 /// Explains why rustls cannot verify a client certificate, regardless of its issuer.
 pub(super) fn unsupported(der: &[u8]) -> Option<String> {
