@@ -1,4 +1,4 @@
-//! The store on a running PostgreSQL. `tests/interop/run postgres` starts one, and runs these tests.
+//! Tests the store against a PostgreSQL server. `tests/interop/run postgres` starts one, and runs these tests.
 #![allow(clippy::indexing_slicing, clippy::unwrap_used, reason = "tests fail by panicking")]
 
 use std::collections::BTreeSet;
@@ -65,7 +65,7 @@ async fn number(client: &Client, sql: &str) -> i64 {
     client.query_one(sql, &[]).await.unwrap().get(0)
 }
 
-/// The manual's block of SQL that has this word.
+/// Returns the manual's first SQL block that contains `word`.
 fn manual(word: &str) -> &'static str {
     let blocks = include_str!("../../../docs/postgres.md").split("```");
     blocks.filter_map(|block| block.strip_prefix("sql\n")).find(|sql| sql.contains(word)).unwrap()
@@ -188,7 +188,7 @@ async fn one_silent_connection_ends_the_trust_in_all() {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let url = url.replace(&server, &listener.local_addr().unwrap().to_string());
 
-    // A firewall, which forgets the open connections when it is told to.
+    // Simulates a firewall that silently drops its open connections on demand.
     let forget = Arc::new(Notify::new());
     let forgotten = Arc::clone(&forget);
     tokio::spawn(async move {
@@ -205,7 +205,7 @@ async fn one_silent_connection_ends_the_trust_in_all() {
         }
     });
 
-    // Calls at the same time fill the pool.
+    // Concurrent calls fill the pool.
     let logs = open_many(&store(&url).await, 30).await;
     forget.notify_waiters();
     yield_now().await;

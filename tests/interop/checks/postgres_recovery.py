@@ -89,7 +89,8 @@ def isolate(postgres: Postgres, rows: str) -> None:
         WITH log AS (INSERT INTO kafka.logs (name, epoch) VALUES (random(), 0) RETURNING id)
         INSERT INTO kafka.blocks SELECT id, n, n + 1, repeat('p', CASE WHEN n < 8 THEN 4000 ELSE 1 END)::bytea
         FROM log, generate_series(0, 400) AS n;"""
-    postgres.query("db", f"CREATE TABLE moved AS SELECT * FROM kafka.blocks WHERE {rows}")
+    postgres.query("db", "CREATE TABLE moved (LIKE kafka.blocks INCLUDING STORAGE)")
+    postgres.query("db", f"INSERT INTO moved SELECT * FROM kafka.blocks WHERE {rows}")
     postgres.query("db", f"DELETE FROM kafka.blocks WHERE {rows}")
     postgres.query("db", "VACUUM FULL kafka.blocks")
     postgres.query("db", f"{padding} INSERT INTO kafka.blocks TABLE moved; DROP TABLE moved; {padding}")
@@ -105,7 +106,7 @@ def skip_corruption(brokers: Brokers) -> None:
 
 def corrupt_page(programs: pathlib.Path, is_toast: bool) -> str:
     """Corrupts the first block of a log, two adjacent blocks, and the last one. Healthy blocks lie in between."""
-    lost = [MARK * 2] * (200 if is_toast else 20)
+    lost = [MARK * 2] * 200 if is_toast else [MARK, *[""] * 199]
     batches = [lost, ["a"], lost, lost, ["b"], *([str(number)] for number in range(70)), lost]
     healthy = [texts[0] for texts in batches if texts is not lost]
 
@@ -133,7 +134,8 @@ def corrupt_page(programs: pathlib.Path, is_toast: bool) -> str:
 
         skip_corruption(brokers)
         failures = postgres.output.read_text().count("invalid page")
-        check(0 < failures < 100, f"skipping took {failures} failed statements")
+        # Allow two failures per block of both topics. The corrupt blocks cover 1,600 offsets.
+        check(0 < failures < 4 * len(batches), f"skipping took {failures} failed statements")
         append(brokers, "trimmed", "new")
         expect_values(brokers, "trimmed", [*healthy, "new"])
 
