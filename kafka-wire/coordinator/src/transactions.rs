@@ -1,9 +1,9 @@
-//! Transactions (KIP-98, KIP-360, KIP-890): the coordinator, and the partition's side.
+//! Transactions (KIP-98, KIP-360, KIP-890): the coordinator and the per-partition producer state.
 //!
-//! [`Transactions`] answers the requests of transactional producers and decides how each transaction
-//! ends. [`PartitionProducers`] belongs to the leader of each partition. Your broker connects them:
-//! it asks the coordinator before a batch opens a transaction in a partition, and it carries the
-//! coordinator's [`Markers`] to the partitions.
+//! [`Transactions`] handles requests from transactional producers and decides whether each
+//! transaction commits or aborts. Each partition leader keeps a [`PartitionProducers`]. Your broker
+//! connects the two: it verifies a batch with the coordinator before the batch opens a transaction
+//! in a partition, and it writes the coordinator's [`Markers`] to the partitions.
 //!
 //! ```
 //! use kafka_coordinator::transactions::{
@@ -36,7 +36,8 @@
 //! assert_eq!((response.producer_id, response.producer_epoch, log.len()), (1000, 0, 1));
 //! ```
 //!
-//! Two-phase commit (KIP-939) is left out, and refused as by a Kafka that has it turned off.
+//! Two-phase commit (KIP-939) is not supported. Requests for it get the errors that Kafka returns
+//! when the feature is disabled.
 
 mod add;
 mod config;
@@ -66,18 +67,18 @@ pub use service::{TransactionHost, TransactionService, Waiter};
 pub use verdict::{produce_error, txn_offset_commit_error};
 pub use verification::Verification;
 
-/// The topic of the group coordinator. A marker for it ends the offsets of a transaction.
+/// The group coordinator's topic. A marker written to it commits or aborts a transaction's offsets.
 pub const OFFSETS_TOPIC: &str = "__consumer_offsets";
 
-/// The partition of `__consumer_offsets` or `__transaction_state` that Kafka gives a group id or a
-/// transactional id, if the topic has `partitions` partitions.
+/// Maps a group id or transactional id to its partition of `__consumer_offsets` or
+/// `__transaction_state`, as Kafka does. `partitions` is the topic's partition count.
 ///
 /// ```
 /// assert_eq!(kafka_coordinator::transactions::partition_for("test-group", 50), 12);
 /// ```
 #[must_use]
 pub fn partition_for(id: &str, partitions: i32) -> i32 {
-    // Java's hash of a string.
+    // Java's `String.hashCode`.
     let hash =
         id.encode_utf16().fold(0i32, |hash, unit| hash.wrapping_mul(31).wrapping_add(unit.into()));
     hash.checked_abs().unwrap_or(0) % partitions.max(1)

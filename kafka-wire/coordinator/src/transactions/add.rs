@@ -1,4 +1,4 @@
-//! Adds partitions to a transaction, and verifies that it has them.
+//! Adds partitions to a transaction, and verifies that they were added.
 
 use std::collections::HashSet;
 
@@ -19,44 +19,46 @@ use super::state::{Status, Transaction, owned};
 use super::{OFFSETS_TOPIC, partition_for};
 use crate::{Producer, Timestamp};
 
-/// From this version, AddPartitionsToTxn comes from brokers, and has several transactions.
+/// The first AddPartitionsToTxn version that is sent by brokers and batches several transactions.
 const BATCHED: ApiVersion = 4;
-/// From this version, AddPartitionsToTxn and AddOffsetsToTxn have `PRODUCER_FENCED`.
+/// The first version of AddPartitionsToTxn and AddOffsetsToTxn that supports `PRODUCER_FENCED`.
 const KNOWS_FENCED: ApiVersion = 2;
 
-/// A producer's first write to a partition in a transaction: a batch, or offsets of a group.
+/// A transaction's first write to a partition: a record batch or an offset commit.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Write<'a> {
     /// The transactional id of the request.
     pub transactional_id: &'a str,
-    /// The producer of the batch or the offsets.
+    /// The producer that sent the write.
     pub producer: Producer,
-    /// The topic's name; for offsets, [`OFFSETS_TOPIC`].
+    /// The topic name, or [`OFFSETS_TOPIC`] for an offset commit.
     pub topic: &'a str,
-    /// The partition's index; for offsets, [`partition_for`] the group.
+    /// The partition index. For an offset commit, call [`partition_for`] with the group id.
     pub partition: i32,
     /// The protocol of the request.
     pub protocol: Protocol,
 }
 
 impl<T> Transactions<T> {
-    /// Asks whether a write belongs to its producer's open transaction (KIP-890). In
-    /// [`Protocol::V2`], this adds the partition. The result comes as [`Output::Verified`].
+    /// Verifies that a write belongs to its producer's open transaction (KIP-890). With
+    /// [`Protocol::V2`], this also adds the partition. The result is delivered as
+    /// [`Output::Verified`].
     ///
-    /// Its errors are `INVALID_PRODUCER_ID_MAPPING`, `INVALID_PRODUCER_EPOCH`,
-    /// `CONCURRENT_TRANSACTIONS` while the last transaction ends, and `TRANSACTION_ABORTABLE` if the
-    /// client has not added the partition. Pass them through
+    /// The possible errors are `INVALID_PRODUCER_ID_MAPPING`, `INVALID_PRODUCER_EPOCH`,
+    /// `CONCURRENT_TRANSACTIONS` while the previous transaction is completing, and
+    /// `TRANSACTION_ABORTABLE` if the client has not added the partition. Convert them with
     /// [`produce_error`](super::produce_error) or
-    /// [`txn_offset_commit_error`](super::txn_offset_commit_error) before a client sees them.
+    /// [`txn_offset_commit_error`](super::txn_offset_commit_error) before returning them to a
+    /// client.
     ///
-    /// Each added partition stores the whole transaction. For the partitions of a Produce request,
-    /// use [`verify_all`](Self::verify_all).
+    /// Each call that adds a partition stores the whole transaction state, so use
+    /// [`verify_all`](Self::verify_all) to batch the partitions of a Produce request.
     pub fn verify(&mut self, now: Timestamp, ticket: T, write: &Write<'_>) {
         self.verify_all(now, [(ticket, *write)]);
     }
 
-    /// Same as [`verify`](Self::verify) for each write, but consecutive writes of a producer add their
-    /// partitions with one record, all or none.
+    /// Same as calling [`verify`](Self::verify) for each write, except that consecutive writes from
+    /// one producer add their partitions atomically, in a single record.
     pub fn verify_all<'a>(
         &mut self,
         now: Timestamp,
@@ -134,7 +136,8 @@ impl<T> Transactions<T> {
                 });
             }
 
-            // Each change stores the whole transaction, so a request makes only one for each id.
+            // Each change stores the whole transaction state, so allow one change per id and
+            // request.
             let result = match changed.insert(owned(id)) {
                 true => self.add(now, id, producer, Protocol::since(BATCHED, version), named),
                 false => Err(ErrorCode::CONCURRENT_TRANSACTIONS),
@@ -169,10 +172,10 @@ impl<T> Transactions<T> {
         response
     }
 
-    /// The state of an id whose owner may write now.
+    /// Returns the state of a transactional id if `producer` may write to it now.
     fn writable(&self, id: &str, producer: Producer) -> Result<&Transaction, ErrorCode> {
         let state = self.find(id)?;
-        // The producer may have the id and epoch that take over when the markers are written.
+        // The producer may already use the id that takes effect once the markers are written.
         if state.next_id != Some(producer.id) {
             state.check_owner(producer)?;
         }

@@ -1,4 +1,4 @@
-//! The settings of the transaction coordinator.
+//! Transaction coordinator settings.
 
 use super::marker::Protocol;
 use crate::config::{ConfigError, parse};
@@ -7,28 +7,35 @@ use crate::config::{ConfigError, parse};
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct TransactionConfig {
-    /// `transaction.max.timeout.ms`: the longest timeout that a producer may ask for.
+    /// `transaction.max.timeout.ms`: the longest transaction timeout that a producer may request.
     pub max_timeout_ms: i32,
-    /// `transactional.id.expiration.ms`: how long an id without a transaction is kept.
+    /// `transactional.id.expiration.ms`: how long an idle transactional id is kept.
     pub id_expiration_ms: i32,
     /// `offsets.topic.num.partitions`: decides which partition AddOffsetsToTxn adds.
     pub offsets_partitions: i32,
-    /// `transaction.version`: the protocol in which the coordinator aborts on its own, after a
-    /// timeout or for a new producer. In [`Protocol::V2`], a producer whose transaction timed out
-    /// can go on with InitProducerId.
+    /// `transaction.version`: the protocol used when the coordinator itself aborts a transaction,
+    /// after a timeout or to fence a producer. With [`Protocol::V2`], a producer whose transaction
+    /// timed out can recover by sending InitProducerId.
     pub protocol: Protocol,
-    /// The memory for all transactional ids and their partitions. New ids may fill three quarters
-    /// of it. A request that needs more gets `POLICY_VIOLATION`. Kafka has no such limit.
+    /// The memory limit for all transactional ids and their partition lists. New ids are accepted
+    /// until three quarters of it are in use. A request that would exceed the limit gets
+    /// `POLICY_VIOLATION`. Kafka has no such limit.
     ///
-    /// A known id may always have 1 KiB of partitions, which is 60 of one topic, or a few of four. If
-    /// all ids do that at once, they take up to three times this memory.
+    /// An existing id may always use 1 KiB for its partition list, enough for 60 partitions of one
+    /// topic or a few partitions each of four topics. If all ids do so at the same time, memory use
+    /// can reach three times the limit.
     pub max_bytes: usize,
-    /// Whether the first new epoch of a replayed id comes with a new producer id. Turn this on if your
-    /// log can be restored from a backup: the stored epoch plus one may then have been given out before.
-    /// It is off by default, which gives Kafka's numbers.
+    /// Whether a transactional id gets a new producer id at its first epoch bump after each
+    /// coordinator load. Enable this if your log can be restored from a backup, because the epoch
+    /// after the stored one may already have been issued. It is disabled by default, so producer
+    /// ids and epochs match Kafka's.
     ///
-    /// The records then have two tagged fields that Kafka skips, so that a retry with the previous
-    /// producer id and epoch gets the same answer after a restart too.
+    /// A renewed producer id starts at epoch 0, or at epoch 1 for an InitProducerId request without
+    /// a producer id, because clients such as Flink take epoch 0 to mean that the transactional id
+    /// was never used. After the first renewal, requests with any other producer id are fenced.
+    ///
+    /// The stored records gain two tagged fields, which Kafka ignores. They let a retry with the
+    /// previous producer id and epoch get the same response, even after a restart.
     pub renews_producer_ids: bool,
 }
 
@@ -46,10 +53,10 @@ impl Default for TransactionConfig {
 }
 
 impl TransactionConfig {
-    /// Changes the setting that Kafka calls `name`. Returns `false` if there is none.
+    /// Changes a setting by its Kafka name. Returns `false` if the name is unknown.
     ///
     /// # Errors
-    /// If the setting does not allow `value`.
+    /// If `value` is invalid for the setting.
     pub fn set(&mut self, name: &str, value: &str) -> Result<bool, ConfigError> {
         let positive = || parse(name, value, 1..=i32::MAX);
         match name {

@@ -1,4 +1,4 @@
-//! The transaction coordinator: its table of ids, its outputs, its timers and its restart.
+//! The transaction coordinator's state table, outputs, timers and log replay.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -16,51 +16,52 @@ use crate::timers::Timers;
 use crate::usage::{Account, Charge};
 use crate::{Mark, Record, Timestamp, Usage};
 
-/// How long a timer waits before it tries again, if there was no producer id for it.
+/// The retry delay for a timer that failed because no producer id was available.
 const RETRY_MS: i64 = 1000;
-/// The bytes of partitions that a known id is never refused.
+/// An existing transactional id may always use this many bytes for its partition list.
 const SMALL_TRANSACTION: usize = 1024;
 
-/// The transaction coordinator. `T` is your ticket for a request: it returns with the answer.
+/// A sans-I/O transaction coordinator. `T` is a ticket that you pass with each request and get back
+/// with its response.
 ///
 /// After each call that takes `&mut self`, [`poll`](Self::poll) until it returns `None`. The
 /// [module's docs](super) have an example.
 ///
-/// It answers for every transactional id that it is asked about. Check before that the client is
-/// authorized, and that this node coordinates the id.
+/// The coordinator serves any transactional id that you pass to it. Check first that the client is
+/// authorized and that this node coordinates the id.
 #[derive(Debug)]
 pub struct Transactions<T> {
     pub(super) config: TransactionConfig,
     pub(super) by_id: BTreeMap<KafkaString, Transaction>,
     pub(super) outbox: Outbox<Output<T>>,
-    /// For each id: when its transaction times out, or when the id expires.
+    /// The transaction timeout or expiration time of each transactional id.
     timers: Timers<KafkaString>,
     producer_ids: Range<i64>,
     coordinator_epoch: i32,
     serial: u64,
     account: Account,
-    /// The memory of all ids.
+    /// The memory used by all transactional ids.
     charge: Charge,
     pub(super) has_resigned: bool,
 }
 
-/// What [`Transactions`] asks of you.
+/// An action that the caller of [`Transactions::poll`] must perform.
 #[derive(Debug)]
 pub enum Output<T> {
     /// Append the record to `__transaction_state`, in order, then call [`Transactions::stored`].
     /// If that fails, call [`Transactions::resign`].
     Store {
-        /// The id that the record is about, for [`partition_for`](super::partition_for).
+        /// The record's transactional id. Pass it to [`partition_for`](super::partition_for).
         transactional_id: KafkaString,
-        /// The id's new state.
+        /// The new state of the transactional id.
         record: Record,
         /// Identifies this write.
         mark: Mark,
     },
-    /// Append the marker to each partition, then call [`Transactions::markers_written`]. Try until
-    /// it succeeds: the producer cannot go on before.
+    /// Append the marker to each partition, then call [`Transactions::markers_written`]. Retry
+    /// until every append succeeds, because the producer is blocked until then.
     WriteMarkers(Markers),
-    /// Send the response to a request of [`Transactions::handle`].
+    /// Send the response to a request that was passed to [`Transactions::handle`].
     Answer {
         /// The ticket that came with the request.
         ticket: T,
@@ -69,7 +70,7 @@ pub enum Output<T> {
     },
     /// The result of [`Transactions::verify`].
     Verified {
-        /// The ticket that came with the question.
+        /// The ticket that was passed to `verify`.
         ticket: T,
         /// Whether the write may go ahead.
         result: Result<(), ErrorCode>,
@@ -79,20 +80,22 @@ pub enum Output<T> {
 /// A marker, and the partitions that need it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Markers {
-    /// The id whose transaction ends.
+    /// The transactional id whose transaction is ending.
     pub transactional_id: KafkaString,
-    /// What each partition gets.
+    /// The marker to append to each partition.
     pub marker: Marker,
-    /// Topic names and partition indexes. To report a part as written, report a clone with fewer.
+    /// Topic names and partition indexes. To report partial progress, pass
+    /// [`Transactions::markers_written`] a clone that lists only the completed partitions.
     pub partitions: Vec<(KafkaString, i32)>,
     serial: u64,
 }
 
 impl<T> Transactions<T> {
-    /// Creates a coordinator without state.
+    /// Creates an empty coordinator.
     ///
-    /// `coordinator_epoch` goes into markers; it must be higher than that of any earlier coordinator
-    /// of the same ids. `producer_ids` are the ids to give out, which no other coordinator has or had.
+    /// `coordinator_epoch` is written into markers, and must be higher than the epoch of any
+    /// earlier coordinator of the same transactional ids. `producer_ids` is the range to allocate
+    /// from. It must not overlap the range of any other coordinator, past or present.
     #[must_use]
     pub fn new(
         config: TransactionConfig,
@@ -102,8 +105,8 @@ impl<T> Transactions<T> {
         Self::with_usage(config, coordinator_epoch, producer_ids, &Usage::default())
     }
 
-    /// Same as [`new`](Self::new), but [`TransactionConfig::max_bytes`] holds for all coordinators
-    /// with this `usage` together.
+    /// Same as [`new`](Self::new), but all coordinators with this `usage` share one
+    /// [`TransactionConfig::max_bytes`] limit.
     #[must_use]
     pub fn with_usage(
         config: TransactionConfig,
@@ -126,8 +129,9 @@ impl<T> Transactions<T> {
         }
     }
 
-    /// The producer ids that are left. Replace them when they run low: without any, a request that
-    /// needs one gets `COORDINATOR_LOAD_IN_PROGRESS`, and its client tries again.
+    /// The unallocated producer ids. Replace the range when it runs low. While it is empty, a
+    /// request that needs a producer id gets `COORDINATOR_LOAD_IN_PROGRESS`, and the client
+    /// retries.
     pub fn producer_ids(&mut self) -> &mut Range<i64> {
         &mut self.producer_ids
     }
@@ -136,7 +140,7 @@ impl<T> Transactions<T> {
     /// Like Kafka, it skips a record of an unknown type.
     ///
     /// # Errors
-    /// If the record is damaged, or its value has a version or a state that Kafka 4.4 does not store.
+    /// If the record is corrupt, or its value has a version or state that Kafka 4.4 does not store.
     pub fn replay(&mut self, record: &Record) -> Result<(), ReplayError> {
         let record = record.split()?;
         if record.key.record_type != 0 {
@@ -151,7 +155,8 @@ impl<T> Transactions<T> {
         Ok(())
     }
 
-    /// Goes on after a replay: asks again for the markers of transactions that were ending.
+    /// Finishes a replay by requesting markers again for transactions that were committing or
+    /// aborting.
     pub fn resume(&mut self, now: Timestamp) {
         let is_ending = |state: &Transaction| matches!(state.status, Status::Ending { .. });
         let ending = self.by_id.iter().filter(|(_, state)| is_ending(state));
@@ -160,7 +165,8 @@ impl<T> Transactions<T> {
         }
     }
 
-    /// Takes a request of this `version`. `exists` tells whether a topic has a partition.
+    /// Handles a request of the given API `version`. `exists` returns whether a topic partition
+    /// exists.
     pub fn handle(
         &mut self,
         now: Timestamp,
@@ -193,13 +199,14 @@ impl<T> Transactions<T> {
         self.outbox.poll()
     }
 
-    /// Notes that the write `mark` and all earlier ones are stored, and releases what waited for them.
+    /// Reports that all writes up to and including `mark` are durable, and releases the outputs
+    /// that were waiting for them.
     pub fn stored(&mut self, mark: Mark) {
         self.outbox.stored(mark);
     }
 
-    /// Notes that these partitions have their marker, or no longer exist. With the last of them, the
-    /// transaction is complete. A report that comes twice is a no-op.
+    /// Reports that these partitions have their marker or no longer exist. The transaction
+    /// completes once all of its partitions are reported. A duplicate report is a no-op.
     pub fn markers_written(&mut self, now: Timestamp, markers: &Markers) {
         let id = &markers.transactional_id;
         let Some(state) = self.by_id.get_mut(id) else { return };
@@ -219,8 +226,9 @@ impl<T> Transactions<T> {
         }
     }
 
-    /// Gives up, because a write failed or another node coordinates these ids. Waiting and later
-    /// requests get `NOT_COORDINATOR`. The state may be ahead of the log, so load a new coordinator.
+    /// Stops coordinating. Call this when a write fails or another node takes over. Pending and
+    /// future requests get `NOT_COORDINATOR`. The in-memory state may be ahead of the log, so load
+    /// a new coordinator to continue.
     pub fn resign(&mut self) {
         self.has_resigned = true;
         self.timers = Timers::default();
@@ -240,7 +248,7 @@ impl<T> Transactions<T> {
         self.timers.deadline()
     }
 
-    /// Aborts the transactions that have timed out by `now`, and forgets the ids that have expired.
+    /// Aborts transactions that have timed out by `now`, and removes expired transactional ids.
     pub fn advance(&mut self, now: Timestamp) {
         while let Some((_, id)) = self.timers.pop(now) {
             let done = match self.by_id.get(&id).map(|state| state.status) {
@@ -269,20 +277,20 @@ impl<T> Transactions<T> {
         self.producer_ids.next().ok_or(ErrorCode::COORDINATOR_LOAD_IN_PROGRESS)
     }
 
-    /// Whether the next epoch of an id must come with a new producer id.
+    /// Whether the next epoch bump must allocate a new producer id.
     pub(super) fn needs_new_id(&self, state: &Transaction) -> bool {
         state.producer.epoch >= LAST_EPOCH
             || (self.config.renews_producer_ids && state.is_inherited)
     }
 
-    /// Notes in `next` that this coordinator has replaced the producer id `old`.
+    /// Records in `next` that this coordinator has replaced the producer id `old`.
     pub(super) fn retire(&self, old: i64, next: &mut Transaction) {
         next.retired_id = self.config.renews_producer_ids.then_some(old);
         next.is_inherited = false;
     }
 
-    /// Changes the state of an id and asks for its record to be stored. After an error, nothing
-    /// has changed.
+    /// Updates the state of a transactional id and queues its record for storage. On error, nothing
+    /// changes.
     pub(super) fn write(
         &mut self,
         now: Timestamp,
@@ -293,9 +301,9 @@ impl<T> Transactions<T> {
         let more = next.size(id).saturating_sub(old.map_or(0, |old| old.size(id)));
         let max = self.config.max_bytes;
         let fits = match old {
-            // New ids leave a quarter for the transactions of the known ones.
+            // A quarter of the limit is reserved for transactions of existing ids.
             None => self.account.fits(more, max - max / 4),
-            // Whatever the others hold, a known id can run a small transaction.
+            // An existing id can run a small transaction even if the limit is reached.
             Some(_) => next.partitions_size() <= SMALL_TRANSACTION || self.account.fits(more, max),
         };
         if !fits {
@@ -305,7 +313,7 @@ impl<T> Transactions<T> {
         self.store(id, Some(Transaction { updated: now, ..next }))
     }
 
-    /// Asks for the markers of an ending transaction, once the decision is stored.
+    /// Queues the markers of an ending transaction, to be written once the decision is durable.
     pub(super) fn request_markers(&mut self, now: Timestamp, id: &str) {
         let Some(state) = self.by_id.get_mut(id) else { return };
         self.serial += 1;
@@ -341,7 +349,7 @@ impl<T> Transactions<T> {
             Some(state) => state.to_record(&transactional_id, self.config.renews_producer_ids),
             None => Record::tombstone(&TransactionLogKey { transactional_id: owned(id) }),
         };
-        // Only a name of more than 32,767 bytes cannot be encoded.
+        // Encoding fails only if a name is longer than 32,767 bytes.
         let record = record.map_err(|_| ErrorCode::INVALID_REQUEST)?;
 
         self.put(id, state);
@@ -349,7 +357,7 @@ impl<T> Transactions<T> {
         Ok(())
     }
 
-    /// Replaces the state of an id, with its memory and its timer.
+    /// Replaces the state of a transactional id, and updates its memory accounting and timer.
     fn put(&mut self, id: &str, state: Option<Transaction>) {
         let id = owned(id);
         let old = self.by_id.remove(&id).map_or(0, |old| old.size(&id));
@@ -361,7 +369,7 @@ impl<T> Transactions<T> {
         let deadline = match state.status {
             // The transaction times out.
             Status::Ongoing => Some(state.started.saturating_add(i64::from(state.timeout_ms) + 1)),
-            // The markers take as long as they take.
+            // Writing markers has no timeout.
             Status::Ending { .. } => None,
             // The idle id expires.
             _ => Some(state.updated.saturating_add(self.config.id_expiration_ms.into())),
@@ -373,7 +381,7 @@ impl<T> Transactions<T> {
     }
 }
 
-/// A stored record cannot be loaded.
+/// The error returned when a stored record cannot be loaded.
 #[derive(Debug)]
 #[non_exhaustive]
 pub enum ReplayError {

@@ -27,7 +27,7 @@ impl<T> Transactions<T> {
         &self,
         request: &DescribeTransactionsRequest,
     ) -> DescribeTransactionsResponse {
-        // One answer for each id, so that a small request cannot ask for a huge response.
+        // Deduplicate the ids, so that a small request cannot cause a huge response.
         let mut seen = HashSet::new();
         let ids = request.transactional_ids.iter().filter(|id| seen.insert(*id));
         let states = ids.map(|id| match self.by_id.get(id) {

@@ -1,4 +1,4 @@
-//! Ends transactions: for EndTxn, after a timeout, and for a new producer.
+//! Ends a transaction on EndTxn, after a timeout, or when a new producer takes over.
 
 use kafka_wire::messages::{EndTxnRequest, EndTxnResponse};
 use kafka_wire::{ApiVersion, ErrorCode};
@@ -9,16 +9,16 @@ use super::requests::code;
 use super::state::{LAST_EPOCH, Status, Transaction};
 use crate::{Producer, Timestamp};
 
-/// From this version, EndTxn has `PRODUCER_FENCED`.
+/// The first EndTxn version that supports `PRODUCER_FENCED`.
 const KNOWS_FENCED: ApiVersion = 2;
-/// From this version, EndTxn bumps the epoch (KIP-890).
+/// The first EndTxn version that bumps the epoch (KIP-890).
 const SECOND_PROTOCOL: ApiVersion = 5;
 
 /// What a valid EndTxn request means.
 enum Meaning {
-    /// It ends a transaction.
+    /// The request ends a transaction.
     End,
-    /// It repeats the request that ended the last transaction.
+    /// The request is a retry of the one that ended the previous transaction.
     Retry,
 }
 
@@ -39,7 +39,7 @@ impl<T> Transactions<T> {
         }
     }
 
-    /// Aborts the open transaction with a new epoch, so that its producer can write no more.
+    /// Aborts the open transaction and bumps the epoch, so that its producer can no longer write.
     pub(super) fn fence(&mut self, now: Timestamp, id: &str) -> Result<(), ErrorCode> {
         let protocol = self.config.protocol;
         let mut next = self.ending(now, id, false, protocol)?;
@@ -50,7 +50,7 @@ impl<T> Transactions<T> {
         self.decide(now, id, next)
     }
 
-    /// Returns the producer of the next transaction.
+    /// Returns the producer id and epoch for the next transaction.
     fn try_end(
         &mut self,
         now: Timestamp,
@@ -78,7 +78,8 @@ impl<T> Transactions<T> {
         Ok(producer)
     }
 
-    /// The state in which the transaction waits for its markers.
+    /// Builds the `PrepareCommit` or `PrepareAbort` state, which lasts until the markers are
+    /// written.
     fn ending(
         &mut self,
         now: Timestamp,
@@ -111,7 +112,7 @@ impl<T> Transactions<T> {
 }
 
 impl Transaction {
-    /// The state after the last marker.
+    /// The state after all markers are written.
     pub(super) fn completed(&self, committed: bool) -> Self {
         let producer = self.next_producer();
         Self { producer, next_id: None, ..self.successor(Status::Ended { committed }) }
@@ -121,7 +122,7 @@ impl Transaction {
         self.next_id.map_or(self.producer, |id| Producer { id, epoch: 0 })
     }
 
-    /// The epoch stays, so a request after the end can only be a retry.
+    /// V1 does not bump the epoch, so a request without an open transaction can only be a retry.
     fn meaning_in_v1(&self, producer: Producer, commits: bool) -> Result<Meaning, ErrorCode> {
         self.check_owner(producer)?;
         match self.status {
@@ -130,7 +131,7 @@ impl Transaction {
         }
     }
 
-    /// The end bumps the epoch, so the epoch tells a retry from the end of an empty transaction.
+    /// V2 bumps the epoch, which distinguishes a retry from a request to end an empty transaction.
     fn meaning_in_v2(&self, producer: Producer, commits: bool) -> Result<Meaning, ErrorCode> {
         let before_bump =
             Producer { epoch: self.producer.epoch.saturating_sub(1), ..self.producer };
@@ -149,7 +150,7 @@ impl Transaction {
             Status::Ending { .. } => Err(ErrorCode::CONCURRENT_TRANSACTIONS),
             // There is nothing to commit.
             _ if commits => Err(ErrorCode::INVALID_TXN_STATE),
-            // A client that does not know whether its writes arrived aborts in any case.
+            // A client also aborts when it does not know whether any of its writes arrived.
             _ => Ok(Meaning::End),
         }
     }

@@ -1,4 +1,4 @@
-//! InitProducerId: gives out producer ids, bumps epochs and fences earlier producers.
+//! InitProducerId: allocates producer ids, bumps epochs and fences earlier producers.
 
 use kafka_wire::messages::{InitProducerIdRequest, InitProducerIdResponse};
 use kafka_wire::{ApiVersion, ErrorCode};
@@ -8,7 +8,7 @@ use super::requests::code;
 use super::state::{LAST_EPOCH, Status, Transaction};
 use crate::{Producer, Timestamp};
 
-/// From this version, InitProducerId has `PRODUCER_FENCED`.
+/// The first InitProducerId version that supports `PRODUCER_FENCED`.
 const KNOWS_FENCED: ApiVersion = 4;
 
 impl<T> Transactions<T> {
@@ -33,7 +33,7 @@ impl<T> Transactions<T> {
         now: Timestamp,
         request: &InitProducerIdRequest,
     ) -> Result<Producer, ErrorCode> {
-        // A producer that goes on after an error says who it was (KIP-360).
+        // A producer that is recovering from an error sends its current id and epoch (KIP-360).
         let claimed = match (request.producer_id, request.producer_epoch) {
             (-1, -1) => None,
             (-1, _) | (_, -1) => return Err(ErrorCode::INVALID_REQUEST),
@@ -77,7 +77,8 @@ impl<T> Transactions<T> {
         Ok(producer)
     }
 
-    /// Returns the next owner of a known id, and the epoch that recognizes a retry of this request.
+    /// Returns the next producer of a known transactional id, and the epoch that a retry of this
+    /// request would carry.
     fn take_over(
         &mut self,
         now: Timestamp,
@@ -95,7 +96,7 @@ impl<T> Transactions<T> {
             return Err(ErrorCode::PRODUCER_FENCED);
         }
 
-        // The last transaction must end first. The client asks again.
+        // The previous transaction must complete first. The client retries.
         if old.status == Status::Ongoing {
             self.fence(now, id)?;
         }
@@ -104,18 +105,18 @@ impl<T> Transactions<T> {
         }
 
         match claimed.map(|claimed| claimed.epoch) {
-            // The producer missed the answer with its new producer id.
+            // A retry: the response with the new producer id was lost.
             epoch if claimed.is_some_and(|it| old.has_missed_renewal(it)) => {
                 Ok((old.producer, epoch))
             }
-            // A new producer, or the present one after an error, gets the next epoch.
+            // A new producer, or the current one after an error, gets the next epoch.
             epoch if epoch.is_none_or(|epoch| epoch == old.producer.epoch) => {
                 if self.needs_new_id(old) {
                     return Ok((self.new_producer()?, epoch));
                 }
                 Ok((Producer { epoch: old.producer.epoch + 1, ..old.producer }, epoch))
             }
-            // The producer missed the answer with its new epoch.
+            // A retry: the response with the new epoch was lost.
             epoch if epoch == old.last_epoch => Ok((old.producer, epoch)),
             // Another producer has taken over since.
             _ => Err(ErrorCode::PRODUCER_FENCED),

@@ -6,26 +6,27 @@ use kafka_wire::messages::EndTxnMarker;
 use kafka_wire::messages::write_txn_markers::WritableTxnMarker;
 use kafka_wire::records::{BatchOptions, ControlRecord, RecordBatchBuilder};
 
-/// The end of one transaction, as each of its partitions stores it.
+/// A commit or abort marker, which is written to every partition of a transaction.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Marker {
     /// The producer whose transaction ends.
     pub producer_id: i64,
-    /// The producer's epoch from this marker on. Partitions refuse batches of older epochs.
+    /// The producer's epoch from this marker on. Partitions reject batches with an older epoch.
     pub producer_epoch: i16,
     /// `true` for a commit, `false` for an abort.
     pub committed: bool,
-    /// The epoch of the coordinator that decided. Partitions refuse markers of older coordinators.
+    /// The epoch of the coordinator that ended the transaction. Partitions reject markers from
+    /// older coordinators.
     pub coordinator_epoch: i32,
     /// The protocol in which the transaction ended.
     pub protocol: Protocol,
 }
 
-/// The two protocols of transactions. The version of a request tells which one its client speaks.
+/// The transaction protocol version. A request's API version determines which one the client uses.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Protocol {
     /// KIP-98: the client adds each partition, and keeps its epoch from one transaction to the next.
-    /// These are the levels 0 and 1 of Kafka's feature `transaction.version`.
+    /// Corresponds to levels 0 and 1 of Kafka's `transaction.version` feature.
     V1,
     /// KIP-890: the first write to a partition adds it, and each transaction ends with a new epoch.
     V2,
@@ -52,7 +53,7 @@ impl Protocol {
         if version >= first { Self::V2 } else { Self::V1 }
     }
 
-    /// The level that records and WriteTxnMarkers requests hold.
+    /// The `transaction.version` level, as encoded in log records and WriteTxnMarkers requests.
     #[must_use]
     pub const fn level(self) -> i8 {
         match self {
@@ -66,7 +67,7 @@ impl Marker {
     /// Encodes the control batch to append at `offset`.
     ///
     /// # Errors
-    /// If the producer's id or epoch, the offset or the time is negative.
+    /// If the producer id, producer epoch, offset or timestamp is negative.
     pub fn to_batch(&self, offset: i64, leader_epoch: i32, now: i64) -> Result<Bytes, EncodeError> {
         let options = BatchOptions::new()
             .with_base_offset(offset)

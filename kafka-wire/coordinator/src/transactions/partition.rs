@@ -1,4 +1,4 @@
-//! The partition's side of transactions: its producers, and which of its records are stable.
+//! Per-partition transaction state: producers, aborted transactions and the last stable offset.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::ops::Range;
@@ -19,12 +19,12 @@ pub use snapshot::Aborted;
 pub use staged::Checked;
 use staged::Staged;
 
-/// What the leader of a partition knows of its idempotent and transactional producers.
+/// The state that a partition leader keeps for idempotent and transactional producers.
 ///
-/// It refuses the batches and markers that Kafka refuses, recognizes a batch that is sent again, and
-/// tells what a `read_committed` fetch may see. [`check`](Self::check) each batch, write it, and then
-/// [`commit`](Self::commit), or [`roll_back`](Self::roll_back) if the write has failed. Several
-/// writes can be in flight.
+/// It rejects the same batches and markers as Kafka, detects duplicate batches, and determines what
+/// a `read_committed` fetch may see. [`check`](Self::check) each batch, write it, and then call
+/// [`commit`](Self::commit), or [`roll_back`](Self::roll_back) if the write failed. Several writes
+/// can be in flight.
 ///
 /// ```
 /// use kafka_coordinator::transactions::{Marker, PartitionProducers, Protocol};
@@ -53,13 +53,13 @@ use staged::Staged;
 /// ```
 ///
 /// # Memory
-/// Beyond the limit given to [`new`](Self::new), it forgets the producer that has been silent for
-/// longest, but never one with an open transaction; the coordinator limits those. It keeps 32 bytes
-/// for each ended transaction until the log [starts after it](Self::set_log_start), or until you
-/// [take it](Self::take_aborted).
+/// When the limit passed to [`new`](Self::new) is exceeded, the least recently active producer is
+/// evicted. Producers with an open transaction are never evicted; the coordinator limits their
+/// number. Each completed transaction uses 32 bytes until the [log start](Self::set_log_start)
+/// passes it or [`take_aborted`](Self::take_aborted) removes it.
 ///
-/// The same limit applies to the producers that have asked for a [`Verification`] and have not
-/// opened their transaction. Beyond it, the oldest verification lapses.
+/// The same limit applies to producers that have a pending [`Verification`] but have not opened
+/// their transaction yet. When it is exceeded, the oldest verification is invalidated.
 #[derive(Debug)]
 pub struct PartitionProducers {
     by_id: BTreeMap<i64, Producer>,
@@ -68,10 +68,10 @@ pub struct PartitionProducers {
     /// The producers with an open transaction, by its first offset.
     open: BTreeMap<i64, i64>,
     openings: Openings,
-    /// The unknown producers that must send a batch again.
+    /// Unknown producers that must retry a batch.
     postponed: Openings,
     staged: Staged,
-    /// In the order of their markers.
+    /// Completed transactions, ordered by marker offset.
     ended: VecDeque<Ended>,
     log_start: i64,
     limit: usize,
@@ -89,11 +89,12 @@ struct Ended {
     oldest_open: i64,
 }
 
-/// The producer id in [`Ended`] for a commit, which only holds back the last stable offset.
+/// The placeholder producer id in [`Ended`] for a commit, which affects only the last stable
+/// offset.
 const COMMITTED: i64 = -1;
 
 impl PartitionProducers {
-    /// Remembers at most `limit` producers without an open transaction.
+    /// Creates an empty state that tracks at most `limit` producers without an open transaction.
     #[must_use]
     pub fn new(limit: usize) -> Self {
         Self {
@@ -109,24 +110,24 @@ impl PartitionProducers {
         }
     }
 
-    /// The number of remembered producers and pending verifications, as a measure of memory.
+    /// The number of tracked producers and pending verifications, for estimating memory use.
     #[must_use]
     pub fn len(&self) -> usize {
         self.by_id.len() + self.openings.len() + self.postponed.len()
     }
 
-    /// Whether it has neither a producer nor a pending verification.
+    /// Whether there are no tracked producers and no pending verifications.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }
 
-    /// Returns `Some` if `batch` would open a transaction here. In that case, ask the coordinator
-    /// with [`Transactions::verify`](super::Transactions::verify), and pass the value to
-    /// [`check`](Self::check) if it agrees.
+    /// Returns `Some` if `batch` would open a transaction in this partition. In that case, call
+    /// [`Transactions::verify`](super::Transactions::verify) on the coordinator. If that succeeds,
+    /// pass the [`Verification`] to [`check`](Self::check).
     ///
-    /// The partition remembers the batch's sequence number even if the coordinator refuses, so that
-    /// no later batch overtakes the one that the producer sends again.
+    /// The partition remembers the batch's sequence number even if verification fails, so that
+    /// later batches cannot overtake its retry.
     ///
     /// # Errors
     /// `INVALID_PRODUCER_EPOCH` for a transactional batch of a fenced producer.
@@ -146,7 +147,7 @@ impl PartitionProducers {
             return Err(ErrorCode::INVALID_PRODUCER_EPOCH);
         }
 
-        // A write in flight may fail, so the transaction must be open with it and without it.
+        // In-flight writes may fail, so the transaction must be open both with and without them.
         let is_open =
             |known: Option<&Producer>| known.is_some_and(|it| it.is_in_transaction(epoch));
         if is_open(ahead) && is_open(self.by_id.get(&id)) {
@@ -156,9 +157,9 @@ impl PartitionProducers {
         Ok(Some(self.openings.attempt(producer, batch.base_sequence(), protocol, now)))
     }
 
-    /// [`check`](Self::check) and [`commit`](Self::commit) in one call, for a log whose writes cannot
-    /// fail. On any other log, the retry of a batch whose write has failed would count as a repeat,
-    /// and its records would be lost.
+    /// Combines [`check`](Self::check) and [`commit`](Self::commit). Use this only if log writes
+    /// cannot fail. Otherwise the retry of a failed write would be treated as a duplicate, and its
+    /// records would be lost.
     ///
     /// # Errors
     /// Same as `check`.
@@ -176,8 +177,8 @@ impl PartitionProducers {
         })
     }
 
-    /// [`check_marker`](Self::check_marker) and [`commit`](Self::commit) in one call, for a log whose
-    /// writes cannot fail.
+    /// Combines [`check_marker`](Self::check_marker) and [`commit`](Self::commit). Use this only if
+    /// log writes cannot fail.
     ///
     /// # Errors
     /// Same as `check_marker`.
@@ -192,8 +193,8 @@ impl PartitionProducers {
         Ok(())
     }
 
-    /// Remembers a batch or marker that is in the log already, without checks. Call it for each
-    /// batch in order, after a restart or on a follower.
+    /// Applies a batch or marker that is already in the log, without validating it. Call this for
+    /// each batch in order, after a restart or on a follower.
     ///
     /// # Errors
     /// If the record of a control batch cannot be read.
@@ -236,8 +237,8 @@ impl PartitionProducers {
         Ok(())
     }
 
-    /// The offset before which every transaction has ended: where `read_committed` stops. A
-    /// transaction has ended when its marker is below `high_watermark`.
+    /// The last stable offset, where `read_committed` consumers stop. All transactions before it
+    /// are complete, meaning that their markers are below `high_watermark`.
     #[must_use]
     pub fn last_stable_offset(&self, high_watermark: i64) -> i64 {
         let unreplicated = self.ended_since(high_watermark).next().map(|ended| ended.oldest_open);
@@ -245,8 +246,7 @@ impl PartitionProducers {
         unstable.map_or(high_watermark, |first| first.max(self.log_start).min(high_watermark))
     }
 
-    /// The aborted transactions that reach into `offsets`, for the response to a `read_committed`
-    /// fetch of these offsets.
+    /// The aborted transactions that overlap `offsets`, for a `read_committed` fetch response.
     #[must_use]
     pub fn aborted(&self, offsets: Range<i64>) -> Vec<AbortedTransaction> {
         self.ended_since(offsets.start)
@@ -266,17 +266,17 @@ impl PartitionProducers {
         self.by_id.iter().map(|(id, producer)| producer.describe(*id)).collect()
     }
 
-    /// Forgets the transactions that ended before `offset`, where the log starts after a deletion.
-    /// The producers stay, so a repeated batch is still recognized.
+    /// Sets the log start offset after a deletion, and drops the transactions that ended before it.
+    /// Producer state is kept, so duplicate batches are still detected.
     pub fn set_log_start(&mut self, offset: i64) {
         self.log_start = offset;
         let gone = self.ended.partition_point(|ended| ended.marker_offset < offset);
         self.ended.drain(..gone);
     }
 
-    /// Forgets the producers without an open transaction whose last timestamp is `timestamp` or
-    /// older, and the verifications that are as old. Kafka does so every ten minutes, for the time
-    /// `producer.id.expiration.ms` ago.
+    /// Removes producers that have no open transaction and last wrote at or before `timestamp`,
+    /// along with equally old verifications. Kafka does this every ten minutes, with the current
+    /// time minus `producer.id.expiration.ms`.
     pub fn expire(&mut self, timestamp: i64) {
         self.openings.expire(timestamp);
         self.postponed.expire(timestamp);
@@ -308,7 +308,7 @@ impl PartitionProducers {
         self.change(marker.producer_id, |producer| producer.end(marker, marker_offset, timestamp));
     }
 
-    /// Changes a producer, and keeps `idle` and `open` in step.
+    /// Updates a producer, and keeps the `idle` and `open` indexes consistent.
     fn change(&mut self, id: i64, change: impl FnOnce(&mut Producer)) {
         self.postponed.remove(id);
 

@@ -1,4 +1,4 @@
-//! One producer, as a partition knows it.
+//! The state of one producer in one partition.
 
 use std::collections::VecDeque;
 
@@ -10,10 +10,10 @@ use kafka_wire::records::ValidatedBatch;
 use super::marker::{Marker, Protocol};
 use super::verification::{Opening, Verification};
 
-/// How many batches a producer may have in flight, any of which it may send again.
+/// The maximum number of in-flight batches per producer. Any of them may be retried.
 const IN_FLIGHT: usize = 5;
 
-/// What the checks need of a batch's header.
+/// The batch header fields needed for validation.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Batch {
     pub(super) epoch: i16,
@@ -44,7 +44,7 @@ pub(super) struct Producer {
     recent: VecDeque<Batch>,
     /// The first offset of the open transaction.
     pub(super) open_since: Option<i64>,
-    /// Where the last batch or marker starts.
+    /// The base offset of the last batch or marker.
     pub(super) last_offset: i64,
     pub(super) last_timestamp: i64,
     coordinator_epoch: i32,
@@ -68,13 +68,13 @@ impl Producer {
         self.open_since.is_some() && self.epoch == epoch
     }
 
-    /// The original of `batch`, if it is in the log already.
+    /// Returns the original if `batch` is a duplicate.
     pub(super) fn repeated(&self, batch: &Batch) -> Option<&Batch> {
         let is_same = |old: &&Batch| (old.epoch, old.sequences) == (batch.epoch, batch.sequences);
         self.recent.iter().find(is_same)
     }
 
-    /// Checks a new batch. It opens a transaction only with the verification of `opening`.
+    /// Validates a new batch. To open a transaction, `verification` must match `opening`.
     pub(super) fn check(
         &self,
         batch: &Batch,
@@ -89,11 +89,11 @@ impl Producer {
             return Err(ErrorCode::INVALID_TXN_STATE);
         }
 
-        // An unknown producer may be one that the partition has forgotten, with any sequence
-        // number. In the second protocol, each transaction starts with 0.
+        // An unknown producer may have been evicted, so it can start at any sequence number. In V2,
+        // however, every transaction starts at 0.
         let is_free = self.epoch < 0 && opening.is_none_or(|it| it.protocol == Protocol::V1);
         let last = self.last_sequence().filter(|_| batch.epoch == self.epoch);
-        // 2147483647 is followed by 0.
+        // Sequence numbers wrap from `i32::MAX` to 0.
         let next = last.map_or(0, |last| last.wrapping_add(1) & i32::MAX);
         let overtakes = opening.is_some_and(|opening| batch.sequences.0 > opening.lowest_sequence);
         if overtakes || (!is_free && batch.sequences.0 != next) {
@@ -107,8 +107,8 @@ impl Producer {
     }
 
     pub(super) fn check_marker(&self, marker: &Marker) -> Result<(), ErrorCode> {
-        // In the second protocol, a marker has a higher epoch than its transaction. So one with the
-        // epoch of the open transaction is a late copy from the transaction before (KIP-1228).
+        // In V2, a marker has a higher epoch than its transaction. A marker with the epoch of the
+        // open transaction is therefore a late duplicate from the previous transaction (KIP-1228).
         let is_late = marker.protocol == Protocol::V2
             && self.is_in_transaction(marker.producer_epoch)
             && marker.producer_epoch < i16::MAX;

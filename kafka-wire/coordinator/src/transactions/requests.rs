@@ -1,4 +1,4 @@
-//! The requests that the transaction coordinator answers, and their responses.
+//! The transaction coordinator's request and response types.
 
 use kafka_wire::messages::describe_transactions::TransactionState;
 use kafka_wire::messages::*;
@@ -6,8 +6,9 @@ use kafka_wire::{ApiVersion, ErrorCode, KafkaMessage, KafkaString};
 
 macro_rules! apis {
     ($($api:ident($request:ident, $response:ident),)*) => {
-        /// A request for [`Transactions::handle`](super::Transactions::handle). Make it with `into`.
-        /// One variant that holds this enum brings all of them into your own `#[kafka(requests)]` enum.
+        /// A request for [`Transactions::handle`](super::Transactions::handle), created with
+        /// `into`. To accept all of these APIs in your own `#[kafka(requests)]` enum, add one
+        /// variant that wraps this type.
         #[derive(Debug, Clone, PartialEq, KafkaMessage)]
         #[kafka(requests)]
         #[non_exhaustive]
@@ -15,7 +16,7 @@ macro_rules! apis {
             $(#[doc = concat!(stringify!($api), ".")] $api($request),)*
         }
 
-        /// The response to a [`TransactionRequest`], in the variant of the same name. Take it out
+        /// The response to a [`TransactionRequest`], in the variant of the same name. Extract it
         /// with `try_into`.
         #[derive(Debug, Clone, PartialEq)]
         #[non_exhaustive]
@@ -54,7 +55,7 @@ apis! {
 }
 
 impl TransactionResponse {
-    /// Replaces everything that the response tells by an error.
+    /// Replaces every result in the response with an error.
     pub(super) fn refuse(&mut self, error_code: ErrorCode) {
         match self {
             Self::InitProducerId(r) => {
@@ -82,12 +83,13 @@ impl TransactionResponse {
     }
 }
 
-/// What DescribeTransactions answers for an id that it cannot describe.
+/// The DescribeTransactions error entry for a transactional id.
 pub(super) fn failed(id: &KafkaString, error_code: ErrorCode) -> TransactionState {
     TransactionState { error_code, transactional_id: id.clone(), ..Default::default() }
 }
 
-/// The code of a result for a client. Versions before `first` lack `PRODUCER_FENCED` (KIP-588).
+/// Converts a result to an error code. Versions before `first` do not support `PRODUCER_FENCED`
+/// (KIP-588).
 pub(super) fn code<V>(
     result: &Result<V, ErrorCode>,
     version: ApiVersion,

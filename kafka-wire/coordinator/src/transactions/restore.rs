@@ -1,4 +1,4 @@
-//! Fences all producers, because the log has been restored from a backup.
+//! Fences all producers after the log is restored from a backup.
 
 use kafka_wire::ErrorCode;
 
@@ -7,33 +7,35 @@ use super::state::{Status, Transaction};
 use crate::Timestamp;
 
 impl<T> Transactions<T> {
-    /// Fences the producers of all replayed ids, whichever epochs they have. Call it after a restore, before
-    /// the first request. Otherwise a transaction that has lost records in the restore could still commit.
+    /// Fences the producers of all replayed transactional ids, regardless of their epochs. Call
+    /// this after a restore, before handling any request. Otherwise a transaction that lost records
+    /// in the restore could still commit.
     ///
-    /// Decided transactions are completed, open ones are aborted, and each id gets a new producer id. That
-    /// takes writes, markers and producer ids, so serve the outputs and call this again until it returns 0.
-    /// Any other number says roughly how many ids are left.
+    /// Transactions that were committing or aborting are completed, open ones are aborted, and each
+    /// transactional id gets a new producer id. This needs writes, markers and producer ids, so
+    /// process the outputs and call it again until it returns 0. Any other result is the
+    /// approximate number of ids remaining.
     pub fn fence_all(&mut self, now: Timestamp) -> usize {
         let is_left = |state: &Transaction| state.is_inherited || state.status != Status::Empty;
         let left = self.by_id.iter().filter(|(_, state)| is_left(state));
         let left: Vec<_> = left.map(|(id, _)| id.clone()).collect();
 
-        // After a failure, the next call goes on.
+        // After a failure, the next call continues with the remaining ids.
         let _ = left.iter().try_for_each(|id| self.fence_for_good(now, id));
         left.len().max(usize::from(self.has_resigned || !self.outbox.has_stored_all()))
     }
 
-    /// Takes the next step for one id.
+    /// Performs the next fencing step for one transactional id.
     fn fence_for_good(&mut self, now: Timestamp, id: &str) -> Result<(), ErrorCode> {
         let Some(old) = self.by_id.get(id).cloned() else { return Ok(()) };
         match old.status {
             Status::Ongoing => self.fence(now, id),
             Status::Ending { .. } => Ok(()),
             Status::Empty | Status::Ended { .. } => {
-                // Without a last epoch, no retry leads to the new producer id.
+                // `last_epoch` stays unset, so that a retry cannot obtain the new producer id.
                 let mut next = Transaction::new(old.producer, old.timeout_ms);
                 next.retired_id = old.retired_id;
-                // The abort may have chosen a new one already, which no client knows.
+                // The abort may already have allocated a new producer id, which no client knows.
                 if old.is_inherited {
                     next.producer = self.new_producer()?;
                     self.retire(old.producer.id, &mut next);

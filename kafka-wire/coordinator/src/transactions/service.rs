@@ -1,4 +1,4 @@
-//! Serves a transaction coordinator on tokio, and carries its markers to the partitions.
+//! Runs a transaction coordinator on tokio, and writes its markers to the partitions.
 
 use std::collections::BTreeSet;
 use std::future::poll_fn;
@@ -21,22 +21,22 @@ use crate::{Mark, Record, Timestamp};
 
 /// How long a write may take: Kafka's `request.timeout.ms`.
 const WRITE_TIMEOUT: Duration = Duration::from_secs(30);
-/// How long an answer waits for the markers of its transaction.
+/// How long a response waits for its transaction's markers to be written.
 const MARKER_PATIENCE: Duration = Duration::from_secs(2);
-/// The first and the longest pause before a marker is written again.
+/// The initial and maximum backoff between attempts to write a marker.
 const BACK_OFF: (Duration, Duration) = (Duration::from_millis(20), Duration::from_secs(2));
 
-/// What a [`TransactionService`] needs from your broker. The functions must not block.
+/// The interface that your broker provides to a [`TransactionService`]. Its methods must not block.
 ///
 /// The service holds its lock while it calls them, except for `write_marker`.
 pub trait TransactionHost: Send + Sync + 'static {
-    /// Starts to append the record of an id to `__transaction_state`, after all earlier ones.
+    /// Starts appending a record to `__transaction_state`. Records must be appended in call order.
     ///
     /// The write fails if this panics, or if it is not durable within 30 seconds.
     fn store(&self, transactional_id: &str, record: Record) -> Write;
 
-    /// Starts to append a marker to a partition. Report success too if the partition is gone, or if
-    /// it refuses the marker as outdated. After a failure, the service calls this again.
+    /// Starts appending a marker to a partition. Also report success if the partition no longer
+    /// exists or rejects the marker as stale. The service retries after a failure.
     ///
     /// For [`OFFSETS_TOPIC`](super::OFFSETS_TOPIC), also give the marker to the group coordinator.
     fn write_marker(&self, topic: &str, partition: i32, marker: &Marker) -> Write;
@@ -44,10 +44,10 @@ pub trait TransactionHost: Send + Sync + 'static {
     /// Whether a topic has this partition.
     fn has_partition(&self, topic: &str, partition: i32) -> bool;
 
-    /// More producer ids, which nobody has or had. While the range is empty, clients try again.
+    /// Allocates a range of producer ids that have never been used. If it is empty, clients retry.
     fn producer_ids(&self) -> Range<i64>;
 
-    /// The time. By default, it starts at the system's time, and then ignores steps of that clock.
+    /// The current time. The default starts at the system time and then advances monotonically.
     fn now(&self) -> Timestamp {
         steady_now()
     }
@@ -65,12 +65,12 @@ enum Sender {
 
 /// A transaction coordinator that handles every [`TransactionRequest`] for a server. Clones share it.
 ///
-/// Spawn [`run`](Self::run), which fires the timers, completes the writes and repeats markers until
-/// they are written. The service answers everybody: to authorize a request, check it in a handler of
-/// your own and then [`call`](Self::call) the service.
+/// Spawn [`run`](Self::run), which fires timers, completes writes and retries markers until they
+/// are written. The service performs no authorization. To add it, check each request in your own
+/// handler and then [`call`](Self::call) the service.
 ///
-/// An answer that ends a transaction waits up to two seconds for its markers. So the producer's next
-/// transaction rarely meets `CONCURRENT_TRANSACTIONS`.
+/// When a request ends a transaction, its response waits up to two seconds for the markers, so the
+/// producer's next transaction rarely gets `CONCURRENT_TRANSACTIONS`.
 #[derive(Clone)]
 pub struct TransactionService(Arc<Driver<Hosted>>);
 
@@ -82,16 +82,15 @@ struct Hosted {
 }
 
 impl TransactionService {
-    /// Serves a coordinator into which you have replayed the stored records, and
-    /// [resumes](Transactions::resume) it.
+    /// Wraps a coordinator and [resumes](Transactions::resume) it. Replay the stored records first.
     pub fn new(mut transactions: Transactions<Waiter>, host: impl TransactionHost) -> Self {
         transactions.resume(host.now());
         let hosted = Hosted { transactions, host: Arc::new(host), ending: BTreeSet::new() };
         Self(Arc::new(Driver::new(hosted)))
     }
 
-    /// Advances the coordinator to the host's time, calls `change` with both, and carries out the
-    /// outputs. Call it after your clock has jumped.
+    /// Advances the coordinator to the host's time, calls `change` with the coordinator and that
+    /// time, and processes the outputs. Call this after your clock jumps.
     pub fn with<R>(&self, change: impl FnOnce(&mut Transactions<Waiter>, Timestamp) -> R) -> R {
         self.0.with(|hosted, now| change(&mut hosted.transactions, now))
     }
@@ -101,8 +100,9 @@ impl TransactionService {
         self.0.flush();
     }
 
-    /// Makes the coordinator resign, and resumes one that you have loaded instead. Once this
-    /// returns, the old one starts no further marker. Do not call this from the future of a write.
+    /// Makes the current coordinator resign, and resumes `transactions` in its place. Once this
+    /// returns, the old coordinator starts no more marker writes. Do not call this from a write's
+    /// future.
     pub fn replace(&self, mut transactions: Transactions<Waiter>) {
         self.0.replace(|hosted| {
             transactions.resume(hosted.host.now());
@@ -111,16 +111,17 @@ impl TransactionService {
         });
     }
 
-    /// Fires timers and completes writes until a write of its own log fails, and returns that error.
-    /// The coordinator has then resigned: load a new one, [`replace`](Self::replace) it, and call
-    /// this again.
+    /// Fires timers and completes writes until a write to the transaction log fails, and returns
+    /// that error. The coordinator has then resigned. Load a new one, pass it to
+    /// [`replace`](Self::replace), and call this again.
     ///
-    /// A write that has timed out may still land. Make sure that it cannot before you load.
+    /// A write that timed out may still reach the log. Rule that out before loading the new
+    /// coordinator.
     pub async fn run(&self) -> io::Error {
         self.0.run().await
     }
 
-    /// Hands a request of this `version` to the coordinator, and returns the future of its response.
+    /// Submits a request of the given API `version`, and returns a future for its response.
     pub fn call(
         &self,
         request: TransactionRequest,
@@ -149,8 +150,8 @@ impl TransactionService {
         }
     }
 
-    /// Asks whether each write belongs to its producer's open transaction, as
-    /// [`Transactions::verify`] does. Pass all partitions of a request at once.
+    /// Verifies that each write belongs to its producer's open transaction, like
+    /// [`Transactions::verify`]. Pass all partitions of a request in one call.
     pub async fn verify(&self, writes: &[Opening<'_>]) -> Vec<Result<(), ErrorCode>> {
         let mut receivers = Vec::with_capacity(writes.len());
         let tickets = writes.iter().map(|write| {
@@ -168,7 +169,8 @@ impl TransactionService {
     }
 
     fn submit(&self, request: impl FnOnce(&mut Hosted, Timestamp)) {
-        // A transaction that has timed out ends first, so that the request need not meet it ending.
+        // Abort timed-out transactions first, to spare the request a `CONCURRENT_TRANSACTIONS`
+        // error.
         self.with(|_, _| ());
         self.flush();
 
@@ -219,7 +221,7 @@ impl Machine for Hosted {
     fn next_job(&mut self) -> Option<Job<Self>> {
         loop {
             match self.transactions.poll()? {
-                // The next coordinator goes on from what the log has.
+                // The next coordinator recovers from the log.
                 Output::Store { .. } | Output::WriteMarkers(_) if self.has_resigned() => {}
                 Output::Store { transactional_id, record, mark } => {
                     let size = size(&record);
@@ -256,7 +258,7 @@ impl Machine for Hosted {
     }
 }
 
-/// Writes a marker to each partition, and again to those that fail, until all have it.
+/// Writes a marker to each partition, and retries failed writes until all succeed.
 async fn write_markers(host: Arc<dyn TransactionHost>, markers: Markers) -> Report<Hosted> {
     let mut missing: Vec<_> = markers.partitions.iter().collect();
     let mut pause = BACK_OFF.0;

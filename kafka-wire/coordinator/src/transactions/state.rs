@@ -9,7 +9,7 @@ use kafka_wire::{EncodeError, ErrorCode, KafkaString, TaggedFields};
 use super::marker::Protocol;
 use crate::{Producer, Record, Timestamp};
 
-/// Kafka's names of the states, by their number in a record. The last two are never stored.
+/// Kafka's state names, indexed by their number in a log record. The last two are never stored.
 pub(super) const STATUS_NAMES: [&str; 8] = [
     "Empty",
     "Ongoing",
@@ -21,24 +21,25 @@ pub(super) const STATUS_NAMES: [&str; 8] = [
     "PrepareEpochFence",
 ];
 
-/// The highest epoch that a producer gets. The one above it is kept for the marker that fences it.
+/// The highest epoch issued to a producer. `i16::MAX` is reserved for the marker that fences it.
 pub(super) const LAST_EPOCH: i16 = i16::MAX - 1;
 
-/// The tags of our own fields in Kafka's record, far above those of Kafka. This is a stored format.
+/// The tags of our extra fields in Kafka's record, far above Kafka's own. Part of the storage
+/// format.
 const RETIRED_ID_TAG: u32 = 10_000;
 const LAST_EPOCH_TAG: u32 = 10_001;
 
-/// The estimated sizes of an id, a topic and a partition, without their names.
+/// The estimated memory per transactional id, topic and partition, excluding names.
 const ID_BYTES: usize = 400;
 const TOPIC_BYTES: usize = 160;
 const PARTITION_BYTES: usize = 12;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Status {
-    /// The producer has begun no transaction since InitProducerId.
+    /// The producer has not begun a transaction since InitProducerId.
     Empty,
     Ongoing,
-    /// The end is decided, and markers are being written.
+    /// The outcome is decided, and markers are being written.
     Ending {
         committed: bool,
     },
@@ -75,26 +76,27 @@ impl Status {
 #[derive(Debug, Clone)]
 pub(super) struct Transaction {
     pub(super) producer: Producer,
-    /// The producer id before the last change, which recognizes a retry after the epochs ran out.
+    /// The producer id before the last state change. Used to detect a retry after epoch exhaustion.
     pub(super) previous_id: i64,
-    /// The producer id that takes over when the markers are written.
+    /// The producer id that takes effect once the markers are written.
     pub(super) next_id: Option<i64>,
-    /// The epoch before the last bump, if its producer may still go on (KIP-360). Kafka's record
-    /// has no field for it. In epoch 0, it is an epoch of the producer id before this one.
+    /// The epoch before the last bump, if its producer may still recover (KIP-360). Kafka's record
+    /// has no field for it. If the current epoch is 0, this epoch belongs to the previous producer
+    /// id.
     pub(super) last_epoch: Option<i16>,
-    /// The producer id that the last renewal has replaced.
+    /// The producer id replaced by the latest renewal, or `None` if there has been no renewal.
     pub(super) retired_id: Option<i64>,
-    /// Whether an earlier coordinator has chosen the producer id. If the log has been restored, nobody
-    /// knows which of its epochs were given out.
+    /// Whether an earlier coordinator allocated the producer id. If so, the log may have been
+    /// restored from a backup, and epochs above the stored one may already have been issued.
     pub(super) is_inherited: bool,
     pub(super) timeout_ms: i32,
     pub(super) status: Status,
-    /// While the transaction ends, these are the partitions that still lack their marker.
+    /// While the transaction is ending, only the partitions that still need a marker.
     pub(super) partitions: BTreeMap<KafkaString, BTreeSet<i32>>,
     pub(super) started: Timestamp,
     pub(super) updated: Timestamp,
     pub(super) protocol: Protocol,
-    /// Tells the markers of this transaction from those of earlier ones.
+    /// Distinguishes this transaction's markers from those of earlier transactions.
     pub(super) serial: u64,
 }
 
@@ -117,12 +119,15 @@ impl Transaction {
         }
     }
 
-    /// A copy to change and store.
+    /// Returns a copy with a new status, for the caller to modify and store.
     pub(super) fn successor(&self, status: Status) -> Self {
         Self { status, previous_id: self.producer.id, ..self.clone() }
     }
 
-    /// Checks that `producer` is the present owner of the id.
+    /// Checks that `producer` is the current owner of the transactional id.
+    ///
+    /// After a renewal, any other producer id may belong to a former owner. In Kafka, that owner
+    /// would differ only in its epoch and get `PRODUCER_FENCED`. Flink relies on that error code.
     pub(super) fn check_owner(&self, producer: Producer) -> Result<(), ErrorCode> {
         if producer.id != self.producer.id && Some(producer.id) != self.retired_id {
             return Err(ErrorCode::INVALID_PRODUCER_ID_MAPPING);
@@ -133,14 +138,17 @@ impl Transaction {
         Ok(())
     }
 
-    /// Whether `producer` has missed the answer that renewed its producer id.
+    /// Whether `producer` is retrying the request that renewed its producer id.
+    ///
+    /// This must accept only epoch 0. At any later epoch, `last_epoch` belongs to the new producer
+    /// id, and a zombie whose epoch happens to match would receive the live id and epoch.
     pub(super) fn has_missed_renewal(&self, producer: Producer) -> bool {
         self.producer.epoch == 0
             && self.retired_id == Some(producer.id)
             && self.last_epoch == Some(producer.epoch)
     }
 
-    /// Whether `producer` has its renewed id already, while the markers of the old one are written.
+    /// Whether `producer` already uses its renewed id while the old id's markers are being written.
     pub(super) fn is_ahead_of_markers(&self, producer: Producer) -> bool {
         self.retired_id.is_some() && self.next_id == Some(producer.id)
     }
@@ -153,7 +161,7 @@ impl Transaction {
         if self.has(topic, partition) { Ok(()) } else { Err(ErrorCode::TRANSACTION_ABORTABLE) }
     }
 
-    /// Removes a partition, and returns by how much the [`size`](Self::size) shrinks.
+    /// Removes a partition, and returns the reduction in [`size`](Self::size).
     pub(super) fn remove(&mut self, topic: &str, partition: i32) -> usize {
         let Some(partitions) = self.partitions.get_mut(topic) else { return 0 };
         let freed = if partitions.remove(&partition) { PARTITION_BYTES } else { 0 };
@@ -164,18 +172,18 @@ impl Transaction {
         freed + TOPIC_BYTES + topic.len()
     }
 
-    /// An estimate of the memory of the partitions.
+    /// The estimated memory use of the partition list.
     pub(super) fn partitions_size(&self) -> usize {
         let topics = self.partitions.iter();
         topics.map(|(topic, of)| TOPIC_BYTES + topic.len() + PARTITION_BYTES * of.len()).sum()
     }
 
-    /// An estimate of the memory, with the id and its timer.
+    /// The estimated total memory use, including the transactional id and its timer.
     pub(super) fn size(&self, id: &str) -> usize {
         ID_BYTES + id.len() + self.partitions_size()
     }
 
-    /// Only `with_own_fields` does the record have more than Kafka's.
+    /// Encodes the state as Kafka's log record, plus our tagged fields if `with_own_fields` is set.
     pub(super) fn to_record(
         &self,
         id: &KafkaString,
@@ -236,7 +244,7 @@ fn own_field<const N: usize>(fields: &TaggedFields, tag: u32) -> Option<[u8; N]>
     fields.get(tag)?.first_chunk().copied()
 }
 
-/// Copies a string, so that the state does not keep the frame of a request alive.
+/// Copies a string, so that the state does not keep a request frame alive.
 pub(super) fn owned(text: &str) -> KafkaString {
     text.into()
 }

@@ -1,19 +1,18 @@
-//! Turns the error of a verification into the one that the producer must get.
+//! Maps verification errors to the error codes that producers expect.
 
 use kafka_wire::{ApiVersion, ErrorCode};
 
 use super::marker::Protocol;
 
-/// From this version, Produce has `TRANSACTION_ABORTABLE`.
+/// The first Produce version that supports `TRANSACTION_ABORTABLE`.
 const PRODUCE_ABORTABLE: ApiVersion = 11;
-/// From this version, TxnOffsetCommit has `TRANSACTION_ABORTABLE`.
+/// The first TxnOffsetCommit version that supports `TRANSACTION_ABORTABLE`.
 const COMMIT_ABORTABLE: ApiVersion = 4;
 
-/// The error for a partition of a Produce request in `version`, if its verification failed with
-/// `code`.
+/// Maps a verification error to the partition error for a Produce response of the given `version`.
 ///
-/// A producer repeats a batch only after an error that a partition can have. So it gets
-/// `NOT_ENOUGH_REPLICAS` while the coordinator moves or loads.
+/// Producers do not retry a batch after a coordinator error, so they get `NOT_ENOUGH_REPLICAS`
+/// while the coordinator is moving or loading.
 ///
 /// ```
 /// use kafka_coordinator::transactions::produce_error;
@@ -32,10 +31,11 @@ pub fn produce_error(code: ErrorCode, version: ApiVersion) -> ErrorCode {
     }
 }
 
-/// The error for a TxnOffsetCommit request in `version`, if its verification failed with `code`.
+/// Maps a verification error to the error for a TxnOffsetCommit response of the given `version`.
 ///
-/// While the transaction's coordinator moves or loads, the producer gets
-/// `COORDINATOR_LOAD_IN_PROGRESS`. It would take `NOT_COORDINATOR` to mean the group's coordinator.
+/// While the transaction coordinator is moving or loading, the producer gets
+/// `COORDINATOR_LOAD_IN_PROGRESS`, because it would take `NOT_COORDINATOR` to refer to the group
+/// coordinator.
 #[must_use]
 pub fn txn_offset_commit_error(code: ErrorCode, version: ApiVersion) -> ErrorCode {
     for_client(code, version >= COMMIT_ABORTABLE)

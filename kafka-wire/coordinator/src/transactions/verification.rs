@@ -1,21 +1,21 @@
-//! The producers that have asked to open a transaction in a partition (KIP-890).
+//! Tracks producers that are trying to open a transaction in a partition (KIP-890).
 
 use std::collections::BTreeMap;
 
 use super::marker::{Marker, Protocol};
 use crate::{Producer, Timestamp};
 
-/// Permission for a batch to open a transaction in a partition, once the coordinator has agreed.
+/// A token that lets a batch open a transaction in a partition after the coordinator verifies it.
 ///
-/// It lapses if the transaction's marker arrives in the meantime, because the batch would open a
-/// transaction that nobody ends (KIP-890).
+/// The token becomes invalid if the transaction's marker arrives first, because the batch would
+/// then create a hanging transaction (KIP-890).
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Verification {
     serial: u64,
 }
 
-/// A producer's attempts to open a transaction. A refusal by the coordinator does not end them: the
-/// producer may send the batch again, and its later batches must not overtake that one.
+/// A producer's attempts to open a transaction. This state outlives a failed verification, because
+/// the producer may retry the batch and its later batches must not overtake the retry.
 #[derive(Debug)]
 pub(super) struct Opening {
     pub(super) verification: Verification,
@@ -23,12 +23,12 @@ pub(super) struct Opening {
     pub(super) protocol: Protocol,
     /// The highest epoch of the attempts.
     epoch: i16,
-    /// The lowest first sequence number of the attempts in `epoch`.
+    /// The lowest base sequence of the attempts in `epoch`.
     pub(super) lowest_sequence: i32,
     since: Timestamp,
 }
 
-/// The openings of a partition.
+/// A partition's pending attempts to open a transaction, by producer.
 #[derive(Debug)]
 pub(super) struct Openings {
     by_id: BTreeMap<i64, Opening>,
@@ -52,7 +52,7 @@ impl Openings {
         self.by_id.get(&producer_id)
     }
 
-    /// Notes an attempt with a batch that starts with `sequence`.
+    /// Records an attempt by a batch whose base sequence is `sequence`.
     pub(super) fn attempt(
         &mut self,
         Producer { id, epoch }: Producer,
@@ -87,8 +87,8 @@ impl Openings {
 
     /// Removes the opening of the transaction that `marker` ends.
     pub(super) fn end(&mut self, marker: &Marker) {
-        // In the second protocol, a marker has the epoch of the producer's next transaction, whose
-        // first batch may arrive before it.
+        // In V2, a marker has the epoch of the producer's next transaction, whose first batch may
+        // arrive before the marker.
         let is_next = |opening: &Opening| {
             opening.protocol == Protocol::V2 && opening.epoch == marker.producer_epoch
         };

@@ -1,4 +1,4 @@
-//! What a partition stores, so that a restart need not replay its whole log.
+//! Producer state snapshots, which avoid replaying a partition's whole log at startup.
 
 use kafka_wire::messages::ProducerSnapshot;
 
@@ -7,33 +7,35 @@ use super::{COMMITTED, PartitionProducers};
 /// An aborted transaction in a partition's log.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Aborted {
-    /// Its producer.
+    /// The id of the transaction's producer.
     pub producer_id: i64,
-    /// The offset of its first record.
+    /// The offset of the transaction's first record.
     pub first_offset: i64,
-    /// The offset of its marker.
+    /// The offset of the abort marker.
     pub marker_offset: i64,
 }
 
 impl PartitionProducers {
-    /// The producers after the durable writes, in Kafka's format. Kafka keeps only the last batch of
-    /// each producer; this has an entry for each batch that a producer may send again.
+    /// Returns the producer state as of the last durable write, in Kafka's snapshot format. Kafka
+    /// keeps only each producer's last batch; this snapshot has an entry for every batch that may
+    /// be retried.
     #[must_use]
     pub fn snapshot(&self) -> ProducerSnapshot {
         let entries = self.by_id.iter().flat_map(|(id, producer)| producer.entries(*id));
         ProducerSnapshot { producer_entries: entries.collect(), ..Default::default() }
     }
 
-    /// Loads what [`snapshot`](Self::snapshot) has returned. Then [`replay`](Self::replay) the log
-    /// from where it ended at that time.
+    /// Loads a [`snapshot`](Self::snapshot). Afterwards, [`replay`](Self::replay) the log from the
+    /// offset at which the snapshot was taken.
     pub fn restore(&mut self, snapshot: &ProducerSnapshot) {
         for entry in &snapshot.producer_entries {
             self.change(entry.producer_id, |producer| producer.restore(entry));
         }
     }
 
-    /// Forgets the transactions whose markers lie before `offset`, and returns the aborted ones. A
-    /// snapshot lacks them: store them beside it, and add them to [`aborted`](Self::aborted) yourself.
+    /// Removes the transactions whose markers precede `offset`, and returns those that were
+    /// aborted. Snapshots do not include them, so store them separately and merge them into the
+    /// results of [`aborted`](Self::aborted).
     pub fn take_aborted(&mut self, offset: i64) -> Vec<Aborted> {
         let count = self.ended.partition_point(|ended| ended.marker_offset < offset);
         let aborted = self.ended.drain(..count).filter(|ended| ended.producer_id != COMMITTED);

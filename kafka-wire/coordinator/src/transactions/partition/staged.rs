@@ -14,15 +14,16 @@ use crate::transactions::verification::Verification;
 /// What to do with a batch that has passed [`PartitionProducers::check`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Checked {
-    /// Write it.
+    /// The batch is new. Append it.
     Next,
-    /// Its producer has sent it before. Do not write it, and answer with the values of the original.
+    /// The batch is a duplicate. Do not append it; respond with the original's offset and
+    /// timestamp.
     Repeated {
         /// The offset of the original's first record.
         base_offset: i64,
         /// The original's highest timestamp. With `LogAppendTime`, that is its append time.
         max_timestamp: i64,
-        /// If `false`, the original is still in flight: answer only when its write has succeeded.
+        /// If `false`, the original is still in flight. Respond only after its write succeeds.
         is_durable: bool,
     },
 }
@@ -31,14 +32,15 @@ pub enum Checked {
 #[derive(Debug, Default)]
 pub(super) struct Staged {
     writes: VecDeque<Write>,
-    /// Their producers, as they will be when all these writes are durable.
+    /// The state that each producer will have once these writes are durable.
     ahead: BTreeMap<i64, Ahead>,
 }
 
 #[derive(Debug)]
 struct Ahead {
     producer: Producer,
-    /// The opening that a batch in flight has used. It stays until that batch is durable.
+    /// The verification used by an in-flight batch. Its opening is kept until that batch is
+    /// durable.
     used: Option<Verification>,
 }
 
@@ -49,9 +51,9 @@ enum Write {
 }
 
 impl PartitionProducers {
-    /// Checks a batch that you are about to write at `base_offset`, after the writes in flight.
-    /// Unless it is a repeated one, it is in flight from now on, until you [`commit`](Self::commit)
-    /// or [`roll_back`](Self::roll_back).
+    /// Checks a batch that you are about to write at `base_offset`, taking in-flight writes into
+    /// account. Unless it is a duplicate, the batch counts as in flight until you call
+    /// [`commit`](Self::commit) or [`roll_back`](Self::roll_back).
     ///
     /// # Errors
     /// - `INVALID_TXN_STATE` if it opens a transaction without a valid [`Verification`], or is not
@@ -99,9 +101,9 @@ impl PartitionProducers {
     /// Same as [`check`](Self::check), for a marker. [`Marker::to_batch`] encodes it.
     ///
     /// # Errors
-    /// `INVALID_PRODUCER_EPOCH` for a marker of an earlier transaction, and
-    /// `TRANSACTION_COORDINATOR_FENCED` for one from a coordinator that has been replaced. Do not
-    /// write it then.
+    /// `INVALID_PRODUCER_EPOCH` if the marker belongs to an earlier transaction, or
+    /// `TRANSACTION_COORDINATOR_FENCED` if its coordinator has been replaced. Do not write a
+    /// rejected marker.
     pub fn check_marker(
         &mut self,
         marker: &Marker,
@@ -115,12 +117,12 @@ impl PartitionProducers {
         producer.end(marker, offset, now);
         self.staged.ahead.insert(marker.producer_id, Ahead { producer, used: None });
         self.staged.writes.push_back(Write::Marker { marker: *marker, offset, timestamp: now });
-        // At once, so that no batch of this transaction follows the marker.
+        // Invalidate the verification now, so that no batch of this transaction follows the marker.
         self.openings.end(marker);
         Ok(())
     }
 
-    /// Reports that the writes in flight that start before `end_offset` are durable.
+    /// Reports that all in-flight writes starting before `end_offset` are durable.
     pub fn commit(&mut self, end_offset: i64) {
         while self.staged.writes.front().is_some_and(|write| write.offset() < end_offset) {
             match self.staged.writes.pop_front() {
@@ -139,11 +141,11 @@ impl PartitionProducers {
         self.staged.ahead.retain(|_, ahead| ahead.producer.last_offset >= end_offset);
     }
 
-    /// Forgets all writes in flight, because one has failed. Their producers can send them again,
-    /// and no later batch overtakes them.
+    /// Discards all in-flight writes after one has failed. Producers can retry them, and later
+    /// batches cannot overtake the retries.
     ///
-    /// If you do not know whether the write has landed, look into the log, and
-    /// [`replay`](Self::replay) what you find there.
+    /// If you do not know whether the failed write was stored, read the log and
+    /// [`replay`](Self::replay) any batches that were.
     pub fn roll_back(&mut self, now: Timestamp) {
         self.staged.ahead.clear();
         for write in std::mem::take(&mut self.staged.writes) {
@@ -153,13 +155,14 @@ impl PartitionProducers {
         }
     }
 
-    /// Reports a batch that you refuse with a retriable error before its [`check`](Self::check), so
-    /// that no later batch overtakes it.
+    /// Reports a batch that you rejected with a retriable error before calling
+    /// [`check`](Self::check), so that later batches cannot overtake its retry.
     pub fn postpone(&mut self, batch: &ValidatedBatch, now: Timestamp) {
         self.keep_turn(batch.producer_id(), &Batch::of(batch, -1), now);
     }
 
-    /// An unknown producer may start with any sequence number, so only its order needs this.
+    /// Preserves the batch order of an unknown producer, which may start at any sequence number.
+    /// For known producers, the sequence check already does so.
     fn keep_turn(&mut self, id: i64, batch: &Batch, now: Timestamp) {
         if id >= 0 && !self.by_id.contains_key(&id) {
             let producer = crate::Producer { id, epoch: batch.epoch };
@@ -167,7 +170,7 @@ impl PartitionProducers {
         }
     }
 
-    /// A producer as it will be when the writes in flight are durable.
+    /// The state that a producer will have once the in-flight writes are durable.
     pub(super) fn ahead(&self, id: i64) -> Option<&Producer> {
         self.staged.ahead.get(&id).map(|ahead| &ahead.producer).or_else(|| self.by_id.get(&id))
     }
