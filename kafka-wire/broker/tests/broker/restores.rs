@@ -89,7 +89,7 @@ async fn an_instance_after_a_restore_fences_one_from_before_it() {
     assert_eq!(site.bump("app", first).await, Err(E::PRODUCER_FENCED));
 
     assert_eq!(site.write("app", second, "kept").await, E::NONE);
-    assert_eq!(site.end("app", second, true).await, Ok(Writer { epoch: 1, ..second }));
+    assert_eq!(site.end("app", second, true).await, Ok(Writer { epoch: 2, ..second }));
     assert_eq!(consume(&site.broker).await, ["kept"]);
 }
 

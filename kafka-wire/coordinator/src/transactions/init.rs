@@ -112,7 +112,12 @@ impl<T> Transactions<T> {
             // A new producer, or the current one after an error, gets the next epoch.
             epoch if epoch.is_none_or(|epoch| epoch == old.producer.epoch) => {
                 if self.needs_new_id(old) {
-                    return Ok((self.new_producer()?, epoch));
+                    // Flink takes epoch 0 to mean that the transactional id was never used, so a
+                    // new producer sees it only on epoch exhaustion, as in Kafka.
+                    let skips_zero = claimed.is_none() && old.producer.epoch < LAST_EPOCH;
+                    let renewed =
+                        Producer { id: self.new_producer_id()?, epoch: skips_zero.into() };
+                    return Ok((renewed, epoch));
                 }
                 Ok((Producer { epoch: old.producer.epoch + 1, ..old.producer }, epoch))
             }

@@ -129,7 +129,7 @@ impl Transaction {
     /// After a renewal, any other producer id may belong to a former owner. In Kafka, that owner
     /// would differ only in its epoch and get `PRODUCER_FENCED`. Flink relies on that error code.
     pub(super) fn check_owner(&self, producer: Producer) -> Result<(), ErrorCode> {
-        if producer.id != self.producer.id && Some(producer.id) != self.retired_id {
+        if producer.id != self.producer.id && self.retired_id.is_none() {
             return Err(ErrorCode::INVALID_PRODUCER_ID_MAPPING);
         }
         if producer != self.producer {

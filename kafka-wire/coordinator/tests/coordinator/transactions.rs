@@ -3,5 +3,6 @@
 mod coordinator;
 mod partition;
 mod read_committed;
+mod renewal;
 mod storage;
 mod support;
