@@ -89,7 +89,10 @@ fn alter(
     let entries = request.entries.iter().map(|entry| {
         let Refused { code: error_code, message: error_message } =
             error_of(change(state, entry, request.validate_only));
-        let entity = entry.entity.iter().map(|part| ResponseEntityData {
+        // Kafka lists the client id before the user, whatever their order in the request.
+        let mut parts = Vec::from_iter(&entry.entity);
+        parts.sort_by_key(|part| part.entity_type.as_str());
+        let entity = parts.into_iter().map(|part| ResponseEntityData {
             entity_type: part.entity_type.clone(),
             entity_name: part.entity_name.clone(),
             ..Default::default()
