@@ -136,16 +136,27 @@ impl Quota<'_> {
         Ok(self.wait_for_room(level, 0.0))
     }
 
-    /// The most bytes of records for a ShareFetch: those that the meter has room for now, because
-    /// acquired records cannot be withheld.
+    /// How many record bytes a ShareFetch could acquire now. Use this only to size a read, because
+    /// other requests can spend the same allowance while the read is in progress.
     pub(crate) fn share_fetch_limit(&self) -> i32 {
         self.room(self.level(&self.meters.table.lock()))
     }
 
-    /// Counts the response to a ShareFetch, and returns the milliseconds until there is room for
-    /// another of its size. A member that came back sooner would keep the meter in debt.
-    pub(crate) fn charge_share_fetch(&self, bytes: usize) -> i32 {
-        let level = self.add(&mut self.meters.table.lock(), amount(bytes));
+    /// Checks and charges the quota atomically, because acquired records cannot be withheld later.
+    /// `acquire` receives the allowance in bytes, and returns its result and the bytes to charge.
+    /// It runs under a leaf lock.
+    pub(crate) fn spend<T>(&self, acquire: impl FnOnce(usize) -> (T, usize)) -> T {
+        let mut table = self.meters.table.lock();
+        let (result, bytes) = acquire(self.room(self.level(&table)).try_into().unwrap_or(0));
+        self.add(&mut table, amount(bytes));
+        result
+    }
+
+    /// Charges a ShareFetch response of `bytes`, less the record bytes already `spent`. Returns the
+    /// milliseconds until another response of that size fits. A member that returned sooner would
+    /// keep the meter in debt.
+    pub(crate) fn charge_share_fetch(&self, bytes: usize, spent: usize) -> i32 {
+        let level = self.add(&mut self.meters.table.lock(), amount(bytes.saturating_sub(spent)));
         self.wait_for_room(level, amount(bytes))
     }
 

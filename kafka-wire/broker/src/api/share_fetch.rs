@@ -15,7 +15,7 @@ use tokio::time::Instant;
 use super::reads::Reads;
 use super::room::AnswerRoom;
 use super::{explained, invalid_request};
-use crate::access::quotas::CONSUMED;
+use crate::access::quotas::{CONSUMED, Quota};
 use crate::broker::Broker;
 use crate::coordinators::share_sessions::{CLOSE, OPEN};
 use crate::metadata::state::State;
@@ -40,8 +40,7 @@ impl Handle<ShareFetchRequest> for Broker {
         context: &Context,
     ) -> Reply<ShareFetchResponse> {
         let (response, room) = fetch(self, request, context).await?;
-        let partitions = response.responses.iter().flat_map(|topic| &topic.partitions);
-        let bytes = partitions.flat_map(|data| &data.records).map(Records::len).sum();
+        let bytes = record_bytes(&response);
         let pause = duration(response.throttle_time_ms);
         Ok(room.keep_for(Answer::now(response).throttled(pause), bytes))
     }
@@ -87,15 +86,12 @@ async fn fetch(
 
     // A member that is over its quota can still acknowledge.
     let quota = broker.0.meters.quota(&broker.state(), context, CONSUMED);
-    if let Some(quota) = &quota {
-        request.max_bytes = request.max_bytes.min(quota.share_fetch_limit());
-    }
     request.max_bytes = request.max_bytes.min(broker.storage().limits.max_fetch_bytes);
     let mut room = AnswerRoom::default();
     if request.share_session_epoch == CLOSE {
         broker.0.share_sessions.close(member.session());
     } else if !request.is_renew_ack && !partitions.is_empty() {
-        room = wait_for_records(&member, &request, &partitions, &mut answers).await;
+        room = wait_for_records(&member, &request, &partitions, quota.as_ref(), &mut answers).await;
     }
 
     let has_records = |id: &&_| answers.get(*id).is_some_and(|it| !it.acquired_records.is_empty());
@@ -111,10 +107,15 @@ async fn fetch(
         ..Default::default()
     };
     if let Some(quota) = quota {
-        response.throttle_time_ms =
-            quota.charge_share_fetch(response.encoded_len(context.version()).unwrap_or(0));
+        let bytes = response.encoded_len(context.version()).unwrap_or(0);
+        response.throttle_time_ms = quota.charge_share_fetch(bytes, record_bytes(&response));
     }
     Ok((response, room))
+}
+
+fn record_bytes(response: &ShareFetchResponse) -> usize {
+    let partitions = response.responses.iter().flat_map(|topic| &topic.partitions);
+    partitions.flat_map(|data| &data.records).map(Records::len).sum()
 }
 
 async fn acknowledge(
@@ -207,22 +208,25 @@ async fn wait_for_records(
     member: &Member<'_>,
     request: &ShareFetchRequest,
     partitions: &[PartitionId],
+    quota: Option<&Quota<'_>>,
     answers: &mut Answers,
 ) -> AnswerRoom {
     let mut reads = Reads::new(request.max_wait_ms);
     let size = |bytes| usize::try_from(bytes).unwrap_or(0);
-    let most_bytes = size(request.max_bytes).min(partitions.len().saturating_mul(read::READ));
     loop {
+        let allowed = request.max_bytes.min(quota.map_or(i32::MAX, Quota::share_fetch_limit));
+        let most_bytes = size(allowed).min(partitions.len().saturating_mul(read::READ));
         let room = AnswerRoom::reserve(member.context, most_bytes, reads.deadline).await;
-        let max_bytes = size(room.limit(request.max_bytes));
+        let max_bytes = size(room.limit(allowed));
         reads.begin_round(max_bytes);
-        let ends = acquire(member, request, partitions, max_bytes, &mut reads, answers).await;
+        let ends =
+            acquire(member, request, partitions, quota, max_bytes, &mut reads, answers).await;
 
         let is_news =
             |it: &PartitionData| it.error_code.is_error() || !it.acquired_records.is_empty();
         let end = reads.end(0);
         let is_over = member.context.is_closed() || Instant::now() >= end;
-        let wants_records = request.max_records > 0 && request.max_bytes > 0;
+        let wants_records = request.max_records > 0 && allowed > 0;
         if is_over || !wants_records || answers.values().any(is_news) {
             return room;
         }
@@ -249,6 +253,7 @@ async fn acquire(
     member: &Member<'_>,
     request: &ShareFetchRequest,
     partitions: &[PartitionId],
+    quota: Option<&Quota<'_>>,
     mut max_bytes: usize,
     reads: &mut Reads,
     answers: &mut Answers,
@@ -266,7 +271,7 @@ async fn acquire(
     let mut ends = Vec::new();
     for (id, led) in opened {
         let found = match led {
-            Ok(led) => read::acquire(member, &led, &wish, max_bytes, reads).await,
+            Ok(led) => read::acquire(member, &led, &wish, quota, max_bytes, reads).await,
             Err(code) => Err(code),
         };
         match found {

@@ -7,15 +7,18 @@ use bytes::Bytes;
 use kafka_coordinator::shares::{Offer, Wish};
 use kafka_wire::ErrorCode;
 use kafka_wire::messages::share_fetch::AcquiredRecords;
-use kafka_wire::records::Batches;
 
 use super::member::{Led, Member, NOT_STORED};
+use crate::access::quotas::Quota;
 use crate::api::reads::Reads;
 use crate::coordinators::share_settings;
 use crate::log::{ReadBatches, Wanted, part_of};
 
 /// The most bytes to read from a partition at once, since a member may get only a few of them.
 pub(super) const READ: usize = 1 << 20;
+
+/// A batch's offsets and its size in bytes.
+type Batch = (Range<i64>, usize);
 
 #[derive(Default)]
 pub(super) struct Found {
@@ -32,6 +35,7 @@ pub(super) async fn acquire(
     member: &Member<'_>,
     led: &Led,
     wish: &Wish,
+    quota: Option<&Quota<'_>>,
     max_bytes: usize,
     reads: &mut Reads,
 ) -> Result<Found, ErrorCode> {
@@ -66,18 +70,41 @@ pub(super) async fn acquire(
         return Ok(Found { end: if read.next < end { end } else { from }, ..Found::default() });
     }
 
+    let batches: Vec<_> =
+        read.batches().map(|it| (it.base_offset()..it.last_offset() + 1, it.size())).collect();
     let mut offer = Offer::default();
     offer.from = from;
-    offer.batches = read.batches().map(|it| it.base_offset()..it.last_offset() + 1).collect();
     offer.hidden = aborted(&read);
 
-    // The settings may have changed while the fetch waited.
+    // The settings and the remaining quota may have changed during the read.
     let acquired = member.locks.call(|locks, _| {
         let settings = share_settings(&member.broker.state(), group);
-        locks.acquire(group, led.id, wish, &offer, &settings)
+        let mut acquire = |allowance| {
+            offer.batches = affordable(&batches, allowance);
+            let acquired = locks.acquire(group, led.id, wish, &offer, &settings);
+            let bytes = byte_range(&batches, &acquired).len();
+            (acquired, bytes)
+        };
+        match quota {
+            Some(quota) => quota.spend(acquire),
+            None => acquire(usize::MAX).0,
+        }
     });
     let acquired = acquired.await.map_err(|_| NOT_STORED)?;
-    Ok(Found { bytes: batches_of(read.into_records().as_bytes(), &acquired), acquired, end })
+    let bytes = part_of(read.into_records().as_bytes(), byte_range(&batches, &acquired));
+    Ok(Found { bytes, acquired, end })
+}
+
+/// The offsets of the leading batches that fit in `allowance` bytes. Any nonzero allowance admits the
+/// first batch, so that an oversized batch cannot block the partition.
+fn affordable(batches: &[Batch], allowance: usize) -> Vec<Range<i64>> {
+    let mut total = 0;
+    let fitting = batches.iter().take_while(|(_, size)| {
+        let needed = if total == 0 { 1 } else { total + size };
+        total += size;
+        needed <= allowance
+    });
+    fitting.map(|(offsets, _)| offsets.clone()).collect()
 }
 
 /// The offsets of the batches that belong to aborted transactions. Unlike other consumers, the members
@@ -102,19 +129,16 @@ fn aborted(read: &ReadBatches) -> Vec<Range<i64>> {
     hidden
 }
 
-/// Cuts off the batches before the first acquired record and after the last.
-fn batches_of(bytes: &Bytes, acquired: &[AcquiredRecords]) -> Bytes {
-    let (Some(first), Some(last)) = (acquired.first(), acquired.last()) else {
-        return Bytes::new();
-    };
+/// The byte range of the batches from the first acquired record to the last.
+fn byte_range(batches: &[Batch], acquired: &[AcquiredRecords]) -> Range<usize> {
+    let (Some(first), Some(last)) = (acquired.first(), acquired.last()) else { return 0..0 };
     let mut from = 0;
     let mut to = 0;
-    for batch in Batches::new(bytes).flatten().take_while(|it| it.base_offset() <= last.last_offset)
-    {
-        to += batch.size();
-        if batch.last_offset() < first.first_offset {
+    for (offsets, size) in batches.iter().take_while(|it| it.0.start <= last.last_offset) {
+        to += size;
+        if offsets.end <= first.first_offset {
             from = to;
         }
     }
-    part_of(bytes, from..to)
+    from..to
 }
