@@ -1,6 +1,7 @@
 //! ListOffsets.
 
 use std::collections::HashMap;
+use std::ops::Range;
 use std::sync::Arc;
 
 use kafka_wire::ErrorCode;
@@ -12,6 +13,7 @@ use super::READ_COMMITTED;
 use crate::access::authorizer::{Operation, Target};
 use crate::broker::Broker;
 use crate::error::Error;
+use crate::log::PartitionLog;
 use crate::runtime::work::is_light;
 
 /// The meanings of negative timestamps.
@@ -121,7 +123,7 @@ impl Broker {
         let timestamp = match asked.timestamp {
             LATEST => return Ok((end, -1)),
             EARLIEST | EARLIEST_LOCAL => return Ok((start, -1)),
-            MAX_TIMESTAMP => log.max_timestamp().await.map_err(code)?,
+            MAX_TIMESTAMP => self.max_timestamp(context, &log, start..end).await.map_err(code)?,
             timestamp => timestamp,
         };
         if timestamp < 0 {
@@ -145,6 +147,33 @@ impl Broker {
                 None => from = next,
             }
         }
+    }
+
+    /// The highest timestamp of the records that have not been deleted, or -1 if there are none.
+    async fn max_timestamp(
+        &self,
+        context: &Context,
+        log: &PartitionLog,
+        Range { start, end }: Range<i64>,
+    ) -> Result<i64, Error> {
+        let newest = log.max_timestamp(start).await?;
+        let Some((first, next)) = log.batch_since(newest, start..end.min(start + 1)).await? else {
+            return Ok(newest);
+        };
+
+        // The first batch's header still counts any records that DeleteRecords has cut from it.
+        let light = is_light(&first);
+        let mut decompressor = self.storage().limits.decompressor();
+        let search = move || {
+            let batch = RecordBatch::from_bytes(&first)?.without_crc_check();
+            let records = batch.records(&mut decompressor)?;
+            records.iter().try_fold(-1, |max, record| {
+                record.map(|it| if it.offset < start { max } else { it.timestamp.max(max) })
+            })
+        };
+        let kept = self.0.work.run(context.peer().ip(), light, search).await?;
+        let kept = kept.map_err(|_| ErrorCode::CORRUPT_MESSAGE)?;
+        Ok(if kept == newest { kept } else { log.max_timestamp(next).await?.max(kept) })
     }
 }
 

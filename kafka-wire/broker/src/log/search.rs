@@ -50,15 +50,15 @@ impl PartitionLog {
         Ok(None)
     }
 
-    /// Returns the highest batch timestamp from the log start offset onward, or -1 if there is
-    /// none.
-    pub(crate) async fn max_timestamp(&self) -> Result<Timestamp, Error> {
+    /// Returns the highest batch timestamp from offset `from` onward, or -1 if there is none.
+    pub(crate) async fn max_timestamp(&self, from: i64) -> Result<Timestamp, Error> {
         let (start, dirty, end) = {
             let state = self.state();
-            if state.spans.open.newest_offset >= state.dirty_start().offset {
+            let dirty = state.dirty_start().offset.max(from);
+            if state.spans.open.newest_offset >= dirty {
                 return Ok(state.spans.open.newest_timestamp);
             }
-            (state.start.offset, state.dirty_start().offset, state.end.offset)
+            (state.start.offset.max(from), dirty, state.end.offset)
         };
 
         // The newest record may have been removed. Index entries up to the first dirty span still

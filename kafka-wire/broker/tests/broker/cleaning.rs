@@ -369,3 +369,31 @@ async fn a_deleted_group_stays_deleted_however_long_the_next_snapshot_takes() {
         assert_eq!(fetched_offset(&Client::of(&broker.server()).send(&request, 7).await), Ok(-1));
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn the_max_timestamp_ignores_records_deleted_from_a_surviving_batch() {
+    let timestamps = [90, 80, 10, 20, 70, 30, 70, 5, 40, 60, 1, 2];
+    for span_bytes in [128, 1 << 20] {
+        let config = Clock::new().config(1, span_bytes).set("log.retention.ms", -1);
+        let broker = with_orders(Probe::default(), config).await;
+        for batch in timestamps.chunks(3) {
+            let records = batch.iter().map(|timestamp| {
+                let mut record = value("x");
+                record.timestamp = *timestamp;
+                record
+            });
+            broker.append("orders", 0, &Vec::from_iter(records)).await.unwrap();
+        }
+
+        let mut client = Client::of(&broker.server());
+        for start in 0..=12 {
+            client.send(&delete_records(("orders", 0), start), 2).await;
+            let response = client.send(&list_offsets(("orders", 0), -3), 7).await;
+            let found = &response.topics[0].partitions[0];
+            let kept = (0..).zip(timestamps).filter(|(offset, _)| *offset >= start);
+            let newest = kept.min_by_key(|(_, timestamp)| -timestamp).unwrap_or((-1, -1));
+            assert!(!found.error_code.is_error());
+            assert_eq!((found.offset, found.timestamp), newest, "from {start}");
+        }
+    }
+}
