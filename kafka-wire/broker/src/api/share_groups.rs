@@ -33,7 +33,7 @@ pub(super) async fn admit(
 }
 
 /// Prepares for a request that creates the share group `id` if it is missing.
-pub(super) async fn make_room(broker: &Broker, id: &str) -> Result<(), Refused> {
+pub(super) async fn prepare_group(broker: &Broker, id: &str) -> Result<(), Refused> {
     let shares = &broker.0.shares;
     if shares.members(id).await?.is_some() {
         return Ok(());
@@ -41,14 +41,26 @@ pub(super) async fn make_room(broker: &Broker, id: &str) -> Result<(), Refused> 
     if broker.0.groups.of(id).await?.with(|groups, _| groups.summary(id)).is_some() {
         return Err(Refused::new(ErrorCode::GROUP_ID_NOT_FOUND, "the group is not a share group"));
     }
+    Ok(shares.partitions.need_topic().await?)
+}
 
-    let services = shares.groups.services();
+/// Checks that the share group `id` exists or fits within the group limit. Do not await between
+/// this check and creating the group, or any number of concurrent requests could pass it.
+pub(super) fn check_group_limit(
+    broker: &Broker,
+    coordinator: &ShareService<ShareGroups>,
+    id: &str,
+) -> Result<(), Refused> {
+    if coordinator.with(|groups, _| groups.members(id))?.is_some() {
+        return Ok(());
+    }
+    let services = broker.0.shares.groups.services();
     let counts = services.iter().filter_map(|it| it.with(|groups, _| groups.list().len()).ok());
     if counts.sum::<usize>() >= broker.storage().limits.max_groups {
         let text = "the broker has as many share groups as its limits allow";
         return Err(Refused::new(ErrorCode::GROUP_MAX_SIZE_REACHED, text));
     }
-    Ok(shares.partitions.need_topic().await?)
+    Ok(())
 }
 
 /// Refuses a request of another kind of group with `code`, if `id` is a share group.
@@ -77,7 +89,8 @@ async fn heartbeat(
         broker.state().rights.check(context, Describe, Target::Topic(topic)).map_err(explained)?;
     }
     if request.member_epoch == 0 {
-        make_room(broker, &request.group_id).await?;
+        prepare_group(broker, &request.group_id).await?;
+        check_group_limit(broker, &groups, &request.group_id)?;
     }
 
     let host = format!("/{}", context.peer().ip().to_canonical());

@@ -10,7 +10,7 @@ use kafka_wire::server::{Context, Refused};
 use kafka_wire::{ErrorCode, KafkaString};
 use uuid::Uuid;
 
-use super::share_groups::{admit, make_room, need_empty};
+use super::share_groups::{admit, check_group_limit, need_empty, prepare_group};
 use super::{error_of, explained};
 use crate::access::authorizer::Operation::{self, Delete, Describe, Read};
 use crate::access::authorizer::Target;
@@ -132,7 +132,7 @@ async fn alter(
 ) -> Result<AlterShareGroupOffsetsResponse, Refused> {
     let group = &request.group_id;
     let groups = admit(broker, context, Read, group).await?;
-    make_room(broker, group).await?;
+    prepare_group(broker, group).await?;
     if broker.0.shares.members(group).await?.is_some_and(|members| members > 0) {
         return Err(explained(ErrorCode::NON_EMPTY_GROUP));
     }
@@ -167,6 +167,7 @@ async fn alter(
         return Ok(response);
     }
 
+    check_group_limit(broker, &groups, group)?;
     groups.call(|groups, _| groups.create(group)).await??;
     let service = broker.0.shares.partitions.of(group).await?;
     let altered = service.call(|partitions, _| {

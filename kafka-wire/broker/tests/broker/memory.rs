@@ -334,6 +334,44 @@ async fn the_members_of_share_groups_count_with_other_groups_also_after_a_restar
 }
 
 #[tokio::test(start_paused = true)]
+async fn concurrent_requests_cannot_exceed_the_share_group_limit() {
+    use alter_share_group_offsets::{
+        AlterShareGroupOffsetsRequestPartition as Partition,
+        AlterShareGroupOffsetsRequestTopic as Topic,
+    };
+    for joins in [true, false] {
+        let probe = Probe::default();
+        let broker = with_orders(probe.clone(), limited(|it| it.max_groups = 3)).await;
+        probe.dials().delay = CALL;
+
+        let mut requests = JoinSet::new();
+        for group in (0..10).map(|number| number.to_string()) {
+            let mut client = Client::of(&broker.server());
+            requests.spawn(async move {
+                if joins {
+                    return client
+                        .send(&share_join(&group, "member", "orders"), 1)
+                        .await
+                        .error_code;
+                }
+                let partitions = vec![Partition::default()];
+                let topics =
+                    vec![Topic { topic_name: "orders".into(), partitions, ..Default::default() }];
+                let request = AlterShareGroupOffsetsRequest {
+                    group_id: group.into(),
+                    topics,
+                    ..Default::default()
+                };
+                client.send(&request, 0).await.error_code
+            });
+        }
+        let mut errors = requests.join_all().await;
+        errors.retain(|code| code.is_error());
+        assert_eq!(errors, [E::GROUP_MAX_SIZE_REACHED; 7], "joins: {joins}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
 async fn the_limits_in_force_are_described() {
     let others = limited(|it| {
         it.server.max_connections_per_ip = 7;
