@@ -217,3 +217,19 @@ async fn a_listener_needs_a_name_and_one_address() {
         assert!(error.kind() == ErrorKind::Config && error.to_string().contains(text), "{error}");
     }
 }
+
+#[tokio::test]
+async fn test_cluster_shortcuts_are_off_in_an_embedded_broker() {
+    let broker = with_orders(MemoryStore::new(), config()).await;
+    let mut client = Client::of(&broker.server());
+    transactional(&mut client, "app").await;
+    client.send(&share_join("queue", "member", "orders"), 1).await;
+    for topic in ["__transaction_state", "__consumer_offsets", "__share_group_state"] {
+        assert_eq!(client.send(&metadata(topic), 12).await.topics[0].partitions.len(), 1);
+        let error = broker.append(topic, 0, &[value("x")]).await.unwrap_err();
+        assert_eq!(error.kind(), ErrorKind::Refused(E::INVALID_TOPIC_EXCEPTION));
+    }
+
+    let directory = client.send(&DescribeLogDirsRequest::default(), 4).await.results.remove(0);
+    assert_eq!((directory.total_bytes, directory.usable_bytes), (-1, -1));
+}

@@ -8,9 +8,10 @@ use kafka_wire::messages::alter_client_quotas::{OpData, RequestEntityData, Reque
 use kafka_wire::messages::{AlterClientQuotasRequest, ProduceRequest};
 use tokio::net::{TcpListener, TcpSocket, TcpStream};
 use tokio::sync::mpsc;
+use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, timeout};
 
-use crate::reading::fill;
+use crate::reading::{fill, share_members, share_poll};
 use crate::remote::Remote;
 use crate::support::*;
 
@@ -79,6 +80,55 @@ async fn readers_with_a_backlog_do_not_stall_a_small_one() {
     }
     let served = broker.status().bytes_out / u64::from(BATCH);
     assert!((44..=51).contains(&served), "{served}");
+}
+
+#[tokio::test(start_paused = true)]
+async fn share_consumers_with_one_quota_get_each_record_once() {
+    for (partitions, has_backlog) in [(1, false), (1, true), (3, false), (3, true)] {
+        let broker = with_quota("consumer_byte_rate", partitions).await;
+        let shape = (partitions, (120 / partitions).try_into().unwrap());
+        if has_backlog {
+            fill(&broker, "orders", shape, BATCH.into()).await;
+        }
+
+        let (counts, mut received) = mpsc::unbounded_channel();
+        let mut workers = JoinSet::new();
+        for mut member in share_members(&broker, 12).await {
+            member.1.max_wait_ms = 20_000;
+            member.1.max_bytes = i32::MAX;
+            member.1.max_records = 500;
+            let counts = counts.clone();
+            workers.spawn(async move {
+                while counts.send(share_poll(&mut member).await.values().sum::<i64>()).is_ok() {}
+            });
+        }
+        if !has_backlog {
+            sleep(SECOND).await;
+            fill(&broker, "orders", shape, BATCH.into()).await;
+        }
+
+        // The quota allows a burst of ten records, and then about one per second.
+        let mut total = 0;
+        for (seconds, expected) in [(5, 10..=16), (145, 120..=120), (150, 120..=120)] {
+            sleep(seconds * SECOND).await;
+            total += std::iter::from_fn(|| received.try_recv().ok()).sum::<i64>();
+            assert!(expected.contains(&total), "{total} on {partitions}, backlog: {has_backlog}");
+        }
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_altered_entity_lists_the_client_id_first() {
+    let broker = Broker::open(Remote::default(), config()).await.unwrap();
+    for types in [["user", "client-id"], ["client-id", "user"]] {
+        let parts =
+            types.map(|it| RequestEntityData { entity_type: it.into(), ..Default::default() });
+        let entries = vec![RequestEntryData { entity: parts.into(), ..Default::default() }];
+        let request = AlterClientQuotasRequest { entries, ..Default::default() };
+        let response = Client::of(&broker.server()).send(&request, 1).await;
+        let types = response.entries[0].entity.iter().map(|it| it.entity_type.as_str());
+        assert_eq!(Vec::from_iter(types), ["client-id", "user"]);
+    }
 }
 
 #[tokio::test]

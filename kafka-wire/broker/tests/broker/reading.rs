@@ -170,7 +170,10 @@ async fn reads_in_flight_have_one_limit() {
 }
 
 /// Members of a share group, each with its first request.
-async fn share_members(broker: &Broker, count: usize) -> Vec<(Client, ShareFetchRequest)> {
+pub(crate) async fn share_members(
+    broker: &Broker,
+    count: usize,
+) -> Vec<(Client, ShareFetchRequest)> {
     let mut client = Client::of(&broker.server());
     client.send(&share_from_the_start("queue"), 1).await;
     let topic = client.send(&metadata("orders"), 12).await.topics.remove(0);
@@ -204,7 +207,9 @@ async fn share_members(broker: &Broker, count: usize) -> Vec<(Client, ShareFetch
 }
 
 /// Accepts the records of the last call, and returns how many are acquired now in each partition.
-async fn share_poll((client, request): &mut (Client, ShareFetchRequest)) -> BTreeMap<i32, i64> {
+pub(crate) async fn share_poll(
+    (client, request): &mut (Client, ShareFetchRequest),
+) -> BTreeMap<i32, i64> {
     let response = client.send(&*request, 2).await;
     request.share_session_epoch += 1;
     let mut counts = BTreeMap::new();

@@ -196,7 +196,7 @@ fn expected(code: ErrorCode) -> ErrorCode {
         ErrorCode::PRODUCER_FENCED,
         ErrorCode::INVALID_PRODUCER_EPOCH,
         ErrorCode::INVALID_TXN_STATE,
-        // Two starts have each renewed the producer id since.
+        // A restore has lost the transactional id, or its first renewal.
         ErrorCode::INVALID_PRODUCER_ID_MAPPING,
     ];
     assert!(known.contains(&code), "a transaction got {code}");
