@@ -156,6 +156,11 @@ impl Quota<'_> {
     /// milliseconds until another response of that size fits. A member that returned sooner would
     /// keep the meter in debt.
     pub(crate) fn charge_share_fetch(&self, bytes: usize, spent: usize) -> i32 {
+        // An empty response counts only if it fits. Otherwise the empty responses to throttled
+        // members could keep the meter in debt forever.
+        if spent == 0 {
+            return self.charge_fetch(bytes).unwrap_or_else(|wait| wait);
+        }
         let level = self.add(&mut self.meters.table.lock(), amount(bytes.saturating_sub(spent)));
         self.wait_for_room(level, amount(bytes))
     }

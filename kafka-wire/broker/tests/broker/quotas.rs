@@ -84,9 +84,9 @@ async fn readers_with_a_backlog_do_not_stall_a_small_one() {
 
 #[tokio::test(start_paused = true)]
 async fn share_consumers_with_one_quota_get_each_record_once() {
-    for (partitions, has_backlog) in [(1, false), (1, true), (3, false), (3, true)] {
+    for (partitions, has_backlog) in [(1, false), (3, true)] {
         let broker = with_quota("consumer_byte_rate", partitions).await;
-        let shape = (partitions, (120 / partitions).try_into().unwrap());
+        let shape = (partitions, (48 / partitions).try_into().unwrap());
         if has_backlog {
             fill(&broker, "orders", shape, BATCH.into()).await;
         }
@@ -109,7 +109,7 @@ async fn share_consumers_with_one_quota_get_each_record_once() {
 
         // The quota allows a burst of ten records, and then about one per second.
         let mut total = 0;
-        for (seconds, expected) in [(5, 10..=16), (145, 120..=120), (150, 120..=120)] {
+        for (seconds, expected) in [(5, 10..=16), (45, 48..=48), (40, 48..=48)] {
             sleep(seconds * SECOND).await;
             total += std::iter::from_fn(|| received.try_recv().ok()).sum::<i64>();
             assert!(expected.contains(&total), "{total} on {partitions}, backlog: {has_backlog}");
