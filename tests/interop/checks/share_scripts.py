@@ -9,6 +9,7 @@ import dataclasses
 import itertools
 import random
 import time
+from functools import partial
 from typing import Any
 
 from raw import Connection, Message, batch
@@ -107,6 +108,9 @@ class Play:
         self.join()
         for partition in self.partitions:
             self.wait_for(partition)
+            # Warm the cache. On a busy machine, our broker would respond to a share fetch before a slow read completes.
+            if partition.start < partition.end:
+                until(partial(self.read, partition, partition.start), lambda answer: bool(answer["Records"]))
             # Kafka may forget a deletion, and it stalls if the records whose locks it has lost are gone.
             partition.is_kept = partition.is_whole and (partition.is_kept or not partition.is_loaded)
             partition.is_loaded = False
@@ -171,8 +175,8 @@ class Play:
     def acknowledge(self, member: Member, partition: Partition) -> Any:
         """Acknowledges some of the records that the member holds, and sometimes others."""
         held = member.held[partition]
-        # Kafka judges the others by what it has last seen of the log, and by the gaps that a restart leaves.
-        may_err = partition.is_whole and partition.is_loaded and not self.has_restarted
+        # Kafka judges the others by what it has last seen of the log.
+        may_err = partition.is_whole and partition.is_loaded
         if held and (self.random.random() < 0.85 or not may_err):
             first = last = self.random.choice([min(held), self.random.choice(sorted(held))])
             is_all = self.random.random() < 0.3
@@ -194,11 +198,13 @@ class Play:
         code = self.send("ShareAcknowledge", member, [partition], batches, IsRenewAck=renews)[0]["ErrorCode"]
         # Kafka fails on a batch that starts with finished records and ends after the last, if none is in flight.
         code = INVALID_RECORD_STATE if code == UNKNOWN_SERVER_ERROR else code
+        is_stray = not held.issuperset(range(first, last + 1))
         if not code:
             done = held & {at for at, kind in zip(range(first, last + 1), itertools.cycle(types)) if kind != RENEW}
             held -= done
             partition.is_kept |= bool(done)
-        return first, last, types, renews, "->", code
+        # After a restart, Kafka's code depends on the gaps in its stored state. Later deliveries must still match.
+        return first, last, types, renews, "->", "any code" if is_stray and self.has_restarted else code
 
     def close(self, member: Member, _: Partition) -> Any:
         code = self.send("ShareAcknowledge", member, [], ShareSessionEpoch=-1)[0]["ErrorCode"]
