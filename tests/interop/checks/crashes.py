@@ -11,6 +11,7 @@ import time
 from collections.abc import Callable, Sequence
 from typing import Any
 
+from hosts import client_settings
 from programs import HERE, JAVA, PYTHON, Failed, check, run, settled, tail
 from raw import Connection, Message, batch
 from stores import Brokers
@@ -22,8 +23,6 @@ GAVE_UP = 75
 # NOT_LEADER_OR_FOLLOWER, REQUEST_TIMED_OUT and KAFKA_STORAGE_ERROR.
 RETRIABLE = (6, 7, 56)
 PATIENCE_S = 180
-# How long a client that cannot bootstrap again gets to find a new address.
-STRANDED_S = 45
 
 
 def ask(address: str, api: str, version: int, **request: Any) -> Message:
@@ -106,15 +105,12 @@ class Copy:
     def __init__(self, brokers: Brokers, client: str) -> None:
         self.brokers, self.restarts = brokers, 0
         self.command = [*COPIES[client], ",".join(f"127.0.0.1:{port}" for port in brokers.ports)]
-        # When its only broker dies, librdkafka 2.16 bootstraps again, and may then wait for good on the old handle.
-        self.bootstraps_once = client == "librdkafka"
-        if self.bootstraps_once:
-            self.command.append("metadata.recovery.strategy=none")
+        if client == "librdkafka":
+            self.command += client_settings(client)
         self.output = brokers.folder / "client"
         self.start()
 
     def start(self) -> None:
-        self.first_address = self.brokers.newest.address
         with self.output.open("wb") as output:
             self.process = subprocess.Popen(self.command, stdout=output, stderr=output)
 
@@ -125,17 +121,12 @@ class Copy:
     def catch_up(self, feeder: Feeder) -> None:
         """Waits until the client has committed all that was sent."""
         address, ends = self.brokers.newest.address, [len(sent) for sent in feeder.sent.values()]
-        start = time.monotonic()
+        end = time.monotonic() + PATIENCE_S
         while (found := committed(address, "copy", "in", PARTITIONS)) != ends:
             words = tail(self.output.read_bytes())
-            waited = time.monotonic() - start
-            check(waited < PATIENCE_S, f"the client has committed {found} of {ends}:\n{words}")
+            check(time.monotonic() < end, f"the client has committed {found} of {ends}:\n{words}")
             if self.process.poll() is not None:
                 check(self.process.returncode == GAVE_UP, f"the client met a fatal error:\n{words}")
-                self.replace(address)
-            elif self.bootstraps_once and address != self.first_address and waited > STRANDED_S:
-                # It knows only the old address, and gives up by itself only within a transaction.
-                self.close()
                 self.replace(address)
             time.sleep(0.1)
 

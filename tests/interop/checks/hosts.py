@@ -19,6 +19,11 @@ def block(language: str, page: str = MANUAL, number: int = 0) -> str:
     return re.findall(rf"(?s)```{language}\n(.*?)```", page)[number]
 
 
+def client_settings(client: str) -> list[str]:
+    """The failover settings that the manual recommends for `Java` or `librdkafka`."""
+    return re.findall("`(.*?)`", re.findall(rf"(?m)^\| {client} \|.*", MANUAL)[0])
+
+
 def recipe(start: str, page: str = MANUAL) -> str:
     """The manual's first command that starts with these words."""
     return next(line for line in page.splitlines() if line.startswith(start))

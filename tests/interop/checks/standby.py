@@ -15,7 +15,7 @@ from typing import Any
 
 from crashes import PARTITIONS, PATIENCE_S, create, values
 from durable import QUICK
-from hosts import MANUAL, Host
+from hosts import Host, client_settings
 from programs import HERE, JAVA, PYTHON, check, settled, tail
 
 FAULTS = ("kill", "stop", "freeze", "cut")
@@ -56,7 +56,7 @@ class Load:
 
     def __init__(self, client: str, hosts: Sequence[Host]) -> None:
         self.client, self.output = client, hosts[0].folder / client
-        settings = re.findall("`(.*?)`", re.findall(rf"(?m)^\| {client} \|.*", MANUAL)[0])
+        settings = client_settings(client)
         bootstrap = ",".join(host.address for host in hosts)
         if client == "Java":
             file = hosts[0].folder / "client.properties"

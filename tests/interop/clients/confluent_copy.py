@@ -35,7 +35,9 @@ def main() -> None:
         # When a coordinator leaves the metadata and returns, librdkafka 2.16 may wait for good on its closed handle of
         # that broker. So a transaction that hangs ends the process too, and the next one goes on.
         watchdog = threading.Timer(10, os._exit, [GAVE_UP])
-        watchdog.start()
+        # A client that was given the manual's failover settings must recover without this help.
+        if "connections.max.idle.ms" not in common:
+            watchdog.start()
         try:
             copy(consumer, producer)
         finally:
