@@ -17,7 +17,6 @@ from broker import Example, Kafka
 from programs import Failed, check, ending
 from raw import PATIENCE_S, Connection, Message, batch
 
-STEPS = 20
 PARTITIONS = (0, 1)
 LONG_MS = 900_000
 # The timeouts that a script waits for, in its first play and in those after a slow step.
@@ -66,6 +65,8 @@ def settled(ask: Callable[[], Message], code: str = "ErrorCode") -> Message:
 class Play:
     """One script on one broker. Its choices depend on the seed and on the broker's answers."""
 
+    steps = 20
+
     def __init__(self, connection: Connection, seed: str, short_ms: int) -> None:
         self.ask, self.random, self.short_ms = connection.ask, random.Random(seed), short_ms
         self.name = f"script-{seed}-{next(PLAYS)}"
@@ -84,7 +85,7 @@ class Play:
         for partition in PARTITIONS:
             until(lambda: self.fetch(partition, 0), lambda answer: answer["ErrorCode"] == 0)  # noqa: B023
         steps = [self.init, self.add, self.produce, self.end, self.commit_offset]
-        for _ in range(STEPS):
+        for _ in range(self.steps):
             producer = self.random.choice(self.producers)
             step = self.init if producer.id < 0 else self.random.choices(steps, [2, 3, 8, 4, 2])[0]
             start = time.monotonic()
@@ -143,11 +144,15 @@ class Play:
 
         return partitions, "->", settled(ask)["codes"]
 
+    def next_batch(self, producer: Producer, _who: Message, partition: int) -> tuple[int, bool]:
+        """Chooses a batch's sequence number and whether it is transactional. Both are sometimes wrong."""
+        sequence = max(0, producer.sequences.get(partition, 0) + self.random.choices([0, -1, 1], [12, 2, 1])[0])
+        return sequence, self.random.random() < 0.95
+
     def produce(self, producer: Producer) -> tuple[Any, ...]:
         version = 12 if producer.is_new else self.random.choice([9, 11])
         partition, who = self.random.choice(PARTITIONS), self.who(producer)
-        sequence = max(0, producer.sequences.get(partition, 0) + self.random.choices([0, -1, 1], [12, 2, 1])[0])
-        transactional = self.random.random() < 0.95
+        sequence, transactional = self.next_batch(producer, who, partition)
         records = batch(who["ProducerId"], who["ProducerEpoch"], sequence, transactional, int(time.time() * 1000))
         topics = [{"Name": self.name, "PartitionData": [{"Index": partition, "Records": records}]}]
         name = producer.name if self.random.random() < 0.97 else None
@@ -214,23 +219,31 @@ class Play:
             aborted = [(self.number(a["ProducerId"]), a["FirstOffset"]) for a in read["AbortedTransactions"] or []]
             size = len(read["Records"])
             self.note("    from", offset, "to", read["LastStableOffset"], "of", end, size, "bytes, aborted", aborted)
-        response = self.ask("DescribeProducers", 0, Topics=[{"Name": self.name, "PartitionIndexes": PARTITIONS}])
         keys = ("ProducerEpoch", "LastSequence", "CurrentTxnStartOffset")
-        for answer in response["Topics"][0]["Partitions"]:
-            active = [(self.number(p["ProducerId"]), *map(p.get, keys)) for p in answer["ActiveProducers"]]
-            self.note("    producers", sorted(active))
+        for active in self.active_producers():
+            self.note("    producers", sorted((self.number(p["ProducerId"]), *map(p.get, keys)) for p in active))
+        self.look_at_group()
+
+    def active_producers(self) -> list[list[Message]]:
+        response = self.ask("DescribeProducers", 0, Topics=[{"Name": self.name, "PartitionIndexes": PARTITIONS}])
+        return [answer["ActiveProducers"] for answer in response["Topics"][0]["Partitions"]]
+
+    def look_at_group(self) -> None:
         groups = [{"GroupId": self.name, "Topics": [{"Name": self.name, "PartitionIndexes": [0]}]}]
         group = settled(lambda: self.ask("OffsetFetch", 8, Groups=groups, RequireStable=True)["Groups"][0])
         offset_ = group["Topics"][0]["Partitions"][0]
         self.note("    committed", offset_["ErrorCode"], offset_["CommittedOffset"])
 
 
-def play(address: str, seed: str, *, may_stall: bool) -> list[str]:
+Script = Callable[[Connection, str, int], Play]
+
+
+def play(address: str, seed: str, *, may_stall: bool, script: Script = Play) -> list[str]:
     """Plays a script. After a slow step, or a stall of Kafka, it starts again with a new topic, new ids and more time."""
     for short_ms in SHORT_MS:
         try:
             with contextlib.closing(Connection(address)) as connection:
-                return Play(connection, seed, short_ms).run()
+                return script(connection, seed, short_ms).run()
         except Overtaken as slow:
             print(f"script {seed} on {address}: {slow}", flush=True)
         except TimeoutError as stall:
@@ -239,11 +252,10 @@ def play(address: str, seed: str, *, may_stall: bool) -> list[str]:
     raise Failed(f"script {seed} did not end in {len(SHORT_MS)} plays on {address}")
 
 
-def differs(kafka: str, ours: str, seed: str) -> bool:
+def differs(kafka: str, mine: list[str], seed: str, script: Script = Play) -> bool:
     """Prints each play's first difference. Kafka has timeouts and races of its own, so it gets three plays."""
-    mine = play(ours, seed, may_stall=False)
     for attempt in (1, 2, 3):
-        theirs = play(kafka, seed, may_stall=True)
+        theirs = play(kafka, seed, may_stall=True, script=script)
         if theirs == mine:
             return False
         at = next(at for at, pair in enumerate(zip(theirs, mine, strict=False)) if pair[0] != pair[1])
@@ -263,11 +275,11 @@ def main() -> None:
     seeds = arguments.replay or [f"{arguments.seed}.{number}" for number in range(arguments.scripts)]
     example = Example(arguments.program, ["--config", "offsets.topic.num.partitions=1"])
     with Kafka(SETTINGS) as kafka, example as ours, concurrent.futures.ThreadPoolExecutor(8) as pool:
-        results = pool.map(lambda seed: differs(kafka.address, ours.address, seed), seeds)
+        results = pool.map(lambda seed: differs(kafka.address, play(ours.address, seed, may_stall=False), seed), seeds)
         found = list(itertools.compress(seeds, results))
     check(not found, f"{len(found)} of {len(seeds)} scripts differ; to see them again: --replay {' '.join(found)}")
     which = "" if arguments.replay else f" with seed {arguments.seed}"
-    print(f"{len(seeds)} scripts of {STEPS} steps{which}: no difference")
+    print(f"{len(seeds)} scripts of {Play.steps} steps{which}: no difference")
 
 
 if __name__ == "__main__":
