@@ -246,7 +246,7 @@ async fn rebalances_and_timeouts_are_logged() {
     client.produce(&produce(FIRST, writer, Some("t\n"), 1, &["a"])).await;
     lines();
     sleep(2 * MINUTE).await;
-    assert_logged(&[r#"INFO aborts a transaction that has timed out transactional_id="t\n""#]);
+    assert_logged(&[r#"INFO aborting timed-out transaction transactional_id="t\n""#]);
 }
 
 #[tokio::test(start_paused = true)]

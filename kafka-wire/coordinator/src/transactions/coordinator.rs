@@ -255,7 +255,7 @@ impl<T> Transactions<T> {
                 Some(Status::Ongoing) => self.fence(now, &id).inspect(|()| {
                     info!(
                         transactional_id = truncated(id.as_str()),
-                        "aborts a transaction that has timed out"
+                        "aborting timed-out transaction"
                     );
                 }),
                 _ => self.store(&id, None),
