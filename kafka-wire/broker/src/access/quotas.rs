@@ -1,8 +1,9 @@
-//! Throttles clients that exceed their quotas on bytes (KIP-13, KIP-55).
+//! Throttles clients that exceed their byte rate quotas (KIP-13, KIP-55).
 //!
-//! A meter fills with a client's bytes, and drains at its quota's rate. As in Kafka, a client may be
-//! ahead by all but one of the `quota.window.num` windows: that is the meter's capacity. What a meter
-//! holds beyond it is a debt, which its clients wait off.
+//! Each meter is a leaky bucket, the mirror image of a token bucket: it fills with client bytes and
+//! drains at the quota rate. As in Kafka, its capacity (the burst allowance) is `quota.window.num`
+//! minus one windows of traffic. Anything above the capacity is debt, and clients are throttled
+//! until it has drained.
 
 use std::collections::HashMap;
 use std::hash::{BuildHasher, RandomState};
@@ -16,14 +17,14 @@ use crate::metadata::state::{Entity, State};
 use crate::runtime::clock::{Clock, duration};
 use crate::runtime::locks::Lock;
 
-/// The keys of the quotas that take effect.
+/// The quota keys that the broker enforces.
 pub(crate) const PRODUCED: &str = "producer_byte_rate";
 pub(crate) const CONSUMED: &str = "consumer_byte_rate";
 
-/// How often, in milliseconds, the meters that have run out are dropped.
+/// How often empty meters are removed, in milliseconds.
 const PURGE_INTERVAL: i64 = 10_000;
 
-/// How a quota names the user and the client id, from the most specific to the least.
+/// Quota precedence by user and client id, from most to least specific.
 const ORDER: [(Naming, Naming); 8] = {
     use Naming::{Absent, Default, Exact};
     [
@@ -41,16 +42,16 @@ const ORDER: [(Naming, Naming); 8] = {
 #[derive(Clone, Copy, PartialEq)]
 enum Naming {
     Exact,
-    /// Each name has a meter of its own.
+    /// The default entity. Each name has a separate meter.
     Default,
-    /// All names share a meter.
+    /// The quota omits this entity type. All names share a meter.
     Absent,
 }
 
-/// The meters of the clients that have been charged lately.
+/// The meters of recently active clients.
 #[derive(Default)]
 pub(crate) struct Meters {
-    /// Meters are found by a hash, so that their memory does not depend on the lengths of names.
+    /// Meters are keyed by hash, so that memory use is independent of name length.
     hasher: RandomState,
     table: Lock<Table>,
 }
@@ -64,22 +65,22 @@ struct Table {
 struct Meter {
     bytes: f64,
     charged_at: Timestamp,
-    /// When the meter has run out, at the rate of its last charge.
+    /// When the meter will be empty, at the rate in effect when it was last charged.
     empty_at: Timestamp,
 }
 
-/// The quota of one request.
+/// The quota that applies to one request.
 pub(crate) struct Quota<'a> {
     meters: &'a Meters,
     meter: u64,
     clock: Arc<Clock>,
     bytes_per_second: f64,
-    /// By how many bytes a client may be ahead.
+    /// The burst allowance, in bytes.
     capacity: f64,
 }
 
 impl Meters {
-    /// The quota with this key that applies to the sender of a request, on the request's node.
+    /// Looks up the client's quota for `key` on the node that received the request.
     pub(crate) fn quota(&self, state: &State, context: &Context, key: &str) -> Option<Quota<'_>> {
         if state.quotas.is_empty() {
             return None;
@@ -87,7 +88,7 @@ impl Meters {
         let user = context.principal().unwrap_or("ANONYMOUS");
         let client = context.client_id().unwrap_or_default();
 
-        // As in Kafka, a client without an id has only its user's quotas.
+        // As in Kafka, only user quotas apply if the client id is empty.
         let mut order = ORDER.into_iter().filter(|it| !client.is_empty() || it.1 == Naming::Absent);
         let (of_user, of_client, bytes_per_second) = order.find_map(|(of_user, of_client)| {
             let entity = entity([("user", of_user, user), ("client-id", of_client, client)]);
@@ -109,24 +110,24 @@ impl Meters {
 }
 
 impl Quota<'_> {
-    /// Counts a Produce request, and returns how many milliseconds the client must then wait.
+    /// Charges a Produce request, and returns the throttle time in milliseconds.
     pub(crate) fn charge_produce(&self, bytes: usize) -> i32 {
         let level = self.add(&mut self.meters.table.lock(), amount(bytes));
         self.wait_for_room(level, 0.0)
     }
 
-    /// The most bytes of records for a Fetch. They leave half the meter to the rest of the response
-    /// and to other readers.
+    /// The record byte limit for a Fetch: half of the burst allowance. The other half is left for
+    /// response overhead and other consumers.
     pub(crate) fn fetch_limit(&self) -> i32 {
         self.room(self.capacity / 2.0)
     }
 
-    /// Counts the response to a Fetch, if the meter has room for it. Returns how many milliseconds
-    /// the client must then wait, which is 0 unless the response is larger than the capacity.
+    /// Charges a Fetch response if the meter has enough capacity left. Returns the throttle time in
+    /// milliseconds, which is 0 unless the response exceeds the whole burst allowance.
     ///
     /// # Errors
-    /// The milliseconds until there is room. The response must be withheld: its debt would stall all
-    /// readers that share the meter.
+    /// Returns the number of milliseconds until the response would fit. The caller must withhold
+    /// it, because its debt would stall every consumer that shares the meter.
     pub(crate) fn charge_fetch(&self, bytes: usize) -> Result<i32, i32> {
         let mut table = self.meters.table.lock();
         if let wait @ 1.. = self.wait_for_room(self.level(&table), amount(bytes)) {
@@ -165,7 +166,7 @@ impl Quota<'_> {
         self.wait_for_room(level, amount(bytes))
     }
 
-    /// Returns the new level.
+    /// Adds `bytes` to the meter and returns its new level.
     fn add(&self, table: &mut Table, bytes: f64) -> f64 {
         let now = self.clock.steady();
         if now >= table.next_purge {
@@ -188,7 +189,8 @@ impl Quota<'_> {
         })
     }
 
-    /// A meter that is not in debt has room for a byte, and so for a first batch of any size.
+    /// The remaining capacity at `level`. Unless the meter is in debt, this is at least one byte,
+    /// which admits a first batch of any size.
     #[allow(clippy::cast_possible_truncation, reason = "the cast saturates")]
     fn room(&self, level: f64) -> i32 {
         match self.wait_for_room(level, 0.0) {
@@ -197,15 +199,15 @@ impl Quota<'_> {
         }
     }
 
-    /// The milliseconds until a meter at `level` takes `bytes`.
+    /// The number of milliseconds until `bytes` fit in a meter at `level`.
     fn wait_for_room(&self, level: f64, bytes: f64) -> i32 {
-        // A batch that is larger than the capacity never fits, so it goes into debt. It waits for a
-        // little room, so that small readers get their turn between two such debts.
+        // A batch larger than the capacity never fits, so it has to incur debt. Wait for 1% free
+        // capacity first, so that repeated large batches do not starve small fetches.
         let needed = if bytes > self.capacity { self.capacity / 100.0 } else { bytes };
         self.time_to_drain(level + needed - self.capacity)
     }
 
-    /// In whole milliseconds.
+    /// The time to drain `bytes`, in whole milliseconds.
     #[allow(clippy::cast_possible_truncation, reason = "the cast saturates")]
     fn time_to_drain(&self, bytes: f64) -> i32 {
         (bytes.max(0.0) * 1000.0 / self.bytes_per_second) as i32

@@ -1,4 +1,4 @@
-//! DescribeClientQuotas and AlterClientQuotas. Only the quotas on bytes take effect.
+//! DescribeClientQuotas and AlterClientQuotas. Only byte rate quotas are enforced.
 
 use kafka_wire::messages::client_quota_record::{self, ClientQuotaRecord};
 use kafka_wire::messages::{alter_client_quotas::*, describe_client_quotas::*};
@@ -20,7 +20,7 @@ const OF_CLIENTS: &[&str] = &[PRODUCED, CONSUMED, "request_percentage", "control
 const FRACTIONAL: [&str; 2] = ["request_percentage", "controller_mutation_rate"];
 const OF_ADDRESSES: &[&str] = &["connection_creation_rate"];
 
-/// How a component of a filter matches.
+/// The match types of a filter component.
 const EXACT: i8 = 0;
 const DEFAULT: i8 = 1;
 const SPECIFIED: i8 = 2;
@@ -38,7 +38,7 @@ fn describe(
     if components.iter().any(|component| !TYPES.contains(&&*component.entity_type)) {
         return Err(Refused::new(
             ErrorCode::UNSUPPORTED_VERSION,
-            "the types of entities are user, client-id and ip",
+            "unknown entity type; expected user, client-id or ip",
         ));
     }
     entity(components.iter().map(|component| (&component.entity_type, &None)))?;
@@ -47,7 +47,7 @@ fn describe(
             || (c.match_type == EXACT) != c.r#match.is_some()
     }) {
         return Err(invalid_request(
-            "a match is exact and has a name, or is of another known type and has none",
+            "the match type must be exact (with a name), or default or any (without a name)",
         ));
     }
     let is_found = |entity: &Entity| {
@@ -121,14 +121,17 @@ fn change(
     check_room(others, entity.values().flatten().map(KafkaString::as_str))?;
     for op in &entry.ops {
         if !keys.contains(&op.key.as_str()) {
-            return Err(invalid_request(&format!("the keys are {}", keys.join(", "))));
+            return Err(invalid_request(&format!(
+                "unknown quota key; expected one of {}",
+                keys.join(", ")
+            )));
         }
         let is_positive = op.value > 0.0;
         if !op.remove && !is_positive {
             return Err(invalid_request("a quota must be greater than 0"));
         }
         if !op.remove && !FRACTIONAL.contains(&op.key.as_str()) && op.value.fract() != 0.0 {
-            return Err(invalid_request("this quota is a whole number"));
+            return Err(invalid_request("this quota must be an integer"));
         }
     }
 
@@ -155,7 +158,7 @@ fn change(
 fn entity<'a>(
     parts: impl Iterator<Item = (&'a KafkaString, &'a Option<KafkaString>)>,
 ) -> Result<Entity, Refused> {
-    let invalid = || invalid_request("an entity is an ip, or a user, a client-id or both");
+    let invalid = || invalid_request("an entity must be an ip, or a user and/or client-id");
     let mut entity = Entity::new();
     for (kind, name) in parts {
         let kind = TYPES.into_iter().find(|known| kind == known).ok_or_else(invalid)?;

@@ -16,7 +16,7 @@ use crate::error::Error;
 use crate::log::PartitionLog;
 use crate::runtime::work::is_light;
 
-/// The meanings of negative timestamps.
+/// Sentinel timestamps.
 const LATEST: i64 = -1;
 const EARLIEST: i64 = -2;
 const MAX_TIMESTAMP: i64 = -3;
@@ -62,7 +62,7 @@ impl Handle<ListOffsetsRequest> for Broker {
                 let index = asked.partition_index;
                 let found = match (allowed, counts.remove(&index)) {
                     (Err(code), _) => Err(code),
-                    // It has its answer already.
+                    // A duplicate that is already in the response.
                     (Ok(()), None) => continue,
                     (Ok(()), Some(2..)) => Err(ErrorCode::INVALID_REQUEST),
                     (Ok(()), _) => {
@@ -92,8 +92,7 @@ impl Handle<ListOffsetsRequest> for Broker {
 }
 
 impl Broker {
-    /// Finds an offset of the partition, or the first record that is as new as the timestamp. The log
-    /// knows which batch has it.
+    /// Resolves a sentinel timestamp, or finds the first record at or after a real timestamp.
     async fn offset(
         &self,
         context: &Context,
@@ -115,7 +114,7 @@ impl Broker {
             (log.start.offset, log.visible_end(isolation_level == READ_COMMITTED))
         };
 
-        // If records are deleted during the search, the client asks again.
+        // If records are deleted during the search, return a retriable error.
         let code = |error: Error| match error.code() {
             ErrorCode::OFFSET_OUT_OF_RANGE => ErrorCode::OFFSET_NOT_AVAILABLE,
             code => code,
@@ -143,7 +142,8 @@ impl Broker {
             let found = self.0.work.run(context.peer().ip(), light, search).await?;
             match found.map_err(|_| ErrorCode::CORRUPT_MESSAGE)? {
                 Some(found) => return Ok(if found.0 < end { found } else { NOTHING }),
-                // Only the first batch can lack such a record: DeleteRecords may have removed it.
+                // Only the first batch can fail to match, because DeleteRecords may have removed
+                // the record.
                 None => from = next,
             }
         }
@@ -177,7 +177,7 @@ impl Broker {
     }
 }
 
-/// The first version of the API that has this timestamp.
+/// The first API version that supports this timestamp value.
 fn first_version(timestamp: i64) -> Option<i16> {
     match timestamp {
         EARLIEST.. => Some(1),

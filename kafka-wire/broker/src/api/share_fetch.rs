@@ -30,7 +30,7 @@ use member::{Acknowledgements, Member};
 /// The mode in which a member gets no more records than it asks for (KIP-1206).
 const RECORD_LIMIT: i8 = 1;
 
-/// What the response says of each partition.
+/// The response data for each partition.
 type Answers = BTreeMap<PartitionId, PartitionData>;
 
 impl Handle<ShareFetchRequest> for Broker {
@@ -159,8 +159,8 @@ async fn acknowledge(
     })
 }
 
-/// Opens or continues the session, and returns its partitions. It keeps only partitions that exist, so
-/// that it cannot grow without bounds.
+/// Opens or continues the session, and returns its partitions. Only existing partitions are added,
+/// which bounds the session's size.
 fn enter_session(
     member: &Member<'_>,
     request: &ShareFetchRequest,
@@ -172,7 +172,7 @@ fn enter_session(
     let sessions = &broker.0.share_sessions;
     let entered = match request.share_session_epoch {
         OPEN if acknowledges => {
-            return Err(invalid_request("a new session has nothing to acknowledge"));
+            return Err(invalid_request("a request that opens a session cannot acknowledge"));
         }
         OPEN => {
             let limit = broker.state().configs.number("group.share.max.share.sessions");
@@ -203,7 +203,8 @@ fn enter_session(
     Ok(changed?)
 }
 
-/// Acquires records. Without any, it waits until some are appended or come back, or the time is up.
+/// Acquires records. If none are available, waits until records are appended or released, or the
+/// request times out.
 async fn wait_for_records(
     member: &Member<'_>,
     request: &ShareFetchRequest,
@@ -248,7 +249,8 @@ async fn wait_for_records(
     }
 }
 
-/// Acquires what the partitions have now. Returns the offset up to which each has records.
+/// Acquires the records that are available now. Returns the end offsets of the partitions that
+/// yielded none.
 async fn acquire(
     member: &Member<'_>,
     request: &ShareFetchRequest,
@@ -293,7 +295,7 @@ async fn acquire(
     ends
 }
 
-/// Groups the answers. If a partition's leader has changed, the response says to which node.
+/// Groups partition results by topic, adding leader hints for partitions that have moved.
 fn by_topic(
     state: &State,
     context: &Context,
@@ -333,7 +335,7 @@ fn by_topic(
     (topics, nodes.collect())
 }
 
-/// A topic's answers in the form of ShareAcknowledge.
+/// Converts a topic's results to the ShareAcknowledge response type.
 fn acknowledged(topic: ShareFetchableTopicResponse) -> acknowledge::ShareAcknowledgeTopicResponse {
     let partitions = topic.partitions.into_iter().map(|answer| acknowledge::PartitionData {
         partition_index: answer.partition_index,

@@ -1,4 +1,4 @@
-//! The requests about the members of share groups, and their part in listing and deleting groups.
+//! Share group membership requests, and share group support for ListGroups and DeleteGroups.
 
 use kafka_coordinator::shares::{ShareGroups, ShareService};
 use kafka_coordinator::transactions::OFFSETS_TOPIC;
@@ -19,7 +19,8 @@ use crate::runtime::distinct::distinct;
 answers!(ShareGroupHeartbeatRequest => heartbeat);
 answers!(ShareGroupDescribeRequest => describe);
 
-/// Checks that the client may do `operation` to a group, and that the request's node coordinates it.
+/// Checks that the client may perform `operation` on a group, and that this node is its
+/// coordinator.
 pub(super) async fn admit(
     broker: &Broker,
     context: &Context,
@@ -32,7 +33,8 @@ pub(super) async fn admit(
     broker.0.shares.groups.of(id).await
 }
 
-/// Prepares for a request that creates the share group `id` if it is missing.
+/// Checks that the share group `id` exists or can be created, and creates the state topic if
+/// needed.
 pub(super) async fn prepare_group(broker: &Broker, id: &str) -> Result<(), Refused> {
     let shares = &broker.0.shares;
     if shares.members(id).await?.is_some() {
@@ -57,20 +59,21 @@ pub(super) fn check_group_limit(
     let services = broker.0.shares.groups.services();
     let counts = services.iter().filter_map(|it| it.with(|groups, _| groups.list().len()).ok());
     if counts.sum::<usize>() >= broker.storage().limits.max_groups {
-        let text = "the broker has as many share groups as its limits allow";
+        let text = "the broker has reached its share group limit";
         return Err(Refused::new(ErrorCode::GROUP_MAX_SIZE_REACHED, text));
     }
     Ok(())
 }
 
-/// Refuses a request of another kind of group with `code`, if `id` is a share group.
+/// Fails with `code` if `id` is a share group. Used by requests for other group types.
 pub(super) async fn refuse_share_group(
     broker: &Broker,
     context: &Context,
     id: &str,
     code: ErrorCode,
 ) -> Result<(), ErrorCode> {
-    // The other coordinator refuses a client that must not learn of the group.
+    // Leave unauthorized clients to the group coordinator, so that the group's existence is not
+    // revealed.
     let may_know = || broker.state().rights.allows(context, Describe, Target::Group(id));
     let shares = &broker.0.shares;
     if shares.are_in_use() && may_know() && Box::pin(shares.members(id)).await?.is_some() {
@@ -103,7 +106,7 @@ async fn heartbeat(
     });
     let response = response.await?.map_err(explained)?;
 
-    // From now on, a partition that one of these topics gains is new to the group.
+    // Record the current partitions, so that any added later are recognized as new.
     if let Some(assignment) = &response.assignment {
         let group = &request.group_id;
         let topics = assignment.topic_partitions.iter();
@@ -161,7 +164,7 @@ async fn describe_one(
     Ok(group)
 }
 
-/// The share groups of the request's node that pass its filters.
+/// Lists the share groups on this node that match the request's filters.
 pub(super) async fn list(
     broker: &Broker,
     request: &ListGroupsRequest,
@@ -195,7 +198,7 @@ pub(super) async fn list(
         done.map_err(|_| ErrorCode::COORDINATOR_LOAD_IN_PROGRESS)?;
     }
 
-    // Whoever may describe the cluster sees all groups.
+    // Describe permission on the cluster makes all groups visible.
     let state = broker.state();
     let may_see = |target| state.rights.allows(context, Describe, target);
     let is_listed = |id: &str| {
@@ -207,7 +210,8 @@ pub(super) async fn list(
     Ok(listed)
 }
 
-/// Deletes an empty share group. Its partitions go first, so that no later group inherits them.
+/// Deletes an empty share group. Its partition state is deleted first, so that a recreated group
+/// cannot inherit it.
 pub(super) async fn delete(broker: &Broker, context: &Context, id: &str) -> Result<(), ErrorCode> {
     let groups = admit(broker, context, Delete, id).await?;
     need_empty(broker, id).await?;

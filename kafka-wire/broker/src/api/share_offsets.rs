@@ -55,7 +55,7 @@ async fn describe_group(
     admit(broker, context, Describe, &group.group_id).await?;
     let known = progress_of(broker, &group.group_id).await?;
 
-    // The lag needs the end of each log.
+    // Computing the lag requires each log's end offset.
     let logs: Vec<_> = {
         let state = broker.state();
         let partitions =
@@ -64,7 +64,7 @@ async fn describe_group(
     };
     load_all(logs).await;
 
-    // Without a list, the client gets the topics that it may see.
+    // If no topics are requested, return all that the client may describe.
     let state = broker.state();
     let mut asked = BTreeMap::<&KafkaString, BTreeSet<i32>>::new();
     for topic in group.topics.iter().flatten() {
@@ -86,7 +86,7 @@ async fn describe_group(
             let lag =
                 progress.zip(end).map(|(it, end)| (end - it.start_offset - it.finished).max(0));
 
-            // A topic that does not exist has no offsets, which is no error.
+            // A missing topic is not an error; it just has no offsets.
             let refusal = id.err().filter(|code| *code != ErrorCode::UNKNOWN_TOPIC_OR_PARTITION);
             let error = explained(refusal.unwrap_or_default());
             DescribeShareGroupOffsetsResponsePartition {
@@ -109,7 +109,7 @@ async fn describe_group(
     Ok(topics.collect())
 }
 
-/// The partitions that a group knows, with its progress where it has started.
+/// Returns the partitions that a group tracks, with the progress of those that have a start offset.
 async fn progress_of(
     broker: &Broker,
     group: &str,
@@ -174,7 +174,7 @@ async fn alter(
         forget_deleted(partitions, &broker.state(), group);
         for (id, offset) in starts {
             match offset {
-                // This leaves the start to `share.auto.offset.reset`.
+                // A negative offset falls back to `share.auto.offset.reset`.
                 ..0 => partitions.reset(group, id),
                 _ => partitions.start_at(group, id, offset),
             }
@@ -221,7 +221,7 @@ async fn delete(
     Ok(DeleteShareGroupOffsetsResponse { responses: responses.await?, ..Default::default() })
 }
 
-/// The id of a topic to which the client may do `operation`.
+/// Checks that the client may perform `operation` on a topic, and returns the topic id.
 fn topic_id(
     state: &State,
     context: &Context,

@@ -14,7 +14,8 @@ use crate::api::reads::Reads;
 use crate::coordinators::share_settings;
 use crate::log::{ReadBatches, Wanted, part_of};
 
-/// The most bytes to read from a partition at once, since a member may get only a few of them.
+/// The maximum read size per partition. Kept small because the member may acquire only a few
+/// records.
 pub(super) const READ: usize = 1 << 20;
 
 /// A batch's offsets and its size in bytes.
@@ -29,8 +30,8 @@ pub(super) struct Found {
     pub(super) end: i64,
 }
 
-/// Acquires what the partition has now. Partitions take turns, since the first may have all the records
-/// that the member wants.
+/// Acquires the partition's available records. Partitions are read sequentially, because the first
+/// may satisfy the whole request.
 pub(super) async fn acquire(
     member: &Member<'_>,
     led: &Led,
@@ -66,7 +67,7 @@ pub(super) async fn acquire(
         None => return Ok(Found { end: from, ..Found::default() }),
     };
     if read.size() == 0 {
-        // Either this round has had no room for the read, or compaction has left no batch.
+        // Either the response budget is exhausted, or compaction left no batch.
         return Ok(Found { end: if read.next < end { end } else { from }, ..Found::default() });
     }
 
@@ -107,8 +108,8 @@ fn affordable(batches: &[Batch], allowance: usize) -> Vec<Range<i64>> {
     fitting.map(|(offsets, _)| offsets.clone()).collect()
 }
 
-/// The offsets of the batches that belong to aborted transactions. Unlike other consumers, the members
-/// of a share group leave it to the broker to skip them.
+/// Returns the offsets of aborted batches. Unlike regular consumers, share group members rely on
+/// the broker to filter these out.
 fn aborted(read: &ReadBatches) -> Vec<Range<i64>> {
     let mut transactions = Vec::from_iter(&read.aborted);
     transactions.sort_by_key(|transaction| transaction.first_offset);
