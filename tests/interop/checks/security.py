@@ -362,7 +362,7 @@ def issuers(command: list[str], folder: pathlib.Path) -> str:
         certificate(folder, name, None, is_authority=True)
     # Two intermediates share one name, and only the second may sign certificates.
     for name, usage in (("old", "digitalSignature"), ("new", "keyCertSign")):
-        certificate(folder, name, subject="/CN=issuer", is_authority=True)
+        certificate(folder, name, None, subject="/CN=issuer", is_authority=True)
         (folder / "extensions").write_text(f"basicConstraints=CA:TRUE\nkeyUsage={usage}")
         shell(f"openssl x509 -in {name}.crt -CA ca.crt -CAkey ca.key -clrext -extfile extensions -out {name}", folder)
         certificate(folder, f"by_{name}", name)
@@ -442,9 +442,10 @@ def password_change(command: list[str], folder: pathlib.Path) -> str:
     (folder / "password.txt").write_text("old")
     module = "org.apache.kafka.common.security.scram.ScramLoginModule required"
     java = ["security.protocol=SASL_PLAINTEXT", "sasl.mechanism=SCRAM-SHA-512"]
-    (folder / "admin.properties").write_text("\n".join([*java, f"sasl.jaas.config={module} username=admin password=old;"]))
+    java.append(f"sasl.jaas.config={module} username=admin password=old;")
+    (folder / "admin.properties").write_text("\n".join(java))
     script = block("sh", PAGE, 1).replace("localhost:9093", host.address)
-    script = script.replace("kafka-configs.sh", shlex.join([*JAVA, "kafka.admin.ConfigCommand"]))
+    script = script.replace("kafka-configs.sh", shlex.join([*JAVA, "org.apache.kafka.tools.ConfigCommand"]))
 
     first_user = ["--first-user=admin", "--first-password-file=password.txt"]
     with host.running([*command, f"--set=listeners=SASL_PLAINTEXT://{host.address}", *first_user]):

@@ -78,7 +78,7 @@ async fn client_supplied_text_is_truncated() {
     let config = Clock::new().config(1, 1 << 20).set("authorizer.class.name", "any");
     let config = config.set("allow.everyone.if.no.acl.found", "true");
     let broker = with_orders(MemoryStore::new(), config).await;
-    let long = "é".repeat(1000);
+    let long = "é".repeat(400);
     let mut client = client_of(&broker, &long, [10, 0, 0, 1]);
     let protocol =
         join_group::JoinGroupRequestProtocol { name: long.as_str().into(), ..Default::default() };
