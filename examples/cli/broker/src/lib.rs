@@ -42,7 +42,7 @@ Exit status: 0 after a signal or end of input; 2 usage error or startup failure.
 #[command(name = "broker", after_help = EXAMPLES)]
 pub struct Args {
     #[command(flatten)]
-    settings: settings::Settings,
+    settings: settings::SettingsArgs,
     /// Number of nodes. They listen on consecutive ports, starting with the given one.
     #[arg(long, value_name = "N", default_value_t = 1)]
     nodes: usize,

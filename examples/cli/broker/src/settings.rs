@@ -14,7 +14,7 @@ const LARGEST_ID: i32 = i32::MAX - 1000;
 
 /// May contain passwords, so it has no `Debug`.
 #[derive(Args)]
-pub(crate) struct Settings {
+pub(crate) struct SettingsArgs {
     /// A server.properties of Kafka. --listen, --advertise and --config win over it.
     #[arg(value_name = "FILE")]
     properties: Option<PathBuf>,
@@ -37,7 +37,7 @@ pub(crate) struct Settings {
     racks: Vec<String>,
 }
 
-impl Settings {
+impl SettingsArgs {
     /// Gives `builder` the settings of the file and the variables, then those of `options`, and then
     /// those of `--config`.
     pub(crate) fn apply(
