@@ -1,4 +1,4 @@
-//! Tests what the program makes of Kafka's settings.
+//! Tests how the binary applies Kafka's settings.
 #![allow(clippy::indexing_slicing, clippy::unwrap_used, reason = "tests fail by panicking")]
 
 use std::io::{self, BufRead, BufReader, Write};

@@ -1,4 +1,5 @@
-//! Tests retention and compaction across restarts, and on stores that fail or cannot replace.
+//! Tests retention and compaction across restarts, and on stores that fail or do not support
+//! `replace`.
 
 use bytes::Bytes;
 use kafka_broker::{Broker, MemoryStore, Record, Store};

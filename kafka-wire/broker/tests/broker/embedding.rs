@@ -1,4 +1,4 @@
-//! What a host adds to the broker, replaces in it, and does without a socket.
+//! Tests extending the broker, replacing its handlers, and calling it without a socket.
 
 use std::sync::Arc;
 

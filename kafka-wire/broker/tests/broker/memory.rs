@@ -1,4 +1,4 @@
-//! The memory for requests and answers, and what waits for it, on a store that takes 30 ms a call.
+//! Tests request and response memory budgets and backpressure, on a store with 30 ms latency.
 
 use std::sync::{Arc, Mutex};
 use std::time::Duration;

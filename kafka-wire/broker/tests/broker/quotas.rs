@@ -1,4 +1,4 @@
-//! Quotas on a store that takes time. The test cluster's tests have the rules of the meters.
+//! Tests quotas on a slow store. The test cluster's tests cover the rate accounting.
 
 use std::time::Duration;
 

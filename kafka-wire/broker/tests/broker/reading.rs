@@ -1,4 +1,4 @@
-//! What consumers cost and see on a store that takes time: the cache, and slow partitions.
+//! Tests fetches on a slow store: their cost, the cache, and slow partitions.
 
 use std::collections::BTreeMap;
 use std::time::Duration;

@@ -1,4 +1,4 @@
-//! The transaction coordinator and the partition's side.
+//! Tests the transaction coordinator and per-partition producer state.
 
 mod coordinator;
 mod partition;

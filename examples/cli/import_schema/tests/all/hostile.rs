@@ -1,5 +1,5 @@
-//! Malicious and odd schemas: the importer always ends with a result, and every accepted schema
-//! compiles.
+//! Malicious and unusual schemas: the importer always terminates with a result, and every accepted
+//! schema compiles.
 #![allow(clippy::indexing_slicing, clippy::unwrap_used, reason = "what is missing fails the test")]
 
 use std::path::Path;

@@ -1,5 +1,5 @@
-//! What Kafka's generator refuses or reads differently, in addition to the rules in `verdicts.rs`.
-//! All cases were tried with Kafka's generator.
+//! Schemas that Kafka's generator rejects or interprets differently, beyond the rules in
+//! `verdicts.rs`. All cases were checked with Kafka's generator.
 #![allow(clippy::indexing_slicing, clippy::unwrap_used, reason = "what is missing fails the test")]
 
 use std::path::Path;

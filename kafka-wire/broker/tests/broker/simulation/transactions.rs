@@ -1,4 +1,4 @@
-//! Transactional producers in both protocols. They give up, and abort, while their requests are under way.
+//! Transactional producers for both protocols. They abort while their requests are still in flight.
 
 use std::sync::Arc;
 
