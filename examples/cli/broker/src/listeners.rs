@@ -59,9 +59,7 @@ fn lacks(Listener { security, .. }: &Listener, offered: Offered) -> Option<&'sta
     } else if security.tls && !offered.tls {
         Some("TLS: pass --tls")
     } else if security.certificate {
-        Some(
-            "clients' certificates, which are not checked here: pass --config ssl.client.auth=none",
-        )
+        Some("client certificates, which are not checked here: pass --config ssl.client.auth=none")
     } else {
         None
     }

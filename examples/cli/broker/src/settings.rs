@@ -1,4 +1,4 @@
-//! The options that give Kafka's settings, and how those reach the cluster.
+//! Command-line options for Kafka settings, and how they are applied to the cluster.
 
 use std::path::PathBuf;
 
@@ -9,37 +9,38 @@ use kafka_test_cluster::Builder;
 
 use crate::listeners::{Offered, served};
 
-/// Leaves room for the ids of the other nodes.
+/// Maximum `node.id`, low enough that the other nodes' ids do not overflow.
 const LARGEST_ID: i32 = i32::MAX - 1000;
 
 /// May contain passwords, so it has no `Debug`.
 #[derive(Args)]
 pub(crate) struct SettingsArgs {
-    /// A server.properties of Kafka. --listen, --advertise and --config win over it.
+    /// A Kafka server.properties file. --listen, --advertise and --config override it.
     #[arg(value_name = "FILE")]
     properties: Option<PathBuf>,
-    /// Also read settings from KAFKA_* variables, as Kafka's container image does. They win over FILE.
+    /// Also read KAFKA_* environment variables, as Kafka's container image does. They override
+    /// FILE.
     #[arg(long)]
     from_env: bool,
-    /// The only address to listen on; port 0 picks a free port [default: the config `listeners`, or
+    /// Listen only on this address; port 0 picks a free port [default: the `listeners` setting, or
     /// 127.0.0.1:9092].
     #[arg(long, value_name = "HOST:PORT")]
     pub(crate) listen: Option<String>,
-    /// The address that clients connect to, if it is not the one to listen on.
+    /// Address to advertise to clients, if it differs from the listen address.
     #[arg(long, value_name = "HOST:PORT")]
     advertise: Option<String>,
     /// A setting for all nodes, named as in Kafka's server.properties; may be repeated.
     #[arg(long, visible_alias = "set", value_name = "KEY=VALUE", value_parser = pair)]
     config: Vec<(String, String)>,
-    /// The racks, which the nodes take in turn. A consumer with client.rack reads from a replica in its
-    /// rack.
+    /// Racks to assign to the nodes, round-robin. A consumer with client.rack reads from a replica
+    /// in its rack.
     #[arg(long, value_name = "RACK,...", value_delimiter = ',')]
     racks: Vec<String>,
 }
 
 impl SettingsArgs {
-    /// Gives `builder` the settings of the file and the variables, then those of `options`, and then
-    /// those of `--config`.
+    /// Applies settings to `builder` in increasing precedence: the file, environment variables,
+    /// `options`, then `--config`.
     pub(crate) fn apply(
         &self,
         builder: Builder,

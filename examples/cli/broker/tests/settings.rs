@@ -165,7 +165,7 @@ fn an_unknown_name_is_a_warning_in_a_file_unless_it_is_about_security() {
 fn a_listener_that_demands_certificates_is_not_served_without_them() {
     for setting in ["ssl.client.auth=required", "listener.name.ssl.ssl.client.auth="] {
         let mut broker = Broker::start(&format!("listeners=SSL://:0\n{setting}"), "--tls");
-        assert!(broker.ready.is_null() && broker.said().contains("needs clients' certificates"));
+        assert!(broker.ready.is_null() && broker.said().contains("needs client certificates"));
     }
 }
 
