@@ -1,8 +1,8 @@
-//! The program around a durable broker's store. `docs/running.md` is its manual.
+//! Turns a store into a complete broker application. See `docs/running.md` for the operator's manual.
 //!
-//! A `main` flattens [`Args`] into its own flags and calls [`run`], as `examples/sqlite_broker` does.
-//! [`Opened`] takes APIs, hooks, metrics and tasks of your own, and [`Program`] takes settings and SASL
-//! mechanisms; `examples/hosted_broker` has both.
+//! Your `main` flattens [`Args`] into its own flags and calls [`run`], as `examples/sqlite_broker` does.
+//! [`Opened`] adds custom APIs, hooks, metrics and tasks, and [`Program`] adds settings and SASL
+//! mechanisms; `examples/hosted_broker` uses both.
 
 use std::error::Error;
 use std::process::ExitCode;
@@ -37,17 +37,17 @@ pub use program::Program;
 pub use tls::may_sign as __may_sign;
 pub use topics::Topics;
 
-/// The version of this library, and of the `kafka-broker` in it.
+/// The version of this library, and of the `kafka-broker` that it uses.
 pub const VERSION: &str = env!("CARGO_PKG_VERSION");
 
-/// Why a program cannot start or go on.
+/// An error that prevents startup or stops the application.
 pub type Failure = Box<dyn Error>;
 
-/// Runs the program `name` until a signal or an error ends it.
+/// Runs the application `name` until a shutdown signal or a fatal error.
 ///
-/// `open` makes the store and opens a [`Broker`](kafka_broker::Broker) on it, with the given `Config`
-/// or a changed one. It returns that broker, or an [`Opened`] with more. It is called each time that
-/// this process is to own the store, and never while the process stands by.
+/// `open` creates the store and opens a [`Broker`](kafka_broker::Broker) on it, with the given `Config`
+/// or a modified one. It returns the broker, or an [`Opened`] with extensions. It is called each time
+/// this process takes over the store, and never while the process is on standby.
 pub async fn run<O: Into<Opened>>(
     name: &str,
     args: &Args,

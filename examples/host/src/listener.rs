@@ -75,13 +75,13 @@ impl Listener {
     }
 
     /// Serves a clone of `server`, so that all listeners share its limits.
-    pub(crate) async fn serve(
+    pub(crate) fn serve(
         &self,
         socket: TcpListener,
         broker: &Broker,
         server: &Server,
         stop: &CancellationToken,
-    ) {
+    ) -> impl Future<Output = ()> + Send + use<> {
         let mut server = server.clone().with_listener_name(self.name.as_str());
         if let Some(sasl) = &self.security.sasl {
             server = sasl.require(server, broker);
@@ -97,14 +97,17 @@ impl Listener {
             "" => info!("listens on {}", self.address),
             name => info!("listens on {} as {name}", self.address),
         }
-        match &self.security.tls {
-            None => server.serve(socket, stop.cancelled()).await,
-            Some(tls) => {
-                // The certificates may have changed while this process was the standby.
-                tls.refresh().await;
-                let wrap = |stream, peer| tls.accept(stream, peer);
-                let serving = server.serve_with_peer(socket, stop.cancelled(), wrap);
-                tokio::join!(serving, stop.run_until_cancelled(tls.watch_files()));
+        let (tls, stop) = (self.security.tls.clone(), stop.clone());
+        async move {
+            match &tls {
+                None => server.serve(socket, stop.cancelled()).await,
+                Some(tls) => {
+                    // The certificates may have changed while this process was the standby.
+                    tls.refresh().await;
+                    let wrap = |stream, peer| tls.accept(stream, peer);
+                    let serving = server.serve_with_peer(socket, stop.cancelled(), wrap);
+                    tokio::join!(serving, stop.run_until_cancelled(tls.watch_files()));
+                }
             }
         }
     }

@@ -1,4 +1,4 @@
-//! What a program adds to a broker each time that it opens the store.
+//! The extensions that an application adds to a broker each time it opens the store.
 
 use std::fmt;
 use std::time::Duration;
@@ -13,49 +13,55 @@ use tracing::warn;
 
 use crate::state::Probes;
 
-/// A broker that is ready to serve, with what the program adds to it. Each `with_…` method adds to
-/// the earlier calls.
+/// A broker that is ready to serve, together with your application's extensions.
+///
+/// Each `with_…` method can be called repeatedly. Metrics, readiness checks and tasks accumulate,
+/// and [`with_server`](Self::with_server) receives the server that the previous call returned.
 pub struct Opened {
     pub(crate) broker: Broker,
     pub(crate) server: Server,
     pub(crate) probes: Probes,
-    /// Each one ends within its limit after `stop` is cancelled.
+    /// Each task ends within its time limit after `stop` is cancelled.
     pub(crate) tasks: Vec<LocalBoxFuture<'static, ()>>,
     pub(crate) stop: CancellationToken,
 }
 
-/// Tells a [task](Opened::with_task) when to finish.
+/// The shutdown signal for a [task](Opened::with_task).
 #[derive(Debug, Clone)]
 pub struct Stop(CancellationToken);
 
 impl Opened {
-    /// `task` runs while `broker` serves, and is dropped when that ends. If `task` returns, the broker
-    /// goes on. If it panics, the process ends.
+    /// Runs `task` while `broker` is serving, and drops it afterwards. If `task` returns, the
+    /// broker keeps running. If it panics, the process exits. It must not [block](Self::with_task).
     pub fn new(broker: Broker, task: impl Future<Output = ()> + 'static) -> Self {
         Self::from(broker).with_task(Duration::ZERO, |_| task)
     }
 
-    /// Changes the [`Broker::server`] of which each listener serves a clone, for example with
-    /// `with_apis` or `with_hook`. [`Context::listener`](kafka_broker::kafka_wire::server::Context::listener)
-    /// tells the listeners apart.
+    /// Customizes the [`Broker::server`] that all listeners share, for example with
+    /// [`Server::with_apis`]. Use
+    /// [`Context::listener`](kafka_broker::kafka_wire::server::Context::listener) to distinguish
+    /// the listeners.
     ///
-    /// The listeners add TLS and SASL afterwards, as their settings say. For a mechanism of your own, use
+    /// Add hooks with [`Server::with_outer_hook`]. [`Server::with_hook`] removes all earlier hooks,
+    /// including those from other calls of this method, and logs a warning.
+    ///
+    /// Each listener adds its configured TLS and SASL afterwards. For a custom SASL mechanism, use
     /// [`Program::with_sasl_mechanism`](crate::Program::with_sasl_mechanism).
     #[must_use]
     pub fn with_server(self, change: impl FnOnce(Server) -> Server) -> Self {
         Self { server: change(self.server), ..self }
     }
 
-    /// Adds the lines that `render` returns to each answer of `/metrics`. They must have Prometheus's
-    /// text format, as its client libraries write it.
+    /// Adds the output of `render` to each `/metrics` response. It must be in the Prometheus text
+    /// format, which Prometheus client libraries produce.
     #[must_use]
     pub fn with_metrics(mut self, render: impl Fn() -> String + Send + Sync + 'static) -> Self {
         self.probes.metrics.push(Box::new(render));
         self
     }
 
-    /// Lets `/ready` answer 503 with the error of `check`, while that fails. The broker goes on serving,
-    /// and a standby does not take over. `check` must not block.
+    /// Adds a readiness check. While `check` fails, `/ready` returns 503 with its error. The broker
+    /// keeps serving, and no failover occurs. `check` must not block.
     #[must_use]
     pub fn with_readiness(
         mut self,
@@ -65,11 +71,22 @@ impl Opened {
         self
     }
 
-    /// Runs a task as [`new`](Self::new) does, but lets it finish. After a signal, the broker first answers
-    /// its last requests. Then the task's [`Stop`] resolves, and the task has `limit` to return. It can use
-    /// the broker until then, and a standby waits.
+    /// Runs a task like [`new`](Self::new), but with graceful shutdown. After a shutdown signal,
+    /// the broker first completes its in-flight requests. Then the task's [`Stop`] resolves, and
+    /// the task has `limit` to return. During that time it can still use the broker, and a standby
+    /// waits.
     ///
-    /// If another broker takes the store, the task is dropped at once.
+    /// If another broker takes over the store, the task is dropped immediately.
+    ///
+    /// # Blocking
+    /// All tasks share the thread that called [`run`](crate::run), so they need not be `Send`. Move
+    /// blocking calls, such as rusqlite queries, to
+    /// [`spawn_blocking`](tokio::task::spawn_blocking).
+    ///
+    /// On a multi-threaded runtime, the listeners keep serving while a task blocks, but the other
+    /// tasks stall. A blocked task also cannot be dropped, so `limit` does not apply: at shutdown
+    /// the listeners close, but the process keeps its lease until the call returns or the process
+    /// is killed.
     #[must_use]
     pub fn with_task<F: Future<Output = ()> + 'static>(
         mut self,
@@ -83,7 +100,7 @@ impl Opened {
                 biased;
                 () = task => {}
                 () = stop.requested().then(|()| sleep(limit)) => if !limit.is_zero() {
-                    warn!(?limit, "drops a task that has not finished in time");
+                    warn!(?limit, "task did not finish within its shutdown time limit; cancelling it");
                 }
             }
         };
@@ -111,7 +128,7 @@ impl fmt::Debug for Opened {
 }
 
 impl Stop {
-    /// Resolves when the process stops, and its listeners have closed.
+    /// Resolves when the process is shutting down and its listeners have closed.
     pub async fn requested(&self) {
         self.0.cancelled().await;
     }

@@ -1,4 +1,4 @@
-//! A process from its settings to its end: it stands by, opens the store, and serves.
+//! The process lifecycle: standby, opening the store, serving and shutdown.
 
 use std::io;
 use std::sync::Arc;
@@ -8,6 +8,7 @@ use futures_util::future::join_all;
 use kafka_broker::kafka_wire::server::Server;
 use kafka_broker::{Config, ErrorKind};
 use tokio::net::TcpListener;
+use tokio::task::JoinSet;
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 use tracing::{error, info, warn};
@@ -75,7 +76,7 @@ impl Process {
         if let Some(id) = args.cluster_id() {
             config = config.with_cluster_id(id);
         }
-        // `open` knows the store, and may describe it better.
+        // A placeholder, which `open` can replace with the real location of the store.
         config = config.with_described("log.dirs", "/store");
         config = security.configure(listener::describe(&listeners, config), &mut errors);
         errors.report()?;
@@ -100,7 +101,7 @@ impl Process {
         open: &impl AsyncFn(Config) -> Result<Opened, Failure>,
     ) -> Result<(), Failure> {
         let result = loop {
-            info!("stands by");
+            info!("entering standby");
             match self.stop.run_until_cancelled(election.until_turn(&self.state)).await {
                 Some(turn) => turn?,
                 None => break Ok(()),
@@ -128,14 +129,14 @@ impl Process {
                 // A retry could open the store in the middle of the next restore.
                 Some(ErrorKind::NoCluster) if self.is_restored => break Err(error),
                 Some(ErrorKind::Store | ErrorKind::NoCluster) | None => {
-                    error!("cannot start, and will try again: {error}");
+                    error!("startup failed and will be retried: {error}");
                     self.stop.run_until_cancelled(election.give_way()).await;
                 }
                 Some(_) => break Err(error),
             }
         };
 
-        // An answer spares the other process the wait that follows silence.
+        // Let the peer see the `Stopped` role, so that it takes over without waiting for its timeout.
         self.state.set(Role::Stopped, None);
         sleep(3 * PAUSE).await;
         result
@@ -147,27 +148,36 @@ impl Process {
         open: &impl AsyncFn(Config) -> Result<Opened, Failure>,
     ) -> Result<(), Failure> {
         self.state.set(Role::Starting, None);
-        // The ports come first: a broker that cannot listen must not take over from one that can.
+        // Listen first: a broker that cannot listen must not take over from one that can.
         let sockets = self.listeners.iter_mut().map(Listener::listen);
         let sockets = sockets.collect::<Result<Vec<_>, _>>()?;
 
         let opened = self.stop.run_until_cancelled(self.start(open)).await;
         let Some(opened) = opened.transpose()? else { return Ok(()) };
-        // A later takeover follows no restore.
+        // `--restored` applies only to the first startup, not to later failovers.
         self.is_restored = false;
 
         let broker = opened.broker.clone();
-        broker.run(self.serve(opened, sockets)).await?
+        let mut spawned = JoinSet::new();
+        let result = broker.run(self.serve(opened, sockets, &mut spawned)).await;
+        // Wait until the sockets are closed, so that a fenced process can bind its ports again.
+        spawned.shutdown().await;
+        result?
     }
 
-    /// After a signal, this returns when first the listeners and then the tasks have ended.
-    async fn serve(&self, opened: Opened, sockets: Vec<TcpListener>) -> Result<(), Failure> {
+    /// Serves until a shutdown signal, then drains the listeners and stops the tasks, in that order.
+    async fn serve(
+        &self,
+        opened: Opened,
+        sockets: Vec<TcpListener>,
+        spawned: &mut JoinSet<()>,
+    ) -> Result<(), Failure> {
         let Opened { broker, server, probes, tasks, stop: stop_tasks } = opened;
         if let Some(user) = &self.first_user {
             user.create(&broker).await?;
         }
 
-        // As the outermost hook, it measures the program's hooks too.
+        // `Traffic` is the outermost hook, so its latencies include the application's hooks.
         let traffic = self.has_metrics.then(Traffic::default);
         let server = traffic.iter().cloned().fold(server, Server::with_outer_hook);
         let expiries = self.listeners.iter().filter_map(Listener::expiry).collect();
@@ -176,32 +186,40 @@ impl Process {
 
         let listeners = self.listeners.iter().zip(sockets);
         let listening =
-            listeners.map(|(it, socket)| it.serve(socket, &broker, &server, &self.stop));
-        let listening = async {
-            join_all(listening).await;
+            join_all(listeners.map(|(it, socket)| it.serve(socket, &broker, &server, &self.stop)));
+        let (state, stop) = (self.state.clone(), self.stop.clone());
+        let serving = async move {
+            let following = join_all(served.traffic.as_ref().map(|it| it.follow_topics(&broker)));
+            let stopping = async {
+                stop.cancelled().await;
+                state.set(Role::Stopping, Some(&served));
+            };
+            tokio::join!(stop.run_until_cancelled(following), stopping, listening);
+        };
+
+        // The application's tasks are not `Send` and may block this thread, so spawn everything else.
+        let abort = CancellationToken::new();
+        let _abort_on_drop = abort.clone().drop_guard();
+        spawned.spawn(async move { abort.run_until_cancelled(serving).await.unwrap_or_default() });
+        let finished = async {
+            if let Some(Err(error)) = spawned.join_next().await
+                && let Ok(panic) = error.try_into_panic()
+            {
+                std::panic::resume_unwind(panic);
+            }
             stop_tasks.cancel();
         };
-        let following = join_all(served.traffic.iter().map(|it| it.follow_topics(&broker)));
-        let stopping = async {
-            self.stop.cancelled().await;
-            self.state.set(Role::Stopping, Some(&served));
-        };
-        tokio::join!(
-            self.stop.run_until_cancelled(following),
-            stopping,
-            listening,
-            join_all(tasks)
-        );
+        tokio::join!(finished, join_all(tasks));
         Ok(())
     }
 
-    /// Calls `open`, and gives it up if it shows no progress. Its first sign of progress is the end of the
-    /// broker's first call of the store, so the deadline covers the program's own connection too.
+    /// Calls `open`, and aborts it if it makes no progress. Only completed store calls count as
+    /// progress, so the timeout also covers the application's initial connection to the store.
     async fn start(
         &self,
         open: &impl AsyncFn(Config) -> Result<Opened, Failure>,
     ) -> Result<Opened, Failure> {
-        // The broker keeps the callback. After this start, a call of the store takes no lock for it.
+        // The callback outlives startup. The weak reference then spares each store call a lock.
         let state = Arc::new(self.state.clone());
         let starting = Arc::downgrade(&state);
         let config = self.config.clone().with_restored(self.is_restored).with_progress(move || {
@@ -213,7 +231,7 @@ impl Process {
             biased;
             opened = open(config) => opened,
             () = self.state.until_stalled() => {
-                Err(format!("the store has not answered for {:?}", self.state.start_patience).into())
+                Err(format!("the store has not responded for {:?}", self.state.start_patience).into())
             }
         }
     }

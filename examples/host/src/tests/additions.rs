@@ -3,6 +3,7 @@
 
 use std::cell::Cell;
 use std::future::pending;
+use std::io::{Read, Write};
 use std::rc::Rc;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
@@ -26,7 +27,7 @@ use crate::{Opened, Topics};
 const SECOND: Duration = Duration::from_secs(1);
 const LISTEN: &str = "--listen=127.0.0.1:0";
 
-/// Takes anybody who has this password. The user's name is the session's lifetime in seconds.
+/// Accepts any user with this password. The username is the session lifetime in seconds.
 #[derive(Clone)]
 struct Shared(String);
 
@@ -212,6 +213,34 @@ async fn a_task_finishes_with_its_broker_or_is_dropped_at_its_limit() {
     let (owned, signalled) = tokio::join!(process.own(&open), signal);
     owned.unwrap();
     assert_eq!(signalled.elapsed().as_secs(), 20);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+async fn a_blocked_task_stalls_neither_the_listeners_nor_their_shutdown() {
+    let stop = CancellationToken::new();
+    let mut process = process(LISTEN, &stop).await.unwrap();
+    let address = process.listeners[0].advertised.to_string();
+    let state = process.state.clone();
+    let open = async |config| {
+        let (address, state, stop) = (address.clone(), state.clone(), stop.clone());
+        // The task never yields: it is a blocking client of its own broker.
+        Ok(in_memory(config).await?.with_task(SECOND, async move |_| {
+            let mut stream = std::net::TcpStream::connect(address).unwrap();
+            stream.set_read_timeout(Some(120 * SECOND)).unwrap();
+            // ApiVersions v0 with correlation id 7.
+            stream.write_all(&[0, 0, 0, 10, 0, 18, 0, 0, 0, 0, 0, 7, 0, 0]).unwrap();
+            let mut header = [0; 8];
+            stream.read_exact(&mut header).unwrap();
+            assert_eq!(header[4..], [0, 0, 0, 7]);
+
+            stop.cancel();
+            stream.read_to_end(&mut Vec::new()).unwrap();
+            while state.report().role != Role::Stopping {
+                std::thread::yield_now();
+            }
+        }))
+    };
+    process.own(&open).await.unwrap();
 }
 
 #[tokio::test(start_paused = true)]

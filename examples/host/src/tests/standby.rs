@@ -22,16 +22,16 @@ use crate::state::{Report, State};
 const SECOND: Duration = Duration::from_secs(1);
 const LEASE: Duration = Duration::from_secs(5);
 
-/// What a test sees of a process, and does to it.
+/// A test's handle for observing and controlling a process.
 struct Side {
     state: State,
     stop: CancellationToken,
     is_blind: Cell<bool>,
     cannot_open: Cell<bool>,
-    /// How long its connection to the store takes, and each `open` of a log.
+    /// The latency of connecting to the store, and of opening each log.
     connect_time: Cell<Duration>,
     open_time: Cell<Duration>,
-    /// The store that it has in place of the shared one.
+    /// A store that the process uses instead of the shared one.
     own_store: RefCell<Option<MemoryStore>>,
     opens: RefCell<Vec<Instant>>,
     /// Each running task has a clone.
@@ -54,7 +54,7 @@ impl Store for Slow {
 }
 
 thread_local! {
-    /// What the test on this thread has logged.
+    /// The log output of the test on this thread.
     static LINES: RefCell<Vec<String>> = const { RefCell::new(Vec::new()) };
 }
 
@@ -81,7 +81,7 @@ impl Subscriber for Lines {
     fn exit(&self, _: &Id) {}
 }
 
-/// The lines that have this start, since the test's `pair` began.
+/// The lines logged since `pair` was called that begin with `start`.
 fn logged(start: &str) -> Vec<String> {
     LINES.with_borrow(|lines| lines.iter().filter(|it| it.starts_with(start)).cloned().collect())
 }
@@ -139,12 +139,12 @@ impl Side {
     }
 }
 
-/// Starts two processes at once. The first that `test` gets has the lower id.
+/// Starts two processes concurrently. The first one passed to `test` has the lower id.
 async fn pair(test: impl AsyncFnOnce(&Side, &Side, &MemoryStore)) {
     pair_with("", test).await;
 }
 
-/// The same, with `flags` for both.
+/// Like [`pair`], but passes `flags` to both processes.
 async fn pair_with(flags: &str, test: impl AsyncFnOnce(&Side, &Side, &MemoryStore)) {
     static LISTEN: Once = Once::new();
     LISTEN.call_once(|| tracing::subscriber::set_global_default(Lines).unwrap());
@@ -213,7 +213,7 @@ async fn two_that_cannot_see_each_other_back_off() {
         assert!(opens[opens.len() - 1] - opens[opens.len() - 2] > 300 * SECOND);
         assert!([first.role(), second.role()].contains(&Serving));
 
-        // One answer ends the backoff.
+        // One response ends the backoff.
         let standby = if first.role() == Standby { first } else { second };
         standby.is_blind.set(false);
         sleep(2 * SECOND).await;
@@ -300,7 +300,7 @@ async fn two_processes_with_different_clusters_each_log_one_error() {
         sleep(60 * SECOND).await;
         assert_eq!(logged("ERROR"), [""; 0]);
 
-        // The standby takes its own store, and so fences nobody.
+        // The standby opens a different store, so it fences nobody.
         second.is_blind.set(true);
         sleep(60 * SECOND).await;
         second.is_blind.set(false);
