@@ -233,3 +233,25 @@ async fn test_cluster_shortcuts_are_off_in_an_embedded_broker() {
     let directory = client.send(&DescribeLogDirsRequest::default(), 4).await.results.remove(0);
     assert_eq!((directory.total_bytes, directory.usable_bytes), (-1, -1));
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_new_group_waits_for_kafkas_default_initial_rebalance_delay() {
+    let mut config = Config::new("localhost:9092");
+    let clock = Clock::new();
+    kafka_broker::__testing::simulate(&mut config, move || clock.now(), 1, 1 << 20);
+    let broker = with_orders(MemoryStore::new(), config).await;
+    let protocol =
+        join_group::JoinGroupRequestProtocol { name: "range".into(), ..Default::default() };
+    let join = JoinGroupRequest {
+        group_id: "group".into(),
+        session_timeout_ms: 30_000,
+        rebalance_timeout_ms: 30_000,
+        protocol_type: "custom".into(),
+        protocols: vec![protocol],
+        ..Default::default()
+    };
+
+    let began = tokio::time::Instant::now();
+    assert_eq!(Client::of(&broker.server()).send(&join, 3).await.error_code, E::NONE);
+    assert_eq!(began.elapsed().as_secs(), 3);
+}
