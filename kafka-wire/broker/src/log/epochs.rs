@@ -20,7 +20,8 @@ pub(crate) struct EpochStart {
     offset: i64,
     /// The offsets from here to the next epoch's start may belong to a later epoch, because their batches were
     /// compacted away or corrupt when the log was replayed. -1 if there are no such offsets.
-    #[kafka(tagged = 0, default = -1)]
+    /// Releases up to 0.1.4 do not write this tag, so the default of 0 makes all their offsets uncertain.
+    #[kafka(tagged = 0)]
     uncertain_from: i64,
 }
 

@@ -160,7 +160,10 @@ async fn a_cursor_skips_no_deleted_record_in_silence() {
 }
 
 /// The first chunk of a new cursor, or its gap.
-async fn resume(broker: &Broker, position: Option<Position>) -> Result<(String, Position), Gap> {
+pub(crate) async fn resume(
+    broker: &Broker,
+    position: Option<Position>,
+) -> Result<(String, Position), Gap> {
     let mut cursor = broker.cursor_at(&broker.topic("orders").await.unwrap(), 0, position);
     let chunk = cursor.next(1).await.map_err(|error| error.gap().unwrap())?.unwrap();
     Ok((texts(&chunk.records).concat(), chunk.next_position))

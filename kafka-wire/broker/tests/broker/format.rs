@@ -5,7 +5,9 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use kafka_broker::__testing::simulate;
-use kafka_broker::{Block, Broker, Config, ErrorKind, Log, LogName, MemoryStore, Record, Store};
+use kafka_broker::{
+    Block, Broker, Config, ErrorKind, Log, LogName, MemoryStore, Position, Record, Store,
+};
 use kafka_wire::messages::alter_client_quotas::{OpData, RequestEntityData, RequestEntryData};
 use kafka_wire::messages::share_fetch::{AcknowledgementBatch, FetchPartition, FetchTopic};
 use kafka_wire::messages::*;
@@ -14,6 +16,7 @@ use kafka_wire::sasl::{Credentials, ScramHash};
 use kafka_wire::{ErrorCode as E, KafkaMessage, KafkaString};
 use tokio::time::sleep;
 
+use crate::cursors::resume;
 use crate::damage::consume;
 use crate::probe::Probe;
 use crate::shrinking::{self, Table};
@@ -144,6 +147,18 @@ async fn the_long_index_of_an_older_store_shrinks_once_without_new_records() {
         // One call asks whether the store has the method.
         assert_eq!(broker.status().store["replace"].calls > 1, seed == 10);
     }
+}
+
+/// An older release may have rebuilt its index after compaction, and so stored too late a start for an epoch.
+#[tokio::test(start_paused = true)]
+async fn the_epoch_starts_of_an_older_store_cause_no_cursor_cut() {
+    let config = Clock::new().set_to(1_700_000_040_000).config(10, shrinking::SPAN);
+    let broker = Broker::open(fixture(TABLE).await, config).await.unwrap();
+    let (_, first) = resume(&broker, None).await.unwrap();
+
+    let in_a_later_epoch = Position { leader_epoch: first.leader_epoch + 1, ..first };
+    let expected = resume(&broker, Some(first)).await.unwrap();
+    assert_eq!(resume(&broker, Some(in_a_later_epoch)).await.unwrap(), expected);
 }
 
 /// Returns the offsets that the share group's member acquires, each with its delivery count.
