@@ -19,7 +19,8 @@ impl Validator for Obedient {
             "accept" => Ok(()),
             "reject" => Err(BatchError::invalid("unknown schema")),
             "fail" => Err(BatchError::retriable("no registry")),
-            _ => panic!("no registry"),
+            // Unlike `panic!`, this prints no backtrace.
+            _ => std::panic::resume_unwind(Box::new("no registry")),
         }
     }
 }
