@@ -42,14 +42,14 @@ impl Handle<FetchRequest> for Broker {
             |asked| asked.partition,
         );
 
-        request.max_bytes = request.max_bytes.min(self.storage().limits.max_fetch_bytes);
+        let mut max_bytes = request.max_bytes.min(self.storage().limits.max_fetch_bytes);
         let is_replica = request.replica_id.max(request.replica_state.replica_id) >= 0;
         let quota = self.0.meters.quota(&self.state(), context, CONSUMED).filter(|_| !is_replica);
         if let Some(quota) = &quota {
-            request.max_bytes = request.max_bytes.min(quota.fetch_limit());
+            max_bytes = max_bytes.min(quota.fetch_limit());
         }
 
-        let (response, bytes, room) = wait_for_records(self, &mut request, context).await;
+        let (response, bytes, room) = wait_for_records(self, &request, max_bytes, context).await;
         let size = || response.encoded_len(context.version()).unwrap_or(0);
         Ok(match quota.map_or(Ok(0), |quota| quota.charge_fetch(size())) {
             Ok(wait) => room.keep_for(throttled(response, wait), bytes),
@@ -68,25 +68,25 @@ fn throttled(mut response: FetchResponse, wait_ms: i32) -> Answer<FetchResponse>
 /// size of its records and their memory reservation.
 async fn wait_for_records(
     broker: &Broker,
-    request: &mut FetchRequest,
+    request: &FetchRequest,
+    max_bytes: i32,
     context: &Context,
 ) -> (FetchResponse, usize, AnswerRoom) {
     let mut reads = Reads::new(request.max_wait_ms);
-    let max_bytes = request.max_bytes;
-    let most_bytes = most_bytes(request);
+    let most_bytes = most_bytes(request).min(size(max_bytes));
     loop {
         let room = AnswerRoom::reserve(context, most_bytes, reads.deadline).await;
-        request.max_bytes = room.limit(max_bytes);
+        let budget = size(room.limit(max_bytes));
         // If any memory was reserved, return the first batch even if it exceeds the limits
         // (KIP-74).
-        reads.begin_round(size(request.max_bytes).max(room.has_any().into()));
+        reads.begin_round(budget.max(room.has_any().into()));
 
-        let mut round = Round::new(broker, request, context);
+        let mut round = Round::new(broker, request, context, budget);
         let started = round.start(&mut reads);
         reads.wait().await;
         let response = round.answer(started, &mut reads);
 
-        let min_bytes = min_bytes(request).max(reads.may_fill(round.bytes).into());
+        let min_bytes = round.min_bytes().max(reads.may_fill(round.bytes).into());
         let missing = min_bytes.saturating_sub(round.available);
         let end = reads.end(round.bytes);
         if missing == 0 || round.is_final || context.is_closed() || Instant::now() >= end {
@@ -117,16 +117,11 @@ fn size(bytes: i32) -> usize {
     usize::try_from(bytes).unwrap_or_default()
 }
 
-/// Caps `min_bytes` at `max_bytes`, as Kafka does.
-fn min_bytes(request: &FetchRequest) -> usize {
-    size(request.min_bytes.min(request.max_bytes))
-}
-
-/// The maximum record bytes in the response, not counting an oversized first batch.
+/// The sum of the per-partition limits.
 fn most_bytes(request: &FetchRequest) -> usize {
     let partitions = request.topics.iter().flat_map(|topic| &topic.partitions);
     let limits = partitions.map(|asked| size(asked.partition_max_bytes));
-    limits.fold(0, usize::saturating_add).min(size(request.max_bytes))
+    limits.fold(0, usize::saturating_add)
 }
 
 /// One attempt to read all requested partitions.
@@ -135,6 +130,8 @@ struct Round<'a> {
     request: &'a FetchRequest,
     context: &'a Context,
     only_committed: bool,
+    /// The request's `max_bytes`, capped by the broker limit, the quota and the available memory.
+    budget: usize,
     /// The number of record bytes.
     bytes: usize,
     /// The bytes that count towards `min_bytes`.
@@ -155,16 +152,27 @@ struct Started {
 }
 
 impl<'a> Round<'a> {
-    fn new(broker: &'a Broker, request: &'a FetchRequest, context: &'a Context) -> Self {
+    fn new(
+        broker: &'a Broker,
+        request: &'a FetchRequest,
+        context: &'a Context,
+        budget: usize,
+    ) -> Self {
         Self {
             broker,
             request,
             context,
             only_committed: request.isolation_level == READ_COMMITTED,
+            budget,
             bytes: 0,
             available: 0,
             is_final: request.topics.iter().all(|topic| topic.partitions.is_empty()),
         }
+    }
+
+    /// Caps `min_bytes` at the budget, as Kafka does.
+    fn min_bytes(&self) -> usize {
+        size(self.request.min_bytes).min(self.budget)
     }
 
     /// Starts a read for each partition, in the order of the request.
@@ -188,9 +196,11 @@ impl<'a> Round<'a> {
 
         let offset = asked.fetch_offset;
         let is_at_end = offset >= end && log.loaded().is_ok();
-        let needs_read = preferred.is_none() && !is_at_end;
-        let max_bytes = if needs_read { size(asked.partition_max_bytes).max(1) } else { 0 };
-        let wanted = Wanted { offset, only_committed, max_bytes, min_bytes: min_bytes(request) };
+        let limit = size(asked.partition_max_bytes);
+        let needs_read =
+            preferred.is_none() && !is_at_end && !reads.defer_oversized(&log, offset, limit);
+        let max_bytes = if needs_read { limit.max(1) } else { 0 };
+        let wanted = Wanted { offset, only_committed, max_bytes, min_bytes: self.min_bytes() };
         let read = reads.start(&log, wanted);
         Ok(Started { log, read, end, preferred })
     }
@@ -244,7 +254,7 @@ impl<'a> Round<'a> {
         }
 
         let limit = size(asked.partition_max_bytes);
-        let room = limit.min(size(self.request.max_bytes).saturating_sub(self.bytes));
+        let room = limit.min(self.budget.saturating_sub(self.bytes));
         let mut read = read.limited_to(room);
         // Only the first batch of the response may exceed the limits.
         if read.size() > room && self.bytes > 0 {

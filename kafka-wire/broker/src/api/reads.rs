@@ -34,6 +34,10 @@ pub(super) struct Reads {
     room: usize,
     /// The bytes that this round expects from pending store reads, excluding slow reads.
     expected: usize,
+    /// Whether a read in this round has already returned records.
+    has_records: bool,
+    /// The remaining budget for reading oversized batches ahead into the cache, in bytes.
+    read_ahead: usize,
     /// This round's reads whose results have not been taken.
     running: BTreeMap<ReadId, Arc<SharedRead>>,
     /// Reads carried over from the previous round, because their blocks may not be cached.
@@ -50,6 +54,8 @@ impl Reads {
             appended: Arc::new(AppendedBytes::new(0)),
             room: 0,
             expected: 0,
+            has_records: false,
+            read_ahead: 0,
             running: BTreeMap::new(),
             earlier: BTreeMap::new(),
         }
@@ -61,7 +67,32 @@ impl Reads {
         self.appended = Arc::new(AppendedBytes::new(0));
         self.room = room;
         self.expected = 0;
+        self.has_records = false;
+        // A small fraction, so that the cache can hold the read-ahead of several consumers.
+        self.read_ahead = room / 8;
         self.earlier = std::mem::take(&mut self.running);
+    }
+
+    /// Decides whether a Fetch leaves a partition unread because its next batch exceeds `limit`.
+    ///
+    /// Only the first batch of a response may exceed its partition's limit (KIP-74), so any other
+    /// oversized batch would be read and then discarded. The batch that follows an oversized one is
+    /// probably oversized too, and is read only while the read-ahead budget lasts.
+    pub(super) fn defer_oversized(
+        &mut self,
+        log: &PartitionLog,
+        offset: i64,
+        limit: usize,
+    ) -> bool {
+        if !self.has_records && self.expected == 0 {
+            return false;
+        }
+        let Some(batch) = log.oversized_batch(offset).filter(|it| it.size > limit) else {
+            return false;
+        };
+        let is_wasted = batch.offsets.contains(&offset) || self.read_ahead == 0;
+        self.read_ahead = self.read_ahead.saturating_sub(batch.size);
+        is_wasted && !log.is_cached(offset)
     }
 
     /// Starts or joins a read, limited to the remaining response budget. If the budget is
@@ -79,6 +110,7 @@ impl Reads {
             None => log.start_read(Wanted::OPEN),
         };
         if let Some(Ok(batches)) = read.result() {
+            self.has_records |= batches.size() > 0;
             self.room -= batches.size().min(wanted.max_bytes);
         }
         if let Read::Shared(shared) = &read {

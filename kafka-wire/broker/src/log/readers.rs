@@ -4,7 +4,8 @@
 //! result. If every waiter is cancelled, the read still fills the cache, and any error is saved for
 //! the next consumer.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, VecDeque};
+use std::ops::Range;
 use std::sync::{Arc, OnceLock, Weak};
 
 use tokio::sync::{Notify, Semaphore};
@@ -19,6 +20,8 @@ use crate::store::LogName;
 
 /// Once a log has this many reads, starting another cancels those that have no waiters.
 const CROWDED: usize = 16;
+/// How many oversized batches a log remembers, because its consumers may be at different offsets.
+const MAX_OVERSIZED: usize = 16;
 
 /// Wakes a waiting consumer. Each byte appended to its partitions adds a permit. Closing the
 /// semaphore forces the consumer to read again, regardless of how much was appended.
@@ -28,6 +31,15 @@ pub(crate) type AppendedBytes = Semaphore;
 pub(super) struct Readers {
     waiting: Vec<Weak<AppendedBytes>>,
     reads: BTreeMap<ReadId, Arc<SharedRead>>,
+    /// The most recently read comes first.
+    oversized: VecDeque<OversizedBatch>,
+}
+
+/// A batch that exceeded the byte limit of the read that returned it.
+#[derive(Clone, PartialEq)]
+pub(crate) struct OversizedBatch {
+    pub(crate) offsets: Range<i64>,
+    pub(crate) size: usize,
 }
 
 /// The single-flight key: consumers with equal keys share a read.
@@ -96,6 +108,13 @@ impl PartitionLog {
         }
     }
 
+    /// The known oversized batch that contains `offset`, or else the one that ends there.
+    pub(crate) fn oversized_batch(&self, offset: i64) -> Option<OversizedBatch> {
+        let known = &self.state().readers.oversized;
+        let containing = known.iter().find(|it| it.offsets.contains(&offset));
+        containing.or_else(|| known.iter().find(|it| it.offsets.end == offset)).cloned()
+    }
+
     pub(crate) fn read_id(&self, wanted: &Wanted) -> ReadId {
         let Wanted { offset, only_committed, .. } = *wanted;
         ReadId { offset, only_committed, log: self.name.clone() }
@@ -161,6 +180,14 @@ impl Readers {
     /// Prevents consumers from joining existing reads, whose blocks may be stale.
     pub(super) fn forget_reads(&mut self) {
         self.reads.clear();
+        self.oversized.clear();
+    }
+
+    pub(super) fn record_oversized(&mut self, offsets: Range<i64>, size: usize) {
+        let batch = OversizedBatch { offsets, size };
+        self.oversized.retain(|it| *it != batch);
+        self.oversized.truncate(MAX_OVERSIZED - 1);
+        self.oversized.push_front(batch);
     }
 
     fn push(&mut self, appended: &Arc<AppendedBytes>) {

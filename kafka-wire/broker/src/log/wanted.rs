@@ -75,6 +75,9 @@ impl PartitionLog {
             }
         }
 
+        if read.size > max_bytes {
+            self.state().readers.record_oversized(offset..read.next, read.size);
+        }
         if only_committed && read.size > 0 {
             // Skip the index read if there are no transactional records.
             let is_indexed = self.state().is_indexed(offset);

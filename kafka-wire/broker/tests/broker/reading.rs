@@ -161,6 +161,45 @@ async fn a_consumer_of_more_than_the_cache_holds_reads_hardly_more_than_it_gets(
 }
 
 #[tokio::test(start_paused = true)]
+async fn batches_above_the_partition_limit_are_read_at_most_twice() {
+    for (partitions, batches, size, bound) in
+        [(50, 2, 3 * MIB, 1.6), (30, 6, 5 * MIB, 1.3), (80, 1, 2 * MIB, 2.0)]
+    {
+        // `Remote` returns whole appends, so each batch gets a separate one.
+        let (remote, writer) = restarted((partitions, 1), size).await;
+        for _ in 1..batches {
+            fill(&writer, "orders", (partitions, 1), size).await;
+        }
+        shut_down(writer).await;
+
+        let broker = Broker::open(remote.clone(), scaled(3)).await.unwrap();
+        remote.take_counts();
+        let records = i64::from(partitions) * batches;
+        let bytes = Consumer::new(&broker, "orders", partitions).read(records).await;
+        assert!(amplification("a consumer of oversized batches", &remote, bytes) < bound);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_oversized_batch_delays_neither_the_next_batch_nor_a_larger_fetch() {
+    let mut limits = Limits::default();
+    limits.max_cached_bytes = 0;
+    let broker = with_orders(Remote::default(), scaled(1).with_limits(limits)).await;
+    for size in [3 * MIB, 10] {
+        fill(&broker, "orders", (2, 1), size).await;
+    }
+
+    for (offset, limit, has_records) in [(0, MIB, false), (1, MIB, true), (0, 4 * MIB, true)] {
+        let mut consumer = Consumer::new(&broker, "orders", 2);
+        let second = &mut consumer.request.topics[0].partitions[1];
+        (second.fetch_offset, second.partition_max_bytes) = (offset, limit.try_into().unwrap());
+        let partitions = consumer.try_poll().await;
+        let served = partitions.iter().map(|it| !it.records.as_ref().unwrap().is_empty());
+        assert_eq!(Vec::from_iter(served), [true, has_records]);
+    }
+}
+
+#[tokio::test(start_paused = true)]
 async fn reads_in_flight_have_one_limit() {
     let (remote, broker) = restarted((300, 1), 10).await;
     let mut consumer = Consumer::new(&broker, "orders", 300);
