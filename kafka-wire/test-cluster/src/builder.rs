@@ -26,7 +26,7 @@ use crate::tls::Tls;
 use crate::transcript::{Sink, Transcript};
 use crate::verdict::Verdict;
 
-/// 16 bytes in base64, as in Kafka.
+/// The default cluster id: 16 bytes in base64, like Kafka's ids.
 const CLUSTER_ID: &str = "a2Fma2Etd2lyZS1icm9rZQ";
 
 const MOST_NODES: usize = 100;

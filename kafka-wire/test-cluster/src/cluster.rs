@@ -254,7 +254,7 @@ impl Cluster {
         self.events().note(text);
     }
 
-    /// A wait that shows the end of the transcript when it times out.
+    /// Creates a `Wait` whose timeout error includes the last lines of the transcript.
     fn explained<T: Send + 'static>(
         &self,
         until: impl Future<Output = T> + Send + 'static,

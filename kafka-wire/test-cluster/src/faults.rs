@@ -26,7 +26,7 @@ pub(crate) use names::Names;
 use rules::{Action, Condition, Rule, State};
 pub(crate) use rules::{Rules, node};
 
-/// The `times` of a fault that fires until it is removed.
+/// Sentinel value of `times` for a fault that fires until it is removed.
 const ALWAYS: usize = usize::MAX;
 /// Number of requests shown when a wait times out.
 const NEAREST: usize = 5;

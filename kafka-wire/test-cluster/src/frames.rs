@@ -12,7 +12,7 @@ use kafka_wire::server::{Call, Outcome};
 
 use crate::sync::lock;
 
-/// The largest frame that is kept.
+/// Maximum size of a retained frame.
 pub(crate) const FRAME_BYTES: usize = 64 << 10;
 /// Memory limit for all retained frames.
 const ALL_BYTES: usize = 16 << 20;
@@ -24,7 +24,7 @@ pub(crate) struct Frames(Mutex<Kept>);
 
 #[derive(Default)]
 struct Kept {
-    /// Keyed by transcript entry number.
+    /// The retained frames, keyed by transcript entry number.
     pairs: BTreeMap<u64, Pair>,
     bytes: usize,
 }
@@ -49,7 +49,7 @@ impl Frames {
     }
 
     pub(crate) fn asked(&self, number: u64, call: &Call<'_>, version: ApiVersion, id: i32) {
-        // A copy, because the frame may share a larger buffer.
+        // Copy the frame, so that it does not keep a larger shared buffer alive.
         let request = match call.frame().len() {
             ..=FRAME_BYTES => Bytes::copy_from_slice(call.frame()),
             _ => Bytes::new(),

@@ -39,7 +39,7 @@ struct Shared {
     rules: Arc<Rules>,
     recorded: Mutex<Recorded>,
     max_recorded_bytes: usize,
-    /// Set if the cluster has a control server.
+    /// Recent request and response frames. Initialized only if the cluster has a control server.
     #[cfg(feature = "control")]
     frames: std::sync::OnceLock<Frames>,
 }
@@ -87,7 +87,7 @@ impl Interceptor {
         decoded.collect()
     }
 
-    /// Adds a request to the transcript, and returns its number there.
+    /// Adds a request to the transcript and returns its entry number.
     fn begin(&self, call: &Call<'_>, context: &Context) -> u64 {
         let Scene { controls, transcript, .. } = self.scene();
         let client_id = kept(context.client_id().unwrap_or_default());
@@ -109,7 +109,7 @@ impl Interceptor {
         if call.frame().len() > self.0.max_recorded_bytes {
             return;
         }
-        // A copy, because the frame may share a larger buffer.
+        // Copy the body, so that it does not keep a larger shared buffer alive.
         let request = Bytes::copy_from_slice(&call.body());
         let client_id = context.client_id().map(Into::into);
         let received =

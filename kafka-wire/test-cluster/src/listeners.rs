@@ -131,7 +131,7 @@ impl Bound {
 }
 
 impl Socket {
-    /// `host:port`, with brackets around an IPv6 address.
+    /// Formats the advertised address as `host:port`, with brackets around an IPv6 address.
     pub(crate) fn advertised(&self) -> String {
         let (host, port) = &self.advertised;
         if host.contains(':') { format!("[{host}]:{port}") } else { format!("{host}:{port}") }

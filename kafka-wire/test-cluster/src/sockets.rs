@@ -28,7 +28,7 @@ pub(crate) struct Runtime {
 pub(crate) struct Node {
     pub(crate) id: i32,
     pub(crate) server: Server,
-    /// The server's gate, which all nodes share.
+    /// Accepts connections and enforces the connection limits. Shared by all nodes.
     pub(crate) gate: Gate,
     pub(crate) tls: Option<Tls>,
     pub(crate) transcript: Transcript,

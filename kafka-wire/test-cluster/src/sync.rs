@@ -1,4 +1,4 @@
-//! Locks, and blocking on the cluster from any thread.
+//! Helpers for locking, and for making blocking calls to the cluster from any thread.
 
 use std::pin::pin;
 use std::sync::Arc;
@@ -16,7 +16,8 @@ pub(crate) fn call<F: Future>(runtime: &Handle, future: F) -> F::Output {
     block_on(future)
 }
 
-/// Blocks until another thread completes `future`. Unlike tokio's, it may be called inside a runtime.
+/// Blocks the current thread until `future` completes. Unlike tokio's `block_on`, this can be
+/// called inside a runtime.
 pub(crate) fn block_on<F: Future>(future: F) -> F::Output {
     struct Unpark(Thread);
 

@@ -58,7 +58,7 @@ mod imp {
         Ok((parameters.self_signed(&key)?, key))
     }
 
-    /// 48 bytes fill a line of 64 characters (RFC 7468).
+    /// Encodes a DER certificate as PEM. Each line holds 48 bytes, or 64 characters (RFC 7468).
     fn pem(der: &[u8]) -> String {
         let lines: String =
             der.chunks(48).map(|line| BASE64_STANDARD.encode(line) + "\n").collect();

@@ -128,7 +128,7 @@ impl Transcript {
         last
     }
 
-    /// Same as [`last`](Self::last), as lines.
+    /// Formats the entries that [`last`](Self::last) returns, one per line.
     pub(crate) fn lines(&self, count: usize, is_wanted: impl Fn(&Entry) -> bool) -> String {
         self.last(count, is_wanted).iter().map(|entry| format!("{entry}\n")).collect()
     }

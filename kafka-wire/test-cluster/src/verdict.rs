@@ -13,7 +13,7 @@ use crate::transcript::Transcript;
 const LINES: usize = 40;
 
 thread_local! {
-    /// Set on the thread of a cluster.
+    /// Where the panic hook records a panic. Initialized only on a cluster's thread.
     static WITNESS: OnceCell<Witness> = const { OnceCell::new() };
 }
 
@@ -27,7 +27,7 @@ struct Witness {
 }
 
 impl Verdict {
-    /// Watches the thread of a runtime that has no tasks yet.
+    /// Starts recording panics on the runtime's thread. Call this before spawning any other task.
     pub(crate) fn new(runtime: &Handle, transcript: &Transcript) -> Self {
         static HOOK: Once = Once::new();
         // A thread that panics cannot set a hook.

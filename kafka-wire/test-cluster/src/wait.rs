@@ -97,7 +97,7 @@ impl fmt::Display for TimedOut {
     }
 }
 
-/// Plain text, because that is what `unwrap` prints.
+/// Writes the message and its details as plain text, so that the output of `unwrap` is readable.
 impl fmt::Debug for TimedOut {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(format!("{}\n{}", self.text, self.details).trim_end())

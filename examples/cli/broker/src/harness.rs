@@ -12,7 +12,8 @@ use maud::html;
 use serde_json::json;
 use tokio::sync::oneshot;
 
-/// Other users of a machine can read a program's arguments, but not its environment.
+/// The environment variable for the control token. It is safer than the flag, because other local
+/// users can read a process's arguments.
 const TOKEN: &str = "KAFKA_WIRE_CONTROL_TOKEN";
 
 /// Contains a token, so it has no `Debug`.
@@ -67,7 +68,7 @@ pub(crate) fn announce(cluster: &Cluster, certificate: Option<&str>) {
         "control": cluster.control_url(),
         "certificate": certificate,
     });
-    // The cluster serves even if nobody reads this.
+    // Ignore write errors, so that the cluster keeps running if standard output is closed.
     let _ = writeln!(io::stdout(), "{line}");
 }
 

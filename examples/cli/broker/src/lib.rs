@@ -100,7 +100,7 @@ impl fmt::Debug for Args {
 pub fn run(args: Args) -> ExitCode {
     let log = match args.verbose {
         true => trace_to_stderr(Level::DEBUG),
-        // Scripts take the address from the first line.
+        // Silence the libraries, because scripts parse the address from the first log line.
         false => trace_to_stderr_except(Level::INFO, &["kafka_broker", "kafka_coordinator"]),
     };
     let runtime = runtime::Builder::new_current_thread().enable_io().build();

@@ -31,8 +31,8 @@ fn counts(outcomes: &[Outcome]) -> String {
     format!(r#"tests="{tests}" failures="{failures}" errors="{errors}" skipped="{skipped}""#)
 }
 
-/// The element and the message for a check that did not pass. In JUnit, an error is a test that could
-/// not reach its assertion.
+/// Returns the XML element name and message for a check that did not pass. JUnit uses `error` for a
+/// test that failed before it reached its assertion.
 fn problem(outcome: &Outcome) -> Option<(&'static str, String)> {
     if let Verdict::Skip(reason) = &outcome.verdict {
         return Some(("skipped", reason.clone()));

@@ -201,7 +201,8 @@ fn check(args: &Args, options: &Options) -> io::Result<bool> {
     Ok(report.is_ok())
 }
 
-/// The first signal lets the checks clean up; the second ends the process.
+/// Installs signal handlers. The first signal stops the checks and lets them clean up; the second
+/// exits immediately.
 fn catch_signals() -> io::Result<()> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     let mut signals = runtime.block_on(async { Signals::new() })?;

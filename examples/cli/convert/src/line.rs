@@ -1,4 +1,4 @@
-//! Converts a line.
+//! Converts one JSON input line to its output line.
 
 use std::error::Error;
 
@@ -15,7 +15,8 @@ use crate::tags;
 type Result<T> = std::result::Result<T, Box<dyn Error>>;
 type Line = Object<Box<RawValue>>;
 
-/// Returns the output line for an input line, as `Err` if it has the key "error".
+/// Returns the output line for an input line. If conversion fails, the line gets an "error" key and
+/// is returned as `Err`.
 pub(crate) fn answer(text: &str) -> std::result::Result<String, String> {
     let mut line: Line = serde_json::from_str(text).map_err(|error| no_object(text, &error))?;
     let done = convert(&mut line);

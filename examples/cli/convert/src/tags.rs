@@ -1,5 +1,5 @@
-//! Unknown tagged fields in a line: `[tag, "hex"]` for those of the message, `[tag, "hex",
-//! "topics[0]"]` for those of a nested struct.
+//! The JSON representation of unknown tagged fields: `[tag, "hex"]` for a top-level field, and
+//! `[tag, "hex", "topics[0]"]` for a field of a nested struct.
 
 use kafka_wire::json::UnknownTaggedField;
 use serde_json::value::RawValue;

@@ -30,7 +30,7 @@ pub(crate) enum Decoded {
     Message(Box<LogRecordJson>),
     /// A record of an unknown type or version.
     Unknown,
-    /// Key and value of a record in any other topic.
+    /// A record that is shown as a raw key and value, such as a record in a user topic.
     Plain,
     /// A record that cannot be decoded, and why.
     Broken(String),

@@ -38,7 +38,7 @@ struct Counts {
     /// Records of an unknown type or version.
     unknown: u64,
     broken: u64,
-    /// The name of the last record's message.
+    /// The message type of the most recent record, used to check for a snapshot footer.
     last_name: Option<&'static str>,
 }
 

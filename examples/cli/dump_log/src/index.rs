@@ -1,4 +1,4 @@
-//! Reads the indexes of a segment and compares them with it.
+//! Reads index files and validates them against their segment.
 
 use std::fs::File;
 use std::io::{self, BufReader, Read, Write};
@@ -69,7 +69,8 @@ impl Entry {
         }
     }
 
-    /// Checks that the entry can follow `before`, or begin the index of a segment at `base`.
+    /// Checks that this entry sorts after the previous entry, `before`. The first entry must not
+    /// precede the segment's base offset.
     fn check_order(&self, before: Option<&Self>, base: i64) -> Result<(), String> {
         let offset = self.offset();
         match (before, self) {
@@ -165,7 +166,7 @@ impl Log {
         Ok(Some(Self { segment: Segment::new(BufReader::new(File::open(path)?)), batch: None }))
     }
 
-    /// Describes how the entry differs from the batch with its offset.
+    /// Compares an entry with the batch that it points to, and describes any mismatch.
     fn mismatch(&mut self, entry: &Entry) -> Result<Option<String>, Stopped> {
         let offset = entry.offset();
         let batch = self.reach(offset).map_err(|stopped| match stopped {

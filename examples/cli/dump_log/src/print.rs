@@ -1,4 +1,4 @@
-//! Prints the lines that the arguments select, and the errors.
+//! Filters and writes the output, and reports errors.
 
 use std::fmt;
 use std::io::{self, Write};

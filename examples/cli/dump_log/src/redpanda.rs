@@ -3,10 +3,11 @@
 use std::io::{self, BufRead};
 use std::path::Path;
 
-/// The size of a batch's header. It begins with the CRC-32C of its other bytes, little-endian.
+/// Size of a Redpanda batch header, which starts with a little-endian CRC-32C of the rest of the
+/// header.
 const HEADER: usize = 61;
 
-/// Whether a file is called `OFFSET-TERM-v1.log`, or begins with the header of one of Redpanda's batches.
+/// Detects a Redpanda segment by its name (`OFFSET-TERM-v1.log`) or by its first batch header.
 pub(crate) fn is_segment(path: &Path, input: &mut impl BufRead) -> io::Result<bool> {
     let name = path.file_name().and_then(|name| name.to_str()).unwrap_or_default();
     let numbers = name.strip_suffix("-v1.log").and_then(|numbers| numbers.split_once('-'));

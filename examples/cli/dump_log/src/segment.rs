@@ -6,13 +6,13 @@ use bytes::Bytes;
 
 use crate::dump::Stopped;
 
-/// The base offset and size that precede every batch of every format.
+/// Length of the prefix (base offset and batch size) that starts a batch in every format version.
 const HEAD: usize = 12;
 /// Maximum batch size. No realistic `message.max.bytes` allows a larger batch, so a larger size is
 /// treated as corruption and nothing is allocated for it.
 const LARGEST: usize = 1 << 30;
 
-/// A file of batches.
+/// A streaming reader for a file of record batches.
 #[derive(Debug)]
 pub(crate) struct Segment<R> {
     input: R,

@@ -195,7 +195,8 @@ fn pairs(topic: &str, indexes: &[i32]) -> Vec<(String, i32)> {
     indexes.iter().map(|index| (topic.to_owned(), *index)).collect()
 }
 
-/// Calls `look` with the group's coordinator, if there is one.
+/// Calls `look` with the state of the group's coordinator, or with `None` if there is no
+/// coordinator.
 async fn look_now<T>(
     controls: &Controls,
     group: &str,

@@ -33,7 +33,8 @@ pub struct Record {
     pub headers: Vec<(Bytes, Option<Bytes>)>,
 }
 
-/// A read of about `max_bytes` from `offset`. It returns no records only at the partition's end.
+/// The part of a partition to read: about `max_bytes`, starting at `offset`. The read returns no
+/// records only at the end of the partition.
 #[derive(Clone, Copy)]
 pub(crate) struct Part {
     pub(crate) offset: i64,

@@ -1,4 +1,4 @@
-//! The configs of topics and groups.
+//! Handlers that read and change topic and group configs.
 
 use serde_json::{Map, Value};
 

@@ -1,4 +1,4 @@
-//! `/faults`.
+//! Handlers for the `/faults` routes.
 
 use serde_json::{Value, json};
 

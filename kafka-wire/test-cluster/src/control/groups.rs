@@ -1,4 +1,4 @@
-//! `/groups`.
+//! Handlers for the `/groups` routes.
 
 use kafka_wire::ApiVersion;
 use kafka_wire::messages::offset_fetch::OffsetFetchRequestGroup;

@@ -22,7 +22,8 @@ pub(super) struct Guard {
 }
 
 impl Guard {
-    /// `names` may have ports.
+    /// Creates the guard for a server that listens on `address`. `names` are the hostnames to allow
+    /// on a non-loopback address; their ports are ignored.
     pub(super) fn new(
         address: IpAddr,
         names: &[String],

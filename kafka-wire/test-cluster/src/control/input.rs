@@ -11,7 +11,7 @@ use serde_json::{Map, Value, json};
 use super::reply::{Answer, Problem, Reply};
 use crate::wait::Wait;
 
-/// A JSON object whose keys are all known.
+/// A request's parameters, as a JSON object that has been checked for unknown keys.
 pub(super) struct Input(Map<String, Value>);
 
 /// Parses a value, or returns an error that describes the expected type.
@@ -28,7 +28,7 @@ impl Input {
         }
     }
 
-    /// The value of a key, unless it is missing or null.
+    /// Parses the parameter `key`. Returns `None` if it is missing or null.
     pub(super) fn optional<T>(&self, key: &str, read: Read<T>) -> Result<Option<T>, Problem> {
         let value = self.0.get(key).filter(|value| !value.is_null());
         value.map(read).transpose().map_err(|problem| problem.at(key))
@@ -92,7 +92,7 @@ pub(super) fn error(value: &Value) -> Result<ErrorCode, Problem> {
     named("error", value, ErrorCode::ALL, ErrorCode::name, ErrorCode)
 }
 
-/// Bytes are a string if they are UTF-8, and otherwise `{"base64": "…"}`.
+/// Parses bytes from a UTF-8 string or a `{"base64": "…"}` object.
 pub(super) fn bytes(value: &Value) -> Result<Bytes, Problem> {
     if let Some(text) = value.as_str() {
         return Ok(Bytes::copy_from_slice(text.as_bytes()));
@@ -102,7 +102,7 @@ pub(super) fn bytes(value: &Value) -> Result<Bytes, Problem> {
     decoded.map(Into::into).ok_or_else(|| expected(r#"a string or {"base64": "…"}"#))
 }
 
-/// The reverse of [`bytes`].
+/// Converts bytes to a JSON string if they are valid UTF-8, and to `{"base64": "…"}` otherwise.
 pub(super) fn bytes_json(bytes: &Bytes) -> Value {
     str::from_utf8(bytes)
         .map_or_else(|_| json!({ "base64": BASE64_STANDARD.encode(bytes) }), Value::from)

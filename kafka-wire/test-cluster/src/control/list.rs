@@ -15,7 +15,7 @@ pub(super) type Elements = Box<dyn Iterator<Item = io::Result<Value>> + Send>;
 
 pub(super) struct List {
     first_chunk: Option<Bytes>,
-    /// `None` after the last element.
+    /// The remaining elements, or `None` once the array is complete.
     rest: Option<Elements>,
     is_empty: bool,
 }

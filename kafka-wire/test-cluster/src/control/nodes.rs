@@ -1,4 +1,4 @@
-//! `/nodes`, `/clock`, `/reset`, and the coordinators.
+//! Handlers for `/nodes`, `/clock`, `/reset` and the coordinator routes.
 
 use std::time::Duration;
 
@@ -11,7 +11,8 @@ use super::reply::{Answer, Problem, Reply};
 use super::state::State;
 use crate::sync::lock;
 
-/// Kafka's default of `broker.session.timeout.ms`.
+/// How long a crashed node stays in the metadata by default. Matches Kafka's default
+/// `broker.session.timeout.ms`.
 const LISTED: Duration = Duration::from_secs(9);
 
 pub(super) fn list(state: &State, _: &str, _: &Input) -> Answer {

@@ -67,7 +67,7 @@ pub(super) fn frames(state: &State, id: &str, _: &Input) -> Answer {
     Ok(Reply::Html((state.render)(&title, &masked.collect::<Vec<_>>())))
 }
 
-/// The bytes and the trees as plain text.
+/// The default frame renderer, which shows each frame's hex dump and field tree as plain text.
 pub(super) fn plain_frames(title: &str, trees: &[Tree<'_>]) -> String {
     let content = html! {
         @for tree in trees {

@@ -1,4 +1,4 @@
-//! `/requests` and `/transcript`.
+//! Handlers for the `/requests` and `/transcript` routes.
 
 use hyper::StatusCode;
 use kafka_broker::__testing::is_sensitive;

@@ -1,4 +1,4 @@
-//! `/share-groups`.
+//! Handlers for the `/share-groups` routes.
 
 use kafka_coordinator::shares::Progress;
 use kafka_wire::KafkaString;

@@ -38,7 +38,7 @@ impl State {
         })
     }
 
-    /// The number of a topic's partitions.
+    /// Returns a topic's partition count, or an error if the topic does not exist.
     pub(super) fn partitions(&self, topic: &str) -> Result<i32, Problem> {
         let topics = self.cluster.topics();
         topics.get(topic).copied().ok_or_else(|| Problem::unknown("topic", topic, topics.keys()))

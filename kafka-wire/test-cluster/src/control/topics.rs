@@ -1,4 +1,4 @@
-//! `/topics`.
+//! Handlers for the `/topics` routes.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -11,7 +11,7 @@ use super::reply::{Answer, Problem, Reply};
 use super::state::State;
 use crate::cluster::{Cluster, Part, Record};
 
-/// Number of stored bytes per read.
+/// Approximate number of log bytes that a `Reader` loads at a time.
 const PAGE_BYTES: usize = 64 << 10;
 
 /// The records of one partition, read page by page.

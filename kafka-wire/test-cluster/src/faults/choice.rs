@@ -36,7 +36,7 @@ impl Choice {
             && transactional_id.as_ref().is_none_or(|id| names().transactional_ids.contains(id))
     }
 
-    /// Why no request can ever match.
+    /// Returns the reason if these filters can never match a request.
     pub(super) fn mistake(&self, scene: &Scene) -> Option<String> {
         if let Some(Err(unknown)) = self.node.map(|node| scene.check_node(node)) {
             return Some(unknown);

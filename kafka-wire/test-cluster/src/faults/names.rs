@@ -25,7 +25,7 @@ pub(super) enum Kind {
     Partition,
     Group,
     TransactionalId,
-    /// A key of FindCoordinator, which is a group or a transactional id.
+    /// A FindCoordinator key, which is either a group id or a transactional id.
     Key,
 }
 

@@ -30,7 +30,7 @@ pub(crate) struct Rules {
 pub(super) struct Rule {
     pub(super) conditions: Vec<Condition>,
     pub(super) is_after: bool,
-    /// Whether the next fault fires too.
+    /// Whether the next matching fault also fires for the same request.
     pub(super) passes_on: bool,
     pub(super) action: Box<dyn Fn(&Call<'_>) -> Action + Send>,
     pub(super) state: Arc<State>,
