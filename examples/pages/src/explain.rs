@@ -47,7 +47,7 @@ enum Form {
     Record,
 }
 
-/// One way to read the bytes.
+/// A candidate interpretation of the input: a schema, framing and version.
 #[derive(Debug)]
 struct Candidate<'a> {
     schema: &'static MessageSchema,
@@ -84,7 +84,8 @@ fn candidates<'a>(
     version: ApiVersion,
     bytes: &'a [u8],
 ) -> Vec<Candidate<'a>> {
-    // The version switch also offers versions that only the other message of the page has.
+    // The page's version selector covers all its messages, so this schema may not have the selected
+    // version.
     let version = version.clamp(schema.versions.min(), schema.versions.max());
     let candidate = |form, bytes| Candidate { schema, form, version, bytes };
     let mut candidates = Vec::new();

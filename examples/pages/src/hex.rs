@@ -5,10 +5,10 @@ use maud::{Markup, html};
 
 use crate::parts::{Class, Classes, NAMES, UNREAD};
 
-/// Bytes in a row.
+/// Number of bytes per hex grid row.
 pub(crate) const WIDTH: usize = 16;
 
-/// Bytes of one leaf, or bytes without a node.
+/// A byte range drawn in one color: either a leaf node's bytes or undecoded bytes.
 #[derive(Clone, Copy)]
 pub(crate) struct Run {
     pub(crate) class: Class,

@@ -1,4 +1,4 @@
-//! The colors of bytes and nodes: one for each part of a frame, for batches and for records.
+//! Assigns CSS color classes to frame parts, record batches and records.
 
 use std::ops::Range;
 
@@ -22,7 +22,7 @@ pub(crate) const NAMES: [(Class, &str); 6] = [
     (RECORD, "record"),
 ];
 
-/// The classes of the nodes of one tree.
+/// Maps the nodes of a tree to their CSS classes.
 pub(crate) struct Classes {
     batches: Vec<Range<usize>>,
     records: Vec<Range<usize>>,

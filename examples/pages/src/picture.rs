@@ -79,7 +79,7 @@ pub fn picture(tree: &Tree<'_>) -> Markup {
     }
 }
 
-/// The nodes that get a line.
+/// Selects the nodes to draw, omitting header fields, lengths and empty tag sections.
 fn lines<'t, 'a>(tree: &'t Tree<'a>) -> Vec<&'t Node<'a>> {
     let mut lines = Vec::new();
     let mut nodes = tree.nodes().iter().peekable();
@@ -95,8 +95,8 @@ fn lines<'t, 'a>(tree: &'t Tree<'a>) -> Vec<&'t Node<'a>> {
     lines
 }
 
-/// Inlines the page colors, because librsvg does not support CSS variables. It renders the light
-/// theme.
+/// Builds the SVG's style sheet. Colors are inlined because librsvg does not support CSS variables.
+/// librsvg always renders the light theme.
 fn style() -> String {
     let rules = |variables: &str| {
         let rule = |&(selector, property, name): &(&str, &str, &str)| {
@@ -163,7 +163,7 @@ fn longest(texts: &[String]) -> usize {
     texts.iter().map(|text| text.chars().count()).max().unwrap_or(0)
 }
 
-/// The baseline of a line.
+/// Returns the y coordinate of a text line's baseline, in pixels.
 fn y(line: usize) -> usize {
     LINE * line + 14
 }

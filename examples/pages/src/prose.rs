@@ -23,7 +23,7 @@ pub(crate) fn paragraphs(docs: &str) -> Markup {
     }
 }
 
-/// Renders a name that browsers can break between its words.
+/// Renders an identifier with `<wbr>` between its words, so that browsers can wrap it.
 #[cfg(feature = "site")]
 pub(crate) fn words(name: &str) -> Markup {
     let mut words: Vec<String> = Vec::new();

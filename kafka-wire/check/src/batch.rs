@@ -20,7 +20,8 @@ pub(crate) const MAX_TIMESTAMP: usize = 35;
 pub(crate) const BASE_SEQUENCE: usize = 53;
 pub(crate) const RECORDS_COUNT: usize = 57;
 
-/// Milliseconds since the Unix epoch. Retention would delete records with a hard-coded timestamp.
+/// Returns the current Unix time in milliseconds. Checks use it because retention would delete
+/// records with a hard-coded timestamp.
 pub(crate) fn now() -> i64 {
     let time = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
     i64::try_from(time.as_millis()).unwrap_or(i64::MAX)
@@ -43,7 +44,7 @@ pub(crate) fn batch_with(options: BatchOptions, timestamps: &[i64]) -> Vec<u8> {
     builder.build().expect("a valid batch")
 }
 
-/// The values of `batch(count)`.
+/// Returns the record values that `batch(count)` contains.
 pub(crate) fn values(count: usize) -> Value {
     Value::Array((0..count).map(|index| bytes(&index.to_string())).collect())
 }
@@ -83,7 +84,8 @@ pub(crate) fn patched(mut batch: Vec<u8>, at: usize, part: &[u8]) -> Vec<u8> {
 }
 
 impl Field {
-    /// The whole batches in this partition of a Fetch response. Their checksums must be valid.
+    /// Decodes the complete batches in this Fetch response partition. An invalid batch or checksum
+    /// fails the check.
     #[track_caller]
     pub(crate) fn batches(&self) -> Self {
         let Self { path, value } = self.get("records");
@@ -94,7 +96,7 @@ impl Field {
         }
     }
 
-    /// The records of these batches.
+    /// Flattens this array of batches into an array of records.
     pub(crate) fn records(&self) -> Self {
         self.each("records").flatten()
     }

@@ -1,4 +1,4 @@
-//! Removes what a check created, however the check ended.
+//! Deletes the resources that a check created, whether it passed or failed.
 
 use kafka_wire::{ApiKey, ErrorCode};
 
@@ -20,7 +20,7 @@ pub(crate) fn clean_up(t: &Session<'_>) -> Vec<String> {
     for kind in [Kind::Transaction, Kind::Group, Kind::Topic] {
         for (_, name) in names.iter().filter(|(each, _)| *each == kind) {
             let removed = stop::catch(&mut || match kind {
-                // A new epoch aborts what the old one left open.
+                // Bumping the producer epoch aborts any open transaction.
                 Kind::Transaction => drop(t.send(t.init(name))),
                 Kind::Group => remove_group(t, name),
                 Kind::Topic => remove_topic(t, name),
@@ -48,13 +48,14 @@ fn remove_topic(t: &Session<'_>, name: &str) {
     ]);
 }
 
-/// An operator may allow creating topics, and forbid deleting them.
+/// Checks whether a topic was left behind, which happens if the broker allows creating topics but
+/// not deleting them.
 fn topic_exists(t: &Session<'_>, name: &str) -> bool {
     stop::catch(&mut || drop(t.send(metadata(name).since(4).setup()).one("topics").ok())).is_ok()
 }
 
 fn remove_group(t: &Session<'_>, group: &str) {
-    // A member that was joining may arrive after the others have left.
+    // Retry, because a pending join can add a member after the others have been removed.
     for _ in 0..3 {
         let result = t.send(delete_group(group).setup()).one("results");
         if result.code() != ErrorCode::NON_EMPTY_GROUP {

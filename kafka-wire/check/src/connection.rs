@@ -17,7 +17,8 @@ use crate::request::Request;
 use crate::stop::{fail, late};
 use crate::value::Value;
 
-/// Far above any legitimate response size. Garbage often decodes as a larger size.
+/// Maximum response size. It is far above any legitimate response, but catches most garbage size
+/// prefixes.
 const MAX_FRAME_BYTES: usize = 64 << 20;
 
 /// A check's requests and responses, one per line.
@@ -94,7 +95,8 @@ impl Connection {
         (Call { allowed, ..call }, frame)
     }
 
-    /// Makes a frame in which `rest` follows the client id.
+    /// Builds a request frame from the header fields up to the client id, followed by the raw bytes
+    /// in `rest`.
     pub(crate) fn raw_frame(&mut self, api: ApiKey, version: i16, rest: &[u8]) -> (Call, Vec<u8>) {
         let correlation_id = self.next_correlation_id;
         self.next_correlation_id = correlation_id.wrapping_add(1);

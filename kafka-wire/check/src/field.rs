@@ -43,7 +43,8 @@ impl Field {
         field
     }
 
-    /// The elements of the array `inner` in all elements of the array `outer`.
+    /// Concatenates the `inner` arrays of all elements of `outer`, such as the partitions of all
+    /// topics.
     pub(crate) fn all(&self, outer: &str, inner: &str) -> Self {
         self.get(outer).each(inner).flatten()
     }
@@ -86,7 +87,7 @@ impl Field {
         Self { path: format!("{}[*].{name}", self.path), value: Value::Array(values) }
     }
 
-    /// The elements of the arrays in this array, in one array.
+    /// Flattens this array of arrays by one level.
     pub(crate) fn flatten(&self) -> Self {
         let values =
             self.elements().iter().flat_map(Self::elements).map(|each| each.value).collect();

@@ -10,14 +10,14 @@ pub(crate) struct Request {
     pub(crate) api: ApiKey,
     pub(crate) body: Value,
     pub(crate) route: Route,
-    /// The versions in which the request means what the check intends.
+    /// The API versions that this request may be sent in.
     pub(crate) versions: VersionRange,
     /// Whether the request only prepares a check, and so ignores the version under test.
     pub(crate) is_setup: bool,
     /// Whether the broker must respond without using the wait time that the request allows.
     pub(crate) is_prompt: bool,
-    /// An error that the check triggers on purpose, and that would otherwise skip it as not
-    /// permitted.
+    /// An expected error. A permission or policy error normally skips the check, unless it is set
+    /// here.
     pub(crate) provoked: Option<ErrorCode>,
 }
 
@@ -32,7 +32,8 @@ pub(crate) enum Route {
     Transaction(String),
 }
 
-/// `request!(HEARTBEAT { group_id: "a" })`, with the fields as in `fields!`.
+/// Builds a request, as in `request!(HEARTBEAT { group_id: "a" })`. Fields use the syntax of
+/// `fields!`.
 macro_rules! request {
     ($api:ident { $($fields:tt)* }) => {
         $crate::request::Request::new(kafka_wire::ApiKey::$api, $crate::value::fields! { $($fields)* })

@@ -54,9 +54,10 @@ impl Rule {
     }
 }
 
-/// Declares the `RULES` of a module. Each function is a check, and its doc comment is the rule.
-/// `#[api(FETCH, "7+")]` runs it in each version of Fetch from 7; without a range, in all.
-/// `#[since(3, 7)]` says that a Kafka before 3.7 fails the check.
+/// Declares a module's `RULES`. Each function is a check, and its doc comment states the rule.
+///
+/// `#[api(FETCH, "7+")]` runs the check with Fetch v7 and later; omit the range to run all
+/// versions. `#[since(3, 7)]` marks a check that Kafka releases before 3.7 fail.
 macro_rules! rules {
     ($(
         $(#[doc = $doc:literal])+

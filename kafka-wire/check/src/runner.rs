@@ -1,4 +1,4 @@
-//! Selects checks, and runs each in its versions.
+//! Selects checks and runs each one with every applicable API version.
 
 use std::io;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
@@ -128,7 +128,7 @@ fn advertised(options: &Options) -> io::Result<SupportedVersions> {
     Ok(valid.map(|api| (ApiKey(short(api, "api_key")), range(api))).collect())
 }
 
-/// Runs one check in its versions. Returns `None` if the run is interrupted.
+/// Runs one check with each selected API version. Returns `None` if the run is interrupted.
 fn check(target: &Target<'_>, rule: &'static Rule) -> Option<Outcome> {
     let is_known = target.options.known.contains(&rule.name());
     if let (Some(since @ (major, minor)), Some(judge)) = (rule.since(), target.options.kafka)

@@ -1,4 +1,4 @@
-//! One check in one version: a small client that picks versions, finds nodes and retries.
+//! The client for one run of a check. It selects API versions, routes requests and retries.
 
 use std::cell::{Cell, RefCell};
 use std::collections::HashMap;
@@ -52,7 +52,7 @@ pub(crate) struct Target<'a> {
     pub(crate) interrupted: &'a AtomicBool,
     /// The first broker's settings, loaded lazily.
     pub(crate) settings: OnceLock<HashMap<String, String>>,
-    /// Set after each node was asked for a first producer id.
+    /// Ensures that the warm-up, which requests a producer id from each node, runs only once.
     pub(crate) first_producer_ids: OnceLock<()>,
     addresses: Mutex<HashMap<Route, String>>,
 }
@@ -90,13 +90,13 @@ pub(crate) enum Kind {
 pub(crate) struct Session<'a> {
     pub(crate) target: &'a Target<'a>,
     api: ApiKey,
-    /// The version under test. Requests of other APIs have their newest version.
+    /// The API version under test. Requests to other APIs use the newest supported version.
     pub(crate) version: i16,
     /// The prefix of all generated names. Also used as the client id.
     pub(crate) prefix: String,
     pub(crate) names: RefCell<Vec<(Kind, String)>>,
     pub(crate) exchange: Exchange,
-    /// The setup step that is running, or that has ended the check.
+    /// The setup step in progress or, after a failure, the step that failed.
     pub(crate) step: Cell<Option<&'static str>>,
     pub(crate) is_cleaning: Cell<bool>,
     idle: RefCell<HashMap<String, Connection>>,
@@ -246,7 +246,8 @@ impl<'a> Session<'a> {
         !self.target.advertised.get(api).intersect(api.versions()).is_empty()
     }
 
-    /// The version in which `request` is sent. Skips the check if the broker has none.
+    /// Selects the API version for `request`. Skips the check if the broker supports no suitable
+    /// version.
     pub(crate) fn version_of(&self, request: &Request) -> i16 {
         if self.target.interrupted.load(Ordering::Relaxed) && !self.is_cleaning.get() {
             Stop::Interrupted.raise();
@@ -295,7 +296,7 @@ impl<'a> Session<'a> {
             Route::Address(address) => address.clone(),
             Route::Group(id) => address_of(&self.coordinator(0, id).ok()),
             Route::Transaction(id) => address_of(&self.coordinator(1, id).ok()),
-            // A cluster that names no controller takes such requests on any node.
+            // If the metadata lists no controller, any node accepts controller requests.
             Route::Controller => {
                 let cluster = self.cluster();
                 let found = cluster.get("brokers").filter("node_id", &cluster.int("controller_id"));
@@ -338,7 +339,8 @@ impl Patience {
     }
 }
 
-/// Skips the check if the operator forbids the request.
+/// Returns `response`, or skips the check if the broker's ACLs or configuration rejected the
+/// request.
 fn permitted(response: Field, provoked: Option<ErrorCode>) -> Field {
     match response.value.error_among(FORBIDDEN) {
         Some(code) if Some(code) != provoked => {

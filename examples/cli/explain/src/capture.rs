@@ -63,9 +63,9 @@ pub(crate) struct Event {
 pub(crate) enum EventKind {
     Frame(Frame),
     Note(String),
-    /// Captured bytes that cannot be shown.
+    /// An error message about captured bytes that cannot be shown.
     Fault(String),
-    /// The end of a connection that carried bytes.
+    /// The connection has closed. Emitted only for connections that carried data.
     Closed(Protocol),
 }
 
@@ -86,7 +86,7 @@ pub(crate) enum Protocol {
     Other,
 }
 
-/// Turns packets into events.
+/// Reassembles captured packets into frames and connection events.
 #[derive(Debug, Default)]
 pub(crate) struct Capture {
     pub(crate) packets: usize,
@@ -151,7 +151,7 @@ impl Capture {
         self.close(open);
     }
 
-    /// Returns the next event that later packets cannot change.
+    /// Returns the next event, or `None` if no event is ready yet.
     pub(crate) fn next(&mut self) -> Option<Event> {
         while self.sink.events.is_empty() {
             let first = self.queue.front()?;

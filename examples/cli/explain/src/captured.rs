@@ -24,7 +24,7 @@ const LINKS: &str = "use Ethernet, raw IP, loopback, Linux cooked, PKTAP or NFLO
 /// Which parts of a capture to show.
 #[derive(Debug)]
 pub(crate) struct Wanted {
-    /// Only these APIs, unless empty.
+    /// The APIs to show. An empty list selects all APIs.
     pub(crate) only: Vec<ApiKey>,
     /// Show one line per frame, without its tree.
     pub(crate) list: bool,

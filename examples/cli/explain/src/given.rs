@@ -54,7 +54,7 @@ pub(crate) fn show(
     Ok(is_whole)
 }
 
-/// Whether bytes begin like a request that can hold secrets.
+/// Whether `bytes` starts with the request header of an API that can carry secrets.
 fn is_secret_request(bytes: &[u8]) -> bool {
     Request::begins(bytes) && request(bytes).is_some_and(|(schema, _)| carries_secrets(schema))
 }
@@ -160,7 +160,7 @@ fn said_version(schema: &MessageSchema, form: Form, bytes: &[u8]) -> ApiVersion 
     version.unwrap_or_else(|| schema.versions.max())
 }
 
-/// Reads the last of the three uvarints that precede the message.
+/// Reads a metadata record's version, which is the third unsigned varint in its prefix.
 fn metadata_version(bytes: &[u8]) -> Option<ApiVersion> {
     let prefix = bytes.get(..Form::MetadataRecord.prefix(bytes))?;
     let start = prefix.iter().rev().skip(1).position(|byte| *byte < 0x80);

@@ -9,10 +9,10 @@ use crate::view::{Inner, View};
 /// Maximum number of frames, and of tree and hex rows, per page.
 const FRAMES: usize = 1_000;
 const ROWS: usize = 200_000;
-/// The number of bytes in a row.
+/// Number of bytes per hex dump row.
 const ROW: usize = 16;
 
-/// The sections of a page.
+/// An HTML page under construction.
 #[derive(Debug, Default)]
 pub(crate) struct Document {
     sections: String,

@@ -46,7 +46,7 @@ pub(crate) struct Packets {
 }
 
 impl Source {
-    /// Opens what the arguments name: a file, standard input, or the arguments themselves.
+    /// Opens the input: a file, standard input, or text passed directly as arguments.
     pub(crate) fn open(arguments: &[String]) -> io::Result<Self> {
         let text = arguments.join(" ");
         let (path, name, reader): (_, _, Reader) = match arguments {
@@ -118,7 +118,7 @@ impl Packets {
         Ok(Self { receiver, is_live, thread: thread::Builder::new().spawn(read)? })
     }
 
-    /// After the last packet, returns why the capture ends early, if it does.
+    /// Joins the reader thread. Returns the reason if the capture could not be read to its end.
     pub(crate) fn finish(self) -> io::Result<Option<String>> {
         self.thread.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))
     }

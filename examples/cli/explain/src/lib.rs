@@ -40,7 +40,7 @@ pub fn run(args: Args) -> ExitCode {
     program::exit_code("explain", result)
 }
 
-/// Returns whether everything was recognized and decodes.
+/// Reads, decodes and prints the input. Returns whether all of it decoded successfully.
 fn explain(args: &Args) -> io::Result<bool> {
     let wanted = Wanted { only: args.apis().map_err(io::Error::other)?, list: args.list };
     let stated = (!args.guess).then(|| args.stated()).transpose().map_err(io::Error::other)?;

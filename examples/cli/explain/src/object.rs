@@ -12,7 +12,7 @@ use crate::arguments::form_name;
 use crate::subject::{Content, Shape, Subject};
 use crate::view::{Inner, Row, View, error_text};
 
-/// Writes a subject as a line: description, header, message in Kafka's JSON, tree and error.
+/// Writes a subject as one JSON line with its description, header, body, tree and error.
 pub(crate) fn subject(out: &mut impl Write, subject: &Subject<'_>) -> io::Result<()> {
     let mut object = subject.keys.clone();
     let mut size = subject.bytes.len();
@@ -45,7 +45,7 @@ pub(crate) fn subject(out: &mut impl Write, subject: &Subject<'_>) -> io::Result
     writeln!(out)
 }
 
-/// Writes a guess as a line.
+/// Writes a guess as one JSON line.
 pub(crate) fn guess(out: &mut impl Write, guess: &Guess) -> io::Result<()> {
     let object = json!({
         "message": guess.schema.name(),

@@ -33,7 +33,8 @@ enum Format {
 }
 
 impl Output {
-    /// Fails early if the HTML page would overwrite the input or an unrelated file.
+    /// Creates the output. Fails early if the HTML page would overwrite the input or an unrelated
+    /// file.
     pub(crate) fn new(args: &Args, source: &Source) -> io::Result<Self> {
         let stdout = io::stdout().lock();
         let format = match (&args.html, args.json) {
@@ -109,7 +110,7 @@ impl Output {
         named(self.out.flush())
     }
 
-    /// Writes the buffered output and the page.
+    /// Flushes standard output, and writes the HTML file if one was requested.
     pub(crate) fn finish(mut self) -> io::Result<()> {
         self.progress.finish_and_clear();
         self.flush()?;

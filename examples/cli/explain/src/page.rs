@@ -10,11 +10,11 @@ use kafka_wire::inspect::Part;
 use crate::subject::{Content, Subject};
 use crate::view::{Inner, View, error_text};
 
-/// The number of bytes in a row.
+/// Number of bytes per hex dump row.
 const ROW: usize = 16;
 /// Number of leading hex rows shown without `--all-bytes`.
 const SHOWN_ROWS: usize = 64;
-/// The rows shown before and after an error.
+/// Number of hex dump rows shown before and after an error.
 const ROWS_AROUND: usize = 4;
 /// Maximum width of the node column.
 const WIDEST: usize = 84;
@@ -72,14 +72,14 @@ impl<W: Write> Page<W> {
         writeln!(self.out)
     }
 
-    /// Prints the bytes, sixteen per row, each in the color of its part, with the byte of an error
-    /// in brackets.
+    /// Prints a hex dump, colored by frame part. If decoding failed, the offending byte is in
+    /// brackets.
     fn bytes(&mut self, subject: &Subject<'_>) -> io::Result<()> {
         let prefix = subject.prefix();
         let length = subject.bytes.len();
         let tree = subject.view().map(|view| &view.tree);
         let offending = tree.and_then(|tree| tree.error()).map(|error| prefix + error.offset());
-        // The end of each part; the bytes before the tree belong to no message.
+        // Find the end offset of each part. Any prefix before the tree is colored as framing.
         let leaves = tree.into_iter().flat_map(|tree| tree.leaves());
         let ends = leaves.map(|leaf| (prefix + leaf.offset() + leaf.size(), leaf.part()));
         let mut ends = [(prefix, Part::Frame)].into_iter().chain(ends).peekable();
@@ -204,7 +204,8 @@ impl<W: Write> Page<W> {
     }
 }
 
-/// Pads faster than the formatter, which writes one space at a time.
+/// Returns `count` spaces, up to 256. This is faster than formatter padding, which writes one space
+/// at a time.
 fn spaces(count: usize) -> &'static str {
     const SPACES: &str = match str::from_utf8(&[b' '; 256]) {
         Ok(spaces) => spaces,

@@ -16,7 +16,7 @@ pub(crate) struct Subject<'a> {
     /// Additional keys for JSON output.
     pub(crate) keys: Map<String, Value>,
     pub(crate) bytes: &'a [u8],
-    /// The offset of the bytes in a log segment, else 0.
+    /// The offset of `bytes` in the log segment, or 0 for other input.
     pub(crate) start: usize,
     /// Bytes from this offset are hidden, because they were not decoded and may be secret.
     pub(crate) unknown: usize,
@@ -74,7 +74,7 @@ impl<'a> Subject<'a> {
         }
     }
 
-    /// The number of bytes before those that the tree shows.
+    /// Length of the prefix, such as a version number, that precedes the tree's bytes.
     pub(crate) fn prefix(&self) -> usize {
         self.view().map_or(0, |view| view.start - self.start)
     }

@@ -30,7 +30,7 @@ pub(crate) struct PacketDump {
     rest: Lines<BufReader<ShortLines>>,
 }
 
-/// Whether the input that begins with these bytes is text, in whatever encoding.
+/// Whether the input looks like text in any encoding, based on its first bytes.
 pub(crate) fn is_text(head: &[u8]) -> bool {
     // `head` may end in the middle of a character.
     let mut cuts =
@@ -98,7 +98,8 @@ fn base64(text: &str) -> Option<Pasted> {
     let digits: String = lines.collect();
     let is_likely =
         digits.starts_with('A') && digits.len() >= 8 || digits.ends_with('=') || digits.len() >= 64;
-    // Zeros are `A`s; a third of the other digits are hex digits by chance.
+    // Detect hex with a typo: in real base64, only about a third of the characters are hex digits.
+    // Ignore `A`, because runs of zero bytes encode to it.
     let count = |is: fn(&u8) -> bool| digits.bytes().filter(|it| *it != b'A').filter(is).count();
     let is_mistyped_hex = count(u8::is_ascii_hexdigit) * 10 >= count(|_| true) * 9;
     if !is_likely || is_mistyped_hex || digits.contains(['-', '_']) && digits.contains(['+', '/']) {

@@ -60,9 +60,9 @@ impl Scope {
 pub(crate) struct View<'a> {
     pub(crate) tree: Tree<'a>,
     pub(crate) secrets: Secrets,
-    /// The offset of the tree's bytes.
+    /// The offset of the tree's first byte in the input, or in the decompressed data.
     pub(crate) start: usize,
-    /// `false` if the bytes come from decompression.
+    /// Whether the bytes appear directly in the input; `false` for decompressed data.
     pub(crate) is_in_input: bool,
     inside: Vec<Inside<'a>>,
     scope: Scope,
@@ -72,17 +72,17 @@ pub(crate) struct View<'a> {
     level: usize,
 }
 
-/// A row to show.
+/// A tree node prepared for display.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Row<'v> {
     pub(crate) node: &'v Node<'v>,
     pub(crate) depth: usize,
-    /// Whether its value must not be shown.
+    /// Whether the node's value must be redacted.
     pub(crate) is_secret: bool,
     inside: Option<&'v What<'v>>,
 }
 
-/// The content of a row's bytes.
+/// The result of decoding the message or compressed records embedded in a row.
 #[derive(Debug)]
 pub(crate) enum Inner<'v> {
     Message(Embedded<'v>, View<'v>),
@@ -114,7 +114,7 @@ impl<'a> View<'a> {
         self.tree.nodes().iter().enumerate().filter_map(move |(index, node)| {
             let inside = inside.next_if(|found| found.node == index).map(|found| &found.what);
             let depth = node.depth().checked_sub(self.top)?;
-            // The header of a decompressed batch was shown before.
+            // Skip the header of a decompressed batch, because the enclosing tree already shows it.
             let is_record = matches!(node.role(), Role::Record { .. } | Role::UnreadRecords(_));
             let is_shown = depth > 0 || self.top < 2 || is_record;
             is_shown.then(|| Row { node, depth, is_secret: self.secrets.hides(node), inside })
@@ -164,7 +164,7 @@ impl Row<'_> {
         }
     }
 
-    /// The row's note.
+    /// Returns the annotation to display next to the row, if any.
     pub(crate) fn note(&self) -> Option<Cow<'static, str>> {
         match self.node.role() {
             Role::UnreadRecords(kind) if is_limit(kind) => Some(TOO_MANY_ROWS.into()),

@@ -32,7 +32,7 @@ pub(crate) struct Cluster {
     known: Mutex<HashMap<Name, Broker>>,
 }
 
-/// How a response names a broker.
+/// Identifies an upstream broker, by node id or by address.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub(crate) enum Name {
     /// A broker with a node id. Its address can change.
@@ -50,7 +50,7 @@ struct Broker {
 /// The broker that a listener forwards to.
 #[derive(Debug, Clone)]
 pub(crate) struct Upstream {
-    /// The address, which a later response can change.
+    /// The broker's address. It is updated when a response reports a new one.
     address: Arc<Mutex<String>>,
     /// Whether it is a controller. Controllers list other controllers instead of brokers.
     is_controller: bool,

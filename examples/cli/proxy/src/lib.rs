@@ -39,7 +39,7 @@ mod rewrite;
 mod topics;
 mod verify;
 
-/// An error closes the connection or, during startup, ends the process.
+/// The proxy's result type. An error closes the connection or, during startup, ends the process.
 type Result<T, E = Box<dyn std::error::Error + Send + Sync>> = std::result::Result<T, E>;
 
 /// Non-blocking writer for standard error. It also receives the library's warnings.

@@ -13,7 +13,7 @@ use crate::rewrite::{Rules, is_known};
 #[derive(Debug, Default)]
 pub(crate) struct RawTokens {
     phase: Phase,
-    /// Tokens that the broker may still answer.
+    /// Number of forwarded tokens that the broker has not replied to.
     unanswered: usize,
 }
 
@@ -21,7 +21,7 @@ pub(crate) struct RawTokens {
 enum Phase {
     #[default]
     Requests,
-    /// The response to the handshake decides what the next frame is.
+    /// Waiting for the SaslHandshake response, which determines whether raw tokens follow.
     Handshake,
     FirstToken,
     LaterTokens,
@@ -89,5 +89,5 @@ impl RawTokens {
     }
 }
 
-/// The handshake that raw tokens follow.
+/// SaslHandshake v0, the only version that is followed by raw tokens.
 const HANDSHAKE: (ApiKey, i16) = (ApiKey::SASL_HANDSHAKE, 0);

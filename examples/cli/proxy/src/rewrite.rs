@@ -23,7 +23,7 @@ use crate::verify::Verified;
 /// The `endpoint_type` of controllers in DescribeCluster (KIP-919).
 const CONTROLLERS: i8 = 2;
 
-/// The rules that the arguments define.
+/// The proxy's filtering, rewriting and logging settings, from the command line.
 #[derive(Debug)]
 pub(crate) struct Rules {
     pub(crate) pass_unknown: bool,
@@ -54,7 +54,7 @@ pub(crate) struct Rewriter {
     pub(crate) is_controller: bool,
 }
 
-/// What happens to a request.
+/// Whether a request is forwarded or rejected.
 #[derive(Debug)]
 pub(crate) enum Passed {
     /// The request goes to the broker.

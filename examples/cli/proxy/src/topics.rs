@@ -19,12 +19,13 @@ use crate::Result;
 /// hidden topic resumes right after it.
 const HIDDEN: &str = "#hidden";
 
-/// Pairs of a topic's name for clients and its name in the cluster.
+/// Topic mappings, as pairs of client-facing name and upstream name.
 #[derive(Debug)]
 pub(crate) struct Topics(Vec<(String, String)>);
 
 impl Topics {
-    /// A topic must have one name on each side; otherwise a message could not be renamed back.
+    /// Creates the mapping. Fails if a name occurs twice on either side, because renaming must be
+    /// reversible.
     pub(crate) fn new(pairs: Vec<(String, String)>) -> Result<Self, String> {
         for (number, (ours, theirs)) in pairs.iter().enumerate() {
             for (other_ours, other_theirs) in pairs.iter().take(number) {

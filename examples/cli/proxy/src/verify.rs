@@ -29,9 +29,9 @@ pub(crate) struct Verified {
 struct Counts {
     requests: u64,
     responses: u64,
-    /// Record batches in its messages.
+    /// Number of record batches verified.
     batches: u64,
-    /// Addresses of brokers in its responses.
+    /// Number of broker addresses rewritten in responses.
     addresses: u64,
 }
 
@@ -143,7 +143,7 @@ impl Verified {
     }
 }
 
-/// The encoded message, and the number of batches in it.
+/// The result of a round trip: the re-encoded message and its batch count.
 type Again = Result<(Bytes, u64), Box<dyn Error>>;
 
 fn round_trip(codec: &MessageCodec, body: &Bytes, version: ApiVersion) -> Again {

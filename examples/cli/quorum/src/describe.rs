@@ -19,7 +19,7 @@ pub(crate) async fn run(common: &Common) -> Result<(), Failure> {
     }
 }
 
-/// Voters first, then observers, each with its role.
+/// Lists the replicas with their role names: voters first, then observers.
 fn replicas(quorum: &Quorum) -> impl Iterator<Item = (&'static str, &ReplicaState)> {
     let state = &quorum.state;
     let voters =

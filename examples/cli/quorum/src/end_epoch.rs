@@ -109,7 +109,8 @@ pub(crate) async fn run(common: &Common, args: &EndEpoch) -> Result<(), Failure>
     }))
 }
 
-/// All voters except the leader: the preferred ones first, in their order, then the most caught-up.
+/// Returns all voters except the leader. The `preferred` voters come first, in the given order,
+/// followed by the rest in descending order of log end offset.
 fn candidates<'a>(quorum: &'a Quorum, preferred: &[i32]) -> Result<Vec<&'a ReplicaState>> {
     let leader_id = quorum.state.leader_id;
     let voters =
@@ -252,7 +253,7 @@ fn outcome(before: &Quorum, after: &Quorum) -> String {
     }
 }
 
-/// Describes the requests, which are about to be sent.
+/// Builds the confirmation prompt, which lists the requests to be sent.
 fn prompt(quorum: &Quorum, requests: &[(i32, EndQuorumEpochRequest)]) -> String {
     let state = &quorum.state;
     let mut text = format!("node {} leads epoch {}\n", state.leader_id, state.leader_epoch);

@@ -24,18 +24,19 @@ const MAX_BYTES: i32 = 1 << 20;
 /// How long the leader waits for new records before it returns an empty response.
 const MAX_WAIT: Duration = Duration::from_millis(500);
 
-/// The offset of the next record, and the epoch of the record before it.
+/// A fetch position: the next offset to fetch and the epoch of the last fetched record.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Position {
     pub(crate) offset: i64,
     pub(crate) epoch: i32,
 }
 
-/// The position in the log, and the fetched records above the high watermark.
+/// A metadata log reader. It tracks the fetch position and buffers records until they are
+/// committed.
 #[derive(Debug)]
 pub(crate) struct Log {
     position: Position,
-    /// The position after the last committed record, which every later leader has.
+    /// The position after the last committed record. It remains valid across leader changes.
     committed: Position,
     /// Records that a majority of the voters does not have yet. A new leader may discard them.
     pending: VecDeque<Entry>,
@@ -48,7 +49,7 @@ pub(crate) struct Log {
 pub(crate) enum Fetched {
     /// The records that became committed, possibly none.
     Committed(Vec<Entry>),
-    /// The node is not the leader, at least not of this epoch; the text says why.
+    /// The node is unreachable or does not lead this epoch. Contains the error message.
     NotLeader(String),
 }
 

@@ -200,7 +200,7 @@ impl Node {
     }
 }
 
-/// The leader, voters and observers.
+/// The quorum state from DescribeQuorum: the leader, voters and observers.
 #[derive(Debug)]
 pub(crate) struct Quorum {
     pub(crate) state: ResponsePartitionData,

@@ -68,8 +68,8 @@ async fn leader(
     Ok((leader, quorum))
 }
 
-/// Asks the bootstrap nodes and all voters for the leader until the timeout, because an election may be
-/// in progress, and nodes restart one after the other.
+/// Rediscovers the leader through the bootstrap nodes and voters. Retries until the timeout,
+/// because an election or a rolling restart may be in progress.
 async fn leader_again(known: &Quorum, common: &Common) -> Result<(Node, Quorum)> {
     let deadline = Instant::now() + common.timeout;
     let addresses: Vec<String> = common.addresses().chain(known.addresses()).collect();

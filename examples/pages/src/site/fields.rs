@@ -13,8 +13,8 @@ pub(super) fn occurrences(field: &FieldSchema, version: ApiVersion) -> bool {
     field.versions.contains(version)
 }
 
-/// Renders a row for each field; the fields of a struct follow the field that contains it. The page shows
-/// a row in the versions that have the field.
+/// Renders the field table, with nested fields below their parent. A row is visible only while a
+/// version that has its field is selected.
 pub(super) fn table(subject: &Subject, schema: &'static MessageSchema) -> Markup {
     let mut rows = Vec::new();
     let mut push = |field: &FieldSchema, versions, within, depth| {

@@ -102,7 +102,8 @@ fn version(
 
 /// Renders the interactive decoder's form.
 fn own_bytes(subject: &Subject) -> Markup {
-    // A single version has no switch for the script to read.
+    // A page with one version has no version selector, so pass the version to the script in an
+    // attribute.
     let alone = match subject.versions()[..] {
         [version] => Some(version),
         _ => None,

@@ -8,8 +8,8 @@ use kafka_wire::{
     ResponseHeader,
 };
 
-/// Returns the smallest sample and one with values, in the order of the switch. Samples of requests and
-/// responses are frames.
+/// Encodes two samples: a minimal message, and a message with example values. Requests and
+/// responses are encoded as complete frames.
 pub(super) fn samples(
     schema: &'static MessageSchema,
     version: ApiVersion,

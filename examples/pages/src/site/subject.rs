@@ -108,8 +108,8 @@ impl Subject {
         versions
     }
 
-    /// Returns the version of a message that the page shows at `version`: the nearest one that the message
-    /// has. A coordinator's key has a single version, its value several.
+    /// Clamps the page's selected version to the versions of `schema`. Messages on one page can
+    /// differ: a coordinator key has one version, but its value may have several.
     pub(super) fn shown(schema: &MessageSchema, version: ApiVersion) -> ApiVersion {
         version.clamp(schema.versions.min(), schema.versions.max())
     }

@@ -11,8 +11,8 @@ use super::subject::Subject;
 /// Names of the samples.
 const SAMPLES: [&str; 2] = ["Smallest", "With values"];
 
-/// Returns the CSS classes of content that belongs to `versions` of a message: one for each version of
-/// the page at which it is shown.
+/// Returns the CSS classes that make an element visible only while one of the message's `versions`
+/// is shown.
 pub(super) fn classes(subject: &Subject, schema: &MessageSchema, versions: VersionRange) -> String {
     let all = subject.versions().into_iter();
     let shown = all.filter(|version| versions.contains(Subject::shown(schema, *version)));
@@ -22,7 +22,7 @@ pub(super) fn classes(subject: &Subject, schema: &MessageSchema, versions: Versi
     })
 }
 
-/// Renders the switches of a page.
+/// Renders a page's message, version and sample selectors.
 pub(super) fn switches(subject: &Subject) -> Markup {
     let versions = subject.versions();
     let newest = versions.last().copied();
@@ -71,7 +71,7 @@ pub(super) fn kind(schema: &MessageSchema) -> &'static str {
     }
 }
 
-/// Renders the style sheet that hides what is not chosen.
+/// Renders the CSS rules that hide the unselected messages, versions and samples.
 pub(super) fn style(subject: &Subject) -> Markup {
     let mut rules = String::new();
     let mut rule = |class: &str, value: &str| {

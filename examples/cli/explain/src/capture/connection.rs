@@ -19,7 +19,7 @@ const HELD_BYTES: usize = 8 << 10;
 /// Number of bytes examined to recognize a request.
 const TRIED: usize = 512;
 
-/// The two directions of a connection. A side is 0 or 1.
+/// A TCP connection in the capture. Its two endpoints are called sides, and have index 0 or 1.
 #[derive(Debug)]
 pub(super) struct Connection {
     id: usize,
@@ -73,7 +73,7 @@ impl Connection {
         segment.syn && !segment.ack && is_old
     }
 
-    /// Same as [`Stream::push`].
+    /// Adds a segment to the stream of `side`. See [`Stream::push`].
     pub(super) fn push(
         &mut self,
         side: usize,

@@ -44,8 +44,8 @@ struct Interface {
 }
 
 impl Interface {
-    /// Works around the parser, which always reads the offset as little-endian and does not support
-    /// power-of-two resolutions.
+    /// Reads a pcapng interface block. Decodes the timestamp options here, because `pcap_parser`
+    /// always reads the offset as little-endian and does not support power-of-two resolutions.
     fn of(block: &InterfaceDescriptionBlock<'_>, is_big_endian: bool) -> Self {
         let base: u128 = if block.if_tsresol < 0x80 { 10 } else { 2 };
         let resolution = base.checked_pow((block.if_tsresol & 0x7f).into()).unwrap_or(u128::MAX);

@@ -14,16 +14,16 @@ const LARGEST_AT_ENTRY: usize = 16 << 20;
 const KEPT: usize = 1024;
 const SIZE: usize = 4;
 
-/// A frame, or bytes that are not a frame.
+/// A section of a TCP stream: either one frame or a run of unframed bytes.
 #[derive(Debug, Default)]
 pub(crate) struct Cut {
-    /// The leading bytes. For a frame, everything before the first uncaptured byte.
+    /// The retained prefix of the data. For a frame, it extends up to the first uncaptured byte.
     pub(crate) bytes: Vec<u8>,
     /// Total size, including uncaptured bytes.
     pub(crate) size: usize,
     /// Number of uncaptured bytes.
     pub(crate) missing: usize,
-    /// Whether the bytes are a frame, whose size and end are known.
+    /// Whether this is a frame with a known size, as opposed to unframed data.
     pub(crate) is_frame: bool,
     /// The last packet that contributed bytes.
     pub(crate) stamp: Stamp,
@@ -46,7 +46,7 @@ impl Cutter {
         self.pieces.push_back(piece);
     }
 
-    /// Adds a piece that belongs to no frame.
+    /// Consumes a piece as unframed data, and marks frame synchronization as lost.
     pub(super) fn skip(&mut self, mut piece: Piece) {
         self.is_astray = true;
         let length = piece.len();

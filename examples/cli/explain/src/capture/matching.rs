@@ -26,7 +26,7 @@ pub(crate) enum Meaning {
         packet: usize,
         /// The time since the request.
         after: Option<Duration>,
-        /// The request inside an Envelope request.
+        /// The API key and version of the inner request, if the request was an Envelope.
         enveloped: Option<(ApiKey, ApiVersion)>,
     },
     /// A response whose request was not captured.

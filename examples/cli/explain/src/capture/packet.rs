@@ -50,7 +50,8 @@ impl Link {
         self.header().is_some()
     }
 
-    /// Finds a link type with which the dumped bytes parse as a TCP segment.
+    /// Detects the link type of a hex-dumped packet by trying each type until one yields a TCP
+    /// segment.
     pub(crate) fn of_dump(bytes: &[u8]) -> Option<Self> {
         let links = [1, 101, 113, 276, 258, 239].map(Self).into_iter();
         let is_loopback = matches!(bytes, [2 | 24 | 28 | 30, 0, 0, 0, ..] | [0, 0, 0, 2, ..]);
@@ -92,8 +93,8 @@ pub(crate) struct Segment<'a> {
     pub(super) bytes: &'a [u8],
     /// The number of bytes after `bytes` that the capture cut off.
     pub(super) lost: usize,
-    /// Whether the captured length matches the IP header's. With TCP offload, the header's may be
-    /// zero.
+    /// Whether the captured length equals the length in the IP header. With TCP offload, the header
+    /// may report a length of zero.
     pub(crate) is_whole: bool,
 }
 
@@ -167,7 +168,8 @@ fn nflog(bytes: &[u8]) -> Option<&[u8]> {
     const PAYLOAD: u16 = 9;
     let [2 | 7 | 10, 0, _, _, rest @ ..] = bytes else { return None };
     let mut rest = rest;
-    // Attributes have the byte order of the capturing machine, and the first has a small type.
+    // Attributes use the capturing machine's byte order. Infer it from the first attribute's type,
+    // whose high byte is zero.
     let number = if rest.get(2) == Some(&0) { u16::from_be_bytes } else { u16::from_le_bytes };
     loop {
         let (&[a, b, c, d], value) = rest.split_first_chunk()?;

@@ -4,7 +4,7 @@ use std::collections::HashMap;
 use std::hash::Hash;
 use std::mem;
 
-/// Keeps the last `KEPT` entries, and at most twice as many.
+/// A map that retains at least the `KEPT` most recent entries, and up to about twice that many.
 #[derive(Debug)]
 pub(super) struct Recent<K, V, const KEPT: usize> {
     young: HashMap<K, V>,

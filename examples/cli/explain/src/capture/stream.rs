@@ -32,11 +32,12 @@ pub(super) struct Piece {
 pub(super) struct Reach {
     end: i64,
     stamp: Stamp,
-    /// Whether the stream ends there too.
+    /// Whether the segment has the FIN flag, which ends the stream.
     pub(super) is_last: bool,
 }
 
-/// The segments of one direction. Positions count from the first segment that was seen.
+/// The reassembly buffer for one direction of a connection. Positions are byte offsets relative to
+/// the first segment seen.
 #[derive(Debug, Default)]
 pub(super) struct Stream {
     /// The sequence number of position 0.
@@ -73,7 +74,7 @@ impl Stream {
         if segment.syn && self.passed.is_none() {
             (self.has_start, self.passed) = (true, Some((start, start)));
         }
-        // A keep-alive repeats one byte.
+        // A TCP keep-alive resends one old byte, so one-byte segments do not count as late.
         if let Some((first, _)) = self.passed.filter(|_| segment.bytes.len() > 1) {
             self.late += distance(start, first).min(segment.bytes.len());
         }
@@ -90,7 +91,7 @@ impl Stream {
         self.is_ended || self.origin.is_some_and(|origin| origin != syn.sequence.wrapping_add(1))
     }
 
-    /// Whether the capture has bytes of the stream, but not its start.
+    /// Whether the capture began in the middle of this stream.
     pub(super) fn is_entered(&self) -> bool {
         self.origin.is_some() && !self.has_start
     }

@@ -206,7 +206,8 @@ impl Shown<'_> {
     }
 }
 
-/// The name of a message, or of an API that has no known message.
+/// Returns the message name, such as `FetchRequest`, or a description with the key of an unknown
+/// API.
 fn name(request: &Request, suffix: &str) -> String {
     match request.api_key.name() {
         Some(name) => format!("{name}{suffix}"),
