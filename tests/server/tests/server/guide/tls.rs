@@ -7,7 +7,7 @@ use tokio_rustls::TlsAcceptor;
 use tokio_rustls::rustls::crypto::CryptoProvider;
 use tokio_rustls::rustls::pki_types::pem::PemObject;
 use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer};
-use tokio_rustls::rustls::server::WebPkiClientVerifier;
+use tokio_rustls::rustls::server::{NoServerSessionStorage, WebPkiClientVerifier};
 use tokio_rustls::rustls::{RootCertStore, ServerConfig, ServerConnection};
 
 /// `pem` contains the certificate chain and private key. With `authorities`, each client needs a
@@ -25,10 +25,12 @@ pub async fn serve(
         None => WebPkiClientVerifier::no_client_auth(),
     };
     let chain = CertificateDer::pem_slice_iter(pem).collect::<Result<_, _>>()?;
-    let config = ServerConfig::builder_with_provider(provider)
+    let mut config = ServerConfig::builder_with_provider(provider)
         .with_safe_default_protocol_versions()?
         .with_client_cert_verifier(verifier)
         .with_single_cert(chain, PrivateKeyDer::from_pem_slice(pem)?)?;
+    // Session resumption skips the verifier, so it would accept an expired client certificate.
+    config.session_storage = Arc::new(NoServerSessionStorage {});
     let acceptor = TlsAcceptor::from(Arc::new(config));
 
     let server = broker.server();
