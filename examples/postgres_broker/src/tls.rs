@@ -2,7 +2,7 @@
 
 use std::env;
 use std::net::IpAddr;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use host::__may_sign as may_sign;
@@ -30,7 +30,7 @@ pub(crate) struct Tls {
     /// The modes to try for each connection, in order.
     pub(crate) attempts: &'static [SslMode],
     sslmode: String,
-    sslrootcert: Option<String>,
+    sslrootcert: Option<PathBuf>,
 }
 
 #[derive(Debug)]
@@ -66,7 +66,10 @@ impl Tls {
             return Err("sslnegotiation=direct needs sslmode=require, or a stricter mode".into());
         }
 
-        let tls = Self { attempts, sslmode: mode.into(), sslrootcert: root.map(String::from) };
+        // Look for libpq's default file only once, so that losing it later cannot disable verification.
+        let default_file = env::home_dir().map(|home| home.join(".postgresql/root.crt"));
+        let sslrootcert = root.map(PathBuf::from).or_else(|| default_file.filter(|it| it.exists()));
+        let tls = Self { attempts, sslmode: mode.into(), sslrootcert };
         // Report an unusable `sslrootcert` at startup.
         tls.load_connector()?;
         Ok(tls)
@@ -81,7 +84,12 @@ impl Tls {
 
     fn load_connector(&self) -> Result<MakeRustlsConnect, Failure> {
         let mode = self.sslmode.as_str();
-        let listed = if mode == "disable" { None } else { trusted(self.sslrootcert.as_deref())? };
+        let listed = self
+            .sslrootcert
+            .as_deref()
+            .filter(|_| mode != "disable")
+            .map(read_roots)
+            .transpose()?;
         if listed.is_none() && mode.starts_with("verify") {
             let hint = "set sslrootcert to the server's CA certificate file, or to `system`";
             return Err(format!("sslmode={mode} requires a root certificate; {hint}").into());
@@ -109,18 +117,14 @@ impl Tls {
     }
 }
 
-/// Reads `sslrootcert`, or else libpq's default file if that exists.
-fn trusted(root: Option<&str>) -> Result<Option<Vec<CertificateDer<'static>>>, String> {
-    let default = env::home_dir().map(|home| home.join(".postgresql/root.crt"));
-    let path = match (root, &default) {
-        (Some("system"), _) => return Ok(Some(rustls_native_certs::load_native_certs().certs)),
-        (Some(root), _) => Path::new(root),
-        (None, Some(default)) if default.exists() => default,
-        (None, _) => return Ok(None),
-    };
+/// Reads the certificates in `sslrootcert`.
+fn read_roots(path: &Path) -> Result<Vec<CertificateDer<'static>>, String> {
+    if path.as_os_str() == "system" {
+        return Ok(rustls_native_certs::load_native_certs().certs);
+    }
 
     match CertificateDer::pem_file_iter(path).and_then(Iterator::collect::<Result<Vec<_>, _>>) {
-        Ok(listed) if !listed.is_empty() => Ok(Some(listed)),
+        Ok(listed) if !listed.is_empty() => Ok(listed),
         Ok(_) => Err(format!("sslrootcert {} contains no PEM certificate", path.display())),
         Err(error) => Err(format!("cannot read sslrootcert {}: {error}", path.display())),
     }

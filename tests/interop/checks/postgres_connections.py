@@ -150,17 +150,23 @@ def follows_ca_rotation(clients: Clients) -> None:
     """The broker warns about plaintext while `sslrootcert` is outdated, and uses TLS once the file is updated."""
     postgres, host = clients.postgres, Host(clients.postgres.folder)
     clients.serve("signed")
-    shell("cp other.crt rotated.crt", postgres.folder)
-    url = clients.url("sslrootcert=rotated.crt&application_name=rotation")
+    disconnect = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'app'"
+    shell("mkdir .postgresql; cp other.crt .postgresql/root.crt", postgres.folder)
+    url = clients.url("application_name=rotation")
     command = [clients.program, f"--url={url}", f"--listen={host.address}", "--lease-ms=1000"]
     with host.running(command, clients.variables({})):
         host.becomes("serving")
-        shell("cp ca.crt next.crt; mv next.crt rotated.crt", postgres.folder)
-        postgres.query("postgres", "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'app'")
+        shell("cp ca.crt next.crt; mv next.crt .postgresql/root.crt", postgres.folder)
+        postgres.query("postgres", disconnect)
         has_tls = settled(lambda: "t" in postgres.query("postgres", HAS_TLS.format("rotation")), bool)
         check(has_tls, "new connections do not use the updated sslrootcert")
         warning = settled(host.output.read_text, lambda log: "falling back to plaintext" in log)
         check("falling back to plaintext" in warning and "no valid chain" in warning, "the fallback was not logged")
+
+        shell("rm -r .postgresql", postgres.folder)
+        postgres.query("postgres", disconnect)
+        log = settled(host.output.read_text, lambda log: "cannot read sslrootcert" in log)
+        check("cannot read sslrootcert" in log, "losing the root certificate disabled verification")
 
 
 def only_the_primary(programs: pathlib.Path) -> str:
