@@ -20,7 +20,8 @@ pub fn json(json: &str) -> Cow<'_, str> {
     escape(json, &['\n', '\r', '\t'])
 }
 
-/// Writes control characters, bidi marks and line separators as `\u001b`, except those in `kept`.
+/// Replaces control characters, bidi marks and line separators with `\uXXXX` escapes, except for
+/// the characters in `kept`.
 fn escape<'t>(text: &'t str, kept: &[char]) -> Cow<'t, str> {
     let needs_escape = |c: char| {
         let is_layout = matches!(

@@ -31,7 +31,8 @@ pub struct Changes {
 }
 
 impl Changes {
-    /// With `force`, files that the program did not write are replaced and removed too.
+    /// Creates an empty change set. `force` allows replacing and removing files that the tool did
+    /// not generate.
     pub fn new(force: bool) -> Self {
         let mut changes = Self::default();
         changes.force = force;

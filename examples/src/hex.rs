@@ -126,7 +126,7 @@ fn is_frames(mut bytes: &[u8]) -> bool {
     false
 }
 
-/// Where `part` begins in `text`.
+/// Returns the byte offset of the subslice `part` within `text`.
 fn offset(text: &str, part: &str) -> usize {
     part.as_ptr().addr().wrapping_sub(text.as_ptr().addr())
 }

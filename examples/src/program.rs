@@ -23,7 +23,8 @@ pub fn parse<Args: clap::Parser>() -> Args {
     })
 }
 
-/// Returns the exit code of the program `name`: 0 for `true`, 1 for `false`, and 2 for an error, which it prints.
+/// Converts a result to an exit code: 0 for `Ok(true)`, 1 for `Ok(false)` and 2 for an error. An
+/// error is also printed, prefixed with `name`.
 pub fn exit_code(name: &str, result: Result<bool, impl Display>) -> ExitCode {
     match result {
         Ok(true) => ExitCode::SUCCESS,
@@ -35,7 +36,7 @@ pub fn exit_code(name: &str, result: Result<bool, impl Display>) -> ExitCode {
     }
 }
 
-/// Prints lines on standard output; nothing if there are none.
+/// Prints `lines` to standard output. Does nothing if the string is empty.
 ///
 /// # Errors
 /// Same as [`written`].

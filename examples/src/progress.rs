@@ -7,13 +7,13 @@ use std::io::{self, IsTerminal as _};
 pub use indicatif::ProgressBar;
 use indicatif::{ProgressDrawTarget, ProgressFinish, ProgressStyle};
 
-/// A bar for `total` steps, followed by its message.
+/// Creates a progress bar that counts `total` steps and shows a message.
 pub fn steps(total: u64) -> ProgressBar {
     bar(Some(total), "{bar:30} {pos}/{len} {wide_msg}")
 }
 
-/// A bar for a program that prints while it reads `total` bytes. It is hidden if the output goes to
-/// the terminal too, where the two would mix.
+/// Creates a progress bar for reading `total` bytes. It is hidden if standard output is a terminal,
+/// because it would interleave with the output.
 pub fn bytes(total: Option<u64>) -> ProgressBar {
     match total {
         _ if io::stdout().is_terminal() => ProgressBar::hidden(),

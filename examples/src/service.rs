@@ -58,8 +58,8 @@ impl Signals {
     }
 }
 
-/// Whether SIGHUP is known not to be ignored, since a handler would defeat `nohup`. Only Linux
-/// exposes this without `unsafe`.
+/// Whether a SIGHUP handler can be installed without defeating `nohup`, which ignores that signal.
+/// Returns `false` if this is unknown; only Linux exposes it without `unsafe`.
 #[cfg(unix)]
 fn may_catch_hangup() -> bool {
     let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();

@@ -96,7 +96,7 @@ impl Settings {
     /// Removes the settings for which `explain_unknown` returns a message. As in Kafka, they only cause
     /// a warning, unless they come from a flag or affect security.
     ///
-    /// Pass no `listeners` if they are invalid.
+    /// Pass an empty `listeners` slice if the listener configuration is invalid.
     pub fn remove_unknown(
         &mut self,
         explain_unknown: impl Fn(&str) -> Option<String>,
@@ -203,8 +203,8 @@ fn cannot_read(path: &Path, why: impl Display) -> String {
     format!("cannot read {}: {why}", path.display())
 }
 
-/// `security.protocol` is a client setting, but many compose files pass it to the broker. Ignoring it
-/// is safe only if a listener already uses that protocol.
+/// Validates `security.protocol`, a client setting that many compose files pass to the broker.
+/// Ignoring it is safe only if a listener already uses that protocol.
 fn check_client_protocol(protocol: &str, listeners: &[Listener], errors: &mut Errors) {
     if listeners.iter().any(|it| it.security.protocol().eq_ignore_ascii_case(protocol)) {
         warn!("ignoring the client setting security.protocol; each listener has its own protocol");

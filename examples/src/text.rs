@@ -26,7 +26,7 @@ pub fn decode(bytes: &[u8]) -> io::Result<String> {
 /// Like [`decode`], but falls back to Latin-1 for invalid UTF-8, as Java properties files do.
 pub fn decode_or_latin1(bytes: &[u8]) -> String {
     decode(bytes).unwrap_or_else(|_| {
-        // Only UTF-16 has zeros.
+        // Zero bytes indicate UTF-16 rather than Latin-1.
         if bytes.contains(&0) {
             return Lines::new(bytes).lossy().flatten().collect();
         }
@@ -58,7 +58,7 @@ enum Encoding {
     Utf16Be,
 }
 
-/// The lines of a stream, each with its LF unless the stream ends without one.
+/// An iterator over the decoded lines of a stream. Each line includes its trailing LF, if any.
 ///
 /// Each line is returned as soon as it ends. An undecodable line yields an `InvalidData` error, and
 /// iteration continues.
@@ -68,7 +68,8 @@ pub struct Lines<R> {
     /// Bytes that were read to find the encoding, in reverse order.
     ahead: Vec<u8>,
     encoding: Option<Encoding>,
-    /// Whether the previous line ended in CR, so that an LF belongs to it.
+    /// Whether the previous line ended in CR. If so, a following LF completes a CRLF and is
+    /// skipped.
     after_cr: bool,
     number: usize,
     lossy: bool,
@@ -105,7 +106,8 @@ impl<R: BufRead> Lines<R> {
         }))
     }
 
-    /// Reads a code unit. Half a unit at the end becomes a lone surrogate, which does not decode.
+    /// Reads a code unit. A truncated UTF-16 unit is returned as a lone surrogate, so that decoding
+    /// fails.
     fn unit(&mut self, encoding: Encoding) -> io::Result<Option<u16>> {
         let Some(first) = self.byte()? else { return Ok(None) };
         let join = match encoding {

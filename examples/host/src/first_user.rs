@@ -13,7 +13,8 @@ pub(crate) struct FirstUser {
 
 impl FirstUser {
     pub(crate) fn new(args: &Args, listeners: &[Listener]) -> Result<Option<Self>, String> {
-        // Without listeners, their definitions are invalid and have already been reported.
+        // An empty `listeners` means that their configuration is invalid, which was already
+        // reported.
         let (Some(name), Some(file), [_, ..]) =
             (&args.first_user, &args.first_password_file, listeners)
         else {

@@ -28,7 +28,7 @@ mod body;
 
 use body::Body;
 
-/// Keeps most file descriptors available for Kafka clients.
+/// Maximum number of HTTP connections. It is low to leave most file descriptors for Kafka clients.
 const MAX_CONNECTIONS: usize = 256;
 const MAX_RESPONSE_BYTES: u64 = 4096;
 /// The maximum buffer size per connection, which bounds the memory that a stalled client holds.

@@ -18,7 +18,7 @@ use crate::security::ListenerSecurity;
 const BACKLOG: u32 = 1024;
 
 pub(crate) struct Listener {
-    /// Empty if only an address was given.
+    /// The listener name; empty if only an address was given.
     pub(crate) name: String,
     pub(crate) advertised: HostPort,
     address: SocketAddr,

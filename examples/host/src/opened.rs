@@ -21,7 +21,8 @@ pub struct Opened {
     pub(crate) broker: Broker,
     pub(crate) server: Server,
     pub(crate) probes: Probes,
-    /// Each task ends within its time limit after `stop` is cancelled.
+    /// The application's background tasks. Each ends within its time limit after `stop` is
+    /// cancelled.
     pub(crate) tasks: Vec<LocalBoxFuture<'static, ()>>,
     pub(crate) stop: CancellationToken,
 }

@@ -94,7 +94,8 @@ impl Process {
         })
     }
 
-    /// Owns the store whenever the other process does not.
+    /// Runs the active/standby loop: waits on standby, takes over the store, and returns to standby
+    /// if fenced.
     pub(crate) async fn take_turns(
         &mut self,
         mut election: Election<impl AsyncFn() -> io::Result<Report>>,
@@ -107,7 +108,8 @@ impl Process {
                 None => break Ok(()),
             }
 
-            // Once either process has served, an empty store is the wrong store.
+            // Once either process has served, an empty store means a misconfiguration, so do not
+            // create a new cluster in it.
             if election.has_other_served || self.state.report().has_served() {
                 self.config = self.config.clone().with_create_cluster(false);
             }
@@ -219,7 +221,8 @@ impl Process {
         &self,
         open: &impl AsyncFn(Config) -> Result<Opened, Failure>,
     ) -> Result<Opened, Failure> {
-        // The callback outlives startup. The weak reference then spares each store call a lock.
+        // The callback outlives startup. A weak reference makes it a no-op afterwards, so later
+        // store calls take no lock.
         let state = Arc::new(self.state.clone());
         let starting = Arc::downgrade(&state);
         let config = self.config.clone().with_restored(self.is_restored).with_progress(move || {

@@ -44,7 +44,7 @@ struct Users {
 }
 
 impl Sasl {
-    /// `get` looks up a setting for this listener.
+    /// Reads a listener's SASL configuration. `get` looks up a setting for that listener.
     pub(crate) fn new<'a>(
         listener: &str,
         declared: &CustomMechanisms,

@@ -45,7 +45,8 @@ pub(crate) struct ListenerSecurity {
 }
 
 impl<'a> SecuritySettings<'a> {
-    /// `declared` contains the custom settings, which the application applies itself.
+    /// Creates the tracker. The custom settings in `declared` count as used, because the
+    /// application applies them itself.
     pub(crate) fn new(settings: &'a Settings, declared: &'a BTreeMap<String, String>) -> Self {
         let used = declared.keys().map(String::as_str).collect();
         let mut defaults = BTreeMap::from([("sasl.enabled.mechanisms", sasl::DEFAULT_MECHANISMS)]);
@@ -86,8 +87,9 @@ impl<'a> SecuritySettings<'a> {
         security
     }
 
-    /// Passes the settings that no listener has used to the broker, and lets it describe the others.
-    /// Records an error for each invalid value, and for each security setting that would be ignored.
+    /// Adds the settings to `config`. Those already used by a listener are added only for
+    /// DescribeConfigs. Records an error for each invalid value, and for each security setting that
+    /// would be ignored.
     pub(crate) fn configure(self, mut config: Config, errors: &mut Errors) -> Config {
         let Self { settings, used, served, defaults } = self;
         if let Some(class) = settings.get(AUTHORIZER).map(|it| it.value.as_str())

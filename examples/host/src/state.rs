@@ -40,7 +40,7 @@ pub(crate) struct Report {
 /// The running broker, and the other data sources for probes and metrics.
 pub(crate) struct Served {
     pub(crate) broker: Broker,
-    /// `None` without `--http`.
+    /// Request latency and per-topic byte counters; `None` without `--http`.
     pub(crate) traffic: Option<Traffic>,
     /// The name of each TLS listener, and its certificate's expiry as a Unix timestamp.
     pub(crate) expiries: Vec<(String, watch::Receiver<Option<i64>>)>,

@@ -46,8 +46,8 @@ pub(crate) struct Tls {
     expiry: watch::Sender<Option<i64>>,
 }
 
-/// The keystore and truststore reload independently, so an invalid key does not block a truststore
-/// update.
+/// A listener's keystore and truststore. They reload independently, so an invalid key does not
+/// block a truststore update.
 struct Files {
     versions: Vec<&'static SupportedProtocolVersion>,
     keys: Store<Arc<CertifiedKey>>,
@@ -57,7 +57,8 @@ struct Files {
 }
 
 impl Tls {
-    /// `get` looks up a setting for this listener.
+    /// Reads a listener's TLS configuration and loads its certificates. `get` looks up a setting
+    /// for that listener.
     pub(crate) fn new<'a>(
         get: &mut impl FnMut(&str) -> Option<&'a str>,
         errors: &mut Errors,
@@ -149,7 +150,7 @@ impl Tls {
 }
 
 impl Files {
-    /// Returns whether the keystore or the truststore changed.
+    /// Reloads the keystore and truststore, and returns whether either changed.
     fn reload(&mut self) -> bool {
         let has_new_keys = self.keys.reload();
         let has_new_trust = self.trust.as_mut().is_some_and(Store::reload);

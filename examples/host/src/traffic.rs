@@ -37,17 +37,17 @@ pub(crate) struct TopicBytes {
 #[derive(Default)]
 struct Counts {
     latencies: BTreeMap<ApiKey, Latency>,
-    /// Only successful requests add entries, so clients cannot grow this map with nonexistent
-    /// topics.
+    /// Byte counts per topic. Only successful requests add entries, so clients cannot grow this map
+    /// with nonexistent topics.
     bytes: HashMap<TopicKey, TopicBytes>,
     /// The name and id of each existing topic.
     topics: Vec<(KafkaString, Uuid)>,
 }
 
-/// Older request versions identify a topic by name, and newer versions by id.
+/// Identifies a topic: by name in older request versions, and by id in newer ones.
 #[derive(Clone, PartialEq, Eq, Hash)]
 enum TopicKey {
-    /// A `KafkaString` would keep the request's frame in memory.
+    /// A copy of the topic name. A `KafkaString` would keep the whole request frame in memory.
     Name(Arc<str>),
     Id(Uuid),
 }

@@ -50,7 +50,8 @@ pub(super) fn read(text: &str) -> Result<Pasted, Error> {
     Ok(all)
 }
 
-/// Reads dumps line by line. A row at offset 0 begins a new block, as each packet of `tcpdump -x` does.
+/// An incremental hex dump parser. A row at offset 0 starts a new block, such as the next packet in
+/// `tcpdump -x` output.
 #[derive(Debug, Default)]
 pub struct Dump {
     /// The number of lines so far.
@@ -66,13 +67,13 @@ struct Block {
     readings: Vec<Reading>,
     /// The number of digits in an offset.
     digits: usize,
-    /// The number of bytes in a group, and in the last row.
+    /// Number of bytes per digit group. `row` is the number of bytes in the previous row.
     word: usize,
     row: usize,
     /// The number of characters before the last row's offset.
     indent: usize,
     has_text: bool,
-    /// Whether a `*` follows the last row.
+    /// Whether the previous row was followed by `*`, which stands for repeated rows.
     repeats: bool,
 }
 
@@ -184,7 +185,7 @@ impl Block {
         }
     }
 
-    /// Whether a line is meant as a row of this block, and is not a title that begins with a number.
+    /// Whether `row` belongs to this block, as opposed to being a title that starts with a number.
     fn has(&self, row: &Row<'_>) -> bool {
         let is_next = |reading: &Reading| reading.position(row) == Some(reading.bytes.len());
         row.is_certain()
@@ -221,7 +222,7 @@ impl Block {
 }
 
 impl Reading {
-    /// The number of bytes before a row.
+    /// Returns the row's byte offset relative to the start of the block.
     fn position(&self, row: &Row<'_>) -> Option<usize> {
         number(row, self.base.0)?.checked_sub(self.start)
     }

@@ -67,7 +67,7 @@ fn run(text: &str, words: &[Word<'_>]) -> Result<Vec<u8>, Error> {
     }
 }
 
-/// Reads one byte from each word, in each base that the words allow.
+/// Parses each word as one byte. Tries every plausible base, and fails if the result is ambiguous.
 fn numbers(text: &str, words: &[Word<'_>], bracket: Option<char>) -> Result<Pasted, Error> {
     let plain = || words.iter().filter(|word| !word.is_hex);
     let all_have = |width| plain().all(|word| word.digits.len() == width && word.sign.is_none());
@@ -168,7 +168,7 @@ fn without_comments(text: &str) -> String {
     let mut rest = text;
     while let Some(char) = rest.chars().next() {
         let pair = PAIRS.iter().find(|(start, _)| rest.starts_with(start));
-        // In a word, slashes belong to base64 or to an address.
+        // Slashes inside a word are part of base64 or a URL, so they do not start a comment.
         let length = pair
             .filter(|_| !kept.ends_with(|c: char| c.is_alphanumeric() || c == ':') || char == ' ');
         let length = length.map(|(_, end)| rest.find(end).map_or(rest.len(), |at| at + end.len()));

@@ -7,7 +7,7 @@ const GROUPS: usize = 256;
 /// Maximum number of spaces between groups, as printed by `hexdump -x`.
 const WIDEST_GAP: usize = 4;
 
-/// A line that begins with an offset.
+/// A parsed hex dump row: an offset, groups of hex digits and an optional text column.
 #[derive(Debug)]
 pub(super) struct Row<'l> {
     line: &'l str,
@@ -81,7 +81,7 @@ impl<'l> Row<'l> {
         }
     }
 
-    /// The bytes of the groups, each group in reverse if `is_swapped`.
+    /// Decodes the row's bytes. If `is_swapped` is set, reverses the byte order within each group.
     pub(super) fn bytes(&self, is_swapped: bool) -> Vec<u8> {
         match is_swapped {
             true => self.groups.iter().flat_map(|group| pairs(group).rev()).collect(),
@@ -114,7 +114,7 @@ impl<'l> Row<'l> {
         self.word() > 0 && (self.is_marked || self.lead > 1 || self.offset.len() != 2 * self.word())
     }
 
-    /// Whether the row cannot be plain hex, whatever follows it.
+    /// Whether this row alone proves that the text is a hex dump rather than plain hex digits.
     pub(super) fn is_certain(&self) -> bool {
         let is_first = self.is_zero() && self.lead > 1 && self.offset.len() > 2 * self.word();
         let has_text = !self.text.is_empty() && shows(self.text, &self.bytes(false));

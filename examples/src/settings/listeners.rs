@@ -44,7 +44,7 @@ pub struct Security {
     pub certificate: bool,
 }
 
-/// `NAME://HOST:PORT`, or only the address.
+/// A parsed listener list entry: `NAME://HOST:PORT` or `HOST:PORT`.
 #[derive(Clone)]
 struct Entry {
     name: String,
@@ -230,8 +230,8 @@ impl Settings {
         Ok(protocol)
     }
 
-    /// If the listener is not in the protocol map, its protocol is inferred from its name and
-    /// defaults to plaintext.
+    /// Determines a listener's security requirements. If the listener is not in the protocol map,
+    /// its protocol is inferred from its name and defaults to plaintext.
     fn security(&self, name: &str) -> Result<Security, String> {
         let (sasl, tls) = match self.protocol(name)?.as_deref() {
             None => (name.starts_with("SASL_"), name.ends_with("SSL")),
@@ -269,7 +269,7 @@ impl Settings {
 }
 
 impl Entry {
-    /// `verb` completes the error message "cannot … ADDRESS".
+    /// Parses an entry. `verb` completes the error message "cannot … ADDRESS".
     fn new(text: &str, verb: &str) -> Result<Self, String> {
         let text = text.trim();
         let (name, address) = text.split_once("://").unwrap_or(("", text));

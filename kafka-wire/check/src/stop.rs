@@ -1,4 +1,4 @@
-//! How a check ends early. It unwinds like a failed test, but without the panic hook's output.
+//! Early exit from a check. It unwinds like a failed test, but does not invoke the panic hook.
 
 use std::panic::{self, AssertUnwindSafe, Location};
 

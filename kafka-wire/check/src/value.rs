@@ -22,8 +22,8 @@ pub(crate) enum Value {
     Struct(Vec<(&'static str, Self)>),
 }
 
-/// A struct of a request: `fields! { name: topic, partitions: [0, 1] }`. The names are those of
-/// `kafka_wire::messages`. Other fields have their defaults.
+/// Builds a struct value, as in `fields! { name: topic, partitions: [0, 1] }`. Field names match
+/// `kafka_wire::messages`, and omitted fields keep their defaults.
 macro_rules! fields {
     (@value $name:ident) => { $crate::value::ToValue::to_value(&$name) };
     (@value $name:ident $value:expr) => { $crate::value::ToValue::to_value(&$value) };
@@ -175,7 +175,7 @@ impl Value {
         found
     }
 
-    /// The first of `codes` that occurs at any depth.
+    /// Searches this value recursively, and returns the first error code that is in `codes`.
     pub(crate) fn error_among(&self, codes: &[ErrorCode]) -> Option<ErrorCode> {
         match self {
             Self::Code(code) => codes.iter().copied().find(|each| each.0 == *code),

@@ -4,7 +4,7 @@ use examples::settings::{Setting, Settings};
 
 pub(super) const AUTHORIZER: &str = "authorizer.class.name";
 
-/// The broker applies these itself.
+/// Security settings that `kafka-broker` applies, rather than a listener.
 const BROKER_SETTINGS: [&str; 3] =
     [AUTHORIZER, "connection.failed.authentication.delay.ms", "sasl.server.max.receive.size"];
 const AUTHORIZER_SETTINGS: [&str; 2] = ["allow.everyone.if.no.acl.found", "super.users"];
@@ -32,7 +32,8 @@ const HARMLESS: [&str; 15] = [
     "ssl.protocol",
 ];
 
-/// Harmless without mTLS, because Kafka also needs a truststore for inter-broker connections.
+/// Truststore settings. They are accepted without mTLS, because Kafka configurations also use them
+/// for inter-broker connections.
 const TRUST_STORE: [&str; 2] = ["ssl.truststore.location", "ssl.truststore.password"];
 
 /// Values that match the broker's behavior when it ignores the setting.
@@ -58,7 +59,8 @@ pub(super) enum Classification {
 }
 
 impl Classification {
-    /// `served` contains the listener names, in lowercase.
+    /// Classifies a setting that no listener has used. `served` contains the lowercase listener
+    /// names.
     pub(super) fn of(setting: &Setting, all: &Settings, served: &[String]) -> Self {
         let Setting { name, value, .. } = setting;
         let has_authorizer = all.get(AUTHORIZER).is_some_and(|it| !it.value.is_empty());

@@ -168,8 +168,8 @@ fn build_chain<'a>(leaf: &'a Certificate, bags: &'a [CertificateBag]) -> Vec<&'a
     chain
 }
 
-/// After a CA renewal, several certificates can have the issuer's name. Prefers one whose key signed
-/// `child`, and then one that is currently valid.
+/// Finds the certificate that issued `child`. After a CA renewal, several can have the issuer's
+/// name, so this prefers one whose key signed `child`, and then one that is currently valid.
 fn find_issuer<'a>(child: &Certificate, bags: &'a [CertificateBag]) -> Option<&'a Certificate> {
     let (_, signed) = parse_x509_certificate(child.as_der()).ok()?;
     let candidates = bags.iter().filter(|it| !it.trusted && it.cert.subject() == child.issuer());

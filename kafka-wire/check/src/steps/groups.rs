@@ -1,4 +1,4 @@
-//! Members of classic groups, and committed offsets.
+//! Fixtures for classic group members and committed offsets.
 
 use std::time::Duration;
 
@@ -18,13 +18,15 @@ pub(crate) struct Member {
     pub(crate) session_timeout_ms: i64,
 }
 
-/// Bytes that are a valid subscription and a valid assignment: no topics, and `text` as user data.
+/// Encodes a consumer protocol payload with no topics and `text` as its user data. The bytes are
+/// valid as either a subscription or an assignment.
 pub(crate) fn user_data(text: &str) -> Vec<u8> {
     let length = u32::try_from(text.len()).expect("a short text").to_be_bytes();
     [&[0; 6], length.as_slice(), text.as_bytes()].concat()
 }
 
-/// The protocols of a JoinGroup. The metadata of each is its name as user data.
+/// Builds the `protocols` field of a JoinGroup request. Each protocol carries its name as user
+/// data.
 pub(crate) fn protocols(names: &[&str]) -> Value {
     Value::Array(
         names.iter().map(|name| fields! { name: name, metadata: user_data(name) }).collect(),
@@ -45,19 +47,20 @@ impl Member {
         Self { generation: -1, ..self.named("") }
     }
 
-    /// Another member, in the same generation.
+    /// Returns a copy of this member with a different member id.
     pub(crate) fn named(&self, id: &str) -> Self {
         Self { id: id.to_owned(), ..self.clone() }
     }
 
-    /// The member that a successful JoinGroup response describes.
+    /// Returns this member with the id and generation from a JoinGroup response, which must be
+    /// successful.
     #[track_caller]
     pub(crate) fn after(&self, joined: &Field) -> Self {
         let generation = joined.ok().int("generation_id");
         Self { generation, ..self.named(&joined.text("member_id")) }
     }
 
-    /// A member that the group does not know, in the same generation.
+    /// Returns a copy of this member with an id that the coordinator does not know.
     pub(crate) fn stranger(&self) -> Self {
         self.named("stranger")
     }
@@ -78,12 +81,13 @@ impl Member {
         .to(self.route())
     }
 
-    /// The JoinGroup of another client.
+    /// Builds a JoinGroup request for a new client joining this member's group.
     pub(crate) fn newcomer(&self) -> Request {
         self.outsider().join()
     }
 
-    /// A SyncGroup that gives each of `members` its own id as user data.
+    /// Builds a SyncGroup request with an assignment for each of `members`. Each assignment carries
+    /// the member's id as user data.
     pub(crate) fn sync(&self, members: &[&Self]) -> Request {
         let assignment =
             |member: &&Self| fields! { member_id: member.id, assignment: user_data(&member.id) };
@@ -139,7 +143,7 @@ impl Member {
 }
 
 impl Partition {
-    /// The `topics` of a commit of `offset`.
+    /// Builds the `topics` field of a request that commits `offset` for this partition.
     pub(crate) fn offsets(&self, offset: i64) -> Value {
         let partition = fields! {
             partition_index: self.index,
@@ -154,7 +158,7 @@ impl Partition {
 }
 
 impl Session<'_> {
-    /// A client outside a group that does not exist yet.
+    /// Returns a client with a fresh group id. It has not joined, so the group does not exist yet.
     pub(crate) fn outsider(&self) -> Member {
         self.client_of(self.name(Kind::Group))
     }
@@ -183,14 +187,14 @@ impl Session<'_> {
         }
     }
 
-    /// The only member of a new group, before its SyncGroup.
+    /// Creates a group and returns its only member, which has joined but not yet sent SyncGroup.
     pub(crate) fn joined(&self) -> Member {
         let _step = self.step("joining a group");
         let client = self.outsider();
         client.after(&self.join(client.join()))
     }
 
-    /// The only member of a new, stable group.
+    /// Creates a stable group and returns its only member.
     pub(crate) fn member(&self) -> Member {
         self.member_with(&|join| join)
     }
@@ -221,7 +225,8 @@ impl Session<'_> {
         }
     }
 
-    /// The first member of a new group, and the JoinGroup of a second client that waits for it.
+    /// Creates a group in mid-rebalance. Returns the first member, and a second client's JoinGroup
+    /// that is waiting for the first to rejoin.
     pub(crate) fn rebalancing(&self) -> (Member, Pending) {
         let _step = self.step("adding a second member");
         let first = self.member();
@@ -229,7 +234,8 @@ impl Session<'_> {
         (first, second)
     }
 
-    /// The leader and the follower of a new group, before their SyncGroup, with their responses.
+    /// Creates a two-member group that is waiting for SyncGroup. Returns the leader and the
+    /// follower, each with its JoinGroup response.
     pub(crate) fn pair(&self) -> [(Member, Field); 2] {
         let _step = self.step("adding a second member");
         let (first, second) = self.rebalancing();
@@ -242,7 +248,7 @@ impl Session<'_> {
         pair
     }
 
-    /// The leader and the follower of a new, stable group.
+    /// Creates a stable two-member group, and returns its leader and follower.
     pub(crate) fn stable_pair(&self) -> (Member, Member) {
         let _step = self.step("adding a second member");
         let [(leader, _), (follower, _)] = self.pair();
@@ -270,7 +276,7 @@ impl Session<'_> {
         if response.has("groups") { response.one("groups") } else { response }
     }
 
-    /// A new group without members that has committed offset 7 of a new partition.
+    /// Creates a topic and an empty group, and commits offset 7 for the topic's partition.
     pub(crate) fn group_with_offset(&self) -> (Member, Partition) {
         let _step = self.step("committing an offset");
         let client = self.outsider();

@@ -1,4 +1,4 @@
-//! Writing and reading a partition.
+//! Fixtures for producing to and fetching from a partition.
 
 use kafka_wire::ErrorCode;
 
@@ -27,12 +27,13 @@ pub(crate) struct Partition {
 }
 
 impl Partition {
-    /// A partition that the topic does not have. Its requests go to this partition's leader.
+    /// Returns a nonexistent partition of the same topic. Its requests go to this partition's
+    /// leader.
     pub(crate) fn beyond(&self) -> Self {
         Self { index: 9999, ..self.clone() }
     }
 
-    /// The leader's epoch. Skips the check if the broker keeps none.
+    /// Returns the leader epoch. Skips the check if the broker does not report epochs.
     pub(crate) fn known_epoch(&self) -> i64 {
         if self.epoch < 0 { skip("Metadata has no leader epochs") } else { self.epoch }
     }
@@ -51,21 +52,21 @@ impl Partition {
         request!(PRODUCE { acks: -1, topic_data: [topic] }).to(self.route.clone())
     }
 
-    /// A fetch that does not wait.
+    /// Builds a Fetch request for `offset` that returns immediately.
     pub(crate) fn fetch(&self, offset: i64) -> Request {
         let topics = self.fetched_topics(offset);
         request!(FETCH { max_wait_ms: 0, min_bytes: 1, max_bytes: MEGABYTE, topics })
             .to(self.route.clone())
     }
 
-    /// The `topics` of a fetch from `offset`.
+    /// Builds the `topics` field of a Fetch request for `offset`.
     pub(crate) fn fetched_topics(&self, offset: i64) -> [Value; 1] {
         [
             fields! { topic: self.topic, topic_id: self.topic_id, partitions: [self.position(offset)] },
         ]
     }
 
-    /// This partition's element of a fetch.
+    /// Builds this partition's entry in a Fetch request.
     pub(crate) fn position(&self, offset: i64) -> Value {
         fields! {
             partition: self.index,
@@ -134,19 +135,20 @@ impl Session<'_> {
         self.fetched(request.with("max_wait_ms", 5000)).ok()
     }
 
-    /// Sends a request for one partition whose response has `topics` with `partitions`.
+    /// Sends a single-partition request, and returns the only `topics.partitions` entry of the
+    /// response.
     #[track_caller]
     pub(crate) fn result(&self, request: Request) -> Field {
         self.send(request).one("topics.partitions")
     }
 
-    /// Expects that the next record gets `offset`.
+    /// Asserts that the partition's end offset is `offset`.
     #[track_caller]
     pub(crate) fn ends_at(&self, partition: &Partition, offset: i64) {
         self.result(partition.list_offsets(LATEST)).ok().is("offset", offset);
     }
 
-    /// All batches of a partition, in as many fetches as the broker needs.
+    /// Fetches repeatedly up to the high watermark, and returns all batches of the partition.
     #[track_caller]
     pub(crate) fn log(&self, partition: &Partition) -> Field {
         let mut all = Vec::new();
@@ -168,7 +170,8 @@ impl Session<'_> {
         }
     }
 
-    /// The error for an unknown topic in an API that has topic ids from version `first`.
+    /// Returns the expected unknown-topic error for the version under test. `first` is the first
+    /// API version that identifies topics by id.
     pub(crate) fn unknown_topic(&self, first: i16) -> ErrorCode {
         if self.version >= first {
             ErrorCode::UNKNOWN_TOPIC_ID

@@ -9,7 +9,8 @@ use crate::session::{Session, address_of};
 use crate::stop::skip;
 use crate::value::{NULL, fields};
 
-/// A topic config that the checks rely on: the broker's setting, the config, and its value.
+/// A topic config that the checks rely on, as (broker setting name, topic config name, required
+/// value).
 type Reliance<T> = (&'static str, &'static str, T);
 
 const NEEDS_EXACTLY: &[Reliance<&str>] = &[
@@ -45,7 +46,7 @@ impl Session<'_> {
         self.target.settings.get_or_init(|| self.read_settings()).get(name).map(String::as_str)
     }
 
-    /// `wanted`, or the broker's upper limit `name` if that is lower.
+    /// Returns `wanted`, capped at the value of the broker setting `name`.
     pub(crate) fn capped(&self, wanted: i64, name: &str) -> i64 {
         self.limit(name).map_or(wanted, |limit| wanted.min(limit))
     }
@@ -83,7 +84,8 @@ impl Session<'_> {
         configs
     }
 
-    /// A negative number means that there is no limit.
+    /// Reads a numeric limit from the broker's settings. Returns `None` if it is unknown or
+    /// negative, which means unlimited.
     fn limit(&self, name: &str) -> Option<i64> {
         self.told_setting(name)?.parse().ok().filter(|limit| *limit >= 0)
     }

@@ -1,4 +1,4 @@
-//! Members of share groups, and their share sessions.
+//! Fixtures for share group members and share sessions.
 
 use std::cell::Cell;
 
@@ -29,14 +29,15 @@ pub(crate) struct Worker {
     pub(crate) session_epoch: Cell<i64>,
 }
 
-/// Acknowledges the records from offset 0, each with its own type.
+/// Builds an acknowledgement batch that starts at offset 0, with one entry of `types` per record.
 fn verdicts(types: &[i32]) -> Value {
     let last_offset = types.len() - 1;
     let types: Vec<_> = types.iter().map(ToValue::to_value).collect();
     [fields! { first_offset: 0, last_offset, acknowledge_types: types }].to_value()
 }
 
-/// Kafka advertises the APIs even if the operator has turned share groups off.
+/// Returns `response`, or skips the check if share groups are disabled. Kafka advertises their APIs
+/// either way.
 pub(crate) fn if_shares_are_on(response: Field) -> Field {
     if response.value.error_among(&[ErrorCode::UNSUPPORTED_VERSION]).is_some() {
         skip("share groups are off");
@@ -68,7 +69,7 @@ impl Worker {
         join.with("subscribed_topic_names", [&self.partition.topic])
     }
 
-    /// The next fetch of its session, which does not wait.
+    /// Builds the session's next ShareFetch request, which returns immediately.
     pub(crate) fn fetch(&self) -> Request {
         let limits = request!(SHARE_FETCH {
             max_wait_ms: 0,
@@ -108,14 +109,16 @@ impl Worker {
 }
 
 impl Session<'_> {
-    /// A client for a share group that does not exist yet, and for a new topic.
+    /// Creates a topic, and returns a client with a fresh share group id. The client has not joined
+    /// yet.
     pub(crate) fn applicant(&self) -> Worker {
-        // A broker without share groups gets no topic.
+        // Skip the check before creating a topic if the broker does not support share groups.
         self.version_of(&request!(SHARE_GROUP_HEARTBEAT {}));
         Worker::new(self.name(Kind::Group), self.first_of(1))
     }
 
-    /// A client for an empty share group that starts at `offset`, in a partition with three records.
+    /// Creates a partition with three records and an empty share group that starts at `offset`.
+    /// Returns a client that has not joined yet.
     ///
     /// By default, a group starts at the log end offset, at a time that clients cannot observe.
     pub(crate) fn applicant_at(&self, offset: i64) -> Worker {
@@ -123,13 +126,14 @@ impl Session<'_> {
         let worker = self.applicant();
         self.append(&worker.partition, batch(3));
 
-        // The coordinator learns of a new topic later than its node does.
+        // Retry, because the coordinator may not know the new topic yet, even if its node does.
         let alter = || if_shares_are_on(self.send(worker.alter_offset(offset).setup()));
         self.eventually(&|| alter().ok().one("responses.partitions").ok());
         worker
     }
 
-    /// Joins, sends heartbeats until one assigns something, and returns the assigned topics.
+    /// Joins the group and sends heartbeats until the member has an assignment. Returns the
+    /// assigned topics.
     pub(crate) fn enlist(&self, worker: &Worker) -> Field {
         let mut response = if_shares_are_on(self.send(worker.join()));
         let mut patience = self.patience();
@@ -147,7 +151,8 @@ impl Session<'_> {
         }
     }
 
-    /// The only member of a new group, with three records to fetch from offset 0.
+    /// Creates a share group and returns its only member. Three records are available from
+    /// offset 0.
     pub(crate) fn worker(&self) -> Worker {
         let _step = self.step("joining a share group");
         let worker = self.applicant_at(0);
@@ -183,8 +188,8 @@ impl Session<'_> {
         }
     }
 
-    /// Acquires at least `count` records, and returns the `offset` and `delivery_count` of each. A
-    /// broker may cut them into any ranges and responses.
+    /// Acquires at least `count` records, and returns the `offset` and `delivery_count` of each.
+    /// The broker may split them across several ranges and responses.
     pub(crate) fn acquired(&self, worker: &Worker, count: usize) -> Field {
         let mut records = Vec::new();
         loop {
@@ -232,7 +237,8 @@ fn has_news(response: &Field) -> bool {
     partitions.iter().any(is_news)
 }
 
-/// An id that Kafka 4.1 can read as a UUID in base64: 22 digits, of which the last has only two bits.
+/// Generates a member id that Kafka 4.1 can parse as a base64 UUID. It has 22 characters, and the
+/// last is fixed because it encodes only two bits.
 fn member_id() -> String {
     let digits: String = Uuid::new_v4().simple().to_string().chars().take(21).collect();
     digits + "A"

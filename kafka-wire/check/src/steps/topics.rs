@@ -1,4 +1,4 @@
-//! The cluster, its topics and their configs.
+//! Fixtures for cluster metadata, topics and topic configs.
 
 use kafka_wire::{ApiKey, ErrorCode};
 
@@ -45,7 +45,7 @@ pub(crate) fn describe_configs(topic: &str) -> Request {
 }
 
 impl Session<'_> {
-    /// The first partition of a new topic.
+    /// Creates a topic and returns its first partition.
     pub(crate) fn partition(&self) -> Partition {
         self.partition_with(&[])
     }
@@ -54,7 +54,7 @@ impl Session<'_> {
         self.topic(1, configs).swap_remove(0)
     }
 
-    /// Two partitions of a new topic that have the same leader.
+    /// Creates a topic and returns two partitions that have the same leader.
     pub(crate) fn neighbors(&self) -> (Partition, Partition) {
         let _step = self.step("creating a topic");
         let nodes = i64::try_from(self.nodes().len()).unwrap_or(1);
@@ -67,7 +67,8 @@ impl Session<'_> {
         skip("no two partitions have the same leader")
     }
 
-    /// The first partition of a new topic that has exactly `count`. Auto-creation may not give that.
+    /// Creates a topic with `count` partitions and returns the first. Skips the check if the topic
+    /// gets a different count, which can happen with auto-creation.
     pub(crate) fn first_of(&self, count: usize) -> Partition {
         let mut all = self.topic(i64::try_from(count).expect("a few partitions"), &[]);
         if all.len() != count {
@@ -76,12 +77,14 @@ impl Session<'_> {
         all.swap_remove(0)
     }
 
-    /// Same as [`partition`](Self::partition), but with the broker's defaults, however unusual.
+    /// Like [`partition`](Self::partition), but does not override any of the broker's default topic
+    /// configs.
     pub(crate) fn partition_with_defaults(&self) -> Partition {
         self.topic_with_only(1, &[]).swap_remove(0)
     }
 
-    /// A new topic that is ready for requests. Without CreateTopics it may have more partitions.
+    /// Creates a topic, waits until it is ready, and returns its partitions. If the broker does not
+    /// support CreateTopics, the topic is auto-created and may have extra partitions.
     pub(crate) fn topic(&self, partitions: i64, pairs: &[(&str, &str)]) -> Vec<Partition> {
         let can_configure = self.supports(ApiKey::CREATE_TOPICS);
         let plain = if can_configure { self.plain_configs() } else { Vec::new() };
@@ -170,7 +173,7 @@ impl Session<'_> {
         partitions
     }
 
-    /// A partition of a topic that does not exist, by name and by id.
+    /// Returns a partition whose topic name and topic id are both unknown to the broker.
     pub(crate) fn missing_partition(&self) -> Partition {
         let topic_id = Value::Uuid(uuid::Uuid::new_v4());
         Partition {
@@ -188,7 +191,7 @@ impl Session<'_> {
         self.partition();
     }
 
-    /// One config of a topic.
+    /// Returns the DescribeConfigs entry for the topic config `name`.
     #[track_caller]
     pub(crate) fn config(&self, topic: &str, name: &str) -> Field {
         self.send(describe_configs(topic)).one("results").ok().get("configs").find("name", name)

@@ -1,7 +1,7 @@
 //! Idempotent and transactional producers.
 //!
-//! The requests here are those of the first transaction protocol, in which the client adds each
-//! partition itself. Newer versions of Produce, TxnOffsetCommit and EndTxn mean the second (KIP-890).
+//! These requests use transaction protocol v1, in which the client explicitly adds each partition.
+//! Newer versions of Produce, TxnOffsetCommit and EndTxn imply protocol v2 (KIP-890).
 
 use kafka_wire::records::BatchOptions;
 
@@ -25,7 +25,7 @@ pub(crate) struct Producer {
 }
 
 impl Producer {
-    /// The producer that a successful InitProducerId or EndTxn response describes.
+    /// Creates a producer from the id and epoch in a successful InitProducerId or EndTxn response.
     #[track_caller]
     pub(crate) fn of(name: &str, response: &Field) -> Self {
         response.ok().at_least("producer_id", 0).at_least("producer_epoch", 0);
@@ -46,7 +46,7 @@ impl Producer {
         batch_with(options.with_transactional(!self.name.is_empty()), &vec![now(); count])
     }
 
-    /// A transactional Produce of two records, in any version.
+    /// Builds a transactional Produce request with two records, for either transaction protocol.
     pub(crate) fn produce(&self, partition: &Partition, sequence: i32) -> Request {
         partition.produce(self.batch(sequence, 2)).with("transactional_id", &self.name)
     }
@@ -66,7 +66,7 @@ impl Producer {
         self.identify(request!(ADD_OFFSETS_TO_TXN { group_id: group }))
     }
 
-    /// A TxnOffsetCommit, in any version.
+    /// Builds a TxnOffsetCommit request, for either transaction protocol.
     pub(crate) fn commit_offset(
         &self,
         member: &Member,
@@ -94,13 +94,14 @@ impl Producer {
 }
 
 impl Session<'_> {
-    /// The InitProducerId of a producer with this transactional id.
+    /// Builds an InitProducerId request for the transactional id `name`.
     pub(crate) fn init(&self, name: &str) -> Request {
         let transaction_timeout_ms = self.transaction_timeout_ms();
         let init = request!(INIT_PRODUCER_ID { transactional_id: NULL, transaction_timeout_ms });
 
-        // In Kafka 3.3, a request holds a thread until its node has a block of ids, and getting that
-        // block takes a thread too. Many first requests at once would stall the node for minutes.
+        // Warm up each node once. In Kafka 3.3, InitProducerId blocks a thread until the node has a
+        // block of producer ids, and fetching that block needs a thread too. Many concurrent first
+        // requests would stall the node for minutes.
         self.target.first_producer_ids.get_or_init(|| {
             self.aside(&mut |t| {
                 for node in t.nodes() {
@@ -139,7 +140,8 @@ impl Session<'_> {
         self.produced(producer.produce(partition, sequence).up_to(11)).ok();
     }
 
-    /// A new partition, and a producer whose open transaction has its offsets 0 and 1.
+    /// Creates a partition and a producer, and writes offsets 0 and 1 in a transaction that stays
+    /// open.
     pub(crate) fn open_transaction(&self) -> (Partition, Producer) {
         let _step = self.step("opening a transaction");
         let producer = self.transactional();
@@ -154,7 +156,8 @@ impl Session<'_> {
         self.polled(partition.fetch(offset).with("isolation_level", READ_COMMITTED))
     }
 
-    /// The group's committed offset entry, once no transaction has a pending offset.
+    /// Waits until no transactional offset commit is pending, and returns the group's committed
+    /// offset entry.
     pub(crate) fn stable_offset(&self, member: &Member, partition: &Partition) -> Field {
         let fetch = member.fetch_offset(partition).with("require_stable", true).since(7);
         self.eventually(&|| self.offsets(fetch.clone()).ok().one("topics.partitions").ok())
