@@ -71,12 +71,33 @@ pub struct Setting {
 pub struct Settings(Vec<Setting>);
 
 impl Settings {
+    /// Combines [`read_sources`](Self::read_sources) and [`remove_unknown`](Self::remove_unknown).
+    ///
+    /// # Errors
+    /// Returns the errors of both steps.
+    pub fn read(
+        file: Option<&Path>,
+        from_env: bool,
+        flags: &[(String, String)],
+        unknown: impl Fn(&str) -> Option<String>,
+    ) -> Result<Self, String> {
+        let mut errors = Errors::default();
+        let mut settings = Self::read_sources(file, from_env, flags, &mut errors)?;
+        // Only `security.protocol` is checked against the listeners.
+        let listeners = match settings.get("security.protocol") {
+            Some(_) => settings.listeners(None, None)?,
+            None => Vec::new(),
+        };
+        settings.remove_unknown(unknown, &listeners, &mut errors);
+        errors.report().map(|()| settings)
+    }
+
     /// Reads the properties file, the environment variables if `from_env` is set, and the flags.
     /// Invalid environment variables are recorded in `errors`.
     ///
     /// # Errors
     /// Fails if the file cannot be read, because validating the rest would report misleading errors.
-    pub fn read(
+    pub fn read_sources(
         file: Option<&Path>,
         from_env: bool,
         flags: &[(String, String)],

@@ -49,7 +49,8 @@ impl Process {
 
         // If any listener is invalid, continue with none to avoid misleading follow-up errors.
         let (listen, advertise) = (args.listen.as_deref(), args.advertise.as_deref());
-        let specs = errors.scope("", |errors| sources.strict_listeners(listen, advertise, errors));
+        let specs =
+            errors.scope("", |errors| sources.validate_listeners(listen, advertise, errors));
         let specs = specs.unwrap_or_default();
         let unknown =
             |name: &str| Config::explain_unknown(name).filter(|_| !declared.has_setting(name));

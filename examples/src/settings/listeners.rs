@@ -113,13 +113,27 @@ impl Settings {
         Ok(listeners)
     }
 
+    /// Runs [`validate_listeners`](Self::validate_listeners) on its own.
+    ///
+    /// # Errors
+    /// Returns the errors that it records.
+    pub fn strict_listeners(
+        &mut self,
+        listen: Option<&str>,
+        advertise: Option<&str>,
+    ) -> Result<Vec<Listener>, String> {
+        let mut errors = Errors::default();
+        let listeners = self.validate_listeners(listen, advertise, &mut errors);
+        errors.report().map(|()| listeners.unwrap_or_default())
+    }
+
     /// Like [`listeners`](Self::listeners), but as strict as Kafka: it also records an error for each empty
     /// list, listener without a protocol, and advertised listener that does not exist.
     ///
     /// As in Kafka's image, if the environment sets only `advertised.listeners`, the broker listens on
     /// those ports on all interfaces. Otherwise the default is loopback. An empty host in the result
     /// means all interfaces.
-    pub fn strict_listeners(
+    pub fn validate_listeners(
         &mut self,
         listen: Option<&str>,
         advertise: Option<&str>,

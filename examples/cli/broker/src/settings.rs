@@ -49,7 +49,8 @@ impl SettingsArgs {
     ) -> Result<Builder, String> {
         let file = self.properties.as_deref();
         let mut errors = Errors::default();
-        let mut all = settings::Settings::read(file, self.from_env, &self.config, &mut errors)?;
+        let mut all =
+            settings::Settings::read_sources(file, self.from_env, &self.config, &mut errors)?;
         let listeners = all.listeners(self.listen.as_deref(), self.advertise.as_deref());
         let listeners = errors.check(listeners).unwrap_or_default();
         all.remove_unknown(Config::explain_unknown, &listeners, &mut errors);

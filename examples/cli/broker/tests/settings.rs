@@ -235,3 +235,17 @@ fn a_topic_takes_a_batch_of_its_max_message_bytes() {
     client(broker.servers()).send_at(&request, 12).unwrap();
     assert_eq!(broker.ask("GET /topics", "")[0]["partitions"][0]["end_offset"], 1);
 }
+
+#[test]
+fn the_released_settings_functions_return_their_errors() {
+    let listeners = |name: &str, value: &str| {
+        let unknown = |name: &str| (name != "listeners").then(|| format!("unknown {name}"));
+        examples::settings::Settings::read(None, false, &[(name.into(), value.into())], unknown)?
+            .strict_listeners(None, None)
+    };
+
+    assert!(listeners("listeners", "SSL://127.0.0.1:0").unwrap()[0].security.tls);
+    assert!(listeners("listeners", "OTHER://127.0.0.1:0").unwrap_err().contains("no protocol"));
+    assert_eq!(listeners("colour", "blue").unwrap_err(), "unknown colour");
+    assert!(listeners("security.protocol", "SSL").unwrap_err().contains("no listener uses"));
+}
