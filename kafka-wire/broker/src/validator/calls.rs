@@ -150,8 +150,7 @@ impl Calls {
         let budget = wait_budget(context);
         match result {
             Err(error) if error.code != ErrorCode::INVALID_RECORD => {
-                let waited = (admission == Admission::Wait).then_some(took);
-                budget.lock().record_failure(batch.topic.id, waited, self.timeout);
+                budget.lock().record_failure(batch.topic.id, admission, took, self.timeout);
                 if took < self.timeout / 4 {
                     return Ok(Err(error));
                 }

@@ -23,6 +23,8 @@ pub(super) struct WaitBudget {
     /// The time lost on all topics. Each counts for at most one timeout, so that a single broken topic
     /// never affects the others.
     lost: Duration,
+    /// The time lost on topics that succeeded after the budget ran out, and then failed.
+    lost_again: Duration,
     last_failure: Option<Instant>,
     /// The end of the last call that was charged. Concurrent calls are charged only once.
     charged_until: Option<Instant>,
@@ -73,14 +75,28 @@ impl WaitBudget {
         self.update_lost(id, timeout, |lost| lost.saturating_sub(took));
     }
 
-    /// `waited` is `None` for a call that is not charged, such as a probe.
-    pub(super) fn record_failure(&mut self, id: Uuid, waited: Option<Duration>, timeout: Duration) {
+    pub(super) fn record_failure(
+        &mut self,
+        id: Uuid,
+        admission: Admission,
+        took: Duration,
+        timeout: Duration,
+    ) {
         let now = Instant::now();
         self.last_failure = Some(now);
         self.topics.entry(id).or_default().latency = None;
-        if let Some(waited) = waited {
-            let charge = self.charged_until.replace(now).map_or(waited, |it| waited.min(now - it));
-            self.update_lost(id, timeout, |lost| lost + charge);
+        match admission {
+            Admission::Wait => {
+                let charge = self.charged_until.replace(now).map_or(took, |it| took.min(now - it));
+                self.update_lost(id, timeout, |lost| lost + charge);
+            }
+            Admission::WaitAtMost(limit) => self.lost_again += took.min(limit),
+            _ => {}
+        }
+        if self.lost_again >= timeout / 2 {
+            // A new outage has begun, so earlier successes no longer justify waiting.
+            self.lost_again = Duration::ZERO;
+            self.topics.values_mut().for_each(|topic| topic.latency = None);
         }
     }
 

@@ -84,6 +84,26 @@ async fn any_outage_delays_a_connection_by_two_timeouts_in_total() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_second_outage_is_bounded_while_the_budget_is_still_spent() {
+    for failure in [HANG, "fail 5000", "fail 900"] {
+        let (_broker, mut client, topics) = with_limits(52, Limits::default()).await;
+        let (broken, healthy) = topics.split_at(2);
+        for topic in healthy {
+            for topic in broken {
+                timed(&mut client, (topic, 0), HANG).await;
+            }
+            assert_eq!(retry(&mut client, topic, "accept 1000").await, 1);
+        }
+
+        let began = Instant::now();
+        for topic in healthy {
+            timed(&mut client, (topic, 0), failure).await;
+        }
+        assert!(began.elapsed() <= 2 * TIMEOUT, "{failure}: {:?}", began.elapsed());
+    }
+}
+
+#[tokio::test(start_paused = true)]
 async fn cache_hits_during_an_outage_do_not_renew_the_wait() {
     for cached in ["accept 0", "accept 1"] {
         let (_broker, mut client, topics) = with_limits(50, Limits::default()).await;
