@@ -1,8 +1,8 @@
 //! Frames over blocking streams, for scripts and tests without a runtime.
 //!
 //! A [`Connection`] reads and writes frames over `std::io::{Read, Write}`, and a [`Client`] sends
-//! typed requests over one. Neither has a timeout of its own: set one on the stream, as with
-//! `TcpStream::set_read_timeout`.
+//! typed requests over a connection. Neither has a built-in timeout, so set one on the stream, for
+//! example with `TcpStream::set_read_timeout`.
 
 mod client;
 mod connection;

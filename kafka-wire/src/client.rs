@@ -1,8 +1,8 @@
 //! The client's side of a connection: typed requests and their responses.
 //!
-//! [`Client`] is sans-I/O. It puts requests into a [`SendBuffer`], in the newest version that the
-//! server supports too, and takes the frames that come back. `kafka_wire::blocking::Client`
-//! does both over a stream, and so does `kafka_wire::tokio::Client` with the feature `tokio`.
+//! [`Client`] is sans-I/O. It encodes requests into a [`SendBuffer`], in the newest version that
+//! both sides support, and you pass it the response frames. `kafka_wire::blocking::Client` adds the
+//! I/O, as does `kafka_wire::tokio::Client` with the `tokio` feature.
 
 use bytes::Bytes;
 
@@ -29,7 +29,7 @@ mod topics;
 pub use call::Call;
 pub use error::ClientError;
 
-/// A client's state of a connection: the server's versions, and the requests in flight.
+/// Client-side connection state: the server's supported versions and the requests in flight.
 ///
 /// ```
 /// use bytes::{Buf, Bytes};
@@ -80,8 +80,9 @@ impl Client {
         }
     }
 
-    /// Sends `id`, which is the same for all connections of this client, and sends the client id only in
-    /// the first request with header version 3 (KIP-1313). By default, each request has the client id.
+    /// Sets the client instance id, which should be the same on all of this client's connections.
+    /// With header version 3, the client id is then sent only in the first request (KIP-1313). By
+    /// default, every request carries the client id.
     #[cfg(feature = "unstable-kip-1313")]
     pub fn set_instance_id(&mut self, id: uuid::Uuid) {
         let client_id = self.client_id.clone();
@@ -119,8 +120,8 @@ impl Client {
         self.pairing.len()
     }
 
-    /// Enqueues a request, in the newest version that the server supports and that the request and
-    /// its response have.
+    /// Enqueues a request in the newest version supported by the server, the request type and its
+    /// response type.
     ///
     /// The newest versions of Produce, Fetch and other APIs have topic ids in place of names
     /// (KIP-516). A request with names and without ids gets the newest version that has names.
@@ -137,13 +138,13 @@ impl Client {
         self.enqueue_from(request, 0, out)
     }
 
-    /// Same as [`enqueue`](Self::enqueue), in version `least` or newer, for a request with a value
-    /// that older versions do not know.
+    /// Same as [`enqueue`](Self::enqueue), but requires version `least` or newer. Use it when the
+    /// request contains a value that older versions do not understand.
     ///
-    /// Such a value encodes in any version that has its field, but an old server misunderstands it.
-    /// In ListOffsets, the highest timestamp, -3, needs version 7; the start on local disk, -4,
-    /// needs 8; the last offset in remote storage, -5, needs 9; and the first offset not yet in
-    /// remote storage, -6, needs 11:
+    /// The value encodes in any version that has the field, but an old server would misinterpret
+    /// it. For example, the special timestamps of ListOffsets require version 7 for -3 (highest
+    /// timestamp), 8 for -4 (earliest local offset), 9 for -5 (last offset in remote storage) and
+    /// 11 for -6 (first offset not yet in remote storage):
     ///
     /// ```
     /// # use kafka_wire::client::Client;
@@ -206,8 +207,8 @@ impl Client {
         Ok(())
     }
 
-    /// Handles the server's next frame, including its size. It answers the oldest request in
-    /// flight.
+    /// Handles the next frame from the server, including its size prefix, as the response to the
+    /// oldest request in flight.
     ///
     /// # Errors
     /// If no request is in flight, if the frame's correlation id is not the oldest request's, or if
@@ -216,9 +217,9 @@ impl Client {
         Ok(self.handle_paired(frame)?.response)
     }
 
-    /// Same as [`handle_frame`](Self::handle_frame), and also returns the answered request. For an
-    /// Envelope, it includes the request inside, and
-    /// [`enveloped_response`](Paired::enveloped_response) reads the response inside (KIP-590).
+    /// Same as [`handle_frame`](Self::handle_frame), and also returns the matching request. For an
+    /// Envelope, the result includes the inner request, and
+    /// [`enveloped_response`](Paired::enveloped_response) reads the inner response (KIP-590).
     ///
     /// # Errors
     /// Same as `handle_frame`.
@@ -226,7 +227,7 @@ impl Client {
         Ok(self.pairing.response(frame)?)
     }
 
-    /// The newest common version from `least` on that keeps the topics of `request`.
+    /// The newest common version, at least `least`, that can identify every topic in `request`.
     fn version_for<'de, M: Request + Codec<'de>>(
         &self,
         request: &M,

@@ -1,4 +1,4 @@
-//! Frames: every request and response, after its size.
+//! Size-prefixed request and response frames.
 //!
 //! A frame consists of an int32, the number of bytes that follow it; then a header; then a message
 //! (Kafka's protocol guide, "Common Request and Response Structure"):
@@ -10,14 +10,14 @@
 //! 00 01 01 00                       the message
 //! ```
 //!
-//! [`Splitter`] cuts a stream into frames, and [`split`] and [`take`] cut off one frame.
-//! [`SendBuffer`] holds frames to send, with large fields by reference. [`RequestFrame`] and
-//! [`ResponseFrame`] split a frame into header and undecoded message, for a proxy or a broker that
-//! checks the API first; functions such as [`decode_request`] do everything at once. All of it is
-//! sans-I/O.
+//! [`Splitter`] splits a stream into frames, and [`split`] and [`take`] split off a single frame.
+//! [`SendBuffer`] queues outgoing frames without copying large fields. [`RequestFrame`] and
+//! [`ResponseFrame`] separate the header from the undecoded message, for a proxy or broker that
+//! checks the API first. Functions such as [`decode_request`] decode both in one step. The whole
+//! module is sans-I/O.
 //!
-//! The first four bytes are checked as soon as they arrive, so that no reader waits, or reserves
-//! memory, for a wrong size. Offsets in errors count from the first byte of the frame's size.
+//! The size prefix is validated as soon as it arrives, so an invalid size never makes a reader wait
+//! or allocate. Error offsets are relative to the start of the size prefix.
 
 mod acks;
 mod header;
@@ -49,10 +49,10 @@ use crate::error::{PathSegment, Protocol};
 use crate::options::DecodeOptions;
 use crate::schema::{FieldSchema, FieldType};
 
-/// The size of a frame's size field, an int32.
+/// Length of a frame's size prefix, an int32.
 pub const SIZE_LENGTH: usize = 4;
 
-/// What a byte slice starts with. The enum is exhaustive: a `match` needs no wildcard arm.
+/// The result of [`split`]. The enum is exhaustive: a `match` needs no wildcard arm.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Split<'a> {
     /// A complete frame.
@@ -62,10 +62,10 @@ pub enum Split<'a> {
         /// The bytes after the frame.
         rest: &'a [u8],
     },
-    /// A part of a frame.
+    /// An incomplete frame.
     Incomplete {
-        /// The number of missing bytes: to the end of the frame, or of its size if that is
-        /// incomplete.
+        /// Bytes needed to complete the frame, or to complete the size prefix if that is still
+        /// partial.
         missing: usize,
     },
 }
@@ -88,7 +88,7 @@ impl fmt::Debug for Split<'_> {
 
 /// Splits the first frame off `bytes`, which come from a stream and may end anywhere.
 ///
-/// A frame can consist of only its size, for example with an empty SASL token.
+/// A frame can be empty apart from its size prefix, for example an empty SASL token.
 ///
 /// ```
 /// use kafka_wire::DecodeOptions;
@@ -151,7 +151,7 @@ pub fn take(buffer: &mut BytesMut, options: &DecodeOptions) -> Result<Option<Byt
     })
 }
 
-/// Returns a cursor after the size of `bytes`, which must be exactly one frame.
+/// Returns a reader positioned after the size prefix. `bytes` must be exactly one frame.
 #[inline(always)]
 pub(crate) fn reader<'de>(
     bytes: &'de Bytes,
@@ -204,7 +204,7 @@ fn other_protocol(bytes: [u8; SIZE_LENGTH]) -> Option<Protocol> {
     }
 }
 
-/// The size in the path of an error.
+/// The pseudo-field that represents the size prefix in error paths.
 static SIZE: FieldSchema = FieldSchema::new("frame_size", "FrameSize", FieldType::Int32);
 
 #[cold]
@@ -212,7 +212,7 @@ pub(crate) fn in_size(error: DecodeError) -> DecodeError {
     error.inside(PathSegment::Field(&SIZE))
 }
 
-/// The methods of a frame with an undecoded message, based on its `write`.
+/// Defines the encoding methods of a frame type in terms of its `write` method.
 macro_rules! whole_frame {
     () => {
         /// The frame, including its size.
@@ -237,7 +237,7 @@ macro_rules! whole_frame {
             encode_into(buf, |writer| self.write(writer))
         }
 
-        /// Encodes the frame in pieces, for one vectored write. A large body is not copied.
+        /// Encodes the frame as segments for a vectored write. A large body is not copied.
         ///
         /// # Errors
         /// Same as [`to_bytes`](Self::to_bytes).
@@ -257,7 +257,7 @@ fn encode_into(
     Writer::append(buf, |writer| write_sized(writer, write))
 }
 
-/// Encodes a frame in pieces.
+/// Encodes a frame as segments.
 fn segments(
     write: impl FnOnce(&mut Writer) -> Result<(), EncodeError>,
 ) -> Result<Vec<Bytes>, EncodeError> {

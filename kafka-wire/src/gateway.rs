@@ -1,15 +1,15 @@
 //! Tools for gateways, proxies and brokers that work with any request and response.
 //!
-//! Everything here works by schema, without code compiled for an API, and also for your own
-//! messages. It is sans-I/O.
+//! Everything here is schema-driven and sans-I/O. It needs no per-API code, and also works with
+//! custom messages.
 //!
-//! - [`Refusal`] answers any request with an error.
+//! - [`Refusal`] builds an error response for any request.
 //! - [`rename`] visits every name, id and address in a message, and changes them in place.
 //! - [`rename_record`] does the same in a record of Kafka's own logs.
-//! - [`TopicNames`] maps topic ids to names. A gateway that must do without ids narrows the response
-//!   to ApiVersions to [`versions_with_topic_names`].
-//! - What finds schemas in the catalogue by API key has a sibling ending in `_by` that takes other
-//!   schemas: your own, a fork's or a newer Kafka's.
+//! - [`TopicNames`] maps topic ids to names. To avoid ids entirely, a gateway can advertise only
+//!   [`versions_with_topic_names`] in its ApiVersions response.
+//! - Each function that looks up schemas in the catalogue has a `_by` variant that takes them as
+//!   arguments, for custom messages, a fork or a newer Kafka.
 //! - The features `any-request` and `any-response` add enums of all requests and all responses.
 
 #[cfg(feature = "any-request")]

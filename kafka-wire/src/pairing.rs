@@ -1,8 +1,8 @@
 //! Matches responses with requests.
 //!
-//! The bytes of a response do not say which request it answers. Kafka's servers answer the requests
-//! of a connection in order, and repeat the correlation id. [`Pairing`] keeps what each response
-//! needs from its request, with a value of yours. It is sans-I/O.
+//! A response does not contain its API or version. Kafka responds to a connection's requests in
+//! order and echoes the correlation id. [`Pairing`] tracks the request details needed to decode
+//! each response, along with a user-defined value. It is sans-I/O.
 //!
 //! ```
 //! use bytes::Bytes;
@@ -26,9 +26,9 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!
-//! A gateway that sends the requests of many clients over one connection gives each its own
-//! correlation id with [`Pairing::rewrite`]; the response gets the client's id back. With an
-//! [`Exchange`] as the value, you can record sizes and times.
+//! A gateway that multiplexes clients over one connection assigns each request a unique correlation
+//! id with [`Pairing::rewrite`]; the client's id is restored in the response. Use an [`Exchange`]
+//! as the value to record sizes and latencies.
 
 use alloc::collections::VecDeque;
 use core::mem;
@@ -52,7 +52,7 @@ pub use exchange::error_codes;
 pub use exchange::{Exchange, Handling};
 pub use request_info::RequestInfo;
 
-/// The requests in flight on one connection, each with a value of yours.
+/// The requests in flight on one connection, each with a user-defined value.
 ///
 /// Servers, clients, proxies and sniffers can use it: pass each request to
 /// [`request`](Self::request) in the connection's order, and each response to
@@ -86,8 +86,8 @@ pub struct Paired<T> {
     pub request: RequestInfo,
     /// The request inside, if [`request`](Self::request) is an Envelope (KIP-590).
     pub enveloped: Option<RequestInfo>,
-    /// The response. If the correlation id was [rewritten](Pairing::rewrite), its header has the
-    /// requester's again.
+    /// The response. If the correlation id was [rewritten](Pairing::rewrite), the original is
+    /// restored.
     pub response: ResponseFrame,
     /// The value that was passed with the request.
     pub value: T,
@@ -110,7 +110,7 @@ impl<T> Pairing<T> {
         Self::with_options(DecodeOptions::new())
     }
 
-    /// Same as [`new`](Self::new), with other limits on frames.
+    /// Same as [`new`](Self::new), with custom frame limits.
     #[must_use]
     pub fn with_options(options: DecodeOptions) -> Self {
         Self { in_flight: VecDeque::new(), options, next_correlation_id: 0, closed: false }
@@ -205,7 +205,7 @@ impl<T> Pairing<T> {
         Ok(one_way)
     }
 
-    /// Takes a response, including its size, which answers the oldest request in flight.
+    /// Matches a response frame, including its size prefix, with the oldest request in flight.
     ///
     /// # Errors
     /// If no request is in flight, if the correlation id is not the oldest request's, if the

@@ -1,8 +1,9 @@
 //! Dispatch: the requests that a server supports, as an enum.
 //!
-//! An enum with `#[kafka(requests)]` lists them, one per variant, and the derive implements
-//! [`Requests`] for it: it decodes a frame into the variant of its API key, knows the versions to
-//! advertise, and returns with each request a responder that accepts only its response.
+//! An enum with `#[kafka(requests)]` lists one request per variant, and the derive implements
+//! [`Requests`] for it. The trait decodes a frame into the variant for its API key and provides the
+//! versions to advertise. Each decoded request comes with a responder that accepts only the
+//! matching response type.
 //!
 //! ```
 //! use bytes::{Buf, Bytes};
@@ -33,14 +34,14 @@
 //!
 //! A server must follow these rules. The first three are built in:
 //!
-//! - The response header of ApiVersions is always version 0. If the server lacks the version of an
-//!   ApiVersions request, it answers in version 0, with error 35 and the versions of ApiVersions
-//!   (KIP-511): [`RequestError::answer`]. Any other unknown API or version is an error that names
-//!   it; Kafka's broker closes the connection.
+//! - The ApiVersions response header is always version 0. An ApiVersions request in an unsupported
+//!   version gets a version 0 response with error 35 and the supported versions of ApiVersions
+//!   (KIP-511); see [`RequestError::answer`]. Any other unknown API or version is reported as an
+//!   error, for which Kafka closes the connection.
 //! - A client may send any request before ApiVersions, with any client id or none.
 //! - A Produce request with `acks = 0` has no response: encoding one writes nothing.
-//! - Responses are sent in the order of the requests. A server that handles one request of a
-//!   connection at a time, like Kafka's, has them in order.
+//! - Responses must be sent in request order. Handling one request per connection at a time, as
+//!   Kafka does, guarantees this.
 
 use bytes::Bytes;
 
@@ -90,9 +91,8 @@ pub use variant::{FallbackVisitor, Variant, VisitVariants, Visitor};
     label = "not an enum of requests"
 )]
 pub trait Requests<'de>: Sized {
-    /// The APIs in the order of the variants, with the versions to advertise: the variant's own, or
-    /// else those that the request and its response have in common, without one that may still
-    /// change.
+    /// The APIs in variant order, with the versions to advertise. Unless a variant declares its
+    /// versions, these are the stable versions common to the request and its response.
     const APIS: &'static [RequestApi];
 
     /// `Self`. rustc checks a bound on this type only if the trait holds, so a type without the derive
@@ -155,10 +155,10 @@ pub trait Requests<'de>: Sized {
     /// Decodes a whole frame, including its size.
     ///
     /// # Errors
-    /// If the size does not match the bytes, if the header or the message is malformed, or if the
-    /// API or its version is not in [`APIS`](Self::APIS) and there is no fallback. Trailing bytes
-    /// are [no error](Received::trailing_bytes). ApiVersions in an unsupported version is an error
-    /// even with a fallback, because it has an answer.
+    /// If the size does not match the bytes, if the header or message is malformed, or if the API
+    /// or version is not in [`APIS`](Self::APIS) and there is no fallback. Trailing bytes are
+    /// [tolerated](Received::trailing_bytes). An unsupported version of ApiVersions is an error
+    /// even with a fallback, because the protocol defines a response for it.
     #[inline(always)]
     fn from_frame(frame: &'de Bytes) -> Result<Received<Self>, RequestError> {
         Self::from_frame_with(frame, &DecodeOptions::new())
@@ -179,11 +179,11 @@ pub trait Requests<'de>: Sized {
         }
     }
 
-    /// Decodes a request without a size, which must be all that `reader` has left. The
-    /// `request_data` of an `Envelope` request is such a request (KIP-590).
+    /// Decodes a request that has no size prefix, consuming the rest of `reader`. Use it for the
+    /// `request_data` of an `Envelope` request (KIP-590).
     ///
     /// # Errors
-    /// Same as [`from_frame`](Self::from_frame), without a size.
+    /// Same as [`from_frame`](Self::from_frame), except that there is no size to check.
     fn read(reader: &mut Reader<'de>) -> Result<Received<Self>, RequestError> {
         let start = reader.peek();
         // If the bytes are too few for an API, reading the header fails.
@@ -237,7 +237,7 @@ pub fn to_frame<'de, R: Variant<'de>>(
     })
 }
 
-/// A request, with what its response needs.
+/// A decoded request with its header and responder.
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct Received<R> {
@@ -247,9 +247,9 @@ pub struct Received<R> {
     pub request: R,
     /// Encodes the response.
     pub responder: Responder,
-    /// The number of bytes after the request. There should be none, but Kafka's broker does not
-    /// check, so clients get away with it: librdkafka 2.16 has 3 after Metadata when it lists all
-    /// topics. A server for real clients ignores them too.
+    /// The number of bytes after the request. This should be zero, but Kafka does not check it, and
+    /// librdkafka 2.16 sends 3 extra bytes in a Metadata request for all topics. Ignore them to
+    /// stay compatible with real clients.
     pub trailing_bytes: usize,
 }
 

@@ -1,7 +1,7 @@
-//! The states of SASL: what a connection may carry before, during and after authentication.
+//! SASL authentication state machines for clients and servers.
 //!
-//! [`Server`] and [`Client`] enforce the order of Kafka's protocol. Both are sans-I/O. After an
-//! error, send what is in the buffer and close the connection.
+//! [`Server`] and [`Client`] enforce the message order of Kafka's SASL protocol. Both are sans-I/O.
+//! After an error, flush the buffer and close the connection.
 //!
 //! The feature `sasl-mechanisms` has PLAIN, SCRAM-SHA-256 and SCRAM-SHA-512: `Passwords` for a
 //! server and `Login` for a client. For another mechanism, implement [`ServerMechanism`] or
@@ -10,11 +10,10 @@
 //! - Before authentication, a client may send only ApiVersions, SaslHandshake and SaslAuthenticate.
 //! - After SaslHandshake version 0 come raw tokens: a size and the token, without header or message
 //!   (KIP-43). After version 1, tokens are in SaslAuthenticate (KIP-152).
-//! - A session can have a lifetime. Before it ends, the client authenticates again on the same
-//!   connection, with the same mechanism and as the same principal (KIP-368), at most once a
-//!   second.
+//! - A session can have a lifetime. Before it expires, the client re-authenticates on the same
+//!   connection, with the same mechanism and principal (KIP-368), at most once per second.
 //!
-//! A mechanism of your own, here a bare PLAIN (RFC 4616), on both sides:
+//! This example implements a custom mechanism, a minimal PLAIN (RFC 4616), on both sides:
 //!
 //! ```
 //! use bytes::{Buf, Bytes};
@@ -121,5 +120,5 @@ pub use server::{Server, ServerEvent, Session};
 /// KiB, like Kafka's `sasl.server.max.receive.size`.
 pub const UNAUTHENTICATED_FRAME_LIMIT: usize = 512 << 10;
 
-/// After this version of SaslHandshake, tokens travel without a request around them.
+/// The SaslHandshake version that is followed by raw tokens instead of SaslAuthenticate requests.
 pub(crate) const RAW_TOKENS: crate::version::ApiVersion = 0;

@@ -29,20 +29,20 @@
 //! }
 //! ```
 //!
-//! The server answers ApiVersions and SASL itself, keeps responses in the order of their requests,
-//! and enforces the [`Limits`]. It logs through `tracing`, and needs a runtime with timers.
+//! The server handles ApiVersions and SASL itself, sends responses in request order, and enforces
+//! the [`Limits`]. It logs through `tracing`, and needs a runtime with timers.
 //!
 //! | To | Use |
 //! |---|---|
-//! | start the next request before this one is answered | [`Answer::later`] |
-//! | end a long poll when its client has gone | [`Context::closed`] |
+//! | pipeline requests: start the next one before responding | [`Answer::later`] |
+//! | cancel a long poll when its client disconnects | [`Context::closed`] |
 //! | read or change the response of another handler | [`Answer::map`], [`Answer::and_then`] |
-//! | let a library's value serve a family of APIs | [`Include`] |
-//! | authorize, measure, throttle or break requests | [`Hook`] |
+//! | delegate a group of APIs to a library's handler | [`Include`] |
+//! | add middleware for authorization, metrics, throttling or fault injection | [`Hook`] |
 //! | authenticate clients | [`Server::with_sasl`], [`Server::with_sasl_mechanism`] |
 //! | use TLS or another stream | [`Server::serve_with`], [`Server::serve_connection`] |
-//! | take the principal from a client certificate | [`Server::serve_with_peer`] |
-//! | have the limits without the handlers, as a proxy does | [`Gate`] |
+//! | take the principal from a client certificate (mTLS) | [`Server::serve_with_peer`] |
+//! | enforce the limits without handlers, as a proxy does | [`Gate`] |
 
 use std::sync::Arc;
 use std::{fmt, io};
@@ -102,7 +102,7 @@ pub use {
     responses::Reservation as __Reservation, sync::lock as __lock,
 };
 
-/// Serves the requests of an enum with a value that [handles](Handle) them.
+/// A Kafka protocol server that dispatches the requests of an enum to a [handler](Handle).
 ///
 /// Clones share the handlers and the [`Gate`], and each has its own settings. For several
 /// listeners, serve one clone on each.
@@ -134,8 +134,8 @@ impl Server {
         self.with(|config| A::routes(handler).into_iter().for_each(|route| config.add(route)))
     }
 
-    /// Narrows each API added so far to the versions that `allowed` returns for it, for example to
-    /// act as an older Kafka. An API without a version is removed.
+    /// Restricts each API added so far to the versions that `allowed` returns, for example to
+    /// emulate an older Kafka. APIs with no versions left are removed.
     #[must_use]
     pub fn with_versions(self, allowed: impl Fn(&RequestApi) -> VersionRange) -> Self {
         self.with(|config| {
@@ -146,13 +146,13 @@ impl Server {
         })
     }
 
-    /// Sets the limits. Later clones count their connections and memory together with this server.
+    /// Sets the limits. Clones made afterwards share this server's connection and memory budgets.
     #[must_use]
     pub fn with_limits(self, limits: Limits) -> Self {
         self.with_gate(Gate::new(limits))
     }
 
-    /// Uses the limits of `gate`, and counts together with its other users.
+    /// Uses the limits of `gate`, sharing its connection and memory budgets with its other users.
     #[must_use]
     pub fn with_gate(self, gate: Gate) -> Self {
         self.with(|config| config.gate = gate)
@@ -167,8 +167,8 @@ impl Server {
     /// Requires clients to authenticate with one of `mechanisms` before any request but ApiVersions,
     /// and serves SaslHandshake and SaslAuthenticate.
     ///
-    /// Without mechanisms, an enum that lists these two answers them with `ILLEGAL_SASL_STATE`, like a
-    /// Kafka listener without SASL.
+    /// If SASL is not configured but the enum lists these two APIs, the server responds to them
+    /// with `ILLEGAL_SASL_STATE`, like a Kafka listener without SASL.
     #[must_use]
     pub fn with_sasl<M>(self, mechanisms: M) -> Self
     where
@@ -177,9 +177,9 @@ impl Server {
         self.with(|config| config.require_sasl().set_immediate(mechanisms))
     }
 
-    /// Offers a mechanism that can wait, under a name such as `OAUTHBEARER`, and requires clients to
-    /// authenticate. The mechanisms of [`with_sasl`](Self::with_sasl) and of earlier calls stay, unless
-    /// one has that name.
+    /// Adds an async mechanism under a name such as `OAUTHBEARER`, and requires clients to
+    /// authenticate. It replaces any mechanism with the same name. Other mechanisms from
+    /// [`with_sasl`](Self::with_sasl) or earlier calls remain enabled.
     #[must_use]
     pub fn with_sasl_mechanism(
         self,
@@ -189,8 +189,8 @@ impl Server {
         self.with(|config| config.require_sasl().add_waiting(name.into(), mechanism))
     }
 
-    /// Names this node, so that a client that expects another one gets `REBOOTSTRAP_REQUIRED`
-    /// (KIP-1242).
+    /// Sets the cluster id and node id. A client that expects different ids gets
+    /// `REBOOTSTRAP_REQUIRED` (KIP-1242).
     #[must_use]
     pub fn with_identity(self, cluster_id: impl Into<KafkaString>, node_id: i32) -> Self {
         self.with(|config| {
@@ -259,23 +259,23 @@ impl Server {
         self
     }
 
-    /// The APIs that the server answers, ordered by key.
+    /// The supported APIs, ordered by key.
     pub fn apis(&self) -> impl Iterator<Item = &RequestApi> {
         self.config.routes.iter().map(|route| &route.api)
     }
 
     /// Serves each connection of `listener` in a task, until `shutdown` resolves.
     ///
-    /// It then stops accepting and starts no further request, waits at most
-    /// [`Limits::shutdown_grace`] for the requests in flight and for their answers to
-    /// [leave](Gate::drain), and returns. Dropping the future ends all its connections at once.
+    /// Shutdown is graceful: the server stops accepting connections and starting requests, then
+    /// waits up to [`Limits::shutdown_grace`] for in-flight requests to finish and connections to
+    /// [drain](Gate::drain). Dropping the future closes all its connections immediately.
     pub async fn serve(&self, listener: TcpListener, shutdown: impl Future<Output = ()>) {
         let serve = |stream, peer| connection::serve(Arc::clone(&self.config), stream, peer);
         self.config.gate.accept(listener, shutdown, serve).await;
     }
 
-    /// Same as [`serve`](Self::serve), over the stream that `wrap` makes of each connection, such as
-    /// TLS. `wrap` has [`Limits::authentication_timeout`] for its handshake.
+    /// Same as [`serve`](Self::serve), but passes each connection through `wrap`, for example to
+    /// add TLS. `wrap` must finish its handshake within [`Limits::authentication_timeout`].
     pub async fn serve_with<S, F>(
         &self,
         listener: TcpListener,
@@ -309,13 +309,13 @@ impl Server {
         let serve = |stream, peer: Peer| {
             let config = Arc::clone(&self.config);
             let stop = Arc::clone(&peer.stop);
-            // Boxed, so that the connection does not keep the memory of its handshake.
+            // Boxed, so that the handshake's memory is freed once it completes.
             let wrapped =
                 Box::pin(timeout(config.gate.limits().authentication_timeout, wrap(stream, peer)));
             async move {
                 let (stream, mut peer) =
                     wrapped.await.map_err(|_| Limit::AuthenticationTimeout)??;
-                // A peer from `Peer::new` does not know of the listener's shutdown.
+                // A peer created with `Peer::new` does not have the listener's shutdown signal.
                 peer.stop = stop;
                 connection::serve(config, stream, peer).await
             }
@@ -323,13 +323,13 @@ impl Server {
         self.config.gate.accept(listener, shutdown, serve).await;
     }
 
-    /// Serves one connection over any stream, until it ends. All limits apply except those on the
-    /// number of connections, which belong to [`Gate::accept`].
+    /// Serves one connection over any stream until it closes. All limits apply except the
+    /// connection counts, which [`Gate::accept`] enforces.
     ///
     /// # Errors
-    /// The first reason that the connection ended, unless the peer closed it between two requests
-    /// or the server shut down: a [`Limit`], a malformed or unsupported request, a failed
-    /// authentication, a panic in a handler, or an error of the stream.
+    /// Returns the first error that ended the connection: an exceeded [`Limit`], a malformed or
+    /// unsupported request, an authentication failure, a handler panic or an I/O error. Server
+    /// shutdown and a disconnect between requests are not errors.
     pub async fn serve_connection<S>(&self, stream: S, peer: Peer) -> io::Result<()>
     where
         S: AsyncRead + AsyncWrite + Unpin,

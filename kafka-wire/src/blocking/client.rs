@@ -15,7 +15,7 @@ use crate::options::DecodeOptions;
 use crate::sasl::{self, ClientMechanism, Progress, SaslError};
 use crate::version::ApiVersion;
 
-/// A client of one server: sends a request and waits for its response, one at a time.
+/// A blocking client for one connection. It sends one request at a time and waits for the response.
 ///
 /// ```no_run
 /// use kafka_wire::blocking::Client;
@@ -27,8 +27,8 @@ use crate::version::ApiVersion;
 /// # Ok::<(), std::io::Error>(())
 /// ```
 ///
-/// After a timeout of the stream, the connection stays usable: the next call first waits for the
-/// late response and skips it.
+/// The connection remains usable after the stream times out: the next call first waits for the late
+/// response and discards it.
 #[derive(Debug)]
 pub struct Client<S> {
     connection: Connection<S>,
@@ -39,12 +39,12 @@ pub struct Client<S> {
 }
 
 impl<S: Read + Write> Client<S> {
-    /// Creates a client over a stream without requests in flight.
+    /// Creates a client. The stream must have no requests in flight.
     pub fn new(stream: S, client_id: Option<KafkaString>) -> Self {
         Self::with_options(stream, client_id, DecodeOptions::new())
     }
 
-    /// Same as [`new`](Self::new), with other limits on responses.
+    /// Same as [`new`](Self::new), with custom limits for responses.
     pub fn with_options(stream: S, client_id: Option<KafkaString>, options: DecodeOptions) -> Self {
         Self {
             connection: Connection::new(stream, options),
@@ -65,15 +65,15 @@ impl<S: Read + Write> Client<S> {
         &mut self.inner
     }
 
-    /// How long the last response asked this client to send nothing, because of a quota (KIP-219).
-    /// To comply, pass it to `std::thread::sleep`.
+    /// The throttle time of the last response: how long to wait before the next request because a
+    /// quota was exceeded (KIP-219). To comply, pass it to `std::thread::sleep`.
     #[must_use]
     pub fn throttle_time(&self) -> Duration {
         self.throttle_time
     }
 
-    /// Sends ApiVersions to learn what the server supports, and again in an older version if the
-    /// server lacks the newest one (KIP-511).
+    /// Negotiates versions by sending ApiVersions. Retries with an older version of that request if
+    /// the server does not support the newest (KIP-511).
     ///
     /// # Errors
     /// If the connection fails, or if the server does not list its versions.
@@ -96,12 +96,13 @@ impl<S: Read + Write> Client<S> {
         }
     }
 
-    /// Authenticates with a SASL mechanism, such as a `sasl::Login`, and returns the session's
-    /// lifetime if it has one. Call it again before that has passed (KIP-368). If the server's
-    /// versions are unknown, it [negotiates](Self::negotiate) first.
+    /// Authenticates with a SASL mechanism, such as a `sasl::Login`, and returns the session
+    /// lifetime, if any. Call it again to re-authenticate before the session expires (KIP-368). If
+    /// the server's versions are unknown, it [negotiates](Self::negotiate) them first.
     ///
     /// # Errors
-    /// If one side refuses the other, or if the connection fails or times out. Then drop the client.
+    /// If either side rejects the other, or if the connection fails or times out. Drop the client
+    /// after an error.
     #[cfg(feature = "messages")]
     pub fn authenticate(
         &mut self,
@@ -123,7 +124,7 @@ impl<S: Read + Write> Client<S> {
         }
     }
 
-    /// The SASL mechanisms that the server listed when it last accepted or refused one.
+    /// The SASL mechanisms that the server listed in its last SaslHandshake response.
     #[cfg(feature = "messages")]
     #[must_use]
     pub fn server_mechanisms(&self) -> &[KafkaString] {

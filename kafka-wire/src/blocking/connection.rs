@@ -7,10 +7,10 @@ use bytes::{Buf, Bytes};
 use crate::frame::{SendBuffer, Splitter};
 use crate::options::DecodeOptions;
 
-/// The most bytes of one read.
+/// Maximum bytes per read.
 const READ: usize = 16 << 10;
 
-/// The most pieces of one vectored write.
+/// Maximum slices per vectored write.
 const PIECES: usize = 64;
 
 /// Reads frames from a stream and writes frames to it.
@@ -26,13 +26,13 @@ const PIECES: usize = 64;
 /// # Ok::<(), std::io::Error>(())
 /// ```
 ///
-/// After a timeout of the stream, you can call the same function again. Nothing is lost. Memory is
-/// limited as in a [`Splitter`] and a [`SendBuffer`].
+/// If the stream times out, you can retry the call without losing data. The memory bounds of
+/// [`Splitter`] and [`SendBuffer`] apply.
 #[derive(Debug)]
 pub struct Connection<S> {
     stream: S,
     splitter: Splitter,
-    /// The frames that wait to be sent.
+    /// Frames waiting to be sent.
     pub out: SendBuffer,
 }
 
@@ -47,7 +47,7 @@ impl<S> Connection<S> {
         &self.stream
     }
 
-    /// Returns the stream and drops what was read ahead or not yet sent.
+    /// Returns the stream, discarding any buffered input and unsent output.
     pub fn into_stream(self) -> S {
         self.stream
     }
@@ -93,7 +93,7 @@ impl<S: Write> Connection<S> {
     }
 }
 
-/// Repeats a call that a signal interrupts.
+/// Retries a call that was interrupted by a signal.
 fn uninterrupted<T>(mut call: impl FnMut() -> io::Result<T>) -> io::Result<T> {
     loop {
         match call() {

@@ -13,8 +13,8 @@ impl Client {
     /// Enqueues ApiVersions in its newest version, or in the `version` that
     /// [`handle_api_versions`](Self::handle_api_versions) returned.
     ///
-    /// Kafka rejects a client whose software has no name or version (KIP-511). If the request has
-    /// none, it gets this crate's.
+    /// Kafka requires a client software name and version (KIP-511). If the request omits them, this
+    /// crate's name and version are used.
     ///
     /// # Errors
     /// If the request cannot be encoded in that version.
@@ -41,9 +41,8 @@ impl Client {
         self.enqueue_at(&request, version.unwrap_or(newest), out)
     }
 
-    /// Stores the server's versions from an ApiVersions response. If the server lacks the version
-    /// `asked`, its response says which versions it has, and this returns the one to send next
-    /// (KIP-511).
+    /// Stores the server's versions from an ApiVersions response. If the server does not support
+    /// the `asked` version, returns the version to retry with, chosen from the response (KIP-511).
     ///
     /// # Errors
     /// If the response has a different error, or no version of ApiVersions to try.
@@ -62,7 +61,7 @@ impl Client {
             ErrorCode::UNSUPPORTED_VERSION => {
                 // A server older than KIP-511 lists no versions, but every server has version 0.
                 let version = supported.newest_of::<ApiVersionsRequest>().unwrap_or(0);
-                // The version decreases each time, so this ends.
+                // The version decreases with each retry, so negotiation terminates.
                 let lower = (version < asked).then_some(version);
                 lower.map(Some).ok_or(ClientError::Refused(response.error_code))
             }

@@ -12,7 +12,7 @@ use crate::message::{KafkaMessage, Request};
 use crate::options::DecodeOptions;
 use crate::version::ApiVersion;
 
-/// A request of type `M` in flight, which decodes its response.
+/// A handle to an in-flight request of type `M`, used to decode its response.
 #[must_use = "the request waits for its response"]
 pub struct Call<M> {
     correlation_id: i32,
@@ -43,8 +43,8 @@ impl<M: Request> Call<M> {
         frame.header.correlation_id == self.correlation_id && frame.api_key == M::API_KEY
     }
 
-    /// How long the server asks this client to send nothing, because of a quota (KIP-219): the
-    /// response's `throttle_time_ms`. Zero if `frame` has none, or answers another call.
+    /// The response's `throttle_time_ms`: how long to wait before the next request because a quota
+    /// was exceeded (KIP-219). Zero if `frame` has no such field or belongs to another call.
     #[must_use]
     pub fn throttle_time(&self, frame: &ResponseFrame) -> Duration {
         let schema = <M::Response>::SCHEMA;
@@ -57,7 +57,7 @@ impl<M: Request> Call<M> {
                 if let Found::Fixed(field, value) = found
                     && field.schema_name == "ThrottleTimeMs"
                 {
-                    // A negative time is too large for an `i32` here.
+                    // The value is unsigned here, so a negative time fails the conversion to `i32`.
                     ms = i32::try_from(value).map_or(0, i32::unsigned_abs);
                 }
             });
@@ -68,7 +68,7 @@ impl<M: Request> Call<M> {
     /// Decodes the response.
     ///
     /// # Errors
-    /// If `frame` answers another call, or is not such a message.
+    /// If `frame` belongs to another call, or is not a valid response to `M`.
     pub fn decode<'de>(self, frame: &'de ResponseFrame) -> Result<M::Response, ClientError>
     where
         M::Response: Codec<'de>,

@@ -1,4 +1,4 @@
-//! The errors of a client.
+//! Client errors.
 
 use core::fmt;
 
@@ -8,7 +8,7 @@ use crate::error_code::ErrorCode;
 use crate::pairing::PairingError;
 use crate::version::{ApiVersion, VersionRange};
 
-/// Why a request was not sent, or has no response.
+/// An error while sending a request or receiving its response.
 #[derive(Debug)]
 #[non_exhaustive]
 pub enum ClientError {
@@ -22,14 +22,14 @@ pub enum ClientError {
         api_key: ApiKey,
         /// The server's versions; empty before ApiVersions.
         server: VersionRange,
-        /// The request's versions, starting at the oldest one that will do.
+        /// The versions in which the client can send this request.
         client: VersionRange,
     },
-    /// The server answered ApiVersions with an error.
+    /// The server returned an error for ApiVersions.
     Refused(ErrorCode),
     /// The frame is not the response to the oldest request.
     Pairing(PairingError),
-    /// A [`Call`](super::Call) got the response of another one.
+    /// A [`Call`](super::Call) was given the response to a different request.
     CorrelationId {
         /// The correlation id of the call.
         expected: i32,

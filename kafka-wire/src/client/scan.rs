@@ -1,13 +1,13 @@
 //! Finds single values in an encoded message by its schema.
 //!
-//! It reads from a [`Buf`], so that a request's records stay where they are.
+//! It reads from a [`Buf`] to avoid copying a request's records.
 
 use bytes::Buf;
 
 use crate::schema::{FieldSchema, FieldType, MessageSchema, StructSchema};
 use crate::version::ApiVersion;
 
-/// What a scan has come to. Tagged fields are skipped.
+/// A value found by a scan. Tagged fields are skipped.
 pub(super) enum Found {
     /// The start of an element of an array.
     Element(&'static FieldSchema),

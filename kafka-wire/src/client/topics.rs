@@ -24,8 +24,8 @@ pub(super) const fn last_without_ids<M: Request>() -> Option<ApiVersion> {
     }
 }
 
-/// Whether `request` has a topic that has neither name nor id in `version`, although a version on
-/// the other side of the change would carry one.
+/// Whether encoding `request` in `version` drops a topic's only identifier: its name in a version
+/// that uses ids, or its id in a version that uses names.
 pub(super) fn are_lost<'de, M: Request + Codec<'de>>(request: &M, version: ApiVersion) -> bool {
     let Some(last) = last_without_ids::<M>() else { return false };
     let topics = |version| {
@@ -92,7 +92,7 @@ fn holds_topics(array: &FieldSchema) -> bool {
         || is_name(array)
 }
 
-/// A UUID beside a topic's name is the topic's id.
+/// A UUID in a struct that also has a topic name is the topic id.
 const fn is_id(field: &FieldSchema, owner: &StructSchema) -> bool {
     matches!(field.ty, FieldType::Uuid) && has_name(owner)
 }

@@ -25,8 +25,8 @@ impl IdentityReceiver {
     /// Returns the sender of a request.
     ///
     /// # Errors
-    /// If it has header version 3 and its ids break the rules. Refuse the request with
-    /// [`IdentityError::error_code`]; the identity of the connection stays as it was.
+    /// If the request has header version 3 and invalid ids. Reject the request with
+    /// [`IdentityError::error_code`]; the connection's identity is unchanged.
     pub fn receive<'de, R: Requests<'de>>(
         &mut self,
         received: &Received<R>,
@@ -55,7 +55,7 @@ impl IdentityReceiver {
         let header_version = header_version.into();
         let mut identity = ClientIdentity::read(header, header_version)?;
         if header_version < Some(FIRST_VERSION) {
-            // An older header identifies its own sender, but has no room for the instance id.
+            // An older header carries its own client id, but has no field for the instance id.
             if identity.client_id.is_some() && self.instance_id.is_none() {
                 self.client_id.clone_from(&identity.client_id);
             }

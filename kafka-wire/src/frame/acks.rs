@@ -4,9 +4,8 @@ use crate::api_key::ApiKey;
 use crate::codec::Reader;
 use crate::version::ApiVersion;
 
-/// Whether a request has a response: every request has one, except Produce with `acks = 0`. `body`
-/// is a cursor at the message, of which this reads only the start, from a copy. Decoding reports
-/// errors there.
+/// Whether a request expects a response. All do, except Produce with `acks = 0`. Peeks at the start
+/// of `body` without advancing it, and leaves malformed bytes for the decoder to report.
 ///
 /// Produce starts with `acks`, an int16. Since version 3, the transactional id precedes it, a
 /// nullable string (KIP-98) whose length is compact since version 9.

@@ -61,8 +61,9 @@ fn read_plain(reader: &mut Reader<'_>, version: i16) -> Option<RequestHeader> {
     })
 }
 
-/// The parts of a request header with a usual client id and without tagged fields, in version 1 or 2:
-/// the fixed-width fields with the length of the client id, which follows them, and the tag section.
+/// Fast path for a version 1 or 2 request header with a typical client id and no tagged fields.
+/// Returns the bytes before the client id (the fixed-width fields and its length prefix) and the
+/// bytes after it (the tag section).
 #[inline(always)]
 fn plain(header: &RequestHeader, version: i16) -> Option<([u8; 10], &'static [u8])> {
     let length = match &header.client_id {
@@ -104,8 +105,8 @@ pub(super) fn write_request_header(
     Ok(())
 }
 
-/// Appends a frame of a usual request header of `version` and `body` to `buf`. For any other header
-/// or size, returns `false` and appends nothing.
+/// Fast path that appends a request frame to `buf`. Returns `false` and appends nothing if the
+/// header or size needs the general path.
 #[inline(always)]
 pub(super) fn append_request(
     header: &RequestHeader,

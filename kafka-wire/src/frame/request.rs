@@ -1,4 +1,4 @@
-//! Requests in frames.
+//! Request frames.
 
 use alloc::vec::Vec;
 use core::fmt;
@@ -21,10 +21,10 @@ use crate::version::ApiVersion;
 
 /// A request with a decoded header and an undecoded message.
 ///
-/// It encodes to the same bytes again, whatever the message is: a proxy can change the header or
-/// replace the body, and forward what it does not know. If [`ApiKey`] does not know the API, only
-/// the first 8 bytes are the header, because they are the same in all versions; the client id and
-/// tagged fields, whose encoding is unknown, are then part of the body.
+/// Re-encoding reproduces the original bytes for any message, so a proxy can change the header,
+/// replace the body, or forward a request it does not understand. For an API unknown to [`ApiKey`],
+/// only the first 8 bytes, which all header versions share, are decoded as the header. The client
+/// id and tagged fields then remain in the body, because their encoding is unknown.
 ///
 /// ```
 /// use bytes::Bytes;
@@ -83,8 +83,8 @@ impl RequestFrame {
         Self::split(&mut reader(frame, options)?)
     }
 
-    /// Splits a request without a size, which must be all that `reader` has left. The
-    /// `request_data` of an `Envelope` request is such a request (KIP-590).
+    /// Splits a request that has no size prefix, consuming the rest of `reader`. Use it for the
+    /// `request_data` of an `Envelope` request (KIP-590).
     ///
     /// # Errors
     /// If the header is malformed.
@@ -121,7 +121,8 @@ impl RequestFrame {
         })
     }
 
-    /// The fallback of an enum of requests, with `header`. It keeps its API key and version.
+    /// Encodes the fallback variant of a request enum with `header`, keeping its API key and
+    /// version.
     #[doc(hidden)]
     #[must_use]
     pub fn write_variant(frame: &Self, header: RequestHeader) -> Option<Result<Self, EncodeError>> {
@@ -158,8 +159,8 @@ impl RequestFrame {
             .map_err(|error| error.shifted(self.body_offset))
     }
 
-    /// The message's bytes, by the request's schema. For an unknown API, the body starts with the
-    /// rest of the header.
+    /// The encoded message. Uses `schema` to skip the rest of the header, which is part of the body
+    /// for an unknown API.
     #[cfg(feature = "gateway")]
     pub(crate) fn message_bytes(&self, schema: &MessageSchema) -> Result<Bytes, DecodeError> {
         let key = self.header.request_api_key;
@@ -192,7 +193,7 @@ impl RequestFrame {
     /// Encodes header and body without a size.
     ///
     /// # Errors
-    /// Same as [`to_bytes`](Self::to_bytes). The writer then contains a part of them.
+    /// Same as [`to_bytes`](Self::to_bytes). After an error, the writer may contain partial output.
     pub fn write(&self, writer: &mut Writer) -> Result<(), EncodeError> {
         let RequestHeader { request_api_key, request_api_version, .. } = self.header;
         let version = header_version(request_api_key, request_api_version);
@@ -223,8 +224,8 @@ impl RequestFrame {
 /// # Errors
 /// If the size does not match the bytes, if the header is malformed or names a different API than
 /// that of `M`, if `M` does not have the version, or if the rest is not exactly one such message.
-// Inline, so that the message is moved once less: a move loads 16 bytes at a time, and waits until
-// all fields have left the store buffer.
+// Inlined to save one move of the message. A move loads 16 bytes at a time, so it stalls until all
+// fields have left the store buffer.
 #[inline(always)]
 pub fn decode_request<'de, M: Request + Codec<'de>>(
     frame: &'de Bytes,
@@ -272,8 +273,8 @@ pub fn encode_request<'de, M: Request + Codec<'de>>(
     encode_into(buf, |writer| write_request(header, message, writer))
 }
 
-/// Same as [`encode_request`], in pieces for one vectored write. `Bytes`, `Records` and unknown
-/// tagged fields of at least 1024 bytes are pieces of their own and are not copied.
+/// Same as [`encode_request`], but returns segments for a vectored write. `Bytes`, `Records` and
+/// unknown tagged fields of at least 1024 bytes become separate, zero-copy segments.
 ///
 /// # Errors
 /// Same as `encode_request`.
@@ -311,7 +312,7 @@ pub(super) fn write_header<M: Request>(
     write_request_header(header, header_version, writer)
 }
 
-/// Reads the header before a request, in the version that follows from its own api key and version.
+/// Reads a request header, deriving the header version from its API key and API version.
 #[inline(always)]
 pub(crate) fn read_header(reader: &mut Reader<'_>) -> Result<RequestHeader, DecodeError> {
     // If the bytes are too few for a version, the read below fails.
@@ -324,7 +325,7 @@ fn header_version(key: ApiKey, version: ApiVersion) -> i16 {
     key.request_header_version(version).map_or(0, header_layout)
 }
 
-/// Skips the fields that header version `version` has after those of version `read`.
+/// Skips the fields that header version `version` adds to version `read`.
 fn skip_header(reader: &mut Reader<'_>, read: i16, version: i16) -> Result<(), DecodeError> {
     if read < 1 && version >= 1 {
         reader.nullable_str()?;

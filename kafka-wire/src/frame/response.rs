@@ -1,4 +1,4 @@
-//! Responses in frames.
+//! Response frames.
 
 use alloc::vec::Vec;
 use core::fmt;
@@ -19,10 +19,10 @@ use crate::version::ApiVersion;
 
 /// A response with a decoded header and an undecoded message.
 ///
-/// The bytes of a response do not say which request it answers: the API key and version are those
-/// of the request with the same correlation id. It encodes to the same bytes again, whatever the
-/// message is. If [`ApiKey`] does not know the API, only the first 4 bytes are the header, and any
-/// tagged fields are part of the body.
+/// A response does not contain its API key or version; they come from the request with the same
+/// correlation id. Re-encoding reproduces the original bytes for any message. For an API unknown to
+/// [`ApiKey`], only the first 4 bytes are decoded as the header, and any tagged fields remain in
+/// the body.
 ///
 /// ```
 /// use bytes::Bytes;
@@ -41,9 +41,9 @@ use crate::version::ApiVersion;
 pub struct ResponseFrame {
     /// The request's API.
     pub api_key: ApiKey,
-    /// The version of the body, which is the request's. There is one exception: the answer to
-    /// `ApiVersions` with error 35, `UNSUPPORTED_VERSION`, is always in version 0 (KIP-511), and is
-    /// recognized.
+    /// The version of the body, normally the request's version. The exception, which is detected
+    /// automatically, is an `ApiVersions` response with `UNSUPPORTED_VERSION` (35): it is always
+    /// version 0 (KIP-511).
     pub version: ApiVersion,
     /// The header.
     pub header: ResponseHeader,
@@ -110,8 +110,8 @@ impl ResponseFrame {
         Self::read(&mut reader(frame, options)?, api_key, version)
     }
 
-    /// Splits a response without a size, which must be all that `reader` has left. The
-    /// `response_data` of an `Envelope` response is such a response (KIP-590).
+    /// Splits a response that has no size prefix, consuming the rest of `reader`. Use it for the
+    /// `response_data` of an `Envelope` response (KIP-590).
     ///
     /// # Errors
     /// If the header is malformed.
@@ -192,7 +192,7 @@ impl ResponseFrame {
     /// Encodes header and body without a size.
     ///
     /// # Errors
-    /// Same as [`to_bytes`](Self::to_bytes). The writer then contains a part of them.
+    /// Same as [`to_bytes`](Self::to_bytes). After an error, the writer may contain partial output.
     pub fn write(&self, writer: &mut Writer) -> Result<(), EncodeError> {
         write_response_header(&self.header, header_version(self.api_key, self.version), writer)?;
         writer.put_shared(&self.body);
@@ -202,9 +202,9 @@ impl ResponseFrame {
 
 /// Decodes a whole frame, including its size, whose response is known to be an `M` in `version`.
 ///
-/// Unlike [`ResponseFrame`], it takes the header version from the schema of `M` and not from the
-/// table of APIs, so it also decodes unknown APIs. It recognizes the answer to `ApiVersions` that
-/// is always in version 0 (KIP-511).
+/// Unlike [`ResponseFrame`], it takes the header version from the schema of `M` instead of the API
+/// table, so it also decodes unknown APIs. It detects the version 0 error response to an
+/// unsupported `ApiVersions` request (KIP-511).
 ///
 /// ```
 /// use bytes::Bytes;
@@ -222,8 +222,8 @@ impl ResponseFrame {
 /// # Errors
 /// If the size does not match the bytes, if the header is malformed, if `M` does not have
 /// `version`, or if the rest is not exactly one such message.
-// Inline, so that the message is moved once less: a move loads 16 bytes at a time, and waits until
-// all fields have left the store buffer.
+// Inlined to save one move of the message. A move loads 16 bytes at a time, so it stalls until all
+// fields have left the store buffer.
 #[inline(always)]
 pub fn decode_response<'de, M: Response + Codec<'de>>(
     frame: &'de Bytes,
@@ -263,8 +263,8 @@ pub fn encode_response<'de, M: Response + Codec<'de>>(
     encode_into(buf, |writer| write_response(header, message, version, writer))
 }
 
-/// Same as [`encode_response`], in pieces for one vectored write. `Bytes`, `Records` and unknown
-/// tagged fields of at least 1024 bytes are pieces of their own and are not copied.
+/// Same as [`encode_response`], but returns segments for a vectored write. `Bytes`, `Records` and
+/// unknown tagged fields of at least 1024 bytes become separate, zero-copy segments.
 ///
 /// # Errors
 /// Same as `encode_response`.
@@ -287,9 +287,9 @@ pub(super) fn write_response<'de, M: Response + Codec<'de>>(
     message.write(writer, version)
 }
 
-/// The version of the response `body` to a request of `version`: the same, except for the error
-/// that the server does not support this version of ApiVersions. That response is in version 0: the
-/// error, an int16, 35; a count, an int32; and 6 bytes for each API.
+/// The version of the response `body`. This is the request's `version`, unless the server rejected
+/// that version of ApiVersions. The rejection is in version 0: an int16 error code (35), an int32
+/// count, and 6 bytes per API.
 #[inline]
 fn answered_version(key: ApiKey, version: ApiVersion, body: &[u8]) -> ApiVersion {
     match (key, body) {

@@ -19,7 +19,7 @@ use crate::version::ApiVersion;
 /// The memory that an empty buffer keeps for the next frame.
 const KEPT: usize = 64 << 10;
 
-/// Frames on their way to a socket. It does not copy `Bytes` and `Records` of 1024 bytes or more.
+/// A queue of outgoing frames. `Bytes` and `Records` of 1024 bytes or more are zero-copy.
 ///
 /// It is a [`Buf`]: tokio's `AsyncWriteExt::write_all_buf` accepts it and uses vectored writes if
 /// the socket has them, and so does anything that calls `chunks_vectored`. One buffer can serve a
@@ -41,10 +41,10 @@ const KEPT: usize = 64 << 10;
 /// # Ok::<(), kafka_wire::EncodeError>(())
 /// ```
 pub struct SendBuffer {
-    /// The encoded bytes, and the shared bytes between them, with the length that is not yet written.
+    /// The encoded bytes, the shared segments between them, and the remaining length.
     ///
-    /// It stays where it is: a buffer that is moved into a writer and back is stored in pieces and
-    /// loaded as a whole, which takes as long as writing a small frame.
+    /// The writer is stored permanently. Moving a buffer into a writer and back causes a
+    /// store-forwarding stall that costs as much as writing a small frame.
     writer: Writer,
     /// The number of encoded bytes that were written.
     written: usize,
@@ -60,7 +60,7 @@ impl fmt::Debug for SendBuffer {
 }
 
 impl SendBuffer {
-    /// Creates an empty buffer without memory.
+    /// Creates an empty buffer without allocating.
     #[must_use]
     pub const fn new() -> Self {
         Self { writer: Writer::empty(), written: 0, next: 0 }
@@ -78,7 +78,7 @@ impl SendBuffer {
         self.put_frame(|writer| write_request(header, message, writer))
     }
 
-    /// Same as [`put_request`](Self::put_request), for a request that must or must not have a
+    /// Same as [`put_request`](Self::put_request), and checks whether the request expects a
     /// response.
     ///
     /// # Errors
@@ -193,7 +193,7 @@ impl SendBuffer {
         self.written += count;
     }
 
-    /// Advances by a part of the frames.
+    /// Advances without consuming the whole buffer.
     fn advance_within(&mut self, count: usize) {
         assert!(count <= self.remaining(), "advanced beyond the end of the frames");
         let mut left = count;
@@ -226,7 +226,7 @@ impl Drop for SendBuffer {
     }
 }
 
-/// Dropped if a panic ends `write`: the buffer is left empty rather than with a partial frame.
+/// Drop guard that empties the buffer if `write` panics, so that no partial frame remains.
 struct Unfinished<'a>(&'a mut SendBuffer);
 
 impl Drop for Unfinished<'_> {
@@ -236,7 +236,7 @@ impl Drop for Unfinished<'_> {
     }
 }
 
-// Most frames are one chunk, which is sent at once.
+// Most frames are a single chunk and go out in one write.
 impl Buf for SendBuffer {
     #[inline]
     fn remaining(&self) -> usize {

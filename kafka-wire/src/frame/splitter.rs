@@ -1,4 +1,4 @@
-//! Cuts a stream into frames, and limits the memory for an incomplete one.
+//! Splits a stream into frames, with bounded memory for an incomplete frame.
 
 use bytes::{BufMut, Bytes, BytesMut};
 use core::fmt;
@@ -8,13 +8,12 @@ use crate::debug::Length;
 use crate::error::{DecodeError, DecodeErrorKind};
 use crate::options::DecodeOptions;
 
-/// The least amount by which the buffer grows.
+/// Minimum amount by which the buffer grows.
 const GROWTH: usize = 8 << 10;
-/// The least room for reading.
+/// Minimum spare capacity for a read.
 const ROOM: usize = 1 << 10;
 
-/// Cuts a stream into frames, whatever pieces the bytes arrive in. It does not read the socket
-/// itself.
+/// Splits a byte stream into frames, regardless of how the bytes are chunked. It performs no I/O.
 ///
 /// ```
 /// use kafka_wire::DecodeOptions;
@@ -32,10 +31,10 @@ const ROOM: usize = 1 << 10;
 /// ```
 ///
 /// # Memory
-/// A frame's size is checked as soon as its four bytes have arrived, and reserves no memory by
-/// itself: the buffer grows with the data, to at most twice the data plus 64 KiB. A peer that
-/// claims 100 MiB and sends a byte a minute costs only those bytes. Frames share the buffer's
-/// memory, and keep it alive as long as they, or fields that share it, live.
+/// The size prefix is validated as soon as it arrives, but does not cause an allocation. The buffer
+/// grows with the data, to at most twice the data plus 64 KiB. A peer that claims 100 MiB and sends
+/// a byte a minute costs only those bytes. Frames share the buffer's allocation, so it stays alive
+/// as long as any frame or any field that shares it.
 pub struct Splitter {
     buffer: BytesMut,
     options: DecodeOptions,
@@ -63,8 +62,8 @@ impl Splitter {
         self.buffer.put_slice(bytes);
     }
 
-    /// The buffer to read into, with room for at least 1 KiB after the data. tokio's
-    /// `AsyncReadExt::read_buf` accepts it.
+    /// The buffer to read into, with at least 1 KiB of spare capacity. You can pass it to tokio's
+    /// `AsyncReadExt::read_buf`.
     pub fn room(&mut self) -> &mut BytesMut {
         if self.buffer.capacity() - self.buffer.len() < ROOM {
             let more = self.buffer.len().max(GROWTH);

@@ -11,19 +11,21 @@ use kafka_derive::KafkaMessage;
 
 macro_rules! any_request {
     ($($(#[$doc:meta])* $variant:ident($request:ident),)*) => {
-        /// Any request of Kafka 4.4, decoded; one that the catalogue lacks stays undecoded.
+        /// Any decoded request of Kafka 4.4. A request that is not in the catalogue stays
+        /// undecoded.
         ///
-        /// It is an enum with `#[kafka(requests)]` like one of your own: see [`Requests`](crate::requests::Requests).
-        /// Prefer an enum of the requests that you serve, or [`rename`](crate::gateway::rename) and
-        /// [`inspect`](crate::inspect), which compile nothing for an API: a program that uses this enum has the
-        /// decoders of all requests in it.
+        /// This is an ordinary `#[kafka(requests)]` enum; see
+        /// [`Requests`](crate::requests::Requests). Using it links the decoders of all requests
+        /// into your binary. Prefer an enum of only the requests you serve, or
+        /// [`rename`](crate::gateway::rename) and [`inspect`](crate::inspect), which need no
+        /// per-API code.
         #[derive(Debug, Clone, PartialEq, KafkaMessage)]
         #[kafka(requests)]
         #[non_exhaustive]
         #[allow(clippy::large_enum_variant, reason = "requests are moved once, and a box is an allocation")]
         pub enum AnyRequest {
             $($(#[$doc])* $variant($request),)*
-            /// A request of an API or version that the catalogue lacks.
+            /// A request whose API or version is not in the catalogue.
             #[kafka(fallback)]
             Undecoded(RequestFrame),
         }
@@ -59,186 +61,186 @@ macro_rules! any_request {
 }
 
 any_request! {
-    /// Api key 0.
+    /// API key 0.
     Produce(ProduceRequest),
-    /// Api key 1.
+    /// API key 1.
     Fetch(FetchRequest),
-    /// Api key 2.
+    /// API key 2.
     ListOffsets(ListOffsetsRequest),
-    /// Api key 3.
+    /// API key 3.
     Metadata(MetadataRequest),
-    /// Api key 8.
+    /// API key 8.
     OffsetCommit(OffsetCommitRequest),
-    /// Api key 9.
+    /// API key 9.
     OffsetFetch(OffsetFetchRequest),
-    /// Api key 10.
+    /// API key 10.
     FindCoordinator(FindCoordinatorRequest),
-    /// Api key 11.
+    /// API key 11.
     JoinGroup(JoinGroupRequest),
-    /// Api key 12.
+    /// API key 12.
     Heartbeat(HeartbeatRequest),
-    /// Api key 13.
+    /// API key 13.
     LeaveGroup(LeaveGroupRequest),
-    /// Api key 14.
+    /// API key 14.
     SyncGroup(SyncGroupRequest),
-    /// Api key 15.
+    /// API key 15.
     DescribeGroups(DescribeGroupsRequest),
-    /// Api key 16.
+    /// API key 16.
     ListGroups(ListGroupsRequest),
-    /// Api key 17.
+    /// API key 17.
     SaslHandshake(SaslHandshakeRequest),
-    /// Api key 18.
+    /// API key 18.
     ApiVersions(ApiVersionsRequest),
-    /// Api key 19.
+    /// API key 19.
     CreateTopics(CreateTopicsRequest),
-    /// Api key 20.
+    /// API key 20.
     DeleteTopics(DeleteTopicsRequest),
-    /// Api key 21.
+    /// API key 21.
     DeleteRecords(DeleteRecordsRequest),
-    /// Api key 22.
+    /// API key 22.
     InitProducerId(InitProducerIdRequest),
-    /// Api key 23.
+    /// API key 23.
     OffsetForLeaderEpoch(OffsetForLeaderEpochRequest),
-    /// Api key 24.
+    /// API key 24.
     AddPartitionsToTxn(AddPartitionsToTxnRequest),
-    /// Api key 25.
+    /// API key 25.
     AddOffsetsToTxn(AddOffsetsToTxnRequest),
-    /// Api key 26.
+    /// API key 26.
     EndTxn(EndTxnRequest),
-    /// Api key 27.
+    /// API key 27.
     WriteTxnMarkers(WriteTxnMarkersRequest),
-    /// Api key 28.
+    /// API key 28.
     TxnOffsetCommit(TxnOffsetCommitRequest),
-    /// Api key 29.
+    /// API key 29.
     DescribeAcls(DescribeAclsRequest),
-    /// Api key 30.
+    /// API key 30.
     CreateAcls(CreateAclsRequest),
-    /// Api key 31.
+    /// API key 31.
     DeleteAcls(DeleteAclsRequest),
-    /// Api key 32.
+    /// API key 32.
     DescribeConfigs(DescribeConfigsRequest),
-    /// Api key 33.
+    /// API key 33.
     AlterConfigs(AlterConfigsRequest),
-    /// Api key 34.
+    /// API key 34.
     AlterReplicaLogDirs(AlterReplicaLogDirsRequest),
-    /// Api key 35.
+    /// API key 35.
     DescribeLogDirs(DescribeLogDirsRequest),
-    /// Api key 36.
+    /// API key 36.
     SaslAuthenticate(SaslAuthenticateRequest),
-    /// Api key 37.
+    /// API key 37.
     CreatePartitions(CreatePartitionsRequest),
-    /// Api key 38.
+    /// API key 38.
     CreateDelegationToken(CreateDelegationTokenRequest),
-    /// Api key 39.
+    /// API key 39.
     RenewDelegationToken(RenewDelegationTokenRequest),
-    /// Api key 40.
+    /// API key 40.
     ExpireDelegationToken(ExpireDelegationTokenRequest),
-    /// Api key 41.
+    /// API key 41.
     DescribeDelegationToken(DescribeDelegationTokenRequest),
-    /// Api key 42.
+    /// API key 42.
     DeleteGroups(DeleteGroupsRequest),
-    /// Api key 43.
+    /// API key 43.
     ElectLeaders(ElectLeadersRequest),
-    /// Api key 44.
+    /// API key 44.
     IncrementalAlterConfigs(IncrementalAlterConfigsRequest),
-    /// Api key 45.
+    /// API key 45.
     AlterPartitionReassignments(AlterPartitionReassignmentsRequest),
-    /// Api key 46.
+    /// API key 46.
     ListPartitionReassignments(ListPartitionReassignmentsRequest),
-    /// Api key 47.
+    /// API key 47.
     OffsetDelete(OffsetDeleteRequest),
-    /// Api key 48.
+    /// API key 48.
     DescribeClientQuotas(DescribeClientQuotasRequest),
-    /// Api key 49.
+    /// API key 49.
     AlterClientQuotas(AlterClientQuotasRequest),
-    /// Api key 50.
+    /// API key 50.
     DescribeUserScramCredentials(DescribeUserScramCredentialsRequest),
-    /// Api key 51.
+    /// API key 51.
     AlterUserScramCredentials(AlterUserScramCredentialsRequest),
-    /// Api key 52.
+    /// API key 52.
     Vote(VoteRequest),
-    /// Api key 53.
+    /// API key 53.
     BeginQuorumEpoch(BeginQuorumEpochRequest),
-    /// Api key 54.
+    /// API key 54.
     EndQuorumEpoch(EndQuorumEpochRequest),
-    /// Api key 55.
+    /// API key 55.
     DescribeQuorum(DescribeQuorumRequest),
-    /// Api key 56.
+    /// API key 56.
     AlterPartition(AlterPartitionRequest),
-    /// Api key 57.
+    /// API key 57.
     UpdateFeatures(UpdateFeaturesRequest),
-    /// Api key 58.
+    /// API key 58.
     Envelope(EnvelopeRequest),
-    /// Api key 59.
+    /// API key 59.
     FetchSnapshot(FetchSnapshotRequest),
-    /// Api key 60.
+    /// API key 60.
     DescribeCluster(DescribeClusterRequest),
-    /// Api key 61.
+    /// API key 61.
     DescribeProducers(DescribeProducersRequest),
-    /// Api key 62.
+    /// API key 62.
     BrokerRegistration(BrokerRegistrationRequest),
-    /// Api key 63.
+    /// API key 63.
     BrokerHeartbeat(BrokerHeartbeatRequest),
-    /// Api key 64.
+    /// API key 64.
     UnregisterBroker(UnregisterBrokerRequest),
-    /// Api key 65.
+    /// API key 65.
     DescribeTransactions(DescribeTransactionsRequest),
-    /// Api key 66.
+    /// API key 66.
     ListTransactions(ListTransactionsRequest),
-    /// Api key 67.
+    /// API key 67.
     AllocateProducerIds(AllocateProducerIdsRequest),
-    /// Api key 68.
+    /// API key 68.
     ConsumerGroupHeartbeat(ConsumerGroupHeartbeatRequest),
-    /// Api key 69.
+    /// API key 69.
     ConsumerGroupDescribe(ConsumerGroupDescribeRequest),
-    /// Api key 70.
+    /// API key 70.
     ControllerRegistration(ControllerRegistrationRequest),
-    /// Api key 71.
+    /// API key 71.
     GetTelemetrySubscriptions(GetTelemetrySubscriptionsRequest),
-    /// Api key 72.
+    /// API key 72.
     PushTelemetry(PushTelemetryRequest),
-    /// Api key 73.
+    /// API key 73.
     AssignReplicasToDirs(AssignReplicasToDirsRequest),
-    /// Api key 74.
+    /// API key 74.
     ListConfigResources(ListConfigResourcesRequest),
-    /// Api key 75.
+    /// API key 75.
     DescribeTopicPartitions(DescribeTopicPartitionsRequest),
-    /// Api key 76.
+    /// API key 76.
     ShareGroupHeartbeat(ShareGroupHeartbeatRequest),
-    /// Api key 77.
+    /// API key 77.
     ShareGroupDescribe(ShareGroupDescribeRequest),
-    /// Api key 78.
+    /// API key 78.
     ShareFetch(ShareFetchRequest),
-    /// Api key 79.
+    /// API key 79.
     ShareAcknowledge(ShareAcknowledgeRequest),
-    /// Api key 80.
+    /// API key 80.
     AddRaftVoter(AddRaftVoterRequest),
-    /// Api key 81.
+    /// API key 81.
     RemoveRaftVoter(RemoveRaftVoterRequest),
-    /// Api key 82.
+    /// API key 82.
     UpdateRaftVoter(UpdateRaftVoterRequest),
-    /// Api key 83.
+    /// API key 83.
     InitializeShareGroupState(InitializeShareGroupStateRequest),
-    /// Api key 84.
+    /// API key 84.
     ReadShareGroupState(ReadShareGroupStateRequest),
-    /// Api key 85.
+    /// API key 85.
     WriteShareGroupState(WriteShareGroupStateRequest),
-    /// Api key 86.
+    /// API key 86.
     DeleteShareGroupState(DeleteShareGroupStateRequest),
-    /// Api key 87.
+    /// API key 87.
     ReadShareGroupStateSummary(ReadShareGroupStateSummaryRequest),
-    /// Api key 88.
+    /// API key 88.
     StreamsGroupHeartbeat(StreamsGroupHeartbeatRequest),
-    /// Api key 89.
+    /// API key 89.
     StreamsGroupDescribe(StreamsGroupDescribeRequest),
-    /// Api key 90.
+    /// API key 90.
     DescribeShareGroupOffsets(DescribeShareGroupOffsetsRequest),
-    /// Api key 91.
+    /// API key 91.
     AlterShareGroupOffsets(AlterShareGroupOffsetsRequest),
-    /// Api key 92.
+    /// API key 92.
     DeleteShareGroupOffsets(DeleteShareGroupOffsetsRequest),
-    /// Api key 93.
+    /// API key 93.
     StreamsGroupTopologyDescriptionUpdate(StreamsGroupTopologyDescriptionUpdateRequest),
-    /// Api key 94.
+    /// API key 94.
     UnregisterController(UnregisterControllerRequest),
 }

@@ -10,17 +10,18 @@ use crate::version::ApiVersion;
 
 macro_rules! any_response {
     ($($(#[$doc:meta])* $variant:ident($response:ty),)*) => {
-        /// Any response of Kafka 4.4, decoded. A response that the catalogue lacks stays undecoded.
+        /// Any decoded response of Kafka 4.4. A response that is not in the catalogue stays
+        /// undecoded.
         ///
-        /// A program that uses this enum contains the decoders and encoders of all responses.
-        /// Prefer the responses that you look into, or [`rename`](crate::gateway::rename) and
-        /// [`inspect`](crate::inspect), which need no code for an API.
+        /// Using this enum links the decoders and encoders of all responses into your binary.
+        /// Prefer decoding only the responses you need, or use [`rename`](crate::gateway::rename)
+        /// and [`inspect`](crate::inspect), which need no per-API code.
         #[derive(Debug, Clone, PartialEq)]
         #[non_exhaustive]
         #[allow(clippy::large_enum_variant, reason = "responses are moved once, and a box is an allocation")]
         pub enum AnyResponse {
             $($(#[$doc])* $variant($response),)*
-            /// A response of an API or version that the catalogue lacks.
+            /// A response whose API or version is not in the catalogue.
             Undecoded(ResponseFrame),
         }
 
@@ -82,186 +83,186 @@ macro_rules! any_response {
 }
 
 any_response! {
-    /// Api key 0.
+    /// API key 0.
     Produce(ProduceResponse),
-    /// Api key 1.
+    /// API key 1.
     Fetch(FetchResponse),
-    /// Api key 2.
+    /// API key 2.
     ListOffsets(ListOffsetsResponse),
-    /// Api key 3.
+    /// API key 3.
     Metadata(MetadataResponse),
-    /// Api key 8.
+    /// API key 8.
     OffsetCommit(OffsetCommitResponse),
-    /// Api key 9.
+    /// API key 9.
     OffsetFetch(OffsetFetchResponse),
-    /// Api key 10.
+    /// API key 10.
     FindCoordinator(FindCoordinatorResponse),
-    /// Api key 11.
+    /// API key 11.
     JoinGroup(JoinGroupResponse),
-    /// Api key 12.
+    /// API key 12.
     Heartbeat(HeartbeatResponse),
-    /// Api key 13.
+    /// API key 13.
     LeaveGroup(LeaveGroupResponse),
-    /// Api key 14.
+    /// API key 14.
     SyncGroup(SyncGroupResponse),
-    /// Api key 15.
+    /// API key 15.
     DescribeGroups(DescribeGroupsResponse),
-    /// Api key 16.
+    /// API key 16.
     ListGroups(ListGroupsResponse),
-    /// Api key 17.
+    /// API key 17.
     SaslHandshake(SaslHandshakeResponse),
-    /// Api key 18.
+    /// API key 18.
     ApiVersions(ApiVersionsResponse),
-    /// Api key 19.
+    /// API key 19.
     CreateTopics(CreateTopicsResponse),
-    /// Api key 20.
+    /// API key 20.
     DeleteTopics(DeleteTopicsResponse),
-    /// Api key 21.
+    /// API key 21.
     DeleteRecords(DeleteRecordsResponse),
-    /// Api key 22.
+    /// API key 22.
     InitProducerId(InitProducerIdResponse),
-    /// Api key 23.
+    /// API key 23.
     OffsetForLeaderEpoch(OffsetForLeaderEpochResponse),
-    /// Api key 24.
+    /// API key 24.
     AddPartitionsToTxn(AddPartitionsToTxnResponse),
-    /// Api key 25.
+    /// API key 25.
     AddOffsetsToTxn(AddOffsetsToTxnResponse),
-    /// Api key 26.
+    /// API key 26.
     EndTxn(EndTxnResponse),
-    /// Api key 27.
+    /// API key 27.
     WriteTxnMarkers(WriteTxnMarkersResponse),
-    /// Api key 28.
+    /// API key 28.
     TxnOffsetCommit(TxnOffsetCommitResponse),
-    /// Api key 29.
+    /// API key 29.
     DescribeAcls(DescribeAclsResponse),
-    /// Api key 30.
+    /// API key 30.
     CreateAcls(CreateAclsResponse),
-    /// Api key 31.
+    /// API key 31.
     DeleteAcls(DeleteAclsResponse),
-    /// Api key 32.
+    /// API key 32.
     DescribeConfigs(DescribeConfigsResponse),
-    /// Api key 33.
+    /// API key 33.
     AlterConfigs(AlterConfigsResponse),
-    /// Api key 34.
+    /// API key 34.
     AlterReplicaLogDirs(AlterReplicaLogDirsResponse),
-    /// Api key 35.
+    /// API key 35.
     DescribeLogDirs(DescribeLogDirsResponse),
-    /// Api key 36.
+    /// API key 36.
     SaslAuthenticate(SaslAuthenticateResponse),
-    /// Api key 37.
+    /// API key 37.
     CreatePartitions(CreatePartitionsResponse),
-    /// Api key 38.
+    /// API key 38.
     CreateDelegationToken(CreateDelegationTokenResponse),
-    /// Api key 39.
+    /// API key 39.
     RenewDelegationToken(RenewDelegationTokenResponse),
-    /// Api key 40.
+    /// API key 40.
     ExpireDelegationToken(ExpireDelegationTokenResponse),
-    /// Api key 41.
+    /// API key 41.
     DescribeDelegationToken(DescribeDelegationTokenResponse),
-    /// Api key 42.
+    /// API key 42.
     DeleteGroups(DeleteGroupsResponse),
-    /// Api key 43.
+    /// API key 43.
     ElectLeaders(ElectLeadersResponse),
-    /// Api key 44.
+    /// API key 44.
     IncrementalAlterConfigs(IncrementalAlterConfigsResponse),
-    /// Api key 45.
+    /// API key 45.
     AlterPartitionReassignments(AlterPartitionReassignmentsResponse),
-    /// Api key 46.
+    /// API key 46.
     ListPartitionReassignments(ListPartitionReassignmentsResponse),
-    /// Api key 47.
+    /// API key 47.
     OffsetDelete(OffsetDeleteResponse),
-    /// Api key 48.
+    /// API key 48.
     DescribeClientQuotas(DescribeClientQuotasResponse),
-    /// Api key 49.
+    /// API key 49.
     AlterClientQuotas(AlterClientQuotasResponse),
-    /// Api key 50.
+    /// API key 50.
     DescribeUserScramCredentials(DescribeUserScramCredentialsResponse),
-    /// Api key 51.
+    /// API key 51.
     AlterUserScramCredentials(AlterUserScramCredentialsResponse),
-    /// Api key 52.
+    /// API key 52.
     Vote(VoteResponse),
-    /// Api key 53.
+    /// API key 53.
     BeginQuorumEpoch(BeginQuorumEpochResponse),
-    /// Api key 54.
+    /// API key 54.
     EndQuorumEpoch(EndQuorumEpochResponse),
-    /// Api key 55.
+    /// API key 55.
     DescribeQuorum(DescribeQuorumResponse),
-    /// Api key 56.
+    /// API key 56.
     AlterPartition(AlterPartitionResponse),
-    /// Api key 57.
+    /// API key 57.
     UpdateFeatures(UpdateFeaturesResponse),
-    /// Api key 58.
+    /// API key 58.
     Envelope(EnvelopeResponse),
-    /// Api key 59.
+    /// API key 59.
     FetchSnapshot(FetchSnapshotResponse),
-    /// Api key 60.
+    /// API key 60.
     DescribeCluster(DescribeClusterResponse),
-    /// Api key 61.
+    /// API key 61.
     DescribeProducers(DescribeProducersResponse),
-    /// Api key 62.
+    /// API key 62.
     BrokerRegistration(BrokerRegistrationResponse),
-    /// Api key 63.
+    /// API key 63.
     BrokerHeartbeat(BrokerHeartbeatResponse),
-    /// Api key 64.
+    /// API key 64.
     UnregisterBroker(UnregisterBrokerResponse),
-    /// Api key 65.
+    /// API key 65.
     DescribeTransactions(DescribeTransactionsResponse),
-    /// Api key 66.
+    /// API key 66.
     ListTransactions(ListTransactionsResponse),
-    /// Api key 67.
+    /// API key 67.
     AllocateProducerIds(AllocateProducerIdsResponse),
-    /// Api key 68.
+    /// API key 68.
     ConsumerGroupHeartbeat(ConsumerGroupHeartbeatResponse),
-    /// Api key 69.
+    /// API key 69.
     ConsumerGroupDescribe(ConsumerGroupDescribeResponse),
-    /// Api key 70.
+    /// API key 70.
     ControllerRegistration(ControllerRegistrationResponse),
-    /// Api key 71.
+    /// API key 71.
     GetTelemetrySubscriptions(GetTelemetrySubscriptionsResponse),
-    /// Api key 72.
+    /// API key 72.
     PushTelemetry(PushTelemetryResponse),
-    /// Api key 73.
+    /// API key 73.
     AssignReplicasToDirs(AssignReplicasToDirsResponse),
-    /// Api key 74.
+    /// API key 74.
     ListConfigResources(ListConfigResourcesResponse),
-    /// Api key 75.
+    /// API key 75.
     DescribeTopicPartitions(DescribeTopicPartitionsResponse),
-    /// Api key 76.
+    /// API key 76.
     ShareGroupHeartbeat(ShareGroupHeartbeatResponse),
-    /// Api key 77.
+    /// API key 77.
     ShareGroupDescribe(ShareGroupDescribeResponse),
-    /// Api key 78.
+    /// API key 78.
     ShareFetch(ShareFetchResponse),
-    /// Api key 79.
+    /// API key 79.
     ShareAcknowledge(ShareAcknowledgeResponse),
-    /// Api key 80.
+    /// API key 80.
     AddRaftVoter(AddRaftVoterResponse),
-    /// Api key 81.
+    /// API key 81.
     RemoveRaftVoter(RemoveRaftVoterResponse),
-    /// Api key 82.
+    /// API key 82.
     UpdateRaftVoter(UpdateRaftVoterResponse),
-    /// Api key 83.
+    /// API key 83.
     InitializeShareGroupState(InitializeShareGroupStateResponse),
-    /// Api key 84.
+    /// API key 84.
     ReadShareGroupState(ReadShareGroupStateResponse),
-    /// Api key 85.
+    /// API key 85.
     WriteShareGroupState(WriteShareGroupStateResponse),
-    /// Api key 86.
+    /// API key 86.
     DeleteShareGroupState(DeleteShareGroupStateResponse),
-    /// Api key 87.
+    /// API key 87.
     ReadShareGroupStateSummary(ReadShareGroupStateSummaryResponse),
-    /// Api key 88.
+    /// API key 88.
     StreamsGroupHeartbeat(StreamsGroupHeartbeatResponse),
-    /// Api key 89.
+    /// API key 89.
     StreamsGroupDescribe(StreamsGroupDescribeResponse),
-    /// Api key 90.
+    /// API key 90.
     DescribeShareGroupOffsets(DescribeShareGroupOffsetsResponse),
-    /// Api key 91.
+    /// API key 91.
     AlterShareGroupOffsets(AlterShareGroupOffsetsResponse),
-    /// Api key 92.
+    /// API key 92.
     DeleteShareGroupOffsets(DeleteShareGroupOffsetsResponse),
-    /// Api key 93.
+    /// API key 93.
     StreamsGroupTopologyDescriptionUpdate(StreamsGroupTopologyDescriptionUpdateResponse),
-    /// Api key 94.
+    /// API key 94.
     UnregisterController(UnregisterControllerResponse),
 }

@@ -10,8 +10,8 @@ use crate::version::VersionRange;
 /// identify some topics only by id. Returns `NONE` if there is no such version, or if the catalogue
 /// lacks the API.
 ///
-/// A gateway that decides by name, without [`TopicNames`](super::TopicNames), advertises only these
-/// versions, and no API without one:
+/// A gateway that relies on topic names but keeps no [`TopicNames`](super::TopicNames) should
+/// advertise only these versions, and omit APIs that have none:
 ///
 /// ```
 /// use kafka_wire::gateway::versions_with_topic_names;

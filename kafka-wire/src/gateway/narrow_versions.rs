@@ -8,8 +8,8 @@ use crate::messages::ApiVersionsResponse;
 use crate::version::VersionRange;
 
 impl ApiVersionsResponse {
-    /// Narrows each API to those of its versions that are in `versions`, and removes APIs without any.
-    /// Returns whether something changed.
+    /// Intersects each API's version range with `versions`, and removes APIs whose range becomes
+    /// empty. Returns whether anything changed.
     ///
     /// Produce keeps its lowest version unless `versions` starts above 3. Kafka 4 advertises Produce from
     /// version 0 although it serves only 3 and later, because older librdkafka otherwise stops

@@ -1,4 +1,4 @@
-//! Answers any request with an error.
+//! Builds an error response for any request.
 
 use alloc::vec::Vec;
 
@@ -26,11 +26,11 @@ mod rules;
 
 use answer::Answer;
 
-/// An error to answer a request with, whatever its API.
+/// An error response for a request of any API.
 ///
-/// The place of the error depends on the API: at the top of the response, or with each requested
-/// topic, partition, group or resource, which the response then repeats. The schemas determine it,
-/// so no code is compiled for an API. The bytes are those of Kafka's own error responses
+/// Depending on the API, the error goes at the top level of the response or on each requested
+/// topic, partition, group or resource, which the response then echoes. The layout is derived from
+/// the schemas, so no per-API code is needed. The bytes match Kafka's own error responses
 /// (`getErrorResponse`).
 ///
 /// ```
@@ -54,25 +54,28 @@ use answer::Answer;
 /// # Ok::<(), Box<dyn std::error::Error>>(())
 /// ```
 ///
-/// The error's field is an int16 named `ErrorCode`, and its text is a string named `ErrorMessage`.
-/// This holds for your own messages too: [`answer`](Self::answer) takes any pair of schemas. If a
-/// struct has an error code, its arrays stay empty. Otherwise, its array has an element for each
-/// element of the request's array with the same name, or else of the first similar array, and
-/// repeats the fields with the same name.
+/// [`answer`](Self::answer) accepts any pair of schemas, so the same rules apply to custom
+/// messages:
+///
+/// - The code goes into the int16 field `ErrorCode`, and the message into the string
+///   `ErrorMessage`.
+/// - If a struct has an error code, its arrays stay empty.
+/// - Otherwise, its array mirrors the request array with the same name, or else the first similar
+///   one. It gets one element per request element, and fields with matching names are copied.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Refusal<'a> {
     /// The error.
     pub code: ErrorCode,
-    /// A text for people, if the response has a field for it. Kafka's classes put the error's
-    /// standard text into some responses and none into others; here, all responses have this text.
+    /// A human-readable message, sent whenever the response has a field for it. Kafka differs here:
+    /// it fills in the error's standard text for only some APIs.
     pub message: Option<&'a str>,
     /// How long the client must wait before its next request.
     pub throttle_time_ms: i32,
 }
 
 impl<'a> Refusal<'a> {
-    /// Creates a refusal with this error and text, without a throttle time.
+    /// Creates an error response with this code and message, and no throttle time.
     #[must_use]
     pub const fn new(code: ErrorCode, message: Option<&'a str>) -> Self {
         Self { code, message, throttle_time_ms: 0 }
@@ -84,16 +87,16 @@ impl<'a> Refusal<'a> {
         Self { throttle_time_ms, ..self }
     }
 
-    /// Answers an undecoded request of the catalogue. Returns `None` if the request expects no
-    /// response (Produce with `acks = 0`).
+    /// Builds the error response to an undecoded request whose API is in the catalogue. Returns
+    /// `None` if the request expects no response (Produce with `acks = 0`).
     ///
-    /// The request is decoded only if the answer repeats parts of it. For ApiVersions with error
-    /// 35, `UNSUPPORTED_VERSION`, the answer is in version 0 and lists the versions of ApiVersions
-    /// (KIP-511).
+    /// The request is decoded only if the response echoes parts of it. For ApiVersions with
+    /// `UNSUPPORTED_VERSION` (35), the response is in version 0 and lists the supported versions of
+    /// ApiVersions (KIP-511).
     ///
     /// # Errors
-    /// If the catalogue lacks the API or the version, if the answer must repeat parts of a
-    /// malformed request, or if the answer exceeds the frame limit.
+    /// If the API or version is not in the catalogue, if the response must echo parts of a
+    /// malformed request, or if the response exceeds the frame limit.
     pub fn answer_frame(
         &self,
         request: &RequestFrame,
@@ -130,12 +133,12 @@ impl<'a> Refusal<'a> {
         Ok(answer.map(|body| ResponseFrame::new(response_schema, version, header, body)))
     }
 
-    /// Returns the response body for a request's `body`, by the schemas of both; `None` if the
-    /// request expects no response.
+    /// Builds the error response body for a request `body`, given both schemas. Returns `None` if
+    /// the request expects no response.
     ///
     /// # Errors
-    /// If a schema lacks `version`, if the answer must repeat parts of a malformed request, or if
-    /// the answer exceeds the frame limit in `options`.
+    /// If a schema does not have `version`, if the response must echo parts of a malformed request,
+    /// or if the response exceeds the frame limit in `options`.
     pub fn answer(
         &self,
         request: &'static MessageSchema,
@@ -180,8 +183,7 @@ impl<'a> Refusal<'a> {
     /// Returns the response to a decoded request in `version`; `None` if it expects no response.
     ///
     /// # Errors
-    /// If a value of the request cannot be encoded in `version`, or if the answer exceeds the frame
-    /// limit.
+    /// If the request cannot be encoded in `version`, or if the response exceeds the frame limit.
     pub fn answer_message<'de, M: Request + Codec<'de>>(
         &self,
         request: &M,
@@ -194,7 +196,7 @@ impl<'a> Refusal<'a> {
 }
 
 impl RequestFrame {
-    /// Answers the request with an error, by [`Refusal::answer_frame`].
+    /// Builds an error response to this request. See [`Refusal::answer_frame`].
     ///
     /// # Errors
     /// Same as `answer_frame`.

@@ -17,10 +17,10 @@ use crate::version::ApiVersion;
 
 /// A table of topic names and ids.
 ///
-/// Since Kafka 3.1, more and more requests identify topics only by id (KIP-516). A gateway that
-/// decides by name feeds this table with the responses that pass, or with the records of the
-/// metadata log, and looks up names in it. Metadata, CreateTopics, DescribeTopicPartitions and some
-/// other responses contain both.
+/// Since Kafka 3.1, a growing number of requests identify topics only by id (KIP-516). A gateway
+/// that needs the names can populate this table from the responses it forwards, or from metadata
+/// log records. Metadata, CreateTopics, DescribeTopicPartitions and some other responses contain
+/// both name and id.
 ///
 /// ```
 /// use kafka_wire::gateway::TopicNames;
@@ -54,15 +54,15 @@ pub struct TopicNames {
 }
 
 impl TopicNames {
-    /// Creates an empty table for up to 200,000 topics, as many as a cluster can have partitions in
-    /// practice.
+    /// Creates an empty table for up to 200,000 topics, the practical limit on partitions per
+    /// cluster.
     #[must_use]
     pub const fn new() -> Self {
         Self::with_limit(200_000)
     }
 
-    /// Creates an empty table for up to `limit` topics. When it is full, each new topic replaces
-    /// another, which the next Metadata response adds again.
+    /// Creates an empty table for up to `limit` topics. When it is full, each new topic evicts
+    /// another, which is learned again from the next Metadata response.
     #[must_use]
     pub const fn with_limit(limit: usize) -> Self {
         Self {
@@ -210,7 +210,7 @@ struct Observed<'t> {
 }
 
 impl Observed<'_> {
-    /// Reads a struct inside one with the topic id `around`.
+    /// Reads a struct. `around` is the topic id of the enclosing struct.
     fn structure(
         &mut self,
         reader: &mut Reader<'_>,

@@ -1,4 +1,4 @@
-//! Figures about a request and its response, for metrics and logs.
+//! Measurements of a request and its response, for metrics and logs.
 
 #[cfg(feature = "inspect")]
 use alloc::vec::Vec;
@@ -16,10 +16,10 @@ use crate::{
     schema::{FieldType, MessageSchema},
 };
 
-/// Figures about a request and its response: plain values to count or log.
+/// Sizes, timestamps and outcome of a request and its response, for metrics and logs.
 ///
-/// Use it as the value that a [`Pairing`](super::Pairing) keeps with a request, so that a pairing
-/// with another value does not pay for it. `I` is a point in time on any clock.
+/// Store it as the per-request value of a [`Pairing`](super::Pairing). It is opt-in, so other
+/// pairings pay nothing for it. `I` is an instant on any clock.
 ///
 /// ```
 /// use bytes::Bytes;

@@ -1,10 +1,10 @@
-//! The facts about a request that its response needs.
+//! The request details needed to decode a response.
 
 use crate::api_key::ApiKey;
 use crate::header::RequestHeader;
 use crate::version::ApiVersion;
 
-/// The facts about a request that its response needs: API, version and correlation id.
+/// The request details needed to decode a response: API, version and correlation id.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct RequestInfo {
@@ -17,7 +17,7 @@ pub struct RequestInfo {
 }
 
 impl RequestInfo {
-    /// Creates the facts of a request with this header.
+    /// Creates the details from the fields of a request header.
     #[must_use]
     pub const fn new(api_key: ApiKey, version: ApiVersion, correlation_id: i32) -> Self {
         Self { api_key, version, correlation_id }

@@ -44,7 +44,7 @@ impl RequestApi {
         Self { api_key, versions, schema: request, response, before_flexible_header }
     }
 
-    /// The layout of the header before `version`. The usual case needs no lookup in the schema.
+    /// The header layout for a request of `version`. The common case avoids a schema lookup.
     #[inline(always)]
     pub(crate) fn header_layout(&self, version: i16) -> i16 {
         match version > self.before_flexible_header {
@@ -75,8 +75,8 @@ pub(super) fn advertised(apis: &[RequestApi]) -> SupportedVersions {
     apis.iter().map(|api| (api.api_key, api.advertised())).collect()
 }
 
-/// The versions in `given` that both messages have. A range without an end excludes a version that
-/// may still change.
+/// The versions in `given` that both messages have. An open-ended range excludes an unstable
+/// version.
 const fn served(
     request: &MessageSchema,
     response: &MessageSchema,

@@ -1,8 +1,8 @@
-//! Converts requests that newer versions batch into their batched form.
+//! Normalizes older requests to the batched form of newer versions.
 //!
-//! Newer versions of these requests can name several things, in new fields; older ones name one.
-//! With these functions, a server needs only the new fields. They are `#[inline]`, so that only such a
-//! server compiles the clones and destructors of these messages.
+//! Older versions of these requests carry one item, and newer versions carry several in new fields.
+//! These functions let a server handle only the new fields. They are `#[inline]`, so that the
+//! messages' clone and drop code is compiled only in crates that call them.
 
 use alloc::borrow::Cow;
 use alloc::vec;

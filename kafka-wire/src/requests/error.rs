@@ -15,7 +15,7 @@ use crate::header::{RequestHeader, ResponseHeader};
 use crate::version::VersionRange;
 use kafka_derive::KafkaMessage;
 
-/// Why a frame is not one of an enum's requests.
+/// An error while decoding a frame into a request enum.
 ///
 /// It is one machine word and is built on a cold path.
 #[derive(Clone, PartialEq)]
@@ -68,19 +68,19 @@ impl RequestError {
         &self.0.kind
     }
 
-    /// The request's header, if it could be decoded. It has the API, the version, and the
-    /// correlation id for an answer.
+    /// The request header, if it could be decoded. It provides the API, version and correlation id
+    /// for an error response.
     #[must_use]
     pub fn header(&self) -> Option<&RequestHeader> {
         self.0.header.as_ref()
     }
 
-    /// Appends the protocol's answer to this error, and returns whether there is one. If not, close
-    /// the connection.
+    /// Appends the response that the protocol defines for this error. Returns `false` if there is
+    /// none, in which case you should close the connection.
     ///
-    /// Only ApiVersions in an unsupported version has an answer: version 0 of the response with
-    /// error 35, `UNSUPPORTED_VERSION`. As in Kafka, it lists only ApiVersions, so that the client
-    /// learns which version to try next (KIP-511). Here the correlation id is 7:
+    /// Only an unsupported version of ApiVersions gets a response: version 0, with
+    /// `UNSUPPORTED_VERSION` (35). As in Kafka, it lists only ApiVersions, so that the client
+    /// learns which version to try next (KIP-511). In this example the correlation id is 7:
     ///
     /// ```text
     /// 00 00 00 07  00 23  00 00 00 01  00 12 00 00 00 05
@@ -110,8 +110,8 @@ impl RequestError {
         out.put_response(&header, &response, 0).is_ok()
     }
 
-    /// Returns a responder anyway, for an error response of the API, if its messages have the
-    /// request's version.
+    /// Returns a responder for sending an error response, if the API's messages have the request's
+    /// version.
     #[must_use]
     pub fn responder(&self) -> Option<Responder> {
         self.0.header.as_ref().map(Responder::of)

@@ -8,7 +8,7 @@ use crate::api_key::ApiKey;
 use crate::schema::{MessageKind, MessageSchema, StructSchema};
 use crate::version::VersionRange;
 
-/// Stands for the messages of a variant that holds an enum. The checks of a variant's own API skip it.
+/// Placeholder schema for a variant that holds an enum. The per-variant API checks skip it.
 pub(super) const NAMELESS: &MessageSchema =
     &MessageSchema::new(MessageKind::Data, VersionRange::NONE, StructSchema::EMPTY);
 
@@ -20,7 +20,7 @@ pub(super) const NAMELESS: &MessageSchema =
 pub struct Included {
     /// For each variant, the APIs of the enum that it holds; none if it holds a request.
     pub apis: &'static [&'static [RequestApi]],
-    /// For each variant, whether it has the key `replaces`.
+    /// For each variant, whether it has the `replaces` attribute.
     pub replaces: &'static [bool],
 }
 
@@ -86,8 +86,9 @@ impl Included {
         None
     }
 
-    /// Checks variant `index`: with `replaces`, it replaces something. If it holds an enum, it has no
-    /// `versions`, and shares no api key with another variant unless one of them is replaced.
+    /// Validates variant `index`. A variant with `replaces` must replace something. A variant that
+    /// holds an enum must not declare `versions`, and may share an API key with another variant
+    /// only if one of them is replaced.
     #[track_caller]
     #[inline]
     pub const fn check(self, own: &[RequestApi], names: &[&str], index: usize, has_versions: bool) {
@@ -108,7 +109,7 @@ impl Included {
 
         let mut other = 0;
         while other < own.len() {
-            // The later of two enums reports what they share.
+            // A conflict between two enums is reported on the later one.
             if (other < index || !self.is_enum(other))
                 && let Some(key) = self.conflict(own, index, other)
             {

@@ -7,7 +7,7 @@ use crate::message::Request;
 /// A request that can be decoded, implemented by the derive.
 #[doc(hidden)]
 pub trait RequestCodec<'de>: Request + Codec<'de> {
-    /// A reference if the request has a lifetime, and otherwise `()`. rustc can word an error about this
-    /// type, which it cannot for a lifetime.
+    /// A reference if the request has a lifetime, and otherwise `()`. A bound on this type can have
+    /// a custom diagnostic, which a lifetime error cannot.
     type Frame;
 }

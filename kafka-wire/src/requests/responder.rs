@@ -11,8 +11,8 @@ use crate::header::{RequestHeader, ResponseHeader};
 use crate::message::{KafkaMessage, Request, Response};
 use crate::version::ApiVersion;
 
-/// What a response needs from its request: the API, version and correlation id, and whether there
-/// is a response.
+/// Encodes the response to a request. It holds the API, version and correlation id, and knows
+/// whether a response is expected.
 ///
 /// It encodes one response and does not borrow the request, so it can wait or move to another task.
 #[derive(Debug)]
@@ -60,8 +60,8 @@ impl Responder {
         ResponseTo { responder: self, request: PhantomData }
     }
 
-    /// Appends a response of any type with its size and header, for example one that borrows or a
-    /// struct of your own. Appends nothing if none [is expected](Self::expects_response).
+    /// Appends a response frame for any response type, such as a borrowing or custom struct.
+    /// Appends nothing if no response [is expected](Self::expects_response).
     ///
     /// # Errors
     /// If the response belongs to another API, does not have the request's version, or has a value

@@ -1,4 +1,4 @@
-//! The SASL states of a client's connection.
+//! The client-side SASL state machine.
 
 use alloc::vec::Vec;
 use core::mem;
@@ -13,7 +13,7 @@ use crate::codec::KafkaString;
 use crate::frame::{SIZE_LENGTH, SendBuffer};
 use crate::messages::{SaslAuthenticateRequest, SaslHandshakeRequest};
 
-/// The SASL states of a client's connection. It sends its requests through a
+/// The client-side SASL state machine. It sends its requests through a
 /// [`client::Client`](crate::client::Client).
 ///
 /// The [module](super) has an example.
@@ -67,26 +67,26 @@ impl<M: ClientMechanism> Client<M> {
         self.authenticated
     }
 
-    /// When the session ends, on the clock of [`handle_frame`](Self::handle_frame); `None` if
-    /// never. [`start`](Self::start) another exchange before that. Kafka's client does so at a
-    /// random point in 85 to 95 percent of the session.
+    /// When the session expires, on the clock passed to [`handle_frame`](Self::handle_frame);
+    /// `None` if never. Call [`start`](Self::start) before then to re-authenticate. Kafka's client
+    /// does so at a random point between 85% and 95% of the session lifetime.
     #[must_use]
     pub fn expires_at_ms(&self) -> Option<u64> {
         self.expires_at_ms
     }
 
-    /// The mechanisms that the server listed in its last SaslHandshake response. It lists them also
-    /// when it refuses the client's mechanism.
+    /// The mechanisms listed in the server's last SaslHandshake response, even if it rejected the
+    /// client's mechanism.
     #[must_use]
     pub fn server_mechanisms(&self) -> &[KafkaString] {
         &self.server_mechanisms
     }
 
-    /// Appends SaslHandshake, for the first authentication or for another one on the same
-    /// connection (KIP-368). Until [`handle_frame`](Self::handle_frame) returns that the exchange
-    /// is complete, pass all frames to it and send nothing else.
+    /// Appends a SaslHandshake request to start authentication or re-authentication (KIP-368). Pass
+    /// every frame to [`handle_frame`](Self::handle_frame), and send nothing else, until it reports
+    /// that the exchange is complete.
     ///
-    /// A server that lacks SaslAuthenticate gets raw tokens.
+    /// Falls back to raw tokens if the server does not support SaslAuthenticate.
     ///
     /// # Errors
     /// If requests are in flight, if an exchange is in progress or has failed, or if the server has
@@ -109,7 +109,7 @@ impl<M: ClientMechanism> Client<M> {
     /// tokens, or 1.
     ///
     /// # Errors
-    /// Same as `start`, and if raw tokens would renew a session.
+    /// Same as `start`, and if version 0 is used for re-authentication.
     pub fn start_at(
         &mut self,
         version: i16,

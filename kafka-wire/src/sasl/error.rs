@@ -10,13 +10,13 @@ use crate::error::{DecodeError, EncodeError};
 use crate::error_code::ErrorCode;
 use crate::version::ApiVersion;
 
-/// Why authentication failed. Send what is in the buffer, then close the connection.
+/// An authentication failure. Flush the buffer, then close the connection.
 #[derive(Debug)]
 #[non_exhaustive]
 pub enum SaslError {
-    /// A request that is not allowed in this state, such as Metadata before authentication. Nothing
-    /// was appended: Kafka's broker closes the connection, and answers with the API's error first
-    /// only after SaslHandshake.
+    /// A request that is not allowed in this state, such as Metadata before authentication. No
+    /// response is appended. Kafka also closes the connection, and sends an error response first
+    /// only if SaslHandshake has already taken place.
     UnexpectedRequest(ApiKey),
     /// A request in an unsupported version.
     UnsupportedVersion {
@@ -35,21 +35,21 @@ pub enum SaslError {
     UnsupportedMechanism(KafkaString),
     /// The mechanism does not accept the peer.
     Rejected(Rejected),
-    /// The server answered SaslHandshake or SaslAuthenticate with an error, and perhaps a text.
+    /// The server returned an error for SaslHandshake or SaslAuthenticate.
     Refused {
         /// The error.
         error_code: ErrorCode,
-        /// The server's text.
+        /// The server's error message, if any.
         message: Option<KafkaString>,
     },
-    /// A client authenticates again with a different mechanism.
+    /// A client re-authenticated with a different mechanism.
     MechanismChanged,
-    /// A client authenticates again as a different principal.
+    /// A client re-authenticated as a different principal.
     PrincipalChanged,
-    /// A request after the end of the session.
+    /// A request arrived after the session expired.
     SessionExpired,
-    /// A call that this state does not allow: a frame for a client that expects none, or a start
-    /// while requests are in flight.
+    /// A method was called in the wrong state, for example `handle_frame` when no frame is
+    /// expected, or `start` while requests are in flight.
     WrongState(&'static str),
     /// An earlier error has ended the exchange.
     Failed,

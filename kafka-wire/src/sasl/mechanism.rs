@@ -11,20 +11,21 @@ use crate::codec::KafkaString;
 
 /// The mechanisms that a listener offers.
 pub trait Mechanisms {
-    /// One exchange of any mechanism: `Box<dyn ServerMechanism + Send>` if there are several.
+    /// The state of one exchange. Use `Box<dyn ServerMechanism + Send>` to offer several
+    /// mechanisms.
     type Mechanism: ServerMechanism;
 
-    /// The mechanisms' names, such as `PLAIN`, for clients that ask for another one.
+    /// The names of the enabled mechanisms, such as `PLAIN`, to report to clients.
     fn names(&self) -> Vec<KafkaString>;
 
     /// Starts an exchange; `None` if the listener does not offer `name`.
     fn start(&self, name: &str) -> Option<Self::Mechanism>;
 }
 
-/// The server's side of one exchange. A mechanism that must wait implements `server::AsyncMechanism`
+/// The server side of one exchange. For an async mechanism, implement `server::AsyncMechanism`
 /// instead.
 pub trait ServerMechanism {
-    /// Evaluates a token from the client. The bytes are whatever the peer sent.
+    /// Evaluates a token from the client. The token is untrusted input.
     ///
     /// # Errors
     /// If the client's credentials are wrong, or if the token is malformed.
@@ -42,15 +43,15 @@ pub trait ClientMechanism {
     /// The mechanism's name, such as `PLAIN`.
     fn name(&self) -> &str;
 
-    /// Returns the next token for the server. `None` starts an exchange; later, `token` is the
-    /// server's token. Returns `None` if the exchange is complete.
+    /// Returns the next token to send, or `None` if the exchange is complete. `token` is `None` on
+    /// the first call of an exchange, and the server's token afterwards.
     ///
     /// # Errors
     /// If the server's proof is wrong, or if its token is malformed.
     fn step(&mut self, token: Option<&[u8]>) -> Result<Option<Bytes>, Rejected>;
 }
 
-/// The result of a token at the server.
+/// The result of evaluating a client token.
 #[derive(Clone)]
 pub struct ServerStep {
     pub(super) token: Bytes,
@@ -109,8 +110,9 @@ impl fmt::Debug for ServerStep {
     }
 }
 
-/// The mechanism rejects the peer. The text goes to the client in the SaslAuthenticate response: it
-/// must not contain a secret, and must not say whether the user or the password was wrong.
+/// An authentication failure reported by a mechanism. The message is sent to the client in the
+/// SaslAuthenticate response, so it must not contain a secret or reveal whether the username or the
+/// password was wrong.
 #[derive(Debug, Clone, Eq)]
 pub struct Rejected {
     pub(super) text: String,
@@ -118,28 +120,26 @@ pub struct Rejected {
 }
 
 impl Rejected {
-    /// Creates a rejection with a text for the client.
+    /// Creates a rejection with a message for the client.
     #[must_use]
     pub fn new(text: impl Into<String>) -> Self {
         Self { text: text.into(), user: None }
     }
 
-    /// Names the user that the client has claimed to be, for the server's log. The client does not
-    /// get it.
+    /// Attaches the claimed username for the server's log. It is not sent to the client.
     #[must_use]
     pub fn with_user(self, user: impl Into<String>) -> Self {
         Self { user: Some(user.into()), ..self }
     }
 
-    /// The user that the client has claimed to be, if the exchange got that far. It is whatever the
-    /// peer sent.
+    /// The claimed username, if the exchange got that far. This is untrusted input.
     #[must_use]
     pub fn user(&self) -> Option<&str> {
         self.user.as_deref()
     }
 }
 
-/// Compares what the client gets.
+/// Compares only the message sent to the client.
 impl PartialEq for Rejected {
     fn eq(&self, other: &Self) -> bool {
         self.text == other.text

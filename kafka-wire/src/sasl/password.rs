@@ -1,4 +1,4 @@
-//! The mechanisms with a user and a password: PLAIN (RFC 4616) and SCRAM (RFC 5802, RFC 7677).
+//! Password-based mechanisms: PLAIN (RFC 4616) and SCRAM (RFC 5802, RFC 7677).
 //!
 //! As in Kafka, names and passwords are their UTF-8 bytes without SASLprep, and there is no channel
 //! binding.
@@ -20,7 +20,7 @@ pub use passwords::Passwords;
 
 use super::Rejected;
 
-/// A mechanism with a user and a password. It parses from and prints as its name in Kafka.
+/// A password-based SASL mechanism. `FromStr` and `Display` use its Kafka name.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub enum PasswordMechanism {
@@ -75,12 +75,12 @@ impl fmt::Display for UnknownMechanism {
 
 impl std::error::Error for UnknownMechanism {}
 
-/// The one rejection for an unknown user and for a wrong password.
+/// The rejection shared by unknown users and wrong passwords.
 fn wrong_credentials(user: &str) -> Rejected {
     Rejected::new("wrong user or password").with_user(user)
 }
 
-/// Checks the identity that a client asks to act as. As in Kafka, it can only be the user.
+/// Checks the authorization identity (authzid). As in Kafka, a client can only act as itself.
 fn check_identity(identity: &str, user: &str) -> Result<(), Rejected> {
     match identity.is_empty() || identity == user {
         true => Ok(()),

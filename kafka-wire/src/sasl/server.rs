@@ -1,4 +1,4 @@
-//! The SASL states of a server's connection.
+//! The server-side SASL state machine.
 
 use core::mem;
 
@@ -19,7 +19,7 @@ use crate::messages::{
 /// The shortest time between two re-authentications, as in Kafka.
 const REAUTHENTICATION_INTERVAL_MS: u64 = 1000;
 
-/// The SASL states of a server's connection. Pass every frame of the client to it first.
+/// The server-side SASL state machine. Pass it every client frame before handling the frame.
 ///
 /// The [module](super) has an example.
 #[derive(Debug)]
@@ -60,19 +60,21 @@ pub struct Session {
     pub expires_at_ms: Option<u64>,
 }
 
-/// What a frame was.
+/// The result of handling a frame.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ServerEvent {
-    /// The frame belonged to the exchange, and the answer is in the buffer. Read the next frame.
+    /// The frame was part of the exchange, and the response is in the buffer. Read the next frame.
     Continue,
-    /// The exchange is complete, and the answer is in the buffer: there is a new or renewed
+    /// The exchange is complete, and the response is in the buffer. There is now a new or renewed
     /// [session](Server::session).
     Authenticated,
-    /// An ApiVersions request before authentication. Answer it.
+    /// An ApiVersions request before authentication. The caller must respond.
     ApiVersions,
-    /// A request of an authenticated client. Answer it. This includes SaslHandshake, and
-    /// SaslAuthenticate after it, if the session never ends or if the last re-authentication
-    /// started less than a second ago; Kafka answers both with `ILLEGAL_SASL_STATE` (34).
+    /// A request from an authenticated client. The caller must respond.
+    ///
+    /// SaslHandshake and a following SaslAuthenticate also arrive this way if the session never
+    /// expires, or if the last re-authentication started less than a second ago. Kafka responds to
+    /// both with `ILLEGAL_SASL_STATE` (34).
     Request,
 }
 
@@ -89,9 +91,8 @@ impl<M: Mechanisms> Server<M> {
         self.session.as_ref()
     }
 
-    /// Handles a frame of the client, including its size, at the time `now_ms`, and appends the
-    /// answer if the frame belongs to the exchange. Times are milliseconds on any clock that does
-    /// not run backwards.
+    /// Handles a client frame, including its size prefix, and appends the response if the frame is
+    /// part of the exchange. `now_ms` is the time in milliseconds on any monotonic clock.
     ///
     /// # Errors
     /// If the frame is not allowed now or is malformed, if the client is rejected, or if its
@@ -147,7 +148,7 @@ impl<M: Mechanisms> Server<M> {
         check_size(frame)?;
         let request = RequestFrame::from_bytes(frame)?;
         match request.header.request_api_key {
-            // A client may ask for versions first, to choose that of the handshake.
+            // A client may send ApiVersions first, to choose the handshake version.
             ApiKey::API_VERSIONS => {
                 self.state = State::Unauthenticated;
                 Ok(ServerEvent::ApiVersions)
@@ -179,7 +180,7 @@ impl<M: Mechanisms> Server<M> {
             }
             // Any other request after the end of the session closes the connection (KIP-368).
             (_, Some(end)) if now_ms >= end => Err(SaslError::SessionExpired),
-            // The session holds, and the caller answers.
+            // The session is valid, so the caller handles the request.
             _ => {
                 self.state = State::Authenticated;
                 Ok(ServerEvent::Request)
@@ -313,7 +314,7 @@ impl<X> core::fmt::Debug for State<X> {
     }
 }
 
-/// Decodes the message of a request, in a version that it has.
+/// Decodes the request body if its version is supported.
 fn message<'de, R: Request + Codec<'de>>(frame: &'de RequestFrame) -> Result<R, SaslError> {
     let version = frame.header.request_api_version;
     match R::SCHEMA.versions.contains(version) {

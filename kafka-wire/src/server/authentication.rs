@@ -1,4 +1,4 @@
-//! Drives the SASL states of a connection.
+//! Drives a connection's SASL state machine.
 
 use std::sync::Mutex;
 
@@ -30,7 +30,7 @@ struct State {
     failure: Option<SaslError>,
 }
 
-/// What a frame turned out to be.
+/// How to handle a frame, given the SASL state.
 pub(super) enum Admitted {
     /// A request for its handler, with the client's principal if it has one yet.
     Request(Option<KafkaString>),
@@ -74,12 +74,14 @@ impl Authentication {
         Some(decode_response(&response, version, &DecodeOptions::new()).ok()?.1)
     }
 
-    /// The same for a raw token. The answer is a frame, or empty after a failure.
+    /// Advances the exchange with a raw token. Returns the response frame, or empty bytes on
+    /// failure.
     pub(super) async fn exchange_raw(&self, frame: &Bytes) -> Bytes {
         self.advance(frame, true).await
     }
 
-    /// Returns the answer to a frame. `is_raw` is for the next frame, if the exchange continues.
+    /// Returns the response to a frame. `is_raw` applies to the next frame, if the exchange
+    /// continues.
     async fn advance(&self, frame: &Bytes, is_raw: bool) -> Bytes {
         let step = {
             let server = &mut lock(&self.state).server;
@@ -122,7 +124,7 @@ impl State {
             return Ok(Admitted::RawToken);
         }
 
-        // The handlers of these two advance the state, so that the hook comes first.
+        // SASL requests advance the state in their handlers, so that the hook runs first.
         if !matches!(api_key_of(frame), Some(ApiKey::SASL_HANDSHAKE | ApiKey::SASL_AUTHENTICATE)) {
             self.server.handle_frame(frame, now_ms, out)?;
         }

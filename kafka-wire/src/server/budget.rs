@@ -1,8 +1,8 @@
-//! The memory for frames that the connections of a gate share.
+//! The request memory budget shared by all connections of a gate.
 //!
-//! A frame is charged as its bytes arrive, so frames that each hold a part could wait for each other
-//! for ever. To rule that out, one frame of each [`Share`] may overdraw the budget. The frame that has
-//! waited longest is next.
+//! A frame is charged as its bytes arrive, so partially received frames could exhaust the budget
+//! and deadlock. To prevent this, one frame per [`Share`] may overdraw the budget. That right
+//! passes to waiting frames in FIFO order.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
@@ -10,14 +10,14 @@ use std::task::{Context, Poll, Waker};
 
 use super::sync::lock;
 
-/// How much of the budget the frames of one kind may fill together.
+/// The fraction of the budget available to one class of frames.
 #[derive(Debug, Clone, Copy)]
 pub(super) enum Share {
-    /// All of it, for frames that never wait for a long poll.
+    /// The whole budget, for frames that never wait behind a long poll.
     Whole,
-    /// A half, for requests that may be long polls or wait for one.
+    /// Half, for requests that may be long polls or queued behind one.
     Half,
-    /// A 64th, for connections that have not authenticated.
+    /// 1/64, for unauthenticated connections.
     Login,
 }
 
@@ -27,12 +27,12 @@ pub(super) struct Budget(Mutex<State>);
 #[derive(Debug)]
 struct State {
     room: Room,
-    /// By ticket, which is the order of arrival.
+    /// Keyed by ticket, so in arrival order.
     waiting: BTreeMap<u64, Waiter>,
     next_ticket: u64,
 }
 
-/// What is free.
+/// The free capacity, in total and per share.
 #[derive(Debug, Clone, Copy)]
 struct Room {
     all: usize,
@@ -41,7 +41,7 @@ struct Room {
     login: Part,
 }
 
-/// What is free of one share.
+/// The capacity of one share.
 #[derive(Debug, Clone, Copy)]
 struct Part {
     size: usize,
@@ -58,15 +58,15 @@ struct Waiter {
     may_overdraw: bool,
 }
 
-/// The memory of one frame, until this is dropped.
+/// One frame's memory reservation, released on drop.
 #[derive(Debug)]
 pub(super) struct Charge {
     budget: Arc<Budget>,
     share: Share,
-    /// What the frame has taken from the room; nothing once it overdraws.
+    /// Bytes taken from the budget; zero once the frame overdraws.
     bytes: usize,
     overdraws: bool,
-    /// The frame's place among the waiting ones.
+    /// The frame's position in the wait queue.
     ticket: Option<u64>,
 }
 
@@ -78,7 +78,7 @@ impl Budget {
         Self(Mutex::new(State { room, waiting: BTreeMap::new(), next_ticket: 0 }))
     }
 
-    /// The bytes that are charged, without the frames that overdraw.
+    /// Bytes currently charged, excluding frames that overdraw.
     pub(super) fn used(&self) -> usize {
         let room = lock(&self.0).room;
         room.whole.size - room.all
@@ -90,8 +90,8 @@ impl Charge {
         Self { budget, share, bytes: 0, overdraws: false, ticket: None }
     }
 
-    /// Raises the charge to `wanted` bytes while memory is plentiful, and otherwise waits for `needed`
-    /// bytes. Returns which of the two it got.
+    /// Raises the charge to `wanted` bytes if memory is plentiful, and otherwise waits for `needed`
+    /// bytes. Returns the amount granted.
     pub(super) fn poll_raise(
         &mut self,
         needed: usize,
@@ -132,7 +132,7 @@ impl Charge {
         Poll::Ready(granted)
     }
 
-    /// Raises the charge to `wanted` bytes if memory is plentiful, and returns whether it is.
+    /// Raises the charge to `wanted` bytes if memory is plentiful. Returns whether it did.
     pub(super) fn raise_if_plentiful(&mut self, wanted: usize) -> bool {
         let room = &mut lock(&self.budget.0).room;
         let more = wanted.saturating_sub(self.bytes);
@@ -148,7 +148,7 @@ impl Charge {
         self.ticket.is_some()
     }
 
-    /// Gives up the frame's place, so that no other frame waits for one that nobody polls.
+    /// Leaves the wait queue, so that a frame that is no longer polled cannot block others.
     pub(super) fn stop_waiting(&mut self) {
         let Some(ticket) = self.ticket.take() else { return };
 
@@ -172,10 +172,10 @@ impl Drop for Charge {
 }
 
 impl State {
-    /// Wakes the frames that can go on, oldest first.
+    /// Wakes the frames that can proceed, oldest first.
     fn wake(&mut self) {
-        // The room is only counted here, and a new frame may take it first. The right to overdraw is
-        // handed over, so that no frame starves.
+        // Capacity is not reserved for a woken frame, so a new frame may take it first. The right
+        // to overdraw is handed over directly, which prevents starvation.
         let mut left = self.room;
         for waiter in self.waiting.values_mut().filter(|waiter| !waiter.may_overdraw) {
             waiter.may_overdraw = self.room.overdraw(waiter.share);
@@ -195,7 +195,7 @@ impl Room {
         }
     }
 
-    /// Whether half of the share is still free without `bytes`.
+    /// Whether half of the share would still be free after taking `bytes`.
     fn is_plentiful(&mut self, share: Share, bytes: usize) -> bool {
         let Part { size, free, .. } = *self.part(share);
         free.min(self.all).checked_sub(bytes).is_some_and(|left| left >= size / 2)

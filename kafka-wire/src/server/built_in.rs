@@ -1,4 +1,4 @@
-//! The handlers that the library brings: ApiVersions, SaslHandshake and SaslAuthenticate.
+//! Built-in handlers for ApiVersions, SaslHandshake and SaslAuthenticate.
 
 use super::context::Context;
 use super::handle::{Answer, Handle, Reply};

@@ -36,13 +36,13 @@ impl Config {
         self.routes.get(self.position(api_key).ok()?)
     }
 
-    /// Adds a route, in place of one with the same key.
+    /// Adds a route, replacing any route with the same key.
     pub(super) fn add(&mut self, route: Route) {
         let place = self.position(route.api.api_key).map_or_else(|at| at..at, |at| at..at + 1);
         self.routes.splice(place, [route]);
     }
 
-    /// Adds an API that the library answers, unless the enum lists it.
+    /// Adds a built-in API, unless the enum already lists it.
     pub(super) fn add_built_in<M: OwnedRequest>(&mut self)
     where
         (): Handle<M>,

@@ -27,15 +27,15 @@ use super::timer::{Timer, after};
 use crate::api_key::ApiKey;
 use crate::sasl::SaslError;
 
-/// The responses to requests that arrived together share a write, up to this many bytes.
+/// Responses to pipelined requests are coalesced into one write, up to this many bytes.
 const BATCH: usize = 16 << 10;
-/// The bytes of requests that a connection starts before the others get a turn.
+/// Request bytes that a connection may process before yielding to other tasks.
 const TURN: usize = 64 << 10;
-/// What a request counts in a turn besides its bytes.
+/// Fixed per-request cost against `TURN`, in addition to the request's size.
 const REQUEST_COST: usize = TURN / 32;
-/// The memory of a waiting request besides its bytes: the futures of its hook and its handler.
+/// Memory overhead of a pending request: its hook and handler futures.
 const REQUEST_MEMORY: usize = 2 << 10;
-/// A decoded request up to this size does not count against the shared memory.
+/// A decoded request up to this size does not count against the memory budget.
 const UNCOUNTED_DECODED: usize = 64 << 10;
 
 /// Serves a connection until it ends.
@@ -55,7 +55,7 @@ where
     let mut stopping = pin!(session.peer.stopping());
     let mut registered: Option<Waker> = None;
     poll_fn(|cx| {
-        // Polling takes a lock that all connections share, and reading the flag does not.
+        // Check the flag first, because polling takes a lock shared by all connections.
         if !session.peer.stop.is_set()
             && !registered.as_ref().is_some_and(|w| w.will_wake(cx.waker()))
         {
@@ -71,7 +71,7 @@ where
 
     if connection.output.state == Writing::Closed && connection.output.has_written {
         connection.note_activity();
-        // Boxed, so that an open connection has no room for it.
+        // Boxed to keep the connection's future small.
         Box::pin(config.gate.drain_since(connection.stream, connection.active_at)).await;
     }
     connection.error.take().map_or(Ok(()), Err)
@@ -82,13 +82,13 @@ struct Connection<'a, S> {
     session: &'a Arc<Session>,
     limits: &'a Limits,
     stream: &'a mut S,
-    /// `None` once no further request starts.
+    /// `None` once the connection has stopped reading requests.
     frames: Option<Frames>,
-    /// Whether this poll has found that the next frame has not arrived.
+    /// Set when the current poll finds that the next frame has not arrived yet.
     awaits_frame: bool,
     /// In the order of arrival. All but the last one are deferred or done.
     in_flight: VecDeque<InFlight<'a>>,
-    /// The most requests in flight: `max_in_flight`, and the extra ones that count by their bytes.
+    /// The current in-flight limit: `max_in_flight` plus the extra requests admitted by size.
     most_in_flight: usize,
     extra_bytes: usize,
     output: Output,
@@ -103,13 +103,13 @@ struct Connection<'a, S> {
     authentication_deadline: Option<Instant>,
     /// No request starts before this time.
     paused_until: Option<Instant>,
-    /// Whether the pause also holds back responses, as after a failed login.
+    /// Whether the pause also delays responses, as after an authentication failure.
     is_muted: bool,
     lease: Option<Box<LeaseWatch<'a>>>,
     timer: Timer,
 }
 
-/// A time that has passed.
+/// The deadline that expired.
 #[derive(Clone, Copy)]
 enum Due {
     Idle,
@@ -165,7 +165,7 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
         self.awaits_frame = false;
         let mut spent = 0;
         loop {
-            // A peer that does not read is not read from.
+            // Backpressure: start no requests while the peer is not reading responses.
             let is_blocked = self.poll_write(cx).is_pending();
             let spent_before = spent;
             while !is_blocked
@@ -203,7 +203,7 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
         }
     }
 
-    /// Ends the connection if its lease is lost. No answer leaves then, not even one that is ready.
+    /// Closes the connection if its lease is lost, discarding even completed responses.
     fn has_lost_its_lease(&mut self, cx: &mut Context<'_>) -> bool {
         let is_lost = self.lease.as_mut().is_some_and(|lease| lease.poll_lost(cx).is_ready());
         if is_lost {
@@ -216,7 +216,7 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
     fn lease(&mut self, cx: &Context<'_>) -> Option<&mut LeaseWatch<'a>> {
         let lease = self.session.lease.get()?;
         let watch = self.lease.get_or_insert_with(|| {
-            // A handler has set the lease. The next poll listens for its loss.
+            // A handler just set the lease. Poll again to start watching for its loss.
             cx.waker().wake_by_ref();
             LeaseWatch::new(lease)
         });
@@ -292,8 +292,8 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
         Ok(())
     }
 
-    /// Returns whether there is room for the decoded request. Otherwise only its frame waits, and is
-    /// decoded again.
+    /// Charges the decoded request to the budget and returns whether it fits. If not, the frame is
+    /// put back and decoded again once memory is available.
     #[cold]
     fn charge_decoded(&mut self, request: &mut InFlight<'a>, cx: &Context<'_>) -> bool {
         let frame = &request.asked.frame;
@@ -314,7 +314,7 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
         request.charge.is_some()
     }
 
-    /// Lets a Produce request that would take the last place in flight count by its bytes instead.
+    /// Admits a Produce request by size if it would otherwise take the last in-flight slot.
     #[cold]
     fn count_as_extra(&mut self, request: &mut InFlight<'a>, cx: &Context<'_>) {
         let bytes = request.bytes() + REQUEST_MEMORY;
@@ -332,7 +332,7 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
         }
     }
 
-    /// Puts the responses that are next in order into the buffer.
+    /// Moves completed responses into the send buffer, in request order.
     fn answer(&mut self) {
         while let Some(front) = self.in_flight.front().filter(|front| front.is_done()) {
             if front.extra.is_some() {
@@ -354,7 +354,7 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
                 self.pause(Duration::from_millis(time));
             }
             if self.output.state != Writing::Open {
-                // A throttled client that has given up sends its further requests again.
+                // A throttled client that has disconnected will resend its remaining requests.
                 let has_given_up = outcome.throttle_time_ms > 0 && asked.expects_response;
                 if outcome.closes() || has_given_up {
                     self.stop_reading(None);
@@ -397,7 +397,7 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
         }
     }
 
-    /// Reads ahead while no request can start, to tell the handlers when the peer has gone.
+    /// Reads ahead while no request can start, so that handlers learn of a disconnect.
     fn watch_for_the_end(&mut self, cx: &mut Context<'_>) {
         if self.frames.as_mut().is_some_and(|it| it.poll_closed(self.stream, cx).is_ready()) {
             self.begin_to_end();
@@ -410,8 +410,8 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
         self.begin_to_end();
     }
 
-    /// Discards all responses. The requests that have arrived still run: their client may have sent
-    /// them with `acks = 0` and left.
+    /// Discards all responses. Requests already received still run, because the client may have
+    /// sent them with `acks = 0` and then disconnected.
     fn stop_writing(&mut self, error: io::Error) {
         self.error.get_or_insert(error);
         self.output.abandon();
@@ -431,7 +431,8 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
         if self.is_muted {
             return Poll::Pending;
         }
-        // Checked after the answers are made, because the process may have been paused before that.
+        // Check the lease after building responses, because the process may have been paused
+        // meanwhile.
         if let Some(lease) = self.lease(cx) {
             ready!(lease.poll_valid(cx));
         }
@@ -442,7 +443,7 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
         Poll::Ready(())
     }
 
-    /// Reads the clock once for all that has happened in this poll.
+    /// Records activity, reading the clock only once per poll.
     #[inline]
     fn note_activity(&mut self) {
         if self.is_active {
@@ -478,11 +479,11 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
         self.timer.poll(nearest.0, cx).map(|()| nearest.1)
     }
 
-    /// Acts on a deadline. It is ready if the connection ends at once.
+    /// Handles an expired deadline. Returns `Ready` if the connection must close immediately.
     #[cold]
     fn expire(&mut self, due: Due) -> Poll<()> {
         match due {
-            // Handlers that have begun go on after these two.
+            // These two timeouts do not cancel running handlers.
             Due::Authentication => {
                 self.authentication_deadline = None;
                 self.stop_reading(Some(Limit::AuthenticationTimeout.into()));
@@ -523,15 +524,15 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
     }
 }
 
-/// Tells the clones of contexts that outlive the connection.
+/// Signals the close to cloned contexts that outlive the connection.
 impl<S> Drop for Connection<'_, S> {
     fn drop(&mut self) {
         self.session.closed.set();
     }
 }
 
-/// The share of the memory for the frame that begins with `start`. Any request but Produce may be a
-/// long poll, and a frame is held until the requests before it are answered.
+/// The budget share for the frame that begins with `start`. Any request except Produce may be a
+/// long poll, and a frame stays in memory until all earlier requests complete.
 fn share_of(start: &[u8], earlier: &VecDeque<InFlight<'_>>) -> Share {
     let only_produces = api_key_of(start) == Some(ApiKey::PRODUCE)
         && earlier.iter().all(|request| request.asked.api.api_key == ApiKey::PRODUCE);

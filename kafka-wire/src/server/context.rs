@@ -1,4 +1,4 @@
-//! What a handler knows of its request and its connection.
+//! The request and connection details available to a handler.
 
 use std::any::Any;
 use std::fmt;
@@ -22,8 +22,8 @@ use crate::options::DecodeOptions;
 use crate::requests::NodeIdentity;
 use crate::version::ApiVersion;
 
-/// The header of a request, and its connection. Clone it to use it in a future that
-/// [answers later](super::Answer::later).
+/// A request's header and connection details. Clone it for use in a [deferred
+/// response](super::Answer::later).
 #[derive(Clone)]
 pub struct Context {
     pub(super) header: RequestHeader,
@@ -34,7 +34,7 @@ pub struct Context {
     pub(super) session: Arc<Session>,
 }
 
-/// What a server tells its handlers and its clients about itself.
+/// The server's listener name, identity and advertised APIs.
 #[derive(Clone, Default)]
 pub(super) struct Node {
     pub(super) listener: KafkaString,
@@ -116,11 +116,11 @@ impl Context {
         self.expects_response
     }
 
-    /// The memory in bytes that this request was allowed when it was decoded, by
+    /// The memory limit, in bytes, that applied when decoding this request. See
     /// [`Limits::request_memory`](super::Limits::request_memory).
     ///
-    /// The server cannot see what a handler allocates. If repeated entries can multiply an answer,
-    /// count what they add, and refuse the request beyond this limit.
+    /// The server cannot track a handler's allocations. If duplicate entries in a request can
+    /// amplify the response, count their size and reject the request once it exceeds this limit.
     #[must_use]
     pub fn memory_limit(&self) -> usize {
         self.session.options.memory_limit(self.frame.len())
@@ -148,8 +148,8 @@ impl Context {
         }
     }
 
-    /// This connection's value of type `T`, created on first use. It is dropped when the connection
-    /// has ended and no clone of it or of a context is left.
+    /// Per-connection state of type `T`, created on first use. It is dropped once the connection
+    /// has closed and all clones of the `Arc` and of the connection's contexts are gone.
     #[must_use]
     pub fn state<T: Default + Send + Sync + 'static>(&self) -> Arc<T> {
         let mut states = lock(&self.session.states);
@@ -161,24 +161,24 @@ impl Context {
         })
     }
 
-    /// Resolves when the connection is ending: the peer has closed its side, an error has occurred,
-    /// or the server shuts down. A long poll should then answer with what it has; the answer is still
-    /// sent if the peer can read it.
+    /// Resolves when the connection is closing: the peer closed its side, an error occurred, or the
+    /// server is shutting down. A long poll should then return early. Its response is still sent if
+    /// the peer can read it.
     ///
-    /// The server reads at most 64 KiB ahead, so it does not see the end of a stream after more than
-    /// that.
+    /// The server reads at most 64 KiB ahead, so it cannot detect a disconnect behind more unread
+    /// data than that.
     pub async fn closed(&self) {
         self.session.closed.wait().await;
     }
 
-    /// Whether [`closed`](Self::closed) resolves at once.
+    /// Whether [`closed`](Self::closed) would resolve immediately.
     #[must_use]
     pub fn is_closed(&self) -> bool {
         self.session.closed.is_set()
     }
 
-    /// Waits for memory for a response, and returns how many of the `wanted` bytes it may have. Pass
-    /// the reservation to [`Answer::__holding`](super::Answer::__holding). This is for `kafka-broker`.
+    /// Waits for response memory and returns how many of the `wanted` bytes were granted. Pass the
+    /// reservation to [`Answer::__holding`](super::Answer::__holding). This is for `kafka-broker`.
     #[doc(hidden)]
     pub async fn __reserve(&self, wanted: usize) -> (usize, Reservation) {
         self.session.responses.reserve(wanted).await

@@ -31,19 +31,19 @@ use crate::version::ApiVersion;
 /// The version of ApiVersions that every client can read.
 const UNDERSTOOD_BY_ALL: ApiVersion = 0;
 
-/// A request that has started and is not answered yet.
+/// A request that has started but whose response is not queued yet.
 pub(super) struct InFlight<'a> {
     pub(super) asked: Asked<'a>,
     pub(super) progress: Progress<'a>,
-    /// Keeps a large request in the budget.
+    /// The budget reservation of a large request.
     pub(super) charge: Option<Box<Charge>>,
-    /// The memory of the decoded request besides its frame.
+    /// Memory used by the decoded request, excluding its frame.
     pub(super) decoded_bytes: usize,
     /// Set if the request is beyond `max_in_flight`.
     pub(super) extra: Option<Arc<OwnWaker>>,
 }
 
-/// Tells which of thousands of requests has woken their connection, so that it polls only that one.
+/// A per-request waker, so that a connection with thousands of requests polls only the woken ones.
 pub(super) struct OwnWaker {
     is_woken: AtomicBool,
     connection: Waker,
@@ -109,7 +109,7 @@ impl<'a> InFlight<'a> {
         Ok(Self::new(asked, progress, decoded_bytes))
     }
 
-    /// Creates the future for a raw token of SASL, which counts as a part of its handshake.
+    /// Creates the future for a raw SASL token, which counts as part of SaslHandshake.
     #[cold]
     pub(super) fn start_raw_token(
         config: &'a Config,
@@ -128,8 +128,8 @@ impl<'a> InFlight<'a> {
         Ok(Self::new(asked, progress, 0))
     }
 
-    /// Only ApiVersions has an answer for a version that the server lacks: in version 0, its own
-    /// versions (KIP-511).
+    /// Handles an unsupported API or version. Only ApiVersions gets a response, which is in version
+    /// 0 and lists the supported versions of ApiVersions (KIP-511).
     #[cold]
     fn unsupported(
         route: Option<&'a Route>,
@@ -207,7 +207,7 @@ impl<'a> InFlight<'a> {
     }
 }
 
-/// Closes the connection if a step of SASL takes too long. Clients would take an error for final.
+/// Closes the connection if a SASL step times out. Clients would treat an error response as fatal.
 #[cold]
 fn within_login_time<'a>(config: &Config, step: BoxFuture<'a, Outcome>) -> BoxFuture<'a, Outcome> {
     let step = timeout(config.gate.limits().authentication_timeout, step);

@@ -1,4 +1,4 @@
-//! Reads a stream to its end before it is closed.
+//! Lingering close: drains a stream's input before closing it.
 
 use std::time::Duration;
 
@@ -9,12 +9,13 @@ use ::tokio::time::{Instant, timeout_at};
 use super::gate::Gate;
 use super::timer::after;
 
-/// A peer that has sent nothing for this long has no more requests under way.
+/// A peer that is silent for this long is assumed to have no more requests in transit.
 const QUIET: Duration = Duration::from_secs(1);
 
 impl Gate {
-    /// Discards what the peer still sends. Call it between shutting a socket down and dropping it:
-    /// closing with unread input resets the connection, and the peer loses answers that are under way.
+    /// Reads and discards remaining input (a lingering close). Call it after shutting a socket down
+    /// and before dropping it. Closing with unread input resets the connection, and the peer would
+    /// lose responses still in transit.
     ///
     /// It returns when the stream ends, when the peer is quiet for a second, or after
     /// [`half_close_timeout`](super::Limits::half_close_timeout).
@@ -31,7 +32,7 @@ impl Gate {
         let mut discarded = vec![0; 8 << 10];
 
         while active_at < end {
-            // First, so that the runtime learns of input that has just arrived.
+            // Yield first, so that the runtime notices input that has just arrived.
             yield_now().await;
             let read = timeout_at(end.min(active_at + QUIET), stream.read(&mut discarded)).await;
             let Ok(Ok(1..)) = read else { return };

@@ -23,9 +23,9 @@ use crate::frame::{SIZE_LENGTH, Split, end_of_stream, split};
 use crate::options::DecodeOptions;
 use crate::sasl::UNAUTHENTICATED_FRAME_LIMIT;
 
-/// The most bytes that are read before their frame's turn.
+/// Maximum read-ahead in bytes.
 const READ_AHEAD: usize = 64 << 10;
-/// A frame up to this size does not count against the shared memory.
+/// A frame up to this size does not count against the memory budget.
 const UNCOUNTED: usize = 8 << 10;
 /// While memory is plentiful, a buffer grows sixteenfold up to this size, which saves copies of a
 /// typical batch. Otherwise it doubles.
@@ -33,8 +33,9 @@ const FAST_GROWTH: usize = 2 << 20;
 
 /// Reads the frames of one connection; [`Gate::frames`] creates it.
 ///
-/// It holds no buffer between frames. A frame's size reserves nothing: the buffer grows with the
-/// bytes that arrive, and counts against [`queued_max_request_bytes`] until the frame is returned.
+/// It holds no buffer between frames, and does not preallocate from the size prefix. The buffer
+/// grows as bytes arrive, and counts against [`queued_max_request_bytes`] until the frame is
+/// returned.
 ///
 /// Its futures are cancel safe. Pass the same stream to every call.
 ///
@@ -44,9 +45,9 @@ pub struct Frames {
     options: DecodeOptions,
     buffer: BytesMut,
     is_authenticated: bool,
-    /// The first frame's part of the gate's memory. Boxed, because most frames have none.
+    /// The budget reservation of the first buffered frame. Boxed, because most frames have none.
     charge: Option<Box<Charge>>,
-    /// A frame that was put back, and the memory for which its charge waits.
+    /// A frame that was put back, and the number of bytes it is waiting to reserve.
     put_back: Option<Box<(Bytes, usize)>>,
     /// Set while the reader waits for the rest of a frame.
     pace: Option<Pace>,
@@ -57,7 +58,7 @@ pub struct Frames {
     end: Option<io::Result<()>>,
 }
 
-/// How an unfinished frame keeps up with [`Limits::min_frame_rate`].
+/// Tracks an incomplete frame's progress against [`Limits::min_frame_rate`].
 #[derive(Clone, Copy)]
 struct Pace {
     /// The bytes that have arrived.
@@ -85,8 +86,8 @@ impl Gate {
 }
 
 impl Frames {
-    /// With `false`, frames are limited to [`sasl_server_max_receive_size`], and to a small share of
-    /// the memory. The default is `true`.
+    /// Sets whether the peer is authenticated (default: `true`). An unauthenticated peer's frames
+    /// are limited to [`sasl_server_max_receive_size`] and to a small share of the memory budget.
     ///
     /// [`sasl_server_max_receive_size`]: super::Limits::sasl_server_max_receive_size
     pub fn set_authenticated(&mut self, is_authenticated: bool) {
@@ -99,13 +100,14 @@ impl Frames {
         self.is_authenticated = is_authenticated;
     }
 
-    /// Reads the next frame, including its size. Returns `None` if the stream ended after the last
-    /// frame. It waits for the start of a frame, and for room in the shared memory, without a time
-    /// limit.
+    /// Reads the next frame, including its size prefix. Returns `None` if the stream ended after
+    /// the last frame. There is no timeout while waiting for a frame to start or for memory to
+    /// become available.
     ///
     /// # Errors
-    /// With a [`Limit`] if the frame is too large or too slow; if a size is malformed, the stream ends
-    /// inside a frame, or reading fails. Then close the connection.
+    /// Returns a [`Limit`] if the frame is too large or arrives too slowly. Also fails if the size
+    /// is malformed, the stream ends mid-frame, or reading fails. Close the connection after an
+    /// error.
     pub async fn next<S>(&mut self, stream: &mut S) -> io::Result<Option<Bytes>>
     where
         S: AsyncRead + Unpin,
@@ -116,14 +118,14 @@ impl Frames {
         frame
     }
 
-    /// Resolves when the stream has ended or failed; [`next`](Self::next) still returns the frames
-    /// before that. It reads at most 64 KiB ahead, and never resolves if more are waiting.
+    /// Resolves when the stream ends or fails; [`next`](Self::next) still returns any buffered
+    /// frames. It reads at most 64 KiB ahead, and never resolves if more data is pending.
     pub async fn closed<S: AsyncRead + Unpin>(&mut self, stream: &mut S) {
         poll_fn(|cx| self.poll_closed(stream, cx)).await;
     }
 
-    /// Polls for the next frame; [take its charge](Self::take_charge) before the next call. `share` gets
-    /// the start of a large frame.
+    /// Polls for the next frame; [take its charge](Self::take_charge) before the next call. `share`
+    /// classifies a large frame from its first bytes.
     pub(super) fn poll_next<S: AsyncRead + Unpin>(
         &mut self,
         stream: &mut S,
@@ -170,7 +172,7 @@ impl Frames {
         self.charge.take()
     }
 
-    /// Makes `frame` the next one again, as soon as `charge` has grown to `bytes`.
+    /// Puts `frame` back, to be returned again once `charge` has grown to `bytes`.
     pub(super) fn put_back(&mut self, frame: Bytes, charge: Box<Charge>, bytes: usize) {
         self.charge = Some(charge);
         self.put_back = Some(Box::new((frame, bytes)));
@@ -189,7 +191,7 @@ impl Frames {
         stream: &mut S,
         cx: &mut Context<'_>,
     ) -> Poll<()> {
-        // The peer cannot finish a frame while nobody asks for it.
+        // Suspend the rate check: the peer cannot finish a frame that we are not reading.
         self.pace = None;
         self.stop_waiting();
 
@@ -248,7 +250,7 @@ impl Frames {
         Poll::Ready(Ok(()))
     }
 
-    /// Is ready when the unfinished frame has fallen too far behind.
+    /// Returns `Ready` when the incomplete frame has fallen too far behind the minimum rate.
     fn poll_too_slow(&mut self, cx: &mut Context<'_>) -> Poll<()> {
         let limits = self.gate.limits();
         let bytes = self.buffer.len();
@@ -265,7 +267,8 @@ impl Frames {
         self.timer.poll(pace.deadline, cx)
     }
 
-    /// Little before authentication, because these bytes count against no limit.
+    /// The read-ahead limit. It is small before authentication, because no budget covers these
+    /// bytes.
     fn read_ahead(&self) -> usize {
         if self.is_authenticated { READ_AHEAD } else { UNCOUNTED }
     }
@@ -289,7 +292,7 @@ impl Frames {
         Poll::Ready(())
     }
 
-    /// Reads into the stack and keeps what arrived, so that waiting for bytes holds no memory.
+    /// Reads through a stack buffer, so that an idle connection holds no heap buffer.
     // Not inlined, so that only this call pays for the large stack frame.
     #[inline(never)]
     fn poll_copy<S: AsyncRead + Unpin>(
@@ -345,14 +348,14 @@ impl Frames {
 }
 
 impl Pace {
-    /// The deadline, moved by the time that the new bytes take at the least rate.
+    /// The deadline, extended by the time that the new bytes would take at the minimum rate.
     fn deadline_with(self, bytes: usize, limits: &Limits) -> Instant {
         let time_for = |bytes: usize| bytes as u64 * 1000 / limits.min_frame_rate.max(1) as u64;
         after(self.deadline, Duration::from_millis(time_for(bytes) - time_for(self.bytes)))
     }
 }
 
-/// A call of [`Frames::next`]. If it is cancelled, its frame no longer waits for room.
+/// Drop guard for [`Frames::next`] that leaves the budget's wait queue on cancellation.
 struct Asking<'a>(&'a mut Frames);
 
 impl Drop for Asking<'_> {

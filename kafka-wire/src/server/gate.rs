@@ -26,16 +26,16 @@ use super::sync::{Signal, lock};
 use super::timer::Timer;
 use crate::sasl::SaslError;
 
-/// The pause after a failed `accept`. It doubles with each further failure.
+/// Initial backoff after a failed `accept`. It doubles with each consecutive failure.
 const FIRST_PAUSE: Duration = Duration::from_millis(5);
 const LONGEST_PAUSE: Duration = Duration::from_secs(1);
 /// Kafka gives each socket 100 KiB, and Linux lets a buffer grow up to 32 MiB.
 const SMALL_RECEIVE_BUFFER: usize = 128 << 10;
 
-/// [`Limits`], and the connections and memory that count against them. Clones count together.
+/// Admission control: tracks connections and memory against [`Limits`]. Clones share the counts.
 ///
-/// A [`Server`](super::Server) has one. A program that passes frames on instead of answering them,
-/// such as a proxy, uses it directly.
+/// Every [`Server`](super::Server) has a gate. An application that forwards frames, such as a
+/// proxy, can use one directly.
 #[derive(Debug, Clone)]
 pub struct Gate(Arc<Usage>);
 
@@ -46,7 +46,8 @@ struct Usage {
     budget: Arc<Budget>,
     responses: Arc<Pool>,
     has_small_buffers: AtomicBool,
-    /// Failed logins have their own limit, so that other errors cannot crowd them out.
+    /// Authentication failures have a separate log limit, so that other errors cannot crowd them
+    /// out.
     login_lines: LogLimit,
     closing_lines: LogLimit,
 }
@@ -104,20 +105,22 @@ impl Gate {
         self.0.responses.used()
     }
 
-    /// Whether new sockets get a small receive buffer. In a large one, the requests of a throttled
-    /// producer wait until it times out and sends them again. This is for `kafka-broker`.
+    /// Sets whether new sockets get a small receive buffer. With a large buffer, a throttled
+    /// producer's requests queue up until it times out and resends them. This is for
+    /// `kafka-broker`.
     #[doc(hidden)]
     pub fn __set_small_buffers(&self, are_small: bool) {
         self.0.has_small_buffers.store(are_small, Relaxed);
     }
 
-    /// Runs the future that `serve` returns in a task for each connection, and logs its error. It
-    /// sets `TCP_NODELAY`, closes connections beyond the limits at once, and backs off if accepting
-    /// fails, for example for lack of file descriptors.
+    /// Runs the accept loop, spawning the future from `serve` for each connection and logging its
+    /// error. It sets `TCP_NODELAY`, immediately closes connections over the limits, and backs off
+    /// if accepting fails, for example when file descriptors run out.
     ///
-    /// In a minute, it logs at most 10 equal errors of one address, 100 errors of one address, and
-    /// 1,000 in all. The next line says how many were `skipped`. Failed logins count separately.
-    /// A peer that just hangs up, as a TCP probe does, is logged only at the level DEBUG.
+    /// Logging is rate-limited per minute to 10 identical errors per address, 100 errors per
+    /// address, and 1,000 in total. The next line logged reports how many were `skipped`.
+    /// Authentication failures are counted separately. A plain disconnect, such as a TCP probe, is
+    /// logged only at DEBUG level.
     ///
     /// When `shutdown` resolves, it closes the listener and [tells the tasks](Peer::stopping). It
     /// aborts those that remain after [`Limits::shutdown_grace`], and returns. Dropping the future
@@ -193,13 +196,13 @@ impl Gate {
         };
 
         debug!(peer = %address, "connected");
-        // A failure only makes answers slower.
+        // A failure here only increases latency.
         let _ = stream.set_nodelay(true);
         if self.0.has_small_buffers.load(Relaxed) {
             let _ = SockRef::from(&stream).set_recv_buffer_size(SMALL_RECEIVE_BUFFER);
         }
 
-        // Boxed, because an async block would have room for it twice.
+        // Boxed, because the async block would otherwise reserve space for the future twice.
         let served = Box::pin(serve(stream, peer));
         tasks.spawn(async move {
             if let Err(error) = served.await

@@ -1,4 +1,4 @@
-//! The traits that a server's user implements, and what a handler returns.
+//! Handler traits and their return types.
 
 use std::fmt;
 use std::pin::Pin;
@@ -12,27 +12,27 @@ use crate::message::Request;
 
 pub(super) type BoxFuture<'a, T> = Pin<Box<dyn Future<Output = T> + Send + 'a>>;
 
-/// Answers the request `M`. Write `handle` as an `async fn`.
+/// A handler for requests of type `M`. Write `handle` as an `async fn`.
 ///
 /// The requests of a connection are handled one at a time, in order, as in Kafka: the next one starts
 /// when `handle` returns. Different connections run concurrently.
 ///
-/// A Produce request with `acks = 0` gets no response. If the handler refuses it, or reports an error
-/// for a partition, the server closes the connection.
+/// A Produce request with `acks = 0` gets no response. If the handler rejects it, or reports an
+/// error for a partition, the server closes the connection.
 ///
 /// The library implements this trait for ApiVersions, SaslHandshake and SaslAuthenticate.
 ///
 /// # Cancellation
-/// A handler that has begun runs to its end even if its client leaves, and so does the future of
-/// [`Answer::later`]. A long poll should therefore also wait for [`Context::closed`]. The server drops
-/// these futures in three cases:
+/// Once started, a handler runs to completion even if its client disconnects, and so does the
+/// future passed to [`Answer::later`]. A long poll should therefore also wait for
+/// [`Context::closed`]. The server cancels these futures in three cases:
 ///
 /// - Their connection has made no progress for
 ///   [`connections_max_idle`](super::Limits::connections_max_idle).
 /// - [`shutdown_grace`](super::Limits::shutdown_grace) has passed.
 /// - The future that serves the listener or the connection is dropped.
 ///
-/// Spawn a task for work that must outlast these too.
+/// Spawn a task for work that must survive these cases too.
 #[diagnostic::on_unimplemented(
     message = "`{Self}` does not answer `{M}`; implement `Handle<{M}>` for your handler, or remove the variant",
     label = "no handler for `{M}`",
@@ -47,9 +47,9 @@ pub trait Handle<M: Request>: Send + Sync + 'static {
     ) -> impl Future<Output = Reply<M::Response>> + Send;
 }
 
-/// Names the value that handles all requests of the enum `E`, which the server's enum includes.
+/// Delegates the requests of the included enum `E` to another handler.
 ///
-/// A library brings a family of APIs this way: it exports an enum, and a type that implements
+/// This lets a library provide a group of APIs: it exports an enum, and a type that implements
 /// [`Handle`] for each of its requests.
 ///
 /// ```
@@ -102,7 +102,7 @@ pub trait Include<E>: Send + Sync + 'static {
 /// What a handler returns for the response type `R`.
 pub type Reply<R> = Result<Answer<R>, Refused>;
 
-/// A response that is ready, or a future of one.
+/// A handler's response, either immediate or deferred.
 pub struct Answer<R> {
     pub(super) when: When<R>,
     pub(super) throttle_time_ms: i32,
@@ -115,31 +115,33 @@ pub(super) enum When<R> {
 }
 
 impl<R> Answer<R> {
-    /// Answers with `response`.
+    /// Responds immediately with `response`.
     #[must_use]
     pub fn now(response: R) -> Self {
         Self { when: When::Now(response), throttle_time_ms: 0, reservation: None }
     }
 
-    /// Answers with the result of `future`, and lets the connection's next request start meanwhile.
-    /// Responses still leave in the order of their requests, and at most
-    /// [`Limits::max_in_flight`](super::Limits::max_in_flight) are outstanding, and further Produce
-    /// requests up to [`max_in_flight_produce_bytes`](super::Limits::max_in_flight_produce_bytes).
+    /// Defers the response until `future` resolves, and lets the connection's next request start in
+    /// the meantime (pipelining). Responses are still sent in request order.
+    ///
+    /// At most [`Limits::max_in_flight`](super::Limits::max_in_flight) requests are outstanding,
+    /// plus additional Produce requests up to
+    /// [`max_in_flight_produce_bytes`](super::Limits::max_in_flight_produce_bytes).
     #[must_use]
     pub fn later(future: impl Future<Output = Result<R, Refused>> + Send + 'static) -> Self {
         Self { when: When::Later(Box::pin(future)), throttle_time_ms: 0, reservation: None }
     }
 
-    /// Throttles the client, as [`Outcome::throttled`](super::Outcome::throttled) does in a hook. If
-    /// `time` is a millisecond or more, the next request also waits for a [later](Self::later) answer.
+    /// Throttles the client, as [`Outcome::throttled`](super::Outcome::throttled) does in a hook.
+    /// If `time` is at least a millisecond, the next request waits even if this response is
+    /// [deferred](Self::later).
     #[must_use]
     pub fn throttled(self, time: Duration) -> Self {
         Self { throttle_time_ms: throttle_millis(time), ..self }
     }
 
-    /// Changes the response when it is ready. A handler that passes its request to another handler
-    /// uses this on that one's answer. The answer keeps its throttle time, and a [later](Self::later)
-    /// one stays a later one.
+    /// Transforms the response once it is ready. Use it to post-process the result of another
+    /// handler. The throttle time is kept, and a [deferred](Self::later) response stays deferred.
     #[must_use]
     pub fn map<T>(self, change: impl FnOnce(R) -> T + Send + 'static) -> Answer<T>
     where
@@ -153,11 +155,12 @@ impl<R> Answer<R> {
         Answer { when, throttle_time_ms, reservation }
     }
 
-    /// Same as [`map`](Self::map), for a change that waits or refuses. If the response is ready, the
-    /// connection's next request waits for the change too.
+    /// Same as [`map`](Self::map), for an async or fallible transformation. Unless the response is
+    /// deferred, the connection's next request waits for `change` to finish.
     ///
     /// # Errors
-    /// If the response is ready, and `change` refuses. What the other handler has done stays done.
+    /// If the response is not deferred and `change` fails. The other handler's effects are not
+    /// rolled back.
     pub async fn and_then<T, F>(self, change: impl FnOnce(R) -> F + Send + 'static) -> Reply<T>
     where
         R: Send + 'static,
@@ -171,7 +174,7 @@ impl<R> Answer<R> {
         Ok(Answer { when, throttle_time_ms, reservation })
     }
 
-    /// Keeps `bytes` reserved while a response that is ready waits for its turn. This is for
+    /// Keeps `bytes` reserved while a completed response waits behind earlier ones. This is for
     /// `kafka-broker`.
     #[doc(hidden)]
     #[must_use]
@@ -184,7 +187,7 @@ impl<R> Answer<R> {
     }
 }
 
-/// `time` as a `ThrottleTimeMs`, or the longest one if it does not fit.
+/// Converts `time` to a `ThrottleTimeMs` value, saturating on overflow.
 pub(super) fn throttle_millis(time: Duration) -> i32 {
     time.as_millis().try_into().unwrap_or(i32::MAX)
 }
@@ -204,18 +207,18 @@ impl<R: fmt::Debug> fmt::Debug for Answer<R> {
     }
 }
 
-/// An error for a whole request. The server builds the response in the shape of the API, as
-/// [`Refusal`](crate::gateway::Refusal) describes. `?` converts an [`ErrorCode`] into it.
+/// An error that rejects a whole request. The server builds the API's error response as described
+/// for [`Refusal`](crate::gateway::Refusal). `?` converts an [`ErrorCode`] into this type.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Refused {
     /// The error.
     pub code: ErrorCode,
-    /// A text for people, if the response has a field for it.
+    /// A human-readable message, sent if the response has a field for it.
     pub message: Option<KafkaString>,
 }
 
 impl Refused {
-    /// Creates a refusal with a text.
+    /// Creates an error with a message.
     #[must_use]
     pub fn new(code: ErrorCode, message: impl Into<KafkaString>) -> Self {
         Self { code, message: Some(message.into()) }

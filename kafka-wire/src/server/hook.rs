@@ -1,4 +1,4 @@
-//! The hook around every request.
+//! Middleware that wraps every request.
 
 use std::any::Any;
 use std::fmt;
@@ -12,8 +12,8 @@ use super::outcome::Outcome;
 use super::routes::Decoded;
 use crate::requests::RequestApi;
 
-/// Runs around every request: for authorization, metrics, quotas and injected faults. Write `around`
-/// as an `async fn`.
+/// Middleware that wraps every request, for authorization, metrics, quotas or fault injection.
+/// Write `around` as an `async fn`.
 ///
 /// ```
 /// use kafka_wire::ErrorCode;
@@ -37,14 +37,14 @@ use crate::requests::RequestApi;
 /// It does not see a frame that the server cannot decode, or the raw tokens after SaslHandshake
 /// version 0.
 ///
-/// # Refusing Produce
-/// Do not refuse Produce with a retriable error, except to inject a fault. The handler never learns of
-/// the refused batch, so it may store the batches that an idempotent producer has sent after it. librdkafka
-/// then reports the refused records as delivered, although they are lost.
+/// # Rejecting Produce
+/// Do not reject Produce with a retriable error, except for fault injection. The handler never sees
+/// the rejected batch, so it may store later batches from the same idempotent producer. librdkafka
+/// then reports the rejected records as delivered, although they are lost.
 ///
-/// To make a producer try again, return [`Outcome::close`]: no later request of the connection runs. A
-/// delay keeps the order too. With `kafka-broker`, check records in its `Validator`, which also
-/// knows the names of the topics that Produce gives only by id.
+/// To make a producer retry, return [`Outcome::close`], which keeps later requests on the
+/// connection from running. Delaying a request also preserves order. With `kafka-broker`, check
+/// records in a `Validator`, which gets the topic name even if Produce carries only the id.
 pub trait Hook: Send + Sync + 'static {
     /// Decides the outcome of a request. The handler runs only if this calls [`Call::run`]. To delay
     /// the request or its response, wait before or after that call.
@@ -73,8 +73,8 @@ impl Call<'_> {
         self.decoded.request().downcast_ref()
     }
 
-    /// The request, if it is an `M`, to change it before its handler runs. The frame and the body stay
-    /// as they arrived; refusals and SASL are answered from those.
+    /// Mutable access to the request, if it is an `M`. The handler sees your changes, but the raw
+    /// frame and body are not updated. Error responses and SASL use those original bytes.
     pub fn request_mut<M: 'static>(&mut self) -> Option<&mut M> {
         self.decoded.request_mut().downcast_mut()
     }
@@ -85,14 +85,14 @@ impl Call<'_> {
         &self.context.frame
     }
 
-    /// The encoded request without its header, for tools that work by schema.
+    /// The encoded request without its header, for schema-driven tools.
     #[must_use]
     pub fn body(&self) -> Bytes {
         self.frame().slice(self.body_offset..)
     }
 
-    /// Runs the inner hooks, if there are any, and the handler. If it answers
-    /// [later](super::Answer::later), this waits for that answer while the connection's next request starts.
+    /// Runs any inner hooks and then the handler. If the handler [defers](super::Answer::later) its
+    /// response, this waits for it while the connection's next request starts.
     pub async fn run(self) -> Outcome {
         self.decoded.run(self.context).await
     }

@@ -1,4 +1,4 @@
-//! Ties a connection to a lease: its answers leave only while the lease is valid.
+//! Ties a connection to a lease, so that responses are sent only while the lease is valid.
 
 use std::fmt;
 use std::pin::Pin;
@@ -7,19 +7,20 @@ use std::task::{Context, Poll, ready};
 
 type Waiting<'a> = Pin<Box<dyn Future<Output = ()> + Send + 'a>>;
 
-/// The right of a server to answer, which lasts only for a while.
+/// A server's time-limited permission to send responses.
 pub trait Lease: Send + Sync {
-    /// Whether an answer may leave now.
+    /// Whether a response may be sent now.
     fn is_valid(&self) -> bool;
 
-    /// Resolves at a moment at which the lease is valid.
+    /// Resolves once the lease is valid.
     fn until_valid(&self) -> Waiting<'_>;
 
-    /// Resolves when no renewal is in sight, so that clients should go elsewhere.
+    /// Resolves when the lease is not expected to be renewed, so clients should connect elsewhere.
     fn until_lost(&self) -> Waiting<'_>;
 }
 
-/// Why a connection has ended. The lease's holder logs that once, so the connections need not.
+/// The connection closed because the lease was lost. The lease holder logs this once, so individual
+/// connections do not.
 #[derive(Debug)]
 pub(super) struct LeaseLost;
 
@@ -31,7 +32,7 @@ impl fmt::Display for LeaseLost {
 
 impl std::error::Error for LeaseLost {}
 
-/// What a connection waits for of its lease.
+/// Watches a connection's lease for loss and renewal.
 pub(super) struct LeaseWatch<'a> {
     lease: &'a dyn Lease,
     lost: Waiting<'a>,
@@ -39,7 +40,7 @@ pub(super) struct LeaseWatch<'a> {
 }
 
 impl<'a> LeaseWatch<'a> {
-    /// Boxed, so that a connection without a lease has no room for it.
+    /// Boxed to keep connections without a lease small.
     #[cold]
     pub(super) fn new(lease: &'a Arc<dyn Lease>) -> Box<Self> {
         Box::new(Self { lease: &**lease, lost: lease.until_lost(), renewed: None })
@@ -50,7 +51,8 @@ impl<'a> LeaseWatch<'a> {
     }
 
     pub(super) fn poll_valid(&mut self, cx: &mut Context<'_>) -> Poll<()> {
-        // A future that is left from an earlier lapse looks at the lease again when it is polled.
+        // Reusing a future from an earlier lapse is safe, because it rechecks the lease when
+        // polled.
         if !self.lease.is_valid() {
             let lease = self.lease;
             ready!(self.renewed.get_or_insert_with(|| lease.until_valid()).as_mut().poll(cx));

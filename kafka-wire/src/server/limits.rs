@@ -1,4 +1,4 @@
-//! The limits of a server, and the errors that name them.
+//! Server resource limits, and the errors for exceeding them.
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;
@@ -8,9 +8,9 @@ use std::{fmt, io};
 use crate::options::DecodeOptions;
 use crate::sasl::UNAUTHENTICATED_FRAME_LIMIT;
 
-/// What clients may take from a server. Unless a field says otherwise, a connection that exceeds a
-/// limit is closed with a [`Limit`] as its error. Where Kafka has such a setting, the field has its
-/// name.
+/// Resource limits of a server. Unless a field says otherwise, a connection that exceeds a limit is
+/// closed with a [`Limit`] error. Fields are named after the equivalent Kafka setting, if there is
+/// one.
 ///
 /// ```
 /// let mut limits = kafka_wire::server::Limits::default();
@@ -19,64 +19,65 @@ use crate::sasl::UNAUTHENTICATED_FRAME_LIMIT;
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Limits {
-    /// Connections at a time. Default: 10,000.
+    /// Maximum concurrent connections. Default: 10,000.
     pub max_connections: usize,
-    /// Connections at a time from one address; for IPv6, from one /64 network. Default: 1,000.
+    /// Maximum concurrent connections per IPv4 address or IPv6 /64 network. Default: 1,000.
     pub max_connections_per_ip: usize,
-    /// The addresses that have their own limit in place of `max_connections_per_ip`. An IPv6 address
-    /// here stands for itself, not for its network. Default: none.
+    /// Per-address overrides of `max_connections_per_ip`. An IPv6 entry matches only that address,
+    /// not its network. Default: none.
     pub max_connections_per_ip_overrides: BTreeMap<IpAddr, usize>,
-    /// How long a connection may go without progress, also while a handler runs or the peer does not
-    /// read. Progress is a byte of a frame in either direction, or a request that starts or ends.
+    /// Idle timeout. It also applies while a handler is running or the peer is not reading. It
+    /// resets when any part of a frame is sent or received, and when a request starts or ends.
     /// Default: 10 minutes.
     pub connections_max_idle: Duration,
-    /// The size of a frame. Default: 100 MiB.
+    /// Maximum request frame size. Default: 100 MiB.
     pub socket_request_max_bytes: usize,
-    /// The size of a frame before authentication. It can only be lowered. Default: 512 KiB.
+    /// Maximum frame size before authentication. It can only be lowered. Default: 512 KiB.
     pub sasl_server_max_receive_size: usize,
-    /// The memory for the requests of all connections, from their arrival until they are answered: their
-    /// frames, and what they take when decoded. Frames up to 8 KiB and decoded requests up to 64 KiB do
-    /// not count, so that small requests always pass. Default: 512 MiB.
+    /// Memory budget for requests across all connections. It covers both the frame and the decoded
+    /// request, from arrival until the response. Frames up to 8 KiB and decoded requests up to 64
+    /// KiB are exempt, so that small requests never block. Default: 512 MiB.
     ///
-    /// A connection that finds no room waits. It is closed only if its frame exceeds this limit alone,
-    /// or if it waits for `connections_max_idle`.
+    /// When the budget is exhausted, connections wait (backpressure). A connection is closed only
+    /// if a single frame exceeds the whole budget, or if the wait lasts `connections_max_idle`.
     ///
-    /// Produce requests may fill all of this memory. Other requests may fill half, so that long polls
-    /// leave room for producers. Connections that have not authenticated may fill a 64th. One frame of
-    /// each of these three kinds may exceed the limit, so that unfinished frames cannot deadlock.
+    /// Produce requests may use the whole budget. Other requests may use half, so that long polls
+    /// cannot starve producers. Unauthenticated connections may use 1/64. One frame in each of
+    /// these three classes may exceed the limit, so that partially received frames cannot deadlock.
     pub queued_max_request_bytes: usize,
-    /// The memory for the responses of all connections, until they are written. Responses up to 8 KiB
-    /// do not count. Default: 256 MiB.
+    /// Memory budget for unsent responses across all connections. Responses up to 8 KiB are exempt.
+    /// Default: 256 MiB.
     ///
-    /// The fetches of `kafka-broker` get less as this memory fills, and wait while it is full. Other
-    /// responses never wait. While it is full, a connection is closed if its peer has read less than
-    /// `min_frame_rate` for 5 seconds.
+    /// In `kafka-broker`, fetches return less data as the budget fills, and wait while it is
+    /// exhausted. Other responses never wait. While the budget is exhausted, a connection is closed
+    /// if its peer reads more slowly than `min_frame_rate` over 5 seconds.
     pub queued_max_response_bytes: usize,
-    /// The memory for one decoded request besides its frame. Default: `None`, which leaves it to
+    /// Memory limit for one decoded request, excluding its frame. Default: `None`, which uses
     /// [`DecodeOptions::memory_limit`].
     pub request_memory: Option<usize>,
-    /// How far a frame that has begun may fall behind `min_frame_rate`. Arriving faster makes up for
-    /// lost time, and saves none for later. Default: 1 minute.
+    /// How far a partially received frame may fall behind `min_frame_rate`. A client can catch up
+    /// by sending faster, but cannot build up credit. Default: 1 minute.
     pub frame_timeout: Duration,
-    /// The rate in bytes per second at which a frame may take any time. Default: 16 KiB.
+    /// Minimum transfer rate in bytes per second. A frame that arrives at least this fast never
+    /// times out. Default: 16 KiB.
     pub min_frame_rate: usize,
-    /// The time to authenticate with SASL, and the time for the handshake of a wrapper such as TLS.
-    /// Each step of a later re-authentication has this time too. Default: 30 seconds.
+    /// Timeout for SASL authentication. It applies separately to the handshake of a wrapper such as
+    /// TLS, and to each re-authentication step. Default: 30 seconds.
     pub authentication_timeout: Duration,
-    /// How long the answer to a failed authentication is held back. Default: 100 ms.
+    /// Delay before responding to a failed authentication. Default: 100 ms.
     pub connection_failed_authentication_delay: Duration,
-    /// After the peer's stream has ended or after an error, how long the peer may read nothing of the
-    /// remaining responses. They are then discarded, and the handlers go on. It also bounds the time to
-    /// [drain](super::Gate::drain) a connection. Default: 30 seconds.
+    /// Write timeout after the peer half-closes or an error occurs. If the peer reads nothing for
+    /// this long, the remaining responses are discarded, but handlers keep running. It also limits
+    /// the time to [drain](super::Gate::drain) a connection. Default: 30 seconds.
     pub half_close_timeout: Duration,
-    /// Requests of one connection that have started and are not answered. At this number, the next
-    /// one waits. Default: 16.
+    /// Maximum in-flight requests per connection. Further requests wait. Default: 16.
     pub max_in_flight: usize,
-    /// The memory for the Produce requests that one connection may have in flight beyond
-    /// `max_in_flight`, for clients that send a request for each partition. Each counts with 2 KiB more
-    /// than it takes, here and in `queued_max_request_bytes`, of which half must stay free. Default: 0.
+    /// Per-connection memory for in-flight Produce requests beyond `max_in_flight`. This helps
+    /// clients that send one request per partition. Each extra request is charged its size plus 2
+    /// KiB, both here and against `queued_max_request_bytes`, and is admitted only if half of that
+    /// budget stays free. Default: 0.
     pub max_in_flight_produce_bytes: usize,
-    /// The time for requests in flight after the server is told to shut down. Default: 10 seconds.
+    /// How long in-flight requests may keep running after shutdown begins. Default: 10 seconds.
     pub shutdown_grace: Duration,
 }
 
@@ -111,7 +112,7 @@ impl Limits {
     }
 }
 
-/// The one of the [`Limits`] that closed a connection.
+/// Identifies which of the [`Limits`] caused a connection to close.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Limit {

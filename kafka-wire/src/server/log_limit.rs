@@ -1,4 +1,4 @@
-//! Bounds the lines that clients can cause in the log.
+//! Rate-limits the log lines that clients can trigger.
 
 use std::collections::HashMap;
 use std::hash::{BuildHasher, Hash};
@@ -13,33 +13,34 @@ use super::peer::network_of;
 use super::sync::lock;
 
 const WINDOW: Duration = Duration::from_secs(60);
-/// The most lines in a window. A client that repeats itself leaves room for the others at its
-/// address, and one address leaves room for other addresses.
+/// Maximum lines per window. The limits are tiered, so that one noisy client cannot crowd out
+/// others at its address, and one address cannot crowd out other addresses.
 const EQUAL_LINES: u32 = 10;
 const LINES_OF_ADDRESS: u32 = 100;
 const ALL_LINES: u32 = 1000;
 
-/// Counts the lines of one kind.
+/// A fixed-window rate limiter for one kind of log line.
 #[derive(Debug, Default)]
 pub struct LogLimit(Mutex<Window>);
 
-/// The permission to write one line.
+/// A permit to log one line.
 #[derive(Debug)]
 pub struct Line {
-    /// How many lines were refused since the last one, if any.
+    /// The number of lines suppressed since the last permit, if any.
     pub skipped: Option<u64>,
 }
 
 #[derive(Debug, Default)]
 struct Window {
     start: Option<Instant>,
-    /// By the hash of what is counted. Only a line that is written adds entries.
+    /// Keyed by hash. Suppressed lines add no entries.
     counts: HashMap<u64, u32>,
     skipped: u64,
 }
 
 impl LogLimit {
-    /// Whether a line about the client at `address` may be written. Equal lines have an equal `subject`.
+    /// Returns a permit if a line about the client at `address` may be logged. Lines with the same
+    /// `subject` count as identical.
     pub fn admit(&self, address: IpAddr, subject: impl Hash) -> Option<Line> {
         let mut window = lock(&self.0);
         if window.start.is_none_or(|start| start.elapsed() >= WINDOW) {

@@ -1,4 +1,4 @@
-//! The SASL mechanisms of a server: those that answer at once, and those that wait.
+//! A server's synchronous and async SASL mechanisms.
 
 use std::pin::Pin;
 use std::sync::Arc;
@@ -8,16 +8,17 @@ use bytes::Bytes;
 use crate::codec::KafkaString;
 use crate::sasl::{Mechanisms, Rejected, ServerMechanism, ServerStep};
 
-/// A SASL mechanism that can wait, for [`Server::with_sasl_mechanism`](super::Server::with_sasl_mechanism):
-/// for example OAUTHBEARER, with a call to an identity provider. Write `step` as an `async fn`.
+/// An async SASL mechanism for [`Server::with_sasl_mechanism`](super::Server::with_sasl_mechanism),
+/// such as OAUTHBEARER with a call to an identity provider. Write `step` as an `async fn`.
 ///
-/// Each exchange runs on a clone of its own, so fields can keep its state from one step to the next.
+/// Each exchange runs on a fresh clone, so fields can hold state between steps.
 ///
-/// A step may take [`Limits::authentication_timeout`](super::Limits::authentication_timeout). The server
-/// then drops it, and closes the connection without an answer. Clients try again after that, but many
-/// give up after a rejection. So while the identity provider is down, keep trying.
+/// If a step exceeds [`Limits::authentication_timeout`](super::Limits::authentication_timeout), the
+/// server cancels it and closes the connection without a response. Clients retry after a
+/// disconnect, but many treat a rejection as fatal. So if the identity provider is down, keep
+/// retrying within the step instead of rejecting the client.
 pub trait AsyncMechanism: Clone + Send + Sync + 'static {
-    /// Evaluates a token from the client. The bytes are whatever the peer sent.
+    /// Evaluates a token from the client. The token is untrusted input.
     ///
     /// # Errors
     /// If the client's credentials are wrong, or if the token is malformed.
@@ -27,12 +28,13 @@ pub trait AsyncMechanism: Clone + Send + Sync + 'static {
 /// The type-erased mechanisms of a server.
 #[derive(Clone, Default)]
 pub(super) struct AnyMechanisms {
-    /// These hide immediate ones of the same names.
+    /// Async mechanisms. They shadow synchronous mechanisms with the same name.
     waiting: Vec<(KafkaString, Arc<dyn AnyAsync>)>,
     immediate: Option<Arc<dyn Mechanisms<Mechanism = Exchange> + Send + Sync>>,
 }
 
-/// One exchange. The sans-I/O states cannot wait, so a step that waits runs before they ask for it.
+/// One exchange. The sans-I/O state machine cannot await, so an async step runs first and stores
+/// its result here.
 pub(super) enum Exchange {
     Immediate(Box<dyn ServerMechanism + Send>),
     /// The next token has not arrived.
@@ -42,7 +44,7 @@ pub(super) enum Exchange {
     Stepped(Box<dyn AnyAsync>, Result<ServerStep, Rejected>),
 }
 
-/// A running step, which gives its exchange back.
+/// A running step, which resolves to the updated exchange.
 type Step = Pin<Box<dyn Future<Output = Exchange> + Send>>;
 
 /// A type-erased [`AsyncMechanism`].
@@ -113,7 +115,8 @@ impl<M: AsyncMechanism> AnyAsync for M {
 }
 
 impl Exchange {
-    /// Begins a step if the mechanism waits. The future's output takes the place of this exchange.
+    /// Starts a step if the mechanism is async. The caller replaces this exchange with the future's
+    /// output.
     pub(super) fn begin_step(&mut self, token: Bytes) -> Option<Step> {
         match std::mem::replace(self, Self::Stepping) {
             Self::Idle(mechanism) => return Some(mechanism.step(token)),

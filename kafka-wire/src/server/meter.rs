@@ -13,14 +13,14 @@ use crate::gateway::walk::first_error;
 use crate::messages::{FetchResponse, ProduceResponse, ShareFetchResponse};
 use crate::options::DecodeOptions;
 
-/// What the connections of some servers have served.
+/// Request and byte counters, shared by one or more servers.
 #[derive(Debug, Default)]
 pub struct Meter {
-    /// The requests that have ended, by their API and the first error in their response.
+    /// Completed requests, by API and the first error code in the response.
     pub requests: Mutex<BTreeMap<(ApiKey, ErrorCode), u64>>,
-    /// The bytes of those requests.
+    /// Total size of completed requests.
     pub bytes_in: AtomicU64,
-    /// The bytes of their responses.
+    /// Total size of their responses.
     pub bytes_out: AtomicU64,
 }
 
@@ -38,7 +38,8 @@ impl Meter {
     }
 }
 
-/// The responses on the path of records are read by type. The others are encoded, and read by schema.
+/// The first error code in a response. Data-path responses are inspected directly; others are
+/// encoded and then scanned by schema.
 fn error_of(asked: &Asked<'_>, outcome: &mut Outcome) -> Option<ErrorCode> {
     if let Some(refused) = outcome.refused() {
         Some(refused.code)

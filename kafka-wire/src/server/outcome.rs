@@ -1,4 +1,4 @@
-//! How a request ends, and its response as a frame.
+//! The outcome of a request, and its encoding as a response frame.
 
 use std::any::Any;
 use std::time::Duration;
@@ -23,13 +23,13 @@ use crate::requests::RequestApi;
 use crate::schema::{FieldType, MessageSchema};
 use crate::version::ApiVersion;
 
-/// How a request ends: with a response, with a refusal, or by closing the connection. A
-/// [`Hook`](super::Hook) returns it.
+/// The outcome of a request, as returned by a [`Hook`](super::Hook): a response, an error response,
+/// or closing the connection.
 #[must_use]
 pub struct Outcome {
     kind: Kind,
     pub(super) throttle_time_ms: i32,
-    /// Counts the response until the connection's output does.
+    /// Holds the response's memory budget until the connection's output takes over.
     reservation: Option<Box<Reservation>>,
 }
 
@@ -38,19 +38,19 @@ enum Kind {
     /// A response after [`Outcome::encode`]. No hook sees this.
     Encoded(Bytes),
     Refused(Refused),
-    /// The frame that answers a raw token of SASL.
+    /// The response frame for a raw SASL token.
     Token(Bytes),
     Close(io::Error),
 }
 
-/// A response with its API key. The key also keeps the box of a response that is all zeros from
-/// becoming a `calloc`, which bypasses the allocator's cache.
+/// A response with its API key. The key also prevents boxing an all-zero response from being
+/// optimized into `calloc`, which bypasses the allocator's cache.
 struct Keyed<R: ?Sized> {
     api_key: ApiKey,
     response: R,
 }
 
-/// What a response needs from its request.
+/// The request details needed to encode the response.
 pub(super) struct Asked<'a> {
     pub(super) api: &'a RequestApi,
     pub(super) version: ApiVersion,
@@ -60,19 +60,20 @@ pub(super) struct Asked<'a> {
 }
 
 impl Outcome {
-    /// Answers with `response`. A response of another API closes the connection.
+    /// Responds with `response`. If it belongs to a different API, the connection is closed.
     pub fn respond<R: Response + Codec<'static> + Send + 'static>(response: R) -> Self {
         let keyed = Box::new(Keyed { api_key: R::API_KEY, response });
         Self::new(Kind::Response(keyed))
     }
 
-    /// Answers with an error: an [`ErrorCode`](crate::ErrorCode) or a [`Refused`].
+    /// Rejects the request with an [`ErrorCode`](crate::ErrorCode) or a [`Refused`].
     pub fn refuse(refused: impl Into<Refused>) -> Self {
         Self::new(Kind::Refused(refused.into()))
     }
 
-    /// Closes the connection after the responses to earlier requests, without answering this one.
-    /// Unless this request's handler has answered [later](super::Answer::later), no further request runs.
+    /// Closes the connection without responding to this request, after sending earlier responses.
+    /// No further request runs, unless this request's handler already
+    /// [deferred](super::Answer::later) its response.
     pub fn close() -> Self {
         Self::fail(io::Error::new(io::ErrorKind::ConnectionAborted, "closed by the hook"))
     }
@@ -104,11 +105,12 @@ impl Outcome {
         self
     }
 
-    /// Throttles the client as Kafka does (KIP-219): the response leaves at once with `time` in its
-    /// `ThrottleTimeMs`, if it has that field, and the connection starts no request for that long.
+    /// Throttles the client as Kafka does (KIP-219). The response is sent immediately, with `time`
+    /// in its `ThrottleTimeMs` field if it has one, and the connection then starts no request for
+    /// that long.
     ///
-    /// If the handler has answered [later](super::Answer::later), further requests may have started.
-    /// [`Answer::throttled`](super::Answer::throttled) holds them back.
+    /// If the handler [deferred](super::Answer::later) its response, later requests may already
+    /// have started. Use [`Answer::throttled`](super::Answer::throttled) to prevent that.
     pub fn throttled(self, time: Duration) -> Self {
         self.with_throttle_time_ms(throttle_millis(time))
     }
@@ -124,21 +126,21 @@ impl Outcome {
         <dyn Any>::downcast_ref(&keyed.response)
     }
 
-    /// Same as [`response`](Self::response), to change it.
+    /// Mutable version of [`response`](Self::response).
     pub fn response_mut<R: 'static>(&mut self) -> Option<&mut R> {
         let Kind::Response(keyed) = &mut self.kind else { return None };
         <dyn Any>::downcast_mut(&mut keyed.response)
     }
 
-    /// The error, if the request was refused as a whole.
+    /// The error, if the whole request was rejected.
     #[must_use]
     pub fn refused(&self) -> Option<&Refused> {
         let Kind::Refused(refused) = &self.kind else { return None };
         Some(refused)
     }
 
-    /// Encodes the response without a header, for tools that work by schema. `None` if there is no
-    /// response, or if it cannot be encoded in `version`.
+    /// Encodes the response without a header, for schema-driven tools. Returns `None` if there is
+    /// no response, or if it cannot be encoded in `version`.
     #[must_use]
     pub fn body(&self, version: ApiVersion) -> Option<Bytes> {
         let Kind::Response(keyed) = &self.kind else { return None };
@@ -190,7 +192,7 @@ impl Outcome {
                 Some(frame_of(keyed.response.body(version).map_err(unencodable)?))
             }
             Kind::Encoded(body) => Some(frame_of(body)),
-            // A refusal repeats the topics and partitions of its request.
+            // An error response echoes the request's topics and partitions.
             Kind::Refused(Refused { code, message }) => {
                 let options = DecodeOptions::new().with_frame_limit(usize::MAX);
                 let request = RequestFrame::from_bytes_with(&asked.frame, &options)?;
@@ -204,7 +206,8 @@ impl Outcome {
         Ok(frame.map_or(Ok(()), |frame| out.put_frame(|writer| frame.write(writer)))?)
     }
 
-    /// Fails if Produce with `acks = 0` failed: only a closed connection tells its client.
+    /// Returns an error if a Produce with `acks = 0` failed, because closing the connection is the
+    /// only way to tell the client.
     fn check_unanswered(&self, version: ApiVersion) -> io::Result<()> {
         let first_error = |response: &ProduceResponse| {
             let partitions = response.responses.iter().flat_map(|topic| &topic.partition_responses);
@@ -214,7 +217,7 @@ impl Outcome {
         let error = match (self.refused(), self.response()) {
             (Some(refused), _) => Some(refused.code),
             (_, Some(response)) => first_error(response),
-            // A response type of the user's own has the same bytes.
+            // A custom response type has the same wire format.
             _ => self
                 .body(version)
                 .and_then(|body| first_error(&ProduceResponse::from_bytes(&body, version).ok()?)),

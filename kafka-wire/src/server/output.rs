@@ -1,4 +1,4 @@
-//! The sending direction of a connection.
+//! The write side of a connection.
 
 use std::io;
 use std::pin::Pin;
@@ -16,27 +16,27 @@ use crate::tokio::poll_send;
 
 /// A send buffer that has held more than this is freed when it is empty.
 const KEPT: usize = 512;
-/// The time in seconds over which a peer's rate of reading is measured.
+/// The window, in seconds, over which a peer's read rate is measured.
 const PERIOD: u8 = 5;
 
 #[derive(Default)]
 pub(super) struct Output {
     pub(super) buffer: SendBuffer,
     pub(super) state: Writing,
-    /// Whether the stream has ever taken a byte.
+    /// Whether anything has been written to the stream.
     pub(super) has_written: bool,
-    /// The most bytes that the buffer has held since it was created.
+    /// The buffer's high-water mark.
     peak: usize,
-    /// Whether the stream may hold written bytes in a buffer of its own, as TLS does.
+    /// Whether the stream may hold written bytes in an internal buffer, as TLS does.
     is_unflushed: bool,
     backlog: Option<Box<Backlog>>,
 }
 
 /// Responses that wait for the peer to read.
 struct Backlog {
-    /// The buffer frees nothing until it is empty.
+    /// Never shrinks, because the buffer frees no memory until it is empty.
     reservation: Reservation,
-    /// The bytes that the stream has taken in the period that ends at `period_end`.
+    /// Bytes written in the window that ends at `period_end`.
     written: usize,
     period_end: Instant,
 }
@@ -45,11 +45,11 @@ struct Backlog {
 pub(super) enum Writing {
     #[default]
     Open,
-    /// What is in the buffer is sent, and later responses are discarded.
+    /// Buffered responses are still sent, but later ones are discarded.
     Closing,
     /// Everything is written, and the stream is shut down.
     Closed,
-    /// The peer has gone or does not read, so all responses are discarded.
+    /// The peer disconnected or stopped reading, so all responses are discarded.
     Abandoned,
 }
 
@@ -91,14 +91,15 @@ impl Output {
         }
 
         if self.state == Writing::Closing {
-            // This fails if the peer has gone, which has then missed nothing.
+            // This fails if the peer has disconnected, which is harmless because everything was
+            // written.
             let _ = ready!(Pin::new(stream).poll_shutdown(cx));
             self.state = Writing::Closed;
         }
         Poll::Ready(Ok(()))
     }
 
-    /// Counts a buffer that could not be written against `pool`. Returns when to ask
+    /// Charges the unsent bytes to `pool`. Returns when to call
     /// [`is_slower_than`](Self::is_slower_than).
     #[cold]
     pub(super) fn count_backlog(&mut self, pool: &Arc<Pool>) -> Option<Instant> {
@@ -113,7 +114,8 @@ impl Output {
         self.backlog.as_ref().map(|backlog| backlog.period_end)
     }
 
-    /// Whether the peer has read less than `rate` bytes a second in this period. Starts the next one.
+    /// Whether the peer read less than `rate` bytes per second in this window. Starts the next
+    /// window.
     pub(super) fn is_slower_than(&mut self, rate: usize) -> bool {
         self.backlog.as_mut().is_some_and(|backlog| {
             backlog.period_end = Instant::now() + Duration::from_secs(PERIOD.into());

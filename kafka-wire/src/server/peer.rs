@@ -26,7 +26,7 @@ impl Peer {
         Self { address, principal: None, stop }
     }
 
-    /// Sets the principal that the stream has established, for example from a client certificate.
+    /// Sets the principal authenticated by the transport, for example from a client certificate.
     #[must_use]
     pub fn with_principal(self, principal: impl Into<KafkaString>) -> Self {
         Self { principal: Some(principal.into()), ..self }
@@ -44,8 +44,8 @@ impl Peer {
     }
 }
 
-/// What counts as one address in a limit: an IPv4 address, or the /64 network of an IPv6 address,
-/// because a host picks any address of that network.
+/// The key for per-address limits: an IPv4 address itself, or the /64 network of an IPv6 address,
+/// because a host can use any address in its /64.
 #[must_use]
 pub fn network_of(address: IpAddr) -> IpAddr {
     match address.to_canonical() {

@@ -1,7 +1,7 @@
-//! The memory for responses that the connections of a gate share.
+//! The response memory budget shared by all connections of a gate.
 //!
-//! A handler that can choose the size of its response reserves memory first, and gets less the fuller
-//! the pool is. Any other response exists before it is counted, so the pool can be overdrawn.
+//! A handler that can choose its response size reserves memory first, and is granted less as the
+//! pool fills. Other responses are charged only after they are built, so the pool can be overdrawn.
 
 use std::sync::Arc;
 use std::sync::atomic::AtomicUsize;
@@ -13,7 +13,8 @@ use ::tokio::sync::Notify;
 pub(super) const UNCOUNTED: usize = 8 << 10;
 /// The smallest grant, so that a fetch is still worth its round trip.
 const LEAST_GRANTED: usize = 64 << 10;
-/// The smallest reservation. A fetch gets its first batch whole, and Kafka's default allows a MiB.
+/// The smallest reservation. A fetch always returns its first batch in full, which can be 1 MiB
+/// with Kafka's defaults.
 const LEAST_RESERVED: usize = 1 << 20;
 
 #[derive(Debug)]
@@ -24,7 +25,7 @@ pub(super) struct Pool {
     has_room: Notify,
 }
 
-/// Memory for a response, until this is dropped.
+/// One response's memory reservation, released on drop.
 #[derive(Debug)]
 pub struct Reservation {
     pool: Arc<Pool>,
@@ -44,13 +45,13 @@ impl Pool {
         self.used() >= self.size
     }
 
-    /// Counts `bytes` that exist already.
+    /// Charges `bytes` that are already allocated.
     pub(super) fn count(self: &Arc<Self>, bytes: usize) -> Reservation {
         self.used.fetch_add(bytes, SeqCst);
         Reservation { pool: Arc::clone(self), bytes }
     }
 
-    /// Waits while the pool is full. Returns how many of the `wanted` bytes the response may have.
+    /// Waits while the pool is full. Returns how many of the `wanted` bytes were granted.
     pub(super) async fn reserve(self: &Arc<Self>, wanted: usize) -> (usize, Reservation) {
         let mut has_waited = false;
         while self.is_full() {
@@ -66,8 +67,8 @@ impl Pool {
         (granted, reservation)
     }
 
-    /// A quarter of an empty pool, and a 64th if half is free. It falls so steeply that a thousand
-    /// responses that nobody reads leave room for the next.
+    /// The largest grant: 1/4 of the pool when it is empty, and 1/64 when it is half full. The
+    /// steep falloff leaves capacity even after a thousand unread responses.
     fn grant(&self) -> usize {
         let size = self.size as u128;
         let free = self.size.saturating_sub(self.used()) as u128;
@@ -81,7 +82,7 @@ impl Reservation {
         self.bytes
     }
 
-    /// Holds `bytes` from now on, whether they are free or not.
+    /// Resizes the reservation to `bytes`, overdrawing the pool if necessary.
     pub(super) fn resize(&mut self, bytes: usize) {
         let Pool { size, used, has_room } = &*self.pool;
         let before = std::mem::replace(&mut self.bytes, bytes);

@@ -51,7 +51,7 @@ impl<M: RequestCodec<'static>> FrameOf<M> for Single {
     type Frame = M::Frame;
 }
 
-/// Holds for the `Frame` of a request `M` without a lifetime.
+/// Implemented for the `Frame` of a request `M` that has no lifetime.
 #[diagnostic::on_unimplemented(
     message = "a server needs requests that own their data, and `{M}` borrows; use `KafkaString`, `Bytes` and `Records` for its fields, and remove its lifetime",
     label = "has a request with a lifetime"
@@ -98,7 +98,7 @@ type Shared<H> = Arc<dyn AsRef<H> + Send + Sync>;
 pub struct Routes<H, Level> {
     handler: Shared<H>,
     routes: Vec<Route>,
-    /// The routes of variants with the key `replaces`.
+    /// The routes of variants with the `replaces` attribute.
     replacing: Vec<Route>,
     level: PhantomData<Level>,
 }
@@ -130,13 +130,13 @@ impl<H, Level, T: Variant<'static, Kind: RoutesOf<T, H>>> Visitor<T> for Routes<
     }
 }
 
-/// Inclusion leaves the fallback out.
+/// An included enum's fallback is ignored.
 #[diagnostic::do_not_recommend]
 impl<H> FallbackVisitor for Routes<H, Included> {
     fn visit(&mut self) {}
 }
 
-/// Makes the routes for a `T`; implemented by the kinds of variants.
+/// Builds the routes for a `T`. Implemented by each variant kind.
 pub trait RoutesOf<T, H> {
     fn routes(handler: Shared<H>) -> Vec<Route>;
 }
@@ -229,7 +229,8 @@ impl<'a, M: OwnedRequest, H: Handle<M>> Decoded<'a> for (M, &'a H) {
                 }
                 Err(refused) => return Outcome::refuse(refused),
             };
-            // The connection pauses when this answer leaves, and nothing may start until then.
+            // A throttled response pauses the connection when sent, so no request may start before
+            // it.
             if throttle_time_ms == 0 {
                 context.session.defer();
             }

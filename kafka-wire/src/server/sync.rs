@@ -1,4 +1,4 @@
-//! What tasks of the server coordinate with: a signal, a lock, and the end of a turn.
+//! Synchronization helpers: a one-shot signal, a lock that ignores poisoning, and a yield.
 
 use std::pin::pin;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -27,7 +27,7 @@ impl Signal {
     }
 
     pub(super) async fn wait(&self) {
-        // Created first, so that it hears a `set` that follows the check.
+        // Created before the check, so that a concurrent `set` is not missed.
         let notified = self.notify.notified();
         if !self.is_set() {
             notified.await;
@@ -35,13 +35,13 @@ impl Signal {
     }
 }
 
-/// Locks `mutex` even if a holder panicked, so that a panic in one request does not end all others.
+/// Locks `mutex`, ignoring poisoning, so that a panic in one request does not fail all others.
 pub fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// Wakes the task after the runtime has looked for other ready sockets. A task that wakes itself
-/// runs dozens of times before the runtime looks.
+/// Yields until the runtime has polled for I/O. A task that simply wakes itself runs dozens of
+/// times before other sockets are checked.
 #[cold]
 pub(super) fn wake_after_others(cx: &mut Context<'_>) {
     if pin!(yield_now()).poll(cx).is_ready() {

@@ -6,7 +6,8 @@ use std::time::Duration;
 
 use ::tokio::time::{Instant, Sleep, sleep_until};
 
-/// Touches the runtime's timer only if the deadline moves closer, or when an outdated one passes.
+/// A lazy timer. It resets the runtime's timer only if the deadline moves earlier or a stale one
+/// fires.
 #[derive(Debug, Default)]
 pub(super) struct Timer(Option<Pin<Box<Sleep>>>);
 

@@ -16,7 +16,7 @@ use crate::options::DecodeOptions;
 use crate::sasl::{self, ClientMechanism, Progress, SaslError};
 use crate::version::ApiVersion;
 
-/// A client of one server: sends a request and waits for its response, one at a time.
+/// An async client for one connection. It sends one request at a time and waits for the response.
 ///
 /// ```no_run
 /// use kafka_wire::messages::{ApiVersionsRequest, MetadataRequest};
@@ -31,8 +31,8 @@ use crate::version::ApiVersion;
 /// # }
 /// ```
 ///
-/// If a call is dropped before it is done, for example by a timeout, the connection stays usable:
-/// the response is skipped when it arrives.
+/// If a call is cancelled, for example by a timeout, the connection remains usable: the response is
+/// discarded when it arrives.
 #[derive(Debug)]
 pub struct Client<S> {
     connection: Connection<S>,
@@ -46,12 +46,12 @@ pub struct Client<S> {
 }
 
 impl<S: AsyncRead + AsyncWrite + Unpin> Client<S> {
-    /// Creates a client over a stream without requests in flight.
+    /// Creates a client. The stream must have no requests in flight.
     pub fn new(stream: S, client_id: Option<KafkaString>) -> Self {
         Self::with_options(stream, client_id, DecodeOptions::new())
     }
 
-    /// Same as [`new`](Self::new), with other limits on responses.
+    /// Same as [`new`](Self::new), with custom limits for responses.
     pub fn with_options(stream: S, client_id: Option<KafkaString>, options: DecodeOptions) -> Self {
         let inner = Inner::new(client_id).with_options(options);
         Self {
@@ -72,8 +72,8 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Client<S> {
         Self { waits_when_throttled: true, ..self }
     }
 
-    /// How long the last response asked this client to send nothing, because of a quota (KIP-219).
-    /// The server does not read a request that comes earlier until that time has passed.
+    /// The throttle time of the last response: how long to wait before the next request because a
+    /// quota was exceeded (KIP-219). The server reads no further requests during that time.
     #[must_use]
     pub fn throttle_time(&self) -> Duration {
         self.throttle_time
@@ -84,9 +84,9 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Client<S> {
         &mut self.inner
     }
 
-    /// Sends ApiVersions to learn what the server supports, and again in version 0 if the server
-    /// lacks the newest version (KIP-511). Kafka's clients do this first. If the request does not
-    /// name the client's software, it names this crate.
+    /// Negotiates versions by sending ApiVersions, as Kafka's clients do on connecting. Retries
+    /// with an older version of that request if the server does not support the newest (KIP-511).
+    /// The client software name defaults to this crate's.
     ///
     /// # Errors
     /// If the connection fails, or if the server does not list its versions.
@@ -109,13 +109,13 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Client<S> {
         }
     }
 
-    /// Authenticates with a SASL mechanism, such as a `sasl::Login`, and returns the session's
-    /// lifetime if it has one. Call it again before that has passed (KIP-368). If the server's
-    /// versions are unknown, it [negotiates](Self::negotiate) first.
+    /// Authenticates with a SASL mechanism, such as a `sasl::Login`, and returns the session
+    /// lifetime, if any. Call it again to re-authenticate before the session expires (KIP-368). If
+    /// the server's versions are unknown, it [negotiates](Self::negotiate) them first.
     ///
     /// # Errors
-    /// If one side refuses the other, or if the connection fails. Then drop the client, and also if
-    /// you drop this call before it is done.
+    /// If either side rejects the other, or if the connection fails. Drop the client after an error
+    /// or after cancelling this call.
     #[cfg(feature = "messages")]
     pub async fn authenticate(
         &mut self,
@@ -138,7 +138,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Client<S> {
         }
     }
 
-    /// The SASL mechanisms that the server listed when it last accepted or refused one.
+    /// The SASL mechanisms that the server listed in its last SaslHandshake response.
     #[cfg(feature = "messages")]
     #[must_use]
     pub fn server_mechanisms(&self) -> &[KafkaString] {
@@ -209,7 +209,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Client<S> {
     {
         self.pause().await;
         self.inner.put_one_way(request, &mut self.connection.out)?;
-        // The server may not accept more until they are read.
+        // The server may not accept more requests until its pending responses are read.
         self.skip_responses().await?;
         Ok(self.connection.flush().await?)
     }
@@ -236,7 +236,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Client<S> {
     {
         loop {
             let frame = self.next_response().await?;
-            // The others belong to dropped calls.
+            // Any other response belongs to a cancelled call.
             if call.is_answered_by(&frame) {
                 self.throttle_time = call.throttle_time(&frame);
                 let waits = self.waits_when_throttled && !self.throttle_time.is_zero();

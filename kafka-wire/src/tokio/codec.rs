@@ -9,8 +9,8 @@ use super::errors::{ended, invalid};
 use crate::frame::{Split, end_of_stream, split, take};
 use crate::options::DecodeOptions;
 
-/// Cuts a stream into frames and writes frames to it, for `Framed` and `FramedRead`. It serves both
-/// servers and clients, because it does not look into frames.
+/// A framing codec for `Framed` and `FramedRead`. It works for both servers and clients, because it
+/// does not inspect frames.
 ///
 /// ```
 /// use kafka_wire::tokio::FrameCodec;

@@ -41,15 +41,15 @@ use crate::options::DecodeOptions;
 /// function again. Nothing is lost.
 ///
 /// # Memory
-/// A connection holds what its [`Splitter`] and [`SendBuffer`] hold: for the arriving frame, at
-/// most twice what has arrived plus 64 KiB; and the frames that wait to be sent. A server that puts
-/// one response, flushes it and then reads the next request holds no more than these two, however
-/// slowly the peer reads or writes. The server decides how long to wait, with `timeout`.
+/// A connection's memory is its [`Splitter`] and its [`SendBuffer`]: at most twice the received
+/// part of the incoming frame plus 64 KiB, and the unsent frames. A server that flushes each
+/// response before reading the next request buffers only one of each, however slow the peer is. Use
+/// `timeout` to bound the wait.
 #[derive(Debug)]
 pub struct Connection<S> {
     stream: S,
     splitter: Splitter,
-    /// The frames that wait to be sent.
+    /// Frames waiting to be sent.
     pub out: SendBuffer,
 }
 
@@ -64,15 +64,15 @@ impl<S> Connection<S> {
         &self.stream
     }
 
-    /// Splits the connection into a half that receives and a half that sends, for two tasks or one.
-    /// While the sending half waits for the peer to read, it reads ahead, up to `read_ahead` bytes
-    /// in frames; beyond that, [`SendHalf::flush`] fails. Choose a small limit for a server with
-    /// many clients. A client may use [`DecodeOptions::frame_limit`].
+    /// Splits the connection into receive and send halves, which can run in separate tasks. While
+    /// the send half is blocked on the peer, it buffers up to `read_ahead` bytes of incoming
+    /// frames; beyond that, [`SendHalf::flush`] fails. Choose a small limit for a server with many
+    /// clients. A client may use [`DecodeOptions::frame_limit`].
     pub fn into_halves(self, read_ahead: usize) -> (ReceiveHalf<S>, SendHalf<S>) {
         halves(self.stream, self.splitter, self.out, read_ahead)
     }
 
-    /// Returns the stream and drops what was read ahead or not yet sent.
+    /// Returns the stream, discarding any buffered input and unsent output.
     pub fn into_stream(self) -> S {
         self.stream
     }

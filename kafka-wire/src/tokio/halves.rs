@@ -20,9 +20,9 @@ use crate::frame::{SendBuffer, Splitter};
 /// [`Connection::into_halves`](super::Connection::into_halves) creates both halves, for two tasks
 /// or one.
 ///
-/// Two peers that only write deadlock once the buffers between them are full: each waits for the
-/// other to read. Here, whichever half waits works for both directions. While [`SendHalf::flush`]
-/// waits for the peer to read, it reads what the peer sends and keeps the frames for
+/// Two peers that only write deadlock once the buffers between them are full, because each waits
+/// for the other to read. To prevent this, a waiting half drives I/O in both directions. While
+/// [`SendHalf::flush`] is blocked, it reads incoming frames and queues them for
 /// [`ReceiveHalf::next_frame`], so that the peer can finish writing.
 #[derive(Debug)]
 pub struct ReceiveHalf<S> {
@@ -59,7 +59,7 @@ struct Link<S> {
     read_ahead_limit: usize,
     reading: Direction,
     writing: Direction,
-    /// Whether the stream may still hold written bytes in a buffer of its own, as TLS does.
+    /// Whether the stream may still hold written bytes in an internal buffer, as TLS does.
     unflushed: bool,
     /// Whether the receiving half was dropped, so that frames are discarded.
     unheard: bool,
@@ -71,9 +71,9 @@ enum Direction {
     Open,
     /// The peer has closed this direction.
     Ended,
-    /// The error, until the half that it concerns takes it.
+    /// An error that has not been reported to its half yet.
     Failed(io::Error),
-    /// The kind of error that was taken.
+    /// The kind of an error that was already reported.
     Broken(ErrorKind),
 }
 
@@ -154,14 +154,14 @@ impl<S: AsyncRead + AsyncWrite + Unpin> SendHalf<S> {
         result
     }
 
-    /// Writes the buffered frames. While the peer does not read, it reads what the peer sends, for
-    /// the other half.
+    /// Writes the buffered frames. While writing is blocked, it queues incoming frames for the
+    /// receive half.
     ///
     /// It is cancel safe: you can drop the future and call the function again. Nothing is lost.
     ///
     /// # Errors
-    /// If writing fails; [`ErrorKind::QuotaExceeded`] if the peer does not read, and has sent
-    /// frames beyond the limit that nobody took from the other half. Then close the connection.
+    /// If writing fails, or with [`ErrorKind::QuotaExceeded`] if writing is blocked and the queued
+    /// incoming frames exceed the read-ahead limit. Close the connection after an error.
     pub async fn flush(&mut self) -> io::Result<()> {
         self.drive(|link, context| link.poll_write(context)).await
     }
@@ -204,7 +204,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Link<S> {
         matches!(self.writing, Direction::Open) && (self.out.has_remaining() || self.unflushed)
     }
 
-    /// Writes all buffered frames. An error stays for the sending half.
+    /// Writes all buffered frames. An error is saved for the send half.
     fn poll_write(&mut self, context: &mut Context<'_>) -> Poll<io::Result<()>> {
         if !matches!(self.writing, Direction::Open) {
             return Poll::Ready(Err(self.writing.take_error()));
@@ -301,8 +301,8 @@ enum Half {
     Send,
 }
 
-/// The tasks of the two halves. The stream knows one waker, which wakes both, because either half
-/// may have polled it last and may be gone when the stream is ready.
+/// The wakers of both halves. The stream gets a single waker that wakes both, because the half that
+/// polled last may be gone by the time the stream is ready.
 #[derive(Debug, Default)]
 struct Wakers {
     tasks: Mutex<[Option<Waker>; 2]>,

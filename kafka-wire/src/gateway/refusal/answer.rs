@@ -1,4 +1,4 @@
-//! Writes an error response by its schema, with the parts of the request that it repeats.
+//! Writes a schema-driven error response, echoing parts of the request.
 
 use alloc::vec::Vec;
 
@@ -25,7 +25,7 @@ pub(super) struct Answer<'w> {
     pub(super) version: i16,
     /// The request's versions, for an ApiVersions response.
     pub(super) versions: VersionRange,
-    /// The size limit of the answer: a long message can be repeated many times.
+    /// Maximum response size, needed because a long error message can be repeated many times.
     pub(super) limit: usize,
 }
 
@@ -92,8 +92,7 @@ impl Answer<'_> {
                         answer.copy(value.clone())?;
                     }
                     (None, FieldType::Struct(_) | FieldType::Array(_)) => answer.default(field)?,
-                    // A field with its own default carries more than the requested thing's
-                    // identity.
+                    // Echo only identifiers. A field with an explicit default holds other data.
                     (None, _) if !is_root && !has_default(field) => {
                         let value = asked.field(field.schema_name)?;
                         let value = value.filter(|value| value.ty == field.ty);
@@ -173,7 +172,7 @@ impl Answer<'_> {
         })
     }
 
-    /// Writes only ApiVersions, as in an answer that cannot be in the request's version.
+    /// Lists only ApiVersions itself, as the response to an unsupported version does.
     fn own_versions(&mut self) -> Result<(), GatewayError> {
         self.writer.put_length(1)?;
         for number in [ApiKey::API_VERSIONS.0, self.versions.min(), self.versions.max()] {

@@ -7,7 +7,7 @@ use crate::gateway::GatewayError;
 use crate::gateway::walk::{Encoded, Fields};
 use crate::schema::{FieldSchema, FieldType, StructSchema};
 
-/// The part of the request that a struct of the answer corresponds to.
+/// The part of the request that corresponds to a response struct.
 pub(super) enum Asked<'a> {
     /// The whole request, which is decoded when needed.
     Request { schema: &'static StructSchema, body: Reader<'a> },
@@ -32,8 +32,8 @@ impl<'a> Asked<'a> {
         Ok(self.fields()?.and_then(|fields| fields.get(name)))
     }
 
-    /// The request's array that an array of the answer repeats: the one with the same name, or else
-    /// the first whose elements have something to repeat.
+    /// The request array that a response array mirrors: the one with the same name, or else the
+    /// first whose elements have a field to echo.
     pub(super) fn array_like(
         &mut self,
         field: &FieldSchema,

@@ -2,7 +2,7 @@
 
 use crate::schema::{DefaultValue, FieldSchema, FieldType, StructSchema};
 
-/// Whether elements of the array `asked` have something that an `element` of the answer repeats.
+/// Whether the elements of the request array `asked` have a value that a response `element` echoes.
 pub(super) fn is_alike(asked: &FieldSchema, element: &FieldType, version: i16) -> bool {
     let (FieldType::Array(asked), Some(element)) = (asked.ty, element.nested()) else {
         return false;

@@ -18,11 +18,11 @@ pub(super) enum Class {
     QuotaEntity,
     /// A coordinator's key, whose type is in `KeyType`.
     CoordinatorKey,
-    /// A consumer's subscription, after its version.
+    /// A version-prefixed consumer subscription.
     Subscription,
-    /// A consumer's assignment, after its version.
+    /// A version-prefixed consumer assignment.
     Assignment,
-    /// A principal, after its version.
+    /// A version-prefixed principal.
     Principal,
     /// A request with its header.
     Request,
@@ -36,8 +36,7 @@ use EntityType::{
     ProducerId, TopicId, TopicName, TopicPattern, TransactionalId, TransactionalIdPattern,
 };
 
-/// What a field identifies in this message, struct and field of the catalogue, if it differs from
-/// what the field's name means elsewhere.
+/// Overrides for catalogue fields whose name means something different elsewhere.
 const IN_ONE_STRUCT: &[(&str, &str, Class)] = &[
     ("AclCreation", "Host", Entity(ClientHost)),
     ("AclCreation", "ResourceName", AclResource("ResourceType")),
@@ -76,8 +75,8 @@ const STREAMS_ENDPOINTS: &[&str] = &[
 /// What a field with this name identifies.
 type Names = &'static [(&'static str, Class)];
 
-/// What fields of a type, or arrays of it, identify: by name, sorted by length and then by name. A field
-/// whose name is in no table identifies nothing; the test of the tables lists those names.
+/// The name table for fields of type `element`, or arrays of it, sorted by length and then by name.
+/// An unlisted field identifies nothing; the test of these tables enumerates such fields.
 const fn names(element: &FieldType) -> Names {
     match element {
         FieldType::Int32 => &[

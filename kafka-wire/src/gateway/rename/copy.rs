@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 use crate::codec::Writer;
 use crate::error::EncodeError;
 
-/// A part of the source starting at `from`, in which some bytes are replaced.
+/// A copy-on-write view of the source, starting at `from`.
 #[derive(Debug)]
 pub(super) struct Copy<'a> {
     source: &'a [u8],

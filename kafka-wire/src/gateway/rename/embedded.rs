@@ -36,7 +36,7 @@ impl Visit<'_> {
         Ok(changed.map(|bytes| NameValue::Address(Cow::Owned(bytes))))
     }
 
-    /// Visits a message after its version, an int16.
+    /// Visits a message that has an int16 version prefix.
     fn versioned(&mut self, name: &str, bytes: &[u8]) -> Result<Option<Vec<u8>>, GatewayError> {
         let Some(schema) = messages::schema(name) else { return Ok(None) };
         let Some((prefix, body)) = bytes.split_first_chunk::<2>() else { return Ok(None) };

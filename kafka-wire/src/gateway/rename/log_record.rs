@@ -1,4 +1,4 @@
-//! Renames in the records of Kafka's own logs.
+//! Applies renaming to the records of Kafka's internal logs.
 
 use alloc::vec::Vec;
 
@@ -119,7 +119,7 @@ fn rename_parts(
     Ok(Some(RecordBytes { key, value: new_value.or_else(|| owned(value)) }))
 }
 
-/// Renames in the message that begins at `start`. The bytes before it stay unchanged.
+/// Renames within the message at `start`, leaving the preceding bytes unchanged.
 fn rename_rest(
     schema: &'static MessageSchema,
     version: ApiVersion,

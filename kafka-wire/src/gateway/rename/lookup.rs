@@ -1,4 +1,4 @@
-//! Renames in frames, whose schemas are found by API key.
+//! Applies renaming to frames, looking up their schemas by API key.
 
 use bytes::Bytes;
 
@@ -22,7 +22,7 @@ pub(super) struct Lookup<'l> {
 }
 
 impl Lookup<'_> {
-    /// Renames in a request. Returns whether it changed.
+    /// Applies renaming to a request. Returns whether it changed.
     pub(super) fn request(
         self,
         frame: &mut RequestFrame,
@@ -37,7 +37,7 @@ impl Lookup<'_> {
         Ok(replace_end(&mut frame.body, message.len(), renamed))
     }
 
-    /// Renames in a response. Returns whether it changed.
+    /// Applies renaming to a response. Returns whether it changed.
     pub(super) fn response(
         self,
         frame: &mut ResponseFrame,

@@ -1,4 +1,4 @@
-//! What a server knows about its users.
+//! Server-side user credentials.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -10,13 +10,13 @@ use crate::messages::UserScramCredentialRecord;
 /// The source of a server's credentials, in the form that Kafka stores: the password for PLAIN, and
 /// derived keys for SCRAM.
 ///
-/// The methods run while a frame is handled, so answer from memory. Take as long for an unknown
-/// user as for a known one.
+/// The methods are called synchronously while a frame is handled, so serve them from memory. They
+/// should take the same time for known and unknown users.
 pub trait Credentials: Send + Sync + 'static {
-    /// The user's password for PLAIN; `None` if the user cannot log in that way.
+    /// The user's PLAIN password; `None` if the user cannot authenticate with PLAIN.
     fn password(&self, user: &str) -> Option<SecretBytes>;
 
-    /// The user's credential for SCRAM with `hash`; `None` if the user cannot log in that way.
+    /// The user's SCRAM credential for `hash`; `None` if the user cannot authenticate with it.
     fn scram(&self, user: &str, hash: ScramHash) -> Option<ScramCredential>;
 }
 
@@ -40,18 +40,18 @@ pub struct ScramCredential {
     pub stored_key: SecretBytes,
     /// The key with which the server proves itself to the client.
     pub server_key: SecretBytes,
-    /// The iterations of the hash over the password. Kafka allows 4096 to 16384.
+    /// The PBKDF2 iteration count. Kafka allows 4096 to 16384.
     pub iterations: u32,
 }
 
 impl ScramCredential {
-    /// Kafka's default number of iterations, which is also the least that it allows.
+    /// Kafka's default iteration count, which is also its minimum.
     pub const DEFAULT_ITERATIONS: u32 = 4096;
 
     /// Derives the credential of a password, with a random salt and the default iterations.
     ///
     /// # Panics
-    /// If the operating system has no random numbers.
+    /// If the operating system's random number generator fails.
     #[must_use]
     pub fn new(hash: ScramHash, password: &str) -> Self {
         let salt = random_text().into_bytes();
@@ -88,7 +88,7 @@ impl From<&UserScramCredentialRecord> for ScramCredential {
     }
 }
 
-/// A fixed set of users in memory. Each can log in with every mechanism.
+/// A fixed, in-memory set of users. Each can authenticate with every mechanism.
 #[derive(Debug, Clone, Default)]
 pub struct Users(BTreeMap<String, User>);
 
@@ -110,7 +110,7 @@ impl Users {
     /// on purpose.
     ///
     /// # Panics
-    /// If the operating system has no random numbers.
+    /// If the operating system's random number generator fails.
     #[must_use]
     pub fn with(mut self, user: &str, password: &str) -> Self {
         let credentials = User {

@@ -1,4 +1,4 @@
-//! The cryptography of SCRAM, from RustCrypto's crates, and its random texts.
+//! SCRAM's hash functions (from RustCrypto), nonces and salts.
 
 use hmac::{EagerHash, Hmac, KeyInit, Mac};
 use pbkdf2::pbkdf2_hmac_array;
@@ -68,7 +68,7 @@ fn hmac<H: EagerHash>(key: &[u8], bytes: &[u8]) -> Vec<u8> {
     mac.chain_update(bytes).finalize().into_bytes().to_vec()
 }
 
-/// The digits of a nonce or salt, which hold about 129 bits.
+/// Length of a nonce or salt in base-36 digits: about 129 bits.
 const DIGITS: usize = 25;
 
 /// A nonce, salt or secret from the operating system's generator.
@@ -78,7 +78,7 @@ pub(super) fn random_text() -> String {
     text_of(&bytes)
 }
 
-/// Turns random bytes into digits of base 36, which Kafka's nonces and salts consist of too.
+/// Converts random bytes to base-36 digits, the format of Kafka's nonces and salts.
 pub(super) fn text_of(random: &[u8]) -> String {
     let digit = |byte: &u8| char::from_digit(u32::from(byte % 36), 36);
     random.iter().take(DIGITS).filter_map(digit).collect()

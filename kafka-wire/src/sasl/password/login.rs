@@ -13,9 +13,9 @@ use crate::sasl::{ClientMechanism, Rejected};
 /// Pass it to `authenticate` of the blocking client or of
 /// tokio's, or to the sans-I/O [`Client`](crate::sasl::Client).
 ///
-/// With SCRAM, the exchange succeeds only if the server proves that it knows the password, and asks
-/// for 4096 to 16384 iterations, as Kafka does. The nonce comes from the operating system; without
-/// random numbers there, the exchange panics.
+/// With SCRAM, the exchange succeeds only if the server proves that it knows the password and
+/// requests 4096 to 16384 iterations, Kafka's range. The exchange panics if the operating system's
+/// random number generator cannot provide a nonce.
 #[derive(Clone)]
 pub struct Login {
     mechanism: PasswordMechanism,
@@ -78,7 +78,7 @@ impl ClientMechanism for Login {
             }
             // The server must prove that it knows the password too.
             (State::Proved(proved), Some(token)) => return proved.verify(token).map(|()| None),
-            // With PLAIN, any answer admits the client.
+            // With PLAIN, any token from the server means success.
             (State::PlainSent, Some(_)) => return Ok(None),
             (State::Idle, Some(_)) => return Err(Rejected::new("no exchange is under way")),
         };

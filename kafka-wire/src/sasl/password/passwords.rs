@@ -23,9 +23,9 @@ use crate::sasl::{Mechanisms, Rejected, ServerMechanism, ServerStep};
 /// assert!(connection.session().is_none());
 /// ```
 ///
-/// Passwords and proofs are compared in constant time. An unknown user gets the same answers as a
-/// wrong password: SCRAM challenges that user with a [decoy](Self::with_decoys). Delegation tokens
-/// are refused, and so is a SCRAM message of more than 4096 bytes.
+/// Passwords and proofs are compared in constant time. An unknown user gets the same responses as a
+/// wrong password, because SCRAM sends a [decoy](Self::with_decoys) challenge. Delegation tokens
+/// and SCRAM messages over 4096 bytes are rejected.
 #[derive(Clone)]
 pub struct Passwords {
     credentials: Arc<dyn Credentials>,
@@ -39,7 +39,7 @@ impl Passwords {
     /// Offers all three mechanisms, with sessions that never end.
     ///
     /// # Panics
-    /// If the operating system has no random numbers.
+    /// If the operating system's random number generator fails.
     #[must_use]
     pub fn new(credentials: impl Credentials) -> Self {
         Self {
@@ -57,19 +57,21 @@ impl Passwords {
         Self { mechanisms: mechanisms.into_iter().collect(), ..self }
     }
 
-    /// Ends a session after `lifetime` unless the client authenticates again, like Kafka's
-    /// `connections.max.reauth.ms`. As there, zero means never.
+    /// Expires a session after `lifetime` unless the client re-authenticates, like Kafka's
+    /// `connections.max.reauth.ms`. Zero means that sessions never expire.
     #[must_use]
     pub fn with_session_lifetime(self, lifetime: Duration) -> Self {
         let ms = u64::try_from(lifetime.as_nanos().div_ceil(1_000_000)).unwrap_or(u64::MAX);
         Self { lifetime_ms: (ms > 0).then_some(ms), ..self }
     }
 
-    /// Sets what SCRAM shows to unknown users: a salt that is derived from `secret` and the name,
-    /// and `iterations`. The defaults are a random secret and 4096.
+    /// Configures the decoy SCRAM challenge for unknown users: the iteration count, and the
+    /// `secret` from which each username's salt is derived. The defaults are 4096 and a random
+    /// secret.
     ///
-    /// If your credentials outlive the process or serve several nodes, use one secret for all of
-    /// them. Otherwise a client can tell unknown users by their changing salts.
+    /// If credentials persist across restarts or are shared between nodes, use the same secret
+    /// everywhere. Otherwise a client can enumerate users, because only unknown users' salts
+    /// change.
     #[must_use]
     pub fn with_decoys(self, secret: &[u8], iterations: u32) -> Self {
         Self { decoy_secret: secret.into(), decoy_iterations: iterations, ..self }

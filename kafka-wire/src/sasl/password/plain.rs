@@ -1,4 +1,4 @@
-//! PLAIN (RFC 4616): one token with an identity to act as, a user and a password.
+//! PLAIN (RFC 4616): one token with an authorization identity, a username and a password.
 
 use subtle::ConstantTimeEq;
 
@@ -13,7 +13,7 @@ pub(super) fn token(user: &str, password: &str) -> Result<String, Rejected> {
     }
 }
 
-/// Returns the user of a token that has the right password.
+/// Verifies the token's password and returns the username.
 pub(super) fn verify<'t>(
     token: &'t [u8],
     credentials: &dyn Credentials,
@@ -30,8 +30,8 @@ pub(super) fn verify<'t>(
     }
     check_identity(identity, user)?;
 
-    // An unknown user has the empty password, which no token has. Comparing digests hides the
-    // password's length.
+    // An unknown user gets the empty password, which no valid token contains. Comparing digests
+    // hides the password's length.
     let stored = credentials.password(user).unwrap_or_default();
     let [stored, given] =
         [stored.expose(), password.as_bytes()].map(|bytes| ScramHash::Sha256.digest(bytes));

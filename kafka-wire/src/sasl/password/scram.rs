@@ -17,14 +17,14 @@ use super::hash::{ScramHash, random_text};
 use super::{ScramCredential, check_identity, wrong_credentials};
 use crate::sasl::Rejected;
 
-/// The longest message in bytes. It bounds what a server holds for a client without a password.
+/// Maximum message size in bytes. It bounds the memory held for an unauthenticated client.
 const MESSAGE_LIMIT: usize = 4096;
 
 /// The iterations that Kafka allows. Fewer would make a client's proof easy to crack, and more
 /// would let a server keep the client busy.
 const ITERATIONS: RangeInclusive<u32> = ScramCredential::DEFAULT_ITERATIONS..=16384;
 
-/// The start of our client's first message: no channel binding, and no identity to act as.
+/// Our client's GS2 header: no channel binding and no authorization identity.
 const HEADER: &str = "n,,";
 
 /// The client's first message, as the server reads it.
@@ -58,7 +58,8 @@ impl<'t> ClientFirst<'t> {
         if !identity.is_empty() {
             check_identity(&unescape(value(Some(identity), "a=")?)?, &user)?;
         }
-        // Other extensions may be ignored, but this one makes the user the id of a token (KIP-48).
+        // Other extensions can be ignored, but this one makes the username a delegation token id
+        // (KIP-48).
         if attributes.any(|extension| extension.eq_ignore_ascii_case("tokenauth=true")) {
             return Err(Rejected::new("delegation tokens are not supported"));
         }
@@ -66,8 +67,8 @@ impl<'t> ClientFirst<'t> {
         Ok(Self { user, header, bare, nonce })
     }
 
-    /// Returns the server's first message, and the state that waits for the proof. With a `decoy`
-    /// for a credential, no proof is right.
+    /// Returns the server's first message and the state that waits for the proof. If the `decoy`
+    /// credential is used, every proof is rejected.
     pub(super) fn challenge(
         self,
         hash: ScramHash,
@@ -103,7 +104,8 @@ pub(super) struct Challenged {
     is_known: Choice,
     binding: String,
     nonce: String,
-    /// What librdkafka before 2.6.1 sends as the nonce: its own part once more, and then the whole.
+    /// The nonce that librdkafka before 2.6.1 sends: the client nonce followed by the combined
+    /// nonce.
     repeated_nonce: String,
     /// The messages so far, as both sides sign them.
     transcript: String,
