@@ -1,4 +1,4 @@
-//! Kafka's text for a UUID.
+//! Kafka's base64 format for UUIDs.
 
 use core::fmt;
 use core::str::FromStr;

@@ -1,4 +1,4 @@
-//! Pages about tasks rather than items. They exist only in the documentation.
+//! Task-oriented guides. These modules contain only documentation.
 
 // Markdown uses the first definition of a link. So `links.md` leads to items here, and the pages' own
 // definitions lead to source files where the pages are read as plain Markdown.

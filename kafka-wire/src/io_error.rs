@@ -1,4 +1,4 @@
-//! Converts this crate's errors into `io::Error`, so that `?` works beside a socket.
+//! Converts this crate's errors into `io::Error`, so that `?` works in I/O code.
 //!
 //! The `io::Error` holds the original error: `get_ref` and `downcast` return it.
 
@@ -53,9 +53,9 @@ impl From<PairingError> for io::Error {
     }
 }
 
-/// The connection's own error; otherwise `InvalidInput` for a request that cannot be encoded,
-/// `Unsupported` without a common version, `InvalidData` for a wrong response, and `Other` if the
-/// server refuses ApiVersions.
+/// An I/O error is returned unchanged. Otherwise the kind is `InvalidInput` for a request that
+/// cannot be encoded, `Unsupported` if there is no common version, `InvalidData` for an invalid
+/// response, and `Other` if the server rejects ApiVersions.
 impl From<ClientError> for io::Error {
     fn from(error: ClientError) -> Self {
         let kind = match error {
@@ -71,8 +71,8 @@ impl From<ClientError> for io::Error {
     }
 }
 
-/// `PermissionDenied` if the peer is not admitted, `InvalidData` if it breaks the protocol, and
-/// `InvalidInput` for a wrong call. A [`ClientError`] converts as it does alone.
+/// `PermissionDenied` if authentication fails, `InvalidData` for a protocol violation, and
+/// `InvalidInput` for API misuse. A wrapped [`ClientError`] uses its own conversion.
 #[cfg(feature = "messages")]
 impl From<SaslError> for io::Error {
     fn from(error: SaslError) -> Self {

@@ -15,10 +15,10 @@
 //! | bytes, records | base64 with padding |
 //! | struct, array, null | an object, an array, `null` |
 //!
-//! The object contains each field of the version; a tagged field only if it is not the default.
-//! When parsing, these keys are required: a missing or unknown key is an error. A field that the
-//! version lacks is allowed, and then encoding decides: a value other than the default is an error,
-//! or is dropped if the field is `ignorable`.
+//! The object contains every field of the version, except tagged fields that hold their default.
+//! When parsing, a missing untagged field or an unknown key is an error. A field from another
+//! version is accepted, but encoding then rejects a non-default value, or drops it if the field is
+//! `ignorable`.
 //!
 //! So JSON cannot keep a tag that holds the default: the `Some(0)` of a tagged `optional` field comes back
 //! as `None`. If you need both, give the field a `default` or a `none` that it never holds, such as -1.
@@ -27,11 +27,11 @@
 //! `"\ud800"`, which UTF-8 cannot represent. Java's converters accept it and write `?` instead,
 //! which changes the text.
 //!
-//! Kafka's own format loses data in two places: it writes all records as `""`, and it has no place
-//! for unknown tagged fields. Here, records are base64, which Kafka's converters read, and unknown
-//! tagged fields are [beside the JSON](Json::unknown_tagged_fields). Kafka's converters ignore
-//! unknown keys, ignore white space and left-over bits in base64, and accept 128 to 256 for an
-//! int8; here these are errors.
+//! Kafka's own format loses data in two places: it writes all records as `""`, and it omits unknown
+//! tagged fields. This module writes records as base64, which Kafka's converters can read, and
+//! stores unknown tagged fields [separately](Json::unknown_tagged_fields). It is also stricter:
+//! Kafka's converters ignore unknown keys, ignore whitespace and leftover bits in base64, and
+//! accept 128 to 256 for an int8, all of which are errors here.
 //!
 //! ```
 //! use kafka_wire::messages::EndQuorumEpochResponse;

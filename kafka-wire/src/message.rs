@@ -148,8 +148,8 @@ pub trait KafkaMessage: Sized {
         encode(self, version, buf)
     }
 
-    /// Encodes the message in pieces, for one vectored write. `Bytes`, `Records` and unknown tagged
-    /// fields of at least 1024 bytes are pieces of their own and are not copied.
+    /// Encodes the message as segments for a vectored write. `Bytes`, `Records` and unknown tagged
+    /// fields of at least 1024 bytes become separate, zero-copy segments.
     ///
     /// # Errors
     /// Same as [`to_bytes`](Self::to_bytes).
@@ -213,8 +213,8 @@ pub trait Response: KafkaMessage {
     const API_KEY: ApiKey;
 }
 
-/// A message that borrows nothing from its bytes, like serde's `DeserializeOwned`. This is the bound for
-/// generic code; every such message has it.
+/// A message that borrows nothing from its input, like serde's `DeserializeOwned`. Use it as the
+/// bound in generic code; it is implemented automatically.
 ///
 /// ```
 /// use kafka_wire::KafkaMessageOwned;
@@ -230,7 +230,7 @@ pub trait KafkaMessageOwned: KafkaMessage + for<'de> Codec<'de> {}
 
 impl<M: KafkaMessage + for<'de> Codec<'de>> KafkaMessageOwned for M {}
 
-/// A request that is [`KafkaMessageOwned`], as its response is. Every such request has this trait.
+/// A [`KafkaMessageOwned`] request whose response is also owned. It is implemented automatically.
 ///
 /// ```
 /// use kafka_wire::{KafkaMessage, RequestOwned};

@@ -1,4 +1,4 @@
-//! The limits of decoding.
+//! Decoding limits.
 
 /// Limits decoding and the memory that it may reserve.
 ///
@@ -43,14 +43,13 @@ impl DecodeOptions {
         Self { frame_limit: bytes, ..self }
     }
 
-    /// The most memory, in bytes, that decoding a value from `length` bytes may reserve. The
-    /// default is 16 times the length, or 1 MiB if that is larger. Values that share or borrow the
-    /// input do not count.
+    /// Maximum memory, in bytes, that may be allocated to decode `length` bytes. The default is 16
+    /// times the length, and at least 1 MiB. Values that share or borrow the input do not count.
     ///
-    /// A limit that you set covers everything that is built from the bytes: `inspect::read` counts
-    /// its rows and values, and `json::decode` also counts the JSON. Both need more memory for a
-    /// message than the derived code, so under the same limit they reject whatever the derived code
-    /// rejects, at the same place or earlier. Their default is six times this one.
+    /// An explicit limit covers everything built from the bytes: `inspect::read` counts its rows
+    /// and values, and `json::decode` also counts the JSON. Both need more memory than derived
+    /// code, so they reach the same limit at the same point or earlier. Their default limit is six
+    /// times higher.
     #[must_use]
     pub const fn memory_limit(&self, length: usize) -> usize {
         match self.memory_limit {

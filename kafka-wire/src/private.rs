@@ -35,10 +35,10 @@ pub use crate::{
 
 use crate::tagged::TaggedFields;
 
-/// What rustc knows of the type of a field, or of the request in a variant. If it knows something, the
-/// inherent constant takes precedence over the trait's. Schemas name types through this, so that a
-/// wrong type, which rustc reports elsewhere, leaves schemas for the checks of the other fields and
-/// variants.
+/// Compile-time information about a field or variant type, by inherent-impl specialization: if the
+/// type implements the required trait, the inherent constant shadows the trait's fallback. An
+/// invalid type, which rustc reports elsewhere, thus still yields a schema, so the other fields and
+/// variants can be checked.
 #[derive(Debug)]
 pub struct Known<T>(PhantomData<T>);
 
@@ -71,7 +71,7 @@ impl<T> Known<(T, T)> {
     pub const IS_SAME: bool = true;
 }
 
-/// What holds of a type of which rustc knows nothing.
+/// Fallback constants for a type that does not implement the required trait.
 pub trait Unknown {
     /// The type on the wire; a struct without a name if the type has no codec.
     const TYPE: FieldType = FieldType::Struct(&StructSchema::new("", &[]));

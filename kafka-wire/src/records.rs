@@ -1,4 +1,4 @@
-//! Record batches, which Produce and Fetch carry and logs consist of.
+//! Record batches: the data format of Produce, Fetch and Kafka's logs.
 //!
 //! A [`Records`](crate::Records) field holds a sequence of batches. [`Batches`] iterates over them
 //! and looks at only 61 bytes of each. A [`RecordBatch`] gives access to that header, and its
@@ -37,17 +37,18 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!
-//! # Checks of a broker
+//! # Broker-side validation
 //!
-//! Before a broker stores a produced batch, it checks the batch and corrects its header.
-//! [`ValidationOptions::validate`] returns the [`ValidatedBatch`] to store, or the error code that
-//! Kafka answers. [`ProducerSequences`] detects a batch that an idempotent producer repeats. A
-//! [`BatchIndex`] finds stored batches by offset and by time.
+//! A broker validates a produced batch and corrects its header before storing it.
+//! [`ValidationOptions::validate`] returns either the [`ValidatedBatch`] to store or the error code
+//! that Kafka would return. [`ProducerSequences`] detects duplicate batches from idempotent
+//! producers. A [`BatchIndex`] finds stored batches by offset and by timestamp.
 //!
 //! # Codecs
 //!
-//! Each codec has a feature of the same name. Without the feature, you can forward a batch, but its
-//! records give an error that names the feature. A [`CompressionCodec`] of your own takes precedence.
+//! Each compression codec has a Cargo feature of the same name. Without it you can still forward a
+//! batch, but reading its records fails with an error that names the feature. A custom
+//! [`CompressionCodec`] takes precedence over the built-in one.
 //!
 //! | feature | crate | reason |
 //! |---|---|---|
@@ -56,10 +57,11 @@
 //! | `lz4` | `lz4`, the C library | it has Kafka's levels, which `lz4_flex` lacks, and is faster |
 //! | `zstd` | `zstd-safe`, the C library | it has Kafka's levels, which `ruzstd` lacks, and is faster |
 //!
-//! [`RecordsOptions`] limits decompression: a decompression bomb is detected when it passes the
-//! limit, and takes hardly more memory than that (LZ4 at most one more block, 4 MiB). Whatever
-//! Kafka's clients read can be read here: several members and frames, raw Snappy, the wrong LZ4
-//! checksum of magic 0. LZ4 ends with its first frame, as in Kafka.
+//! [`RecordsOptions`] limits decompression. A decompression bomb is stopped as soon as it exceeds
+//! the limit, using little more memory than that (for LZ4, at most one extra block of 4 MiB). This
+//! module reads everything that Kafka's clients do, including multiple members or frames, raw
+//! Snappy, and the incorrect LZ4 checksum of magic 0. As in Kafka, only the first LZ4 frame is
+//! read.
 
 mod attributes;
 mod batch;

@@ -62,23 +62,24 @@ enum Together {
 }
 
 impl Schemas {
-    /// Reads all `.json` files in a folder and its subfolders. Each folder is one of Kafka's
-    /// modules: API keys of records are unique in it, and it has the response of each request. If
-    /// `strict`, everything that Kafka's newest generator rejects is an error. Otherwise, what
-    /// older generators accept, and the private tags of forks, are read with a [note](Self::notes).
+    /// Reads all `.json` files in a directory, recursively. Each directory is treated as one Kafka
+    /// module: its record API keys must be unique, and every request must have its response. With
+    /// `strict`, anything that Kafka's newest generator rejects is an error. Otherwise, constructs
+    /// that older generators accept, and the private tags of forks, only produce a
+    /// [note](Self::notes).
     ///
     /// # Errors
-    /// If a file or folder cannot be read.
+    /// If a file or directory cannot be read.
     pub fn read(folder: &Path, strict: bool) -> io::Result<Self> {
         let texts = disk::texts(folder, disk::read)?;
         Ok(Self::parse_as(borrowed(&texts), strict))
     }
 
-    /// Reads all `.json` files in a folder and its subfolders, or one file. Each schema stands
-    /// alone: a request may lack its response.
+    /// Reads one file, or all `.json` files in a directory, recursively. Each schema is checked on
+    /// its own, so a request does not need a response.
     ///
     /// # Errors
-    /// If a file or folder cannot be read.
+    /// If a file or directory cannot be read.
     pub fn read_each(path: &Path) -> io::Result<Self> {
         let texts = disk::texts(path, disk::read)?;
         Ok(Self::parse_each(borrowed(&texts)))
@@ -127,7 +128,8 @@ impl Schemas {
         &self.errors
     }
 
-    /// What was read differently from how the files state it. None of it changes the bytes.
+    /// Warnings about parts of the files that were ignored or reinterpreted. None affects the
+    /// encoding.
     #[must_use]
     pub fn notes(&self) -> &[Error] {
         &self.notes
@@ -139,8 +141,8 @@ impl Schemas {
         self.files.is_empty() && self.errors.is_empty()
     }
 
-    /// The messages without [errors](Self::errors). A message that Kafka no longer has is in no
-    /// version.
+    /// The messages that have no [errors](Self::errors). A message removed from Kafka has an empty
+    /// version range.
     #[must_use]
     pub fn messages(&self) -> Vec<OwnedMessage> {
         let wrong: HashSet<&Path> = self.errors.iter().map(|error| error.file.as_path()).collect();

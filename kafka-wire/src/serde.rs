@@ -57,8 +57,8 @@ deserialize! {
 }
 
 impl SecretBytes {
-    /// Serializes the secret as bytes. `SecretBytes` does not implement `Serialize`, so that a secret
-    /// leaves the program only where a field says so:
+    /// Serializes the secret as bytes. `SecretBytes` does not implement `Serialize`, so each field
+    /// must opt in to exposing its secret:
     ///
     /// ```
     /// use kafka_wire::SecretBytes;

@@ -43,13 +43,13 @@ pub struct TaggedFields(
 /// Boxed, so that a struct without unknown fields has one pointer instead of four words.
 #[derive(Default)]
 struct Fields {
-    /// The fields from `start` on, by ascending tag. Before them is room for lower tags, with
-    /// meaningless values: without it, tags in descending order would move all others each time.
+    /// The fields from `start` on, by ascending tag. The slots before `start` are spare capacity,
+    /// so that inserting tags in descending order does not shift every field each time.
     all: Vec<(u32, Bytes)>,
     start: usize,
 }
 
-/// With fewer fields than this, there is no room before them.
+/// Below this many fields, no spare slots are kept at the front.
 const MANY: usize = 64;
 
 impl Fields {
@@ -73,7 +73,7 @@ impl Fields {
             return self.all.insert(self.start + at, field);
         }
         if self.start == 0 {
-            // Doubles the room, so that this is rare.
+            // Doubles the capacity to amortize the cost.
             self.all.resize_with(2 * count, Default::default);
             self.all.rotate_left(count);
             self.start = count;
@@ -234,13 +234,13 @@ impl TaggedFields {
     pub(crate) fn push_last(&mut self, tag: u32, value: Bytes) {
         let fields = &mut self.0.get_or_insert_default().all;
         if fields.len() == fields.capacity() {
-            // Mostly there is only one field, but a `Vec` would make room for four.
+            // There is usually only one field, but a `Vec` would allocate space for four.
             fields.reserve_exact(fields.capacity().max(1));
         }
         fields.push((tag, value));
     }
 
-    /// The memory that [`push_last`](Self::push_last) takes, besides the value.
+    /// The memory that [`push_last`](Self::push_last) allocates, excluding the value.
     pub(crate) fn growth(&self) -> usize {
         const FIELD: usize = size_of::<(u32, Bytes)>();
         match self.0.as_deref().map(|fields| &fields.all) {

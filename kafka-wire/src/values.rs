@@ -1,12 +1,12 @@
 //! Generates test values of any message in any version, from a seed.
 //!
-//! [`Values`] generates values that stress codecs: limits of numbers, lengths around the steps of
-//! uvarints, nulls, unknown tagged fields, empty arrays, and arrays in arrays. [`smallest`] is the
-//! value that takes the fewest bytes, and [`example`] is one to show to people. All use only the
-//! schema. You can get values as bytes, as a [`StructValue`], as the message's own type, and with the
-//! feature `json` as Kafka's JSON.
+//! [`Values`] generates edge cases for codecs: numeric limits, lengths around uvarint boundaries,
+//! nulls, unknown tagged fields, and empty and nested arrays. [`smallest`] returns the value with
+//! the shortest encoding, and [`example`] a readable one for documentation. All need only the
+//! schema. You can get values as bytes, as a [`StructValue`], as the message's own type, or, with
+//! the `json` feature, as Kafka's JSON.
 //!
-//! [`assert_round_trip`] tests a struct of yours in one line.
+//! [`assert_round_trip`] is a one-line round-trip test for your struct.
 //!
 //! [`Versioned`] is a message and a version that can carry it. With the feature `arbitrary`, a fuzz target
 //! can take it as its input. With the feature `proptest`, it has a strategy, and the module `strategy` has

@@ -1,4 +1,4 @@
-//! Messages that follow their version, for places without a header.
+//! Version-prefixed messages, used where there is no header.
 //!
 //! The format is the version as an int16, then the message, without a length:
 //!

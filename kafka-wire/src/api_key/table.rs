@@ -42,7 +42,7 @@ apis! {
     17, SASL_HANDSHAKE, "SaslHandshake", 0-1 none, 0-1 none, [Broker, Controller];
     /// Asks which APIs and versions a node supports; sent by clients first on every connection.
     18, API_VERSIONS, "ApiVersions", 0-5 3+, 0-5 3+, [Broker, Controller];
-    /// Creates topics; sent by admin clients, and by brokers that create topics on their own.
+    /// Creates topics; sent by admin clients, and by brokers that auto-create topics.
     19, CREATE_TOPICS, "CreateTopics", 2-7 5+, 2-7 5+, [Broker, Controller];
     /// Removes topics with their records; sent by admin clients.
     20, DELETE_TOPICS, "DeleteTopics", 1-6 4+, 1-6 4+, [Broker, Controller];
@@ -99,13 +99,13 @@ apis! {
     41, DESCRIBE_DELEGATION_TOKEN, "DescribeDelegationToken", 1-3 2+, 1-3 2+, [Broker, Controller];
     /// Removes groups without members; sent by admin clients to the group coordinator.
     42, DELETE_GROUPS, "DeleteGroups", 0-3 2+, 0-3 2+, [Broker];
-    /// Has the controller elect leaders of partitions; sent by admin clients.
+    /// Triggers partition leader elections; sent by admin clients.
     43, ELECT_LEADERS, "ElectLeaders", 0-2 2+, 0-2 2+, [Broker, Controller];
     /// Changes single dynamic configs of resources; sent by admin clients.
     44, INCREMENTAL_ALTER_CONFIGS, "IncrementalAlterConfigs", 0-1 1+, 0-1 1+, [Broker, Controller];
-    /// Begins and cancels moves of partitions to other brokers; sent by admin clients.
+    /// Starts or cancels partition reassignments; sent by admin clients.
     45, ALTER_PARTITION_REASSIGNMENTS, "AlterPartitionReassignments", 0-1 0+, 0-1 0+, [Broker, Controller];
-    /// Lists the moves of partitions under way; sent by admin clients.
+    /// Lists ongoing partition reassignments; sent by admin clients.
     46, LIST_PARTITION_REASSIGNMENTS, "ListPartitionReassignments", 0-0 0+, 0-0 0+, [Broker, Controller];
     /// Removes a group's committed offsets in topics; sent by admin clients to the group
     /// coordinator.
@@ -145,7 +145,7 @@ apis! {
     62, BROKER_REGISTRATION, "BrokerRegistration", 0-4 0+, 0-4 0+, [Controller];
     /// Keeps a broker's registration alive; sent by the broker to the controller.
     63, BROKER_HEARTBEAT, "BrokerHeartbeat", 0-2 0+, 0-2 0+, [Controller];
-    /// Removes the registration of a broker that is gone for good; sent by admin clients.
+    /// Unregisters a decommissioned broker; sent by admin clients.
     64, UNREGISTER_BROKER, "UnregisterBroker", 0-0 0+, 0-0 0+, [Broker, Controller];
     /// Describes the transactions of transactional ids; sent by admin clients to the transaction
     /// coordinator.
@@ -222,7 +222,7 @@ apis! {
     /// Stores the description of a Streams group's topology; sent by Streams clients to the group
     /// coordinator.
     93, STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE, "StreamsGroupTopologyDescriptionUpdate", 0-0 0+, 0-0 0+, [Broker];
-    /// Removes the registration of a controller that is gone for good; sent by admin clients.
+    /// Unregisters a decommissioned controller; sent by admin clients.
     94, UNREGISTER_CONTROLLER, "UnregisterController", 0-0 0+, 0-0 0+, [Broker, Controller];
     // APIs that Kafka has dropped
     retired:

@@ -32,7 +32,7 @@ impl<'a> Block<'a> {
     }
 }
 
-/// Room for a run that is being written. It drops bytes past the end, which never happens.
+/// The output space for a run. A write past the end, which never happens, would be ignored.
 #[derive(Debug)]
 pub struct BlockMut<'a> {
     rest: &'a mut [u8],

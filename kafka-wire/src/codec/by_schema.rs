@@ -1,7 +1,7 @@
 //! The encoding of values, for code that knows only their schema.
 //!
-//! Each function here is one rule of Kafka's grammar. Trees, the gateway's visitors and error answers
-//! walk over bytes with them, each in its own order.
+//! Each function here implements one rule of Kafka's grammar. Byte trees, the gateway's visitors
+//! and error responses all use them, each with its own traversal order.
 
 use uuid::Uuid;
 
@@ -38,7 +38,8 @@ impl FieldSchema {
 }
 
 impl<'de> Reader<'de> {
-    /// Reads with the lengths of `field`, which may be compact in other versions than the message's.
+    /// Reads with the length encoding of `field`, whose flexible versions may differ from the
+    /// message's.
     #[inline]
     pub(crate) fn in_lengths_of<T, E>(
         &mut self,
@@ -92,7 +93,7 @@ impl<'de> Reader<'de> {
     /// Reads an integer of `width` bytes.
     fn int(&mut self, width: usize, signed: bool) -> Result<i64, DecodeError> {
         let bytes = self.take(width)?;
-        // The sign fills the bytes that the type does not have.
+        // Sign-extend to 64 bits.
         let sign = match bytes.first() {
             Some(128..) if signed => -1,
             _ => 0,

@@ -1,4 +1,4 @@
-//! What the derive's code does with a field that has `none`, `optional` or `with`.
+//! Runtime support for fields with the `none`, `optional` or `with` attribute.
 //!
 //! Such a field has a Rust value and a wire value. The expansion passes closures that treat the wire value
 //! like any other field, and this file converts between the two.
@@ -7,7 +7,7 @@ use super::{FieldReader, FieldWriter, Reader, Writer};
 use crate::error::{DecodeError, DecodeErrorKind, EncodeError, EncodeErrorKind};
 use crate::schema::StructSchema;
 
-/// Why an adapter refuses a value.
+/// Why an adapter rejected a value.
 type Refusal = &'static str;
 
 /// The conversion of one field, whose wire value is a `W`.
@@ -25,7 +25,7 @@ pub struct WireDefault<W> {
 }
 
 impl<W> Conversion<W> {
-    /// Converts nothing yet.
+    /// Creates the identity conversion.
     #[inline(always)]
     pub fn new(make: fn() -> W, test: fn(&W) -> bool) -> Self {
         Self { default: WireDefault { make, test }, step: Same }
@@ -71,7 +71,7 @@ impl<W, S: Step<W>> Conversion<W, S> {
         Conversion { default: self.default, step: Sentinel(self.step) }
     }
 
-    /// Whether `wire` decodes, and `test` says the same of it after it is encoded again.
+    /// Whether `wire` converts successfully, and `test` gives the same result after a round trip.
     pub fn holds(self, wire: W, test: impl Fn(&W) -> bool) -> bool {
         let before = test(&wire);
         let Ok(value) = self.step.take(wire, &self.default) else { return false };
@@ -289,7 +289,8 @@ impl<W, S: Step<W>> Step<W> for Optional<S> {
     fn take(&self, wire: W, default: &WireDefault<W>) -> Result<Self::Value, Refusal> {
         let is_default = (default.test)(&wire);
         match self.0.take(wire, default) {
-            // `None` is written as the default, so the default must decode even if the adapter refuses it.
+            // `None` is written as the default, so the default must decode even if the adapter
+            // rejects it.
             Err(_) if is_default => Ok(None),
             result => result.map(Some),
         }

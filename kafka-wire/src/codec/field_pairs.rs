@@ -1,14 +1,14 @@
-//! `Debug` and `PartialEq` of structs with the key `std_traits`, over one list of a struct's fields.
+//! `Debug` and `PartialEq` for structs with the `std_traits` attribute, sharing one field list.
 //!
-//! The expansion calls [`FieldPairs::pair`] for each field, with the field of two structs. That function
-//! is compiled once for each type of a field, and never inlined: what the library's metadata contains
-//! for a struct is a list of calls.
+//! Generated code calls [`FieldPairs::pair`] with each field of two structs. That function is
+//! compiled once per field type and never inlined, so a struct adds only a list of calls to the
+//! crate's metadata.
 
 use core::fmt;
 
 use crate::schema::StructSchema;
 
-/// What is done with the fields of two structs of one type.
+/// An operation on the corresponding fields of two structs of the same type.
 #[allow(missing_debug_implementations, reason = "a closure has no `Debug`")]
 pub struct FieldPairs<'f>(Task<'f>);
 

@@ -36,7 +36,7 @@ pub enum Null {
 #[derive(Debug)]
 pub struct FieldReader<'de> {
     pub(super) reader: Reader<'de>,
-    /// The first error. It also takes away the remaining bytes, so that all later reads end at once.
+    /// The first error. Setting it also empties the input, so that later reads fail immediately.
     error: Option<DecodeError>,
     /// The index of the field with the error, in the innermost struct that is still being read.
     field: u16,

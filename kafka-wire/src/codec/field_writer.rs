@@ -50,15 +50,16 @@ impl FieldWriter {
         }
     }
 
-    /// Writes a byte if no room is ready. Takes the byte by value: a slice of it would give every
-    /// caller a stack frame.
+    /// Slow path for writing a byte when the buffer is full. Takes the byte by value, because a
+    /// slice would give every caller a stack frame.
     #[cold]
     #[inline(never)]
     fn put_any_byte(&mut self, byte: u8) {
         self.writer.put_array([byte]);
     }
 
-    /// Writes `bytes` if no room is ready. Out of line, so that callers need no stack frame.
+    /// Slow path for writing `bytes` when the buffer is full. Out of line, so that callers need no
+    /// stack frame.
     #[cold]
     #[inline(never)]
     fn put_any(&mut self, bytes: &[u8]) {

@@ -1,4 +1,4 @@
-//! Bytes with a short `Debug`, and bytes that `Debug` does not show.
+//! Byte types with abbreviated or redacted `Debug` output.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -15,9 +15,9 @@ use crate::schema::{DefaultValue, FieldType};
 
 /// The bytes of a field, sharing the message's memory.
 ///
-/// They work like [`Bytes`] except that `Debug` prints their number and the first sixteen, so that
-/// you can log any message. Encoding: the length, an int32, or in flexible versions a uvarint of
-/// the length plus 1; then the bytes.
+/// It works like [`Bytes`], except that `Debug` prints only the length and the first sixteen bytes,
+/// so that you can log any message. Encoding: the length, an int32, or in flexible versions a
+/// uvarint of the length plus 1; then the bytes.
 ///
 /// ```
 /// use kafka_wire::KafkaBytes;
@@ -36,11 +36,14 @@ pub struct KafkaBytes(Bytes);
 /// messages inside an `Envelope`, which may contain any of these. The encoding is that of
 /// [`KafkaBytes`].
 ///
-/// Tools that exist to show bytes show these too: [`inspect`](crate#features) and `json` decode
-/// messages without their types, to debug the protocol or to encode messages again. Config values
-/// can be passwords, but most are not; they are strings, and Kafka's schemas do not mark them. The
-/// memory is not cleared when it is freed, and `==` stops at the first difference, so compare
-/// values that an attacker can choose in constant time.
+/// The protection has limits:
+///
+/// - [`inspect`](crate#features) and `json` show secrets, because they decode without Rust types in
+///   order to debug or re-encode messages.
+/// - Config values can be passwords, but are plain strings, because Kafka's schemas do not mark
+///   them.
+/// - The memory is not zeroized on drop.
+/// - `==` is not constant-time. Use a constant-time comparison for attacker-controlled values.
 ///
 /// ```
 /// use kafka_wire::SecretBytes;

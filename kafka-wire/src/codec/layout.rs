@@ -1,7 +1,7 @@
-//! What the runtime knows of a type before it reads or writes a value.
+//! Compile-time information about a type's wire layout.
 
-/// The most bytes of an element in a run of elements of fixed width. The functions for runs, which
-/// `runs.rs` lists by their size, add a tag count to it.
+/// Maximum element size in a fixed-width run, excluding the tag count. `runs.rs` has a function for
+/// each size.
 const MOST: usize = 64;
 
 /// How the bytes of a type are laid out. The runtime chooses the code for a type by this constant.

@@ -1,5 +1,5 @@
-//! Puts into a field's schema what its type makes of the default, so that the round-trip assertions can compare
-//! the two. Only the feature `values` keeps it.
+//! Records in a field's schema how its type builds the default, so that the round-trip assertions
+//! can check it. This is stored only with the `values` feature.
 
 use alloc::vec::Vec;
 

@@ -1,8 +1,8 @@
-//! The ways to read and write a type that are faster than its `decode` and `encode`.
+//! Fast paths that supplement a type's `decode` and `encode`.
 //!
-//! They are a table in a constant, so that [`Codec`] has only the methods that a person writes. No table
-//! exists at run time: each call names one entry in a constant of its own, so rustc compiles only that
-//! function, and LLVM sees a direct call.
+//! They live in a constant table, so that [`Codec`] has only the methods that users implement. The
+//! table does not exist at run time: each call selects its entry through a separate constant, so
+//! rustc compiles only that function and LLVM sees a direct call.
 
 use super::{
     Block, BlockMut, Codec, FieldReader, FieldWriter, Reader, Struct, WireLayout, Writer,
@@ -31,8 +31,8 @@ pub struct Methods<'de, T> {
     pub(super) decode_flexible: Decode<'de, T>,
     /// Encodes in a flexible version.
     pub(super) encode_flexible: Encode<T>,
-    /// Writes the value if enough room is ready, and returns whether it did; if not, the caller calls
-    /// `encode`. This is a short path that needs no stack frame.
+    /// Fast path that needs no stack frame: writes the value if it fits in the spare capacity. If
+    /// it returns `false`, the caller falls back to `encode`.
     pub(super) encode_in_room: fn(&T, &mut Writer) -> bool,
     /// Reads the value from a block. Called only if the layout has a fixed size.
     pub(super) from_block: fn(&mut Block<'_>) -> T,
@@ -112,7 +112,7 @@ pub(crate) trait MethodsOf<'de>: Codec<'de> {
     const WRITE_FIELD: fn(&Self, &mut FieldWriter, u16) = Self::METHODS.write_field;
     const READ_FIELDS: fn(&mut Self, &mut FieldReader<'de>) = Self::METHODS.read_fields;
     const WRITE_FIELDS: fn(&Self, &mut FieldWriter) = Self::METHODS.write_fields;
-    /// [`Codec::decode`], after which the cursor is in the version that it was in before.
+    /// [`Codec::decode`], restoring the cursor's version afterwards.
     const DECODE: Decode<'de, Self> = match Self::BY_HAND {
         true => |reader| reader.keeping_version(Self::decode),
         false => Self::decode,

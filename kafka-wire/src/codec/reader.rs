@@ -298,8 +298,8 @@ impl<'de> Reader<'de> {
         Ok(value)
     }
 
-    /// Calls a hand-written codec, and then returns to this version. A codec that reads a message inside its
-    /// field leaves the cursor in the version of that message.
+    /// Calls a hand-written codec and then restores the version, which the codec may have changed
+    /// to read an embedded message.
     #[inline(always)]
     pub(super) fn keeping_version<R>(&mut self, read: impl FnOnce(&mut Self) -> R) -> R {
         let version = self.version;

@@ -60,7 +60,7 @@ impl Records {
         self.len() == 0
     }
 
-    /// The bytes of all `parts`, which are copied only if somebody reads them. This is for
+    /// Concatenates `parts` lazily: they are copied only if the records are read. This is for
     /// `kafka-broker`.
     #[cfg(feature = "server")]
     #[doc(hidden)]

@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 
 use super::{Block, BlockMut, Codec, MethodsOf, Writer, one_of};
 
-/// In a run of elements of more bytes, the tag counts are tested apart from the elements.
+/// Above this element size, a run's tag counts are checked in a separate pass.
 const LARGE: usize = 32;
 
 /// The function `$of` for elements of `$size` bytes, which is a constant of `T`. A parameter of `$of`
@@ -49,8 +49,8 @@ fn from_plain<'de, T: Codec<'de>, const N: usize>(run: &[u8]) -> Option<Vec<T>> 
 fn from_tagged<'de, T: Codec<'de>, const N: usize>(run: &[u8]) -> Option<Vec<T>> {
     let run = run.as_chunks::<N>().0;
     let read = |element: &[u8; N]| T::FROM_BLOCK(&mut Block::new(element));
-    // LLVM compiles a long loop apart, with the counts in memory: each element would wait for the one
-    // before it. For short elements, a second loop would cost more.
+    // In a long loop body, LLVM spills the counts to memory, so each element would wait for the
+    // previous one. For short elements, a second loop would cost more.
     if const { N > LARGE } {
         return has_no_tags(run).then(|| run.iter().map(read).collect());
     }
@@ -74,7 +74,7 @@ fn tag_count<const N: usize>(element: &[u8; N]) -> u8 {
 
 #[inline(always)]
 fn has_no_tags<const N: usize>(run: &[[u8; N]]) -> bool {
-    // LLVM unrolls only loops whose number of rounds it knows.
+    // LLVM unrolls only loops with a known trip count.
     let (fours, rest) = run.as_chunks::<4>();
     let mut tags = 0;
     for four in fours {
@@ -110,8 +110,8 @@ fn put_structs<'de, T: Codec<'de>>(elements: &[T], writer: &mut Writer) -> bool 
 
 /// Writes elements of [`WIDTH`](MethodsOf::WIDTH) bytes. The caller has made room.
 ///
-/// Four of them need one check of the room, and one new length. There is no loop over the last three,
-/// which LLVM would vectorize.
+/// Each group of four needs one capacity check and one length update. The last three are written
+/// without a loop, because LLVM would vectorize it.
 #[inline(always)]
 pub(super) fn put_numbers<'de, T: Codec<'de>>(elements: &[T], writer: &mut Writer) -> bool {
     let mut rest = elements;

@@ -11,7 +11,7 @@ use crate::schema::{self, StructSchema};
 /// The fields of a derived struct. Every struct has the walk, `read` and `write`. The derive adds the
 /// other methods where they apply.
 pub trait Struct<'de>: Codec<'de> {
-    /// What the runtime knows of the bytes before it reads or writes the struct.
+    /// The struct's compile-time wire layout.
     const LAYOUT: WireLayout = WireLayout::WALKED;
 
     /// Decodes the fields in place, in any version; `self` already holds the defaults.
@@ -51,7 +51,7 @@ pub trait Struct<'de>: Codec<'de> {
     /// With a fixed size: writes the fields to a block.
     fn to_block(&self, _: &mut BlockMut<'_>) {}
 
-    /// With the key `std_traits`: lists the fields of two structs, for `Debug` and `PartialEq`.
+    /// With `std_traits`: lists the fields of two structs, for `Debug` and `PartialEq`.
     fn pair(&self, _: &Self, _: &mut FieldPairs<'_>) {}
 
     /// Whether two structs have equal fields, by `pair`.

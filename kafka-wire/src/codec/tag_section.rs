@@ -1,4 +1,4 @@
-//! What the derive's code does with the tag section of a struct.
+//! The trait through which generated code reads and writes a struct's tag section.
 
 use super::{FieldReader, FieldWriter, OpenSection, Reader, Writer};
 use crate::error::{DecodeError, EncodeError};

@@ -21,11 +21,10 @@ pub(in crate::codec) use cold::put_any_length;
 use super::BlockMut;
 use crate::debug::Length;
 
-/// From this size on, bytes are not counted through the counter's buffer, and shared ones become
-/// segments.
+/// Byte strings of at least this size bypass the counter's buffer, and shared ones become segments.
 const LONG: usize = 1024;
 
-/// The least memory, in bytes, that is allocated.
+/// Minimum allocation in bytes.
 const FIRST_ROOM: usize = 128;
 
 /// The size of a counter's buffer. A full buffer is counted and then overwritten.
@@ -179,7 +178,7 @@ impl Writer {
         self.put_in_room(bytes)
     }
 
-    /// If the writer only counts: the number of bytes beside those in its buffer.
+    /// For a counting writer, the number of bytes counted in addition to those in its buffer.
     #[inline(always)]
     pub(super) fn counted(&mut self) -> Option<&mut usize> {
         match &mut self.target {
@@ -239,8 +238,8 @@ impl Writer {
         result
     }
 
-    /// Calls a hand-written codec, and then returns to this version. A codec that writes a message inside
-    /// its field leaves the cursor in the version of that message.
+    /// Calls a hand-written codec and then restores the version, which the codec may have changed
+    /// to write an embedded message.
     #[inline(always)]
     pub(super) fn keeping_version<R>(&mut self, write: impl FnOnce(&mut Self) -> R) -> R {
         let version = self.version;

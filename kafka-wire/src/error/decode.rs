@@ -1,4 +1,4 @@
-//! The error of decoding.
+//! Decoding errors.
 
 use alloc::boxed::Box;
 use core::fmt;
@@ -136,7 +136,7 @@ pub enum DecodeErrorKind {
     Records(RecordsErrorKind),
     /// An error from a hand-written codec.
     Other(&'static str),
-    /// A value that the field's [`Adapter`](crate::Adapter) refuses, with its reason.
+    /// A value rejected by the field's [`Adapter`](crate::Adapter), with the reason.
     Conversion(&'static str),
 }
 
@@ -164,7 +164,7 @@ impl DecodeError {
         self.0.offset.unwrap_or_default()
     }
 
-    /// Moves the error into a larger input that has `bytes` bytes before this one.
+    /// Shifts the error's offset by `bytes`, for input that is embedded in a larger buffer.
     #[must_use]
     pub(crate) fn shifted(mut self, bytes: usize) -> Self {
         self.0.offset = self.0.offset.map(|offset| offset + bytes);

@@ -1,4 +1,4 @@
-//! The error of encoding.
+//! Encoding errors.
 
 use alloc::boxed::Box;
 use core::fmt;
@@ -27,12 +27,11 @@ use crate::version::{ApiVersion, VersionRange};
 #[derive(Clone, PartialEq)]
 pub struct EncodeError(Box<Located<EncodeErrorKind>>);
 
-/// What the version cannot carry.
+/// Why a value cannot be encoded.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum EncodeErrorKind {
-    /// A value other than the default in a field that the version lacks and that is not
-    /// `ignorable`.
+    /// A non-default value in a field that is absent from this version and not `ignorable`.
     FieldNotInVersion {
         /// The versions that have the field.
         versions: VersionRange,
@@ -77,7 +76,7 @@ pub enum EncodeErrorKind {
     Records(BuildErrorKind),
     /// An error from a hand-written codec.
     Other(&'static str),
-    /// A value that the field's [`Adapter`](crate::Adapter) refuses, with its reason.
+    /// A value rejected by the field's [`Adapter`](crate::Adapter), with the reason.
     Conversion(&'static str),
 }
 

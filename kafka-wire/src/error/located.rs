@@ -50,7 +50,7 @@ impl<K: fmt::Debug> Located<K> {
 
 /// The methods that both errors have. `$error` is a box of [`Located`].
 ///
-/// `$complete` is a method that fills in what only the schema of the field tells.
+/// `$complete` is a method that fills in details from the field's schema.
 macro_rules! located {
     ($error:ident, $kind:ident $(, $complete:ident)?) => {
         impl $error {
@@ -72,7 +72,7 @@ macro_rules! located {
                 &self.0.path
             }
 
-            /// Moves the error into field `index` of `schema`.
+            /// Prepends field `index` of `schema` to the path.
             #[cold]
             #[inline(never)]
             #[must_use]
@@ -91,7 +91,7 @@ macro_rules! located {
                 self
             }
 
-            /// Moves the error into an element of an array.
+            /// Prepends an array index to the path.
             #[cold]
             #[inline(never)]
             #[must_use]

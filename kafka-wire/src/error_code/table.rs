@@ -10,8 +10,8 @@ error_codes! {
     /// The log does not have the offset: it lies before the log's start or after its end. A
     /// consumer moves its position as `auto.offset.reset` says.
     1, OFFSET_OUT_OF_RANGE;
-    /// A batch does not match its checksum or is malformed. The client repeats the request, in case
-    /// the bytes were damaged on the way.
+    /// A batch does not match its checksum or is malformed. The client retries, in case it was
+    /// corrupted in transit.
     2, CORRUPT_MESSAGE, retriable;
     /// The broker does not know the topic or does not host the partition. The client refreshes its
     /// metadata and tries again, in case the topic is new.
@@ -25,10 +25,10 @@ error_codes! {
     /// metadata and asks the new leader.
     6, NOT_LEADER_OR_FOLLOWER, retriable;
     /// The broker could not complete the request in time; it may still take effect. The client
-    /// tries again if repeating it does no harm.
+    /// retries if the request is safe to repeat.
     7, REQUEST_TIMED_OUT, retriable;
-    /// The node is shutting down or cannot be reached by the node that answers. The client turns to
-    /// another node.
+    /// The node is shutting down, or the responding node cannot reach it. The client tries another
+    /// node.
     8, BROKER_NOT_AVAILABLE;
     /// The broker does not have the replica yet, or no longer has it. The client refreshes its
     /// metadata and tries again; in a Metadata response it ignores the code.
@@ -39,11 +39,11 @@ error_codes! {
     /// The request comes from a controller that another one has replaced, in a cluster with
     /// ZooKeeper. The old controller resigns.
     11, STALE_CONTROLLER_EPOCH;
-    /// The text committed with an offset exceeds the broker's `offset.metadata.max.bytes`. The
-    /// consumer must commit a shorter one.
+    /// The metadata committed with an offset exceeds the broker's `offset.metadata.max.bytes`. The
+    /// consumer must shorten it.
     12, OFFSET_METADATA_TOO_LARGE;
-    /// The connection broke before the response came. The client connects again and repeats the
-    /// request if that does no harm.
+    /// The connection failed before the response arrived. The client reconnects, and retries if the
+    /// request is safe to repeat.
     13, NETWORK_EXCEPTION, retriable;
     /// The coordinator is still loading its state, for example after a failover. The client waits
     /// and tries again.
@@ -68,7 +68,7 @@ error_codes! {
     20, NOT_ENOUGH_REPLICAS_AFTER_APPEND, retriable;
     /// A produce request has `acks` other than -1, 0 or 1. The producer must correct it.
     21, INVALID_REQUIRED_ACKS;
-    /// The member's generation is not the group's present one. The member joins the group again.
+    /// The member's generation is not the group's current generation. The member rejoins the group.
     22, ILLEGAL_GENERATION;
     /// The member's protocol type differs from the group's, or it has no assignor in common with
     /// the other members. Its configuration must be corrected.
@@ -87,11 +87,11 @@ error_codes! {
     /// The offsets of one commit do not fit into a batch of `__consumer_offsets`. The client must
     /// commit fewer at once or shorter metadata.
     28, INVALID_COMMIT_OFFSET_SIZE;
-    /// The client may not do this with the topic. Somebody must grant it an ACL.
+    /// The client is not authorized for this operation on the topic. It needs an ACL.
     29, TOPIC_AUTHORIZATION_FAILED;
-    /// The client may not do this with the group. Somebody must grant it an ACL.
+    /// The client is not authorized for this operation on the group. It needs an ACL.
     30, GROUP_AUTHORIZATION_FAILED;
-    /// The client may not do this in the cluster. Somebody must grant it an ACL on the cluster.
+    /// The client is not authorized for this cluster operation. It needs an ACL on the cluster.
     31, CLUSTER_AUTHORIZATION_FAILED;
     /// A record's timestamp is farther from the broker's clock than the topic allows. The producer
     /// must send other timestamps.
@@ -105,7 +105,7 @@ error_codes! {
     /// The node does not support the version of the request, or something that it asks for. The
     /// client chooses a version from ApiVersions.
     35, UNSUPPORTED_VERSION;
-    /// A topic of that name exists. The client goes on with it or chooses another name.
+    /// A topic with that name already exists. The client uses it or chooses another name.
     36, TOPIC_ALREADY_EXISTS;
     /// The number of partitions is not allowed: below 1, or not more than the topic has. The client
     /// must correct it.
@@ -127,11 +127,10 @@ error_codes! {
     /// The topic's records are in a format too old for the request. The client must not use that
     /// feature.
     43, UNSUPPORTED_FOR_MESSAGE_FORMAT;
-    /// The cluster's own policy for topics or configs refuses the change. The client must ask for
-    /// something else.
+    /// The cluster's topic or config policy rejects the change. The client must modify the request.
     44, POLICY_VIOLATION;
-    /// An idempotent producer's batch does not continue its last one: a batch between them is
-    /// missing. The producer sends that one first, or begins anew with a higher epoch.
+    /// An idempotent producer's sequence numbers have a gap. The producer sends the missing batch
+    /// first, or restarts with a higher epoch.
     45, OUT_OF_ORDER_SEQUENCE_NUMBER;
     /// The leader has written a batch with these sequence numbers before. The producer counts the
     /// batch as sent.
@@ -151,10 +150,10 @@ error_codes! {
     /// The coordinator is still busy with the transactional id, for example completing its last
     /// transaction. The producer waits and tries again.
     51, CONCURRENT_TRANSACTIONS, retriable;
-    /// The transaction markers come from a coordinator that another one has replaced. The old
-    /// coordinator gives up the transaction.
+    /// The transaction markers come from a coordinator that has been replaced. The old coordinator
+    /// stops processing the transaction.
     52, TRANSACTION_COORDINATOR_FENCED;
-    /// The producer may not use the transactional id. Somebody must grant it an ACL.
+    /// The producer is not authorized to use the transactional id. It needs an ACL.
     53, TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
     /// The cluster has no authorizer, so it has no ACLs. The client cannot manage them.
     54, SECURITY_DISABLED;
@@ -168,8 +167,8 @@ error_codes! {
     57, LOG_DIR_NOT_FOUND;
     /// The client's credentials are wrong. It must not try again with the same ones.
     58, SASL_AUTHENTICATION_FAILED;
-    /// The leader has no state of the producer any more, because its records were deleted. An
-    /// idempotent producer begins its sequence numbers anew.
+    /// The leader no longer has state for the producer, because its records were deleted. An
+    /// idempotent producer resets its sequence numbers.
     59, UNKNOWN_PRODUCER_ID;
     /// The partition is being moved to other replicas. The client waits until
     /// ListPartitionReassignments no longer lists it.
@@ -186,7 +185,7 @@ error_codes! {
     /// Delegation tokens cannot be managed on this connection, because it is not authenticated or
     /// was authenticated by a token. The client must authenticate in another way.
     64, DELEGATION_TOKEN_REQUEST_NOT_ALLOWED;
-    /// The client may not do this with the delegation token. Somebody must grant it an ACL.
+    /// The client is not authorized for this operation on the delegation token. It needs an ACL.
     65, DELEGATION_TOKEN_AUTHORIZATION_FAILED;
     /// The delegation token has expired. The client needs a new one.
     66, DELEGATION_TOKEN_EXPIRED;
@@ -203,8 +202,8 @@ error_codes! {
     /// The request is not the next one of its fetch session. The client opens a new session with a
     /// full fetch.
     71, INVALID_FETCH_SESSION_EPOCH, retriable;
-    /// The partition's leader has no listener of the name that the client uses. The client tries
-    /// again; somebody must correct the brokers' listeners.
+    /// The partition leader has no listener with the name that the client connected through. The
+    /// client retries; an operator must fix the listener configuration.
     72, LISTENER_NOT_FOUND, retriable;
     /// The cluster's `delete.topic.enable` is false. Topics cannot be deleted until it is changed.
     73, TOPIC_DELETION_DISABLED;
@@ -217,7 +216,7 @@ error_codes! {
     /// The records are compressed in a way that the version of the request does not allow, such as
     /// zstd in an old one. The client needs a newer version.
     76, UNSUPPORTED_COMPRESSION_TYPE;
-    /// The broker has registered anew since it sent the request. It uses its new epoch.
+    /// The broker has re-registered since it sent the request. It must use its new epoch.
     77, STALE_BROKER_EPOCH;
     /// A new leader does not know its high watermark yet. The client tries again.
     78, OFFSET_NOT_AVAILABLE, retriable;
@@ -238,12 +237,12 @@ error_codes! {
     83, ELIGIBLE_LEADERS_NOT_AVAILABLE, retriable;
     /// The partition already has the requested leader. There is nothing to do.
     84, ELECTION_NOT_NEEDED, retriable;
-    /// The partition is not being moved, so there is nothing to cancel.
+    /// The partition is not being reassigned, so there is nothing to cancel.
     85, NO_REASSIGNMENT_IN_PROGRESS;
     /// The group is still subscribed to the topic. Its offsets can be deleted once it is not.
     86, GROUP_SUBSCRIBED_TO_TOPIC;
-    /// The broker has checked a record and refused it, for example one without a key in a compacted
-    /// topic. The producer must drop the record (KIP-467).
+    /// A record failed broker-side validation, for example because it has no key and the topic is
+    /// compacted. The producer must drop the record (KIP-467).
     87, INVALID_RECORD;
     /// A transaction that is still open has committed offsets for the partition. The consumer tries
     /// again (KIP-447).
@@ -265,8 +264,7 @@ error_codes! {
     /// Sender and receiver of a KRaft request do not agree on the set of voters. The quorum's
     /// configuration must be corrected.
     94, INCONSISTENT_VOTER_SET;
-    /// The change builds on an outdated state. The sender gets the present state and tries again
-    /// with it.
+    /// The update is based on stale state. The sender fetches the current state and retries.
     95, INVALID_UPDATE_VERSION;
     /// The controller could not change the level of a feature. The error message says why.
     96, FEATURE_UPDATE_FAILED;
@@ -292,8 +290,8 @@ error_codes! {
     104, INCONSISTENT_CLUSTER_ID;
     /// The coordinator does not know the transactional id: it was never used, or has expired.
     105, TRANSACTIONAL_ID_NOT_FOUND;
-    /// The fetch session was begun with topic names and goes on with topic ids, or the reverse. The
-    /// client opens a new session.
+    /// The fetch session switched between topic names and topic ids. The client opens a new
+    /// session.
     106, FETCH_SESSION_TOPIC_ID_ERROR, retriable;
     /// A replica of the new ISR is fenced or shutting down. The leader tries again with another ISR
     /// (KIP-841).
@@ -304,8 +302,8 @@ error_codes! {
     /// The records are only in remote storage now. The follower builds its state from there
     /// (KIP-405).
     109, OFFSET_MOVED_TO_TIERED_STORAGE;
-    /// The coordinator has given up on the member at this epoch. The member drops its partitions
-    /// and joins the group again (KIP-848).
+    /// The coordinator has fenced the member at this epoch. The member releases its partitions and
+    /// rejoins the group (KIP-848).
     110, FENCED_MEMBER_EPOCH;
     /// Another member still uses the `group.instance.id`. It must leave before this one can join
     /// (KIP-848).
@@ -330,10 +328,10 @@ error_codes! {
     117, UNKNOWN_SUBSCRIPTION_ID;
     /// The pushed metrics exceed what the broker accepts. The client pushes fewer (KIP-714).
     118, TELEMETRY_TOO_LARGE;
-    /// The controller refuses the registration, for example because the node lacks a feature of the
-    /// cluster. The node's configuration must be corrected.
+    /// The controller rejected the registration, for example because the node does not support one
+    /// of the cluster's features. The node's configuration must be corrected.
     119, INVALID_REGISTRATION;
-    /// The transaction cannot be committed. The producer aborts it and goes on with the next one
+    /// The transaction cannot be committed. The producer aborts it and can then start another
     /// (KIP-890).
     120, TRANSACTION_ABORTABLE;
     /// A share consumer acknowledges records that it no longer holds, for example because its lock

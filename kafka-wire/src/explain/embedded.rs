@@ -23,7 +23,7 @@ pub struct Embedded<'a> {
     pub schema: &'static MessageSchema,
     /// The message's version.
     pub version: ApiVersion,
-    /// What surrounds the message in `bytes`.
+    /// The framing around the message in `bytes`.
     pub form: Form,
     /// The bytes of the field.
     pub bytes: &'a [u8],
@@ -63,8 +63,8 @@ impl<'a> Embedded<'a> {
         self.form.prefix(self.bytes)
     }
 
-    /// A message after its version, as in subscriptions and principals. A newer version begins like the
-    /// newest known one.
+    /// A version-prefixed message, such as a subscription or principal. An unknown newer version is
+    /// read as the newest known one.
     fn versioned(schema: &'static MessageSchema, bytes: &'a [u8]) -> Option<Self> {
         let version = i16::from_be_bytes(*bytes.first_chunk()?).min(schema.versions.max());
         schema.versions.contains(version).then(|| Self::new(schema, version, Form::Prefixed, bytes))

@@ -1,4 +1,4 @@
-//! What surrounds a message in bytes.
+//! The framing around an encoded message.
 
 use core::fmt;
 
@@ -7,7 +7,7 @@ use crate::options::DecodeOptions;
 use crate::schema::{MessageKind, MessageSchema};
 use crate::version::ApiVersion;
 
-/// What surrounds a message in bytes.
+/// The framing around an encoded message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord)]
 #[non_exhaustive]
 pub enum Form {

@@ -1,4 +1,4 @@
-//! Guesses which message bytes are.
+//! Guesses the message type of unknown bytes.
 
 use alloc::format;
 use alloc::string::{String, ToString};
@@ -23,7 +23,7 @@ pub struct Guess {
     pub schema: &'static MessageSchema,
     /// The versions in which the bytes have the same layout.
     pub versions: VersionRange,
-    /// What surrounds the message.
+    /// The framing around the message.
     pub form: Form,
     /// Reasons for the guess.
     pub reasons: Vec<String>,

@@ -50,7 +50,7 @@ pub enum What<'a> {
     Secret,
 }
 
-/// Facts that the bytes of a message do not contain.
+/// Out-of-band information needed to interpret a message.
 #[derive(Debug, Clone, Default)]
 pub struct Context {
     log: Option<String>,
@@ -62,7 +62,7 @@ pub struct Context {
 }
 
 impl Context {
-    /// Creates a context without facts.
+    /// Creates an empty context.
     #[must_use]
     pub fn new() -> Self {
         Self::default()

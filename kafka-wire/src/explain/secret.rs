@@ -1,4 +1,4 @@
-//! Decides what is secret.
+//! Finds and redacts secrets.
 
 use alloc::vec::Vec;
 use core::ops::Range;
@@ -72,7 +72,7 @@ fn is_config(schema: &StructSchema) -> bool {
     has("value") && (has("name") || has("key"))
 }
 
-/// The places of the secrets in some bytes. The default has none.
+/// The byte ranges that contain secrets. The default value is empty.
 ///
 /// Secrets are SASL tokens, the HMACs of delegation tokens, SCRAM salts and keys, and the values of
 /// configs that are marked sensitive, have the type password or have [such a name](is_secret_config).
@@ -98,7 +98,7 @@ pub struct Secrets {
 }
 
 impl Secrets {
-    /// The text that stands for a secret in JSON.
+    /// The placeholder for a redacted secret in JSON.
     pub const HIDDEN: &'static str = "(hidden)";
 
     /// Finds the secrets in the bytes of a tree, including those in Envelopes and in records.
@@ -131,8 +131,9 @@ impl Secrets {
         Self::new(search.ranges)
     }
 
-    /// Same as [`in_record`](Self::in_record) for a record in a batch with a wrong checksum. The damage
-    /// may be in a record's type or a config's name, so a value of the metadata log is secret as a whole.
+    /// Same as [`in_record`](Self::in_record), for a batch with a checksum mismatch. The corruption
+    /// may affect a record type or config name, so a metadata log value is treated as entirely
+    /// secret.
     #[must_use]
     pub fn in_damaged_record(log: Option<&str>, key: Option<&[u8]>, value: &[u8]) -> Self {
         match search::may_hold_records(log, value) {
@@ -143,7 +144,7 @@ impl Secrets {
 
     /// Finds what may be secret in a frame that has no tree. `frame` begins with the size prefix.
     ///
-    /// Without an `api`, the frame may be a raw SASL token, so all after the size is secret.
+    /// Without an `api`, the frame may be a raw SASL token, so everything after the size is secret.
     #[must_use]
     pub fn in_undecoded(frame: &[u8], api: Option<ApiKey>) -> Self {
         let start = match api {

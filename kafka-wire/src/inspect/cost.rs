@@ -1,11 +1,11 @@
-//! The memory that values take when they are built from rows.
+//! Estimates the memory of values built from tree rows.
 
 use super::node::Content;
 use super::value::Value;
 use crate::schema::{DefaultValue, FieldSchema, FieldType, StructSchema};
 use crate::tagged::TaggedFields;
 
-/// The memory of something that is built from values, in addition to the values.
+/// The extra memory needed to convert a value to another form, such as JSON.
 pub(crate) type Cost = fn(Made<'_>) -> usize;
 
 /// A part of a value, for computing a cost.
@@ -24,8 +24,8 @@ pub(crate) enum Made<'a> {
     UnknownTag(usize),
 }
 
-/// The memory of a struct's value, in addition to the [`Value`] that holds it. A nested struct
-/// counts even if it can be null, because a Rust struct has room for it.
+/// The memory of a struct value, excluding the [`Value`] that holds it. A nested struct counts even
+/// if it is nullable, because a Rust struct stores it inline.
 pub(super) fn struct_value(schema: &StructSchema) -> usize {
     schema.fields.iter().map(|field| size_of::<Value>() + default_value(field)).sum()
 }

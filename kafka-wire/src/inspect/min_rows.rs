@@ -1,4 +1,4 @@
-//! The fewest rows of a value, which an array's count must be able to pay for.
+//! The minimum rows per value, used to check an array's count against the memory limit.
 
 use crate::schema::FieldType;
 

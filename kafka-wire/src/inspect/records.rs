@@ -1,7 +1,7 @@
 //! The rows of a records field: batches, their fields, records and their parts.
 //!
-//! Decoding a message does not look into its records, so mistakes in them are not errors of the
-//! tree: bytes that are not a batch or record get one row, with the reason.
+//! Decoding a message does not parse its records, so malformed records do not fail the tree. They
+//! get a single row with the reason.
 
 use alloc::vec::Vec;
 
@@ -47,7 +47,7 @@ impl<'a> Walker<'a> {
                     let capacity = self.nodes.capacity();
                     let before = reader.clone();
                     let Err(error) = self.batch(reader, &batch) else { continue };
-                    // If there is no room for all rows, there are none.
+                    // If the rows do not all fit in the memory limit, discard them.
                     self.take_back(rows, depth, read);
                     *reader = before;
                     reader.reserve((self.nodes.capacity() - capacity) * ROW)?;

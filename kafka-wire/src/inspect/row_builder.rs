@@ -29,12 +29,11 @@ pub(super) struct Walker<'a> {
 #[derive(Debug, Clone, Copy)]
 #[cfg_attr(not(feature = "json"), allow(dead_code, reason = "only JSON is made of values"))]
 pub(super) enum Purpose {
-    /// To be shown. Records get rows too, and values that are cut short get the rows that are
-    /// complete.
+    /// For display. Records get rows too, and truncated values keep their complete rows.
     Tree,
     /// To build values.
     Value,
-    /// To build values, and from those something with a cost of its own.
+    /// To build values and convert them to another form, which needs additional memory.
     Other(Cost),
 }
 

@@ -1,4 +1,4 @@
-//! The facts about a message that a page shows before its bytes.
+//! A summary of a message, for display above its bytes.
 
 use alloc::format;
 use alloc::string::{String, ToString};
@@ -11,8 +11,7 @@ use super::tree::Tree;
 use crate::version::VersionRange;
 
 impl Tree<'_> {
-    /// The facts about the message, as names and texts: kind, API key, versions, header versions,
-    /// and the sizes of these bytes.
+    /// A summary as label and value pairs: kind, API key, versions, header versions and sizes.
     #[must_use]
     pub fn facts(&self) -> Vec<(&'static str, String)> {
         let schema = self.schema();

@@ -1,4 +1,4 @@
-//! Builds the tree of given bytes.
+//! Builds a byte tree from an encoded message.
 
 use alloc::vec::Vec;
 use core::fmt;
@@ -179,7 +179,7 @@ impl<'a> Tree<'a> {
         self.error.as_ref().map(|(error, _)| error)
     }
 
-    /// The depth of the row that the error prevented.
+    /// The depth at which decoding failed.
     #[must_use]
     pub fn error_depth(&self) -> Option<usize> {
         self.error.as_ref().map(|(_, depth)| *depth)

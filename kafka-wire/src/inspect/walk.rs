@@ -167,7 +167,7 @@ impl<'a> Walker<'a> {
             let length = reader.length()?.unwrap_or_default();
             Ok(Content::Int(length.try_into().unwrap_or(i64::MAX)))
         })?;
-        // The rows of the rest of the message need room too.
+        // Keep part of the memory budget for the rest of the message.
         let kept = reader.memory() / 2;
         reader.reserve(kept)?;
         self.batches(reader, bytes)?;
@@ -238,7 +238,7 @@ impl<'a> Walker<'a> {
         error: DecodeError,
     ) -> Result<(), DecodeError> {
         let depth = self.depth();
-        // If elements take no bytes, nobody can tell which ones are present.
+        // For zero-sized elements, there is no way to tell how many are present.
         let smallest = element.min_size(reader.version(), reader.is_flexible());
         let count = if smallest == 0 { 0 } else { count };
         for index in 0..count {

@@ -38,7 +38,7 @@ fn nodes(keys: usize) -> usize {
     if keys <= 11 { keys.min(1) } else { keys.div_ceil(5) }
 }
 
-/// A key among others, which at worst is the first of a node.
+/// The worst-case memory of one extra key, which may allocate a new node.
 fn tagged_field(field: &FieldSchema) -> usize {
     NODE + field.schema_name.len()
 }

@@ -1,4 +1,4 @@
-//! Unknown tagged fields, which are kept beside the JSON.
+//! Unknown tagged fields, which are stored separately from the JSON.
 
 use alloc::format;
 use alloc::string::String;

@@ -1,11 +1,11 @@
-//! The attributes of a batch: the codec, the origin of timestamps, and flags.
+//! Batch attributes: compression codec, timestamp type and flags.
 
 use core::fmt;
 
 /// How the records of a batch are compressed: bits 0 to 2 of its attributes.
 ///
-/// Every number is a valid `Compression`. 0 to 4 have constants; no Kafka has written 5 to 7, and
-/// nothing but the number is known of them.
+/// Every number is a valid `Compression`. Values 0 to 4 have constants; Kafka has never used 5
+/// to 7.
 ///
 /// ```
 /// use kafka_wire::records::Compression;

@@ -84,8 +84,8 @@ impl<'a> RecordBatch<'a> {
         Self { bytes, shared, header: Header::read(bytes), index, offset, check_crc: true }
     }
 
-    /// Disables the checksum check when the records are read. Use this only for bytes that cannot
-    /// have changed on their way.
+    /// Skips the checksum check when the records are read. Use this only if the bytes cannot have
+    /// been corrupted.
     #[must_use]
     pub fn without_crc_check(self) -> Self {
         Self { check_crc: false, ..self }

@@ -6,8 +6,8 @@ use core::ops::Range;
 use super::batch::RecordBatch;
 use super::validate::ValidatedBatch;
 
-/// An index of consecutive batches, such as a segment of a log. It finds the bytes that answer a
-/// fetch, and the batch that has a record as new as a timestamp.
+/// An offset and time index over consecutive batches, such as a log segment. It finds the byte
+/// range for a fetch, and the first batch with a record at or after a timestamp.
 ///
 /// It holds positions but no bytes, so the segment can be in memory or in a file. The timestamps
 /// come from [validated](ValidatedBatch) batches, whose highest timestamp is computed from the
@@ -146,7 +146,7 @@ impl BatchIndex {
         Some((self.start(at)..entry.end, entry.last_offset))
     }
 
-    /// The number of the batch that has `offset`.
+    /// The index of the batch that contains `offset`.
     fn position(&self, offset: i64) -> usize {
         self.entries.partition_point(|entry| entry.last_offset < offset)
     }

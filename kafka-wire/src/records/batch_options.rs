@@ -1,4 +1,4 @@
-//! Options of a batch that is built.
+//! Options for building a batch.
 
 use super::attributes::{Attributes, Compression, TimestampType};
 use super::batch::RecordBatch;
@@ -286,8 +286,8 @@ pub(super) fn seal(batch: &mut [u8]) {
 }
 
 impl BatchOptions {
-    /// Sets the codec to one of your own. A later [`with_compression`](Self::with_compression) of another
-    /// number turns it off.
+    /// Compresses with a custom codec. Selecting a different codec later with
+    /// [`with_compression`](Self::with_compression) overrides it.
     #[must_use]
     pub fn with_codec(self, codec: &'static dyn CompressionCodec) -> Self {
         Self { compression: codec.compression(), codec: Some(Custom(codec)), ..self }

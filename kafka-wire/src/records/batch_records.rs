@@ -245,10 +245,10 @@ impl<'a> BatchRecords<'a> {
         }
     }
 
-    /// Returns `part`, a key or value of these records, without copying. It shares the batch's
-    /// memory if that was read from [`Bytes`], or else the decompressor's, which then allocates new
-    /// memory for the next batch. All of that memory is held as long as the part. Any other slice
-    /// is copied.
+    /// Converts `part`, a key or value of these records, to [`Bytes`] without copying. The result
+    /// shares the batch's buffer if the batch was read from `Bytes`, or the decompressor's buffer
+    /// if it was compressed; the decompressor then allocates a new buffer for the next batch. The
+    /// result keeps the whole buffer alive. Any other slice is copied.
     ///
     /// ```
     /// use bytes::Bytes;

@@ -28,10 +28,10 @@ impl<'a> RecordsRef<'a> {
 /// An iterator over record batches. It looks at the 61 bytes of each header, and not at the
 /// records.
 ///
-/// A broker cuts a fetch response at a number of bytes, so the last batch may be partial. The
-/// iterator ends before a partial batch, and [`partial`](Self::partial) describes it; with
-/// [`whole`](Self::whole), it is an error. After an error, the iterator ends, because the start of
-/// the next batch is unknown.
+/// A broker truncates a fetch at a byte limit, so the last batch may be partial. The iterator stops
+/// before a partial batch, and [`partial`](Self::partial) describes it. Use [`whole`](Self::whole)
+/// to make it an error instead. Iteration ends after an error, because the start of the next batch
+/// is unknown.
 ///
 /// ```
 /// use kafka_wire::records::{BatchOptions, Batches};

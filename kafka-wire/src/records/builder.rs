@@ -16,7 +16,7 @@ use super::record::{Record, RecordHeaders};
 use crate::debug::Length;
 use crate::error::{EncodeError, PathSegment};
 
-/// The first capacity in bytes, which doubles as it fills.
+/// Initial capacity in bytes. It doubles as the buffer fills.
 const FIRST_ROOM: usize = 1 << 10;
 
 /// The safety factor of Kafka's producers for an estimated compression ratio.
@@ -239,7 +239,7 @@ impl RecordBatchBuilder {
         Ok(())
     }
 
-    /// Makes room up to `end`, and as much again, but uses the existing capacity first.
+    /// Grows the buffer to hold `end` bytes, doubling it, but uses existing capacity first.
     fn make_room(&mut self, end: usize) {
         let doubled = end.saturating_mul(2).max(FIRST_ROOM);
         let capacity = self.buf.capacity();

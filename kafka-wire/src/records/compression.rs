@@ -1,4 +1,4 @@
-//! The codecs, one for each feature.
+//! Compression codecs, each behind a feature.
 
 mod custom;
 mod fault;
@@ -45,8 +45,8 @@ pub(super) enum End {
 }
 
 impl Decompressor {
-    /// Decompresses the records of a batch of magic 2 as far as Kafka's streams return them before
-    /// they end or fail. Only limits and codecs that are not built in are errors.
+    /// Decompresses as much of a magic 2 batch as Kafka's input streams would return before ending
+    /// or failing. The only errors are an exceeded limit and a codec that is not built in.
     pub(super) fn deliver(
         &mut self,
         compression: Compression,
@@ -122,7 +122,7 @@ impl Decompressor {
         Err(batch.error("attributes", kind, at))
     }
 
-    /// Decompresses with the program's own codec or a built-in one; `None` if there is neither.
+    /// Decompresses with a custom or built-in codec; `None` if neither is available.
     fn read(
         &self,
         compression: Compression,
@@ -208,8 +208,8 @@ fn read(
     }
 }
 
-/// Decompresses what Kafka's stream for a codec returns from malformed bytes. On each read, a
-/// stream returns what it has; if it fails during the read, it returns nothing.
+/// Reproduces the output of Kafka's input stream for malformed data. Each successful read returns
+/// the available bytes, and a failing read returns none.
 #[cold]
 #[cfg_attr(
     not(all(feature = "gzip", feature = "snappy", feature = "lz4", feature = "zstd")),

@@ -1,4 +1,4 @@
-//! Errors of record batches, in addition to those of any bytes.
+//! Decoding errors specific to record batches.
 
 use core::fmt;
 
@@ -104,8 +104,8 @@ pub enum RecordsErrorKind {
         /// The magic.
         magic: i8,
     },
-    /// A compressed message of magic 1 whose offset, that of its last message, is smaller than that
-    /// message's relative offset.
+    /// A compressed magic 1 message whose offset is below the relative offset of its last inner
+    /// message.
     WrapperOffset {
         /// The compressed message's offset.
         offset: i64,

@@ -30,7 +30,7 @@ pub(crate) const LOG_OVERHEAD: usize = 12;
 /// The smallest length of a batch of any magic: a message of magic 0 without key and value.
 pub(super) const LEAST_LENGTH: i32 = 14;
 
-/// The header fields. Fields that magic 0 and 1 lack have the value that means none.
+/// The header fields. Those missing from magic 0 and 1 hold their "none" sentinel.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Header {
     pub(super) base_offset: i64,
@@ -166,7 +166,7 @@ pub(super) fn part(name: &'static str, kind: RecordsErrorKind, offset: usize) ->
     kind.at(offset).inside(PathSegment::Part(name))
 }
 
-/// Moves an error into the batch with this index.
+/// Adds the batch index to an error's path.
 #[cold]
 pub(super) fn in_batch(error: DecodeError, index: usize) -> DecodeError {
     error.at_index(index).inside(PathSegment::Part("batches"))

@@ -147,7 +147,7 @@ impl<'r> RecordIter<'r> {
         self.in_batch(error.inside(PathSegment::Part(name)))
     }
 
-    /// Moves an error into the last record, and ends the iteration.
+    /// Adds the last record's index to an error's path, and ends the iteration.
     #[cold]
     pub(super) fn fail(&mut self, error: DecodeError) -> DecodeError {
         let index = self.place.count - self.left - 1;
@@ -168,8 +168,8 @@ impl<'r> RecordIter<'r> {
 impl<'r> Iterator for RecordIter<'r> {
     type Item = Result<Record<'r>, DecodeError>;
 
-    /// Always inline: as a function, it returns the record in memory, and a caller that keeps the
-    /// record waits for the stores of its parts.
+    /// Always inlined. Otherwise the record is returned through memory, and a caller that moves it
+    /// hits a store-forwarding stall.
     #[inline(always)]
     fn next(&mut self) -> Option<Self::Item> {
         if self.left == 0 {

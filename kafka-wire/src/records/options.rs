@@ -1,4 +1,4 @@
-//! The limits of decompression, and the memory for it.
+//! Decompression limits and buffers.
 
 use alloc::vec::Vec;
 use core::fmt;
@@ -36,7 +36,7 @@ impl RecordsOptions {
         Self { batch_limit: 64 << 20, total_limit: usize::MAX }
     }
 
-    /// The most bytes of one batch's decompressed records. The default is 64 MiB.
+    /// Maximum decompressed size of one batch, in bytes. The default is 64 MiB.
     #[must_use]
     pub const fn batch_limit(&self) -> usize {
         self.batch_limit
@@ -48,9 +48,9 @@ impl RecordsOptions {
         Self { batch_limit: bytes, ..self }
     }
 
-    /// The most bytes of all decompressed records since [`Decompressor::reset`]. By default, there
-    /// is no such limit: each batch has its own budget, and memory is reused from one batch to the
-    /// next, so a consumer can run as long as it likes.
+    /// Maximum total decompressed bytes since [`Decompressor::reset`]. The default is unlimited,
+    /// which suits long-running consumers: each batch is still limited, and memory is reused
+    /// between batches.
     #[must_use]
     pub const fn total_limit(&self) -> usize {
         self.total_limit
@@ -66,9 +66,8 @@ impl RecordsOptions {
 /// Decompresses batches one after another into the same memory, within the limits of
 /// [`RecordsOptions`]. Batches that are not compressed bypass it and take no memory.
 ///
-/// Each batch has its own budget, [`RecordsOptions::batch_limit`]. For a budget that spans several
-/// batches, set [`RecordsOptions::total_limit`] too, and start a new span with
-/// [`reset`](Self::reset):
+/// Each batch is limited by [`RecordsOptions::batch_limit`]. To limit several batches together,
+/// also set [`RecordsOptions::total_limit`], and restart the count with [`reset`](Self::reset):
 ///
 /// ```
 /// use kafka_wire::Records;
@@ -95,18 +94,18 @@ pub struct Decompressor {
     pub(super) total: usize,
     /// The last batch's decompressed bytes.
     pub(super) buffer: Bytes,
-    /// Codecs of the program's own.
+    /// Custom codecs.
     pub(super) codecs: Vec<Custom>,
 }
 
 impl Decompressor {
-    /// Creates a decompressor with these limits and without memory.
+    /// Creates a decompressor with these limits, without allocating.
     #[must_use]
     pub fn new(options: RecordsOptions) -> Self {
         Self { options, total: 0, buffer: Bytes::new(), codecs: Vec::new() }
     }
 
-    /// Starts a new span: [`total`](Self::total) restarts at 0. The memory is kept.
+    /// Resets [`total`](Self::total) to 0, keeping the buffer.
     pub fn reset(&mut self) {
         self.total = 0;
     }
@@ -118,9 +117,8 @@ impl Decompressor {
     }
 }
 
-/// Leaves out the decompressed bytes.
 impl Decompressor {
-    /// Decompresses with a codec of your own. A later one with the same number replaces it.
+    /// Registers a custom codec, replacing any earlier codec with the same id.
     #[must_use]
     pub fn with_codec(mut self, codec: &'static dyn CompressionCodec) -> Self {
         self.codecs.retain(|other| other.compression() != codec.compression());
@@ -129,6 +127,7 @@ impl Decompressor {
     }
 }
 
+/// Leaves out the decompressed bytes.
 impl fmt::Debug for Decompressor {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Decompressor")

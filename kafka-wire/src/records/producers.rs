@@ -8,8 +8,8 @@ use crate::error_code::ErrorCode;
 /// How many batches a producer may have in flight, any of which it may send again.
 const BATCHES: usize = 5;
 
-/// A broker's memory of a partition's idempotent producers (KIP-98). It keeps the sequence numbers
-/// of each producer's last five batches, so that a batch that is sent again is appended only once.
+/// The idempotent producer state of a partition (KIP-98). It keeps the sequence numbers of each
+/// producer's last five batches, so that retried batches are deduplicated.
 ///
 /// ```
 /// use kafka_wire::records::{
@@ -30,15 +30,14 @@ const BATCHES: usize = 5;
 /// ```
 ///
 /// # Memory
-/// It remembers up to the number of producers given to [`new`](Self::new), with a few hundred bytes
-/// each. Beyond that, it forgets the producer with the oldest last batch, and treats that
-/// producer's next batch as a new producer's. To forget silent producers as Kafka does, call
-/// [`forget_expired`](Self::forget_expired) from time to time.
+/// It tracks up to the number of producers passed to [`new`](Self::new), at a few hundred bytes
+/// each. Beyond that, it evicts the least recently active producer, which is treated as new if it
+/// returns. To expire idle producers as Kafka does, call [`forget_expired`](Self::forget_expired)
+/// periodically.
 #[derive(Debug)]
 pub struct ProducerSequences {
     by_id: BTreeMap<i64, Producer>,
-    /// The producer ids by the offset of their last batch: the producer that was silent for longest
-    /// comes first.
+    /// Producer ids keyed by the offset of their last batch, so least recently active first.
     by_offset: BTreeMap<i64, i64>,
     limit: usize,
 }
@@ -91,8 +90,8 @@ impl ProducerSequences {
         self.by_id.is_empty()
     }
 
-    /// Checks the sequence numbers of a batch. Unless it is a repeated one, remembers it as
-    /// appended at `base_offset`.
+    /// Checks a batch's sequence numbers. Unless the batch is a duplicate, records it as appended
+    /// at `base_offset`.
     ///
     /// # Errors
     /// `OUT_OF_ORDER_SEQUENCE_NUMBER` (45) for a gap, or for a new epoch that does not start with
@@ -150,12 +149,12 @@ impl ProducerSequences {
         Ok(Sequence::Next)
     }
 
-    /// Forgets the producers whose last batch is at least `expiration_ms` old at `now_ms`, except
-    /// those for whose id `has_open_transaction` returns true. Their next batches are treated as new
-    /// producers'.
+    /// Removes producers whose last batch is at least `expiration_ms` old at `now_ms`, unless
+    /// `has_open_transaction` returns true for their id. A removed producer is treated as new if it
+    /// returns.
     ///
-    /// Kafka does this every ten minutes, with a `producer.id.expiration.ms` of one day. As there,
-    /// the age of a batch is that of its highest timestamp.
+    /// Kafka does this every ten minutes, with a `producer.id.expiration.ms` of one day. As in
+    /// Kafka, a batch's age is measured from its highest timestamp.
     pub fn forget_expired(
         &mut self,
         now_ms: i64,
@@ -168,8 +167,8 @@ impl ProducerSequences {
         self.by_offset.retain(|_, id| self.by_id.contains_key(id));
     }
 
-    /// Forgets the producers whose batches all start before `offset`. Their next batches are treated
-    /// as new producers', so a batch that is sent again is appended twice.
+    /// Removes producers whose batches all start before `offset`. A removed producer is treated as
+    /// new, so a batch that it retries is appended twice.
     ///
     /// Kafka does not do this: it keeps producers when the start of the log moves, and
     /// [expires](Self::forget_expired) them by time.

@@ -1,4 +1,4 @@
-//! A fetch without aborted transactions.
+//! Filters aborted transactions out of a fetch.
 
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
@@ -11,9 +11,9 @@ use crate::error::DecodeError;
 /// Selects the batches of a fetch that a consumer with the isolation level `READ_COMMITTED` reads
 /// (KIP-98).
 ///
-/// A fetch response contains aborted transactions too, and lists them beside the records. The
-/// consumer skips their batches. It also skips control batches, which are not for applications. Use
-/// one value for each partition of each response.
+/// A fetch response includes the records of aborted transactions, along with a list of those
+/// transactions. The consumer must skip their batches, and also control batches, which are not
+/// meant for applications. Create one filter per partition in each response.
 ///
 /// ```
 /// use kafka_wire::messages::fetch::PartitionData;

@@ -79,8 +79,8 @@ impl fmt::Debug for RecordHeader<'_> {
 
 /// The headers of a record, in order. A key can occur more than once.
 ///
-/// These are either the headers of a decoded record, which were checked then and are decoded on
-/// access, or a list of your own:
+/// The headers either come from a decoded record, in which case they are already validated and are
+/// decoded lazily, or from a slice that you provide:
 ///
 /// ```
 /// use kafka_wire::records::{RecordHeader, RecordHeaders};

@@ -67,7 +67,7 @@ impl Trace for Last {
     }
 }
 
-/// The error of `bytes`, which end at the offset `end` and which `read` cannot decode.
+/// Locates the error in `bytes`, which `read` failed to decode. `end` is the offset of their end.
 #[cold]
 #[inline(never)]
 pub(super) fn explain<'a, T>(

@@ -1,4 +1,4 @@
-//! The checks of a broker on produced batches.
+//! Broker-side validation of produced batches.
 //!
 //! The order of the checks is Kafka's, since it decides which code a batch with several flaws gets:
 //! `ProduceRequest.validateRecords`, the size and the checksum in `UnifiedLog`, then `LogValidator`
@@ -78,13 +78,16 @@ impl ValidationOptions {
     /// ```
     ///
     /// # Errors
-    /// [`ValidationError::code`] is the code for the response. Clients retry only after
-    /// `CORRUPT_MESSAGE` (2), for a batch that was damaged on its way. `INVALID_RECORD` (87) and
-    /// `INVALID_TIMESTAMP` (32) are for records that no retry fixes. `UNSUPPORTED_COMPRESSION_TYPE`
-    /// (76) is for zstd in an old version and for codecs that are not built in, and
-    /// `MESSAGE_TOO_LARGE` (10) is for batches that exceed a limit. For cases that Kafka's classes
-    /// do not foresee, such as damaged compressed data, they answer `UNKNOWN_SERVER_ERROR` (-1),
-    /// and so does this.
+    /// [`ValidationError::code`] is the error code for the response:
+    ///
+    /// - `CORRUPT_MESSAGE` (2): the batch was corrupted in transit. Clients retry only this error.
+    /// - `INVALID_RECORD` (87), `INVALID_TIMESTAMP` (32): the records are invalid, so a retry
+    ///   cannot help.
+    /// - `UNSUPPORTED_COMPRESSION_TYPE` (76): zstd in an old version, or a codec that is not built
+    ///   in.
+    /// - `MESSAGE_TOO_LARGE` (10): the batch exceeds a limit.
+    /// - `UNKNOWN_SERVER_ERROR` (-1): as in Kafka, any case without a specific code, such as
+    ///   corrupt compressed data.
     pub fn validate(
         &self,
         records: &Records,
@@ -329,7 +332,7 @@ impl Scan<'_> {
         }
     }
 
-    /// Finds what `LogValidator.validateRecord` finds.
+    /// Applies the checks of `LogValidator.validateRecord`.
     #[inline]
     fn why_invalid(&self, timestamp: i64, fields: &Fields<'_>) -> Option<InvalidRecordKind> {
         let rules = self.rules;

@@ -1,4 +1,4 @@
-//! The words of Kafka's schema files.
+//! Formats types in the notation of Kafka's schema files.
 
 use super::FieldType;
 

@@ -18,9 +18,9 @@ pub(crate) const fn min_size(schema: &StructSchema, version: i16, flexible: bool
     size
 }
 
-/// A size that no minimum of the struct exceeds in any version that is `flexible`, or in any that is not,
-/// and whether it is the minimum in all of them. If the struct may have no bytes, the size is the largest
-/// number, because a count of such elements needs more than a check: see `Reader::nullable_count`.
+/// An upper bound on the struct's minimum size across all flexible (or all non-flexible) versions,
+/// and whether the bound is exact in all of them. For a struct that can be zero-sized, the bound is
+/// `u32::MAX`, which forces the slow path: see `Reader::nullable_count`.
 #[must_use]
 #[inline]
 pub(crate) const fn largest_min_size(schema: &StructSchema, flexible: bool) -> (u32, bool) {
@@ -31,7 +31,7 @@ pub(crate) const fn largest_min_size(schema: &StructSchema, flexible: bool) -> (
     let mut rest = schema.fields;
     while let [field, others @ ..] = rest {
         rest = others;
-        // A field that is tagged from its first version on is in no struct's smallest value.
+        // A field that is always tagged does not add to the minimum size.
         if field.tag.is_some() && field.tagged_versions.min() <= field.versions.min() {
             continue;
         }

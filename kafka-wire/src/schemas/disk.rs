@@ -1,4 +1,4 @@
-//! Reads schema files and folders. Each error names its file.
+//! Reads schema files and directories. Each error names its file.
 
 use std::collections::HashSet;
 use std::fs;
@@ -16,7 +16,7 @@ pub fn read(path: &Path) -> io::Result<String> {
     fs::read_to_string(path).map_err(about(path))
 }
 
-/// Lists a folder, sorted by name.
+/// Lists a directory, sorted by name.
 ///
 /// # Errors
 /// If reading fails.
@@ -34,7 +34,7 @@ pub fn is_schema(path: &Path) -> bool {
     path.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("json"))
 }
 
-/// The schema files in a folder and its subfolders, or one file, with the texts that `read` gives.
+/// Loads one schema file, or all of them under a directory, using `read`.
 ///
 /// # Errors
 /// If reading fails, or a file is too large for a schema.
@@ -57,7 +57,7 @@ pub fn texts(
     files.into_iter().map(text).collect()
 }
 
-/// Visits each folder once, however many links lead to it.
+/// Visits each directory once, even if several symlinks lead to it.
 fn find(folder: &Path, seen: &mut HashSet<PathBuf>, files: &mut Vec<PathBuf>) -> io::Result<()> {
     if !seen.insert(folder.canonicalize().map_err(about(folder))?) {
         return Ok(());

@@ -1,5 +1,5 @@
-//! A schema in the form of its file, with lines and mistakes, for programs that write it in another
-//! syntax. This is not part of the stable API.
+//! The syntax tree of a schema file, with line numbers and errors, for tools that translate it to
+//! another syntax. This is not part of the stable API.
 
 mod check;
 pub mod default;

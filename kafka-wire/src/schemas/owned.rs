@@ -23,7 +23,7 @@ pub struct OwnedMessage {
     pub versions: VersionRange,
     /// The versions with compact lengths and tagged fields. They may extend beyond `versions`.
     pub flexible: VersionRange,
-    /// The servers that answer this request; empty for other kinds.
+    /// The listeners that serve this request; empty for other kinds.
     pub listeners: Vec<Listener>,
     /// Whether the highest version of this request may still change.
     pub latest_version_unstable: bool,

@@ -1,4 +1,4 @@
-//! Checks that the types of fields can make the defaults that the schema gives them.
+//! Checks that each field's type can represent its schema default.
 
 use alloc::format;
 use alloc::string::String;

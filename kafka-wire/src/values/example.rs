@@ -1,4 +1,4 @@
-//! Example values for people.
+//! Human-readable example values.
 
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;

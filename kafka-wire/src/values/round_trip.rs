@@ -1,4 +1,4 @@
-//! Tests a struct in one line.
+//! Round-trip test assertions.
 
 use alloc::format;
 use alloc::string::String;
@@ -14,7 +14,7 @@ use crate::version::ApiVersion;
 
 /// The number of values that are tested in each version.
 const CASES: usize = 64;
-/// The most values that are generated for a version, if adapters refuse some.
+/// Maximum values generated per version when adapters reject some.
 const ATTEMPTS: usize = 16 * CASES;
 
 /// Asserts that generated values of `M` survive a round trip, in every version.
@@ -44,10 +44,10 @@ const ATTEMPTS: usize = 16 * CASES;
 /// ```
 ///
 /// # Panics
-/// If a value is refused or changed, or if the type of a field cannot make the field's `default`. A
-/// hand-written [`Codec`] may refuse or change values on purpose; test such a message with
-/// [`assert_round_trip_keeps`]. Values that an [`Adapter`](crate::Adapter) refuses are skipped, unless a version
-/// has no others.
+/// If a value is rejected or changed, or if a field's type cannot represent its `default`. If a
+/// hand-written [`Codec`] rejects or changes values on purpose, use [`assert_round_trip_keeps`]
+/// instead. Values rejected by an [`Adapter`](crate::Adapter) are skipped, unless that leaves none
+/// for a version.
 #[track_caller]
 pub fn assert_round_trip<M: KafkaMessage + Codec<'static>>() {
     assert_defaults(M::SCHEMA);
@@ -72,8 +72,8 @@ pub fn assert_round_trip<M: KafkaMessage + Codec<'static>>() {
 /// [`assert_round_trip_keeps`] compares the values too.
 ///
 /// # Panics
-/// If there is no value, if no version can carry a value, if a value's bytes are refused or changed, or if
-/// the type of a field cannot make the field's `default`.
+/// If `values` is empty, if a value cannot be encoded in any version, if its bytes are rejected or
+/// changed, or if a field's type cannot represent its `default`.
 #[track_caller]
 pub fn assert_round_trip_of<M: KafkaMessage + Codec<'static>>(values: impl IntoIterator<Item = M>) {
     assert_each(values, |_, _, _| Ok(()));
@@ -176,9 +176,9 @@ fn generated_round_trips<M: KafkaMessage + Codec<'static>>(
     if passed == 0 { Err(refusal) } else { Ok(()) }
 }
 
-/// Why bytes did not come back.
+/// Why a round trip failed.
 enum Failure {
-    /// An adapter refuses a value in them.
+    /// An adapter rejected a value.
     NotConverted(String),
     Wrong(String),
 }

@@ -1,31 +1,31 @@
-//! A vector whose fields are moved one by one.
+//! A `Vec<u8>` split into its raw parts.
 
 use alloc::vec::Vec;
 use core::mem::{self, ManuallyDrop};
 use core::ops::{Deref, DerefMut};
 use core::{fmt, ptr};
 
-/// The most bytes that [`Buffer::append_each`] appends for one item.
+/// Maximum item size for [`Buffer::append_each`], in bytes.
 pub const MOST_OF_ITEM: usize = 128;
 
 /// The memory of a `Vec<u8>`, which is appended to within its capacity.
 ///
-/// It has no destructor, so that it can live in registers: whoever creates one turns it back into a
-/// vector, or leaks the memory.
+/// It has no destructor, so that it can live in registers. Convert it back into a vector, or its
+/// memory leaks.
 ///
-/// The order of the fields is not that of a `Vec`. In the same order, LLVM moves two fields with one
-/// load of 16 bytes, which waits for the last stores to both of them.
+/// The field order deliberately differs from `Vec`'s. With the same order, LLVM moves two fields
+/// with one 16-byte load, which causes a store-forwarding stall.
 #[repr(C)]
 pub struct Buffer {
     /// From a `Vec`, like the other fields, and nothing else refers to its memory.
     start: *mut u8,
     capacity: usize,
-    /// At most `capacity`. So many bytes are initialized.
+    /// The number of initialized bytes; at most `capacity`.
     length: usize,
 }
 
 impl Buffer {
-    /// Creates a buffer without memory.
+    /// Creates an empty buffer without allocating.
     #[must_use]
     pub const fn new() -> Self {
         Self { start: ptr::dangling_mut(), capacity: 0, length: 0 }
@@ -39,14 +39,15 @@ impl Buffer {
         unsafe { Vec::from_raw_parts(self.start, self.length, self.capacity) }
     }
 
-    /// Takes the memory and leaves a buffer without, like `mem::take`.
+    /// Takes the buffer and leaves an empty one, like `mem::take`.
     #[must_use]
     #[inline(always)]
     pub fn take(&mut self) -> Self {
         mem::take(self)
     }
 
-    /// Does what needs a vector, such as growing. If `change` panics, the buffer is empty.
+    /// Runs `change` on the buffer as a `Vec`, for example to grow it. A panic leaves the buffer
+    /// empty.
     #[inline]
     pub fn with_vec<R>(&mut self, change: impl FnOnce(&mut Vec<u8>) -> R) -> R {
         let mut vec = self.take().into_vec();
@@ -55,7 +56,7 @@ impl Buffer {
         result
     }
 
-    /// How many bytes can be appended.
+    /// The spare capacity in bytes.
     #[must_use]
     #[inline(always)]
     pub fn room(&self) -> usize {
@@ -83,7 +84,7 @@ impl Buffer {
     #[inline(always)]
     pub fn append(&mut self, bytes: &[u8]) -> bool {
         let Some(room) = self.first_room(bytes.len()) else { return false };
-        // SAFETY: the room has as many bytes, and nothing else refers to it.
+        // SAFETY: the spare capacity holds `bytes.len()` bytes and is not aliased.
         unsafe { room.copy_from_nonoverlapping(bytes.as_ptr(), bytes.len()) };
         // SAFETY: the capacity suffices, and the copy has initialized these bytes.
         unsafe { self.initialized(bytes.len()) };
@@ -97,19 +98,19 @@ impl Buffer {
         let Some(room) = self.first_room(N + bytes.len()) else { return false };
         // The length comes first, so that `memcpy` can be a tail call. Nothing can see it meanwhile.
         self.length += N + bytes.len();
-        // SAFETY: the room has at least as many bytes, and nothing else refers to it.
+        // SAFETY: the spare capacity holds at least `N` bytes and is not aliased.
         unsafe { room.copy_from_nonoverlapping(prefix.as_ptr(), N) };
-        // SAFETY: the room has as many bytes left. With this copy, all of them are initialized.
+        // SAFETY: `bytes.len()` bytes of capacity remain, and this copy initializes them.
         unsafe { room.wrapping_add(N).copy_from_nonoverlapping(bytes.as_ptr(), bytes.len()) };
         true
     }
 
-    /// Appends `size` bytes for each item, which are 0 where `fill` writes nothing, if the capacity
-    /// suffices for all, and returns whether it does. If `fill` returns `false`, or if `size` is 0 or
-    /// more than [`MOST_OF_ITEM`], appends nothing and returns `false`.
+    /// Appends `size` bytes per item, zeroed and then passed to `fill`. Appends nothing and returns
+    /// `false` if the capacity is insufficient, if `fill` returns `false`, or if `size` is 0 or
+    /// exceeds [`MOST_OF_ITEM`].
     ///
-    /// There is one check of the room and one new length for all items. `size` should be a constant, so
-    /// that the bytes of an item become a few stores.
+    /// The capacity is checked and the length updated once for all items. `size` should be a
+    /// constant, so that each item compiles to a few stores.
     #[must_use]
     #[inline(always)]
     pub fn append_each<T>(
@@ -129,7 +130,7 @@ impl Buffer {
             if !fill(item, bytes) {
                 return false;
             }
-            // SAFETY: the room has `size` bytes for each item.
+            // SAFETY: the spare capacity holds `size` bytes per item.
             let place = unsafe { room.add(at * size) };
             // SAFETY: both have `size` bytes, and nothing else refers to the array.
             unsafe { place.copy_from_nonoverlapping(bytes.as_ptr(), size) };
@@ -139,7 +140,7 @@ impl Buffer {
         true
     }
 
-    /// The memory after the content, if it has `length` bytes.
+    /// A pointer to the spare capacity, if it holds at least `length` bytes.
     #[inline(always)]
     pub(crate) fn first_room(&mut self, length: usize) -> Option<*mut u8> {
         // SAFETY: the content ends within the memory.
@@ -147,7 +148,7 @@ impl Buffer {
     }
 
     /// # Safety
-    /// The room must have `length` bytes, and they must be initialized.
+    /// The first `length` bytes of spare capacity must exist and be initialized.
     #[inline(always)]
     pub(crate) unsafe fn initialized(&mut self, length: usize) {
         self.length += length;
@@ -175,8 +176,8 @@ pub fn lend<R, E>(
     mem::forget(lent);
     match result {
         Ok(value) => {
-            // SAFETY: `place` is from a reference. What is there gave its memory to the buffer, so it
-            // is overwritten and not dropped.
+            // SAFETY: `place` comes from a reference. The old vector's allocation moved into the
+            // buffer, so it is overwritten without being dropped.
             unsafe { place.write(buffer.into_vec()) };
             Ok(value)
         }
@@ -188,9 +189,9 @@ pub fn lend<R, E>(
     }
 }
 
-/// Stores a buffer in `place` with the length that `place` has, or its own if it is shorter. Gets the
-/// fields one by one, so that the caller keeps them in registers, and reads the length again, so that
-/// it occupies none.
+/// Stores a buffer in `place`, truncated to the previous length of `place`. It takes the fields
+/// separately, so that the caller can keep them in registers, and reloads the previous length to
+/// save another register.
 ///
 /// # Safety
 /// `place` must be valid, and have given its memory to the buffer.
@@ -198,21 +199,21 @@ pub fn lend<R, E>(
 #[inline(never)]
 unsafe fn shorten(place: *mut Vec<u8>, start: *mut u8, capacity: usize, length: usize) {
     let mut buffer = Buffer { start, capacity, length };
-    // SAFETY: the caller guarantees that it is valid. A length needs no memory.
+    // SAFETY: the caller guarantees that `place` is valid. `len` does not access the allocation.
     let before = unsafe { (*place).len() };
     buffer.truncate(before);
-    // SAFETY: the caller guarantees that what is there owns no memory any more.
+    // SAFETY: the caller guarantees that the old vector no longer owns its allocation.
     unsafe { place.write(buffer.into_vec()) };
 }
 
-/// Empties a vector whose memory is lent, if a panic loses the memory.
+/// Drop guard that resets a vector to empty if a panic occurs while its allocation is lent out.
 struct Lent(*mut Vec<u8>);
 
 impl Drop for Lent {
     #[cold]
     fn drop(&mut self) {
-        // SAFETY: the pointer is from a reference that outlives `self`. What is there owns no memory
-        // any more, so it is overwritten and not dropped.
+        // SAFETY: the pointer comes from a reference that outlives `self`. The old vector no longer
+        // owns its allocation, so it is overwritten without being dropped.
         unsafe { self.0.write(Vec::new()) };
     }
 }
@@ -237,7 +238,7 @@ impl Deref for Buffer {
 
     #[inline(always)]
     fn deref(&self) -> &[u8] {
-        // SAFETY: so many bytes are initialized, and `self` owns them.
+        // SAFETY: the first `length` bytes are initialized, and `self` owns them.
         unsafe { core::slice::from_raw_parts(self.start, self.length) }
     }
 }

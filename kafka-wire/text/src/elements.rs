@@ -3,8 +3,8 @@
 use alloc::vec::Vec;
 use core::mem::{ManuallyDrop, forget, replace};
 
-/// Replaces `place`, a vector without memory, with `count` defaults. Calls `fill` for each element right
-/// after creating it. If `fill` returns false, that element is the last one, and this returns false.
+/// Replaces the unallocated vector `place` with `count` default elements, calling `fill` on each as
+/// it is created. If `fill` returns false, stops after that element and returns false.
 ///
 /// `push` does the same with a path that grows the vector and one that drops the element, which rustc and
 /// LLVM would compile for each of the hundreds of structs in Kafka's arrays.
@@ -26,7 +26,7 @@ pub fn fill_defaults<T: Default>(
         // SAFETY: the place is aligned, within the capacity, and holds no element yet.
         unsafe { element.write(T::default()) };
         length += 1;
-        // SAFETY: the loop has initialized so many elements.
+        // SAFETY: the loop has initialized `length` elements.
         unsafe { place.set_len(length) };
         // SAFETY: the element is initialized, and `fill` cannot reach the vector.
         if !fill(unsafe { &mut *element }) {

@@ -9,8 +9,8 @@
 //!   several unfinished stores, which instruction counts do not show.
 //! - Text in a frame is nearly always short ASCII, and more of the frame follows it.
 //!   [`ascii_prefix`] and [`Text::from_ascii_prefix`] then check three words without a loop.
-//! - [`Buffer`] is a vector that is taken apart: its functions write where there is room, and contain
-//!   no path on which it grows.
+//! - [`Buffer`] is a vector split into its raw parts. Its methods write only into spare capacity,
+//!   so they have no grow path.
 //! - [`fill_defaults`] and [`push_in_capacity`] create the elements of an array in place, with little
 //!   code to compile.
 

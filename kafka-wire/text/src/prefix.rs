@@ -1,4 +1,4 @@
-//! ASCII text, which nearly all text is.
+//! Fast paths for ASCII text, the common case.
 
 use crate::words::{is_ascii, prefix};
 

@@ -109,8 +109,8 @@ impl Text {
             .then(|| unsafe { Self::inline(words, bytes.len()) })
     }
 
-    /// Appends the text after `size`, which gets its length, if it is inline and the capacity
-    /// suffices for all 24 bytes of a text. Returns whether it did.
+    /// Appends the length prefix that `size` builds, then the text. Returns `false` unless the text
+    /// is inline and there is capacity to copy all 24 bytes of it.
     ///
     /// A copy of 24 bytes takes a few instructions, and a copy of another length takes a call.
     #[must_use]
@@ -125,13 +125,13 @@ impl Text {
         }
         let tag = self.tail.tag();
         let Some(room) = buf.first_room(SIZE + BLOCK) else { return false };
-        // SAFETY: the room has at least as many bytes, and nothing else refers to it.
+        // SAFETY: the spare capacity holds at least `SIZE` bytes and is not aliased.
         unsafe { room.copy_from_nonoverlapping(size(tag - 1).as_ptr(), SIZE) };
         let text = from_ref(self).cast::<u8>();
         let room = room.wrapping_add(SIZE);
-        // SAFETY: the room has as many bytes left, and inline text initializes all of its bytes.
+        // SAFETY: `BLOCK` bytes of capacity remain, and inline text is fully initialized.
         unsafe { room.copy_from_nonoverlapping(text, BLOCK) };
-        // SAFETY: the room suffices for `SIZE` and at most `INLINE` bytes, which are initialized.
+        // SAFETY: the capacity covers `SIZE` plus at most `INLINE` bytes, all initialized.
         unsafe { buf.initialized(SIZE + usize::from(tag) - 1) };
         true
     }

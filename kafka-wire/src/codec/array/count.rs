@@ -35,8 +35,8 @@ fn count_of_values<'de, T: Codec<'de>>(
     reader.nullable_count_in(T::min_size(reader.version(), flexible), flexible)
 }
 
-/// Nearly every count passes a check with a constant size. Only for others, the smallest size in this
-/// version is computed from the schema.
+/// Nearly every count passes a check against a constant size. Only if that fails is the minimum
+/// size for this version computed from the schema.
 #[inline(always)]
 fn count_of_structs<'de, T: Codec<'de>>(
     reader: &mut Reader<'de>,

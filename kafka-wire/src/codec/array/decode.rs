@@ -55,7 +55,7 @@ fn walked<'de, T: Codec<'de>>(
     field_reader::read_reserved_elements(reader, count)
 }
 
-/// Elements that contain loops. Each such loop is a function of its own.
+/// Elements that contain loops. Each loop gets a separate function.
 #[inline(always)]
 fn nested<'de, T: Codec<'de>>(
     reader: &mut Reader<'de>,
@@ -108,7 +108,7 @@ fn fixed_in_later_versions<'de, T: Codec<'de>>(
     }
 }
 
-/// Elements of a fixed size, as one run unless they have tagged fields or are cut.
+/// Decodes fixed-size elements as one run, unless they have tagged fields or are truncated.
 #[inline(always)]
 fn fixed<'de, T: Codec<'de>>(
     reader: &mut Reader<'de>,

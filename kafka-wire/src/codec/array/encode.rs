@@ -43,7 +43,7 @@ fn by_version<'de, T: Codec<'de>>(
     }
 }
 
-/// Elements that contain loops. Each such loop is a function of its own.
+/// Elements that contain loops. Each loop gets a separate function.
 #[inline(always)]
 fn nested<'de, T: Codec<'de>>(
     elements: &[T],

@@ -10,8 +10,8 @@ use crate::schema::{StructSchema, largest_min_size, min_size};
 /// What is needed to check a count of structs, so that this code is compiled only once.
 struct Element {
     schema: &'static StructSchema,
-    /// For old versions and for flexible ones: if a count fits into the bytes with this size, it fits
-    /// with the smallest size in each such version.
+    /// Upper bounds on the minimum element size, for non-flexible and flexible versions. A count
+    /// that fits with the bound fits in every such version.
     sizes: [u32; 2],
     memory: usize,
 }
@@ -102,8 +102,8 @@ impl FieldReader<'_> {
     }
 }
 
-/// Reads `count` structs into an array without memory. The caller has checked that the bytes can hold
-/// them, and has charged their memory.
+/// Reads `count` structs into an unallocated vector. The caller has checked the count against the
+/// input and charged the memory.
 #[inline(always)]
 fn read_elements<'de, T: Codec<'de>>(
     place: &mut Vec<T>,

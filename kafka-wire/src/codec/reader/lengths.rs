@@ -226,7 +226,8 @@ impl<'de> Reader<'de> {
         self.nullable_count_by(|_, _| element, flexible)
     }
 
-    /// Same as [`nullable_count`](Self::nullable_count). Null needs no size of an `element`.
+    /// Same as [`nullable_count`](Self::nullable_count), but calls `element` only for a non-null
+    /// array.
     #[inline(always)]
     pub(in crate::codec) fn nullable_count_by(
         &mut self,
@@ -289,7 +290,7 @@ impl<'de> Reader<'de> {
         count_too_large(count, element, self.rest.len(), self.end - before)
     }
 
-    /// Reads whether a struct is present that can be null as `null` says.
+    /// Reads a struct's presence marker, in the form given by `null`.
     #[inline(always)]
     pub(crate) fn is_present(&mut self, null: Null) -> Result<bool, DecodeError> {
         match null {

@@ -5,7 +5,7 @@ use kafka_text::{INLINE, Text};
 use super::Reader;
 use crate::error::DecodeError;
 
-/// The memory that a shared text takes beside its bytes: two reference counts, and padding.
+/// The memory overhead of shared text: two reference counts and padding.
 const COUNTS: usize = 3 * size_of::<usize>();
 
 impl Reader<'_> {

@@ -69,8 +69,8 @@ impl Writer {
         result.map(|()| written)
     }
 
-    /// Writes pieces for one vectored write. `Bytes`, `Records` and unknown tagged fields of at
-    /// least 1024 bytes are pieces of their own and are not copied.
+    /// Writes segments for a vectored write. `Bytes`, `Records` and unknown tagged fields of at
+    /// least 1024 bytes become separate, zero-copy segments.
     ///
     /// # Errors
     /// Same as `write`.
@@ -85,7 +85,7 @@ impl Writer {
         Ok(segments.unwrap_or_default().interleave(buf))
     }
 
-    /// A writer without memory.
+    /// Creates an empty writer without allocating.
     pub(crate) const fn empty() -> Self {
         Self { buf: Buffer::new(), target: Target::Buffer, version: 0, flexible: false }
     }

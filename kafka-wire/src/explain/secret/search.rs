@@ -198,7 +198,8 @@ impl Search {
     }
 }
 
-/// The message in a record's value, if it is of a log that has secrets, and that log.
+/// If the record belongs to a log that can contain secrets, returns its value's message and that
+/// log.
 pub(super) fn message<'a>(
     log: Option<&str>,
     key: Option<&[u8]>,
@@ -225,7 +226,7 @@ pub(super) fn may_hold_records(log: Option<&str>, bytes: &[u8]) -> bool {
 /// Whether a wrong length can have moved a secret into this row.
 fn may_be_shifted(node: &Node<'_>) -> bool {
     match (node.role(), node.content()) {
-        // A client id that reaches into the body has the zero of a length or of a tag count.
+        // A client id that overruns into the body contains a zero byte from a length or tag count.
         (Role::HeaderField(..), Content::Text(client_id)) => client_id.contains(char::is_control),
         (_, content) => matches!(content, Content::Text(_) | Content::Bytes(_)),
     }
@@ -245,6 +246,6 @@ fn in_envelope(
         }
         false => Tree::response(response_schema(enveloped?.0)?, bytes, enveloped?.1, &options),
     };
-    // Kafka refuses an Envelope in an Envelope. Here that also limits the recursion.
+    // Kafka rejects nested Envelopes. Doing the same here also bounds the recursion.
     Some(tree).filter(|tree| tree.schema().api_key != Some(ApiKey::ENVELOPE.0))
 }

@@ -1,4 +1,4 @@
-//! Codecs of your own.
+//! Custom compression codecs.
 
 use alloc::vec::Vec;
 use core::fmt;
@@ -6,7 +6,8 @@ use core::fmt;
 use super::fault::Fault;
 use crate::records::attributes::Compression;
 
-/// A codec of your own, for a library other than the built-in one or for a number that Kafka does not use.
+/// A custom compression codec. Use it to replace a built-in library, or for a codec id that Kafka
+/// does not use.
 ///
 /// [`Decompressor::with_codec`] reads with it, and [`BatchOptions::with_codec`] compresses with it. It takes
 /// precedence over the built-in codec with the same number, whose feature is then not needed.
@@ -94,7 +95,7 @@ pub struct Decompressed<'a> {
 const FULL: &str = "the decompressed size exceeds the limit";
 
 impl Decompressed<'_> {
-    /// The number of bytes up to the limit.
+    /// The number of bytes left before the limit.
     #[must_use]
     pub fn room(&self) -> usize {
         self.limit.saturating_sub(self.buffer.len())
@@ -126,7 +127,7 @@ impl std::io::Write for Decompressed<'_> {
     }
 }
 
-/// A codec that a program provides.
+/// A user-provided codec.
 #[derive(Clone, Copy)]
 pub(in crate::records) struct Custom(pub(in crate::records) &'static dyn CompressionCodec);
 

@@ -11,7 +11,7 @@ use super::{End, Fault};
 /// The start of every member; deflate is the only method.
 const MEMBER: [u8; 3] = [0x1f, 0x8b, 8];
 
-/// The first capacity, which doubles as it fills.
+/// Initial capacity. It doubles as the buffer fills.
 const FIRST_ROOM: usize = 4 << 10;
 
 /// Decompresses all members. Like Kafka's reader, it skips trailing bytes that are not a member.

@@ -22,7 +22,7 @@ const BROKEN_HEADER_CHECKSUM: u8 = 0x1a;
 /// The top bit of a block's size if the block is not compressed.
 const STORED: u32 = 1 << 31;
 
-/// The most bytes that one byte of a block can produce: each length byte adds 255.
+/// Maximum expansion ratio of a block: each length byte adds 255 output bytes.
 const MOST_RATIO: usize = 255;
 
 /// The flags of a header.

@@ -46,8 +46,8 @@ impl Decompressor {
     /// (KIP-714), within the same limits as a batch.
     ///
     /// # Errors
-    /// If the codec is unknown or not built in, if the data is not what it reads, or if the result
-    /// exceeds a limit.
+    /// If the codec is unknown or not built in, if the data is malformed, or if the result exceeds
+    /// a limit.
     pub fn decompress_bytes(
         &mut self,
         compression: Compression,

@@ -15,7 +15,7 @@ const MAGIC_LENGTH: usize = 8;
 /// The size of a block, the default of snappy-java and Kafka.
 const BLOCK_SIZE: usize = 32 << 10;
 
-/// The most bytes that one byte can produce: an element of three bytes copies up to 64.
+/// Maximum expansion ratio: a three-byte element copies up to 64 bytes.
 const MOST_RATIO: usize = 22;
 
 pub(super) fn decompress(input: &[u8], out: &mut Vec<u8>, limit: usize) -> Result<(), Fault> {

@@ -22,7 +22,8 @@ pub(super) fn decompress(input: &[u8], out: &mut Vec<u8>, limit: usize) -> Resul
     match with_decompression_context(|context| context.decompress(out, input)) {
         Ok(_) if out.len() <= limit => Ok(()),
         Ok(_) => Err(Fault::Limit),
-        // All other errors are about the bytes: a bound over the limit alone is no error.
+        // Any other error means malformed data. An upper bound above the limit is not itself an
+        // error.
         Err(code) if room < bound && is_too_small(code) => Err(Fault::Limit),
         Err(code) => Err(Fault::Malformed(get_error_name(code))),
     }

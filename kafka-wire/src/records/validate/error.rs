@@ -10,7 +10,7 @@ use crate::records::attributes::Compression;
 use crate::records::build_error::BuildErrorKind;
 use crate::version::ApiVersion;
 
-/// The most invalid records that an error lists.
+/// Maximum number of invalid records listed in an error.
 pub(super) const MOST_RECORDS: usize = 1000;
 
 /// A rejected batch: the reason, the error code for the partition's response, and the invalid
@@ -234,7 +234,7 @@ impl ValidationError {
         Self { kind: ValidationErrorKind::InvalidRecords { count }, code, records }
     }
 
-    /// Creates an error for which Kafka answers a different code than for its kind.
+    /// Creates an error with an explicit code, where Kafka deviates from the kind's usual code.
     #[cold]
     pub(super) fn with_code(kind: ValidationErrorKind, code: ErrorCode) -> Self {
         Self { kind, code, records: Vec::new() }
@@ -249,7 +249,7 @@ impl From<ValidationErrorKind> for ValidationError {
 }
 
 impl ValidationErrorKind {
-    /// Kafka's code. Cases that its broker does not foresee become `UNKNOWN_SERVER_ERROR`.
+    /// Kafka's error code. Cases that Kafka does not handle explicitly are `UNKNOWN_SERVER_ERROR`.
     fn code(self) -> ErrorCode {
         match self {
             Self::BatchLength { .. } | Self::HeaderCut { .. } | Self::Checksum { .. } => {

@@ -89,8 +89,8 @@ impl ValidationOptions {
         Self { compacted, ..self }
     }
 
-    /// Sets whether a base offset other than 0 is rejected. Kafka's `UnifiedLog` rejects it before
-    /// its `LogValidator` sees the batch; turn this on to answer as a whole broker does.
+    /// Sets whether a nonzero base offset is rejected. Kafka checks this in `UnifiedLog`, before
+    /// `LogValidator` sees the batch, so enable it to match a real broker.
     #[must_use]
     pub const fn with_zero_base_offset(self, zero_base_offset: bool) -> Self {
         Self { zero_base_offset, ..self }

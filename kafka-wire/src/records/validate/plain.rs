@@ -26,8 +26,8 @@ pub struct PlainRecords {
 }
 
 impl PlainRecords {
-    /// Reads a batch that [`ValidationOptions::validate`] has just made of `produced`, from what it
-    /// has left in `decompressor`.
+    /// Gets the records of a `batch` that [`ValidationOptions::validate`] just built from
+    /// `produced`, reusing the output left in `decompressor`.
     fn of(produced: &Bytes, batch: &ValidatedBatch, decompressor: &Decompressor) -> Self {
         let header = Header::read(produced);
         let bytes = match header.attributes.compression() {

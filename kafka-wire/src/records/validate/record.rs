@@ -1,10 +1,10 @@
 //! Records of magic 2 as Kafka's broker reads them before it stores them.
 //!
-//! The broker is laxer than [`decode`](crate::records::decode), and the results must match. It
-//! reads every negative length as null, and drops the bits of a varint that do not fit. If it
+//! Kafka's broker is more lenient than [`decode`](crate::records::decode), and validation must
+//! match it. It reads every negative length as null and drops overflowing varint bits. When it
 //! stores a compressed batch unchanged, it skips through the records without checking their
-//! lengths. Nearly all records are well-formed, so the strict decoder runs first, and only what it
-//! rejects is read again here.
+//! lengths. Nearly all records are well-formed, so the strict decoder runs first, and this module
+//! rereads only what it rejects.
 
 use crate::codec::varint::{unzigzag32, unzigzag64};
 use crate::records::compression::End;
@@ -94,7 +94,7 @@ impl<'a> Source<'a> {
     fn next_in_buffer(&mut self) -> Result<Fields<'a>, Flaw> {
         let mut cursor = Lax { rest: self.rest, cut: CUT };
         let size = match cursor.varint() {
-            // The one place where Kafka does not foresee this.
+            // This is the only place where Kafka does not handle an overlong varint.
             Err(VARINT) => return Err(Flaw::Unforeseen("a length longer than a varint")),
             size => size?,
         };

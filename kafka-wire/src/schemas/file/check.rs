@@ -21,7 +21,7 @@ pub(crate) fn each(messages: &[Message], errors: &Errors) {
         structs::check(message, errors);
         nesting::check(message, errors);
         message::api(message, errors);
-        // Kafka's generator checks no more of a message that Kafka dropped.
+        // Kafka's generator skips the remaining checks for a removed message.
         if !message.is_gone() {
             message::check(message, errors);
             versions::check(message, errors);
@@ -29,7 +29,7 @@ pub(crate) fn each(messages: &[Message], errors: &Errors) {
     }
 }
 
-/// Same as [`each`], plus mistakes between the messages of a folder.
+/// Same as [`each`], plus conflicts between the messages in a directory.
 pub(crate) fn all(messages: &[Message], broken: &[Rc<Path>], errors: &Errors) {
     each(messages, errors);
     folder::check(messages, broken, errors);

@@ -68,7 +68,7 @@ pub fn fact(field: &Field) -> Fact<Value<'_>> {
     }
 }
 
-/// Why Java reads a different default than a person does.
+/// The error, if Java would interpret the default differently from how it looks.
 pub fn misread(field: &Field) -> Option<&str> {
     field.default.as_ref()?.value.as_ref().err().map(String::as_str)
 }

@@ -29,7 +29,7 @@ pub struct Message {
 }
 
 impl Message {
-    /// The folder of the file, which has the schemas of one of Kafka's modules.
+    /// The file's directory, which represents one Kafka module.
     pub fn folder(&self) -> Option<&Path> {
         self.place.at.file.parent()
     }

@@ -1,4 +1,4 @@
-//! Rules between the messages of a folder, which holds the schemas of one of Kafka's modules.
+//! Checks across the messages in a directory, which represents one Kafka module.
 
 use std::collections::HashMap;
 use std::path::Path;
@@ -42,7 +42,7 @@ pub(super) fn check(messages: &[Message], broken: &[Rc<Path>], errors: &Errors) 
     }
 }
 
-/// Whether two messages with one `apiKey` in one folder collide.
+/// Whether two messages with the same `apiKey` in one directory conflict.
 fn collide(one: &Message, other: &Message) -> bool {
     let with_key = other
         .kind

@@ -5,8 +5,8 @@ use std::collections::{HashMap, HashSet};
 use super::super::error::{At, Errors};
 use super::super::written::{Common, Field, Message, Struct};
 
-/// The most structs inside each other, without the message. Kafka's are four deep. There is a limit
-/// because code that walks a schema recurses.
+/// Maximum struct nesting depth, excluding the message. It bounds the recursion of code that walks
+/// a schema. Kafka's own schemas are four deep.
 const DEEPEST: usize = 63;
 
 pub(super) fn check(message: &Message, errors: &Errors) {

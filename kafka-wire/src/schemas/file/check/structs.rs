@@ -157,7 +157,7 @@ impl<'m> Checker<'m> {
     }
 }
 
-/// Leaves out repeated items after the first few, because the advice for each reads all the others.
+/// Keeps only the first few duplicates, because building each suggestion scans all other items.
 fn with_few_repeats<T, K: Eq + Hash>(
     items: impl Iterator<Item = T>,
     key: impl Fn(&T) -> K,
