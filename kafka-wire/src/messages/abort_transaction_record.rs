@@ -9,7 +9,7 @@ use crate::{KafkaMessage, KafkaString, TaggedFields};
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(metadata, api_key = 25, versions = "0", flexible = "0+", log = "__cluster_metadata")]
 pub struct AbortTransactionRecord {
-    /// Why the controller aborted the transaction, for people; null if not given.
+    /// Human-readable reason for aborting the transaction; null if not given.
     #[kafka(tagged = 0, default = null)]
     pub reason: Option<KafkaString>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

@@ -1,4 +1,4 @@
-//! AddOffsetsToTxn: a transaction will commit offsets of a group. Api key 25; KIP-98.
+//! AddOffsetsToTxn: a transaction will commit offsets of a group. API key 25; KIP-98.
 
 use crate::{ErrorCode, KafkaMessage, KafkaString, TaggedFields};
 
@@ -30,7 +30,7 @@ pub struct AddOffsetsToTxnRequest {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 25, versions = "0-4", flexible = "3+")]
 pub struct AddOffsetsToTxnResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
     /// 0 if the group is enlisted; CONCURRENT_TRANSACTIONS while the previous transaction still
     /// completes.

@@ -1,4 +1,4 @@
-//! AddPartitionsToTxn: a transaction will write to partitions. Api key 24; KIP-98. From version 4
+//! AddPartitionsToTxn: a transaction will write to partitions. API key 24; KIP-98. From version 4
 //! brokers send it, for several transactions at once; clients stay at version 3. KIP-890.
 
 use alloc::vec::Vec;
@@ -80,7 +80,7 @@ pub struct AddPartitionsToTxnTopic {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 24, versions = "0-5", flexible = "3+")]
 pub struct AddPartitionsToTxnResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
     /// Error of the whole request from version 4, such as CLUSTER_AUTHORIZATION_FAILED; 0 for none.
     #[cfg_attr(doc, doc = "Only in versions 4+.")]

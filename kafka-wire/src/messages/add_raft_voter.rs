@@ -1,4 +1,4 @@
-//! AddRaftVoter: adds a controller to the voters of the KRaft quorum. Api key 80; KIP-853.
+//! AddRaftVoter: adds a controller to the voters of the KRaft quorum. API key 80; KIP-853.
 
 use alloc::vec::Vec;
 
@@ -13,7 +13,7 @@ use crate::{ErrorCode, KafkaMessage, KafkaString, TaggedFields};
 #[kafka(request, api_key = 80, versions = "0-1", flexible = "0+")]
 #[kafka(listeners(controller, broker), response = AddRaftVoterResponse)]
 pub struct AddRaftVoterRequest {
-    /// Cluster that the sender means; null skips the check.
+    /// Expected cluster id; null skips the check.
     #[kafka(default = empty)]
     pub cluster_id: Option<KafkaString>,
     /// Milliseconds that the leader may take to add the voter.
@@ -25,8 +25,8 @@ pub struct AddRaftVoterRequest {
     pub voter_directory_id: Uuid,
     /// Addresses at which the other voters reach the new one.
     pub listeners: Vec<Listener>,
-    /// True to answer once the new voter set is committed; false as soon as the leader has appended
-    /// it (KIP-1186).
+    /// True to respond once the new voter set is committed; false as soon as the leader has
+    /// appended it (KIP-1186).
     #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", default = true)]
     pub ack_when_committed: bool,
@@ -54,11 +54,11 @@ pub struct Listener {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 80, versions = "0-1", flexible = "0+")]
 pub struct AddRaftVoterResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
     /// 0 if the voter was added; DUPLICATE_VOTER if it is one already.
     pub error_code: ErrorCode,
-    /// Explanation of the error for people; null if there is none.
+    /// Human-readable error message; null if there is none.
     #[kafka(default = empty, ignorable)]
     pub error_message: Option<KafkaString>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

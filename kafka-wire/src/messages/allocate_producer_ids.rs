@@ -1,4 +1,4 @@
-//! AllocateProducerIds: gives a broker a block of producer ids. Api key 67; KIP-730.
+//! AllocateProducerIds: gives a broker a block of producer ids. API key 67; KIP-730.
 
 use crate::{ErrorCode, KafkaMessage, TaggedFields};
 
@@ -11,7 +11,7 @@ pub struct AllocateProducerIdsRequest {
     /// Node id of the broker that asks for ids.
     #[kafka(entity = "brokerId")]
     pub broker_id: i32,
-    /// Epoch that the controller gave the broker at registration; a stale one is refused.
+    /// Epoch that the controller gave the broker at registration; a stale one is rejected.
     #[kafka(default = -1)]
     pub broker_epoch: i64,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -23,7 +23,7 @@ pub struct AllocateProducerIdsRequest {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 67, versions = "0", flexible = "0+")]
 pub struct AllocateProducerIdsResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
     /// Error of the whole request; 0 for none.
     pub error_code: ErrorCode,

@@ -1,4 +1,4 @@
-//! AlterClientQuotas: sets and removes client quotas. Api key 49; KIP-546.
+//! AlterClientQuotas: sets and removes client quotas. API key 49; KIP-546.
 
 use alloc::vec::Vec;
 
@@ -64,7 +64,7 @@ pub struct OpData {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 49, versions = "0-1", flexible = "1+")]
 pub struct AlterClientQuotasResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
     /// One outcome for each entity of the request.
     pub entries: Vec<ResponseEntryData>,
@@ -79,7 +79,7 @@ pub struct AlterClientQuotasResponse {
 pub struct ResponseEntryData {
     /// Error of this entity's changes; 0 if they were made, or would be with `validate_only`.
     pub error_code: ErrorCode,
-    /// Explanation of the error for people; null if there is none.
+    /// Human-readable error message; null if there is none.
     #[kafka(default = empty)]
     pub error_message: Option<KafkaString>,
     /// Parts of the entity's name, as in the request.

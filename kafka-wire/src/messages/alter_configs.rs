@@ -1,5 +1,5 @@
 //! AlterConfigs: replaces all configs of a resource; IncrementalAlterConfigs changes single ones.
-//! Api key 33; KIP-133.
+//! API key 33; KIP-133.
 
 use alloc::vec::Vec;
 
@@ -43,7 +43,7 @@ pub struct AlterableConfig {
     /// Config key, such as `retention.ms`.
     #[kafka(map_key)]
     pub name: KafkaString,
-    /// New value as text; null is refused by current brokers.
+    /// New value as text; null is rejected by current brokers.
     #[kafka(default = empty)]
     pub value: Option<KafkaString>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -55,7 +55,7 @@ pub struct AlterableConfig {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 33, versions = "0-2", flexible = "2+")]
 pub struct AlterConfigsResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
     /// One outcome for each resource of the request.
     pub responses: Vec<AlterConfigsResourceResponse>,
@@ -69,7 +69,7 @@ pub struct AlterConfigsResponse {
 pub struct AlterConfigsResourceResponse {
     /// Error of this resource, such as INVALID_CONFIG or POLICY_VIOLATION; 0 for none.
     pub error_code: ErrorCode,
-    /// Explanation of the error for people; null if there is none.
+    /// Human-readable error message; null if there is none.
     #[kafka(default = empty)]
     pub error_message: Option<KafkaString>,
     /// Kind of the altered resource: 2 topic, 4 broker, 8 broker loggers, 16 client metrics, 32

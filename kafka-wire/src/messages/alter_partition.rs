@@ -1,5 +1,5 @@
 //! AlterPartition: a partition's leader asks the controller to change the in-sync replicas (ISR).
-//! Api key 56; KIP-497.
+//! API key 56; KIP-497.
 
 use alloc::vec::Vec;
 
@@ -17,7 +17,7 @@ pub struct AlterPartitionRequest {
     /// Node id of the leader that sends the request.
     #[kafka(entity = "brokerId")]
     pub broker_id: i32,
-    /// Epoch of the sender's registration; the controller refuses a stale one with
+    /// Epoch of the sender's registration; the controller rejects a stale one with
     /// STALE_BROKER_EPOCH.
     #[kafka(default = -1)]
     pub broker_epoch: i64,
@@ -61,7 +61,7 @@ pub struct RequestPartitionData {
     /// 0 if the leader has recovered; 1 while it still recovers from an unclean election (KIP-704).
     #[kafka(versions = "1+")]
     pub leader_recovery_state: i8,
-    /// Epoch of the partition state that the leader knows; the controller refuses the change with
+    /// Epoch of the partition state that the leader knows; the controller rejects the change with
     /// INVALID_UPDATE_VERSION if it has moved on.
     pub partition_epoch: i32,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -90,7 +90,7 @@ pub struct BrokerState {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 56, versions = "2-3", flexible = "0+")]
 pub struct AlterPartitionResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
     /// Error of the whole request, such as STALE_BROKER_EPOCH or NOT_CONTROLLER; 0 for none.
     pub error_code: ErrorCode,

@@ -1,11 +1,11 @@
-//! AlterPartitionReassignments: begins and cancels moves of partitions to other replicas. Api key
-//! 45; KIP-455.
+//! AlterPartitionReassignments: starts or cancels partition reassignments. API key 45; KIP-455.
 
 use alloc::vec::Vec;
 
 use crate::{ErrorCode, KafkaMessage, KafkaString, TaggedFields};
 
-/// Sent by an administrator to move partitions to other brokers, or to cancel moves under way.
+/// Sent by an administrator to reassign partitions to other brokers, or to cancel ongoing
+/// reassignments.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(request, api_key = 45, versions = "0-1", flexible = "0+")]
@@ -44,7 +44,8 @@ pub struct ReassignableTopic {
 pub struct ReassignablePartition {
     /// Partition index.
     pub partition_index: i32,
-    /// Node ids of the new replicas, the preferred leader first; null cancels the move under way.
+    /// Node ids of the new replicas, the preferred leader first; null cancels the ongoing
+    /// reassignment.
     #[kafka(default = null, entity = "brokerId")]
     pub replicas: Option<Vec<i32>>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -57,7 +58,7 @@ pub struct ReassignablePartition {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 45, versions = "0-1", flexible = "0+")]
 pub struct AlterPartitionReassignmentsResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
     /// Whether the request allowed moves that change the number of replicas (KIP-860).
     #[cfg_attr(doc, doc = "Only in versions 1+.")]
@@ -65,7 +66,7 @@ pub struct AlterPartitionReassignmentsResponse {
     pub allow_replication_factor_change: bool,
     /// Error of the whole request; 0 for none.
     pub error_code: ErrorCode,
-    /// Explanation of the error for people; null if there is none.
+    /// Human-readable error message; null if there is none.
     #[kafka(default = empty)]
     pub error_message: Option<KafkaString>,
     /// Outcome for each topic of the reassignment request.
@@ -95,7 +96,7 @@ pub struct ReassignablePartitionResponse {
     pub partition_index: i32,
     /// Error of this move; NO_REASSIGNMENT_IN_PROGRESS if there was nothing to cancel.
     pub error_code: ErrorCode,
-    /// Explanation of the error for people; null if there is none.
+    /// Human-readable error message; null if there is none.
     #[kafka(default = empty)]
     pub error_message: Option<KafkaString>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

@@ -1,4 +1,4 @@
-//! AlterReplicaLogDirs: moves replicas between the log directories of one broker. Api key 34;
+//! AlterReplicaLogDirs: moves replicas between the log directories of one broker. API key 34;
 //! KIP-113.
 
 use alloc::vec::Vec;
@@ -48,7 +48,7 @@ pub struct AlterReplicaLogDirTopic {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 34, versions = "1-2", flexible = "2+")]
 pub struct AlterReplicaLogDirsResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
     /// Outcome for each topic whose replicas move.
     pub results: Vec<AlterReplicaLogDirTopicResult>,

@@ -1,4 +1,4 @@
-//! AlterShareGroupOffsets: sets the start offsets of an empty share group. Api key 91; KIP-932.
+//! AlterShareGroupOffsets: sets the start offsets of an empty share group. API key 91; KIP-932.
 
 use alloc::vec::Vec;
 
@@ -52,11 +52,11 @@ pub struct AlterShareGroupOffsetsRequestPartition {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 91, versions = "0", flexible = "0+")]
 pub struct AlterShareGroupOffsetsResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
     /// Error of the whole request, such as NON_EMPTY_GROUP while the group has members; 0 for none.
     pub error_code: ErrorCode,
-    /// Explanation of the error for people; null if there is none.
+    /// Human-readable error message; null if there is none.
     #[kafka(default = null)]
     pub error_message: Option<KafkaString>,
     /// Outcome for each topic whose start offsets change.
@@ -88,7 +88,7 @@ pub struct AlterShareGroupOffsetsResponsePartition {
     pub partition_index: i32,
     /// Error of setting this partition's start offset; 0 for none.
     pub error_code: ErrorCode,
-    /// Explanation of the error for people; null if there is none.
+    /// Human-readable error message; null if there is none.
     #[kafka(default = null)]
     pub error_message: Option<KafkaString>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

@@ -1,4 +1,4 @@
-//! AlterUserScramCredentials: sets and removes SCRAM credentials (salted passwords). Api key 51;
+//! AlterUserScramCredentials: sets and removes SCRAM credentials (salted passwords). API key 51;
 //! KIP-554.
 
 use alloc::vec::Vec;
@@ -55,7 +55,7 @@ pub struct ScramCredentialUpsertion {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 51, versions = "0", flexible = "0+")]
 pub struct AlterUserScramCredentialsResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
     /// One outcome for each user of the request.
     pub results: Vec<AlterUserScramCredentialsResult>,
@@ -71,7 +71,7 @@ pub struct AlterUserScramCredentialsResult {
     pub user: KafkaString,
     /// Error of this user's changes, such as UNACCEPTABLE_CREDENTIAL; 0 for none.
     pub error_code: ErrorCode,
-    /// Explanation of the error for people; null if there is none.
+    /// Human-readable error message; null if there is none.
     #[kafka(default = empty)]
     pub error_message: Option<KafkaString>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

@@ -1,4 +1,4 @@
-//! ApiVersions: tells which APIs, in which versions, and which features a node supports. Api key
+//! ApiVersions: tells which APIs, in which versions, and which features a node supports. API key
 //! 18; KIP-35, KIP-584. It is the first request on a connection; a node that does not know the
 //! request's version answers in version 0 (KIP-511).
 
@@ -46,7 +46,7 @@ pub struct ApiVersionsResponse {
     pub error_code: ErrorCode,
     /// Supported APIs, each with its range of versions.
     pub api_keys: Vec<ApiVersion>,
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", ignorable)]
     pub throttle_time_ms: i32,
@@ -76,12 +76,12 @@ pub struct ApiVersionsResponse {
 #[derive(Clone, KafkaMessage)]
 #[kafka(std_traits)]
 pub struct ApiVersion {
-    /// Api key, as in a request header.
+    /// API key, as in a request header.
     #[kafka(map_key)]
     pub api_key: i16,
-    /// Lowest version that the node answers.
+    /// Lowest version that the node supports.
     pub min_version: i16,
-    /// Highest version that the node answers.
+    /// Highest version that the node supports.
     pub max_version: i16,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,

@@ -1,4 +1,4 @@
-//! AssignReplicasToDirs: a broker tells the controller which log directories hold its replicas. Api
+//! AssignReplicasToDirs: a broker tells the controller which log directories hold its replicas. API
 //! key 73; KIP-858.
 
 use alloc::vec::Vec;
@@ -68,7 +68,7 @@ pub struct RequestPartitionData {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 73, versions = "0", flexible = "0+")]
 pub struct AssignReplicasToDirsResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
     /// Error of the whole request; 0 for none.
     pub error_code: ErrorCode,

@@ -1,4 +1,4 @@
-//! BeginQuorumEpoch: a new leader of the KRaft quorum announces itself to the voters. Api key 53;
+//! BeginQuorumEpoch: a new leader of the KRaft quorum announces itself to the voters. API key 53;
 //! KIP-595.
 
 use alloc::vec::Vec;

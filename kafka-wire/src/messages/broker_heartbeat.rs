@@ -1,4 +1,4 @@
-//! BrokerHeartbeat: a broker keeps its registration alive, and asks to be fenced or shut down. Api
+//! BrokerHeartbeat: a broker keeps its registration alive, and asks to be fenced or shut down. API
 //! key 63; KIP-631.
 
 use alloc::vec::Vec;
@@ -17,7 +17,7 @@ pub struct BrokerHeartbeatRequest {
     /// Node id of the broker that reports.
     #[kafka(entity = "brokerId")]
     pub broker_id: i32,
-    /// Epoch that the broker got at registration; the controller refuses a stale one.
+    /// Epoch that the broker got at registration; the controller rejects a stale one.
     #[kafka(default = -1)]
     pub broker_epoch: i64,
     /// Offset of the last metadata record that the broker has applied.
@@ -39,12 +39,12 @@ pub struct BrokerHeartbeatRequest {
     pub unknown_tagged_fields: TaggedFields,
 }
 
-/// What the controller decides about the states that the broker asked for.
+/// The controller's decision on the broker's requested state changes.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 63, versions = "0-2", flexible = "0+")]
 pub struct BrokerHeartbeatResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
     /// Error of the whole request; 0 for none.
     pub error_code: ErrorCode,

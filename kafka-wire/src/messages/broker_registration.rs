@@ -1,4 +1,4 @@
-//! BrokerRegistration: a starting broker registers with the controller. Api key 62; KIP-631.
+//! BrokerRegistration: a starting broker registers with the controller. API key 62; KIP-631.
 
 use alloc::vec::Vec;
 
@@ -81,7 +81,7 @@ pub struct Feature {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 62, versions = "0-4", flexible = "0+")]
 pub struct BrokerRegistrationResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
     /// Error of the registration; DUPLICATE_BROKER_REGISTRATION while another process is registered
     /// under the id.

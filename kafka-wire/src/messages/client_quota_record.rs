@@ -13,7 +13,7 @@ pub struct ClientQuotaRecord {
     pub entity: Vec<EntityData>,
     /// Quota, such as `producer_byte_rate` or `controller_mutation_rate`.
     pub key: KafkaString,
-    /// Limit in the quota's unit; without meaning when the quota is removed.
+    /// Limit in the quota's unit; ignored when the quota is removed.
     pub value: f64,
     /// True if the quota is removed, false if it is set.
     pub remove: bool,

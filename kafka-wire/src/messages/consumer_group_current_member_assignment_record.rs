@@ -1,5 +1,5 @@
-//! ConsumerGroupCurrentMemberAssignment: what a member of a consumer group holds and must give up;
-//! a record of the group coordinator. KIP-848.
+//! ConsumerGroupCurrentMemberAssignment: a consumer group member's assigned partitions and those
+//! pending revocation; a record of the group coordinator. KIP-848.
 
 use alloc::vec::Vec;
 
@@ -29,19 +29,19 @@ pub struct ConsumerGroupCurrentMemberAssignmentKey {
 pub struct ConsumerGroupCurrentMemberAssignmentValue {
     /// Epoch that the member must send in its next heartbeat.
     pub member_epoch: i32,
-    /// Epoch before the last change, accepted again if the member missed the answer that raised it.
+    /// Previous epoch, still accepted in case the member missed the response with the new one.
     pub previous_member_epoch: i32,
     /// 0 stable, 1 has yet to revoke partitions, 2 waits for partitions that other members hold.
     pub state: i8,
     /// Partitions that the member may read.
     pub assigned_partitions: Vec<TopicPartitions>,
-    /// Partitions that the member must stop reading and give up.
+    /// Partitions that the member must revoke.
     pub partitions_pending_revocation: Vec<TopicPartitions>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,
 }
 
-/// Partitions of one topic that the member holds or gives up.
+/// Partitions of one topic that are assigned or pending revocation.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct TopicPartitions {

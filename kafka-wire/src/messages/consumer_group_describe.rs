@@ -1,5 +1,5 @@
 //! ConsumerGroupDescribe: describes consumer groups of the new protocol, with members and
-//! assignments. Api key 69; KIP-848.
+//! assignments. API key 69; KIP-848.
 
 use alloc::vec::Vec;
 
@@ -28,7 +28,7 @@ pub struct ConsumerGroupDescribeRequest {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 69, versions = "0-1", flexible = "0+")]
 pub struct ConsumerGroupDescribeResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
     /// One description for each group of the request.
     pub groups: Vec<DescribedGroup>,
@@ -42,7 +42,7 @@ pub struct ConsumerGroupDescribeResponse {
 pub struct DescribedGroup {
     /// Error of this group, such as GROUP_ID_NOT_FOUND; 0 for none.
     pub error_code: ErrorCode,
-    /// Explanation of the error for people; null if there is none.
+    /// Human-readable error message; null if there is none.
     #[kafka(default = null)]
     pub error_message: Option<KafkaString>,
     /// Consumer group that is described.

@@ -1,5 +1,5 @@
 //! ConsumerGroupHeartbeat: a member of a consumer group joins, stays, learns its assignment and
-//! leaves. Api key 68; KIP-848. Optional fields are null when nothing has changed since the last
+//! leaves. API key 68; KIP-848. Optional fields are null when nothing has changed since the last
 //! heartbeat.
 
 use alloc::vec::Vec;
@@ -21,7 +21,7 @@ pub struct ConsumerGroupHeartbeatRequest {
     /// Id of the member for as long as its process runs. From version 1 the client generates it
     /// (KIP-1082); in version 0 it is empty in the first request.
     pub member_id: KafkaString,
-    /// Epoch from the last answer; 0 to join, -1 to leave, -2 to leave for a while as a static
+    /// Epoch from the last response; 0 to join, -1 to leave, -2 to leave temporarily as a static
     /// member.
     pub member_epoch: i32,
     /// Static member's `group.instance.id`; null for a dynamic member or if it has not changed.
@@ -71,12 +71,12 @@ pub struct RequestTopicPartitions {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 68, versions = "0-1", flexible = "0+")]
 pub struct ConsumerGroupHeartbeatResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
     /// Error of the heartbeat; after FENCED_MEMBER_EPOCH or UNKNOWN_MEMBER_ID the member gives up
     /// its partitions and joins again.
     pub error_code: ErrorCode,
-    /// Explanation of the error for people; null if there is none.
+    /// Human-readable error message; null if there is none.
     #[kafka(default = null)]
     pub error_message: Option<KafkaString>,
     /// Id of the member, which the coordinator generates in version 0; null on error.

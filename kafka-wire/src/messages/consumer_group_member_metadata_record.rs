@@ -40,14 +40,13 @@ pub struct ConsumerGroupMemberMetadataValue {
     /// Regular expression (RE2) that the member has subscribed with; null for none.
     #[kafka(default = empty)]
     pub subscribed_topic_regex: Option<KafkaString>,
-    /// Milliseconds that the member may take to give up partitions; -1 if unknown.
+    /// Milliseconds that the member may take to revoke partitions; -1 if unknown.
     #[kafka(default = -1)]
     pub rebalance_timeout_ms: i32,
     /// Server-side assignor that the member prefers; null if it has no preference.
     #[kafka(default = empty)]
     pub server_assignor: Option<KafkaString>,
-    /// What else is known of a member that speaks the classic protocol; null for the consumer
-    /// protocol.
+    /// Extra metadata of a member that uses the classic protocol; null for the consumer protocol.
     #[kafka(tagged = 0, default = empty)]
     pub classic_member_metadata: Option<ClassicMemberMetadata>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

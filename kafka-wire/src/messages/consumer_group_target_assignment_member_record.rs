@@ -1,4 +1,4 @@
-//! ConsumerGroupTargetAssignmentMember: what a member of a consumer group is to hold; a record of
+//! ConsumerGroupTargetAssignmentMember: a consumer group member's target assignment; a record of
 //! the group coordinator. KIP-848.
 
 use alloc::vec::Vec;

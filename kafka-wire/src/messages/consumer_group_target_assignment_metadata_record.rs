@@ -20,7 +20,8 @@ pub struct ConsumerGroupTargetAssignmentMetadataKey {
 #[kafka(coordinator_value, api_key = 6, versions = "0", flexible = "0+")]
 #[kafka(log = "__consumer_offsets")]
 pub struct ConsumerGroupTargetAssignmentMetadataValue {
-    /// Group epoch of the target assignment; below the group's epoch, a new one is due.
+    /// Group epoch of the target assignment. If it is below the group's epoch, the assignment must
+    /// be recomputed.
     pub assignment_epoch: i32,
     /// When the assignment was computed, in milliseconds since 1970; 0 in records before Kafka 4.3
     /// (KIP-1263).

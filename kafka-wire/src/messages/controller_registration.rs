@@ -1,4 +1,4 @@
-//! ControllerRegistration: a starting controller registers with the active one. Api key 70;
+//! ControllerRegistration: a starting controller registers with the active one. API key 70;
 //! KIP-919.
 
 use alloc::vec::Vec;
@@ -65,11 +65,11 @@ pub struct Feature {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 70, versions = "0", flexible = "0+")]
 pub struct ControllerRegistrationResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
     /// Error of the whole request; 0 for none.
     pub error_code: ErrorCode,
-    /// Explanation of the error for people; null if there is none.
+    /// Human-readable error message; null if there is none.
     #[kafka(default = empty)]
     pub error_message: Option<KafkaString>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

@@ -1,4 +1,4 @@
-//! CreateAcls: adds ACLs. Api key 30; KIP-140.
+//! CreateAcls: adds ACLs. API key 30; KIP-140.
 
 use alloc::vec::Vec;
 
@@ -47,7 +47,7 @@ pub struct AclCreation {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 30, versions = "1-3", flexible = "2+")]
 pub struct CreateAclsResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
     /// One outcome for each ACL of the request.
     pub results: Vec<AclCreationResult>,
@@ -61,7 +61,7 @@ pub struct CreateAclsResponse {
 pub struct AclCreationResult {
     /// Error of adding this ACL; SECURITY_DISABLED if the cluster has no authorizer, 0 for none.
     pub error_code: ErrorCode,
-    /// Explanation of the error for people; null if there is none.
+    /// Human-readable error message; null if there is none.
     #[kafka(default = empty)]
     pub error_message: Option<KafkaString>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

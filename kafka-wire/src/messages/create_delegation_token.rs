@@ -1,4 +1,4 @@
-//! CreateDelegationToken: issues a token that authenticates on a user's behalf. Api key 38; KIP-48.
+//! CreateDelegationToken: issues a token that authenticates on a user's behalf. API key 38; KIP-48.
 
 use alloc::vec::Vec;
 
@@ -68,7 +68,7 @@ pub struct CreateDelegationTokenResponse {
     pub token_id: KafkaString,
     /// Secret of the token; in base64 the password when a client authenticates with it by SCRAM.
     pub hmac: SecretBytes,
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,

@@ -1,4 +1,4 @@
-//! CreatePartitions: adds partitions to topics. Api key 37; KIP-195.
+//! CreatePartitions: adds partitions to topics. API key 37; KIP-195.
 
 use alloc::vec::Vec;
 
@@ -52,7 +52,7 @@ pub struct CreatePartitionsAssignment {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 37, versions = "0-3", flexible = "2+")]
 pub struct CreatePartitionsResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
     /// One outcome for each topic of the request.
     pub results: Vec<CreatePartitionsTopicResult>,
@@ -69,7 +69,7 @@ pub struct CreatePartitionsTopicResult {
     pub name: KafkaString,
     /// Error of this topic; INVALID_PARTITIONS if it has as many partitions already, 0 for none.
     pub error_code: ErrorCode,
-    /// Explanation of the error for people; null if there is none.
+    /// Human-readable error message; null if there is none.
     #[kafka(default = null)]
     pub error_message: Option<KafkaString>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

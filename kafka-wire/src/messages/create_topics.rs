@@ -1,4 +1,4 @@
-//! CreateTopics: creates topics, or only checks whether they could be created. Api key 19; KIP-4.
+//! CreateTopics: creates topics, or only checks whether they could be created. API key 19; KIP-4.
 
 use alloc::vec::Vec;
 
@@ -6,8 +6,8 @@ use uuid::Uuid;
 
 use crate::{ErrorCode, KafkaMessage, KafkaString, TaggedFields};
 
-/// Sent by an administrator to create topics; a broker sends it to the controller when it creates
-/// topics on its own.
+/// Sent by an administrator to create topics, and by a broker to the controller to auto-create
+/// them.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(request, api_key = 19, versions = "2-7", flexible = "5+")]
@@ -79,7 +79,7 @@ pub struct CreatableTopicConfig {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 19, versions = "2-7", flexible = "5+")]
 pub struct CreateTopicsResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     #[kafka(versions = "2+", ignorable)]
     pub throttle_time_ms: i32,
     /// One outcome for each topic of the request.
@@ -88,7 +88,7 @@ pub struct CreateTopicsResponse {
     pub unknown_tagged_fields: TaggedFields,
 }
 
-/// Whether one topic was created, and as what.
+/// Whether one topic was created, and with which settings.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct CreatableTopicResult {
@@ -101,7 +101,7 @@ pub struct CreatableTopicResult {
     pub topic_id: Uuid,
     /// Error of this topic; TOPIC_ALREADY_EXISTS if the name is taken, 0 for none.
     pub error_code: ErrorCode,
-    /// Explanation of the error for people; null if there is none.
+    /// Human-readable error message; null if there is none.
     #[kafka(versions = "1+", default = empty, ignorable)]
     pub error_message: Option<KafkaString>,
     /// Why `configs` is null: TOPIC_AUTHORIZATION_FAILED if the caller may not see them; 0 for none

@@ -1,4 +1,4 @@
-//! DeleteAcls: removes the ACLs that match filters. Api key 31; KIP-140.
+//! DeleteAcls: removes the ACLs that match filters. API key 31; KIP-140.
 
 use alloc::vec::Vec;
 
@@ -51,7 +51,7 @@ pub struct DeleteAclsFilter {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 31, versions = "1-3", flexible = "2+")]
 pub struct DeleteAclsResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
     /// One outcome for each filter of the request.
     pub filter_results: Vec<DeleteAclsFilterResult>,
@@ -65,7 +65,7 @@ pub struct DeleteAclsResponse {
 pub struct DeleteAclsFilterResult {
     /// Error of this filter; 0 if its ACLs were looked up.
     pub error_code: ErrorCode,
-    /// Explanation of the error for people; null if there is none.
+    /// Human-readable error message; null if there is none.
     #[kafka(default = empty)]
     pub error_message: Option<KafkaString>,
     /// ACLs that matched the filter, each with its own outcome.
@@ -80,7 +80,7 @@ pub struct DeleteAclsFilterResult {
 pub struct DeleteAclsMatchingAcl {
     /// Error of removing this ACL; 0 if it was removed.
     pub error_code: ErrorCode,
-    /// Explanation of the error for people; null if there is none.
+    /// Human-readable error message; null if there is none.
     #[kafka(default = empty)]
     pub error_message: Option<KafkaString>,
     /// Kind of resource of the ACL: 2 topic, 3 group, 4 cluster, 5 transactional id, 6 delegation

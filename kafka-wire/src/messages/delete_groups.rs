@@ -1,4 +1,4 @@
-//! DeleteGroups: removes groups that have no members. Api key 42; KIP-229.
+//! DeleteGroups: removes groups that have no members. API key 42; KIP-229.
 
 use alloc::vec::Vec;
 
@@ -23,7 +23,7 @@ pub struct DeleteGroupsRequest {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 42, versions = "0-3", flexible = "2+")]
 pub struct DeleteGroupsResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
     /// One outcome for each group of the request.
     pub results: Vec<DeletableGroupResult>,
@@ -40,7 +40,7 @@ pub struct DeletableGroupResult {
     pub group_id: KafkaString,
     /// Error of removing this group, such as NON_EMPTY_GROUP; 0 for none.
     pub error_code: ErrorCode,
-    /// Explanation of the error for people; null if there is none.
+    /// Human-readable error message; null if there is none.
     #[cfg_attr(doc, doc = "Only in versions 3+.")]
     #[kafka(versions = "3+", default = null, ignorable)]
     pub error_message: Option<KafkaString>,

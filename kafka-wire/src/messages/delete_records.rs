@@ -1,4 +1,4 @@
-//! DeleteRecords: removes the records before an offset. Api key 21; KIP-107.
+//! DeleteRecords: removes the records before an offset. API key 21; KIP-107.
 
 use alloc::vec::Vec;
 
@@ -10,7 +10,7 @@ use crate::{ErrorCode, KafkaMessage, KafkaString, TaggedFields};
 #[kafka(request, api_key = 21, versions = "0-2", flexible = "2+")]
 #[kafka(listeners(broker), response = DeleteRecordsResponse)]
 pub struct DeleteRecordsRequest {
-    /// Topics with the partitions to shorten.
+    /// Topics to delete records from.
     pub topics: Vec<DeleteRecordsTopic>,
     /// Milliseconds to wait until the replicas have removed the records too.
     pub timeout_ms: i32,
@@ -31,7 +31,7 @@ pub struct DeleteRecordsTopic {
     pub unknown_tagged_fields: TaggedFields,
 }
 
-/// How far one partition is emptied.
+/// The offset before which one partition's records are deleted.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct DeleteRecordsPartition {
@@ -43,27 +43,27 @@ pub struct DeleteRecordsPartition {
     pub unknown_tagged_fields: TaggedFields,
 }
 
-/// Outcome for each partition to shorten.
+/// Outcome of the record deletion in each partition.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 21, versions = "0-2", flexible = "2+")]
 pub struct DeleteRecordsResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
-    /// Outcome for each topic to shorten.
+    /// Outcome of the record deletion in each topic.
     pub topics: Vec<DeleteRecordsTopicResult>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,
 }
 
-/// Outcome for the partitions of one topic to shorten.
+/// Outcome of the record deletion in one topic.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct DeleteRecordsTopicResult {
     /// Topic name.
     #[kafka(map_key, entity = "topicName")]
     pub name: KafkaString,
-    /// Outcome for each partition to shorten, with its new first offset.
+    /// Outcome for each partition, with its new first offset.
     pub partitions: Vec<DeleteRecordsPartitionResult>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,

@@ -1,4 +1,4 @@
-//! DeleteShareGroupOffsets: removes a share group's offsets in topics. Api key 92; KIP-932.
+//! DeleteShareGroupOffsets: removes a share group's offsets in topics. API key 92; KIP-932.
 
 use alloc::vec::Vec;
 
@@ -16,13 +16,13 @@ pub struct DeleteShareGroupOffsetsRequest {
     /// Share group whose offsets are removed.
     #[kafka(entity = "groupId")]
     pub group_id: KafkaString,
-    /// Topics that the share group forgets.
+    /// Topics whose share group offsets are deleted.
     pub topics: Vec<DeleteShareGroupOffsetsRequestTopic>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,
 }
 
-/// One topic that the share group forgets.
+/// One topic whose share group offsets are deleted.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct DeleteShareGroupOffsetsRequestTopic {
@@ -38,11 +38,11 @@ pub struct DeleteShareGroupOffsetsRequestTopic {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 92, versions = "0", flexible = "0+")]
 pub struct DeleteShareGroupOffsetsResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
     /// Error of the whole request, such as NON_EMPTY_GROUP or GROUP_ID_NOT_FOUND; 0 for none.
     pub error_code: ErrorCode,
-    /// Explanation of the error for people; null if there is none.
+    /// Human-readable error message; null if there is none.
     #[kafka(default = null)]
     pub error_message: Option<KafkaString>,
     /// One outcome for each topic of the request.
@@ -51,7 +51,7 @@ pub struct DeleteShareGroupOffsetsResponse {
     pub unknown_tagged_fields: TaggedFields,
 }
 
-/// Whether the share group has forgotten one topic.
+/// Whether the share group's offsets in one topic were deleted.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct DeleteShareGroupOffsetsResponseTopic {
@@ -62,7 +62,7 @@ pub struct DeleteShareGroupOffsetsResponseTopic {
     pub topic_id: Uuid,
     /// Error of removing the share group's offsets in this topic; 0 for none.
     pub error_code: ErrorCode,
-    /// Explanation of the error for people; null if there is none.
+    /// Human-readable error message; null if there is none.
     #[kafka(default = null)]
     pub error_message: Option<KafkaString>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

@@ -1,4 +1,4 @@
-//! DeleteShareGroupState: removes a share group's state from the share coordinator. Api key 86;
+//! DeleteShareGroupState: removes a share group's state from the share coordinator. API key 86;
 //! KIP-932.
 
 use alloc::vec::Vec;
@@ -75,7 +75,7 @@ pub struct PartitionResult {
     pub partition: i32,
     /// Error of removing this share-partition's state, such as NOT_COORDINATOR; 0 for none.
     pub error_code: ErrorCode,
-    /// Explanation of the error for people; null if there is none.
+    /// Human-readable error message; null if there is none.
     #[kafka(default = null)]
     pub error_message: Option<KafkaString>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

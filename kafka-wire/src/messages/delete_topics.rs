@@ -1,4 +1,4 @@
-//! DeleteTopics: removes topics, by name or, from version 6, by id. Api key 20; KIP-4.
+//! DeleteTopics: removes topics, by name or, from version 6, by id. API key 20; KIP-4.
 
 use alloc::vec::Vec;
 
@@ -47,7 +47,7 @@ pub struct DeleteTopicState {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 20, versions = "1-6", flexible = "4+")]
 pub struct DeleteTopicsResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     #[kafka(versions = "1+", ignorable)]
     pub throttle_time_ms: i32,
     /// One outcome for each topic of the request.
@@ -69,7 +69,7 @@ pub struct DeletableTopicResult {
     pub topic_id: Uuid,
     /// Error of removing this topic, such as TOPIC_DELETION_DISABLED; 0 for none.
     pub error_code: ErrorCode,
-    /// Explanation of the error for people; null if there is none.
+    /// Human-readable error message; null if there is none.
     #[cfg_attr(doc, doc = "Only in versions 5+.")]
     #[kafka(versions = "5+", default = null, ignorable)]
     pub error_message: Option<KafkaString>,

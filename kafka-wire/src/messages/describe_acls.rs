@@ -1,4 +1,4 @@
-//! DescribeAcls: lists the ACLs that match a filter. Api key 29; KIP-140.
+//! DescribeAcls: lists the ACLs that match a filter. API key 29; KIP-140.
 
 use alloc::vec::Vec;
 
@@ -41,11 +41,11 @@ pub struct DescribeAclsRequest {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 29, versions = "1-3", flexible = "2+")]
 pub struct DescribeAclsResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
     /// Error of the whole request; SECURITY_DISABLED if the cluster has no authorizer, 0 for none.
     pub error_code: ErrorCode,
-    /// Explanation of the error for people; null if there is none.
+    /// Human-readable error message; null if there is none.
     #[kafka(default = empty)]
     pub error_message: Option<KafkaString>,
     /// Resources that have matching ACLs.

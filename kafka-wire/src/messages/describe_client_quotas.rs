@@ -1,4 +1,4 @@
-//! DescribeClientQuotas: lists the client quotas that match a filter. Api key 48; KIP-546.
+//! DescribeClientQuotas: lists the client quotas that match a filter. API key 48; KIP-546.
 
 use alloc::vec::Vec;
 
@@ -38,11 +38,11 @@ pub struct ComponentData {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 48, versions = "0-1", flexible = "1+")]
 pub struct DescribeClientQuotasResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
     /// Error of the whole request; 0 for none.
     pub error_code: ErrorCode,
-    /// Explanation of the error for people; null if there is none.
+    /// Human-readable error message; null if there is none.
     #[kafka(default = empty)]
     pub error_message: Option<KafkaString>,
     /// Entities that matched, with their quotas; null on error.

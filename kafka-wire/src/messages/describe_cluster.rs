@@ -1,4 +1,4 @@
-//! DescribeCluster: lists the nodes of a cluster. Api key 60; KIP-700.
+//! DescribeCluster: lists the nodes of a cluster. API key 60; KIP-700.
 
 use alloc::vec::Vec;
 
@@ -29,12 +29,12 @@ pub struct DescribeClusterRequest {
 #[kafka(inline, std_traits)]
 #[kafka(response, api_key = 60, versions = "0-2", flexible = "0+")]
 pub struct DescribeClusterResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
     /// Error of the whole request; MISMATCHED_ENDPOINT_TYPE if the node is not of the requested
     /// type, 0 for none.
     pub error_code: ErrorCode,
-    /// Explanation of the error for people; null if there is none.
+    /// Human-readable error message; null if there is none.
     #[kafka(default = null)]
     pub error_message: Option<KafkaString>,
     /// Nodes that are listed: 1 brokers, 2 controllers (KIP-919).

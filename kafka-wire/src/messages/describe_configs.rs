@@ -1,4 +1,4 @@
-//! DescribeConfigs: lists configs of resources, with their origin and meaning. Api key 32; KIP-133.
+//! DescribeConfigs: lists configs of resources, with their origin and meaning. API key 32; KIP-133.
 
 use alloc::vec::Vec;
 
@@ -43,7 +43,7 @@ pub struct DescribeConfigsResource {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 32, versions = "1-4", flexible = "4+")]
 pub struct DescribeConfigsResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
     /// One outcome for each resource to read.
     pub results: Vec<DescribeConfigsResult>,
@@ -57,7 +57,7 @@ pub struct DescribeConfigsResponse {
 pub struct DescribeConfigsResult {
     /// Error of this resource, such as UNKNOWN_TOPIC_OR_PARTITION; 0 for none.
     pub error_code: ErrorCode,
-    /// Explanation of the error for people; null if there is none.
+    /// Human-readable error message; null if there is none.
     #[kafka(default = empty)]
     pub error_message: Option<KafkaString>,
     /// Kind of the resource that was read: 2 topic, 4 broker, 8 broker loggers, 16 client metrics,
@@ -77,7 +77,7 @@ pub struct DescribeConfigsResult {
 pub struct DescribeConfigsResourceResult {
     /// Config key, such as `min.insync.replicas`.
     pub name: KafkaString,
-    /// Value in force, as text; null if it is sensitive or not set.
+    /// Effective value, as text; null if it is sensitive or not set.
     #[kafka(default = empty)]
     pub value: Option<KafkaString>,
     /// True if only a restart of the broker can change the config.
@@ -88,7 +88,7 @@ pub struct DescribeConfigsResourceResult {
     pub config_source: i8,
     /// True for passwords and the like, whose `value` is always null.
     pub is_sensitive: bool,
-    /// All values that could apply, the one in force first; empty if not requested.
+    /// All values that could apply, the effective one first; empty if not requested.
     #[kafka(versions = "1+", ignorable)]
     pub synonyms: Vec<DescribeConfigsSynonym>,
     /// Type of the value: 1 boolean, 2 string, 3 int, 4 short, 5 long, 6 double, 7 list, 8 class, 9
@@ -104,18 +104,18 @@ pub struct DescribeConfigsResourceResult {
     pub unknown_tagged_fields: TaggedFields,
 }
 
-/// One place that sets a config or its fallback.
+/// One source that sets a config or its fallback.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(versions = "1+")]
 pub struct DescribeConfigsSynonym {
-    /// Key at that place; a topic's `retention.ms` may fall back to the broker's
+    /// Config key in this source; a topic's `retention.ms` may fall back to the broker's
     /// `log.retention.ms`.
     pub name: KafkaString,
-    /// Value at that place, as text; null if it is sensitive.
+    /// Value in this source, as text; null if it is sensitive.
     #[kafka(default = empty)]
     pub value: Option<KafkaString>,
-    /// Which place it is: 1 topic, 2 broker, 3 all brokers, 4 broker's file, 5 Kafka's default, 6
+    /// Config source: 1 topic, 2 broker, 3 all brokers, 4 broker's file, 5 Kafka's default, 6
     /// broker loggers, 7 client metrics, 8 group.
     pub source: i8,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

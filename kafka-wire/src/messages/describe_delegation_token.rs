@@ -1,4 +1,4 @@
-//! DescribeDelegationToken: lists delegation tokens. Api key 41; KIP-48.
+//! DescribeDelegationToken: lists delegation tokens. API key 41; KIP-48.
 
 use alloc::vec::Vec;
 
@@ -38,7 +38,7 @@ pub struct DescribeDelegationTokenResponse {
     pub error_code: ErrorCode,
     /// Tokens that matched.
     pub tokens: Vec<DescribedDelegationToken>,
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,
@@ -64,7 +64,7 @@ pub struct DescribedDelegationToken {
     pub issue_timestamp: i64,
     /// When the token expires unless it is renewed, in milliseconds since 1970.
     pub expiry_timestamp: i64,
-    /// Time that no renewal can pass, in milliseconds since 1970.
+    /// Time beyond which the token cannot be renewed, in milliseconds since 1970.
     pub max_timestamp: i64,
     /// Id of the token; a client sends it as its SCRAM user name.
     pub token_id: KafkaString,

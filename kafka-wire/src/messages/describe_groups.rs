@@ -1,4 +1,4 @@
-//! DescribeGroups: describes classic groups, with members and assignments. Api key 15.
+//! DescribeGroups: describes classic groups, with members and assignments. API key 15.
 
 use alloc::vec::Vec;
 
@@ -27,7 +27,7 @@ pub struct DescribeGroupsRequest {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 15, versions = "0-6", flexible = "5+")]
 pub struct DescribeGroupsResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", ignorable)]
     pub throttle_time_ms: i32,
@@ -44,7 +44,7 @@ pub struct DescribedGroup {
     /// Error of this classic group; GROUP_ID_NOT_FOUND from version 6 if there is no such group
     /// (KIP-1043).
     pub error_code: ErrorCode,
-    /// Explanation of the error for people; null if there is none.
+    /// Human-readable error message; null if there is none.
     #[cfg_attr(doc, doc = "Only in versions 6+.")]
     #[kafka(versions = "6+", default = null)]
     pub error_message: Option<KafkaString>,

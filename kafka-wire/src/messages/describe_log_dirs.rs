@@ -1,4 +1,4 @@
-//! DescribeLogDirs: lists the log directories of a broker and the replicas in them. Api key 35;
+//! DescribeLogDirs: lists the log directories of a broker and the replicas in them. API key 35;
 //! KIP-113.
 
 use alloc::vec::Vec;
@@ -36,7 +36,7 @@ pub struct DescribableLogDirTopic {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 35, versions = "1-5", flexible = "2+")]
 pub struct DescribeLogDirsResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
     /// Error of the whole request; 0 for none.
     #[cfg_attr(doc, doc = "Only in versions 3+.")]
@@ -95,8 +95,8 @@ pub struct DescribeLogDirsPartition {
     pub partition_index: i32,
     /// Bytes of the replica's log segments in this directory.
     pub partition_size: i64,
-    /// Offsets that the replica lacks: up to the partition's high watermark, or for a future
-    /// replica up to the end of the current one.
+    /// Offset lag behind the partition's high watermark, or for a future replica, behind the end of
+    /// the current replica.
     pub offset_lag: i64,
     /// True if AlterReplicaLogDirs is still building this copy, which will replace the current
     /// replica.

@@ -1,4 +1,4 @@
-//! DescribeProducers: lists the producers that write to partitions. Api key 61; KIP-664.
+//! DescribeProducers: lists the producers that write to partitions. API key 61; KIP-664.
 
 use alloc::vec::Vec;
 
@@ -35,7 +35,7 @@ pub struct TopicRequest {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 61, versions = "0", flexible = "0+")]
 pub struct DescribeProducersResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
     /// Outcome for each topic whose producers are listed.
     pub topics: Vec<TopicResponse>,
@@ -64,7 +64,7 @@ pub struct PartitionResponse {
     pub partition_index: i32,
     /// Error of this partition; NOT_LEADER_OR_FOLLOWER if the broker does not lead it, 0 for none.
     pub error_code: ErrorCode,
-    /// Explanation of the error for people; null if there is none.
+    /// Human-readable error message; null if there is none.
     #[kafka(default = null)]
     pub error_message: Option<KafkaString>,
     /// Producers whose state the leader still keeps.

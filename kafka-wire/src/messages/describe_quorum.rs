@@ -1,4 +1,4 @@
-//! DescribeQuorum: describes the KRaft quorum: leader, voters and observers. Api key 55; KIP-595.
+//! DescribeQuorum: describes the KRaft quorum: leader, voters and observers. API key 55; KIP-595.
 
 use alloc::vec::Vec;
 
@@ -51,7 +51,7 @@ pub struct RequestPartitionData {
 pub struct DescribeQuorumResponse {
     /// Error of the whole request; 0 for none.
     pub error_code: ErrorCode,
-    /// Explanation of the error for people; null if there is none.
+    /// Human-readable error message; null if there is none.
     #[cfg_attr(doc, doc = "Only in versions 2+.")]
     #[kafka(versions = "2+", default = empty, ignorable)]
     pub error_message: Option<KafkaString>,
@@ -88,7 +88,7 @@ pub struct ResponsePartitionData {
     pub partition_index: i32,
     /// Error of this partition; NOT_LEADER_OR_FOLLOWER if the node is not the leader, 0 for none.
     pub error_code: ErrorCode,
-    /// Explanation of the error for people; null if there is none.
+    /// Human-readable error message; null if there is none.
     #[cfg_attr(doc, doc = "Only in versions 2+.")]
     #[kafka(versions = "2+", default = empty, ignorable)]
     pub error_message: Option<KafkaString>,

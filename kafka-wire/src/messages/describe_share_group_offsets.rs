@@ -1,4 +1,4 @@
-//! DescribeShareGroupOffsets returns the progress of share groups in partitions. Api key 90;
+//! DescribeShareGroupOffsets returns the progress of share groups in partitions. API key 90;
 //! KIP-932.
 
 use alloc::vec::Vec;
@@ -51,7 +51,7 @@ pub struct DescribeShareGroupOffsetsRequestTopic {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 90, versions = "0-1", flexible = "0+")]
 pub struct DescribeShareGroupOffsetsResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
     /// One outcome for each share group of the request.
     pub groups: Vec<DescribeShareGroupOffsetsResponseGroup>,
@@ -70,7 +70,7 @@ pub struct DescribeShareGroupOffsetsResponseGroup {
     pub topics: Vec<DescribeShareGroupOffsetsResponseTopic>,
     /// Error of this share group, such as GROUP_ID_NOT_FOUND; 0 for none.
     pub error_code: ErrorCode,
-    /// Explanation of the error for people; null if there is none.
+    /// Human-readable error message; null if there is none.
     #[kafka(default = null)]
     pub error_message: Option<KafkaString>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -109,7 +109,7 @@ pub struct DescribeShareGroupOffsetsResponsePartition {
     pub lag: i64,
     /// Error of looking up this partition; 0 for none.
     pub error_code: ErrorCode,
-    /// Explanation of the error for people; null if there is none.
+    /// Human-readable error message; null if there is none.
     #[kafka(default = null)]
     pub error_message: Option<KafkaString>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

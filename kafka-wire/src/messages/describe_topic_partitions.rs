@@ -1,4 +1,4 @@
-//! DescribeTopicPartitions: lists the partitions of topics, page by page. Api key 75; KIP-966.
+//! DescribeTopicPartitions: lists the partitions of topics, page by page. API key 75; KIP-966.
 
 use alloc::vec::Vec;
 
@@ -15,7 +15,7 @@ use crate::{ErrorCode, KafkaMessage, KafkaString, TaggedFields};
 pub struct DescribeTopicPartitionsRequest {
     /// Topics to list; empty for all.
     pub topics: Vec<TopicRequest>,
-    /// Most partitions that the response may hold; the broker may set a lower limit.
+    /// Maximum partitions in the response; the broker may apply a lower limit.
     #[kafka(default = 2000)]
     pub response_partition_limit: i32,
     /// Where the page begins: `next_cursor` of the previous response; null for the first page.
@@ -55,7 +55,7 @@ pub struct RequestCursor {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 75, versions = "0", flexible = "0+")]
 pub struct DescribeTopicPartitionsResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     #[kafka(ignorable)]
     pub throttle_time_ms: i32,
     /// Topics in the page; only some of a topic's partitions may be in it.

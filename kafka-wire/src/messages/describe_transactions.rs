@@ -1,4 +1,4 @@
-//! DescribeTransactions: describes the state of transactions. Api key 65; KIP-664.
+//! DescribeTransactions: describes the state of transactions. API key 65; KIP-664.
 
 use alloc::vec::Vec;
 
@@ -22,7 +22,7 @@ pub struct DescribeTransactionsRequest {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 65, versions = "0", flexible = "0+")]
 pub struct DescribeTransactionsResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
     /// One element for each transactional id of the request.
     pub transaction_states: Vec<TransactionState>,

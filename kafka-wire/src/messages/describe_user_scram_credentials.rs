@@ -1,4 +1,4 @@
-//! DescribeUserScramCredentials: lists which SCRAM credentials users have, without secrets. Api key
+//! DescribeUserScramCredentials: lists which SCRAM credentials users have, without secrets. API key
 //! 50; KIP-554.
 
 use alloc::vec::Vec;
@@ -33,11 +33,11 @@ pub struct UserName {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 50, versions = "0", flexible = "0+")]
 pub struct DescribeUserScramCredentialsResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
     /// Error of the whole request; 0 for none.
     pub error_code: ErrorCode,
-    /// Explanation of the error for people; null if there is none.
+    /// Human-readable error message; null if there is none.
     #[kafka(default = empty)]
     pub error_message: Option<KafkaString>,
     /// One outcome for each user.
@@ -54,7 +54,7 @@ pub struct DescribeUserScramCredentialsResult {
     pub user: KafkaString,
     /// Error of this user; RESOURCE_NOT_FOUND if there are no credentials, 0 for none.
     pub error_code: ErrorCode,
-    /// Explanation of the error for people; null if there is none.
+    /// Human-readable error message; null if there is none.
     #[kafka(default = empty)]
     pub error_message: Option<KafkaString>,
     /// The user's credentials, at most one for each mechanism.

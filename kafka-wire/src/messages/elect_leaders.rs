@@ -1,4 +1,4 @@
-//! ElectLeaders: elects preferred or, from version 1, unclean leaders. Api key 43; KIP-183,
+//! ElectLeaders: elects preferred or, from version 1, unclean leaders. API key 43; KIP-183,
 //! KIP-460.
 
 use alloc::vec::Vec;
@@ -44,7 +44,7 @@ pub struct TopicPartitions {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 43, versions = "0-2", flexible = "2+")]
 pub struct ElectLeadersResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
     /// Error of the whole request; 0 for none.
     #[cfg_attr(doc, doc = "Only in versions 1+.")]
@@ -78,7 +78,7 @@ pub struct PartitionResult {
     /// Error of this election; ELECTION_NOT_NEEDED if the leader is already the right one, 0 for
     /// none.
     pub error_code: ErrorCode,
-    /// Explanation of the error for people; null if there is none.
+    /// Human-readable error message; null if there is none.
     #[kafka(default = empty)]
     pub error_message: Option<KafkaString>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

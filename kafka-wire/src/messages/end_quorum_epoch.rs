@@ -1,5 +1,5 @@
 //! EndQuorumEpoch: a resigning leader of the KRaft quorum tells the voters, so that they elect the
-//! next one without waiting for a timeout. Api key 54; KIP-595, version 1 by KIP-853.
+//! next one without waiting for a timeout. API key 54; KIP-595, version 1 by KIP-853.
 
 use alloc::vec::Vec;
 

@@ -1,4 +1,4 @@
-//! EndTxn: commits or aborts a transaction. Api key 26; KIP-98.
+//! EndTxn: commits or aborts a transaction. API key 26; KIP-98.
 
 use crate::{ErrorCode, KafkaMessage, KafkaString, TaggedFields};
 
@@ -28,7 +28,7 @@ pub struct EndTxnRequest {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 26, versions = "0-5", flexible = "3+")]
 pub struct EndTxnResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
     /// 0 if the end is recorded; PRODUCER_FENCED if a newer producer uses the transactional id,
     /// TRANSACTION_ABORTABLE if only an abort is possible.

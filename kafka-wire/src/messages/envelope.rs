@@ -1,4 +1,4 @@
-//! Envelope: a broker forwards a client's request to the controller. Api key 58; KIP-590.
+//! Envelope: a broker forwards a client's request to the controller. API key 58; KIP-590.
 
 use crate::{ErrorCode, KafkaBytes, KafkaMessage, SecretBytes, TaggedFields};
 

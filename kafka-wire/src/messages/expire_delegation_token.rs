@@ -1,4 +1,4 @@
-//! ExpireDelegationToken: changes when a delegation token expires. Api key 40; KIP-48.
+//! ExpireDelegationToken: changes when a delegation token expires. API key 40; KIP-48.
 
 use crate::{ErrorCode, KafkaMessage, SecretBytes, TaggedFields};
 
@@ -10,7 +10,7 @@ use crate::{ErrorCode, KafkaMessage, SecretBytes, TaggedFields};
 pub struct ExpireDelegationTokenRequest {
     /// Secret of the token that is to expire, which identifies it.
     pub hmac: SecretBytes,
-    /// Milliseconds from now until the token expires; below 0 to revoke it at once.
+    /// Milliseconds from now until the token expires; negative to revoke it immediately.
     pub expiry_time_period_ms: i64,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,
@@ -25,7 +25,7 @@ pub struct ExpireDelegationTokenResponse {
     pub error_code: ErrorCode,
     /// New expiry of the token, in milliseconds since 1970.
     pub expiry_timestamp_ms: i64,
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,

@@ -1,4 +1,4 @@
-//! Fetch: reads records, as a consumer or as a follower that copies its leader. Api key 1. Fetch
+//! Fetch: reads records, as a consumer or as a follower that copies its leader. API key 1. Fetch
 //! sessions by KIP-227, consumers that read from followers by KIP-392, topic ids from version 13 by
 //! KIP-516.
 
@@ -27,11 +27,11 @@ pub struct FetchRequest {
     #[cfg_attr(doc, doc = "Only in versions 15+.")]
     #[kafka(versions = "15+", tagged = 1)]
     pub replica_state: ReplicaState,
-    /// Milliseconds that the broker may wait for `min_bytes` before it answers.
+    /// Milliseconds that the broker may wait for `min_bytes` before responding.
     pub max_wait_ms: i32,
-    /// Bytes to gather before the broker answers; 0 to answer at once.
+    /// Bytes to accumulate before responding; 0 to respond immediately.
     pub min_bytes: i32,
-    /// Most bytes of records in the whole response; the first batch is returned even if it is
+    /// Maximum bytes of records in the whole response; the first batch is returned even if it is
     /// larger (KIP-74).
     #[kafka(versions = "3+", default = 0x7fffffff, ignorable)]
     pub max_bytes: i32,
@@ -119,15 +119,15 @@ pub struct FetchPartition {
     #[cfg_attr(doc, doc = "Only in versions 5+.")]
     #[kafka(versions = "5+", default = -1, ignorable)]
     pub log_start_offset: i64,
-    /// Most bytes of records from this partition; a first batch larger than this is returned whole
+    /// Maximum bytes of records from this partition; a larger first batch is still returned in full
     /// (KIP-74).
     pub partition_max_bytes: i32,
     /// Id of the KRaft replica's metadata log directory; zero from others (KIP-853).
     #[cfg_attr(doc, doc = "Only in versions 17+.")]
     #[kafka(versions = "17+", tagged = 0, ignorable)]
     pub replica_directory_id: Uuid,
-    /// High watermark that the KRaft replica knows, so that a newer one is answered at once
-    /// (KIP-1166); -1 if unknown, the greatest int64 if not supported.
+    /// High watermark known to the KRaft replica; the leader responds immediately if it has a newer
+    /// one (KIP-1166). -1 if unknown, the largest int64 if not supported.
     #[cfg_attr(doc, doc = "Only in versions 18+.")]
     #[kafka(versions = "18+", tagged = 1, default = 9223372036854775807, ignorable)]
     pub high_watermark: i64,
@@ -160,7 +160,7 @@ pub struct ForgottenTopic {
 #[kafka(std_traits)]
 #[kafka(response, api_key = 1, versions = "4-18", flexible = "12+")]
 pub struct FetchResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     #[kafka(versions = "1+", ignorable)]
     pub throttle_time_ms: i32,
     /// 0, or an error of the whole request such as FETCH_SESSION_ID_NOT_FOUND, after which the

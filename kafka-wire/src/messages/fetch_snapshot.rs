@@ -1,4 +1,4 @@
-//! FetchSnapshot: reads a piece of a snapshot of the metadata log. Api key 59; KIP-630.
+//! FetchSnapshot: reads a piece of a snapshot of the metadata log. API key 59; KIP-630.
 
 use alloc::vec::Vec;
 
@@ -19,7 +19,7 @@ pub struct FetchSnapshotRequest {
     /// Node id of the node that loads the snapshot.
     #[kafka(default = -1, entity = "brokerId")]
     pub replica_id: i32,
-    /// Most bytes of the snapshot to return.
+    /// Maximum bytes of the snapshot to return.
     #[kafka(default = 0x7fffffff)]
     pub max_bytes: i32,
     /// Topics with snapshots to read: only `__cluster_metadata` in Kafka.
@@ -49,7 +49,7 @@ pub struct RequestTopicSnapshot {
 pub struct RequestPartitionSnapshot {
     /// Partition index.
     pub partition: i32,
-    /// Epoch of the leader that the node knows; the leader refuses another one.
+    /// Epoch of the leader that the node knows; the leader rejects another one.
     pub current_leader_epoch: i32,
     /// Snapshot to read, from the Fetch response.
     pub snapshot_id: RequestSnapshotId,
@@ -81,7 +81,7 @@ pub struct RequestSnapshotId {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 59, versions = "0-1", flexible = "0+")]
 pub struct FetchSnapshotResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     #[kafka(ignorable)]
     pub throttle_time_ms: i32,
     /// Error of the whole request; 0 for none.

@@ -1,5 +1,5 @@
 //! FindCoordinator: finds the broker that coordinates a group, a transactional id or a
-//! share-partition. Api key 10; KIP-98, KIP-699.
+//! share-partition. API key 10; KIP-98, KIP-699.
 
 use alloc::vec::Vec;
 
@@ -33,7 +33,7 @@ pub struct FindCoordinatorRequest {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 10, versions = "0-6", flexible = "3+")]
 pub struct FindCoordinatorResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", ignorable)]
     pub throttle_time_ms: i32,
@@ -42,7 +42,7 @@ pub struct FindCoordinatorResponse {
     #[cfg_attr(doc, doc = "Only in versions 0-3.")]
     #[kafka(versions = "0-3")]
     pub error_code: ErrorCode,
-    /// Explanation of the lookup's error for people, up to version 3; null if there is none.
+    /// Human-readable error message, up to version 3; null if there is none.
     #[cfg_attr(doc, doc = "Only in versions 1-3.")]
     #[kafka(versions = "1-3", default = empty, ignorable)]
     pub error_message: Option<KafkaString>,
@@ -87,7 +87,7 @@ pub struct Coordinator {
     /// Error of this key, such as COORDINATOR_NOT_AVAILABLE; 0 for none.
     #[cfg_attr(doc, doc = "Only in versions 4+.")]
     pub error_code: ErrorCode,
-    /// Explanation of the error for people; null if there is none.
+    /// Human-readable error message; null if there is none.
     #[cfg_attr(doc, doc = "Only in versions 4+.")]
     #[kafka(default = empty, ignorable)]
     pub error_message: Option<KafkaString>,

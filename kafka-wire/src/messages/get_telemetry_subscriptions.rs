@@ -1,4 +1,4 @@
-//! GetTelemetrySubscriptions asks which metrics the client is to push. Api key 71; KIP-714.
+//! GetTelemetrySubscriptions asks which metrics the client is to push. API key 71; KIP-714.
 
 use alloc::vec::Vec;
 
@@ -24,7 +24,7 @@ pub struct GetTelemetrySubscriptionsRequest {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 71, versions = "0", flexible = "0+")]
 pub struct GetTelemetrySubscriptionsResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
     /// Error of the whole request; 0 for none.
     pub error_code: ErrorCode,

@@ -1,4 +1,4 @@
-//! Heartbeat keeps a member in its classic group. Api key 12.
+//! Heartbeat keeps a member in its classic group. API key 12.
 
 use crate::{ErrorCode, KafkaMessage, KafkaString, TaggedFields};
 
@@ -12,7 +12,7 @@ pub struct HeartbeatRequest {
     /// Id of the group to stay in.
     #[kafka(entity = "groupId")]
     pub group_id: KafkaString,
-    /// Generation from the last JoinGroup. An older one is refused with ILLEGAL_GENERATION.
+    /// Generation from the last JoinGroup. An older one is rejected with ILLEGAL_GENERATION.
     pub generation_id: i32,
     /// Member id from the last JoinGroup.
     pub member_id: KafkaString,
@@ -29,7 +29,7 @@ pub struct HeartbeatRequest {
 #[kafka(std_traits)]
 #[kafka(response, api_key = 12, versions = "0-4", flexible = "4+")]
 pub struct HeartbeatResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", ignorable)]
     pub throttle_time_ms: i32,

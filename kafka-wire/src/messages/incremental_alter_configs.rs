@@ -1,4 +1,5 @@
-//! IncrementalAlterConfigs sets, deletes, extends and shortens single configs. Api key 44; KIP-339.
+//! IncrementalAlterConfigs sets or deletes individual configs, or edits list values. API key 44;
+//! KIP-339.
 
 use alloc::vec::Vec;
 
@@ -59,7 +60,7 @@ pub struct AlterableConfig {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 44, versions = "0-1", flexible = "1+")]
 pub struct IncrementalAlterConfigsResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
     /// Results, one for each resource.
     pub responses: Vec<AlterConfigsResourceResponse>,
@@ -73,7 +74,7 @@ pub struct IncrementalAlterConfigsResponse {
 pub struct AlterConfigsResourceResponse {
     /// Error of this resource, such as INVALID_CONFIG; 0 if all of its changes were applied.
     pub error_code: ErrorCode,
-    /// Explanation of the error for people; null if there is none.
+    /// Human-readable error message; null if there is none.
     #[kafka(default = empty)]
     pub error_message: Option<KafkaString>,
     /// Kind of resource, as in the request.

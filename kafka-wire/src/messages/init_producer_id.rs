@@ -1,4 +1,4 @@
-//! InitProducerId gives a producer its id and epoch. Api key 22; KIP-98, KIP-360.
+//! InitProducerId gives a producer its id and epoch. API key 22; KIP-98, KIP-360.
 
 use crate::{ErrorCode, KafkaMessage, KafkaString, TaggedFields};
 
@@ -21,7 +21,7 @@ pub struct InitProducerIdRequest {
     #[cfg_attr(doc, doc = "Only in versions 3+.")]
     #[kafka(versions = "3+", default = -1, entity = "producerId")]
     pub producer_id: i64,
-    /// Epoch of `producer_id`; -1 if `producer_id` is -1. A stale epoch is refused as fenced.
+    /// Epoch of `producer_id`; -1 if `producer_id` is -1. A stale epoch is rejected as fenced.
     #[cfg_attr(doc, doc = "Only in versions 3+.")]
     #[kafka(versions = "3+", default = -1)]
     pub producer_epoch: i16,
@@ -43,7 +43,7 @@ pub struct InitProducerIdRequest {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 22, versions = "0-6", flexible = "2+")]
 pub struct InitProducerIdResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     #[kafka(ignorable)]
     pub throttle_time_ms: i32,
     /// Error of the whole request; 0 for none.

@@ -1,4 +1,4 @@
-//! InitializeShareGroupState creates the stored state of a share group. Api key 83; KIP-932.
+//! InitializeShareGroupState creates the stored state of a share group. API key 83; KIP-932.
 
 use alloc::vec::Vec;
 
@@ -39,7 +39,7 @@ pub struct InitializeStateData {
 pub struct PartitionData {
     /// Partition index.
     pub partition: i32,
-    /// Epoch of the new state. A lower one than stored is refused with FENCED_STATE_EPOCH.
+    /// Epoch of the new state. A lower one than stored is rejected with FENCED_STATE_EPOCH.
     pub state_epoch: i32,
     /// First offset to deliver; -1 to leave it to the partition leader, which applies
     /// `share.auto.offset.reset`.
@@ -80,7 +80,7 @@ pub struct PartitionResult {
     /// Error of this partition; FENCED_STATE_EPOCH if newer state exists, 0 if the state was
     /// created.
     pub error_code: ErrorCode,
-    /// Explanation of the error for people; null if there is none.
+    /// Human-readable error message; null if there is none.
     #[kafka(default = null)]
     pub error_message: Option<KafkaString>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

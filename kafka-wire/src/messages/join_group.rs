@@ -1,4 +1,4 @@
-//! JoinGroup: joins a classic group, or takes part in its rebalance. Api key 11.
+//! JoinGroup: joins a classic group, or takes part in its rebalance. API key 11.
 
 use alloc::vec::Vec;
 
@@ -16,8 +16,8 @@ pub struct JoinGroupRequest {
     pub group_id: KafkaString,
     /// Milliseconds without a heartbeat after which the coordinator removes the member.
     pub session_timeout_ms: i32,
-    /// Milliseconds that members have to rejoin in a rebalance. Version 0 has only the session
-    /// timeout, which then counts; the field is -1 after decoding it.
+    /// Milliseconds that members have to rejoin in a rebalance. Version 0 uses the session timeout
+    /// instead, and decodes this field as -1.
     #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", default = -1, ignorable)]
     pub rebalance_timeout_ms: i32,
@@ -62,7 +62,7 @@ pub struct JoinGroupRequestProtocol {
 #[kafka(std_traits)]
 #[kafka(response, api_key = 11, versions = "0-9", flexible = "6+")]
 pub struct JoinGroupResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     #[cfg_attr(doc, doc = "Only in versions 2+.")]
     #[kafka(versions = "2+", ignorable)]
     pub throttle_time_ms: i32,

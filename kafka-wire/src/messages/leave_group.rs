@@ -1,4 +1,4 @@
-//! LeaveGroup: members leave a classic group. Api key 13; several at once by KIP-345.
+//! LeaveGroup: members leave a classic group. API key 13; several at once by KIP-345.
 
 use alloc::vec::Vec;
 
@@ -52,7 +52,7 @@ pub struct MemberIdentity {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 13, versions = "0-5", flexible = "4+")]
 pub struct LeaveGroupResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", ignorable)]
     pub throttle_time_ms: i32,

@@ -1,4 +1,4 @@
-//! ListConfigResources: lists the resources that have configs. Api key 74; KIP-1142. Version 0,
+//! ListConfigResources: lists the resources that have configs. API key 74; KIP-1142. Version 0,
 //! called ListClientMetricsResources, lists client metrics alone (KIP-1000).
 
 use alloc::vec::Vec;
@@ -25,7 +25,7 @@ pub struct ListConfigResourcesRequest {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 74, versions = "0-1", flexible = "0+")]
 pub struct ListConfigResourcesResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
     /// Error of the whole request; 0 for none.
     pub error_code: ErrorCode,

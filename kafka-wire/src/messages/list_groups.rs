@@ -1,4 +1,4 @@
-//! ListGroups: lists the groups that a broker coordinates. Api key 16.
+//! ListGroups: lists the groups that a broker coordinates. API key 16.
 
 use alloc::vec::Vec;
 
@@ -28,7 +28,7 @@ pub struct ListGroupsRequest {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 16, versions = "0-5", flexible = "3+")]
 pub struct ListGroupsResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", ignorable)]
     pub throttle_time_ms: i32,

@@ -1,4 +1,4 @@
-//! ListOffsets: finds the offset for a timestamp, or the first or last offset. Api key 2; KIP-79.
+//! ListOffsets: finds the offset for a timestamp, or the first or last offset. API key 2; KIP-79.
 
 use alloc::vec::Vec;
 
@@ -66,7 +66,7 @@ pub struct ListOffsetsPartition {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 2, versions = "1-11", flexible = "6+")]
 pub struct ListOffsetsResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     #[cfg_attr(doc, doc = "Only in versions 2+.")]
     #[kafka(versions = "2+", ignorable)]
     pub throttle_time_ms: i32,

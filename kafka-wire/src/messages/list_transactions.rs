@@ -1,4 +1,4 @@
-//! ListTransactions: lists the transactions that a broker coordinates. Api key 66; KIP-664.
+//! ListTransactions: lists the transactions that a broker coordinates. API key 66; KIP-664.
 
 use alloc::vec::Vec;
 
@@ -35,7 +35,7 @@ pub struct ListTransactionsRequest {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 66, versions = "0-2", flexible = "0+")]
 pub struct ListTransactionsResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
     /// Error of the whole request; COORDINATOR_LOAD_IN_PROGRESS while the broker still loads
     /// transactions.

@@ -1,4 +1,4 @@
-//! Metadata: lists the brokers, and the leaders and replicas of topics. Api key 3; topic ids by
+//! Metadata: lists the brokers, and the leaders and replicas of topics. API key 3; topic ids by
 //! KIP-516.
 
 use alloc::vec::Vec;
@@ -54,7 +54,7 @@ pub struct MetadataRequestTopic {
 #[kafka(std_traits)]
 #[kafka(response, api_key = 3, versions = "0-13", flexible = "9+")]
 pub struct MetadataResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     #[cfg_attr(doc, doc = "Only in versions 3+.")]
     #[kafka(versions = "3+", ignorable)]
     pub throttle_time_ms: i32,

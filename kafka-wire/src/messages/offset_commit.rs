@@ -1,4 +1,4 @@
-//! OffsetCommit: stores how far a consumer group has read. Api key 8.
+//! OffsetCommit: stores how far a consumer group has read. API key 8.
 
 use alloc::vec::Vec;
 
@@ -27,7 +27,7 @@ pub struct OffsetCommitRequest {
     #[cfg_attr(doc, doc = "Only in versions 7+.")]
     #[kafka(versions = "7+", default = null)]
     pub group_instance_id: Option<KafkaString>,
-    /// Milliseconds to keep the offsets; -1 for the broker's setting, which alone counts from
+    /// Milliseconds to keep the offsets; -1 for the broker's setting, which always applies from
     /// version 5 (KIP-211).
     #[cfg_attr(doc, doc = "Only in versions 2-4.")]
     #[kafka(versions = "2-4", default = -1, ignorable)]
@@ -80,7 +80,7 @@ pub struct OffsetCommitRequestPartition {
 #[kafka(std_traits)]
 #[kafka(response, api_key = 8, versions = "2-10", flexible = "8+")]
 pub struct OffsetCommitResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     #[cfg_attr(doc, doc = "Only in versions 3+.")]
     #[kafka(versions = "3+", ignorable)]
     pub throttle_time_ms: i32,

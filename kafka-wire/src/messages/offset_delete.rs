@@ -1,4 +1,4 @@
-//! OffsetDelete: removes committed offsets of a consumer group. Api key 47; KIP-496.
+//! OffsetDelete: removes committed offsets of a consumer group. API key 47; KIP-496.
 
 use alloc::vec::Vec;
 
@@ -44,7 +44,7 @@ pub struct OffsetDeleteRequestPartition {
 pub struct OffsetDeleteResponse {
     /// Error of the whole request; 0 for none.
     pub error_code: ErrorCode,
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     #[kafka(ignorable)]
     pub throttle_time_ms: i32,
     /// Outcome for each topic with offsets to delete.

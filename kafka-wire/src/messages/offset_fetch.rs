@@ -1,4 +1,4 @@
-//! OffsetFetch: reads the committed offsets of groups; of several from version 8 (KIP-709). Api key
+//! OffsetFetch: reads the committed offsets of groups; of several from version 8 (KIP-709). API key
 //! 9.
 
 use alloc::vec::Vec;
@@ -102,7 +102,7 @@ pub struct OffsetFetchRequestTopics {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 9, versions = "1-10", flexible = "6+")]
 pub struct OffsetFetchResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     #[cfg_attr(doc, doc = "Only in versions 3+.")]
     #[kafka(versions = "3+", ignorable)]
     pub throttle_time_ms: i32,

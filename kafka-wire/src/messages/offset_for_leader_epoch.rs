@@ -1,4 +1,4 @@
-//! OffsetForLeaderEpoch: finds where a leader epoch ends in a partition's log. Api key 23; KIP-101,
+//! OffsetForLeaderEpoch: finds where a leader epoch ends in a partition's log. API key 23; KIP-101,
 //! KIP-320.
 
 use alloc::vec::Vec;
@@ -42,7 +42,7 @@ pub struct OffsetForLeaderTopic {
 pub struct OffsetForLeaderPartition {
     /// Partition index.
     pub partition: i32,
-    /// Leader epoch that the sender knows, refused if out of date; -1 skips the check (KIP-320).
+    /// Leader epoch that the sender knows, rejected if out of date; -1 skips the check (KIP-320).
     #[kafka(versions = "2+", default = -1, ignorable)]
     pub current_leader_epoch: i32,
     /// Leader epoch whose end is wanted, mostly the epoch of the sender's last record.
@@ -56,7 +56,7 @@ pub struct OffsetForLeaderPartition {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 23, versions = "2-4", flexible = "4+")]
 pub struct OffsetForLeaderEpochResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     #[kafka(versions = "2+", ignorable)]
     pub throttle_time_ms: i32,
     /// Topics with the ends that were found.

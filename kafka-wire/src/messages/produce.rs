@@ -1,4 +1,4 @@
-//! Produce writes record batches to partitions. Api key 0; topic ids from version 13 on (KIP-516).
+//! Produce writes record batches to partitions. API key 0; topic ids from version 13 on (KIP-516).
 
 use alloc::vec::Vec;
 
@@ -34,7 +34,7 @@ pub struct TopicProduceData {
     #[cfg_attr(doc, doc = "Only in versions 3-12.")]
     #[kafka(versions = "0-12", ignorable, map_key, entity = "topicName")]
     pub name: KafkaString,
-    /// Id of the topic to write to (KIP-516). An unknown one is refused with UNKNOWN_TOPIC_ID.
+    /// Id of the topic to write to (KIP-516). An unknown one is rejected with UNKNOWN_TOPIC_ID.
     #[cfg_attr(doc, doc = "Only in versions 13+.")]
     #[kafka(versions = "13+", ignorable, map_key)]
     pub topic_id: Uuid,
@@ -63,7 +63,7 @@ pub struct PartitionProduceData {
 pub struct ProduceResponse {
     /// Where the batches were written, by topic.
     pub responses: Vec<TopicProduceResponse>,
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     #[kafka(versions = "1+", ignorable)]
     pub throttle_time_ms: i32,
     /// Addresses of the brokers that `current_leader` names (KIP-951); empty if no leader has
@@ -113,8 +113,8 @@ pub struct PartitionProduceResponse {
     #[cfg_attr(doc, doc = "Only in versions 5+.")]
     #[kafka(versions = "5+", default = -1, ignorable)]
     pub log_start_offset: i64,
-    /// Records because of which the whole batch was refused (KIP-467); empty if no individual
-    /// record was the cause.
+    /// Records that caused the whole batch to be rejected (KIP-467); empty if no individual record
+    /// was the cause.
     #[cfg_attr(doc, doc = "Only in versions 8+.")]
     #[kafka(versions = "8+", ignorable)]
     pub record_errors: Vec<BatchIndexAndErrorMessage>,

@@ -1,4 +1,4 @@
-//! PushTelemetry carries the metrics of a client to a broker. Api key 72; KIP-714.
+//! PushTelemetry carries the metrics of a client to a broker. API key 72; KIP-714.
 
 use uuid::Uuid;
 
@@ -13,7 +13,7 @@ use crate::{ErrorCode, KafkaBytes, KafkaMessage, TaggedFields};
 pub struct PushTelemetryRequest {
     /// Id that GetTelemetrySubscriptions assigned to the client.
     pub client_instance_id: Uuid,
-    /// `subscription_id` from GetTelemetrySubscriptions. An outdated one is refused with
+    /// `subscription_id` from GetTelemetrySubscriptions. An outdated one is rejected with
     /// UNKNOWN_SUBSCRIPTION_ID.
     pub subscription_id: i32,
     /// True in the last push before the client closes, which may come before the interval is over.
@@ -32,7 +32,7 @@ pub struct PushTelemetryRequest {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 72, versions = "0", flexible = "0+")]
 pub struct PushTelemetryResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
     /// Error of the push, such as TELEMETRY_TOO_LARGE or UNKNOWN_SUBSCRIPTION_ID; 0 for none.
     pub error_code: ErrorCode,

@@ -1,4 +1,4 @@
-//! ReadShareGroupState loads the stored state of a share group. Api key 84; KIP-932.
+//! ReadShareGroupState loads the stored state of a share group. API key 84; KIP-932.
 
 use alloc::vec::Vec;
 
@@ -78,7 +78,7 @@ pub struct PartitionResult {
     /// Error of this partition; FENCED_LEADER_EPOCH if a newer leader has read the state. 0 for
     /// none.
     pub error_code: ErrorCode,
-    /// Explanation of the error for people; null if there is none.
+    /// Human-readable error message; null if there is none.
     #[kafka(default = null)]
     pub error_message: Option<KafkaString>,
     /// Epoch of the state, to be repeated when the state is written.

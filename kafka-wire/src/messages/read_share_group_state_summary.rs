@@ -1,4 +1,4 @@
-//! ReadShareGroupStateSummary reads the progress of a share group, without its batches. Api key 87;
+//! ReadShareGroupStateSummary reads the progress of a share group, without its batches. API key 87;
 //! KIP-932.
 
 use alloc::vec::Vec;
@@ -77,7 +77,7 @@ pub struct PartitionResult {
     pub partition: i32,
     /// Error of this partition; 0 if the summary is valid.
     pub error_code: ErrorCode,
-    /// Explanation of the error for people; null if there is none.
+    /// Human-readable error message; null if there is none.
     #[kafka(default = null)]
     pub error_message: Option<KafkaString>,
     /// Epoch of the stored state.

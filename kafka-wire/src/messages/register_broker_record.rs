@@ -23,7 +23,7 @@ pub struct RegisterBrokerRecord {
     /// Random id of the broker process, new at each start.
     pub incarnation_id: Uuid,
     /// Number of this registration. The broker repeats it in its heartbeats, and an older one is
-    /// refused.
+    /// rejected.
     pub broker_epoch: i64,
     /// Listeners at which the broker can be reached.
     pub end_points: Vec<BrokerEndpoint>,

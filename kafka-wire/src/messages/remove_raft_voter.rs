@@ -1,4 +1,4 @@
-//! RemoveRaftVoter removes a controller from the voters of the KRaft quorum. Api key 81; KIP-853.
+//! RemoveRaftVoter removes a controller from the voters of the KRaft quorum. API key 81; KIP-853.
 
 use uuid::Uuid;
 
@@ -27,11 +27,11 @@ pub struct RemoveRaftVoterRequest {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 81, versions = "0", flexible = "0+")]
 pub struct RemoveRaftVoterResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
     /// Error of the whole request; 0 for none.
     pub error_code: ErrorCode,
-    /// Explanation of the error for people; null if there is none.
+    /// Human-readable error message; null if there is none.
     #[kafka(default = empty, ignorable)]
     pub error_message: Option<KafkaString>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

@@ -1,4 +1,4 @@
-//! RenewDelegationToken extends the life of a delegation token. Api key 39; KIP-48.
+//! RenewDelegationToken extends the life of a delegation token. API key 39; KIP-48.
 
 use crate::{ErrorCode, KafkaMessage, SecretBytes, TaggedFields};
 
@@ -27,7 +27,7 @@ pub struct RenewDelegationTokenResponse {
     pub error_code: ErrorCode,
     /// New end of the token's validity, in milliseconds since 1970.
     pub expiry_timestamp_ms: i64,
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,

@@ -1,4 +1,4 @@
-//! SaslAuthenticate carries one step of a SASL exchange. Api key 36; KIP-152.
+//! SaslAuthenticate carries one step of a SASL exchange. API key 36; KIP-152.
 
 use crate::{ErrorCode, KafkaMessage, KafkaString, SecretBytes, TaggedFields};
 

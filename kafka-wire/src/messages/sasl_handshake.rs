@@ -1,4 +1,4 @@
-//! SaslHandshake chooses the SASL mechanism of a connection. Api key 17; KIP-43.
+//! SaslHandshake chooses the SASL mechanism of a connection. API key 17; KIP-43.
 
 use alloc::vec::Vec;
 

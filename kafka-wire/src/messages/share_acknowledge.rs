@@ -1,4 +1,4 @@
-//! ShareAcknowledge reports what became of records that a share group's member acquired. Api key
+//! ShareAcknowledge reports what became of records that a share group's member acquired. API key
 //! 79; KIP-932.
 
 use alloc::vec::Vec;
@@ -79,11 +79,11 @@ pub struct AcknowledgementBatch {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 79, versions = "1-2", flexible = "0+")]
 pub struct ShareAcknowledgeResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
     /// Error of the whole request; 0 for none.
     pub error_code: ErrorCode,
-    /// Explanation of the error for people; null if there is none.
+    /// Human-readable error message; null if there is none.
     #[kafka(default = null)]
     pub error_message: Option<KafkaString>,
     /// Milliseconds for which acquired records stay locked for the member; renewed locks start from

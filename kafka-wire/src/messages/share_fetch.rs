@@ -1,4 +1,4 @@
-//! ShareFetch acquires records for a member of a share group, and acknowledges earlier ones. Api
+//! ShareFetch acquires records for a member of a share group, and acknowledges earlier ones. API
 //! key 78; KIP-932.
 
 use alloc::vec::Vec;
@@ -27,10 +27,10 @@ pub struct ShareFetchRequest {
     pub max_wait_ms: i32,
     /// Bytes of records for which the broker waits, up to `max_wait_ms`.
     pub min_bytes: i32,
-    /// Most bytes of records in the response. The first batch is returned even if it is larger.
+    /// Maximum bytes of records in the response. The first batch is returned even if it is larger.
     #[kafka(default = 0x7fffffff)]
     pub max_bytes: i32,
-    /// Most records to acquire. With acquire mode 0 the broker may exceed it to finish a batch.
+    /// Maximum records to acquire. With acquire mode 0 the broker may exceed it to finish a batch.
     #[kafka(versions = "1+")]
     pub max_records: i32,
     /// Records that the broker should put in one element of `acquired_records`, if it can.
@@ -74,7 +74,7 @@ pub struct FetchPartition {
     /// Partition index.
     #[kafka(map_key)]
     pub partition_index: i32,
-    /// Most bytes from this partition. Only in version 0, which Kafka 4.1 removed.
+    /// Maximum bytes from this partition. Only in version 0, which Kafka 4.1 removed.
     #[cfg_attr(doc, doc = "In no valid version.")]
     #[kafka(versions = "0")]
     pub partition_max_bytes: i32,
@@ -116,11 +116,11 @@ pub struct ForgottenTopic {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 78, versions = "1-2", flexible = "0+")]
 pub struct ShareFetchResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
     /// Error of the whole request; 0 for none.
     pub error_code: ErrorCode,
-    /// Explanation of the error for people; null if there is none.
+    /// Human-readable error message; null if there is none.
     #[kafka(default = null)]
     pub error_message: Option<KafkaString>,
     /// Milliseconds for which the acquired records are locked. Afterwards other members can get

@@ -1,4 +1,4 @@
-//! ShareGroupDescribe returns the members and assignments of share groups. Api key 77; KIP-932.
+//! ShareGroupDescribe returns the members and assignments of share groups. API key 77; KIP-932.
 
 use alloc::vec::Vec;
 
@@ -26,7 +26,7 @@ pub struct ShareGroupDescribeRequest {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 77, versions = "1", flexible = "0+")]
 pub struct ShareGroupDescribeResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
     /// Descriptions, one for each group.
     pub groups: Vec<DescribedGroup>,

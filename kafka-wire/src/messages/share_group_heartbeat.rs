@@ -1,4 +1,4 @@
-//! ShareGroupHeartbeat joins a share group, stays in it, learns assignments and leaves. Api key 76;
+//! ShareGroupHeartbeat joins a share group, stays in it, learns assignments and leaves. API key 76;
 //! KIP-932.
 
 use alloc::vec::Vec;
@@ -36,11 +36,11 @@ pub struct ShareGroupHeartbeatRequest {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 76, versions = "1", flexible = "0+")]
 pub struct ShareGroupHeartbeatResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
     /// Error of the whole request; 0 for none.
     pub error_code: ErrorCode,
-    /// Explanation of the error for people; null if there is none.
+    /// Human-readable error message; null if there is none.
     #[kafka(default = null)]
     pub error_message: Option<KafkaString>,
     /// Id of the member, as in the request; may be null.

@@ -21,8 +21,8 @@ pub struct ShareGroupTargetAssignmentMetadataKey {
 #[kafka(coordinator_value, api_key = 12, versions = "0", flexible = "0+")]
 #[kafka(log = "__consumer_offsets")]
 pub struct ShareGroupTargetAssignmentMetadataValue {
-    /// Group epoch for which the target was computed. A lower one than the group's asks for a new
-    /// computation.
+    /// Group epoch for which the target was computed. If it is below the group's epoch, the target
+    /// must be recomputed.
     pub assignment_epoch: i32,
     /// Time in milliseconds since 1970 at which the computation was done (KIP-1263); 0 if not
     /// recorded.

@@ -30,7 +30,7 @@ pub struct StreamsGroupCurrentMemberAssignmentValue {
     pub member_epoch: i32,
     /// Epoch before `member_epoch`, still accepted in case the response with the new one was lost.
     pub previous_member_epoch: i32,
-    /// State of the member: 1 stable, 2 must give up tasks, 3 waits for tasks that others have not
+    /// State of the member: 1 stable, 2 must revoke tasks, 3 waits for tasks that others have not
     /// released, 127 unknown.
     pub state: i8,
     /// Active tasks of the member, which process records.
@@ -39,11 +39,11 @@ pub struct StreamsGroupCurrentMemberAssignmentValue {
     pub standby_tasks: Vec<TaskIds>,
     /// Warm-up tasks of the member, which build state before an active task moves to it.
     pub warmup_tasks: Vec<TaskIds>,
-    /// Active tasks that the member must give up before it advances to the next epoch.
+    /// Active tasks that the member must revoke before it advances to the next epoch.
     pub active_tasks_pending_revocation: Vec<TaskIds>,
-    /// Standby tasks that the member must give up.
+    /// Standby tasks that the member must revoke.
     pub standby_tasks_pending_revocation: Vec<TaskIds>,
-    /// Warm-up tasks that the member must give up.
+    /// Warm-up tasks that the member must revoke.
     pub warmup_tasks_pending_revocation: Vec<TaskIds>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,

@@ -1,4 +1,4 @@
-//! StreamsGroupDescribe returns the members, tasks and topology of streams groups. Api key 89;
+//! StreamsGroupDescribe returns the members, tasks and topology of streams groups. API key 89;
 //! KIP-1071.
 
 use alloc::vec::Vec;
@@ -29,7 +29,7 @@ pub struct StreamsGroupDescribeRequest {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 89, versions = "0-1", flexible = "0+")]
 pub struct StreamsGroupDescribeResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
     /// Descriptions, one for each group.
     pub groups: Vec<DescribedGroup>,
@@ -180,7 +180,7 @@ pub struct Member {
     pub task_end_offsets: Vec<TaskOffset>,
     /// Tasks that the member has now.
     pub assignment: Assignment,
-    /// Tasks that the member is to have in the end.
+    /// Target task assignment of the member.
     pub target_assignment: Assignment,
     /// True for a member of the classic protocol that has not been upgraded.
     pub is_classic: bool,
@@ -220,7 +220,7 @@ pub struct TaskOffset {
 pub struct Assignment {
     /// Tasks that process records.
     pub active_tasks: Vec<TaskIds>,
-    /// Tasks that keep a copy of the state for a quick takeover.
+    /// Tasks that keep a copy of the state for fast failover.
     pub standby_tasks: Vec<TaskIds>,
     /// Tasks that build state before they become active on this member.
     pub warmup_tasks: Vec<TaskIds>,

@@ -1,4 +1,4 @@
-//! StreamsGroupHeartbeat joins a streams group, stays in it, learns tasks and leaves. Api key 88;
+//! StreamsGroupHeartbeat joins a streams group, stays in it, learns tasks and leaves. API key 88;
 //! KIP-1071.
 //! Most fields are null if nothing has changed since the last heartbeat.
 
@@ -30,7 +30,8 @@ pub struct StreamsGroupHeartbeatRequest {
     /// Rack of the member; null if it has none or if it has not changed since the last heartbeat.
     #[kafka(default = null)]
     pub rack_id: Option<KafkaString>,
-    /// Milliseconds that the member has to give up tasks; -1 if unchanged since the last heartbeat.
+    /// Milliseconds that the member may take to revoke tasks; -1 if unchanged since the last
+    /// heartbeat.
     #[kafka(default = -1)]
     pub rebalance_timeout_ms: i32,
     /// Topology of the application, sent when joining; null in all other heartbeats.
@@ -194,11 +195,11 @@ pub struct TaskOffset {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 88, versions = "0-1", flexible = "0+")]
 pub struct StreamsGroupHeartbeatResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
     /// Error of the whole request; 0 for none.
     pub error_code: ErrorCode,
-    /// Explanation of the error for people; null if there is none.
+    /// Human-readable error message; null if there is none.
     #[kafka(default = null)]
     pub error_message: Option<KafkaString>,
     /// Id of the member, as in the request.
@@ -251,7 +252,7 @@ pub struct Status {
     /// 0 stale topology, 1 source topics missing, 2 topics partitioned wrongly, 3 internal topics
     /// missing, 4 shut down, 5 assignment delayed, 6 client tags missing.
     pub status_code: i8,
-    /// Explanation for people, such as the names of missing topics.
+    /// Human-readable details, such as the names of missing topics.
     pub status_detail: KafkaString,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,

@@ -35,7 +35,7 @@ pub struct StreamsGroupMemberMetadataValue {
     pub client_id: KafkaString,
     /// Address from which the member connected.
     pub client_host: KafkaString,
-    /// Milliseconds that the member has to give up tasks; -1 if unknown.
+    /// Milliseconds that the member may take to revoke tasks; -1 if unknown.
     #[kafka(default = -1)]
     pub rebalance_timeout_ms: i32,
     /// Epoch of the topology that the member runs.

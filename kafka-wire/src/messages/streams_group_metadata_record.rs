@@ -38,8 +38,8 @@ pub struct StreamsGroupMetadataValue {
     /// storing was interrupted.
     #[kafka(tagged = 2, default = -1)]
     pub stored_description_topology_epoch: i32,
-    /// Topology epoch whose description could not be stored for good (KIP-1331), so that members
-    /// are not asked for it again; -1 for none.
+    /// Topology epoch for which storing the description failed permanently (KIP-1331), so that
+    /// members are not asked for it again; -1 for none.
     #[kafka(tagged = 3, default = -1)]
     pub failed_description_topology_epoch: i32,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

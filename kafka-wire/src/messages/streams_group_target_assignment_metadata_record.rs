@@ -22,8 +22,8 @@ pub struct StreamsGroupTargetAssignmentMetadataKey {
 #[kafka(coordinator_value, api_key = 20, versions = "0", flexible = "0+")]
 #[kafka(log = "__consumer_offsets")]
 pub struct StreamsGroupTargetAssignmentMetadataValue {
-    /// Group epoch for which the target tasks were computed. A lower one than the group's asks for
-    /// a new computation.
+    /// Group epoch for which the target tasks were computed. If it is below the group's epoch, they
+    /// must be recomputed.
     pub assignment_epoch: i32,
     /// Time in milliseconds since 1970 at which the tasks were computed (KIP-1263); 0 if not
     /// recorded.

@@ -1,5 +1,5 @@
 //! StreamsGroupTopologyDescriptionUpdate sends the full topology of an application to the broker.
-//! Api key 93; KIP-1331.
+//! API key 93; KIP-1331.
 
 use alloc::vec::Vec;
 
@@ -88,11 +88,11 @@ pub struct TopologyDescriptionGlobalStore {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 93, versions = "0", flexible = "0+")]
 pub struct StreamsGroupTopologyDescriptionUpdateResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
     /// Error of the whole request; 0 for none.
     pub error_code: ErrorCode,
-    /// Explanation of the error for people; null if there is none.
+    /// Human-readable error message; null if there is none.
     #[kafka(default = null)]
     pub error_message: Option<KafkaString>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

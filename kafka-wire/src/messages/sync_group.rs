@@ -1,4 +1,4 @@
-//! SyncGroup hands out the assignments of a classic group. Api key 14.
+//! SyncGroup hands out the assignments of a classic group. API key 14.
 
 use alloc::vec::Vec;
 
@@ -14,7 +14,7 @@ pub struct SyncGroupRequest {
     /// Id of the group that was joined.
     #[kafka(entity = "groupId")]
     pub group_id: KafkaString,
-    /// Generation from JoinGroup. Another one is refused with ILLEGAL_GENERATION.
+    /// Generation from JoinGroup. Another one is rejected with ILLEGAL_GENERATION.
     pub generation_id: i32,
     /// Member id from JoinGroup.
     pub member_id: KafkaString,
@@ -56,7 +56,7 @@ pub struct SyncGroupRequestAssignment {
 #[kafka(std_traits)]
 #[kafka(response, api_key = 14, versions = "0-5", flexible = "4+")]
 pub struct SyncGroupResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", ignorable)]
     pub throttle_time_ms: i32,

@@ -1,4 +1,4 @@
-//! TxnOffsetCommit commits consumed offsets as part of a transaction. Api key 28; KIP-98.
+//! TxnOffsetCommit commits consumed offsets as part of a transaction. API key 28; KIP-98.
 
 use alloc::vec::Vec;
 
@@ -22,7 +22,7 @@ pub struct TxnOffsetCommitRequest {
     /// Producer id from InitProducerId.
     #[kafka(entity = "producerId")]
     pub producer_id: i64,
-    /// Epoch of `producer_id`. A lower one than the newest is refused as fenced.
+    /// Epoch of `producer_id`. A lower one than the newest is rejected as fenced.
     pub producer_epoch: i16,
     /// Generation or member epoch of the consumer, by which zombies are fenced (KIP-447); -1 to
     /// skip the check.
@@ -85,7 +85,7 @@ pub struct TxnOffsetCommitRequestPartition {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 28, versions = "0-6", flexible = "3+")]
 pub struct TxnOffsetCommitResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
     /// Outcome of the commit by topic.
     pub topics: Vec<TxnOffsetCommitResponseTopic>,

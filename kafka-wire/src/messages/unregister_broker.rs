@@ -1,9 +1,9 @@
-//! UnregisterBroker removes the registration of a broker. Api key 64; KIP-631.
+//! UnregisterBroker removes the registration of a broker. API key 64; KIP-631.
 
 use crate::{ErrorCode, KafkaMessage, KafkaString, TaggedFields};
 
-/// An admin client removes a broker that is gone for good, so that it no longer counts, for example
-/// in checks of supported features.
+/// An admin client removes a decommissioned broker, so that it no longer counts, for example in
+/// checks of supported features.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(request, api_key = 64, versions = "0", flexible = "0+")]
@@ -21,11 +21,11 @@ pub struct UnregisterBrokerRequest {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 64, versions = "0", flexible = "0+")]
 pub struct UnregisterBrokerResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
     /// Error of the whole request; 0 for none.
     pub error_code: ErrorCode,
-    /// Explanation of the error for people; null if there is none.
+    /// Human-readable error message; null if there is none.
     #[kafka(default = empty)]
     pub error_message: Option<KafkaString>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

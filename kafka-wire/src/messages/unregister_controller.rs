@@ -1,8 +1,8 @@
-//! UnregisterController removes the registration of a controller. Api key 94.
+//! UnregisterController removes the registration of a controller. API key 94.
 
 use crate::{ErrorCode, KafkaMessage, KafkaString, TaggedFields};
 
-/// An admin client removes the registration of a controller that is gone for good.
+/// An admin client removes the registration of a decommissioned controller.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(request, api_key = 94, versions = "0", flexible = "0+")]
@@ -19,11 +19,11 @@ pub struct UnregisterControllerRequest {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 94, versions = "0", flexible = "0+")]
 pub struct UnregisterControllerResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
     /// Error of the whole request; 0 for none.
     pub error_code: ErrorCode,
-    /// Explanation of the error for people; null if there is none.
+    /// Human-readable error message; null if there is none.
     #[kafka(default = empty)]
     pub error_message: Option<KafkaString>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

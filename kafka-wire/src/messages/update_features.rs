@@ -1,4 +1,4 @@
-//! UpdateFeatures raises, lowers or disables features of the cluster. Api key 57; KIP-584.
+//! UpdateFeatures raises, lowers or disables features of the cluster. API key 57; KIP-584.
 
 use alloc::vec::Vec;
 
@@ -50,11 +50,11 @@ pub struct FeatureUpdateKey {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 57, versions = "0-2", flexible = "0+")]
 pub struct UpdateFeaturesResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
     /// Error of the whole request; 0 for none.
     pub error_code: ErrorCode,
-    /// Explanation of the error for people; null if there is none.
+    /// Human-readable error message; null if there is none.
     #[kafka(default = empty)]
     pub error_message: Option<KafkaString>,
     /// Results, one for each feature; replaced by the common error in version 2.
@@ -77,7 +77,7 @@ pub struct UpdatableFeatureResult {
     /// Error of this feature; INVALID_UPDATE_VERSION if the level is not supported, 0 for none.
     #[cfg_attr(doc, doc = "Only in versions 0-1.")]
     pub error_code: ErrorCode,
-    /// Explanation of the error for people; null if there is none.
+    /// Human-readable error message; null if there is none.
     #[cfg_attr(doc, doc = "Only in versions 0-1.")]
     #[kafka(default = empty)]
     pub error_message: Option<KafkaString>,

@@ -1,5 +1,5 @@
 //! UpdateRaftVoter tells the leader of the KRaft quorum how to reach a voter and what it supports.
-//! Api key 82; KIP-853.
+//! API key 82; KIP-853.
 
 use alloc::vec::Vec;
 
@@ -47,7 +47,7 @@ pub struct Listener {
     pub unknown_tagged_fields: TaggedFields,
 }
 
-/// Range of `kraft.version` levels. The leader refuses a voter whose range leaves out the level in
+/// Range of `kraft.version` levels. The leader rejects a voter whose range leaves out the level in
 /// use.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
@@ -66,7 +66,7 @@ pub struct KRaftVersionFeature {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 82, versions = "0", flexible = "0+")]
 pub struct UpdateRaftVoterResponse {
-    /// Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.
+    /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
     /// Error of the whole request; 0 for none.
     pub error_code: ErrorCode,

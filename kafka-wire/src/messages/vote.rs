@@ -1,5 +1,5 @@
 //! Vote asks the voters of the KRaft quorum for their votes; from version 2 on, also for pre-votes.
-//! Api key 52; KIP-595, KIP-996.
+//! API key 52; KIP-595, KIP-996.
 
 use alloc::vec::Vec;
 

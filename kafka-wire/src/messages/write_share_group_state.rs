@@ -1,4 +1,4 @@
-//! WriteShareGroupState stores the state of a share group. Api key 85; KIP-932.
+//! WriteShareGroupState stores the state of a share group. API key 85; KIP-932.
 
 use alloc::vec::Vec;
 
@@ -39,9 +39,9 @@ pub struct WriteStateData {
 pub struct PartitionData {
     /// Partition index.
     pub partition: i32,
-    /// Epoch from ReadShareGroupState. An older one is refused with FENCED_STATE_EPOCH.
+    /// Epoch from ReadShareGroupState. An older one is rejected with FENCED_STATE_EPOCH.
     pub state_epoch: i32,
-    /// Epoch of the leader that writes. An older one is refused with FENCED_LEADER_EPOCH.
+    /// Epoch of the leader that writes. An older one is rejected with FENCED_LEADER_EPOCH.
     pub leader_epoch: i32,
     /// New first offset that the group has not finished; -1 if unchanged.
     pub start_offset: i64,
@@ -104,7 +104,7 @@ pub struct PartitionResult {
     /// Error of this partition; FENCED_STATE_EPOCH or FENCED_LEADER_EPOCH for an outdated writer, 0
     /// for none.
     pub error_code: ErrorCode,
-    /// Explanation of the error for people; null if there is none.
+    /// Human-readable error message; null if there is none.
     #[kafka(default = null)]
     pub error_message: Option<KafkaString>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

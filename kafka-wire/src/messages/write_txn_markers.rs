@@ -1,4 +1,4 @@
-//! WriteTxnMarkers ends transactions in the partitions they wrote to. Api key 27; KIP-98.
+//! WriteTxnMarkers ends transactions in the partitions they wrote to. API key 27; KIP-98.
 
 use alloc::vec::Vec;
 
