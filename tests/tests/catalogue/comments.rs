@@ -7,9 +7,9 @@ use std::path::{Path, PathBuf};
 /// Comments that many messages share.
 const STANDARD: [&str; 8] = [
     "Error of the whole request; 0 for none.",
-    "Explanation of the error for people; null if there is none.",
+    "Human-readable error message; null if there is none.",
     "Host name or IP address.",
-    "Milliseconds for which the broker asks the client to pause because of a quota; 0 for none.",
+    "Quota throttle time in milliseconds; 0 if the client is not throttled.",
     "Partition index.",
     "TCP port.",
     "Topic id (KIP-516).",
