@@ -107,7 +107,7 @@ impl CoordinatorRecord {
         const {
             assert!(
                 matches!(M::SCHEMA.kind, MessageKind::CoordinatorValue),
-                "the value of a coordinator's record is of the kind `coordinator_value`"
+                "a coordinator record's value must have the kind `coordinator_value`"
             );
         }
         let version = self.value.as_ref().map_or(0, |value| value.version);
@@ -197,7 +197,7 @@ pub(crate) fn unknown_type(record_type: i16) -> DecodeError {
 const fn is_key(schema: &MessageSchema) {
     assert!(
         matches!(schema.kind, MessageKind::CoordinatorKey),
-        "the key of a coordinator's record is of the kind `coordinator_key`"
+        "a coordinator record's key must have the kind `coordinator_key`"
     );
 }
 

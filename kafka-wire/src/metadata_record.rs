@@ -177,7 +177,7 @@ pub(crate) fn unknown_type(record_type: i16) -> DecodeError {
 const fn is_metadata(schema: &MessageSchema) {
     assert!(
         matches!(schema.kind, MessageKind::Metadata),
-        "the message of a metadata record is of the kind `metadata`"
+        "a metadata record's message must have the kind `metadata`"
     );
 }
 

@@ -59,7 +59,7 @@ impl fmt::Display for ClientError {
             Self::NotSupported { api_key, server, client } => {
                 write!(
                     f,
-                    "the server supports {api_key} versions {server}, and this client {client}"
+                    "the server supports {api_key} versions {server}, but this client supports {client}"
                 )
             }
             Self::Refused(error) => write!(f, "ApiVersions failed: {error}"),

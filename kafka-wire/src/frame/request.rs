@@ -116,7 +116,7 @@ impl RequestFrame {
             Reader::shared(&frame, &DecodeOptions::new().with_memory_limit(usize::MAX));
         reader.take(SIZE_LENGTH).and_then(|_| Self::read(&mut reader)).map_err(|_| {
             EncodeError::new(EncodeErrorKind::Other(
-                "the request has Kafka's API key, but another header",
+                "the request uses a Kafka API key with a different header version",
             ))
         })
     }

@@ -138,7 +138,7 @@ impl Node<'_> {
                     (None, text) => text,
                 }
             }
-            Role::FrameSize => "bytes after this one number".into(),
+            Role::FrameSize => "bytes after this field".into(),
             Role::UnknownValue => "not in the schema".into(),
             Role::RecordsCrc { computed } if self.content != Content::Int(computed.into()) => {
                 format!("wrong: the bytes have {computed:08x}").into()

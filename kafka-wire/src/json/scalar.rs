@@ -88,7 +88,7 @@ pub(super) fn expected(ty: &FieldType, nullable: bool) -> String {
             r#""NaN", "Infinity" or "-Infinity""#
         )
         .into(),
-        FieldType::Uuid => "a uuid, 16 bytes in the base64 of URLs".into(),
+        FieldType::Uuid => "a uuid, 16 bytes in URL-safe base64".into(),
         FieldType::String => "a string".into(),
         FieldType::Bytes | FieldType::Records => "base64 with padding".into(),
         FieldType::Struct(schema) => format!("an object of {}", schema.name),

@@ -336,7 +336,7 @@ impl RecordBatchBuilder {
     /// If `offset` is below the last record's, or impossible in this batch.
     pub fn set_last_offset(&mut self, offset: i64) -> Result<(), EncodeError> {
         let magic = self.options.magic;
-        let what = "a last offset of their own";
+        let what = "an explicit last offset";
         let delta = self.options.offset_delta(offset)?;
         if magic < 2 {
             return Err(BuildErrorKind::NotInMagic { what, magic }.into());

@@ -378,7 +378,7 @@ impl Scan<'_> {
                 ValidationErrorKind::Decompress { compression, reason }.into()
             }
             (Flaw::Broken, _) => {
-                let reason = "it ends inside a checksum";
+                let reason = "truncated checksum";
                 ValidationErrorKind::Decompress { compression, reason }.into()
             }
         }

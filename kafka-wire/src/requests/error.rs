@@ -85,7 +85,7 @@ impl RequestError {
     /// ```text
     /// 00 00 00 07  00 23  00 00 00 01  00 12 00 00 00 05
     /// ```
-    #[must_use = "without an answer the connection is to be closed"]
+    #[must_use = "close the connection if no response was written"]
     #[inline]
     pub fn answer(&self, out: &mut SendBuffer) -> bool {
         let (RequestErrorKind::UnsupportedVersion { .. }, Some(header)) =

@@ -16,7 +16,7 @@ use crate::version::ApiVersion;
 ///
 /// It encodes one response and does not borrow the request, so it can wait or move to another task.
 #[derive(Debug)]
-#[must_use = "a request waits for its response"]
+#[must_use = "the client is waiting for a response"]
 pub struct Responder {
     api_key: ApiKey,
     version: ApiVersion,
@@ -95,7 +95,7 @@ fn another_api<R: KafkaMessage>(version: ApiVersion) -> EncodeError {
 }
 
 /// Encodes the response to an `M`.
-#[must_use = "a request waits for its response"]
+#[must_use = "the client is waiting for a response"]
 pub struct ResponseTo<M> {
     responder: Responder,
     request: PhantomData<fn(&M)>,

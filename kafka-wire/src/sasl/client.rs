@@ -119,7 +119,7 @@ impl<M: ClientMechanism> Client<M> {
         match self.state {
             State::Idle => {}
             State::Failed => return Err(SaslError::Failed),
-            _ => return Err(SaslError::WrongState("an exchange is under way")),
+            _ => return Err(SaslError::WrongState("a SASL exchange is already in progress")),
         }
         if requests.in_flight() > 0 {
             return Err(SaslError::WrongState(
@@ -149,7 +149,7 @@ impl<M: ClientMechanism> Client<M> {
         out: &mut SendBuffer,
     ) -> Result<Progress, SaslError> {
         if let State::Idle = self.state {
-            return Err(SaslError::WrongState("no exchange is under way"));
+            return Err(SaslError::WrongState("no SASL exchange is in progress"));
         }
         // The state stays `Failed` if anything fails or the mechanism panics.
         let state = mem::replace(&mut self.state, State::Failed);
@@ -181,7 +181,9 @@ impl<M: ClientMechanism> Client<M> {
                 }
                 match self.mechanism.step(None)? {
                     Some(token) => self.send(token, raw, requests, out),
-                    None => Err(SaslError::WrongState("the mechanism has no first token")),
+                    None => {
+                        Err(SaslError::WrongState("the SASL mechanism produced no initial token"))
+                    }
                 }
             }
             State::RawToken => {

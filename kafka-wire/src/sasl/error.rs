@@ -78,10 +78,10 @@ impl fmt::Display for SaslError {
             Self::UnsupportedMechanism(name) => write!(f, "unsupported SASL mechanism {name:?}"),
             Self::Rejected(rejected) => write!(f, "authentication failed: {:?}", rejected.text),
             Self::Refused { error_code, message: Some(message) } => {
-                write!(f, "the server refused authentication: {error_code}: {message:?}")
+                write!(f, "the server rejected authentication: {error_code}: {message:?}")
             }
             Self::Refused { error_code, message: None } => {
-                write!(f, "the server refused authentication: {error_code}")
+                write!(f, "the server rejected authentication: {error_code}")
             }
             Self::MechanismChanged => {
                 f.write_str("re-authentication must use the mechanism of the session")

@@ -170,7 +170,10 @@ impl Gate {
 
         let finished = async { while tasks.join_next().await.is_some() {} };
         if timeout(self.limits().shutdown_grace, finished).await.is_err() {
-            warn!(connections = tasks.len(), "requests did not finish in time (shutdown_grace)");
+            warn!(
+                connections = tasks.len(),
+                "shutdown timed out; aborting requests (shutdown_grace)"
+            );
             tasks.shutdown().await;
         }
     }
@@ -195,7 +198,7 @@ impl Gate {
             }
         };
 
-        debug!(peer = %address, "connected");
+        debug!(peer = %address, "client connected");
         // A failure here only increases latency.
         let _ = stream.set_nodelay(true);
         if self.0.has_small_buffers.load(Relaxed) {

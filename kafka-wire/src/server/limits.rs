@@ -170,12 +170,12 @@ impl fmt::Display for Limit {
                 );
             }
             Self::QueuedMaxRequestBytes => {
-                "no memory for a frame (queued_max_request_bytes)"
+                "request memory budget exceeded (queued_max_request_bytes)"
             }
             Self::QueuedMaxResponseBytes => {
-                "responses were not read while others needed their memory (queued_max_response_bytes)"
+                "client reads too slowly and the response budget is full (queued_max_response_bytes)"
             }
-            Self::FrameTimeout => "a frame was not finished in time (frame_timeout)",
+            Self::FrameTimeout => "timed out receiving a frame (frame_timeout)",
             Self::AuthenticationTimeout => "not authenticated in time (authentication_timeout)",
             Self::HalfCloseTimeout => {
                 "responses were not delivered in time after the stream ended (half_close_timeout)"

@@ -240,7 +240,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Link<S> {
     fn read_ahead(&mut self, context: &mut Context<'_>) -> io::Result<()> {
         while matches!(self.reading, Direction::Open) {
             if self.read_ahead > self.read_ahead_limit {
-                let text = "the peer does not read, and sent more than the read-ahead limit";
+                let text = "the peer is not reading and has sent more than the read-ahead limit";
                 return Err(io::Error::new(ErrorKind::QuotaExceeded, text));
             }
             if self.poll_read(context).is_pending() {

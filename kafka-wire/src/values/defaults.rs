@@ -29,7 +29,7 @@ pub(super) fn check(
         {
             return Err(format!(
                 "the type of {place} cannot make its default, {:?}; implement `Codec::from_default`, \
-                 or, if an adapter refuses that value, write an `Option` with `none` in place of `default`",
+                 or, if an adapter rejects that value, write an `Option` with `none` in place of `default`",
                 field.default
             ));
         }

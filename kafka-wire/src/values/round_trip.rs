@@ -58,7 +58,7 @@ pub fn assert_round_trip<M: KafkaMessage + Codec<'static>>() {
         if let Err(failure) = generated_round_trips::<M>(&mut values, version) {
             panic!(
                 "a generated {} fails in version {version}: {failure}\n\
-                 If a `Codec` or an `Adapter` of yours refuses or changes values that its wire type allows, \
+                 If your `Codec` or `Adapter` rejects or changes values that its wire type allows, \
                  pass your own values to `assert_round_trip_keeps`.",
                 M::SCHEMA.name()
             );
@@ -197,14 +197,14 @@ fn round_trip<M: KafkaMessage + Codec<'static>>(
 ) -> Result<M, Failure> {
     let bytes: &'static [u8] = bytes.leak();
     let value = M::from_slice(bytes, version).map_err(|error| {
-        let text = format!("decoding refuses it: {error}");
+        let text = format!("decoding failed: {error}");
         match error.kind() {
             DecodeErrorKind::Conversion(_) => Failure::NotConverted(text),
             _ => Failure::Wrong(text),
         }
     })?;
     let again = value.to_bytes(version);
-    let again = again.map_err(|error| Failure::Wrong(format!("encoding refuses it: {error}")))?;
+    let again = again.map_err(|error| Failure::Wrong(format!("encoding failed: {error}")))?;
     if again == bytes {
         return Ok(value);
     }

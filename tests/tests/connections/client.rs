@@ -78,7 +78,7 @@ fn enqueues_nothing_without_a_common_version() {
     assert!(matches!(error, ClientError::NotSupported { server, .. } if server.max() == 101));
     assert_eq!(
         error.to_string(),
-        "the server supports Fetch versions 100-101, and this client 4-18"
+        "the server supports Fetch versions 100-101, but this client supports 4-18"
     );
     assert!(client.enqueue_at(&MetadataRequest::default(), 99, &mut out).is_err());
     assert!(!out.has_remaining());

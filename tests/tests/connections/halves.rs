@@ -197,7 +197,7 @@ fn a_peer_that_only_writes_is_an_error_beyond_the_limit() {
         assert_eq!(error.kind(), ErrorKind::QuotaExceeded);
         assert_eq!(
             error.to_string(),
-            "the peer does not read, and sent more than the read-ahead limit"
+            "the peer is not reading and has sent more than the read-ahead limit"
         );
         // The frames that were read are available.
         for number in 0..11 {

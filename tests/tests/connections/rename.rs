@@ -276,7 +276,7 @@ fn custom_messages_use_the_entity_attribute() {
         }
     });
     let text =
-        "Placement.port: the number that a visitor wrote is out of the field's range (version 0)";
+        "Placement.port: the visitor wrote a number that is out of the field's range (version 0)";
     assert_eq!(error.unwrap_err().to_string(), text);
     assert_eq!(changed, placement);
 }

@@ -285,7 +285,7 @@ fn a_client_keeps_the_order_too() {
     let mut out = SendBuffer::new();
     let mut client = Client::new(User("ONE", "bob"));
     let error = client.handle_frame(&raw(b""), 0, &mut requests, &mut out).unwrap_err();
-    assert_eq!(error.to_string(), "no exchange is under way");
+    assert_eq!(error.to_string(), "no SASL exchange is in progress");
     let call = requests.enqueue(&MetadataRequest::default(), &mut out).unwrap();
     let error = client.start(&mut requests, &mut out).unwrap_err();
     assert_eq!(error.to_string(), "requests are in flight; read their responses first");
@@ -296,7 +296,7 @@ fn a_client_keeps_the_order_too() {
     assert!(call.decode(&frame).is_ok());
     client.start(&mut requests, &mut out).unwrap();
     let error = client.start(&mut requests, &mut out).unwrap_err();
-    assert_eq!(error.to_string(), "an exchange is under way");
+    assert_eq!(error.to_string(), "a SASL exchange is already in progress");
 
     // The server supports another mechanism.
     let refused = SaslHandshakeResponse {
@@ -308,7 +308,7 @@ fn a_client_keeps_the_order_too() {
     let error = client.handle_frame(&taken(&mut answered), 0, &mut requests, &mut out).unwrap_err();
     assert_eq!(
         error.to_string(),
-        "the server refused authentication: UNSUPPORTED_SASL_MECHANISM (33)"
+        "the server rejected authentication: UNSUPPORTED_SASL_MECHANISM (33)"
     );
     assert!(matches!(client.start(&mut requests, &mut out), Err(SaslError::Failed)));
     assert!(!client.is_authenticated());

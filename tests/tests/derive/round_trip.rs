@@ -54,7 +54,7 @@ fn floats_and_borrowed_text_pass() {
 }
 
 #[test]
-#[should_panic(expected = "decoding refuses it: Holder.value: a negative count")]
+#[should_panic(expected = "decoding failed: Holder.value: a negative count")]
 fn a_codec_that_refuses_a_value_is_reported() {
     assert_round_trip::<Holder<Count<true>>>();
 }

@@ -98,7 +98,7 @@ fn reads_lz4_frames_of_other_clients() {
     assert_eq!(values(Compression::LZ4, 1, &with(last)), Ok(vec![forty]));
     fails(Compression::LZ4, &with(14), "a header with a wrong checksum");
     fails(Compression::LZ4, &with(last - 8), "a block with a wrong checksum");
-    fails(Compression::LZ4, &frame[..last - 7], "it ends inside the frame");
+    fails(Compression::LZ4, &frame[..last - 7], "truncated frame");
     fails(
         Compression::LZ4,
         &frame[..30],
@@ -106,11 +106,7 @@ fn reads_lz4_frames_of_other_clients() {
     );
     fails(Compression::LZ4, b"garbage", "not an LZ4 frame");
     let linked = hex::decode("04224d184040c01c").expect("hex");
-    fails(
-        Compression::LZ4,
-        &linked,
-        "blocks that depend on one another, which Kafka does not have",
-    );
+    fails(Compression::LZ4, &linked, "linked (dependent) blocks, which Kafka does not support");
 }
 
 #[test]
@@ -146,22 +142,18 @@ fn rejects_truncation_and_garbage() {
         }
         assert!(values(compression, 1, &[0xa5; 64]).is_err(), "{compression}");
     }
-    fails(
-        Compression::GZIP,
-        &compressed(Compression::GZIP, 0, b"one")[..20],
-        "it ends inside a member",
-    );
+    fails(Compression::GZIP, &compressed(Compression::GZIP, 0, b"one")[..20], "truncated member");
     let mut broken = compressed(Compression::GZIP, 0, b"one");
     let last = broken.len() - 1;
     broken[last] ^= 1;
-    fails(Compression::GZIP, &broken, "a broken header, block or checksum");
+    fails(Compression::GZIP, &broken, "corrupt header, block or checksum");
     let snappy = compressed(Compression::SNAPPY, 0, b"one");
-    fails(Compression::SNAPPY, &snappy[..10], "it ends inside the header");
-    fails(Compression::SNAPPY, &snappy[..18], "it ends inside a block's length");
-    fails(Compression::SNAPPY, &snappy[..22], "a block that exceeds the data");
+    fails(Compression::SNAPPY, &snappy[..10], "truncated header");
+    fails(Compression::SNAPPY, &snappy[..18], "truncated block length");
+    fails(Compression::SNAPPY, &snappy[..22], "block length exceeds the input");
     let claim = [&snappy[..16], &[0, 0, 0, 5, 0xff, 0xff, 0xff, 0xff, 0x0f]].concat();
-    fails(Compression::SNAPPY, &claim, "a block that cannot have its claimed size");
-    fails(Compression::ZSTD, b"garbage", "broken frames");
+    fails(Compression::SNAPPY, &claim, "impossible decompressed block size");
+    fails(Compression::ZSTD, b"garbage", "corrupt frame");
 }
 
 /// The number of zeros that a bomb decompresses to.

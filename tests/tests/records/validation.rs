@@ -203,7 +203,7 @@ fn kafkas_defaults_reject_large_batches_and_future_timestamps() {
 fn rejects_a_record_over_the_limit() {
     let bytes = produced(Compression::GZIP, 3);
     let options = ValidationOptions::new().with_max_record_size(109);
-    let reason = "it exceeds the largest record";
+    let reason = "it exceeds the size limit";
     let malformed = ValidationErrorKind::MalformedRecord { index: 1, reason };
     assert_eq!(kind(&options.with_max_record_size(108), &bytes), malformed);
     assert_eq!(validate(&options, &bytes).map(|found| found.records_count()), Ok(3));
@@ -371,7 +371,7 @@ fn errors_have_the_expected_texts() {
         (set(21, &[0, 6]), "unknown codec Compression(6)", ErrorCode::UNKNOWN_SERVER_ERROR),
         (
             set(21, &[0, 1]),
-            "invalid gzip data: a broken header, block or checksum",
+            "invalid gzip data: corrupt header, block or checksum",
             ErrorCode::UNKNOWN_SERVER_ERROR,
         ),
         (set(21, &[0, 0x20]), "a client cannot write a control batch", ErrorCode::INVALID_RECORD),
@@ -393,7 +393,7 @@ fn errors_have_the_expected_texts() {
         ),
         (
             set(61, &[0xda]),
-            "record 0: its length differs from the bytes it takes",
+            "record 0: its length does not match its contents",
             ErrorCode::INVALID_RECORD,
         ),
     ];
@@ -403,6 +403,6 @@ fn errors_have_the_expected_texts() {
     let mut damaged = produced(Compression::NONE, 1);
     damaged[17..21].copy_from_slice(&[0; 4]);
     let (text, code) = texts(&damaged);
-    assert!(text.starts_with("checksum mismatch: the batch has 00000000, its bytes "), "{text}");
+    assert!(text.starts_with("checksum mismatch: stored 00000000, computed "), "{text}");
     assert_eq!(code, ErrorCode::CORRUPT_MESSAGE);
 }

@@ -163,7 +163,7 @@ fn lines_that_fail_say_why() {
     };
     fails(
         &topics(r#"{"name":"t","topicId":5}"#),
-        "DeleteTopicsRequest.topics[0].topicId: expected a uuid, 16 bytes in the base64 of URLs, found 5 (version 6)",
+        "DeleteTopicsRequest.topics[0].topicId: expected a uuid, 16 bytes in URL-safe base64, found 5 (version 6)",
     );
     fails(
         &topics(r#"{"name":"t","topicId":"AAAAAAAAAAAAAAAAAAAAAA","id":1}"#),

@@ -162,7 +162,7 @@ impl Visit<'_> {
             }
             NameValue::Int(number) if writer.put_int(ty, number) => Ok(()),
             NameValue::Int(_) => {
-                let text = "the number that a visitor wrote is out of the field's range";
+                let text = "the visitor wrote a number that is out of the field's range";
                 Err(EncodeError::new(EncodeErrorKind::Other(text)))
             }
         })?)

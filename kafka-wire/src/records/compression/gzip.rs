@@ -43,9 +43,9 @@ fn read_all(decoder: &mut impl Read, out: &mut Vec<u8>, limit: usize) -> Result<
             }
             Ok(more) => filled += more,
             Err(error) if error.kind() == std::io::ErrorKind::UnexpectedEof => {
-                return Err(Fault::Malformed("it ends inside a member"));
+                return Err(Fault::Malformed("truncated member"));
             }
-            Err(_) => return Err(Fault::Malformed("a broken header, block or checksum")),
+            Err(_) => return Err(Fault::Malformed("corrupt header, block or checksum")),
         }
         if filled > limit {
             return Err(Fault::Limit);
@@ -69,7 +69,7 @@ const LEAST_REST: usize = 27;
 /// Decompresses what Java's `GZIPInputStream` returns from malformed members. After a member,
 /// anything without a valid header ends the stream.
 pub(super) fn delivered(input: &[u8], out: &mut Vec<u8>, limit: usize) -> End {
-    const BROKEN: End = End::Broken("a broken header, block or checksum");
+    const BROKEN: End = End::Broken("corrupt header, block or checksum");
     let Some(mut at) = header_size(input) else { return BROKEN };
     let mut filled = at;
     let mut chunk = std::vec![0; READ];
@@ -169,5 +169,5 @@ pub(super) fn compress(input: &[u8], out: &mut Vec<u8>, level: i32) -> Result<()
     let level = flate2::Compression::new(level.unsigned_abs());
     let mut encoder = GzEncoder::new(out, level);
     let written = encoder.write_all(input).and_then(|()| encoder.finish());
-    written.map(drop).map_err(|_| "a member that cannot be written")
+    written.map(drop).map_err(|_| "failed to write the member")
 }

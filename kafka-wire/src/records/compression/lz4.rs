@@ -47,7 +47,7 @@ struct Blocks {
 
 /// The error for a missing checksum of a block or the content. Kafka does not check for it before
 /// reading.
-const CHECKSUM_CUT: Fault = Fault::Malformed("it ends inside a checksum");
+const CHECKSUM_CUT: Fault = Fault::Malformed("truncated checksum");
 
 /// Decompresses a frame in a batch of `magic`. One block, at most 4 MiB, can exceed the limit
 /// before it is detected.
@@ -122,7 +122,7 @@ fn decompress_block(block: &[u8], out: &mut Vec<u8>, room: usize) -> Result<(), 
         }
         Err(_) => {
             out.truncate(start);
-            Err(Fault::Malformed("a broken block"))
+            Err(Fault::Malformed("corrupt block"))
         }
     }
 }
@@ -134,7 +134,7 @@ pub(super) fn delivered(input: &[u8], out: &mut Vec<u8>, limit: usize) -> End {
         Ok(()) => End::Reached,
         Err(CHECKSUM_CUT) => End::ChecksumCut,
         Err(Fault::Malformed(reason)) => End::Broken(reason),
-        Err(Fault::Limit) => End::Broken("more than the limit"),
+        Err(Fault::Limit) => End::Broken("size limit exceeded"),
     }
 }
 
@@ -149,9 +149,7 @@ fn header(input: &[u8], magic: i8) -> Result<(Blocks, &[u8]), Fault> {
         return Err(Fault::Malformed("a frame of an unknown version"));
     }
     if flags & flag::INDEPENDENT_BLOCKS == 0 {
-        return Err(Fault::Malformed(
-            "blocks that depend on one another, which Kafka does not have",
-        ));
+        return Err(Fault::Malformed("linked (dependent) blocks, which Kafka does not support"));
     }
     if flags & flag::DICTIONARY != 0 {
         return Err(Fault::Malformed("a dictionary, which Kafka does not support"));
@@ -183,7 +181,7 @@ fn header(input: &[u8], magic: i8) -> Result<(Blocks, &[u8]), Fault> {
 
 fn take<const N: usize>(rest: &mut &[u8]) -> Result<[u8; N], Fault> {
     let Some((head, after)) = rest.split_first_chunk() else {
-        return Err(Fault::Malformed("it ends inside the frame"));
+        return Err(Fault::Malformed("truncated frame"));
     };
     *rest = after;
     Ok(*head)
@@ -217,7 +215,7 @@ fn compress_block(
     out: &mut Vec<u8>,
     mode: CompressionMode,
 ) -> Result<(), &'static str> {
-    let fault = "a block that does not fit";
+    let fault = "output buffer too small";
     let start = out.len() + size_of::<u32>();
     out.resize(start + compress_bound(block.len()).map_err(|_| fault)?, 0);
     let (before, room) = out.split_at_mut_checked(start).unwrap_or_default();

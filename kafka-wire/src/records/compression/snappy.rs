@@ -29,12 +29,12 @@ pub(super) fn decompress(input: &[u8], out: &mut Vec<u8>, limit: usize) -> Resul
             continue;
         }
         let Some((length, blocks)) = rest.split_first_chunk() else {
-            return Err(Fault::Malformed("it ends inside a block's length"));
+            return Err(Fault::Malformed("truncated block length"));
         };
         let length = usize::try_from(i32::from_be_bytes(*length));
         let Some((compressed, blocks)) = length.ok().and_then(|n| blocks.split_at_checked(n))
         else {
-            return Err(Fault::Malformed("a block that exceeds the data"));
+            return Err(Fault::Malformed("block length exceeds the input"));
         };
         block(compressed, out, limit)?;
         rest = blocks;
@@ -64,7 +64,7 @@ fn blocks(input: &[u8], out: &mut Vec<u8>, limit: usize) -> End {
         let Some((length, blocks)) = rest.split_first_chunk() else { return End::Reached };
         if HEADER.starts_with(length) {
             let Some((header, blocks)) = rest.split_first_chunk::<{ HEADER.len() }>() else {
-                return End::Broken("it ends inside the header");
+                return End::Broken("truncated header");
             };
             if header.get(..MAGIC_LENGTH) != HEADER.get(..MAGIC_LENGTH) {
                 return End::Reached;
@@ -75,7 +75,7 @@ fn blocks(input: &[u8], out: &mut Vec<u8>, limit: usize) -> End {
         let length = usize::try_from(i32::from_be_bytes(*length));
         let Some((compressed, blocks)) = length.ok().and_then(|n| blocks.split_at_checked(n))
         else {
-            return End::Broken("a block that exceeds the data");
+            return End::Broken("block length exceeds the input");
         };
         if let Err(fault) = block(compressed, out, limit) {
             return end_of(Err(fault));
@@ -88,7 +88,7 @@ fn end_of(read: Result<(), Fault>) -> End {
     match read {
         Ok(()) => End::Reached,
         Err(Fault::Malformed(reason)) => End::Broken(reason),
-        Err(Fault::Limit) => End::Broken("more than the limit"),
+        Err(Fault::Limit) => End::Broken("size limit exceeded"),
     }
 }
 
@@ -97,7 +97,7 @@ fn without_header(input: &[u8]) -> Result<Option<&[u8]>, Fault> {
     match HEADER.get(..MAGIC_LENGTH) {
         Some(magic) if input.starts_with(magic) => match input.split_at_checked(HEADER.len()) {
             Some((_, rest)) => Ok(Some(rest)),
-            None => Err(Fault::Malformed("it ends inside the header")),
+            None => Err(Fault::Malformed("truncated header")),
         },
         _ => Ok(None),
     }
@@ -108,7 +108,7 @@ fn block(compressed: &[u8], out: &mut Vec<u8>, limit: usize) -> Result<(), Fault
     let size =
         decompress_len(compressed).map_err(|_| Fault::Malformed("a block without a valid size"))?;
     if size / MOST_RATIO > compressed.len() {
-        return Err(Fault::Malformed("a block that cannot have its claimed size"));
+        return Err(Fault::Malformed("impossible decompressed block size"));
     }
     let start = out.len();
     if size > limit - start {
@@ -124,7 +124,7 @@ fn block(compressed: &[u8], out: &mut Vec<u8>, limit: usize) -> Result<(), Fault
         Ok(_) => Ok(()),
         Err(_) => {
             out.truncate(start);
-            Err(Fault::Malformed("a broken block"))
+            Err(Fault::Malformed("corrupt block"))
         }
     }
 }
@@ -138,7 +138,7 @@ pub(super) fn compress(input: &[u8], out: &mut Vec<u8>) -> Result<(), &'static s
         out.resize(start + max_compress_len(block.len()), 0);
         let (before, room) = out.split_at_mut_checked(start).unwrap_or_default();
         let Ok(size) = encoder.compress(block, room) else {
-            return Err("a block that does not fit");
+            return Err("output buffer too small");
         };
         if let (Some(length), Ok(size)) = (before.last_chunk_mut(), i32::try_from(size)) {
             *length = size.to_be_bytes();

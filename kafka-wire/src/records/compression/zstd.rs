@@ -15,7 +15,7 @@ use context::{with_compression_context, with_decompression_context};
 /// may request one of 128 MiB.
 pub(super) fn decompress(input: &[u8], out: &mut Vec<u8>, limit: usize) -> Result<(), Fault> {
     // An upper bound for the content, known without decompressing.
-    let bound = decompress_bound(input).map_err(|_| Fault::Malformed("broken frames"))?;
+    let bound = decompress_bound(input).map_err(|_| Fault::Malformed("corrupt frame"))?;
     let bound = usize::try_from(bound).unwrap_or(usize::MAX);
     out.reserve_exact(bound.min(limit));
     let room = out.capacity();
@@ -143,6 +143,6 @@ pub(super) fn compress(input: &[u8], out: &mut Vec<u8>, level: i32) -> Result<()
     });
     match unwritten.map_err(get_error_name)? {
         0 => Ok(()),
-        _ => Err("a frame that does not fit"),
+        _ => Err("output buffer too small"),
     }
 }

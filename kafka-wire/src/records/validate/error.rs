@@ -313,7 +313,7 @@ impl fmt::Display for ValidationErrorKind {
                 write!(f, "a batch of {size} bytes is smaller than its header of 61 bytes")
             }
             Self::Checksum { stored, computed } => {
-                write!(f, "checksum mismatch: the batch has {stored:08x}, its bytes {computed:08x}")
+                write!(f, "checksum mismatch: stored {stored:08x}, computed {computed:08x}")
             }
             Self::UnknownCodec { compression } => write!(f, "unknown codec {compression}"),
             Self::CodecNotBuiltIn { compression } => write!(

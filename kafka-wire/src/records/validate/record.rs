@@ -45,7 +45,7 @@ pub(super) enum Flaw {
     Unforeseen(&'static str),
 }
 
-const CUT: Flaw = Flaw::Invalid("the records end inside it");
+const CUT: Flaw = Flaw::Invalid("the record is truncated");
 const VARINT: Flaw = Flaw::Invalid("a varint is longer than its type");
 
 /// The remaining records of a batch.
@@ -95,7 +95,7 @@ impl<'a> Source<'a> {
         let mut cursor = Lax { rest: self.rest, cut: CUT };
         let size = match cursor.varint() {
             // This is the only place where Kafka does not handle an overlong varint.
-            Err(VARINT) => return Err(Flaw::Unforeseen("a length longer than a varint")),
+            Err(VARINT) => return Err(Flaw::Unforeseen("its length varint is too long")),
             size => size?,
         };
         let remaining = cursor.rest.len();
@@ -105,7 +105,7 @@ impl<'a> Source<'a> {
                 self.rest = cursor.rest;
                 Ok(fields)
             }
-            _ => Err(Flaw::Invalid("its length differs from the bytes it takes")),
+            _ => Err(Flaw::Invalid("its length does not match its contents")),
         }
     }
 
@@ -118,7 +118,7 @@ impl<'a> Source<'a> {
         let mut cursor = Lax { rest: own, cut: CUT };
         let fields = cursor.fields()?;
         if !cursor.rest.is_empty() {
-            return Err(Flaw::Invalid("its length differs from the bytes it takes"));
+            return Err(Flaw::Invalid("its length does not match its contents"));
         }
         self.rest = rest;
         Ok(fields)
@@ -139,7 +139,7 @@ impl<'a> Source<'a> {
     fn size(&self, cursor: &mut Lax<'_>) -> Result<usize, Flaw> {
         match usize::try_from(cursor.varint()?) {
             Err(_) => Err(Flaw::Invalid("its length is negative")),
-            Ok(size) if size > self.max_size => Err(Flaw::Invalid("it exceeds the largest record")),
+            Ok(size) if size > self.max_size => Err(Flaw::Invalid("it exceeds the size limit")),
             Ok(size) => Ok(size),
         }
     }

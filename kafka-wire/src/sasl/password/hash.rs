@@ -74,7 +74,7 @@ const DIGITS: usize = 25;
 /// A nonce, salt or secret from the operating system's generator.
 pub(super) fn random_text() -> String {
     let mut bytes = [0; DIGITS];
-    getrandom::fill(&mut bytes).expect("the operating system has no random numbers");
+    getrandom::fill(&mut bytes).expect("the OS random number generator failed");
     text_of(&bytes)
 }
 

@@ -80,7 +80,7 @@ impl ClientMechanism for Login {
             (State::Proved(proved), Some(token)) => return proved.verify(token).map(|()| None),
             // With PLAIN, any token from the server means success.
             (State::PlainSent, Some(_)) => return Ok(None),
-            (State::Idle, Some(_)) => return Err(Rejected::new("no exchange is under way")),
+            (State::Idle, Some(_)) => return Err(Rejected::new("no SASL exchange is in progress")),
         };
 
         self.state = state;

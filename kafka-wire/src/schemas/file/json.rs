@@ -61,7 +61,7 @@ pub fn parse_line<T>(
                 line: lines + error.line_display(),
                 place: String::new(),
             };
-            errors.note(&at, "what follows the schema is left out");
+            errors.note(&at, "text after the schema is ignored");
             parse_line(file, lines, text.get(..error.range().start)?, errors, read)
         }
         Err(error) => fail(error.line_display(), format!("no JSON: {}", error.kind())),
@@ -71,7 +71,7 @@ pub fn parse_line<T>(
                 let source = Source { file, lines, ends: &ends, errors };
                 Some(read(Object::new(source, &ast, String::new())))
             }
-            _ => fail(1, String::from("no schema: it is a JSON object, in braces")),
+            _ => fail(1, String::from("no schema found; expected a JSON object")),
         },
     }
 }
@@ -192,7 +192,7 @@ impl<'s> Object<'s> {
     pub fn texts(&self, key: &str) -> Option<Vec<String>> {
         let texts: Option<Vec<_>> = elements(self.value(key)?).map(plain).collect();
         if texts.is_none() {
-            self.wrong(key, "a list of texts");
+            self.wrong(key, "a list of strings");
         }
         texts
     }

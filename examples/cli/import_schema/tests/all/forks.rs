@@ -57,7 +57,7 @@ fn differences_of_old_schemas_are_noted() {
         stderr(&output),
         format!(
             "note: {path}:2: DiskReport: `flexibleVersions` is missing; no version is flexible, as it was in Kafka before 3.0\n\
-             note: {path}:15: what follows the schema is left out\n"
+             note: {path}:15: text after the schema is ignored\n"
         )
     );
     assert!(folder.read("rust/disk_report.rs").contains("flexible = \"none\")]\n"));

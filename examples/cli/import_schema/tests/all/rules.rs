@@ -133,15 +133,15 @@ fn a_dropped_message_keeps_its_api_key() {
     let [request, response] = gone;
     assert_eq!(
         said(std::slice::from_ref(&request)),
-        ["its folder has no response with `apiKey` 1"]
+        ["its directory has no response with `apiKey` 1"]
     );
     assert_eq!(said(&[request.clone(), api("response", "FooResponse", "0")]), [""; 0]);
     assert_eq!(
         said(&[api("request", "FooRequest", "0"), response.clone()]),
-        ["its response, FooResponse, is in no version"]
+        ["its response, FooResponse, has no valid versions"]
     );
     let another =
-        "has the `apiKey`, too; the schemas of another of Kafka's modules go into another folder";
+        "has the same `apiKey`; put the schemas of each Kafka module in a separate directory";
     let living = [api("request", "BarRequest", "0"), api("response", "BarResponse", "0")];
     assert_eq!(
         said(&[&[request, response.clone()][..], &living].concat()),

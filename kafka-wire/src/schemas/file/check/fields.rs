@@ -18,7 +18,7 @@ pub(super) fn check(parent: &Parent<'_>, field: &Field, errors: &Errors) {
     }
     ty(field, &error);
     if field.zero_copy && !field.ty.is(Primitive::Bytes) {
-        error("zeroCopy", String::from("`zeroCopy` is for bytes alone; remove it"));
+        error("zeroCopy", String::from("`zeroCopy` applies only to bytes; remove it"));
     }
     entity(field, &error);
     if let Some(reason) = default::misread(field) {
@@ -36,7 +36,7 @@ fn ty(field: &Field, error: &impl Fn(&str, String)) {
     let text = |element: &str| format!("{}{element}", "[]".repeat(field.ty.arrays));
     match &field.ty.element {
         Element::Unknown(name) if name.is_empty() => {
-            error("type", format!("`type` is \"{}\", without a type of elements", text(name)));
+            error("type", format!("`type` is \"{}\", which has no element type", text(name)));
         }
         Element::Unknown(name) => {
             let reason =
@@ -44,7 +44,7 @@ fn ty(field: &Field, error: &impl Fn(&str, String)) {
             error("type", reason);
         }
         Element::Struct(name) if !is_name(name) => {
-            let reason = format!("\"{name}\" is no name; it is letters and digits of ASCII");
+            let reason = format!("\"{name}\" is not a valid name; use ASCII letters and digits");
             error("type", reason);
         }
         Element::Struct(_) => {}

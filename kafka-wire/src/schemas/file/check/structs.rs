@@ -150,7 +150,7 @@ impl<'m> Checker<'m> {
             && let Some(at) = at(*i, Key::Tag)
         {
             let note = format!(
-                "there is no tag {gap}, which Kafka's generator refuses; the higher tags are read as private tags"
+                "there is no tag {gap}, which Kafka's generator rejects; the higher tags are read as private tags"
             );
             self.errors.note(&at, note);
         }
