@@ -49,7 +49,8 @@ pub use accepted::{Accepted, AcceptedError};
 pub use committed::{assert_compatible, check_committed};
 pub use difference::{Affected, Difference, Level, Rule};
 pub use kafka::{
-    Mismatch, assert_matches_kafka, assert_matches_kafka_except, differences_from_kafka,
+    Mismatch, assert_matches_kafka, assert_matches_kafka_except, assert_matches_schema,
+    differences_from_kafka, differences_from_schema,
 };
 pub use set::compare_all;
 
@@ -72,7 +73,7 @@ use crate::schemas::OwnedMessage;
 /// assert_eq!(differences[0].breaks, Some(Level::Json));
 /// assert_eq!(
 ///     differences[0].to_string(),
-///     "EndQuorumEpochRequest.Topics.Partitions.LeaderEpoch, versions 0-1: is called Epoch now; breaks JSON of both sides [field-renamed]",
+///     "EndQuorumEpochRequest.Topics.Partitions.LeaderEpoch, versions 0-1: was renamed to Epoch; breaks JSON of both sides [field-renamed]",
 /// );
 /// # Ok::<(), kafka_wire::schemas::Error>(())
 /// ```

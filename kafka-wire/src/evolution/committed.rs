@@ -46,7 +46,9 @@ pub fn check_committed(
 ) -> Result<(), String> {
     let write = match env::var(VARIABLE) {
         Ok(value) if value == "write" => true,
-        Ok(value) => return Err(format!("{VARIABLE} is {value:?}; it can be `write`")),
+        Ok(value) => {
+            return Err(format!("{VARIABLE} is {value:?}; the only valid value is `write`"));
+        }
         Err(_) => false,
     };
     Committed { folder: folder.as_ref(), schemas, level }.run(write)
@@ -93,7 +95,9 @@ impl Committed<'_> {
         names.sort_unstable();
         let twice = names.windows(2).find(|pair| pair.first() == pair.last());
         match twice.and_then(|pair| pair.first()) {
-            Some(name) => Err(format!("two schemas are called {name}; put them in two folders")),
+            Some(name) => {
+                Err(format!("two schemas are called {name}; put them in separate directories"))
+            }
             None => Ok(()),
         }
     }
@@ -129,7 +133,7 @@ impl Committed<'_> {
         let found = lines("    ", open.iter().map(ToString::to_string));
         let keys = lines("    ", open.iter().map(|it| format!("{}: the reason", it.key())));
         format!(
-            "{count} what `{folder}` promises:\n{found}\n\
+            "{count} compatibility with `{folder}`:\n{found}\n\
              Undo it, or make it in a new version. If it is intended, add to `{accepted}`:\n{keys}"
         )
     }
@@ -241,7 +245,7 @@ mod tests {
         assert_eq!(run(&folder, released::Point::SCHEMA, true), Ok(()));
         let (place, accepted) = (folder.display(), folder.join(ACCEPTED));
         let text = format!(
-            "1 change breaks what `{place}` promises:\n    \
+            "1 change breaks compatibility with `{place}`:\n    \
              Point.X, versions 0-1: type was int32, is int64; breaks both sides [type]\n\
              Undo it, or make it in a new version. If it is intended, add to `{}`:\n    \
              Point.X type 0-1: the reason",
@@ -264,7 +268,9 @@ mod tests {
         assert_eq!(run(&folder, released::Point::SCHEMA, true), Ok(()));
         let none = Committed { folder: &folder, schemas: &[], level: Level::Wire };
         let text = none.run(false).expect_err("peers still send it");
-        assert!(text.contains("Point, versions 0-1: is gone; breaks programs with the new schema"));
+        assert!(
+            text.contains("Point, versions 0-1: was removed; breaks programs with the new schema")
+        );
         accept(&folder, "Point message-gone 0-1: never released\n");
         assert_eq!(none.run(true), Ok(()));
         assert!(!folder.join("Point.json").exists());
@@ -275,7 +281,7 @@ mod tests {
     fn two_schemas_with_one_name_are_reported() {
         let schemas = [released::Point::SCHEMA, next::Point::SCHEMA];
         let both = Committed { folder: Path::new("none"), schemas: &schemas, level: Level::Wire };
-        let text = String::from("two schemas are called Point; put them in two folders");
+        let text = String::from("two schemas are called Point; put them in separate directories");
         assert_eq!(both.run(false), Err(text));
     }
 }

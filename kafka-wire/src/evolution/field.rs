@@ -46,7 +46,7 @@ impl Comparison<'_> {
 
     fn name(&mut self, old: &OwnedField, new: &OwnedField, versions: VersionRange, place: &str) {
         if !same_name(&old.schema_name, &new.schema_name) {
-            let text = format!("is called {} now", new.schema_name);
+            let text = format!("was renamed to {}", new.schema_name);
             let versions = new.versions.intersect(versions);
             self.push(Some(Level::Json), Rule::FieldRenamed, place, versions, text);
         }
@@ -116,9 +116,9 @@ impl Comparison<'_> {
             let (affected, text) = match has_marker {
                 true => (
                     Affected::Both,
-                    "cannot be null any more, so it loses the byte that marks presence",
+                    "is no longer nullable, so it loses the byte that marks presence",
                 ),
-                false => (Affected::New, "cannot be null any more"),
+                false => (Affected::New, "is no longer nullable"),
             };
             self.wire(Rule::Nullability, place, run, affected, text.into());
         }
@@ -128,13 +128,14 @@ impl Comparison<'_> {
                 let text = "can be null now, so it gains a byte that marks presence";
                 self.wire(Rule::Nullability, place, run, Affected::Both, text.into());
             } else {
-                let text = "can be null now; send no null until all readers have the new schema";
+                let text =
+                    "can be null now; do not send null until all readers have the new schema";
                 self.nullable_now(was, run, text, place);
             }
         }
         if !is_found && was.is_empty() != is.is_empty() {
             let text = match is.is_empty() {
-                true => "cannot be null in any version any more",
+                true => "is no longer nullable in any version",
                 false => "can be null in newer versions",
             };
             self.nullable_now(was, is, text, place);
@@ -186,7 +187,7 @@ impl Comparison<'_> {
             && new.tagged_versions.intersect(versions).is_empty();
         let why = match always {
             true => "senders that leave it unset send another value",
-            false => "it can be left out, and each side fills in its own",
+            false => "when the field is absent, each side uses its own default",
         };
         let text = format!("default was {}, is {}: {why}", text(was), text(is));
         self.wire(Rule::Default, place, versions, Affected::Both, text);
@@ -195,13 +196,13 @@ impl Comparison<'_> {
     fn notes(&mut self, old: &OwnedField, new: &OwnedField, both: VersionRange, place: &str) {
         if old.ignorable != new.ignorable {
             let text = match new.ignorable {
-                true => "is now dropped in versions that lack it",
-                false => "is now refused in versions that lack it",
+                true => "is now dropped in versions without the field",
+                false => "is now rejected in versions without the field",
             };
             self.fine(Rule::Ignorable, place, both, text.into());
         }
         if old.map_key != new.map_key {
-            let text = if new.map_key { "is a map key now" } else { "is no map key any more" };
+            let text = if new.map_key { "is a map key now" } else { "is no longer a map key" };
             self.fine(Rule::MapKey, place, both, text.into());
         }
         if old.entity_type != new.entity_type {

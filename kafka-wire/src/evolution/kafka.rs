@@ -40,22 +40,28 @@ impl fmt::Display for Mismatch {
 /// It finds Kafka's message in [`messages`](crate::messages) by API key and kind. A record also needs its
 /// `log` or Kafka's name if several logs have its key. A `data` message has no key, and needs Kafka's name.
 ///
-/// | what is compared | what is not |
+/// | Compared | Not compared |
 /// |---|---|
-/// | flexible versions and headers | versions that only one side has |
-/// | the order, types and versions of inline fields | how you group fields in structs, in versions without tag sections |
-/// | the number, type and versions of each of your tags | tagged fields that you leave out; under `private_tags`, tags that Kafka lacks |
-/// | null: what Kafka may send, and what it refuses; only a response may have `nullable = empty` | `ignorable`, `map_key`, `entity` and `listeners` |
-/// | the default, if a version can lack the field or its tag | the default of a field that is always inline |
-/// | whether your adapter can hold a default that Kafka's schema states | other values that an adapter refuses |
-/// | fields that have each other's names in Kafka | names of your own, so **two swapped fields of one type can go unseen** |
+/// | flexible versions and header versions | versions that only one side has |
+/// | the order, types and versions of inline fields | how you group fields into structs, in versions without tag sections |
+/// | the number, type and versions of each of your tags | tagged fields that you omit; with `private_tags`, tags that Kafka does not have |
+/// | nullability, in both directions; only a response may use `nullable = empty` | `ignorable`, `map_key`, `entity` and `listeners` |
+/// | the default, if the field or its tag can be absent | the default of a plain field that is always inline |
+/// | the value that an inline `None` encodes to, if Kafka's schema states a non-zero default | an untagged `none`, if the schema states no such default |
+/// | whether your adapter can decode a default that Kafka's schema states | other values that an adapter rejects |
+/// | swapped fields that use Kafka's names, with or without a unit such as `_ms` | custom names, so **two swapped fields of the same type can go undetected** |
 ///
-/// Peers also send -1 for "none" where the schema does not say so, as in the timeout of InitProducerId. The
-/// assertion cannot know that, and [`Millis`](crate::Millis) refuses such a request when it arrives. Make the
-/// field an `Option` with `none = -1`.
+/// `None` may also be -1 for the ReplicaId of OffsetForLeaderEpoch. Its default is -2, but consumers send -1.
+///
+/// Some conventions are not in the schema, so the assertion cannot check them:
+///
+/// - Peers send -1 for "none" in fields such as the InitProducerId timeout, and [`Millis`](crate::Millis)
+///   rejects that value at run time. Make such a field an `Option` with `none = -1`.
+/// - Null can differ from empty in a response too. In StreamsGroupHeartbeat it means "unchanged", and
+///   `nullable = empty` loses that information.
 ///
 /// The assertion trusts the `TYPE` of a hand-written [`Codec`](crate::Codec). To accept a difference, use
-/// [`assert_matches_kafka_except`].
+/// [`assert_matches_kafka_except`]. To check versions that Kafka 4.0 removed, use [`assert_matches_schema`].
 ///
 /// ```
 /// use kafka_wire::{ErrorCode, KafkaMessage};
@@ -115,7 +121,23 @@ pub fn assert_matches_kafka<M: KafkaMessage>() {
 /// With a line for each other difference, and for each path that has no difference.
 #[track_caller]
 pub fn assert_matches_kafka_except<M: KafkaMessage>(accepted: &[&str]) {
-    let differences = differences_from_kafka(M::SCHEMA);
+    assert_accepted(M::SCHEMA, &differences_from_kafka(M::SCHEMA), accepted);
+}
+
+/// Same as [`assert_matches_kafka`], but compares `M` with `reference` instead of the built-in message.
+///
+/// Use this for versions that Kafka 4.0 removed, for a fork, or for a later Kafka release. Generate the
+/// reference with `kafka-wire import-schema`, and pass its [`SCHEMA`](KafkaMessage::SCHEMA).
+///
+/// # Panics
+/// If there are any [`differences_from_schema`]. The panic message has one line per difference.
+#[track_caller]
+pub fn assert_matches_schema<M: KafkaMessage>(reference: &MessageSchema) {
+    assert_accepted(M::SCHEMA, &differences_from_schema(M::SCHEMA, reference), &[]);
+}
+
+#[track_caller]
+fn assert_accepted(own: &MessageSchema, differences: &[Mismatch], accepted: &[&str]) {
     let others = differences.iter().filter(|it| !accepted.contains(&it.place.as_str()));
     let unused = accepted.iter().filter(|path| differences.iter().all(|it| it.place != **path));
 
@@ -124,24 +146,37 @@ pub fn assert_matches_kafka_except<M: KafkaMessage>(accepted: &[&str]) {
         .extend(unused.map(|path| {
             format!("\n  {path}: is accepted, but has no difference; remove the path")
         }));
-    assert!(lines.is_empty(), "{} differs from Kafka's message:{lines}", M::SCHEMA.name());
+    assert!(lines.is_empty(), "{} differs from Kafka's message:{lines}", own.name());
 }
 
 /// Returns what [`assert_matches_kafka`] reports for the message with this schema. It is also a difference if
 /// Kafka has no such message, or none of its versions.
 #[must_use]
 pub fn differences_from_kafka(own: &MessageSchema) -> Vec<Mismatch> {
+    match kafkas_message(own) {
+        Ok(kafka) => differences_from_schema(own, kafka),
+        Err(text) => vec![Mismatch { place: own.name().to_owned(), text }],
+    }
+}
+
+/// Returns the differences that [`assert_matches_schema`] reports between `own` and the reference schema
+/// `kafka`. A different kind or API key is a difference, and so is having no version in common.
+#[must_use]
+pub fn differences_from_schema(own: &MessageSchema, kafka: &MessageSchema) -> Vec<Mismatch> {
     let of_message = |text| Mismatch { place: own.name().to_owned(), text };
-    let kafka = match kafkas_message(own) {
-        Ok(kafka) => kafka,
-        Err(text) => return vec![of_message(text)],
-    };
+    if (own.kind, own.api_key) != (kafka.kind, kafka.api_key) {
+        return vec![of_message(format!(
+            "the kind or API key differs from {}; correct it, or pass the matching schema",
+            kafka.name()
+        ))];
+    }
     let shared = own.versions.intersect(kafka.versions);
     if shared.is_empty() {
         let name = kafka.name();
         let known = kafka.versions;
         return vec![of_message(format!(
-            "Kafka's {name} has none of these versions; write `versions = \"{known}\"` or a part of that"
+            "Kafka's {name} has none of these versions, only {known}; correct `versions`, \
+             or pass the schema from another Kafka release to `assert_matches_schema`"
         ))];
     }
 
@@ -174,11 +209,11 @@ fn kafkas_message(own: &MessageSchema) -> Result<&'static MessageSchema, String>
     match (own.api_key, alike.as_slice()) {
         (Some(_), [only]) => Ok(only),
         _ if !cfg!(feature = "messages") => {
-            Err("Kafka's messages are left out of this build; enable the feature `messages`"
+            Err("this build does not include Kafka's messages; enable the feature `messages`"
                 .to_owned())
         }
         (None, _) => Err(format!(
-            "a {kind} message has no API key, and none of Kafka's has this name; write Kafka's in `name = \"…\"`"
+            "a {kind} message has no API key, and no Kafka message has this name; write Kafka's name in `name = \"…\"`"
         )),
         (Some(key), []) => {
             let log = own.log.map(|log| format!(" in {log}")).unwrap_or_default();
@@ -211,5 +246,7 @@ fn flexible(own: &MessageSchema, kafka: &MessageSchema, shared: VersionRange) ->
 fn header(own: &MessageSchema, kafka: &MessageSchema, shared: VersionRange) -> Option<String> {
     let differs = |version: &i16| own.header_version(*version) != kafka.header_version(*version);
     let wrong = versions(shared.iter().filter(differs).map(|one| VersionRange::new(one, one)))?;
-    Some(format!("the header differs in {wrong}; remove `header_versions`"))
+    Some(format!(
+        "the header differs in {wrong}; copy `header_versions` from Kafka's schema, or remove it if the schema has none"
+    ))
 }

@@ -51,11 +51,11 @@ impl Comparison<'_> {
             return;
         }
         if new.versions.is_empty() {
-            let text = String::from("has no version any more");
+            let text = String::from("no longer has any versions");
             return self.wire(Rule::MessageGone, "", old.versions, Affected::New, text);
         }
         if old.versions.is_empty() {
-            let text = String::from("had no version, and is back");
+            let text = String::from("had no versions and was restored");
             return self.fine(Rule::MessageNew, "", new.versions, text);
         }
         if old.name() != new.name() {
@@ -142,14 +142,15 @@ impl Comparison<'_> {
         let common = old.intersect(new);
         for gone in without(old, new) {
             if common.is_empty() {
-                let text = format!("is gone: versions were {old}, are {new}, and none is in both");
+                let text =
+                    format!("was removed: versions were {old}, are {new}, with none in common");
                 self.wire(Rule::VersionsGone, "", gone, Affected::Both, text);
             } else if gone.max() > new.max() {
-                let text = format!("is gone: versions were {old}, are {new}");
+                let text = format!("was removed: versions were {old}, are {new}");
                 self.wire(Rule::VersionsGone, "", gone, Affected::New, text);
             } else {
                 let text = format!(
-                    "is gone: versions were {old}, are {new}; peers without a newer version cannot connect, and data stored in it cannot be read"
+                    "was removed: versions were {old}, are {new}; peers without a newer version cannot connect, and data stored in it cannot be read"
                 );
                 self.fine(Rule::OldVersionsGone, "", gone, text);
             }

@@ -29,7 +29,7 @@ pub fn compare_all(old: &[OwnedMessage], new: &[OwnedMessage]) -> Vec<Difference
     let gone =
         old.iter().zip(&matched).filter(|(message, matched)| !**matched && is_alive(message));
     found.extend(gone.map(|(message, _)| {
-        let text = String::from("is gone");
+        let text = String::from("was removed");
         about(message, Rule::MessageGone, Some(Level::Wire), Affected::New, text)
     }));
     found.sort_by(|one, other| one.message.cmp(&other.message));
@@ -45,7 +45,7 @@ fn added(message: &OwnedMessage, index: &Index<'_>) -> Option<Difference> {
     Some(match owner {
         Some(owner) => {
             let text =
-                format!("takes the api key of {}, which has no version any more", owner.name());
+                format!("reuses the API key of {}, which no longer has any versions", owner.name());
             about(message, Rule::ApiKeyReused, Some(Level::Wire), Affected::Both, text)
         }
         None => about(message, Rule::MessageNew, None, Affected::Both, String::from("is new")),

@@ -65,7 +65,7 @@ impl Comparison<'_> {
     ) {
         let here = field.versions.intersect(versions);
         let tagged = field.tagged_versions.intersect(versions);
-        let text = || String::from("is gone");
+        let text = || String::from("was removed");
         for run in without(here, tagged) {
             self.wire(Rule::FieldGone, place, run, Affected::Both, text());
         }
@@ -73,7 +73,7 @@ impl Comparison<'_> {
             self.wire(Rule::FieldGone, place, tagged, Affected::New, text());
         }
         if here.is_empty() {
-            let text = String::from("is gone; it was in no version that both have");
+            let text = String::from("was removed; it was in no version that both have");
             self.push(Some(Level::Source), Rule::FieldGone, place, field.versions, text);
         }
     }
@@ -147,7 +147,7 @@ impl Comparison<'_> {
             names.sort_unstable();
             let names: Vec<&str> = names.into_iter().map(|(_, name)| name).collect();
             for run in runs {
-                let text = format!("has changed places with {}{more}", names.join(", "));
+                let text = format!("was reordered relative to {}{more}", names.join(", "));
                 let place = at(&pair.old.schema_name);
                 self.wire(Rule::FieldMoved, &place, run, Affected::Both, text);
             }

@@ -20,6 +20,7 @@ fn long_test_dressed_copies_of_the_catalogue_obey_the_laws() {
         random: Random(7),
         message: SCHEMAS[0],
         source: include_str!("dressed_copies/laws.rs").to_owned(),
+        none_checks: String::new(),
         names: 0,
         mistake: Mistake::Unwanted,
         used: BTreeSet::new(),
@@ -35,7 +36,7 @@ fn long_test_dressed_copies_of_the_catalogue_obey_the_laws() {
             checks += &tailor.copy(message, Mistake::Wanted);
         }
     }
-    assert_eq!(tailor.used.len(), 14, "{:?}", tailor.used);
+    assert_eq!(tailor.used.len(), 15, "{:?}", tailor.used);
 
     run_program(
         "dressed_copies",
@@ -49,6 +50,8 @@ struct Tailor {
     random: Random,
     message: &'static MessageSchema,
     source: String,
+    /// Calls that check what each `None` in the current copy encodes to.
+    none_checks: String,
     /// How many names were given out.
     names: usize,
     mistake: Mistake,
@@ -88,6 +91,10 @@ impl Tailor {
         let all = message.versions;
         let old = VersionRange::new(all.min(), message.flexible.min() - 1).intersect(all);
         let versions = if !old.is_empty() && self.random.one_in(2) { old } else { all };
+        // In a single version, no untagged field can be absent, so only `None` reveals its default.
+        let single = versions.iter().nth(self.random.below(versions.iter().count())).unwrap();
+        let versions =
+            if self.random.one_in(3) { VersionRange::new(single, single) } else { versions };
         let kafkas = message.name();
         let mut keys = format!(
             r#"{}, api_key = {}, versions = "{versions}", flexible = "{}", name = "{kafkas}""#,
@@ -101,11 +108,12 @@ impl Tailor {
 
         let fields = self.fields(&message.root, Scope { versions, can_be_absent: false });
         let name = self.declare(&keys, &fields);
+        let none_checks = std::mem::take(&mut self.none_checks);
         match &self.mistake {
             Mistake::Made(fields, advice) => {
                 format!("is_told({name}::SCHEMA, &{fields:?}, {advice:?});\n")
             }
-            _ => format!("passes_and_has_kafkas_bytes::<{name}>();\n"),
+            _ => format!("passes_and_has_kafkas_bytes::<{name}>();\n{none_checks}"),
         }
     }
 
@@ -219,9 +227,19 @@ impl Tailor {
 
     fn integer(&mut self, field: &mut Dressed, kafkas: &FieldSchema, can_be_absent: bool) {
         let default = if let DefaultValue::Int(number) = kafkas.default { number } else { 0 };
-        let (keys, ty) = self.wrong_integer(field, default, can_be_absent).unwrap_or_else(|| {
-            self.right_integer(&field.ty, default, can_be_absent, kafkas.tag.is_some())
-        });
+        let (keys, ty) =
+            self.wrong_integer(field, default, can_be_absent, kafkas.tag.is_some()).unwrap_or_else(
+                || self.right_integer(&field.ty, default, can_be_absent, kafkas.tag.is_some()),
+            );
+        if default != 0 && kafkas.tag.is_none() && ty.starts_with("Option") {
+            let alone =
+                Dressed { keys: vec![keys.clone()], name: "value".to_owned(), ty: ty.clone() };
+            let name = self.declare(r#"data, versions = "0", flexible = "none""#, &[alone]);
+            self.none_checks += &format!(
+                "none_encodes_to({name} {{ value: None, rest: Default::default() }}, &({default}{}).to_be_bytes());\n",
+                field.ty
+            );
+        }
         field.keys.push(keys);
         field.ty = ty;
     }
@@ -232,15 +250,27 @@ impl Tailor {
         field: &Dressed,
         default: i64,
         can_be_absent: bool,
+        is_tagged: bool,
     ) -> Option<(String, String)> {
         let plain = &field.ty;
         if default < 0 && self.errs("refused default", &[field], &format!("`none = {default}`")) {
             Some((format!("with = Millis<{plain}>, default = {default}"), "Duration".to_owned()))
+        } else if default != 0
+            && !is_tagged
+            && self.errs("zero for none", &[field], &format!("`default = {default}`"))
+        {
+            Some(("optional".to_owned(), format!("Option<{plain}>")))
+        } else if default != 0 && self.errs("other none", &[field], &format!("`none = {default}`"))
+        {
+            Some(("none = -77".to_owned(), format!("Option<{plain}>")))
         } else if !can_be_absent {
             None
         } else if self.errs("other default", &[field], &format!("`default = {default}`")) {
             Some(("default = 77".to_owned(), plain.clone()))
-        } else if default == 0 && self.errs("other none", &[field], "`optional, default = 0`") {
+        } else if default == 0
+            && is_tagged
+            && self.errs("other none", &[field], "`optional, default = 0`")
+        {
             Some(("none = -1".to_owned(), format!("Option<{plain}>")))
         } else {
             None
@@ -255,9 +285,9 @@ impl Tailor {
         is_tagged: bool,
     ) -> (String, String) {
         let option = format!("Option<{plain}>");
-        if !can_be_absent && self.wears("own none", 4) {
+        if default == 0 && !can_be_absent && self.wears("own none", 4) {
             ("none = -1".to_owned(), option)
-        } else if !can_be_absent && self.wears("own default", 4) {
+        } else if default == 0 && !can_be_absent && self.wears("own default", 4) {
             ("optional, default = 77".to_owned(), option)
         } else if default < 0 && self.wears("optional duration", 3) {
             (format!("with = Millis<{plain}>, none = {default}"), "Option<Duration>".to_owned())

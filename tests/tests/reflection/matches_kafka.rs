@@ -4,7 +4,8 @@
 use std::time::Duration;
 
 use kafka_wire::evolution::{
-    assert_matches_kafka, assert_matches_kafka_except, differences_from_kafka,
+    assert_matches_kafka, assert_matches_kafka_except, assert_matches_schema,
+    differences_from_kafka, differences_from_schema,
 };
 use kafka_wire::messages::{self, SCHEMAS};
 use kafka_wire::{
@@ -191,15 +192,15 @@ fn each_line_names_the_field_and_what_to_write() {
     assert_eq!(
         lines(ReadRequest::SCHEMA),
         [
-            "ReadRequest.replica: has the default 0, but Kafka's ReplicaId has -1; write `default = -1`",
-            "ReadRequest.max_wait: is int64, but Kafka's MaxWaitMs is int32; write `i32` as the type on the wire",
-            "ReadRequest.rack: has another length prefix than Kafka's RackId in versions 12-15; remove `flexible`",
+            "ReadRequest.replica: encodes `None` as 0, but Kafka's ReplicaId has the default -1; write `default = -1`",
+            "ReadRequest.max_wait: is int64, but Kafka's MaxWaitMs is int32; write `i32` as the wire type",
+            "ReadRequest.rack: has a different length prefix from Kafka's RackId in versions 12-15; remove `flexible`",
             "ReadRequest.cluster: cannot hold the null that Kafka may send for ClusterId in versions 12-15; \
              write an `Option` with `nullable = \"12+\", default = null`",
             "ReadRequest.state: can be null in version 15, but Kafka's ReplicaState cannot; \
              add `optional` if `None` means absent, or remove the `Option`",
             "ReadRequest.tier: Kafka has no tag 2 for it in version 15; remove the field",
-            "ReadRequest: lacks Kafka's IsolationLevel; add `isolation_level: i8` after `max_bytes`",
+            "ReadRequest: is missing Kafka's IsolationLevel; add `isolation_level: i8` after `max_bytes`",
         ]
     );
     assert_eq!(lines(Beaten::SCHEMA), ["Beaten.throttle: is out of order; put it first"]);
@@ -240,7 +241,7 @@ fn a_message_that_kafka_lacks_is_a_difference() {
     let apart = changed("FetchRequest", |own| own.versions = VersionRange::new(0, 3));
     assert!(apart.starts_with("Own: Kafka's FetchRequest has none of these versions"), "{apart}");
     let nameless = changed("ConsumerProtocolAssignment", |_| {});
-    assert!(nameless.contains("write Kafka's in `name"), "{nameless}");
+    assert!(nameless.contains("write Kafka's name in `name"), "{nameless}");
     assert_eq!(changed("TransactionLogKey", |_| {}), "");
     let of_no_log = changed("TransactionLogKey", |own| own.log = None);
     assert!(
@@ -297,10 +298,10 @@ fn fields_with_each_others_names_are_swapped() {
     assert_eq!(
         join!("1", rebalance_timeout_ms: i32, session_timeout_ms: i32,),
         [
-            "JoinRequest.rebalance_timeout_ms: is swapped, and has the bytes of Kafka's SessionTimeoutMs; \
-             put it in the place of `session_timeout_ms`",
-            "JoinRequest.session_timeout_ms: is swapped, and has the bytes of Kafka's RebalanceTimeoutMs; \
-             put it in the place of `rebalance_timeout_ms`",
+            "JoinRequest.rebalance_timeout_ms: is swapped, so it is encoded as Kafka's SessionTimeoutMs; \
+             move it to the position of `session_timeout_ms`",
+            "JoinRequest.session_timeout_ms: is swapped, so it is encoded as Kafka's RebalanceTimeoutMs; \
+             move it to the position of `rebalance_timeout_ms`",
         ]
     );
 }
@@ -381,4 +382,107 @@ fn a_difference_can_be_accepted_by_its_path() {
     assert!(
         unused.ends_with("BeatRequest.group: is accepted, but has no difference; remove the path")
     );
+}
+
+#[test]
+fn an_inline_none_must_encode_the_stated_default() {
+    #[derive(KafkaMessage)]
+    struct Timeouts {
+        session: i32,
+        rebalance: i32,
+    }
+
+    for (differences, encoded) in [
+        (join!("1", session: i32, #[kafka(optional)] rebalance: Option<i32>,), 0),
+        (join!("1", session: i32, #[kafka(none = 0)] rebalance: Option<i32>,), 0),
+        (join!("1", session: i32, #[kafka(none = -2)] rebalance: Option<i32>,), -2),
+        (join!("1", #[kafka(optional)] timeouts: Option<Timeouts>,), 0),
+    ] {
+        let expected = format!(
+            "rebalance: encodes `None` as {encoded}, but Kafka's RebalanceTimeoutMs has the default -1;"
+        );
+        assert!(differences.concat().contains(&expected), "{differences:?}");
+    }
+}
+
+#[test]
+fn a_consumer_may_send_replica_minus_one_in_offset_for_leader_epoch() {
+    #[derive(KafkaMessage)]
+    #[kafka(request, api_key = 23, versions = "2-4", flexible = "4+")]
+    #[kafka(response = messages::OffsetForLeaderEpochResponse)]
+    struct EpochRequest {
+        #[kafka(versions = "3+", none = -1)]
+        replica: Option<i32>,
+        topics: Vec<messages::offset_for_leader_epoch::OffsetForLeaderTopic>,
+    }
+
+    assert_matches_kafka::<EpochRequest>();
+}
+
+#[test]
+fn an_untagged_none_is_not_compared_with_an_unstated_default() {
+    #[derive(KafkaMessage)]
+    #[kafka(response, api_key = 12, versions = "0-4", flexible = "4+")]
+    struct Throttled {
+        #[kafka(versions = "1+", none = -1)]
+        throttle: Option<i32>,
+        error: ErrorCode,
+    }
+
+    assert_matches_kafka::<Throttled>();
+}
+
+#[test]
+fn swapped_fields_are_detected_without_their_units() {
+    let differences = join!("1", rebalance_timeout: i32, session_timeout: i32,);
+    assert_eq!(differences.iter().filter(|line| line.contains("is swapped")).count(), 2);
+    assert_eq!(join!("1", session_timeout: i32, rebalance_timeout: i32,), [""; 0]);
+}
+
+#[test]
+fn a_reference_schema_replaces_the_built_in_one() {
+    assert_matches_schema::<BeatRequest>(BeatRequest::SCHEMA);
+    let built_in = messages::HeartbeatRequest::SCHEMA;
+    assert!(std::panic::catch_unwind(|| assert_matches_schema::<BeatRequest>(built_in)).is_err());
+
+    let mut other_api = *built_in;
+    other_api.api_key = Some(999);
+    let differences = differences_from_schema(built_in, &other_api);
+    assert!(differences[0].text.starts_with("the kind or API key differs"), "{differences:?}");
+}
+
+/// Makes every field with a stated default `optional`, in each single version. The check must pass
+/// exactly if `None` produces the bytes of Kafka's default.
+#[test]
+fn every_stated_default_is_checked_in_every_single_version() {
+    let mut checked = 0;
+    for kafkas in SCHEMAS {
+        for version in kafkas.versions.iter() {
+            let (mut own, mut changed) = (**kafkas, 0);
+            own.versions = VersionRange::new(version, version);
+            let mut with_none = |keeps_default: bool| {
+                changed = 0;
+                own.root = copy(&kafkas.root, own.versions, &mut |fields, within| {
+                    for field in fields
+                        .iter_mut()
+                        .filter(|it| !within.is_empty() && it.is_positional(version))
+                    {
+                        if matches!(field.default, DefaultValue::Int(..0 | 1..) | DefaultValue::Bool(true))
+                        {
+                            changed += 1;
+                            *field = field.optional();
+                            if !keeps_default {
+                                field.default = DefaultValue::Unset;
+                            }
+                        }
+                    }
+                });
+                lines(&own)
+            };
+            let (right, wrong) = (with_none(true), with_none(false));
+            assert_eq!((right.len(), wrong.len()), (0, changed), "{right:?} {wrong:?}");
+            checked += changed;
+        }
+    }
+    assert!(checked > 300, "{checked}");
 }

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use kafka_wire::evolution::Level;
 
 const DETAILS: &str = "\
-OLD and NEW are folders with .json files (Kafka's schemas or exported ones, subfolders included),
+OLD and NEW are directories of .json schemas (Kafka's or exported ones, searched recursively),
 or single files.
 
 Examples:
@@ -13,11 +13,11 @@ Examples:
   kafka-wire evolution --against v1.2 schemas/ --format github
   kafka-wire evolution released/ --crate . --schemas my_crate::SCHEMAS
 
-Limits: a file of more than 16 MiB, and a message that nests more than 63 structs, are refused. A
+Limits: files over 16 MiB and messages nested more than 63 structs deep are rejected. A
 change in a shared struct is reported at the first field that holds it.
 
-Exit status: 0 nothing breaks, or all of it is accepted; 1 something breaks;
-2 wrong usage, unreadable input or a failed write";
+Exit status: 0 no breaking changes, or all are accepted; 1 breaking changes;
+2 usage error, unreadable input or a failed write";
 
 /// Compares two versions of message schemas, and reports what the change breaks and for whom
 #[derive(Debug, clap::Parser)]
@@ -93,5 +93,5 @@ impl Args {
 }
 
 fn level(text: &str) -> Result<Level, &'static str> {
-    text.parse().map_err(|_| "it is wire, json or source")
+    text.parse().map_err(|_| "expected wire, json or source")
 }

@@ -16,7 +16,9 @@ pub(crate) fn exports(folder: &Path, schemas: &str) -> Result<Vec<(PathBuf, Stri
         !text.is_empty() && text.chars().all(|c| c.is_alphanumeric() || c == '_' || c == ':')
     };
     if !is_path(schemas) {
-        return Err(format!("--schemas is a path such as my_crate::SCHEMAS, not {schemas:?}"));
+        return Err(format!(
+            "--schemas must be a Rust path such as my_crate::SCHEMAS, not {schemas:?}"
+        ));
     }
     let metadata = metadata(folder)?;
     let target = text(&metadata, "target_directory")?;
@@ -41,7 +43,8 @@ pub(crate) fn exports(folder: &Path, schemas: &str) -> Result<Vec<(PathBuf, Stri
     let printed = succeeded("cargo", cargo.map_err(|error| format!("cargo: {error}"))?)?;
     let lines: Result<Vec<(String, String)>, _> =
         printed.lines().map(serde_json::from_str).collect();
-    let lines = lines.map_err(|error| format!("the crate printed something else: {error}"))?;
+    let lines =
+        lines.map_err(|error| format!("unexpected output from the schema export: {error}"))?;
     Ok(lines.into_iter().map(|(name, text)| (PathBuf::from(name), text)).collect())
 }
 
@@ -59,7 +62,10 @@ fn packages(metadata: &Value) -> impl Iterator<Item = &Value> {
 }
 
 fn text<'v>(value: &'v Value, key: &str) -> Result<&'v str, String> {
-    value.get(key).and_then(Value::as_str).ok_or_else(|| format!("cargo metadata lacks {key}"))
+    value
+        .get(key)
+        .and_then(Value::as_str)
+        .ok_or_else(|| format!("the output of cargo metadata is missing {key}"))
 }
 
 /// The name of the package in `folder`.

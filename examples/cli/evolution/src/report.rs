@@ -48,7 +48,10 @@ impl Report<'_> {
         section("Broken and accepted:", self.violations().filter_map(reason).collect());
         section("Different:", self.fine().map(ToString::to_string).collect());
         let keys = self.open().map(|it| format!("{}: the reason", it.key()));
-        section("To accept intended changes, add to the file of --accepted:", keys.collect());
+        section(
+            "To accept intended changes, add these lines to the --accepted file:",
+            keys.collect(),
+        );
         let open = self.open().count();
         let all = self.violations().count();
         out + &format!(

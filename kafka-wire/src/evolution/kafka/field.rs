@@ -3,7 +3,8 @@
 use super::pairs::Spot;
 use super::words::{self, versions};
 use crate::evolution::range::{apart, without};
-use crate::schema::{DefaultValue, FieldSchema, FieldType};
+use crate::inspect::Value;
+use crate::schema::{FieldSchema, FieldType};
 use crate::version::VersionRange;
 
 /// For a field that stands for none of Kafka's.
@@ -18,10 +19,7 @@ pub(super) fn extra(own: &FieldSchema, within: VersionRange) -> Option<String> {
 pub(super) fn other_type(own: &FieldSchema, kafka: &FieldSchema) -> String {
     let name = kafka.schema_name;
     let rust = words::rust(&kafka.ty);
-    format!(
-        "is {}, but Kafka's {name} is {}; write `{rust}` as the type on the wire",
-        own.ty, kafka.ty
-    )
+    format!("is {}, but Kafka's {name} is {}; write `{rust}` as the wire type", own.ty, kafka.ty)
 }
 
 /// Compares the versions and tags.
@@ -89,7 +87,10 @@ pub(super) fn null(
         }
         (_, true) if theirs.is_empty() => "remove the inner `Option`".to_owned(),
         (true, false) if is_response && matches!(own.ty, FieldType::Array(_)) => {
-            format!("write an `Option` with {keys}, or add `nullable = empty`")
+            format!(
+                "write an `Option` with {keys}, or add `nullable = empty` only if null and empty mean the same \
+                 (null can mean \"unchanged\")"
+            )
         }
         (true, false) => format!("write an `Option` with {keys}"),
         (true, true) if own.rust.has_sentinel => format!("write {keys} in place of `none`"),
@@ -114,7 +115,7 @@ pub(super) fn length(
         None => "remove `flexible`".to_owned(),
     };
     Some(format!(
-        "has another length prefix than Kafka's {} in {wrong}; {advice}",
+        "has a different length prefix from Kafka's {} in {wrong}; {advice}",
         kafka.schema_name
     ))
 }
@@ -150,7 +151,9 @@ pub(super) fn refused_default(
     }
 
     let advice = if own.rust.has_sentinel {
-        format!("write `none = {theirs}`")
+        format!(
+            "write `none = {theirs}` if that value means `None`, or use an adapter that accepts it"
+        )
     } else if own.optional {
         format!("write `none = {theirs}` in place of `optional` and any `default`")
     } else {
@@ -161,7 +164,38 @@ pub(super) fn refused_default(
     Some(format!("cannot hold {theirs}, the default of Kafka's {}; {advice}", kafka.schema_name))
 }
 
-pub(super) fn default(own: &FieldSchema, kafka: &FieldSchema) -> Option<String> {
+/// Compares the value that an inline `None` encodes to with the default that Kafka's schema states.
+pub(super) fn inline_none(own: &FieldSchema, kafka: &FieldSchema) -> Option<String> {
+    let ours = words::default(own);
+    let theirs = words::default(kafka);
+    let name = kafka.schema_name;
+    // In OffsetForLeaderEpoch, the default -2 identifies a debugging tool. Consumers send -1.
+    let is_consumer = name == "ReplicaId" && theirs == "-2" && ours == "-1";
+    if ours == theirs || is_consumer {
+        return None;
+    }
+
+    let advice = match own.rust.has_sentinel {
+        true => format!(
+            "write `none = {theirs}`, or `optional, default = {theirs}` if `Some({theirs})` must be valid"
+        ),
+        false => format!("write `default = {theirs}`"),
+    };
+    Some(format!("encodes `None` as {ours}, but Kafka's {name} has the default {theirs}; {advice}"))
+}
+
+/// Compares the defaults, which each side uses when the field is absent.
+pub(super) fn default(
+    own: &FieldSchema,
+    kafka: &FieldSchema,
+    within: VersionRange,
+) -> Option<String> {
+    // Kafka often sends -1 for "none" although the schema's default is 0, as in FindCoordinator's NodeId.
+    let is_untagged = own.tagged_versions.intersect(within).is_empty();
+    if own.rust.has_sentinel && is_untagged {
+        return None;
+    }
+
     let ours = words::default(own);
     let theirs = words::default(kafka);
     let is_null_as_empty = own.null_as_empty && ours == "empty" && theirs == "null";
@@ -171,6 +205,10 @@ pub(super) fn default(own: &FieldSchema, kafka: &FieldSchema) -> Option<String> 
     }
 
     let advice = match own.rust.has_sentinel {
+        false if own.optional && is_untagged && own.nullable_versions.is_empty() => format!(
+            "write `default = {theirs}` to encode `None` as {theirs}, or replace `optional` and `default` \
+             with `none = {ours}` to keep encoding it as {ours}"
+        ),
         false => format!("write `default = {theirs}`"),
         true if is_stated(kafka) => format!("write `none = {theirs}`"),
         // Zero is a value like any other, so `Some` must still be able to hold it.
@@ -183,9 +221,7 @@ pub(super) fn default(own: &FieldSchema, kafka: &FieldSchema) -> Option<String> 
 }
 
 /// Whether the schema gives the field a default other than null and the zero of its type.
-fn is_stated(kafka: &FieldSchema) -> bool {
-    !matches!(
-        kafka.default,
-        DefaultValue::Unset | DefaultValue::Null | DefaultValue::Empty | DefaultValue::Int(0)
-    )
+pub(super) fn is_stated(kafka: &FieldSchema) -> bool {
+    let default = Value::default_of(kafka);
+    !matches!(default, Value::Null | Value::Struct(_)) && default != Value::zero(&kafka.ty)
 }

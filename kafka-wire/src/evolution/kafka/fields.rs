@@ -84,7 +84,7 @@ impl Comparison {
                 let name = kafkas.schema_name;
                 let declaration = words::declaration(kafkas, scope.versions);
                 let text = format!(
-                    "lacks Kafka's {name}; add `{declaration}` {}",
+                    "is missing Kafka's {name}; add `{declaration}` {}",
                     position(own, &in_order, partner)
                 );
                 self.found.push((scope.place.to_owned(), text));
@@ -103,13 +103,17 @@ impl Comparison {
         if versions.is_empty() {
             return;
         }
+        let has_inline_none = own.encodes_none && is_inline(own, versions);
         let default_counts =
             field::default_counts(own, kafka, scope.versions, scope.stands_for_absent);
 
         // Each advice changes the default too, so only the first one is given.
         let of_value = field::null(own, kafka, versions, self.is_response)
             .or_else(|| field::refused_default(own, kafka, default_counts))
-            .or_else(|| field::default(own, kafka).filter(|_| default_counts));
+            .or_else(|| match has_inline_none && field::is_stated(kafka) {
+                true => field::inline_none(own, kafka),
+                false => field::default(own, kafka, versions).filter(|_| default_counts),
+            });
         self.report(scope, own, of_value);
         self.report(scope, own, field::length(own, kafka, versions, self.flexible));
 
@@ -117,8 +121,12 @@ impl Comparison {
             let is_struct =
                 matches!(own.ty, FieldType::Struct(_)) && words::default(kafka) != "null";
             let place = &scope.place_of(own);
+            let mut inside = members::inside(own, versions, self.flexible);
+            for member in &mut inside {
+                member.encodes_none |= has_inline_none && is_struct;
+            }
             self.structs(
-                members::inside(own, versions, self.flexible),
+                inside,
                 &members::inside(kafka, versions, self.flexible),
                 Scope { place, versions, stands_for_absent: default_counts && is_struct },
             );

@@ -14,6 +14,8 @@ pub(super) struct Member {
     field: FieldSchema,
     /// The path from the struct: `leader.epoch`. It is empty for the element of an array of values.
     pub(super) path: String,
+    /// Whether a `None`, in this field or in an enclosing struct field, is encoded as this field's default.
+    pub(super) encodes_none: bool,
 }
 
 impl Deref for Member {
@@ -33,8 +35,9 @@ pub(super) fn of_struct(
     let mut members = Vec::new();
     for field in schema.fields {
         let versions = field.versions.intersect(within);
+        let encodes_none = field.optional || field.rust.has_sentinel;
         let Some(group) = as_group(field, versions, flexible) else {
-            members.push(Member { field: *field, path: field.name.to_owned() });
+            members.push(Member { field: *field, path: field.name.to_owned(), encodes_none });
             continue;
         };
 
@@ -42,6 +45,7 @@ pub(super) fn of_struct(
             member.field.versions = member.versions.intersect(field.versions);
             member.field.tagged_versions = member.tagged_versions.intersect(field.versions);
             member.path = format!("{}.{}", field.name, member.path);
+            member.encodes_none |= encodes_none;
             members.push(member);
         }
     }
@@ -60,7 +64,7 @@ pub(super) fn inside(
         }
         FieldType::Array(&value) | value => {
             let field = FieldSchema::new(field.name, field.schema_name, value);
-            vec![Member { field, path: String::new() }]
+            vec![Member { field, path: String::new(), encodes_none: false }]
         }
     }
 }

@@ -17,22 +17,37 @@ pub(super) fn swapped(
             .filter(|(_, others)| !others.intersect(versions).is_empty())
             .map(|(pair, _)| *pair)
     };
-    let has_name_of = |index: usize, partner: usize| {
+    let name_match = |index: usize, partner: usize| {
         let fields = own.get(index).zip(kafka.get(partner));
-        fields.is_some_and(|(own, kafka)| own.schema_name.eq_ignore_ascii_case(kafka.schema_name))
+        fields.and_then(|(own, kafka)| compare_names(own.schema_name, kafka.schema_name))
     };
     // The pair at the place that the field's name claims, if that is not its own.
     let claimed = |(index, partner): Pair| {
         together().find(|other| {
-            other.0 != index && has_name_of(index, other.1) && !has_name_of(index, partner)
+            other.0 != index && name_match(index, other.1) > name_match(index, partner)
         })
     };
 
     let other = claimed(pair)?;
     claimed(other)?;
     Some(format!(
-        "is swapped, and has the bytes of Kafka's {}; put it in the place of `{}`",
+        "is swapped, so it is encoded as Kafka's {}; move it to the position of `{}`",
         kafka.get(pair.1)?.schema_name,
         own.get(other.0)?.path
     ))
+}
+
+/// How closely a field's name matches Kafka's, in ascending order.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum NameMatch {
+    WithoutUnit,
+    Exact,
+}
+
+fn compare_names(own: &str, kafka: &str) -> Option<NameMatch> {
+    if own.eq_ignore_ascii_case(kafka) {
+        return Some(NameMatch::Exact);
+    }
+    let stem = ["Ms", "Bytes"].iter().find_map(|unit| kafka.strip_suffix(unit))?;
+    own.eq_ignore_ascii_case(stem).then_some(NameMatch::WithoutUnit)
 }

@@ -18,6 +18,11 @@ fn passes_and_has_kafkas_bytes<M: KafkaMessageOwned>() {
     });
 }
 
+/// In a copy that passes, `None` encodes to Kafka's stated default. `message` holds only that field.
+fn none_encodes_to<M: KafkaMessageOwned>(message: M, default: &[u8]) {
+    assert_eq!(message.to_bytes(0).unwrap(), default, "{}", M::SCHEMA.name());
+}
+
 /// A wrong copy does not pass. The advice undoes its mistake, and leaves all other fields alone.
 fn is_told(own: &MessageSchema, wrong_fields: &[&str], advice: &str) {
     let differences = differences_from_kafka(own);

@@ -79,7 +79,7 @@ fn a_violation_ends_with_1_until_it_is_accepted() {
         out,
         "Broken:\n    PingRequest.Times, versions 0-1: default was 1, is 2: it can be left out, \
          and each side fills in its own; breaks both sides [default]\n\
-         To accept intended changes, add to the file of --accepted:\n    \
+         To accept intended changes, add these lines to the --accepted file:\n    \
          PingRequest.Times default 0-1: the reason\n\
          1 broken, 0 accepted, 0 other differences (level wire)\n"
     );
@@ -143,7 +143,7 @@ fn annotations_are_beside_the_line() {
     sets.replace("\"type\": \"int32\"", "\"type\": \"int64\"");
     let (_, out, _) = sets.run(&["--format", "github"]);
     assert_eq!(
-        out,
+        out.replace(std::path::MAIN_SEPARATOR, "/"),
         "::error file=new/deeper/PingRequest.json,line=6,title=type::PingRequest.Times, version 1: \
          type was int32, is int64; breaks both sides [type]\n"
     );
@@ -232,7 +232,7 @@ fn a_crate_can_be_the_new_side() {
     assert!(out.contains("PingRequest.Times, version 1: type was int32, is int64"), "{out}");
     let (code, _, err) = run("ping_pong::SCHEMA; fn x()");
     assert_eq!(code, Some(2));
-    assert!(err.contains("--schemas is a path such as my_crate::SCHEMAS"), "{err}");
+    assert!(err.contains("--schemas must be a Rust path such as my_crate::SCHEMAS"), "{err}");
 }
 
 #[test]
@@ -243,7 +243,7 @@ fn wrong_usage_says_what_to_write() {
         (vec!["old"], "<NEW>"),
         (vec!["old", "new", "newer"], "unexpected argument 'newer'"),
         (vec!["old", "new", "--levl", "json"], "'--level'"),
-        (vec!["old", "new", "--level", "bytes"], "it is wire, json or source"),
+        (vec!["old", "new", "--level", "bytes"], "expected wire, json or source"),
         (vec!["old", "new", "--format", "xml"], "text, json, github"),
         (
             vec!["old", "new", "--only", "PingRequst"],
@@ -253,7 +253,7 @@ fn wrong_usage_says_what_to_write() {
         (vec!["--against", "v1", "old", "new"], "cannot be used with"),
         (vec!["old", "--crate", "x"], "--schemas <PATH>"),
         (vec!["old", "new", "--schemas", "x"], "--schemas <PATH>"),
-        (vec!["old", "none"], "none: No such file or directory"),
+        (vec!["old", "none"], &format!("none: {}", fs::metadata(sets.0.join("none")).unwrap_err())),
     ] {
         let output = program().args(&arguments).current_dir(&sets.0).output().unwrap();
         let (code, out, err) = split(output);
@@ -272,7 +272,7 @@ fn a_malformed_schema_is_reported_by_file_and_line() {
     let (code, out, err) = sets.run(&[]);
     assert_eq!((code, out.as_str()), (Some(2), ""));
     assert!(
-        err.contains(
+        err.replace(std::path::MAIN_SEPARATOR, "/").contains(
             "new/deeper/PingRequest.json:6: PingRequest.Times: there is no type \"int33\""
         ),
         "{err}"
