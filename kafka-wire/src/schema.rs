@@ -86,7 +86,7 @@ pub struct FieldSchema {
     /// Whether the field has `nullable = empty`, so that it reads null and never writes it.
     pub(crate) null_as_empty: bool,
     /// What else the assertions need to know.
-    #[cfg(any(feature = "values", feature = "evolution"))]
+    #[cfg(feature = "inspect")]
     pub(crate) rust: rust_field::RustField,
     /// The versions in which the field can be null. They may extend beyond `versions`.
     pub nullable_versions: VersionRange,

@@ -57,12 +57,9 @@ impl Drop {
             self.at.push(PathSegment::Field(field));
             if field.versions.contains(self.version) {
                 self.in_value(value);
-            } else {
-                let default = Value::default_of(field);
-                if *value != default {
-                    *value = default;
-                    self.note();
-                }
+            } else if !value.is_default_of(field) {
+                *value = Value::default_of(field);
+                self.note();
             }
             self.at.pop();
         }

@@ -157,4 +157,23 @@ impl Value {
             _integer => Self::Int(0),
         }
     }
+
+    /// Whether this is the field's default. As in Kafka, NaN never is, unless it represents `None`.
+    pub(crate) fn is_default_of(&self, field: &FieldSchema) -> bool {
+        match (self, Self::default_of(field)) {
+            (Self::Float(value), Self::Float(default)) if default.is_nan() => {
+                value.is_nan() && (field.optional || field.rust.has_sentinel)
+            }
+            (Self::Struct(value), Self::Struct(default)) => {
+                value.unknown_tagged_fields.is_empty()
+                    && value.fields.len() == default.fields.len()
+                    && value
+                        .fields
+                        .iter()
+                        .zip(default.schema.fields)
+                        .all(|(value, field)| value.is_default_of(field))
+            }
+            (_, default) => *self == default,
+        }
+    }
 }

@@ -39,7 +39,7 @@ impl WriteFields<'_> for Struct<'_> {
         for (index, (field, (_, value))) in (0..).zip(schema.fields.iter().zip(value.fields())) {
             if field.is_positional(version) {
                 write_field(fields, field, value, index, Null::Here);
-            } else if *value != Value::default_of(field) {
+            } else if !value.is_default_of(field) {
                 match field.tag {
                     Some(tag) if field.is_tagged(version) => {
                         tagged.push((tag, index, field, value));

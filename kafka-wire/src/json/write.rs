@@ -70,7 +70,7 @@ fn is_written(field: &FieldSchema, value: &Value, version: ApiVersion) -> Result
     if field.is_positional(version) {
         return Ok(true);
     }
-    let is_default = *value == Value::default_of(field);
+    let is_default = value.is_default_of(field);
     if field.is_tagged(version) || is_default || field.ignorable {
         return Ok(field.is_tagged(version) && !is_default);
     }

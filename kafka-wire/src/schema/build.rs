@@ -107,7 +107,7 @@ impl FieldSchema {
             repeats_versions: false,
             optional: false,
             null_as_empty: false,
-            #[cfg(any(feature = "values", feature = "evolution"))]
+            #[cfg(feature = "inspect")]
             rust: super::rust_field::RustField::PLAIN,
             nullable_versions: VersionRange::NONE,
             flexible_versions: None,

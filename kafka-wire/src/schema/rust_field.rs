@@ -1,5 +1,5 @@
-//! What the assertions of the features `values` and `evolution` know of a field in Rust, beyond its bytes.
-//! Without these features, the builder functions are no-ops, and a schema has no room for it.
+//! Properties of a Rust field, beyond its wire format, that the `inspect`, `values` and `evolution` features need.
+//! Without these features, the builder functions are no-ops and schemas do not store the properties.
 #![cfg_attr(
     not(all(feature = "values", feature = "evolution")),
     allow(dead_code, unused_mut, unused_variables, reason = "each feature reads a part")
@@ -17,8 +17,10 @@ type MakeDefault = fn(DefaultValue, ApiVersion) -> Option<Vec<u8>>;
 #[derive(Clone, Copy)]
 pub(crate) struct RustField {
     /// What the type on the wire makes of a default, if only that type knows.
+    #[cfg(any(feature = "values", feature = "evolution"))]
     pub(crate) make_default: Option<MakeDefault>,
     /// With an adapter: whether the value of a default decodes, and is encoded as the same value.
+    #[cfg(any(feature = "values", feature = "evolution"))]
     pub(crate) holds: Option<fn(DefaultValue) -> bool>,
     /// Whether the field has `none`, so that its default is `None`.
     pub(crate) has_sentinel: bool,
@@ -27,10 +29,17 @@ pub(crate) struct RustField {
 }
 
 impl RustField {
-    pub(super) const PLAIN: Self =
-        Self { make_default: None, holds: None, has_sentinel: false, has_private_tag: false };
+    pub(super) const PLAIN: Self = Self {
+        #[cfg(any(feature = "values", feature = "evolution"))]
+        make_default: None,
+        #[cfg(any(feature = "values", feature = "evolution"))]
+        holds: None,
+        has_sentinel: false,
+        has_private_tag: false,
+    };
 
     /// Whether the field can hold the value of this default.
+    #[cfg(any(feature = "values", feature = "evolution"))]
     pub(crate) fn can_hold(&self, default: DefaultValue) -> bool {
         self.holds.is_none_or(|holds| holds(default))
     }
@@ -74,7 +83,7 @@ impl FieldSchema {
     #[must_use]
     #[inline]
     pub const fn sentinel(mut self) -> Self {
-        #[cfg(any(feature = "values", feature = "evolution"))]
+        #[cfg(feature = "inspect")]
         {
             self.rust.has_sentinel = true;
         }

@@ -98,3 +98,30 @@ fn null_decodes_as_empty_and_is_never_written() {
     assert!(Aborted::<i8>::SCHEMA.root.fields.iter().all(|field| field.is_nullable(0)));
     assert_round_trip::<Aborted<i8>>();
 }
+
+#[test]
+fn nan_as_none_is_the_default_in_json_and_round_trips() {
+    #[derive(KafkaMessage)]
+    struct Limit {
+        #[kafka(none = NaN)]
+        rate: Option<f64>,
+    }
+
+    #[derive(KafkaMessage)]
+    #[kafka(data, versions = "0-1", flexible = "1+")]
+    struct Rates {
+        #[kafka(versions = "1+", none = NaN)]
+        inline: Option<f64>,
+        #[kafka(versions = "1+", tagged = 0, none = NaN)]
+        tagged: Option<f64>,
+        #[kafka(versions = "1+", optional, default = NaN)]
+        optional: Option<f64>,
+        #[kafka(versions = "1+")]
+        nested: Limit,
+    }
+
+    let json = |version| kafka_wire::json::to_json(&Rates::default(), version).unwrap().to_string();
+    assert_eq!(json(0), "{}");
+    assert!(!json(1).contains("tagged"), "{}", json(1));
+    assert_round_trip::<Rates>();
+}
