@@ -114,6 +114,13 @@ impl ApiKey {
     }
 }
 
+impl From<i16> for ApiKey {
+    #[inline]
+    fn from(key: i16) -> Self {
+        Self(key)
+    }
+}
+
 impl fmt::Display for ApiKey {
     /// Writes the name, such as `EndQuorumEpoch`, or `ApiKey(12345)` for an unknown number.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -69,6 +69,13 @@ impl ErrorCode {
     }
 }
 
+impl From<i16> for ErrorCode {
+    #[inline]
+    fn from(code: i16) -> Self {
+        Self(code)
+    }
+}
+
 impl fmt::Display for ErrorCode {
     /// Writes name and number, such as `NOT_LEADER_OR_FOLLOWER (6)`, or only the number.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

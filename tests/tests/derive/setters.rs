@@ -1,7 +1,7 @@
 //! Tests the key and the feature `setters`.
 
-use kafka_wire::messages::{FetchRequest, MetadataRequest};
-use kafka_wire::{KafkaMessage, KafkaString, RequestHeader};
+use kafka_wire::messages::{FetchRequest, FetchResponse, MetadataRequest};
+use kafka_wire::{ApiKey, ErrorCode, KafkaMessage, KafkaString, RequestHeader};
 
 #[derive(Debug, PartialEq, KafkaMessage)]
 #[kafka(setters)]
@@ -67,4 +67,13 @@ fn a_kafka_string_compares_with_a_string() {
     assert_eq!(KafkaString::from("a"), String::from("a"));
     assert_eq!(String::from("a"), KafkaString::from("a"));
     assert_ne!(KafkaString::from("a"), String::from("b"));
+}
+
+#[test]
+fn error_codes_and_api_keys_can_be_set_from_literals() {
+    assert_eq!(FetchResponse::default().with_error_code(6).error_code, ErrorCode(6));
+    assert_eq!(
+        RequestHeader::default().with_request_api_key(18).request_api_key,
+        ApiKey::API_VERSIONS
+    );
 }
