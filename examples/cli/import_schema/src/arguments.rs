@@ -5,20 +5,20 @@ use std::path::PathBuf;
 use crate::Options;
 
 const DETAILS: &str = "\
-Writes one file for each API, and mod.rs. If a schema has a mistake, it lists the mistakes and writes
-nothing. In the files that it wrote, it keeps doc comments (/// and //!) and updates the rest. It
-leaves all other files alone, also its own once you add code to them.
+Writes one file per API, plus mod.rs. If a schema is invalid, it lists the errors and writes
+nothing. When it regenerates a file, it keeps the doc comments (/// and //!). It does not touch
+other files, or generated files to which you have added code.
 
 Examples:
   kafka-wire import-schema schemas --out src/messages
   kafka-wire import-schema schemas --out src/messages --check
   kafka-wire import-schema fork/ --base kafka-4.4/ --out src/fork
 
-Limits: each subfolder has the schemas of one of Kafka's modules (jars), where API keys are unique.
-A file of more than 16 MiB, and a message that nests more than 63 structs, are refused. --base
-trusts that its folder has the schemas of --base-module.
+Limits: each subdirectory holds one Kafka module (jar), within which API keys must be unique.
+Files over 16 MiB and messages nested more than 63 structs deep are rejected. --base
+assumes that its directory contains the schemas for --base-module.
 
-Exit status: 0 success; 1 something was rejected or differs; 2 wrong usage, unreadable input, or a
+Exit status: 0 success; 1 something was rejected or differs; 2 usage error, unreadable input, or a
 file cannot be written";
 
 /// Writes Kafka's message schemas as Rust, annotated for the derive

@@ -40,7 +40,7 @@ fn import(args: &Args) -> Result<bool> {
     let mut files = schemas.files(&options)?;
     if let Some(codes) = codes {
         let table = codes.table(&options.out)?;
-        files.push(table.ok_or("--errors works only with a folder of kafka-wire")?);
+        files.push(table.ok_or("--errors requires an output directory inside kafka-wire")?);
     }
     let left = schemas.left_over(&options)?;
     if args.check {
@@ -49,7 +49,7 @@ fn import(args: &Args) -> Result<bool> {
     write(args, &files, &left)?;
     let removed = schemas.removed();
     if !removed.is_empty() {
-        say(&format!("left out, because only the base has them: {}", removed.join(", ")))?;
+        say(&format!("omitted because they exist only in the base: {}", removed.join(", ")))?;
     }
     Ok(true)
 }
@@ -77,7 +77,9 @@ fn write(args: &Args, files: &[File], left: &[PathBuf]) -> Result<()> {
     let written = output::prepare(files, &mut changes)?;
     let mut lines = Vec::new();
     for file in files {
-        let lost = |docs| about(&file.path, &format!("docs without a place: {docs}"));
+        let lost = |docs| {
+            about(&file.path, &format!("dropped the docs of a removed or renamed item: {docs}"))
+        };
         lines.extend(file.lost_docs.iter().map(lost));
     }
     let index = owner::Index::of(&args.options().out)?;
@@ -88,7 +90,9 @@ fn write(args: &Args, files: &[File], left: &[PathBuf]) -> Result<()> {
                 about(path, "removed")
             }
             (true, false) => about(path, &format!("{NO_SCHEMA}; remove it")),
-            (false, _) => about(path, &format!("{NO_SCHEMA}; kept, because it may be yours")),
+            (false, _) => {
+                about(path, &format!("{NO_SCHEMA}; kept, because it may be hand-written"))
+            }
         });
     }
     changes.commit()?;

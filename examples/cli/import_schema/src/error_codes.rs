@@ -52,10 +52,12 @@ fn code(object: &json::Object<'_>) -> Option<ErrorCode> {
     let code = object.number("code");
     let name = object.text("name");
     if code.is_none() || name.is_none() {
-        object.errors().at(&object.here(), "an error has a `code` and a `name`");
+        object.errors().at(&object.here(), "an error code needs a `code` and a `name`");
     }
     if name.as_ref().is_some_and(|name| name.is_empty() || names::plain(name) != *name) {
-        object.errors().at(&object.here(), "a `name` has letters, digits and underscores");
+        object
+            .errors()
+            .at(&object.here(), "a `name` may contain only letters, digits and underscores");
     }
     Some(ErrorCode { code: code?, name: name?, retriable: object.flag("retriable") })
 }

@@ -162,7 +162,7 @@ impl Schemas {
     pub fn files(&self, options: &Options) -> io::Result<Vec<File>> {
         let target = Target::of(&options.out)?;
         if self.base.is_some() && options.out.join("catalogue.rs").exists() {
-            let reason = "a release over a base needs a folder of its own";
+            let reason = "an import with --base needs a separate output directory";
             return Err(io::Error::other(format!("{}: {reason}", options.out.display())));
         }
         let (mut groups, inherited) = self.groups(&target, options);

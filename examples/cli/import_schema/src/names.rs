@@ -46,6 +46,32 @@ pub(crate) fn is_taken(name: &str) -> bool {
     TYPES.contains(&name) || Primitive::ALL.iter().any(|ty| ty.rust() == name)
 }
 
+/// Library types that the derive rejects by name, unless the name is qualified with `self::`.
+const UNSUPPORTED: &[&str] = &[
+    "CString",
+    "Instant",
+    "IpAddr",
+    "Ipv4Addr",
+    "Ipv6Addr",
+    "OsString",
+    "PathBuf",
+    "RequestFrame",
+    "SocketAddr",
+    "SystemTime",
+];
+
+/// The path that a field uses to refer to the struct `name` in the same file.
+pub(crate) fn struct_path(name: &str) -> String {
+    let wrapped = name.strip_prefix("NonZero").or_else(|| name.strip_prefix("Atomic"));
+    let bits = wrapped.and_then(|ty| ty.strip_prefix(['I', 'U']));
+    let is_wrapper =
+        wrapped == Some("Bool") || matches!(bits, Some("8" | "16" | "32" | "64" | "128" | "size"));
+    match is_wrapper || UNSUPPORTED.contains(&name) {
+        true => format!("self::{name}"),
+        false => name.to_owned(),
+    }
+}
+
 /// The Rust name of a message.
 pub(crate) fn of_message(message: &Message) -> String {
     let name = first_upper(&plain(&message.name));

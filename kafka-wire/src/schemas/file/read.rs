@@ -70,10 +70,11 @@ fn read(object: &Object<'_>) -> Option<Message> {
             }
         }
     }
+    let kind = read_kind(object, kind);
     Some(Message {
-        kind: read_kind(object, kind),
         name: name?,
-        api_key: object.number("apiKey"),
+        api_key: api_key(object, &kind),
+        kind,
         versions,
         flexible,
         listeners: listeners(object),
@@ -83,6 +84,17 @@ fn read(object: &Object<'_>) -> Option<Message> {
         common: structs(object),
         place: place(object, MESSAGE_KEYS),
     })
+}
+
+/// Reads the API key. Some forks also set one on schemas that never use it.
+fn api_key(object: &Object<'_>, kind: &Kind) -> Option<i64> {
+    let key = object.number("apiKey")?;
+    if object.errors().is_strict() || !matches!(kind.text.as_str(), "data" | "header") {
+        return Some(key);
+    }
+    let note = format!("ignoring `apiKey`, which has no effect in a `{}` schema", kind.text);
+    object.errors().note(&object.at("apiKey"), note);
+    None
 }
 
 fn read_kind(object: &Object<'_>, text: String) -> Kind {

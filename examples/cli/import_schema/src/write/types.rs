@@ -111,8 +111,10 @@ impl<'s> Types<'s> {
 
     fn nested(&self, item: &Item<'_>, name: &str) -> String {
         match self.structs.find(item.owner, name) {
-            Some(nested) if self.borrows(&nested.rust_name) => format!("{}<'a>", nested.rust_name),
-            Some(nested) => nested.rust_name.clone(),
+            Some(nested) if self.borrows(&nested.rust_name) => {
+                format!("{}<'a>", names::struct_path(&nested.rust_name))
+            }
+            Some(nested) => names::struct_path(&nested.rust_name),
             None => names::plain(name),
         }
     }
