@@ -50,6 +50,36 @@ impl Fix {
         Self::Sentence(advice.into(), Vec::new())
     }
 
+    /// Suggests the type `ty`, with a placeholder for each number type in it that Kafka does not have.
+    pub(crate) fn change_type(ty: String) -> Self {
+        let is_bytes = ty.contains("Vec<u8>") || ty.contains("[u8]");
+        let is_unsupported = |word: &&str| {
+            matches!(*word, "u64" | "u128" | "i128" | "usize" | "isize" | "f32")
+                || *word == "u8" && !is_bytes
+        };
+        let words = ty.split(|c: char| !c.is_alphanumeric() && c != '_');
+        let form = words.filter(is_unsupported).fold(ty.clone(), |ty, word| ty.replace(word, "…"));
+        match form.as_str() {
+            _ if form == ty => Self::ChangeType(ty),
+            "…" => Self::manual("use the number type from the schema"),
+            _ => Self::manual(format!("write `{form}` with the number type from the schema")),
+        }
+    }
+
+    /// Suggests an `Option` around the field's type, which makes the type `ty`.
+    pub(crate) fn wrap_in_option(ty: String) -> Self {
+        Self::Sentence("wrap the type in an `Option`".to_owned(), vec![Self::ChangeType(ty)])
+    }
+
+    /// Appends a clause that says when to choose this fix.
+    pub(crate) fn when(self, clause: &str) -> Self {
+        let sentence = format!("{self} {clause}");
+        match self {
+            Self::Sentence(_, edits) => Self::Sentence(sentence, edits),
+            edit => Self::Sentence(sentence, vec![edit]),
+        }
+    }
+
     /// Sets a key to text in quotes.
     pub(crate) fn set_quoted(key: Key, text: impl fmt::Display) -> Self {
         Self::Set(key, format!("\"{text}\""))

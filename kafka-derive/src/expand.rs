@@ -10,7 +10,7 @@ use syn::spanned::Spanned;
 use syn::{DeriveInput, Path};
 
 use crate::model::{Analysis, Assertion, Model, Output, Role, Shape, Stubs};
-use crate::types;
+use crate::{lints, types};
 
 mod acyclic;
 mod block;
@@ -53,7 +53,9 @@ pub(crate) fn item(input: &DeriveInput, analysis: &Analysis) -> TokenStream {
     };
     let assertions = assertions(&analysis.assertions);
     let setters = setters::expand(input, &analysis.setters);
-    imported(quote!(#impls #setters #assertions), analysis.re_export.as_ref())
+    let allow = lints::inherited_allow(input);
+    let block = imported(quote!(#impls #setters #assertions), analysis.re_export.as_ref());
+    quote!(#allow #block)
 }
 
 fn impls(model: &Model) -> TokenStream {
@@ -112,7 +114,7 @@ fn imported(impls: TokenStream, re_export: Option<&Path>) -> TokenStream {
         },
     );
     quote! {
-        #[allow(clippy::all, clippy::pedantic, clippy::nursery, deprecated, unused_qualifications)]
+        #[allow(clippy::all, clippy::pedantic, clippy::nursery, deprecated)]
         const _: () = {
             use #import;
             use __kafka::Unknown as _;

@@ -176,21 +176,19 @@ fn hints_name_the_likely_fix() {
         ("#[kafka(default = None)] a: Option<String>", vec![set(Key::Default, "null")]),
         (r#"#[kafka(default = "null")] a: Option<String>"#, vec![set(Key::Default, "null")]),
         (r#"#[kafka(default = "-1")] a: i32"#, vec![set(Key::Default, "-1")]),
-        ("#[kafka(tagged = 0)] a: i32, #[kafka(tagged)] b: i32", vec![set(Key::Tagged, "1")]),
+        ("#[kafka(ignore)] a: i32", vec![Fix::Rename(Key::Skip), Fix::Rename(Key::Ignorable)]),
         ("#[kafka(tagged = 10000)] a: i32", vec![set(Key::Tagged, "0"), set(Key::PrivateTags, "")]),
-        (
-            "#[kafka(tagged)] a: i32, #[kafka(tagged = -1)] b: i32",
-            vec![set(Key::Tagged, "0"), set(Key::Tagged, "1")],
-        ),
-        (
-            "#[kafka(tagged = 0)] a: i32, #[kafka(tagged = 0)] b: i32, #[kafka(tagged)] c: i32",
-            vec![set(Key::Tagged, "1"), set(Key::Tagged, "2")],
-        ),
         ("#[kafka(tagged(3))] a: i32", vec![set(Key::Tagged, "3")]),
         ("#[kafka(versions(0..=3))] a: i32", vec![set(Key::Versions, "\"0-3\"")]),
         ("#[kafka(default)] a: String", vec![Fix::Remove(Key::Default)]),
-        ("#[kafka(nullable)] a: Option<String>", vec![Fix::Remove(Key::Nullable)]),
-        ("#[kafka(nullable = true)] a: Option<String>", vec![Fix::Remove(Key::Nullable)]),
+        (
+            "#[kafka(nullable)] a: Vec<i32>",
+            vec![Fix::Remove(Key::Nullable), set(Key::Nullable, "empty")],
+        ),
+        (
+            "#[kafka(nullable = true)] a: Option<String>",
+            vec![Fix::Remove(Key::Nullable), set(Key::Nullable, "empty")],
+        ),
         (r#"#[kafka(default = "010")] a: i32"#, vec![set(Key::Default, "8")]),
         (r#"#[kafka(default = "-010")] a: i32"#, vec![set(Key::Default, "-8")]),
         (r#"#[kafka(default = "0x7f")] a: i8"#, vec![set(Key::Default, "0x7f")]),
@@ -198,7 +196,7 @@ fn hints_name_the_likely_fix() {
         ("#[kafka(default = 010)] a: i32", vec![set(Key::Default, "8"), set(Key::Default, "10")]),
         ("a: [u8; 16]", vec![change("kafka_wire::uuid::Uuid"), change("kafka_wire::bytes::Bytes")]),
         ("a: Vec<u64>", vec![change("i64")]),
-        ("a: Option<i32>", vec![set(Key::NoneValue, "-1"), set(Key::Optional, ""), change("i32")]),
+        ("a: Option<i32>", vec![set(Key::Optional, ""), change("i32")]),
         (
             "#[kafka(none = Uuid::nil())] a: Option<Uuid>",
             vec![set(Key::NoneValue, "\"AAAAAAAAAAAAAAAAAAAAAA\"")],
@@ -223,10 +221,8 @@ fn hints_name_the_likely_fix() {
     ] {
         assert_eq!(edits(&format!("struct A {{ {field} }}")), expected, "{field}");
     }
-    for (value, range) in [("false", "\"none\""), ("true", "\"0+\"")] {
-        let message = format!(r#"#[kafka(data, versions = "0-1", flexible = {value})] struct A;"#);
-        assert_eq!(edits(&message), [set(Key::Flexible, range)]);
-    }
+    let not_flexible = r#"#[kafka(data, versions = "0-1", flexible = false)] struct A;"#;
+    assert_eq!(edits(not_flexible), [set(Key::Flexible, "\"none\"")]);
     let without_kind = r#"#[kafka(api_key = 1, response = B)] struct A;"#;
     assert_eq!(edits(without_kind), [set(Key::Kind(Kind::Request), "")]);
 }
@@ -239,10 +235,13 @@ fn advice_in_words_keeps_the_meaning() {
         error.fixes.first().expect("a fix").to_string()
     };
     for (keys, expected) in [
-        ("since = 1, until = 2", r#"write `versions = "1-2"` instead of both"#),
+        (
+            "since = 1, until = 2",
+            r#"write `versions = "1-2"` instead of both, if version 2 is included"#,
+        ),
         (r#"versions: "1+", "tag": 0, "mapKey": false"#, r#"write `versions = "1+", tagged = 0`"#),
         (r#"ignorable, "nullableVersions" = "2+""#, r#"write `nullable = "2+"`"#),
-        ("tagged = TAG", "write a number"),
+        ("tagged = TAG", "write `tagged = <tag>` with the field's tag from the schema"),
     ] {
         assert_eq!(advice(&format!("struct A {{ #[kafka({keys})] a: Option<String> }}")), expected);
     }
@@ -253,6 +252,59 @@ fn advice_in_words_keeps_the_meaning() {
         ));
         assert!(!advice.contains(|c: char| c.is_ascii_digit()), "{advice}");
     }
+}
+
+#[test]
+fn a_value_that_only_the_user_knows_is_a_placeholder() {
+    for (message, field, placeholder) in [
+        ("", "a: Option<i32>", "`none = <value>`"),
+        ("", "#[kafka(none = -1)] a: Option<u32>", "`none = <value>`"),
+        ("", "#[kafka(none = -1)] a: Option<String>", "`none = <value>`"),
+        ("", "#[kafka(none = Id::from(1))] a: Option<Id>", "`none = <value>`"),
+        ("", "#[kafka(default = null)] a: i32", "`default = <integer>`"),
+        ("", "#[kafka(default = true)] a: f64", "`default = <number>`"),
+        (
+            "",
+            "#[kafka(default = Some(String::default()))] a: Option<String>",
+            "`default = <value>`",
+        ),
+        ("", "#[kafka(tagged)] a: i32", "`tagged = <tag>`"),
+        ("", "#[kafka(tagged = -1)] a: i32", "`tagged = <tag>`"),
+        ("", "#[kafka(tagged = 0)] a: i32, #[kafka(tagged = 0)] b: i32", "`tagged = <tag>`"),
+        (r#"data, flexible = "0+""#, "", "<first>-<last>"),
+        (r#"data, versions = "0+", flexible = "0+""#, "", "<first>-<last>"),
+        (r#"data, versions = "0", flexible = true"#, "", "<first>+"),
+        (r#"data, versions = "0""#, "#[kafka(tagged = 0)] a: i32", "<first>+"),
+    ] {
+        let source = format!("#[kafka({message})] struct A {{ {field} }}");
+        let text = suggestions(&source);
+        assert!(text.contains(placeholder), "{source}: {text}");
+        let has_value = |edit: &Fix| matches!(edit, Fix::Set(_, value) if !value.is_empty());
+        assert!(!edits(&source).iter().any(has_value), "{source}: {text}");
+    }
+}
+
+#[test]
+fn no_suggestion_names_an_unsupported_integer() {
+    for field in [
+        "a: Arc<T>",
+        "a: Vec<Option<T>>",
+        "a: Option<Option<T>>",
+        "a: [T; 2]",
+        "a: Box<[T]>",
+        "#[kafka(optional)] a: T",
+        "#[kafka(none = 0)] a: T",
+    ] {
+        for integer in ["u8", "u64", "usize"] {
+            let text = suggestions(&format!("struct A {{ {} }}", field.replace('T', integer)));
+            assert!(!text.is_empty() && !text.contains(integer), "{field}: {text}");
+        }
+    }
+}
+
+fn suggestions(source: &str) -> String {
+    let errors = diagnose(&syn::parse_str(source).expect("a type"));
+    errors.all().iter().flat_map(|error| &error.fixes).map(ToString::to_string).collect()
 }
 
 #[test]

@@ -37,7 +37,7 @@ impl fmt::Display for Place {
             TagSection => "the field for unknown tagged fields",
             Skipped => "a field that is not on the wire",
             InnerField => "the field of a tuple struct or variant",
-            NumberVariant => "a variant that is a number",
+            NumberVariant => "a variant of an integer enum",
             RequestVariant => "a variant that holds a request",
             RecordVariant => "a variant that holds a record",
         })
@@ -123,7 +123,7 @@ keys! {
         [Struct], "FooResponse", "request", "the response struct";
     }
     Listeners "listeners" {
-        [Struct], "broker, controller", "request", "which servers answer the request";
+        [Struct], "broker, controller", "request", "which servers handle the request";
     }
     LatestVersionUnstable "latest_version_unstable" {
         [Struct], "", "request", "the highest version may still change";
@@ -138,19 +138,19 @@ keys! {
     }
     Name "name" {
         [Struct, Field], "\"TopicData\"", "struct, field",
-            "its name in the schema, if not the Rust name in PascalCase";
+            "the name in the schema, if not the Rust name in PascalCase";
     }
     Crate "crate" {
         [Struct, Newtype, Enum], "path::to::wire", "any type", "the path of a re-exported runtime";
     }
     Tagged "tagged" {
-        [Field], "0", "field", "its tag";
+        [Field], "0", "field", "the field's tag";
     }
     TaggedVersions "tagged_versions" {
         [Field], "\"3+\"", "field", "the versions in which it is tagged, if not all of its versions";
     }
     PrivateTags "private_tags" {
-        [Struct], "", "struct", "its tags may leave gaps, as those of a fork do";
+        [Struct], "", "struct", "allows gaps between tags, as in a fork of Kafka";
     }
     Nullable "nullable" {
         [Field], "\"2+\"", "`Option` field", "the versions in which it can be null, if not all of its versions";
@@ -169,7 +169,7 @@ keys! {
         [Field], "-1", "field", "the value if the bytes do not contain the field";
     }
     Skip "skip" {
-        [Field, Skipped], "", "field", "it is not on the wire, and decodes to its type's `Default`";
+        [Field, Skipped], "", "field", "the field is not on the wire, and decodes to its type's `Default`";
     }
     Ignorable "ignorable" {
         [Field], "", "field", "versions without the field drop its value instead of failing";
@@ -188,7 +188,7 @@ keys! {
         [Struct], "code_size", "struct", "`code_size` or `speed`; the default is `speed` in release builds";
     }
     Inline "inline" {
-        [Struct], "", "struct", "the crates that use it compile its codec, not the crate that defines it";
+        [Struct], "", "struct", "compiles the codec in the crates that use the struct, not in the defining crate";
     }
     StdTraits "std_traits" {
         [Struct], "", "struct", "implements `Debug` and `PartialEq`, with less code to compile than `#[derive]`";
@@ -197,14 +197,14 @@ keys! {
         [Struct], "", "struct", "generates a method `with_…` for each field";
     }
     Requests "requests" {
-        [Enum], "", "enum", "it lists the requests that a server supports";
+        [Enum], "", "enum", "lists the requests that a server supports";
     }
     Records "records" {
-        [Enum], "", "enum", "it lists the records of one log";
+        [Enum], "", "enum", "lists the records of one log";
     }
     Replaces "replaces" {
         [RequestVariant], "", "variant that holds a request",
-            "it takes the place of the same API in an included enum";
+            "overrides the same API in an included enum";
     }
     Fallback "fallback" {
         [NumberVariant, RequestVariant, RecordVariant], "", "variant",
@@ -274,8 +274,8 @@ mod tests {
         let row =
             |keys: &str, Use { on, meaning, .. }: &Use| format!("| {keys} | {on} | {meaning} |\n");
         let kinds: Vec<_> = Key::kinds().map(|kind| format!("`{kind}`")).collect();
-        let mut table =
-            "| key | on | meaning |\n|---|---|---|\n".to_owned() + &row(&kinds.join(" "), &KIND);
+        let mut table = "| Attribute | Applies to | Meaning |\n|---|---|---|\n".to_owned()
+            + &row(&kinds.join(" "), &KIND);
         for key in Key::WITHOUT_KINDS {
             table.extend(
                 key.uses().iter().map(|one| row(&format!("`{}`", key.entry(one.example)), one)),

@@ -17,6 +17,7 @@ mod expand;
 mod fix_tests;
 mod hints;
 mod keys;
+mod lints;
 mod model;
 mod parse;
 mod runtime_crate;

@@ -5,6 +5,8 @@ use proc_macro2::{Delimiter, Ident, Span, TokenStream, TokenTree};
 use quote::{ToTokens, quote_spanned};
 use syn::{GenericArgument, Lifetime, Path, PathArguments, PathSegment, Type, TypeReference};
 
+use crate::lints::allow_qualified;
+
 mod tagged_fields;
 
 pub(crate) use tagged_fields::{holds_tagged_fields, is_tagged_fields, is_value, shared};
@@ -238,7 +240,8 @@ pub(crate) fn adapter_item(by: impl ToTokens, of: impl ToTokens, name: &str) -> 
     let mut spans = by.to_token_stream().into_iter().map(|token| token.span());
     let first = spans.next().unwrap_or_else(Span::call_site);
     let name = Ident::new(name, spans.last().unwrap_or(first));
-    quote_spanned!(first=> <#by as __kafka::Adapter<#of>>::#name)
+    let adapter = allow_qualified(quote_spanned!(first=> __kafka::Adapter));
+    quote_spanned!(first=> <#by as #adapter<#of>>::#name)
 }
 
 /// Whether the type mentions one of the names.

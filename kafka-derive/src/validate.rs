@@ -39,7 +39,7 @@ pub(crate) fn item(item: &Item<'_>, default_goal: Goal, errors: &mut Diagnostics
     // A codec takes references to fields, which a packed struct does not allow.
     if let Some(packed) = item.repr.iter().find(|word| *word == "packed") {
         errors
-            .report(packed, "the bytes on the wire do not depend on how Rust lays out the struct")
+            .report(packed, "packed structs are not supported, and the memory layout does not affect the wire format")
             .fix(Fix::manual("remove `packed`"));
     }
 
@@ -101,7 +101,7 @@ fn check_enum(item: &Item<'_>, errors: &mut Diagnostics) -> Body {
     let has_message_keys = attrs.entries.iter().any(|entry| entry.key.is_for_messages());
     if let Some((_, kind)) = attrs.kinds().next().filter(|_| has_message_keys) {
         errors
-            .report(&kind.ident, "a message is a struct, and this is an enum")
+            .report(&kind.ident, "a message must be a struct, not an enum")
             .fix(Fix::manual("write a struct with named fields"));
         return Body::unknown(Role::AnyMessage);
     }
@@ -111,7 +111,7 @@ fn check_enum(item: &Item<'_>, errors: &mut Diagnostics) -> Body {
         (false, Some(_)) => records::check(item, errors),
         (true, Some(records)) => {
             errors
-                .report(&records.ident, "an enum lists either requests or records")
+                .report(&records.ident, "an enum cannot list both requests and records")
                 .fixes([Fix::Remove(Key::Records), Fix::Remove(Key::Requests)]);
             Body::unknown(Role::AnyEnum)
         }

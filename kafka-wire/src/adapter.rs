@@ -43,7 +43,7 @@ use core::time::Duration;
 /// # Ok::<(), kafka_wire::DecodeError>(())
 /// ```
 #[diagnostic::on_unimplemented(
-    message = "`{Self}` is not an adapter for `{T}`; implement `kafka_wire::Adapter<{T}>` for it, or name another adapter in `with`",
+    message = "`{Self}` is not an adapter for `{T}`; implement `kafka_wire::Adapter<{T}>` for it, or name another adapter in `with` (for a `Vec`, `kafka_wire::Each<{Self}>` converts each element)",
     label = "no adapter converts this",
     note = "an adapter converts the type inside the field's `Option`s; for the elements of a `Vec`, write `with = kafka_wire::Each<…>`"
 )]

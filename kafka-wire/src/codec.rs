@@ -58,9 +58,8 @@ pub(crate) use made_default::bytes_of_default;
 pub use methods::Methods;
 pub(crate) use methods::MethodsOf;
 pub use misplaced::{
-    ArrayOfStructs, ContentOnTheWire, Disguised, DisguisedInOption, Milliseconds, Misplaced,
-    NumberInOption, NumberOnTheWire, OnTheWire, OptionInField, OptionInOption, OptionOfNumber,
-    StructOfFields, UnknownTaggedFields,
+    ArrayOfStructs, Disguised, DisguisedInOption, Milliseconds, Misplaced, NumberInOption,
+    OnTheWire, OptionInField, OptionInOption, OptionOfNumber, StructOfFields, UnknownTaggedFields,
 };
 pub use nullable::Nullable;
 use nullable::null_is_a_length;
@@ -114,10 +113,10 @@ pub use writer::Writer;
 /// }
 /// ```
 #[diagnostic::on_unimplemented(
-    message = "`{Self}` is not a type of Kafka's protocol; add `#[derive(kafka_wire::KafkaMessage)]` (in place of `Default`) to `{Self}` if that is a struct or enum of yours without it, or write one of the types or bounds in the notes",
+    message = "`{Self}` is not a Kafka type; add `#[derive(kafka_wire::KafkaMessage)]` (in place of `Default`) to `{Self}` if it is your own struct or enum, or use one of the types or bounds in the notes",
     label = "not on the wire",
-    note = "bool, i8, i16, i32, i64, u16, u32, f64, uuid::Uuid; KafkaString, String, &str; Bytes, Vec<u8>, &[u8]; Records; a Vec of them; a struct, new type or enum over an integer with the derive, not an enum of requests or records",
-    note = "a foreign type needs an adapter, `#[kafka(with = …)]`; several values are a struct with the derive",
+    note = "bool, i8, i16, i32, i64, u16, u32, f64, uuid::Uuid; KafkaString, String, &str; Bytes, Vec<u8>, &[u8]; Records; a Vec of them; a struct, newtype or enum over an integer with the derive, not an enum of requests or records",
+    note = "a foreign type needs an adapter, `#[kafka(with = …)]`; replace a tuple with a struct that has the derive",
     note = "for a type parameter that is a message, write the bound `kafka_wire::KafkaMessageOwned` or `kafka_wire::RequestOwned`; both include `for<'de> Codec<'de>`"
 )]
 pub trait Codec<'de>: Default {

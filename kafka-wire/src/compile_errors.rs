@@ -2,9 +2,9 @@
 //! module says what they are for.
 
 pub use crate::codec::{
-    ArrayOfStructs, ContentOnTheWire, DebugElement, Disguised, DisguisedInOption, LazyElement,
-    Milliseconds, Misplaced, NumberInOption, NumberOnTheWire, OnTheWire, OptionInField,
-    OptionInOption, OptionOfNumber, StructOfFields, UnknownTaggedFields,
+    ArrayOfStructs, DebugElement, Disguised, DisguisedInOption, LazyElement, Milliseconds,
+    Misplaced, NumberInOption, OnTheWire, OptionInField, OptionInOption, OptionOfNumber,
+    StructOfFields, UnknownTaggedFields,
 };
 
 pub use crate::__private::{

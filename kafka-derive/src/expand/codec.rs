@@ -5,6 +5,7 @@ use quote::quote;
 
 use super::generics::Impl;
 use super::spans::as_written;
+use crate::lints::allow_qualified;
 
 /// The impl of `Default`. It is inlined so that an array can create its elements in place.
 pub(super) fn default(impls: &Impl, bounds: &[TokenStream], value: &TokenStream) -> TokenStream {
@@ -58,7 +59,7 @@ impl Codec {
 pub(super) fn never_null(impls: &Impl, span: Span) -> TokenStream {
     let Impl { ty, de, .. } = impls;
     let bound = quote!(__kafka::Misplaced<#de, #ty>: __kafka::NumberInOption<#ty>);
-    as_written(impls.with_de(quote!(__kafka::Nullable), &[bound], quote!()), span)
+    allow_qualified(as_written(impls.with_de(quote!(__kafka::Nullable), &[bound], quote!()), span))
 }
 
 /// The function that turns a named default into its number, which `number` computes from `self`. It is

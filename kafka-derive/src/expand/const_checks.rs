@@ -83,7 +83,8 @@ pub(super) fn box_check(ty: &Type, schema: &TokenStream) -> Option<TokenStream> 
         return None;
     }
     let inner = types::spelled(inner);
-    let text = format!("a `Box` holds a struct, and `{inner}` is none; write `{inner}`");
+    let text =
+        format!("only a struct can be boxed, and `{inner}` is not a struct; remove the `Box`");
     // A panic in a macro would be reported in that macro.
     let check = quote!(::core::option::Option::expect);
     let arguments = quote! {
@@ -117,7 +118,8 @@ pub(super) fn defaults_of(context: &Context<'_>, schema: &TokenStream) -> Vec<To
         // With a name of Kafka's, the macro goes by the name, and would refuse the right default.
         let also = match (is_unknown, field.is_nullable) {
             _ if field.absence == Some(Absence::Sentinel) => {
-                ", with the key `none` in place of `default`".to_owned()
+                " (here the attribute is `none`, and its value is what peers send for `None`)"
+                    .to_owned()
             }
             // Another argument of the generic type may need another default.
             (true, _) if field.adapter.is_none() && context.impls.has_params(&field.inner) => {

@@ -9,6 +9,7 @@ use super::generics::Impl;
 use super::schema;
 use super::spans::{as_written, at};
 use super::variants::Variants;
+use crate::lints::allow_qualified;
 use crate::model::{RequestVariant, Requests};
 
 pub(super) fn expand(ident: &Ident, generics: &Generics, shape: &Requests) -> TokenStream {
@@ -148,7 +149,7 @@ fn included(impls: &Impl, shape: &Requests) -> TokenStream {
 fn visit(ident: &Ident, impls: &Impl, shape: &Requests) -> TokenStream {
     let Impl { ty, de, params, predicates, .. } = impls;
     let de = impls.has_lifetimes().then_some(de).into_iter();
-    let of = quote_spanned!(ident.span()=> __kafka::VisitVariants<__Visitor>);
+    let of = allow_qualified(quote_spanned!(ident.span()=> __kafka::VisitVariants<__Visitor>));
     let ty = ty.clone().into_iter().map(|token| match token {
         TokenTree::Punct(_) => as_written(token.into(), ident.span()),
         token => token.into(),
@@ -158,11 +159,13 @@ fn visit(ident: &Ident, impls: &Impl, shape: &Requests) -> TokenStream {
         let ty = impls.ty(&variant.request);
         let span = variant.ident.span();
         let method = if variant.replaces { quote!(visit_replacing) } else { quote!(visit) };
-        (quote_spanned!(span=> __kafka::Visitor<#ty>), method)
+        let visitor = allow_qualified(quote_spanned!(span=> __kafka::Visitor));
+        (quote_spanned!(span=> #visitor<#ty>), method)
     });
     let fallback = shape.fallback.iter();
-    let fallback =
-        fallback.map(|it| (quote_spanned!(it.span()=> __kafka::FallbackVisitor), quote!(visit)));
+    let fallback = fallback.map(|it| {
+        (allow_qualified(quote_spanned!(it.span()=> __kafka::FallbackVisitor)), quote!(visit))
+    });
     let (traits, methods): (Vec<_>, Vec<_>) = requests.chain(fallback).unzip();
 
     // A server never matches on the enum, and rustc would warn that no field is read.

@@ -1,9 +1,9 @@
 //! The methods `with_…` of a struct with `setters`.
 
-use proc_macro2::TokenStream;
-use quote::{format_ident, quote};
+use proc_macro2::{Span, TokenStream};
+use quote::{format_ident, quote, quote_spanned};
 use syn::ext::IdentExt;
-use syn::{DeriveInput, Ident, Type};
+use syn::{DeriveInput, Ident, Type, Visibility};
 
 use crate::model::Setter;
 use crate::types::{Kind, classify, is_named};
@@ -17,13 +17,19 @@ pub(super) fn expand(input: &DeriveInput, setters: &[Setter]) -> Option<TokenStr
     let type_params: Vec<_> = input.generics.type_params().map(|param| &param.ident).collect();
     let methods = setters.iter().map(|setter| method(setter, &type_params));
     Some(quote! {
-        #[allow(dead_code, non_snake_case, unreachable_pub)]
+        #[allow(non_snake_case)]
         impl #params #ident #arguments #clause { #(#methods)* }
     })
 }
 
 fn method(Setter { vis, ident, ty }: &Setter, type_params: &[&Ident]) -> TokenStream {
-    let name = format_ident!("with_{}", ident);
+    // rustc does not report `dead_code` or `unreachable_pub` for tokens with a generated span.
+    let generated = |span| Span::call_site().located_at(span);
+    let name = format_ident!("with_{}", ident, span = generated(ident.span()));
+    let vis = match vis {
+        Visibility::Public(token) => quote_spanned!(generated(token.span)=> pub),
+        _ => quote!(#vis),
+    };
     let docs = format!("Sets `{}`.", ident.unraw());
     let (parameter, value) = match may_be_integer(ty, type_params) {
         true => (quote!(#ty), quote!(value)),

@@ -24,11 +24,13 @@ fn from_code(key: Key, code: &TokenStream) -> Option<Fix> {
     let arguments = arguments.stream();
 
     match (receiver, function.to_string().as_str()) {
-        (_, "Some" | "from") => literal(key, &arguments).or_else(|| from_code(key, &arguments)),
+        ([], "Some") => literal(key, &arguments).or_else(|| from_code(key, &arguments)),
+        ([.., Ident(ty), _, _], "from") if ty == "String" || ty == "KafkaString" => {
+            literal(key, &arguments)
+        }
         ([Literal(text), Punct(_)], "into" | "to_owned" | "to_string") => {
             Some(Fix::Set(key, text.to_string()))
         }
-        (_, "default") if key == Key::Default => Some(Fix::Remove(key)),
         (_, constructor) => milliseconds(key, constructor, arguments),
     }
 }
@@ -49,5 +51,5 @@ fn milliseconds(key: Key, constructor: &str, arguments: TokenStream) -> Option<F
     let (_, unit) = UNITS.iter().find(|(name, _)| *name == constructor)?;
     let count: u64 = syn::parse2::<LitInt>(arguments).ok()?.base10_parse().ok()?;
     let set = Fix::Set(key, count.checked_mul(*unit)?.to_string());
-    Some(Fix::Sentence(format!("{set} for milliseconds, as `Millis` has them"), vec![set]))
+    Some(set.when("if the wire value is in milliseconds, as with `Millis`"))
 }

@@ -23,12 +23,12 @@ const ALIASES: &[(Key, &[&str])] = &[
 
 /// Names that have no key: why, and what to do besides removing them.
 const WITHOUT_KEY: &[(&str, &str, &str)] = &[
-    ("about", "doc comments describe an item", ""),
+    ("about", "use a doc comment for descriptions", ""),
     ("type", "the Rust type decides the wire type", ""),
     ("zeroCopy", "the type decides: `Bytes` shares, and `&'a [u8]` borrows", ""),
-    ("deprecatedVersions", "it changes no byte", ""),
-    ("fields", "nested fields are a struct of their own", ""),
-    ("commonStructs", "each is a struct of its own", ""),
+    ("deprecatedVersions", "it does not affect the wire format", ""),
+    ("fields", "nested fields belong in a separate struct", ""),
+    ("commonStructs", "declare each as a separate struct", ""),
     ("flatten", "a nested struct has its own tag section", ", and write that struct's fields here"),
 ];
 
@@ -60,20 +60,29 @@ const FIRST_FLEXIBLE: &[&str] = &[
     "minflexibleversion",
 ];
 
-/// The problem of the unknown key `name`, and its fixes. `value` is its value without quotes.
+/// The problem of the unknown attribute `name`, and its fixes. `value` is its value without quotes.
 pub(crate) fn unknown_key(name: &str, value: Option<&str>, place: Place) -> (String, Vec<Fix>) {
-    let problem = format!("unknown key `{name}`");
+    let problem = format!("unknown attribute `{name}`");
     let word = normalize(name);
     if let Some(fix) = rewritten_entry(&word, value, place) {
         return (problem, vec![fix]);
     }
+    if place == Place::Field && matches!(word.as_str(), "ignore" | "ignored") {
+        let skip = Fix::Rename(Key::Skip).when("to keep the field off the wire");
+        let ignorable = Fix::Rename(Key::Ignorable)
+            .when("to drop its value only in versions without the field");
+        return (problem, vec![skip, ignorable]);
+    }
     if is_conversion(name) && value.is_some() {
         let advice = "write `with = …` and name a type that implements `kafka_wire::Adapter`, such as `kafka_wire::Millis`";
-        return (format!("{problem}: an adapter converts a field"), vec![Fix::manual(advice)]);
+        return (format!("{problem}: conversions use an adapter"), vec![Fix::manual(advice)]);
     }
     if OWN_CODEC.contains(&word.as_str()) {
         let advice = "write `with = …` and name an `Adapter`, or give the field a type with its own `Codec` (see \"Writing a `Codec`\" in ATTRIBUTES.md, the docs of this derive)";
-        return (format!("{problem}: the type decides the bytes"), vec![Fix::manual(advice)]);
+        return (
+            format!("{problem}: the field's type determines its encoding"),
+            vec![Fix::manual(advice)],
+        );
     }
     if let Some((_, why, also)) = WITHOUT_KEY.iter().find(|(name, ..)| normalize(name) == word) {
         let fix = Fix::Sentence(format!("remove it{also}"), vec![Fix::RemoveEntry]);
@@ -87,7 +96,8 @@ pub(crate) fn unknown_key(name: &str, value: Option<&str>, place: Place) -> (Str
     let mut names: Vec<_> =
         here().map(|key| if let Key::Kind(_) = key { "a kind" } else { key.name() }).collect();
     names.dedup();
-    let advice = "write one of these, or remove it if it changes no byte".to_owned();
+    let advice =
+        "write one of these, or remove it if it does not affect the wire format".to_owned();
     let fix = Fix::Sentence(advice, vec![Fix::RemoveEntry]);
     (format!("{problem} ({place} takes: {})", names.join(", ")), vec![fix])
 }
@@ -106,7 +116,9 @@ pub(super) fn has_no_key(word: &str) -> bool {
 /// The one fix for the values of a first and a last version.
 pub(crate) fn since_and_until(since: &str, until: &str) -> Fix {
     match format!("{since}-{until}").parse::<Versions>() {
-        Ok(range) => Fix::manual(format!("write `versions = \"{range}\"` instead of both")),
+        Ok(range) => Fix::manual(format!(
+            "write `versions = \"{range}\"` instead of both, if version {until} is included"
+        )),
         Err(_) => Fix::manual("write `versions` with a range in quotes instead of both"),
     }
 }
@@ -136,7 +148,7 @@ fn rewritten_entry(word: &str, value: Option<&str>, place: Place) -> Option<Fix>
 
     Some(match word {
         _ if FIRST_VERSION.contains(&word) => from(Key::Versions),
-        _ if LAST_VERSION.contains(&word) => up_to(version),
+        _ if LAST_VERSION.contains(&word) => up_to(version).when("if the last version is included"),
         "removed" | "removedin" => up_to(version.map(|next| next - 1).filter(|last| *last >= 0)),
         "nullablesince" | "nullablefrom" => from(Key::Nullable),
         "taggedsince" | "taggedfrom" => from(Key::TaggedVersions),
@@ -145,7 +157,10 @@ fn rewritten_entry(word: &str, value: Option<&str>, place: Place) -> Option<Fix>
         _ if FIRST_FLEXIBLE.contains(&word) => Fix::manual(
             "write `flexible = \"N+\"` on the message instead, which makes all its lengths compact",
         ),
-        "skipserializingif" | "skipif" => Fix::manual("write `optional` on an `Option` instead"),
+        "skipserializingif" | "skipif" => Fix::manual(
+            "write `versions` if only some versions have the field, or `tagged` if it is a tagged field; \
+             any other field is always encoded",
+        ),
         "type" if place == Place::Struct => {
             Fix::Set(Key::Kind(Kind::named(value?)?), String::new()).instead_of_entry()
         }
@@ -162,11 +177,14 @@ pub(crate) fn misplaced_key(key: Key, place: Place) -> Vec<Fix> {
         // An adapter for the inner type would not convert this one.
         Place::Newtype | Place::InnerField if key == Key::With => {
             return vec![Fix::manual(
-                "let this type hold the type on the wire, or remove its derive, implement `Adapter` for it, and name that adapter on each field that holds it",
+                "make this type wrap the wire type, or remove its derive, implement `Adapter` for it, and name that adapter on each field that holds it",
             )];
         }
         Place::Newtype | Place::InnerField | Place::Enum if key.belongs_on(Place::Field) => {
             "move it to each field that holds this type"
+        }
+        Place::Skipped if key.belongs_on(Place::Field) => {
+            return vec![Fix::RemoveEntry, Fix::Remove(Key::Skip).when("to encode the field")];
         }
         _ => return vec![Fix::RemoveEntry],
     };

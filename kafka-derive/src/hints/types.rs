@@ -20,22 +20,24 @@ enum Instead {
 
 use Instead::{Advice, Types};
 
-const NOT_ON_THE_WIRE: &str = "is not a type of Kafka's protocol";
+const NOT_ON_THE_WIRE: &str = "is not a Kafka type";
 const IS_AN_ARRAY: &str = "is an array in Kafka's protocol";
+const FROM_SCHEMA: Instead = Advice(
+    "use the type from the schema, or convert to it with `with = <adapter>`, or add `skip` if the field is not on the wire",
+);
 const STRING: &str = "kafka_wire::KafkaString";
 const BYTES: &str = "kafka_wire::bytes::Bytes";
 const UUID: &str = "kafka_wire::uuid::Uuid";
 
 #[rustfmt::skip]
 const TYPES: &[Row] = &[
-    (&["usize", "isize"], 0..=0, "is as wide as the machine", Types(&["i32", "i64"])),
-    (&["u8"], 0..=0, "is on the wire only in `Vec<u8>` and `&[u8]`", Types(&["i8", "bool"])),
-    (&["u64", "u128", "i128"], 0..=0, "is wider than any integer of Kafka's", Types(&["i64"])),
-    (&["f32"], 0..=0, NOT_ON_THE_WIRE, Types(&["f64"])),
-    (&["str", "char", "PathBuf", "OsString", "CString"], 0..=0, NOT_ON_THE_WIRE, Types(&[STRING])),
-    (&["IpAddr", "Ipv4Addr", "Ipv6Addr", "SocketAddr"], 0..=0, NOT_ON_THE_WIRE, Types(&[STRING])),
-    (&["SystemTime", "Instant"], 0..=0, "is a number of milliseconds in Kafka's protocol", Types(&["i64"])),
-    (&["RequestFrame"], 0..=0, "is for the fallback of an enum of requests", Types(&[BYTES])),
+    (&["usize", "isize"], 0..=0, "has a platform-dependent size", Types(&["i32", "i64"])),
+    (&["u8"], 0..=0, "is only supported in `Vec<u8>` and `&[u8]`", Types(&["i8", "bool"])),
+    (&["u64"], 0..=0, NOT_ON_THE_WIRE, Types(&["i64"])),
+    (&["u128", "i128", "f32", "char", "SystemTime", "Instant"], 0..=0, NOT_ON_THE_WIRE, FROM_SCHEMA),
+    (&["str", "PathBuf", "OsString", "CString"], 0..=0, NOT_ON_THE_WIRE, Types(&[STRING])),
+    (&["IpAddr", "Ipv4Addr", "Ipv6Addr", "SocketAddr"], 0..=0, NOT_ON_THE_WIRE, FROM_SCHEMA),
+    (&["RequestFrame"], 0..=0, "is only valid in the fallback variant of a request enum", Types(&[BYTES])),
     (&["HashMap", "BTreeMap", "IndexMap"], 2..=3, IS_AN_ARRAY,
         Advice("write a `Vec` of a struct whose key has `map_key`")),
     (&["HashSet", "BTreeSet", "IndexSet", "VecDeque", "LinkedList", "BinaryHeap"], 1..=2, IS_AN_ARRAY,
@@ -48,15 +50,9 @@ const TYPES: &[Row] = &[
     (&["Result"], 1..=2, NOT_ON_THE_WIRE, Advice("write a field for each of its two cases")),
 ];
 
-/// The endings of `NonZeroI32`, `AtomicBool` and so on, by the type that replaces them.
-const WIDTHS: &[(&str, &[&str])] = &[
-    ("bool", &["Bool"]),
-    ("i8", &["I8", "U8"]),
-    ("i16", &["I16"]),
-    ("u16", &["U16"]),
-    ("i32", &["I32", "Usize", "Isize"]),
-    ("u32", &["U32"]),
-    ("i64", &["I64", "U64", "I128", "U128"]),
+/// The suffixes of `NonZeroI32`, `AtomicBool` and so on. In lower case, each is the wrapped type.
+const WIDTHS: &[&str] = &[
+    "Bool", "I8", "U8", "I16", "U16", "I32", "U32", "I64", "U64", "I128", "U128", "Isize", "Usize",
 ];
 
 /// What is wrong with a type that [`classify`](crate::types::classify) does not know, and its fixes;
@@ -69,15 +65,15 @@ pub(crate) fn unsupported_type(ty: &Type) -> Option<(&'static str, Vec<Fix>)> {
     let fix = match bare(ty) {
         Type::Path(path) if path.qself.is_none() => return by_name(library_type(&path.path)?),
         Type::Path(_) | Type::Macro(_) | Type::Verbatim(_) => return None,
-        Type::Slice(slice) => Fix::ChangeType(vec_or_bytes(&slice.elem)),
+        Type::Slice(slice) => Fix::change_type(vec_or_bytes(&slice.elem)),
         Type::Array(array) => {
             let is_uuid =
                 is_named(&array.elem, "u8") && array.len.to_token_stream().to_string() == "16";
-            let uuid = is_uuid.then(|| Fix::ChangeType(UUID.to_owned()));
-            let prefixed = vec_or_bytes(&array.elem);
-            let advice = format!("write `{prefixed}`, which has a length prefix on the wire");
-            let prefixed = Fix::Sentence(advice, vec![Fix::ChangeType(prefixed)]);
-            return Some((NOT_ON_THE_WIRE, uuid.into_iter().chain([prefixed]).collect()));
+            let uuid = is_uuid.then(|| Fix::change_type(UUID.to_owned()));
+            let prefixed = Fix::change_type(vec_or_bytes(&array.elem))
+                .when("if it has a length prefix on the wire");
+            let fields = Fix::manual("write one field per element if it does not");
+            return Some((NOT_ON_THE_WIRE, uuid.into_iter().chain([prefixed, fields]).collect()));
         }
         Type::Reference(_) => Fix::manual(
             "write an owned type, or borrow with `&'a str`, `&'a [u8]` or `LazyArray<'a, T>`",
@@ -97,7 +93,7 @@ fn library_type(path: &Path) -> Option<&PathSegment> {
 fn by_name(segment: &PathSegment) -> Option<(&'static str, Vec<Fix>)> {
     let name = segment.ident.to_string();
     let (_, types) = arguments(segment);
-    let change = |ty: &str| Fix::ChangeType(ty.to_owned());
+    let change = |ty: &str| Fix::change_type(ty.to_owned());
     let is_row =
         |(names, count, ..): &&Row| names.contains(&&*name) && count.contains(&types.len());
     if let Some((.., problem, instead)) = TYPES.iter().find(is_row) {
@@ -116,9 +112,11 @@ fn by_name(segment: &PathSegment) -> Option<(&'static str, Vec<Fix>)> {
         return None;
     }
     if let Some(ty) = Primitive::named(&name).filter(|ty| ty.rust() != name) {
-        return Some(("is spelled as in Kafka's JSON", vec![change(ty.word(Syntax::Attribute))]));
+        return Some((
+            "is a type name from Kafka's JSON schemas",
+            vec![change(ty.word(Syntax::Attribute))],
+        ));
     }
     let width = name.strip_prefix("NonZero").or_else(|| name.strip_prefix("Atomic"))?;
-    let (ty, _) = WIDTHS.iter().find(|(_, widths)| widths.contains(&width))?;
-    Some((NOT_ON_THE_WIRE, vec![change(ty)]))
+    WIDTHS.contains(&width).then(|| (NOT_ON_THE_WIRE, vec![change(&width.to_lowercase())]))
 }

@@ -10,10 +10,12 @@ use crate::model::{Entity, Listener, Versions};
 /// The form of a key's value, if nothing tells the intended one. An example would look like the answer.
 pub(crate) fn form(key: Key) -> Fix {
     let form = match key {
-        Key::ApiKey => "the number of the API or record type",
-        Key::Tagged => "a number",
+        Key::ApiKey => "`api_key = <number>` with the number of the API or record type",
+        Key::Tagged => "`tagged = <tag>` with the field's tag from the schema",
         Key::Versions | Key::Nullable => "a range in quotes, as \"N\", \"N-M\" or \"N+\"",
-        Key::Flexible => "a range in quotes, as \"N+\" or \"none\"",
+        Key::Flexible => {
+            "`flexible = \"<first>+\"` with the first flexible version, or `flexible = \"none\"` if there is none"
+        }
         Key::TaggedVersions => "a range in quotes, as \"N+\"",
         Key::HeaderVersions => "ascending pairs in quotes, as \"RANGE: HEADER, RANGE: HEADER\"",
         Key::Response => "the name of the response struct",
@@ -24,7 +26,8 @@ pub(crate) fn form(key: Key) -> Fix {
         Key::Crate => "the path of the runtime",
         Key::Entity => "an entity type in quotes",
         Key::OptimizeFor => "`speed` or `code_size`",
-        _ => "the value on the wire as a literal",
+        Key::NoneValue => "`none = <value>` with the wire value that peers send for `None`",
+        _ => "`default = <value>` with the schema's default as a literal",
     };
     Fix::manual(format!("write {form}"))
 }
@@ -32,23 +35,30 @@ pub(crate) fn form(key: Key) -> Fix {
 pub(crate) fn missing_value(key: Key, place: Place) -> Vec<Fix> {
     match key {
         // As a flag, it would say what holds without it.
-        Key::Default => vec![Fix::Remove(key), form(key)],
-        _ => vec![switched(key, place, "true").unwrap_or_else(|| form(key))],
+        Key::Default => vec![Fix::Remove(key).when("for zero, empty or null"), form(key)],
+        _ => switched(key, place, "true").unwrap_or_else(|| vec![form(key)]),
     }
 }
 
 /// The fix for a range that is written as `true` or `false`.
-pub(crate) fn switched(key: Key, place: Place, value: &str) -> Option<Fix> {
-    let remove = |advice: &str| Fix::Sentence(advice.to_owned(), vec![Fix::Remove(key)]);
+pub(crate) fn switched(key: Key, place: Place, value: &str) -> Option<Vec<Fix>> {
+    let remove = Fix::Remove(key);
     Some(match (key, value) {
-        (Key::Flexible, "false") => Fix::set_quoted(key, Versions::NONE),
-        // A field follows its message.
-        (Key::Flexible, "true") if place == Place::Field => Fix::Remove(key),
-        (Key::Flexible, "true") => Fix::set_quoted(key, Versions::ALL),
-        (Key::Nullable, "true") => remove("remove `nullable`: the type `Option` alone allows null"),
-        (Key::Nullable, "false") => remove("remove `nullable`, and use a type without `Option`"),
+        (Key::Flexible, "false") => vec![Fix::set_quoted(key, Versions::NONE)],
+        (Key::Flexible, "true") if place == Place::Field => {
+            vec![remove.when("to use the message's flexible versions")]
+        }
+        (Key::Nullable, "true") => {
+            vec![remove.when("and use an `Option`, which is nullable by itself"), null_as_empty()]
+        }
+        (Key::Nullable, "false") => vec![remove.when("and use a type without `Option`")],
         _ => return None,
     })
+}
+
+pub(crate) fn null_as_empty() -> Fix {
+    Fix::Set(Key::Nullable, "empty".to_owned())
+        .when("without an `Option` if null and empty mean the same")
 }
 
 /// The fixes for a flag with a value. They keep what the value says.
@@ -65,7 +75,13 @@ pub(crate) fn flag_with_value(key: Key, value: &str) -> Vec<Fix> {
             let advice = format!(
                 "write `optional, versions = {range}` if only those versions have the field"
             );
-            vec![Fix::Sentence(advice, vec![Fix::RemoveEntry, flag, versions.clone()])]
+            vec![
+                Fix::Sentence(advice, vec![Fix::RemoveEntry, flag, versions.clone()]),
+                form(Key::NoneValue),
+            ]
+        }
+        (Key::Optional, _) if value != "true" => {
+            vec![flag.instead_of_entry().when("if `None` means absent"), form(Key::NoneValue)]
         }
         // Alone, the flag would take the field out of all versions.
         (Key::Skip, _) if value != "true" => {
@@ -144,17 +160,6 @@ pub(crate) fn listeners(words: &str) -> Fix {
 }
 
 const ZERO_UUID: &str = "\"AAAAAAAAAAAAAAAAAAAAAA\"";
-
-/// The value that Kafka usually writes for "none" in this type, if there is one.
-pub(crate) fn none_for(ty: Primitive) -> Option<&'static str> {
-    match (ty, ty.range()) {
-        (Primitive::Uuid, _) => Some(ZERO_UUID),
-        (Primitive::Float64, _) | (_, Some((..0, _))) => Some("-1"),
-        (_, Some(_)) => Some("0"),
-        (Primitive::Bool, _) => None,
-        _ => Some("empty"),
-    }
-}
 
 /// Defaults, and how Rust and other languages spell them.
 const DEFAULTS: &[(&str, &[&str])] = &[

@@ -73,7 +73,7 @@ fn split(attribute: &Attribute, entries: &mut Entries, errors: &mut Diagnostics)
             entries::split(list.tokens.clone(), entries, errors);
         }
         meta if meta.path().is_ident("kafka") => {
-            errors.report(meta, "expected keys in parentheses: `#[kafka(…)]`");
+            errors.report(meta, "expected attributes in parentheses: `#[kafka(…)]`");
         }
         // The derive declares this attribute, because rustc would suggest `#[derive(Default)]`, which
         // conflicts with the generated impl.
@@ -113,7 +113,9 @@ impl Attrs {
     fn add(&mut self, entry: Entry, place: Place, errors: &mut Diagnostics) {
         let Entry { key, ident, form, value } = &entry;
         if self.has(*key) {
-            errors.report(ident, format!("`{key}` is given twice")).fix(Fix::RemoveEntry);
+            errors
+                .report(ident, format!("`{key}` is specified twice"))
+                .fixes([Fix::RemoveEntry, Fix::manual("remove the first one")]);
             return;
         }
         let expected = if *key == Key::Listeners { Form::List } else { Form::Assignment };

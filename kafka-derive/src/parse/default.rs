@@ -9,14 +9,15 @@ use super::values::Value;
 use crate::diagnostic::Fix;
 use crate::hints;
 use crate::keys::Key;
+use crate::lints::allow_qualified;
 use crate::model::DefaultLiteral;
 
 /// What is wrong with a value, and how else to write it.
 type Mistake = (&'static str, Vec<String>);
 
 const NOT_A_DEFAULT: &str =
-    "a value on the wire is a literal, `null`, `empty`, or a path such as `ErrorCode::NONE`";
-const SUFFIX: &str = "the field's type decides what the number is, so it has no suffix";
+    "expected a literal, `null`, `empty`, or a path such as `ErrorCode::NONE`";
+const SUFFIX: &str = "the number cannot have a suffix, because the field determines its type";
 
 pub(super) fn parse(Value { key, tokens, errors, .. }: Value<'_>) -> Option<DefaultLiteral> {
     let parsed = match literal::in_tokens(tokens) {
@@ -43,15 +44,15 @@ pub(super) fn parse(Value { key, tokens, errors, .. }: Value<'_>) -> Option<Defa
 }
 
 fn integer(negative: bool, literal: &LitInt) -> Result<DefaultLiteral, Mistake> {
-    let number =
-        literal::integer(negative, literal).ok_or(("this number is beyond int64", Vec::new()))?;
+    let number = literal::integer(negative, literal)
+        .ok_or(("this number is out of range for int64", Vec::new()))?;
     let text = literal.to_string();
     let digits = text.trim_start_matches('-');
     let is_decimal = digits.chars().all(|c| matches!(c, '0'..='9' | '_'));
     let problem = if !literal.suffix().is_empty() {
         SUFFIX
     } else if negative && text.starts_with("0x") {
-        "Kafka's schemas have no sign before `0x`"
+        "Kafka's schemas do not allow a sign before `0x`"
     } else if is_decimal && digits.len() > 1 && digits.starts_with('0') {
         let octal = hints::octal(&format!("{}{digits}", if negative { "-" } else { "" }));
         let values = octal.filter(|octal| *octal != number).into_iter().chain([number]);
@@ -68,7 +69,7 @@ fn integer(negative: bool, literal: &LitInt) -> Result<DefaultLiteral, Mistake> 
 
 fn float(negative: bool, literal: &LitFloat) -> Result<DefaultLiteral, Mistake> {
     let number = literal.base10_parse::<f64>().ok().filter(|number| number.is_finite());
-    let number = number.ok_or(("this number is beyond float64", Vec::new()))?;
+    let number = number.ok_or(("this number is out of range for float64", Vec::new()))?;
     let number = if negative { -number } else { number };
     match literal.suffix() {
         "" => Ok(DefaultLiteral::Float(number)),
@@ -86,11 +87,14 @@ fn word(tokens: &TokenStream) -> Result<DefaultLiteral, Mistake> {
         "-Infinity" => DefaultLiteral::Float(f64::NEG_INFINITY),
         _ => match hints::default_word(&word) {
             Some(value) => {
-                return Err(("a schema spells this value differently", vec![value.to_owned()]));
+                return Err((
+                    "this value has a different spelling in attributes",
+                    vec![value.to_owned()],
+                ));
             }
             None if is_constant(tokens) => {
                 return Err((
-                    "a constant as a default needs a path",
+                    "a constant must be written as a path",
                     vec![format!("self::{word}")],
                 ));
             }
@@ -107,5 +111,8 @@ fn is_constant(tokens: &TokenStream) -> bool {
 
 /// A path with several segments. A single word is more likely a misspelling, or text without quotes.
 fn path(tokens: &TokenStream) -> Option<Path> {
-    Path::parse_mod_style.parse2(tokens.clone()).ok().filter(|path| path.segments.len() > 1)
+    Path::parse_mod_style
+        .parse2(allow_qualified(tokens.clone()))
+        .ok()
+        .filter(|path| path.segments.len() > 1)
 }

@@ -62,7 +62,9 @@ impl Entries {
             match range {
                 Some(((first, since), (last, until))) if ident == first => {
                     let fix = hints::since_and_until(since, until);
-                    errors.report(ident, format!("unknown keys `{first}` and `{last}`")).fix(fix);
+                    errors
+                        .report(ident, format!("unknown attributes `{first}` and `{last}`"))
+                        .fix(fix);
                 }
                 Some((_, (last, _))) if ident == last => {}
                 _ => {
@@ -97,7 +99,7 @@ pub(super) fn split(list: TokenStream, entries: &mut Entries, errors: &mut Diagn
                     continue;
                 }
                 token => {
-                    errors.report(token, "expected a key");
+                    errors.report(token, "expected an attribute name");
                     skip_to_comma(input)?;
                 }
             }

@@ -10,6 +10,7 @@ use super::literal;
 use crate::diagnostic::{Diagnostics, Fix};
 use crate::hints;
 use crate::keys::{Key, Place};
+use crate::lints::allow_qualified;
 use crate::model::{Entity, Goal, Listener, Versions};
 
 /// The value of a key, not parsed yet.
@@ -53,13 +54,11 @@ impl Value<'_> {
         let problem = match literal::string(self.tokens).map(|text| (text.parse(), text)) {
             Some((Ok(versions), _)) => return Some(versions),
             Some((Err(_), text)) => format!("{text:?} is not a range of versions from 0 to 32767"),
-            None => "a version range is text in quotes".to_owned(),
+            None => "a version range must be a string literal".to_owned(),
         };
         let text = literal::unquoted(self.tokens);
-        let fixes = match hints::switched(self.key, self.place, &text) {
-            Some(fix) => vec![fix],
-            None => hints::version_range(self.key, &text),
-        };
+        let fixes = hints::switched(self.key, self.place, &text)
+            .unwrap_or_else(|| hints::version_range(self.key, &text));
         self.reject(&problem, fixes)
     }
 
@@ -71,13 +70,15 @@ impl Value<'_> {
             // The name of a constant is not its text.
             let word = word.filter(|word| word.to_string().contains(char::is_lowercase));
             let problem =
-                format!("`{key}` takes text in quotes, because a macro cannot read a constant");
+                format!("`{key}` takes a string literal, because a macro cannot read a constant");
             self.reject(&problem, word.map(|word| Fix::set_quoted(key, word)))
         })
     }
 
     pub(super) fn ty(self) -> Option<Type> {
-        syn::parse2(self.tokens.clone()).ok().or_else(|| self.reject_path("a type"))
+        syn::parse2(allow_qualified(self.tokens.clone()))
+            .ok()
+            .or_else(|| self.reject_path("a type"))
     }
 
     pub(super) fn path(self) -> Option<Path> {
@@ -106,7 +107,7 @@ impl Value<'_> {
             "code_size" => Some(Goal::CodeSize),
             _ => {
                 let goals = ["speed", "code_size"].map(|goal| Fix::Set(self.key, goal.to_owned()));
-                self.reject("a goal is one of two words, without quotes", goals)
+                self.reject("expected `speed` or `code_size`, without quotes", goals)
             }
         }
     }
@@ -123,7 +124,7 @@ impl Value<'_> {
         let words = Punctuated::<Ident, Token![,]>::parse_terminated.parse2(self.tokens.clone());
         let Ok(words) = words else {
             let fix = fix();
-            return self.reject("listeners are words, without quotes", [fix]);
+            return self.reject("expected listener names without quotes", [fix]);
         };
         let words: Vec<_> = words.into_iter().map(|word| (word.to_string(), word)).collect();
         self.errors.if_none(|errors| {
@@ -132,7 +133,7 @@ impl Value<'_> {
                 match Listener::named(name) {
                     Some(listener) if !listeners.contains(&listener) => listeners.push(listener),
                     Some(_) => {
-                        _ = errors.report(word, format!("`{name}` is given twice")).fix(fix())
+                        _ = errors.report(word, format!("`{name}` is specified twice")).fix(fix())
                     }
                     None => {
                         _ = errors.report(word, format!("`{name}` is not a listener")).fix(fix())
@@ -151,7 +152,7 @@ impl Value<'_> {
             Some(entries) if entries.is_sorted_by_key(|entry| entry.versions.min()) => {
                 Some(entries)
             }
-            Some(_) => self.reject("header versions are listed by ascending version", None),
+            Some(_) => self.reject("header versions must be listed in ascending order", None),
             None => self.reject("expected pairs of a range and a header version, in quotes", None),
         }
     }

@@ -36,7 +36,7 @@ pub(super) fn layers<'t>(
                 }
                 _ => ("only an `Option` can be `optional`", Fix::Remove(Key::Optional)),
             };
-            let option = Fix::ChangeType(format!("Option<{}>", spelled(ty)));
+            let option = Fix::wrap_in_option(format!("Option<{}>", spelled(ty)));
             errors.report(&entry.ident, problem).fixes([option, other]);
             ty
         }
@@ -58,9 +58,9 @@ pub(super) fn layers<'t>(
         errors
             .report(
                 &entry.value,
-                "the default of a field with an adapter is a value of the wire type",
+                "the default of a field with an adapter must be a value of the wire type",
             )
-            .fix(Fix::manual("write the constant's value on the wire"));
+            .fix(Fix::manual("write the constant's wire value"));
     }
     let wire = Type::Verbatim(adapter_item(by, value, "Wire"));
     Layers {

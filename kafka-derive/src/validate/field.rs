@@ -135,12 +135,15 @@ fn check_default_spelling(attrs: &Attrs, facts: &mut facts::Field<'_>, errors: &
         && let Some(fix) = hints::unquoted_default(Key::Default, text, ty)
     {
         errors
-            .report(at, format!("the default of {}{} has no quotes", ty.article(), ty.name()))
+            .report(at, format!("the default of {}{} must not be quoted", ty.article(), ty.name()))
             .fix(fix);
         facts.default = Fact::Unknown;
     } else if matches!(default, DefaultLiteral::Named(_)) && ty.range().is_none() {
         errors
-            .report(at, "only an integer, a tuple struct of one, or an enum has named defaults")
+            .report(
+                at,
+                "only an integer, an integer newtype or an enum can have a constant as its default",
+            )
             .fix(Fix::manual("write the constant's value as a literal"));
     }
 }
@@ -149,7 +152,7 @@ fn check_tag_has_number(attrs: &Attrs, next_tag: u32, errors: &mut Diagnostics) 
     if let Some(entry) = attrs.entry(Key::Tagged).filter(|entry| entry.is_flag()) {
         errors
             .report(&entry.ident, "`tagged` has no value")
-            .fix(Fix::Set(Key::Tagged, next_tag.to_string()));
+            .fix(hints::form(Key::Tagged).when(&format!("(the next unused tag is {next_tag})")));
     }
 }
 

@@ -34,24 +34,19 @@ pub(super) fn check_field_type(
     let Kind::Option(inner) = classify(ty) else { return check_type(ty, item, errors) };
     let is_plain = attrs.absence().is_none();
     let optional = is_plain.then(|| {
-        let advice = "add `optional` if `None` means absent".to_owned();
-        Fix::Sentence(advice, vec![Fix::Set(Key::Optional, String::new())])
+        Fix::Set(Key::Optional, String::new())
+            .when("if `None` means absent (inline, it is encoded as the default)")
     });
 
     match (kafka_type(inner).outer().filter(|ty| !ty.can_be_null()), classify(inner)) {
         (Some(number), _) => {
-            let none = hints::none_for(number).filter(|_| is_plain).map(|value| {
-                let advice = format!("add `none = {value}` if that value means `None`");
-                Fix::Sentence(advice, vec![Fix::Set(Key::NoneValue, value.to_owned())])
-            });
-            let bare = spelled(inner);
-            let advice = format!("write `{bare}`, with a default that stands for no value");
-            let bare = Fix::Sentence(advice, vec![Fix::ChangeType(bare)]);
+            let none = is_plain.then(|| hints::form(Key::NoneValue));
+            let bare = Fix::change_type(spelled(inner));
             errors.report(ty, field::never_null(number)).fixes(none).fixes(optional).fix(bare);
         }
         (None, Kind::Option(value)) => {
-            let problem = "an `Option` in an `Option`: Kafka has one null";
-            errors.report(inner, problem).fixes(optional).fix(Fix::ChangeType(spelled(value)));
+            let problem = "a nested `Option` cannot be encoded, because Kafka has only one null";
+            errors.report(inner, problem).fixes(optional).fix(Fix::change_type(spelled(value)));
         }
         (None, _) => check_type(inner, item, errors),
     }
@@ -68,9 +63,8 @@ pub(super) fn check_type(ty: &Type, item: &Item<'_>, errors: &mut Diagnostics) {
 fn check_part(ty: &Type, item: &Item<'_>, errors: &mut Diagnostics) {
     match classify(ty) {
         Kind::Option(inner) => {
-            let problem =
-                "only a whole named field can be an `Option`, because Kafka has no other null";
-            errors.report(ty, problem).fix(Fix::ChangeType(spelled(inner)));
+            let problem = "`Option` must be the outermost type of a named field, because only fields can be null";
+            errors.report(ty, problem).fix(Fix::change_type(spelled(inner)));
         }
         Kind::Array(element) => check_array(ty, element, item, errors),
         Kind::Box(inner) => check_box(ty, inner, item, errors),
@@ -85,9 +79,9 @@ fn check_box(outer: &Type, inner: &Type, item: &Item<'_>, errors: &mut Diagnosti
         Kind::Box(inner) => return check_box(outer, inner, item, errors),
         Kind::Other | Kind::Option(_) if is_sized(inner) => return check_part(inner, item, errors),
         Kind::Other => hints::unsupported_type(inner).map(|(_, fixes)| fixes).unwrap_or_default(),
-        _ => vec![Fix::ChangeType(spelled(inner))],
+        _ => vec![Fix::change_type(spelled(inner))],
     };
-    errors.report(outer, "a `Box` holds a struct").fixes(fixes);
+    errors.report(outer, "only a struct can be boxed").fixes(fixes);
 }
 
 fn check_array(array: &Type, element: &Type, item: &Item<'_>, errors: &mut Diagnostics) {
@@ -100,7 +94,7 @@ fn check_array(array: &Type, element: &Type, item: &Item<'_>, errors: &mut Diagn
                 array,
                 format!("an `IntArray` holds {}, not `{}`", Int::list(), spelled(element)),
             )
-            .fix(Fix::ChangeType(spelled(array).replacen("IntArray", "LazyArray", 1)));
+            .fix(Fix::change_type(spelled(array).replacen("IntArray", "LazyArray", 1)));
     } else {
         check_part(element, item, errors);
     }
@@ -111,11 +105,11 @@ fn check_unknown_type(ty: &Type, item: &Item<'_>, errors: &mut Diagnostics) {
     // rustc finds longer cycles.
     if names_owner(ty, owner) {
         errors
-            .report(ty, format!("`{owner}` contains itself, and a struct of Kafka's cannot"))
-            .fix(Fix::manual("remove the field, or hold another struct"));
+            .report(ty, format!("`{owner}` contains itself, but Kafka structs cannot be recursive"))
+            .fix(Fix::manual("remove the field, or use a different struct"));
     } else if is_tagged_fields(ty) {
         errors
-            .report(ty, "unknown tagged fields are a named field of a struct")
+            .report(ty, "`TaggedFields` must be a named field of a struct")
             .fix(Fix::manual("write `unknown_tagged_fields: TaggedFields` there"));
     } else if let Some((problem, fixes)) = hints::unsupported_type(ty) {
         errors.report(ty, format!("`{}` {problem}", spelled(ty))).fixes(fixes);
@@ -126,7 +120,7 @@ fn check_unknown_type(ty: &Type, item: &Item<'_>, errors: &mut Diagnostics) {
 pub(super) fn check_lifetimes(ty: &Type, errors: &mut Diagnostics) {
     if let Some(lifetime) = static_lifetime(ty) {
         errors
-            .report(lifetime, "the bytes that a field is decoded from do not live for `'static`")
+            .report(lifetime, "a field cannot borrow from the input for `'static`")
             .fix(Fix::manual("write a lifetime that the type declares, such as `'a`"));
     }
 }

@@ -41,7 +41,7 @@ impl List {
             check_variant_places(variant, *place, errors);
             if let Some((_, number)) = &variant.syntax.discriminant {
                 errors
-                    .report(number, format!("a {what}'s number is its api key"))
+                    .report(number, format!("the variant cannot have a discriminant, because the API key identifies the {what}"))
                     .fix(Fix::manual("remove it"));
             }
             let holds_frame = matches!(variant.tuple().as_slice(), [ty] if ends_in(ty, frame));
@@ -53,14 +53,17 @@ impl List {
                 }
                 Some(first) if variant.is_fallback() || holds_frame => {
                     errors
-                        .report(ident, format!("`{first}` already keeps all other {what}s"))
+                        .report(
+                            ident,
+                            format!("`{first}` is already the fallback for other {what}s"),
+                        )
                         .fix(Fix::manual("remove this variant"));
                 }
                 // The key that the parser has reported may be `fallback`, or narrow the versions.
                 _ if !variant.attrs.is_complete => {}
                 _ if holds_frame => {
                     errors
-                        .report(ident, format!("only the fallback holds a `{frame}`"))
+                        .report(ident, format!("only the fallback can hold a `{frame}`"))
                         .fix(Fix::Set(Key::Fallback, String::new()));
                 }
                 _ => variants
@@ -77,18 +80,18 @@ impl List {
             variant.attrs.entry(Key::Versions).filter(|it| it.key.belongs_on(*place))
         {
             errors
-                .report(&versions.ident, "the fallback takes all other versions")
+                .report(&versions.ident, "the fallback cannot have `versions`, because it receives all unmatched versions")
                 .fix(Fix::Remove(Key::Versions));
         }
         if let Some(replaces) =
             variant.attrs.entry(Key::Replaces).filter(|it| it.key.belongs_on(*place))
         {
             errors
-                .report(&replaces.ident, "the fallback takes only what no other variant has")
+                .report(&replaces.ident, "the fallback cannot replace an API, because it receives only unmatched requests")
                 .fix(Fix::Remove(Key::Replaces));
         }
 
-        let problem = format!("the fallback keeps each other {what} undecoded");
+        let problem = format!("the fallback must hold the undecoded {what}");
         match variant.tuple().as_slice() {
             [ty] if ends_in(ty, frame) => {}
             [ty] => _ = errors.report(ty, problem).fix(Fix::ChangeType((*frame).to_owned())),

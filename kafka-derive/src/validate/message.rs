@@ -38,8 +38,10 @@ pub(super) fn check(item: &Item<'_>, name: Option<&str>, errors: &mut Diagnostic
 }
 
 fn report_second_kind(item: &Item<'_>, first: Kind, second: &Entry, errors: &mut Diagnostics) {
-    let problem =
-        format!("a message has one kind, and this one is already a `{}`", Key::Kind(first));
+    let problem = format!(
+        "a message can have only one kind, and this one is already a `{}`",
+        Key::Kind(first)
+    );
     let error = errors.report(&second.ident, problem);
     if (first, second.key) == (Kind::Request, Key::Kind(Kind::Response))
         && !item.attrs.has(Key::Response)
@@ -61,7 +63,7 @@ fn check_no_message_keys(attrs: &Attrs, errors: &mut Diagnostics) -> bool {
     let Some(Entry { key, ident, .. }) = entries().next() else { return true };
     let keys: Vec<_> = entries().map(|entry| entry.key).collect();
     errors
-        .report(ident, format!("`{key}` belongs on a message, and this struct has no kind"))
+        .report(ident, format!("`{key}` belongs on a message, but this struct has no message kind"))
         .fix(hints::missing_kind(&keys))
         .fixes((keys.len() == 1).then_some(Fix::Remove(*key)));
     false
@@ -100,16 +102,7 @@ fn check_message(
             At::Key(Property::Kind) => kind_entry.ident.to_token_stream(),
             at => attrs.tokens_at(at).unwrap_or_else(|| item.syntax.ident.to_token_stream()),
         };
-        let error = errors.report_rule(at, rule, &verdict.text);
-        // These rules show an example, which is the key of another API.
-        match rule {
-            "an_api_key_is_an_int16" => error.fixes = vec![hints::form(Key::ApiKey)],
-            "the_kind_needs_an_api_key" => {
-                error.fixes =
-                    vec![Fix::manual("add it, with the number of the API or record type")];
-            }
-            _ => {}
-        }
+        errors.report_rule(at, rule, &verdict.text);
         wrong.push(verdict.at);
     }
     let is_right = |property| wrong.iter().all(|at| at.key() != property);
@@ -196,7 +189,7 @@ fn check_response(item: &Item<'_>, ty: &Type, errors: &mut Diagnostics) {
             .report(ty, format!("`{}` is a request", spelled(ty)))
             .fix(Fix::Set(Key::Response, response));
     } else if names_owner(ty, &item.syntax.ident) {
-        errors.report(ty, "a request is not its own response").fix(usual());
+        errors.report(ty, "a request cannot be its own response").fix(usual());
     } else if let Some(name) = lifetimes(ty).into_iter().flatten().find(|name| !is_declared(name)) {
         errors
             .report(&name, format!("the request does not declare `'{name}`"))

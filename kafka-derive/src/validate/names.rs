@@ -78,7 +78,7 @@ fn check_name(
         _ => Fix::manual("add `name = \"…\"`"),
     };
     let problem = format!(
-        "`{ident}` is not a schema name, which is ASCII letters and digits, a letter first"
+        "`{ident}` is not a valid schema name, which must be ASCII letters and digits and start with a letter"
     );
     errors.report(ident, problem).fix(fix);
     None

@@ -15,13 +15,21 @@ pub(super) fn check_none(attrs: &Attrs, ty: Option<Primitive>, errors: &mut Diag
 
     if let Some(default) = attrs.entry(Key::Default) {
         errors
-            .report(&default.ident, "the value of `none` is the field's default")
-            .fix(Fix::Remove(Key::Default));
+            .report(
+                &default.ident,
+                "`default` conflicts with `none`, whose value is already the field's default",
+            )
+            .fix(Fix::Remove(Key::Default))
+            .fix(Fix::manual("replace `none` with `optional` to encode `None` as this default"));
     }
     if let Some(optional) = attrs.entry(Key::Optional) {
         errors
-            .report(&optional.ident, "with `none`, a field that is absent is `None` already")
-            .fix(Fix::Remove(Key::Optional));
+            .report(
+                &optional.ident,
+                "`optional` conflicts with `none`, which already decodes an absent field as `None`",
+            )
+            .fix(Fix::Remove(Key::Optional))
+            .fix(Fix::manual("rename `none` to `default` to decode that value as `Some`"));
     }
     if let Some(literal) = &attrs.none {
         check_value(none, literal, ty, errors);
@@ -38,7 +46,7 @@ fn check_value(
     let is_null = matches!(value, Some(Value::Null | Value::Text("null")));
     if is_null && ty.is_none_or(Primitive::can_be_null) {
         errors
-            .report(&none.value, "`None` is null in an `Option` without a key")
+            .report(&none.value, "a plain `Option` already encodes `None` as null")
             .fix(Fix::Remove(Key::NoneValue));
         return;
     }
@@ -57,11 +65,12 @@ fn check_value(
         Some(Value::Text(text)) => hints::unquoted_default(Key::NoneValue, text, ty),
         _ => None,
     };
-    let fix = unquoted.unwrap_or_else(|| {
-        let example = Fix::Set(Key::NoneValue, hints::none_for(ty).unwrap_or("false").to_owned());
-        Fix::Sentence(format!("{example} or another such literal"), vec![example])
-    });
-    let problem =
-        format!("`none` takes a value of the type on the wire, {}{}", ty.article(), ty.name());
-    errors.report(&none.value, problem).fix(fix);
+    let fix = unquoted.unwrap_or_else(|| hints::form(Key::NoneValue));
+    let null = ty.can_be_null().then(|| Fix::Remove(Key::NoneValue).when("if `None` is null"));
+    let problem = format!(
+        "the value of `none` must fit the wire type, which is {}{}",
+        ty.article(),
+        ty.name()
+    );
+    errors.report(&none.value, problem).fixes(null).fix(fix);
 }

@@ -7,10 +7,14 @@ use quote::ToTokens;
 use syn::{Generics, Type};
 
 use crate::diagnostic::{Diagnostics, Fix};
+use crate::hints;
 use crate::keys::Key;
 use crate::model::{Assertion, Versions};
 use crate::parse::{Attrs, Item};
 use crate::types::{Kind, classify, lifetimes, mentions, spelled};
+
+const NEEDS_DEFAULT: &str =
+    ", and write `default = <value>` with the schema's default (`empty` if it states none)";
 
 /// `present` is the type without the `Option` of `none` or `optional`.
 ///
@@ -34,14 +38,13 @@ pub(super) fn check_null(
     let default = attrs.entry(Key::Default);
     let absence = attrs.absence().map(|entry| entry.key);
     let optional = absence.is_some();
-    let change_type =
-        |ty: String| Fix::ChangeType(if optional { format!("Option<{ty}>") } else { ty });
+    let field_type = |ty: String| if optional { format!("Option<{ty}>") } else { ty };
     let is_text = ty == Primitive::String || facts.ty.outer().is_none();
     if facts.default == Fact::Is(Value::Text("null")) && (is_text || facts.is_nullable) {
         let fix = if facts.is_nullable {
             Fix::Set(Key::Default, "null".to_owned())
         } else {
-            Fix::Remove(Key::Default)
+            Fix::Remove(Key::Default).when("for an empty default, or use an `Option` for null")
         };
         errors
             .report(default.map(|it| &it.value), "the text \"null\" means null in Kafka's schemas")
@@ -50,11 +53,12 @@ pub(super) fn check_null(
     }
     if let Kind::Option(inner) = classify(present) {
         if is_never_null(facts, parent) {
-            let without_option = vec![change_type(spelled(inner)), Fix::Remove(Key::Nullable)];
+            let without_option =
+                vec![Fix::ChangeType(field_type(spelled(inner))), Fix::Remove(Key::Nullable)];
             errors
                 .report(
                     nullable.map(|it| &it.value),
-                    "this `Option` is null in none of its versions",
+                    "this `Option` is not nullable in any of its versions",
                 )
                 .fix(Fix::Sentence("remove `nullable` and the `Option`".to_owned(), without_option))
                 .fix(Fix::Sentence(
@@ -76,29 +80,26 @@ pub(super) fn check_null(
             assertions.push(Assertion { ty: present.clone(), key: key.name(), also, on });
             return;
         }
-        let option = change_type(format!("Option<{}>", spelled(present)));
+        let option = Fix::wrap_in_option(field_type(format!("Option<{}>", spelled(present))));
         let problem = match absence {
             Some(Key::NoneValue) => {
-                "the `Option` of a field with `none` stands for that value, and null needs a second one"
+                "the `Option` of a field with `none` represents that value, so null needs a second `Option`"
             }
             Some(_) => {
-                "the `Option` of an `optional` field means absent, and null needs a second one"
+                "the `Option` of an `optional` field means absent, so null needs a second `Option`"
             }
             None => "only an `Option` can be null",
         };
-        let empty = (key == Key::Nullable && ty == Primitive::Array).then(|| {
-            let set = Fix::Set(Key::Nullable, "empty".to_owned());
-            Fix::Sentence(format!("{set} to decode null as empty"), vec![set])
-        });
+        let empty = (key == Key::Nullable && ty != Primitive::Struct).then(hints::null_as_empty);
         errors.report(on, problem).fix(option).fixes(empty).fix(Fix::Remove(key));
     };
     if let Some(entry) = nullable.filter(|_| facts.nullable != Fact::Unknown) {
-        let also = if is_partial && default.is_none() { ", and add `default = empty`" } else { "" };
+        let also = if is_partial && default.is_none() { NEEDS_DEFAULT } else { "" };
         report(Key::Nullable, entry.ident.to_token_stream(), also);
     }
     facts.nullable = Fact::Absent;
     if let Some(entry) = default.filter(|_| facts.default == Fact::Is(Value::Null)) {
-        let also = if is_partial { ", and write `default = empty`" } else { "" };
+        let also = if is_partial { NEEDS_DEFAULT } else { "" };
         report(Key::Default, entry.value.clone(), also);
         facts.default = Fact::Absent;
     }
@@ -114,8 +115,17 @@ pub(super) fn check_null_as_empty(present: &Type, attrs: &Attrs, errors: &mut Di
                 None => spelled(inner),
             };
             errors
-                .report(&entry.value, "null decodes as `None` in this `Option`")
-                .fixes([Fix::Remove(Key::Nullable), Fix::ChangeType(without)]);
+                .report(
+                    &entry.value,
+                    "`nullable = empty` conflicts with `Option`, which decodes null as `None`",
+                )
+                .fixes([
+                    Fix::Remove(Key::Nullable),
+                    Fix::Sentence(
+                        "remove the `Option` if null and empty mean the same".to_owned(),
+                        vec![Fix::ChangeType(without)],
+                    ),
+                ]);
         }
         Kind::Box(_) if !attrs.has(Key::With) => {
             errors

@@ -22,7 +22,7 @@ pub(super) fn check(item: &Item<'_>, errors: &mut Diagnostics) -> Body {
             )
         };
         errors
-            .report(ident, format!("the variants of `{ident}` hold data, and Kafka has no unions"))
+            .report(ident, format!("the variants of `{ident}` hold data, but Kafka has no unions"))
             .fixes([add(Key::Requests), add(Key::Records)])
             .fix(Fix::manual("write a struct with a field for each variant"));
         return Body::unknown(Role::AnyEnum);
@@ -31,7 +31,7 @@ pub(super) fn check(item: &Item<'_>, errors: &mut Diagnostics) -> Body {
     let int = repr.map(|(_, int)| int);
     if !item.syntax.generics.params.is_empty() {
         errors
-            .report(&item.syntax.generics, "an enum over an integer has no parameters")
+            .report(&item.syntax.generics, "an integer enum cannot have generic parameters")
             .fix(Fix::manual("remove them"));
     }
     for variant in &item.variants {
@@ -58,9 +58,12 @@ fn check_repr<'i>(item: &'i Item<'_>, errors: &mut Diagnostics) -> Option<(&'i I
         errors
             .report(
                 other.unwrap_or(&item.syntax.ident),
-                format!("an enum is one of Kafka's integers on the wire: {}", Int::list()),
+                format!(
+                    "the enum needs a `repr` with one of Kafka's integer types: {}",
+                    Int::list()
+                ),
             )
-            .fix(Fix::manual("write the schema's integer, such as `#[repr(i8)]`"));
+            .fix(Fix::manual("write `#[repr(<integer>)]` with the type from the schema"));
     }
     repr
 }
@@ -83,7 +86,7 @@ fn check_fallback<'i>(
         errors
             .report(
                 &variant.syntax.fields,
-                "only the fallback holds a value, which is the unknown number",
+                "only the fallback variant can hold a value, which is the unknown number",
             )
             .fixes(first.is_none().then(|| Fix::Set(Key::Fallback, String::new())))
             .fix(Fix::manual("remove the value"));
@@ -91,7 +94,10 @@ fn check_fallback<'i>(
     let Some(first) = first else {
         if with_value.is_empty() && item.variants.iter().all(|variant| variant.attrs.is_complete) {
             errors
-                .report(&item.syntax.ident, "an unknown number must not be lost")
+                .report(
+                    &item.syntax.ident,
+                    "the enum needs a fallback variant to preserve unknown numbers",
+                )
                 .fix(Fix::manual(format!("add the variant `#[kafka(fallback)] Other({name})`")));
         }
         return None;
@@ -100,24 +106,27 @@ fn check_fallback<'i>(
     errors.if_none(|errors| {
         for other in fallbacks {
             errors
-                .report(&other.syntax.ident, format!("`{ident}` already keeps the unknown numbers"))
+                .report(&other.syntax.ident, format!("`{ident}` is already the fallback variant"))
                 .fix(Fix::manual("remove this variant"));
         }
         if let Some((_, number)) = &first.syntax.discriminant {
             errors
-                .report(number, format!("`{ident}` stands for all other numbers"))
-                .fix(Fix::manual("remove its number"));
+                .report(
+                    number,
+                    format!("`{ident}` is the fallback, so it cannot have a discriminant"),
+                )
+                .fix(Fix::manual("remove the discriminant"));
         }
         match first.tuple().as_slice() {
             [ty] if int.is_none() || ends_in(ty, name) => {}
             [ty] => {
                 errors
-                    .report(ty, format!("the fallback holds the enum's integer, `{name}`"))
+                    .report(ty, format!("the fallback must hold the enum's integer type, `{name}`"))
                     .fix(Fix::ChangeType(name.to_owned()));
             }
             _ => {
                 errors
-                    .report(ident, "the fallback holds the unknown number")
+                    .report(ident, "the fallback must hold the unknown number")
                     .fix(Fix::manual(format!("write `{ident}({name})`")));
             }
         }
@@ -146,7 +155,7 @@ fn check_discriminants(
                 errors
                     .report(
                         expr,
-                        "a variant's number is an integer literal, because a macro cannot run code",
+                        "a discriminant must be an integer literal, because a macro cannot evaluate expressions",
                     )
                     .fix(Fix::manual("write the number"));
                 None
@@ -156,10 +165,10 @@ fn check_discriminants(
                     .report(
                         ident,
                         format!(
-                            "`{ident}` is {number}, because Rust numbers the fallback before it too"
+                            "`{ident}` is {number}, because the preceding fallback also takes a discriminant"
                         ),
                     )
-                    .fix(Fix::manual(format!("write the number of `{ident}`")));
+                    .fix(Fix::manual(format!("give `{ident}` an explicit discriminant")));
                 None
             }),
             (_, None) => next.and_then(|number| check_fit(number, int, ident, errors)),
@@ -194,11 +203,14 @@ fn check_fallback_number(
     errors: &mut Diagnostics,
 ) {
     let reason = match variants.iter().find(|(_, other)| *other == number) {
-        Some((other, _)) => format!("`{other}` has"),
+        Some((other, _)) => format!("`{other}` already uses"),
         None if !int.range().contains(&number) => format!("does not fit `{}`", int.rust()),
         None => return,
     };
     errors
-        .report(fallback, format!("Rust numbers the fallback too, here {number}, which {reason}"))
+        .report(
+            fallback,
+            format!("the fallback gets the implicit discriminant {number}, which {reason}"),
+        )
         .fix(Fix::manual("move it after a variant whose next number is free"));
 }

@@ -40,7 +40,7 @@ fn report_form(variant: &Variant<'_>, form: &str, example: &str, errors: &mut Di
         .report(
             ident,
             format!(
-                "each variant of this enum holds {form}, and all records of a log have one form"
+                "each variant of this enum must hold {form}, because all records in a log use the same framing"
             ),
         )
         .fix(Fix::manual(format!("write `{ident}({example})`")));
@@ -69,7 +69,7 @@ fn check_key_and_value(variant: &Variant<'_>, errors: &mut Diagnostics) -> Optio
     let key = COORDINATOR.check_message(key, errors);
     let Kind::Option(value) = classify(value) else {
         errors
-            .report(value, "a record's value is an `Option`, in which `None` is a tombstone")
+            .report(value, "a record's value must be an `Option`, where `None` is a tombstone")
             .fix(Fix::ChangeType(format!("Option<{}>", spelled(value))));
         return None;
     };

@@ -37,12 +37,12 @@ fn check_variant(
     let written = attrs.entry(Key::Versions).map(|entry| &entry.value);
     if attrs.versions == Some(Versions::NONE) {
         errors
-            .report(written, "a request in no version is not served")
+            .report(written, "a request needs at least one version to be served")
             .fixes([Fix::manual("remove the variant"), Fix::Remove(Key::Versions)]);
     }
     let [ty] = *variant.tuple() else {
         errors
-            .report(ident, "a variant holds one request")
+            .report(ident, "a variant must hold exactly one request")
             .fix(Fix::manual(format!("write `{ident}({ident}Request)`")));
         return None;
     };

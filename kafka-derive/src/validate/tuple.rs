@@ -20,8 +20,8 @@ pub(super) fn check(item: &Item<'_>, syntax: &FieldsUnnamed, errors: &mut Diagno
         [field] if !is_message => field,
         fields => {
             let problem = match is_message {
-                true => "a message is not a tuple struct",
-                false => "a tuple struct has exactly one field, and is encoded like it",
+                true => "a message cannot be a tuple struct",
+                false => "a tuple struct must have exactly one field",
             };
             let advice =
                 if fields.is_empty() { "remove the parentheses" } else { "name the fields" };

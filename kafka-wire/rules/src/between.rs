@@ -9,7 +9,7 @@ use crate::{Key, Syntax, Text, VersionRange};
 pub(crate) const RULES: &[Rule<()>] = &[
     Rule {
         name: "a_struct_exists_where_it_is_used",
-        mistake: "a field in versions that its struct or nested message lacks",
+        mistake: "a field in versions that its struct or nested message does not have",
         instead: "`versions = \"…\"` on the field",
         check: (),
     },
@@ -21,8 +21,8 @@ pub(crate) const RULES: &[Rule<()>] = &[
     },
     Rule {
         name: "a_struct_has_versions",
-        mistake: "a nested struct in no version",
-        instead: "`\"0+\"`",
+        mistake: "a nested struct with no versions",
+        instead: "the versions that use it",
         check: (),
     },
     Rule {
@@ -66,9 +66,8 @@ impl Use<'_> {
     pub const fn check(&self) -> Option<Verdict> {
         let here = self.here();
         if here.is_empty() {
-            let text = Text::new(
-                "the field holds a struct, and is in none of the versions that reach it (",
-            );
+            let text =
+                Text::new("a struct field must exist in at least one version of its parent (");
             let text = text.range(self.within).push(")");
             if !self.within.is_empty() {
                 return Some(Verdict::value(Key::Versions, self.outside(text)));
@@ -83,9 +82,9 @@ impl Use<'_> {
             return None;
         }
         let text = Text::new("").push(self.name).push(" exists in ").range(self.exists);
-        let text = text.push(", and the field holds it in ").range(here);
+        let text = text.push(", but the field exists in ").range(here);
         if self.within.intersect(self.exists).is_empty() {
-            let text = self.without_the_field(text.push(", none in common"));
+            let text = self.without_the_field(text.push(", with no version in common"));
             return Some(Verdict::value(Key::Versions, text));
         }
         let both = self.field.intersect(self.exists);
@@ -96,7 +95,8 @@ impl Use<'_> {
             return Some(Verdict::value(Key::Versions, self.without_the_field(text)));
         }
         if matches!(self.syntax, Syntax::Json) {
-            return Some(self.verdict(text.fix("write "), meant));
+            let text = text.fix("widen the versions of ").push(self.name);
+            return Some(self.verdict(text.or("write "), meant));
         }
         // Of the two ways, the first one keeps the field in all of its versions.
         let text = self.widen(text.fix("write ")).or("write ");
@@ -184,7 +184,9 @@ pub const fn no_version(versions: VersionRange, syntax: Syntax) -> Option<Verdic
         return None;
     }
     let text = Text::new("a struct that exists in no version cannot be used").fix("write ");
-    let text = text.setting(syntax, Key::Versions, VersionRange::ALL);
+    let text = text
+        .placeholder(syntax, Key::Versions, "\"<range>\"")
+        .push(" with the versions that use it");
     Some(Verdict::value(Key::Versions, text))
 }
 
@@ -200,7 +202,7 @@ pub const fn no_common_version(
     }
     let text = Text::new(request.0).push(" has versions ").range(request.1).push(", and ");
     let text = text.push(response.0).push(" ").range(response.1);
-    let text = text.push(", none in common").fix("write ");
+    let text = text.push(", with no version in common").fix("write ");
     let text = text.setting(Syntax::Attribute, Key::Versions, response.1);
     let text = text.push(" if the response is right").or("write ");
     let text = text.setting(Syntax::Attribute, Key::Versions, request.1);

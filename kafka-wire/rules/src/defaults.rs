@@ -18,7 +18,7 @@ pub(crate) const OF_FIELD: Group<FieldRule> = Group {
             "null as the default although some version does not allow null" =>
             "`default = empty` or a value",
         a_default_is_of_its_type:
-            "a default of the wrong type, or one that does not fit" => "the error has the value",
+            "a default of the wrong type, or one that does not fit" => "the default from the schema",
     },
 };
 
@@ -50,7 +50,7 @@ pub const fn a_default_null_is_legal_everywhere(
     if nullable.contains_range(versions) || (nullable.is_empty() && matches!(key, Key::Nullable)) {
         return None;
     }
-    let text = Text::new("the default is null, and the field can be null ");
+    let text = Text::new("the default is null, but the field is nullable ");
     let legal = versions.intersect(nullable);
     let text = match legal.is_empty() {
         true => text.push("in none of its versions ").range(versions),
@@ -68,7 +68,10 @@ pub const fn a_default_null_is_legal_everywhere(
     Some(Verdict::value(
         key,
         match (parent.syntax, key) {
-            (Syntax::Json, _) => text.fix("remove ").removed(Syntax::Json, Key::Default),
+            (Syntax::Json, _) => text
+                .fix("remove ")
+                .removed(Syntax::Json, Key::Default)
+                .or("make the field nullable in all of its versions"),
             (Syntax::Attribute, Key::Default) => {
                 let text = set_empty(text.fix("write ")).or("remove ");
                 text.removed(Syntax::Attribute, Key::Nullable)
@@ -82,7 +85,10 @@ pub const fn a_default_null_is_legal_everywhere(
 #[inline]
 const fn set_empty(text: Text) -> Text {
     let text = text.push("`default = ");
-    text.push("empty").mark_since(text.end(), Part::Value(Key::Default)).push("`")
+    text.push("empty")
+        .mark_since(text.end(), Part::Value(Key::Default))
+        .push("` if the schema states no default")
+        .or("write `default = <value>` if it does")
 }
 
 /// A default must be a value of its field's type.
@@ -115,9 +121,9 @@ pub const fn misfit(ty: Primitive, value: &Value<'_>, syntax: Syntax) -> Option<
         (String | Bytes | Records | Array | Struct, Value::Empty) => None,
         (String, Value::Text(text)) if text.len() <= MAX_STRING => None,
         (String, Value::Text(text)) => Some(
-            Text::new("a string has at most ")
+            Text::new("a string can have at most ")
                 .number(MAX_STRING as i128)
-                .push(" bytes, and this one ")
+                .push(" bytes, but this one has ")
                 .number(text.len() as i128)
                 .fix("write a shorter one"),
         ),
@@ -152,7 +158,7 @@ pub const fn mismatch(ty: Primitive, value: &Value<'_>, syntax: Syntax) -> Text 
         }
         _ => {
             let text = Text::new("the default of ").push(ty.article()).push(ty.name());
-            text.push(" is not ").push(found(value)).fix("write ")
+            text.push(" cannot be ").push(found(value)).fix("write ")
         }
     }
 }
@@ -178,19 +184,18 @@ pub const fn example(ty: Primitive, syntax: Syntax) -> &'static str {
     match (ty, syntax) {
         (Bool, Syntax::Attribute) => "`default = true` or `default = false`",
         (Bool, Syntax::Json) => "\"true\" or \"false\"",
-        (Float64, Syntax::Attribute) => "a number, such as `default = 0.5`",
+        (Float64, Syntax::Attribute) => "`default = <number>` with the schema's default",
         (Float64, Syntax::Json) => "a number, \"NaN\" or \"Infinity\"",
         (Uuid, _) => "16 bytes in Kafka's base64, or remove `default` for zeros",
-        (String, Syntax::Attribute) => "text in quotes, such as `default = \"text\"`",
+        (String, Syntax::Attribute) => "`default = <text>` with the schema's default in quotes",
         (String, Syntax::Json) => "text",
-        (Bytes | Records | Array | Struct, Syntax::Attribute) => "`default = empty`",
+        (Bytes | Records | Array | Struct, Syntax::Attribute) => {
+            "`default = empty`, or remove the attribute, which makes an `Option` default to null"
+        }
         (Bytes | Records | Array | Struct, Syntax::Json) => {
             "\"null\", or remove `default` for empty"
         }
-        (integer, Syntax::Attribute) => match integer.range() {
-            Some((0, _)) => "a number, such as `default = 1`",
-            _ => "a number, such as `default = -1`",
-        },
+        (_, Syntax::Attribute) => "`default = <integer>` with the schema's default",
         (_, Syntax::Json) => "a whole number",
     }
 }

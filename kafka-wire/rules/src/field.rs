@@ -15,7 +15,7 @@ pub const OF_FIELD: &[Group<FieldRule>] = &[
         rules: rules! {
             a_message_is_no_element: "`map_key` on a field of a message" => "no `map_key`",
             a_map_key_is_not_tagged: "a tagged map key" => "no tag",
-            an_entity_has_its_type: "an entity on the wrong type" => "the type that fits",
+            an_entity_has_its_type: "an entity on the wrong type" => "the entity's type",
         },
     },
     Group {
@@ -30,7 +30,7 @@ pub const OF_FIELD: &[Group<FieldRule>] = &[
             only_strings_and_bytes_are_compact:
                 "`flexible` on anything but strings and bytes" => "no `flexible`",
             a_compact_length_is_flexible:
-                "a field's `flexible` beyond the message's" => "the range that fits",
+                "a field's `flexible` beyond the message's" => "a range within those versions",
         },
     },
     tags::OF_FIELD,
@@ -151,8 +151,8 @@ pub const fn an_entity_has_its_type(field: &Field<'_>, parent: &Parent<'_>) -> O
     if wanted as u8 == found as u8 || other as u8 == found as u8 {
         return None;
     }
-    let text = Text::new("a ").push(entity.as_str()).push(" is ");
-    let text = text.push(wanted.article()).push(wanted.name()).push(", and this is ");
+    let text = Text::new("a ").push(entity.as_str()).push(" must be ");
+    let text = text.push(wanted.article()).push(wanted.name()).push(", but this is ");
     let text = text.push(found.article()).push(found.name());
     let text = match sibling(entity, found) {
         Some(sibling) => {
@@ -162,7 +162,7 @@ pub const fn an_entity_has_its_type(field: &Field<'_>, parent: &Parent<'_>) -> O
         }
         None => {
             let text = text.fix("remove ").removed(parent.syntax, Key::Entity).place(parent.place);
-            text.push(" if this is no ").push(entity.as_str()).or("else write `")
+            text.push(" if this is not a ").push(entity.as_str()).or("else write `")
         }
     };
     let (open, close) = match (field.ty.arrays, parent.syntax) {
@@ -248,7 +248,7 @@ pub const fn only_strings_and_bytes_are_compact(
     if !field.flexible.is_given() || matches!(outer, Primitive::String | Primitive::Bytes) {
         return None;
     }
-    let text = Text::new("only strings and bytes have flexible versions of their own, not ");
+    let text = Text::new("only strings and bytes can override the flexible versions, not ");
     let text = text.push(outer.article()).push(outer.name()).fix("remove ");
     let text = text.removed(parent.syntax, Key::Flexible);
     Some(Verdict::key(Key::Flexible, text.place(parent.place)))
@@ -268,16 +268,8 @@ pub const fn a_compact_length_is_flexible(
     let text = Text::new("the field is compact in ").range(own);
     let text = text.push(", but the message is flexible in ").range(flexible);
     let within = own.intersect(flexible);
-    Some(match within.is_empty() {
-        true => Verdict::key(
-            Key::Flexible,
-            text.fix("remove ").removed(parent.syntax, Key::Flexible).place(parent.place),
-        ),
-        false => Verdict::value(
-            Key::Flexible,
-            text.fix("write ").setting(parent.syntax, Key::Flexible, within).place(parent.place),
-        ),
-    })
+    let text = text.fix("write ").setting(parent.syntax, Key::Flexible, within).place(parent.place);
+    Some(Verdict::value(Key::Flexible, text.or("correct the message's flexible versions")))
 }
 
 /// The rules of a field, as the reference lists them.

@@ -53,6 +53,6 @@ pub fn table() -> alloc::string::String {
     let others = others.into_iter().flatten().map(|rule| (rule.mistake, rule.instead));
     let rows = of_messages.chain(of_fields).chain(others);
     let rows = rows.map(|(mistake, instead)| alloc::format!("| {mistake} | {instead} |\n"));
-    alloc::string::String::from("| mistake | instead |\n|---|---|\n")
+    alloc::string::String::from("| Mistake | Fix |\n|---|---|\n")
         + &rows.collect::<alloc::string::String>()
 }

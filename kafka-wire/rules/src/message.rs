@@ -31,15 +31,15 @@ pub const OF_NAME_AND_KEY: &[Group<MessageRule>] = &[
 /// The other rules of a message.
 pub const OF_MESSAGE: &[Group<MessageRule>] = &[
     alone(rules! {
-        versions_are_given: "a message without `versions`" => "`versions = \"0-1\"`",
-        versions_are_some: "a message in no version" => "`\"0-1\"`",
-        versions_end: "valid versions without an end" => "`\"0-1\"`",
+        versions_are_given: "a message without `versions`" => "`versions = \"<first>-<last>\"`",
+        versions_are_some: "a message with no versions" => "`\"<first>-<last>\"`",
+        versions_end: "valid versions without an upper bound" => "`\"<first>-<last>\"`",
         a_coordinator_key_has_version_0:
             "a coordinator key with versions other than `\"0\"`" => "`\"0\"`",
     }),
     alone(rules! {
-        flexible_is_given: "a message without `flexible`" => "`flexible = \"0+\"` or `\"none\"`",
-        flexible_has_no_end: "flexible versions with an end" => "`\"2+\"`",
+        flexible_is_given: "a message without `flexible`" => "`flexible = \"<first>+\"` or `\"none\"`",
+        flexible_has_no_end: "flexible versions with an upper bound" => "an open-ended range",
         a_coordinator_key_is_not_flexible: "a flexible coordinator key" => "`\"none\"`",
     }),
     alone(rules! {
@@ -74,7 +74,7 @@ pub fn a_request_is_called_so(message: &Message<'_>) -> Option<Verdict> {
         return None;
     }
     let meant: String = [&pascal_case(api_name(name)), "Request"].concat();
-    let text = Text::new("the schema name of a request ends in `Request`, and ").quoted(name);
+    let text = Text::new("the schema name of a request must end in `Request`, but ").quoted(name);
     let text = text.push(" does not").fix("write ");
     Some(Verdict::value(Key::Name, text.text_setting(message.syntax, Key::Name, &meant)))
 }
@@ -96,7 +96,7 @@ pub fn the_kind_has_an_api_key(message: &Message<'_>) -> Option<Verdict> {
     if !message.api_key.is_given() || needs_api_key(message.kind) {
         return None;
     }
-    let text = Text::new("a `").push(word(message)).push("` message has no api key");
+    let text = Text::new("a `").push(word(message)).push("` message cannot have an API key");
     Some(Verdict::key(
         Key::ApiKey,
         text.fix("remove it").mark(Part::Removal(Key::ApiKey)).or("change the kind"),
@@ -109,12 +109,11 @@ fn the_kind_needs_an_api_key(message: &Message<'_>) -> Option<Verdict> {
         return None;
     }
     Some(missing(message, Key::ApiKey, |text| {
-        let text = text.push(match message.kind {
-            MessageKind::Response => "the number of the request, such as ",
-            MessageKind::CoordinatorValue => "the number of the key, such as ",
-            _ => "Kafka's number, such as ",
-        });
-        text.number_setting(message.syntax, Key::ApiKey, 54)
+        text.placeholder(message.syntax, Key::ApiKey, "<number>").push(match message.kind {
+            MessageKind::Response => " with the request's API key",
+            MessageKind::CoordinatorValue => " with the key's record type",
+            _ => " with the number of the API or record type",
+        })
     }))
 }
 
@@ -132,9 +131,9 @@ pub fn not_an_api_key(number: i128, syntax: Syntax) -> Option<Text> {
     if (0..=i16::MAX.into()).contains(&number) {
         return None;
     }
-    let text = Text::new("api keys are 0 to 32767, and ").number(number);
-    let text = text.push(" is not").fix("write Kafka's number, such as ");
-    Some(text.number_setting(syntax, Key::ApiKey, 54))
+    let text = Text::new("API key ").number(number).push(" is outside the range 0 to 32767");
+    let text = text.fix("write ").placeholder(syntax, Key::ApiKey, "<number>");
+    Some(text.push(" with the number of the API or record type"))
 }
 
 #[inline]
@@ -147,45 +146,41 @@ fn versions_are_given(message: &Message<'_>) -> Option<Verdict> {
     if message.versions.is_given() {
         return None;
     }
-    let last = match (message.kind, message.newest) {
-        (MessageKind::CoordinatorKey, _) => 0,
-        (_, newest) => newest.unwrap_or(1).max(1),
-    };
-    let versions = VersionRange::new(0, last);
-    Some(missing(message, Key::ValidVersions, |text| {
-        let text = match message.kind {
-            MessageKind::CoordinatorKey => text,
-            MessageKind::Response => text.push("those of the request, such as "),
-            _ => text.push("the valid ones, such as "),
-        };
-        text.setting(message.syntax, Key::ValidVersions, versions)
-    }))
+    Some(missing(message, Key::ValidVersions, |text| valid_versions(message, text)))
+}
+
+/// Appends the suggestion for a message's valid versions.
+#[inline]
+fn valid_versions(message: &Message<'_>, text: Text) -> Text {
+    if message.kind == MessageKind::CoordinatorKey {
+        return text.setting(message.syntax, Key::ValidVersions, VersionRange::new(0, 0));
+    }
+    let text = text.placeholder(message.syntax, Key::ValidVersions, "\"<first>-<last>\"");
+    let text = text.push(" with the versions that you support");
+    match message.newest {
+        Some(newest @ 1..) => {
+            text.push(" (the message mentions version ").number(newest.into()).push(")")
+        }
+        _ => text,
+    }
 }
 
 #[inline]
 fn versions_are_some(message: &Message<'_>) -> Option<Verdict> {
     message.versions.known().filter(|versions| versions.is_empty())?;
-    let text = Text::new("a message without versions cannot be written")
-        .fix("write the valid ones, such as ");
-    Some(Verdict::value(
-        Key::ValidVersions,
-        text.new_range(Key::ValidVersions, VersionRange::new(0, 1)),
-    ))
+    let text = Text::new("a message needs at least one version");
+    Some(Verdict::value(Key::ValidVersions, valid_versions(message, text.fix("write "))))
 }
 
 #[inline]
 fn versions_end(message: &Message<'_>) -> Option<Verdict> {
-    let versions = message.versions.known().filter(|versions| versions.is_open_ended())?;
+    message.versions.known().filter(|versions| versions.is_open_ended())?;
     // The rule of coordinator keys says which versions they have.
     if message.kind == MessageKind::CoordinatorKey {
         return None;
     }
-    let first = versions.min().min(i16::MAX - 1);
-    let last = message.newest.unwrap_or(first).clamp(first, i16::MAX - 1);
-    let text = Text::new("valid versions end with the newest, and neither + nor 32767 is an end");
-    let text = text.fix("write a range up to the newest, such as ");
-    let text = text.new_range(Key::ValidVersions, VersionRange::new(first, last));
-    Some(Verdict::value(Key::ValidVersions, text))
+    let text = Text::new("a message's version range needs an upper bound below 32767");
+    Some(Verdict::value(Key::ValidVersions, valid_versions(message, text.fix("write "))))
 }
 
 #[inline]
@@ -197,20 +192,13 @@ fn flexible_is_given(message: &Message<'_>) -> Option<Verdict> {
         if message.kind == MessageKind::CoordinatorKey {
             return text.setting(message.syntax, Key::Flexible, VersionRange::NONE);
         }
-        let begin = text;
-        let text = begin.push("the flexible ones, such as ");
-        if let Some(first) = message.first_tagged {
-            // Fields are tagged only in flexible versions.
-            return text.setting(message.syntax, Key::Flexible, VersionRange::from(first));
+        let text = text.placeholder(message.syntax, Key::Flexible, "\"<first>+\"");
+        let text = text.push(" with the first flexible version");
+        // Tagged fields require flexible versions.
+        if message.first_tagged.is_some() {
+            return text;
         }
-        // The headers that are given must have tagged fields in these versions.
-        let text = match header_versions::first_with_tags(message) {
-            Some(first) => {
-                let flexible = VersionRange::from(first);
-                text.setting(message.syntax, Key::Flexible, flexible).or("")
-            }
-            None => return begin.setting(message.syntax, Key::Flexible, VersionRange::NONE),
-        };
+        let text = text.or("");
         let text = text.setting(message.syntax, Key::Flexible, VersionRange::NONE);
         text.push(" for a message without compact lengths and tags")
     }))
@@ -226,9 +214,9 @@ fn flexible_has_no_end(message: &Message<'_>) -> Option<Verdict> {
     {
         return None;
     }
-    let text = Text::new("flexible versions have no end, and ").range(flexible);
+    let text = Text::new("flexible versions must be open-ended, but ").range(flexible);
     let text = text
-        .push(" has")
+        .push(" is not")
         .fix("write ")
         .new_range(Key::Flexible, VersionRange::from(flexible.min()));
     Some(Verdict::value(Key::Flexible, text))
@@ -293,8 +281,8 @@ fn only_a_request(message: &Message<'_>, given: bool, key: Key) -> Option<Verdic
     if !given || message.kind == MessageKind::Request {
         return None;
     }
-    let text = Text::new("only a request has ").key(message.syntax, key);
-    let text = text.push(", and this one is `").push(word(message)).push("`").fix("remove it");
+    let text = Text::new("only a request can have ").key(message.syntax, key);
+    let text = text.push(", but this message is `").push(word(message)).push("`").fix("remove it");
     Some(Verdict::key(key, text.mark(Part::Removal(key))))
 }
 
@@ -303,8 +291,8 @@ fn only_a_record_has_a_log(message: &Message<'_>) -> Option<Verdict> {
     if !message.log.is_given() || message.kind.is_record() {
         return None;
     }
-    let text = Text::new("only the records of a log have ").key(message.syntax, Key::Log);
-    let text = text.push(", and this one is `").push(word(message)).push("`").fix("remove it");
+    let text = Text::new("only log records can have ").key(message.syntax, Key::Log);
+    let text = text.push(", but this message is `").push(word(message)).push("`").fix("remove it");
     Some(Verdict::key(Key::Log, text.mark(Part::Removal(Key::Log))))
 }
 
@@ -330,11 +318,11 @@ pub fn is_topic(name: &str) -> bool {
 fn a_log_is_a_topic(message: &Message<'_>) -> Option<Verdict> {
     message.log.known().filter(|name| !is_topic(name))?;
     let text = Text::new(
-        "a log is a topic, whose name is up to 249 ASCII letters, digits, `.`, `_` and `-`",
+        "`log` must be a topic name of up to 249 ASCII letters, digits, `.`, `_` and `-`",
     );
     let text = text.fix("write ");
-    let text = text.text_setting(message.syntax, Key::Log, topic(Some(message.kind)));
-    Some(Verdict::value(Key::Log, text.or("another topic")))
+    let text = text.placeholder(message.syntax, Key::Log, "\"<topic>\"");
+    Some(Verdict::value(Key::Log, text.push(" with the topic that stores these records")))
 }
 
 #[inline]

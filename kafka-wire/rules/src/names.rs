@@ -1,9 +1,7 @@
 //! Rules of schema names.
 
 use alloc::collections::BTreeMap;
-use alloc::format;
 use alloc::string::String;
-use alloc::vec::Vec;
 
 use crate::rule::Rule;
 use crate::{Key, Syntax, Text};
@@ -45,10 +43,11 @@ pub fn not_a_name(name: &str) -> Option<Text> {
     if is_name(name) {
         return None;
     }
-    let text = Text::new("schema names are letters and digits of ASCII, a letter first; ");
-    let text = text.quoted(name).push(" is not one").fix("write ");
+    let text =
+        Text::new("a schema name must be ASCII letters and digits and start with a letter, so ");
+    let text = text.quoted(name).push(" is invalid").fix("write ");
     let plain = pascal_case(&name.replace(|c: char| !c.is_ascii_alphanumeric(), "_"));
-    Some(if is_name(&plain) { text.new_text(Key::Name, &plain) } else { text.push("another") })
+    Some(if is_name(&plain) { text.new_text(Key::Name, &plain) } else { text.push("a valid name") })
 }
 
 /// Returns the error if a struct's name is not valid.
@@ -58,7 +57,8 @@ pub fn not_a_struct_name(name: &str, syntax: Syntax) -> Option<Text> {
     if !name.starts_with(|c: char| c.is_ascii_lowercase()) {
         return None;
     }
-    let text = Text::new("a struct's schema name starts with a capital, ").quoted(name);
+    let text =
+        Text::new("a struct's schema name must start with a capital letter, but ").quoted(name);
     let text = text.push(" does not").fix("write ");
     Some(text.text_setting(syntax, Key::Name, &pascal_case(name)))
 }
@@ -72,10 +72,8 @@ pub fn are_distinct<'n>(
     describe: impl Fn(usize) -> Option<&'n str>,
     mut report: impl FnMut(usize, Text),
 ) {
-    let names: Vec<_> = names.collect();
     let mut taken: BTreeMap<String, (usize, &str)> = BTreeMap::new();
-    let mut suggested: Vec<String> = Vec::new();
-    for &(index, name) in &names {
+    for (index, name) in names {
         let forms = [first_lower(name), snake_case(name)];
         if let Some((other, taken)) = forms.iter().find_map(|form| taken.get(form)) {
             let text = Text::new("schema name ").quoted(name);
@@ -88,15 +86,8 @@ pub fn are_distinct<'n>(
                 Some(field) => text.push(" of `").push(field).push("`"),
                 None => text,
             };
-            let is_free = |free: &String| {
-                suggested.iter().all(|other| snake_case(other) != snake_case(free))
-                    && names.iter().all(|(_, other)| snake_case(other) != snake_case(free))
-            };
-            let mut numbered = (2..).map(|number| format!("{name}{number}"));
-            let free = numbered.find(is_free).unwrap_or_default();
-            let text = text.fix("write another one, such as ");
-            report(index, text.text_setting(syntax, Key::Name, &free));
-            suggested.push(free);
+            let text = text.fix("write ").placeholder(syntax, Key::Name, "\"<name>\"");
+            report(index, text.push(" with a unique name"));
         }
         for form in forms {
             taken.entry(form).or_insert((index, name));

@@ -2,7 +2,6 @@
 
 use crate::facts::{Fact, Field, Parent, Value};
 use crate::rule::{Change, FieldRule, Group, Subject, Verdict, rules};
-use crate::text::Part;
 use crate::{Key, Primitive, Syntax, Text, VersionRange};
 
 mod advice;
@@ -16,15 +15,15 @@ pub use numbers::{are_distinct, first_gap, of_struct};
 pub(crate) const OF_FIELD: Group<FieldRule> = Group {
     subject: Subject::Tag,
     rules: rules! {
-        tagged_versions_need_a_tag: "`tagged_versions` without `tagged`" => "`tagged = 0`",
-        a_tag_is_an_int31: "a tag that is not 0 to 2147483647" => "the next free number",
+        tagged_versions_need_a_tag: "`tagged_versions` without `tagged`" => "`tagged = <tag>`",
+        a_tag_is_an_int31: "a tag that is not 0 to 2147483647" => "the tag from the schema",
         records_are_not_tagged: "tagged records" => "no tag",
-        a_tag_is_tagged_somewhere: "a field that is tagged in no version" => "`tagged_versions = \"2+\"`",
-        tagged_versions_have_no_end: "tagged versions with an end" => "`\"2+\"`",
+        a_tag_is_tagged_somewhere: "a field that is tagged in no version" => "`tagged_versions = \"<first>+\"`",
+        tagged_versions_have_no_end: "tagged versions with an upper bound" => "an open-ended range",
         tagged_versions_lie_within_versions:
-            "tagged versions outside the field's versions" => "the range that fits",
+            "tagged versions outside the field's versions" => "a range within those versions",
         tagged_versions_are_flexible:
-            "tagged versions outside the flexible ones" => "the range that fits",
+            "tagged versions outside the flexible ones" => "a range within those versions",
         tagged_versions_are_nullable_or_not:
             "null in only some of the tagged versions" => "in all of them or in none",
     },
@@ -49,7 +48,7 @@ pub const fn tagged_versions_need_a_tag(field: &Field<'_>, parent: &Parent<'_>) 
         return Some(Verdict::key(Key::TaggedVersions, text));
     }
     let text = Text::new("").key(syntax, Key::TaggedVersions).push(" without a tag").fix("add ");
-    let text = text.number_setting(syntax, Key::Tag, parent.next_tag as i128);
+    let text = text.tag_placeholder(syntax, parent.next_tag as i128);
     Some(Verdict::change(Key::TaggedVersions, text, Change::AddTag(parent.next_tag)))
 }
 
@@ -70,7 +69,8 @@ const fn never_tagged(field: &Field<'_>, parent: &Parent<'_>) -> Option<Text> {
     if !reached.is_empty() {
         return None;
     }
-    let text = Text::new("only flexible versions have tags, and ").push(whose(field, parent));
+    let text =
+        Text::new("tagged fields require flexible versions, but ").push(whose(field, parent));
     Some(has_none(text, flexible, parent))
 }
 
@@ -102,9 +102,11 @@ pub const fn not_a_tag(number: i128, free: u32, syntax: Syntax) -> Option<Text> 
     if number >= 0 && number <= i32::MAX as i128 {
         return None;
     }
-    let text =
-        Text::new("tags are 0 to 2147483647, and ").number(number).push(" is not").fix("write ");
-    Some(text.number_setting(syntax, Key::Tag, free as i128))
+    let text = Text::new("a tag must be between 0 and 2147483647, but ")
+        .number(number)
+        .push(" is not")
+        .fix("write ");
+    Some(text.tag_placeholder(syntax, free as i128))
 }
 
 /// Records cannot be tagged. Like Kafka, this accepts a tag that no version of the message reaches.
@@ -139,19 +141,15 @@ pub const fn a_tag_is_tagged_somewhere(field: &Field<'_>, parent: &Parent<'_>) -
         _ => return None,
     }
     let key = decisive(field);
-    let from = match parent.flexible {
-        Some(flexible) if !flexible.is_empty() => flexible.min(),
-        _ => 0,
-    };
-    let meant = from_later(from, field.versions);
-    let text = Text::new("the field has a tag and is tagged in no version");
+    let text = Text::new("the field has a tag but is not tagged in any version");
     let text = match (key, field.versions) {
         (Key::Versions, Some(versions)) if versions.is_empty() => {
             text.fix("remove the field").or("write ")
         }
         _ => text.fix("write "),
     };
-    Some(Verdict::range(key, text.setting(parent.syntax, key, meant), key, meant))
+    let text = text.placeholder(parent.syntax, key, "\"<first>+\"");
+    Some(Verdict::value(key, text.push(" with the first tagged version")))
 }
 
 /// A tag stays assigned forever, so tagged versions have no end.
@@ -173,8 +171,10 @@ pub const fn tagged_versions_have_no_end(
         None => VersionRange::from(tagged.min()),
     };
     let meant = from_later(meant.min(), field.versions);
-    let text =
-        Text::new("tagged versions have no end, and ").range(tagged).push(" has").fix("write ");
+    let text = Text::new("tagged versions must be open-ended, but ")
+        .range(tagged)
+        .push(" is not")
+        .fix("write ");
     if matches!(key, Key::Versions) && meant.min() > tagged.min() {
         let text = tagged_later(text, meant, field, parent).push(NEVER_RETIRED);
         return Some(Verdict::range(key, text, Key::TaggedVersions, meant));
@@ -229,6 +229,7 @@ pub const fn tagged_versions_lie_within_versions(
         _ => text,
     };
     let text = if versions.is_open_ended() { text } else { text.push(NEVER_RETIRED) };
+    let text = text.or("correct the other range");
     Some(Verdict::range(Key::TaggedVersions, text, key, meant))
 }
 
@@ -250,7 +251,7 @@ pub const fn tagged_versions_are_flexible(
     let key = decisive(field);
     let syntax = parent.syntax;
     let whose = whose(field, parent);
-    let text = Text::new("only flexible versions have tags, and ").push(whose);
+    let text = Text::new("tagged fields require flexible versions, but ").push(whose);
     if reached(flexible, tagged, parent).is_empty() {
         let text = has_none(text, flexible, parent);
         let text = text.fix("remove ").removed(syntax, Key::Tag);
@@ -265,7 +266,7 @@ pub const fn tagged_versions_are_flexible(
         if is_wrong_anyway || parent.is_never_flexible {
             let text = match parent.is_never_flexible {
                 true => text,
-                false => text.push(" (a tag needs flexible versions, and a range without an end)"),
+                false => text.push(" (a tag needs flexible versions, and an open-ended range)"),
             };
             return Some(Verdict::change(Key::Tag, text, Change::Remove(Key::Tag)));
         }
@@ -273,13 +274,8 @@ pub const fn tagged_versions_are_flexible(
             let text = without_its_own(text, field, tagged, parent);
             return Some(Verdict::key(Key::Tag, text));
         }
-        // All fields of the struct give the same advice.
-        let meant = match parent.first_tagged {
-            Some(first) if first < tagged.min() => VersionRange::from(first),
-            _ => VersionRange::from(tagged.min()),
-        };
-        let text = text.or("write ").setting(syntax, Key::Flexible, meant);
-        let text = text.push(" on ").push(whose).mark(Part::Elsewhere);
+        let text = text.or("write ").placeholder(syntax, Key::Flexible, "\"<first>+\"");
+        let text = text.push(" on ").push(whose).push(" with its first flexible version");
         let change = Change::RemoveOrMakeFlexible(Key::Tag);
         return Some(Verdict::change(Key::Tag, text, change));
     }
@@ -291,7 +287,12 @@ pub const fn tagged_versions_are_flexible(
         return Some(Verdict::range(key, text, Key::TaggedVersions, both));
     }
     let text = text.setting(syntax, key, both);
-    Some(Verdict::range(key, text.place(parent.place), key, both))
+    Some(Verdict::range(
+        key,
+        text.place(parent.place).or("correct the flexible versions"),
+        key,
+        both,
+    ))
 }
 
 /// A tagged field is nullable in all of its tagged versions or in none. In any others, the byte that
@@ -310,7 +311,7 @@ pub const fn tagged_versions_are_nullable_or_not(
     if nullable.intersect(tagged).is_empty() || nullable.contains_range(tagged) {
         return None;
     }
-    let text = Text::new("a tagged field is nullable in all of its tagged versions (");
+    let text = Text::new("a tagged field must be nullable in all of its tagged versions (");
     let text = text.range(tagged).push(") or in none, not in ").range(nullable).fix("write ");
     // A null default must be legal in the versions without the tag too.
     let meant = match (field.default, parent.syntax, field.versions) {
@@ -318,7 +319,7 @@ pub const fn tagged_versions_are_nullable_or_not(
         (Fact::Absent, Syntax::Attribute, Some(versions)) => versions,
         _ => tagged,
     };
-    let text = text.setting(parent.syntax, Key::Nullable, meant);
+    let text = text.setting(parent.syntax, Key::Nullable, meant).or("make the field non-nullable");
     Some(Verdict::range(Key::Nullable, text, Key::Nullable, meant))
 }
 

@@ -244,6 +244,21 @@ impl Text {
         self.begin_setting(syntax, key).new_range(key, value).push("`")
     }
 
+    /// Appends an attribute with a placeholder, for a value that only the user knows. It records no edit.
+    #[inline]
+    pub(crate) const fn placeholder(self, syntax: Syntax, key: Key, form: &str) -> Self {
+        self.begin_setting(syntax, key).push(form).push("`")
+    }
+
+    /// Appends the placeholder for a tag. `unused` is only right for a new field, so it is not suggested.
+    #[inline]
+    pub(crate) const fn tag_placeholder(self, syntax: Syntax, unused: i128) -> Self {
+        let text = self.placeholder(syntax, Key::Tag, "<tag>");
+        text.push(" with the field's tag from the schema (the next unused tag is ")
+            .number(unused)
+            .push(")")
+    }
+
     /// Appends two keys with their values in one pair of backticks.
     #[must_use]
     #[inline]

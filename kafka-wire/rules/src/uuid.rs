@@ -19,12 +19,13 @@ pub(crate) const fn misspelled(text: &str, syntax: Syntax) -> Option<Text> {
     } else if is_base64(text, true) {
         let text_in_urls = in_urls(text);
         with(
-            Text::new("Kafka's base64 has - and _ for + and /").fix("write "),
+            Text::new("Kafka uses URL-safe base64, with - and _ instead of + and /").fix("write "),
             &text_in_urls,
             syntax,
         )
     } else {
-        let text = Text::new("a UUID is 16 bytes in URL-safe base64").fix("write its 22 digits");
+        let text =
+            Text::new("a UUID is 16 bytes in URL-safe base64").fix("write its 22 characters");
         text.or("remove ").removed(syntax, Key::Default).push(" for zeros")
     })
 }

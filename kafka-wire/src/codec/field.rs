@@ -15,10 +15,10 @@ use crate::schema::{DefaultValue, FieldType, StructSchema};
 /// The type of a field that is not an `Option`. Errors name field `index` of `schema`.
 // rustc takes the text from this trait or from `Codec`, and merges two errors only if they are equal.
 #[diagnostic::on_unimplemented(
-    message = "`{Self}` is not a type of Kafka's protocol; add `#[derive(kafka_wire::KafkaMessage)]` (in place of `Default`) to `{Self}` if that is a struct or enum of yours without it, or write one of the types or bounds in the notes",
+    message = "`{Self}` is not a Kafka type; add `#[derive(kafka_wire::KafkaMessage)]` (in place of `Default`) to `{Self}` if it is your own struct or enum, or use one of the types or bounds in the notes",
     label = "not on the wire",
-    note = "bool, i8, i16, i32, i64, u16, u32, f64, uuid::Uuid; KafkaString, String, &str; Bytes, Vec<u8>, &[u8]; Records; a Vec of them; a struct, new type or enum over an integer with the derive, not an enum of requests or records",
-    note = "a foreign type needs an adapter, `#[kafka(with = …)]`; several values are a struct with the derive",
+    note = "bool, i8, i16, i32, i64, u16, u32, f64, uuid::Uuid; KafkaString, String, &str; Bytes, Vec<u8>, &[u8]; Records; a Vec of them; a struct, newtype or enum over an integer with the derive, not an enum of requests or records",
+    note = "a foreign type needs an adapter, `#[kafka(with = …)]`; replace a tuple with a struct that has the derive",
     note = "for a type parameter that is a message, write the bound `kafka_wire::KafkaMessageOwned` or `kafka_wire::RequestOwned`; both include `for<'de> Codec<'de>`"
 )]
 pub trait Field<'de>: Sized {
@@ -193,9 +193,9 @@ fn write_any_tagged_number<'de, T: Codec<'de>>(
 /// Same as [`Field`], for the type in an `Option`. `null` says whether the version allows null.
 #[allow(missing_docs, reason = "the items are those of `Field`")]
 #[diagnostic::on_unimplemented(
-    message = "`{Self}` cannot be null in Kafka's protocol; remove the `Option`, or add `#[derive(kafka_wire::KafkaMessage)]` (in place of `Default`) to `{Self}` if that is a struct of yours",
+    message = "`{Self}` cannot be null in Kafka's protocol; remove the `Option`, or add `#[derive(kafka_wire::KafkaMessage)]` (in place of `Default`) to `{Self}` if it is your own struct",
     label = "never null",
-    note = "strings, bytes, records, arrays and structs with the derive can be null; numbers, bools and UUIDs cannot: with `#[kafka(none = -1)]`, `None` is that value, and with `#[kafka(optional)]`, it means that the field is absent"
+    note = "strings, bytes, records, arrays and structs with the derive can be null; numbers, bools and UUIDs cannot: add `#[kafka(none = <value>)]` with the wire value that peers send for `None`, or `#[kafka(optional)]` if `None` means absent"
 )]
 pub trait OptionalField<'de>: Sized {
     const TYPE: FieldType;

@@ -15,8 +15,8 @@ use crate::schema::{DefaultValue, FieldType};
 
 /// An integer that an [`IntArray`] can contain: one of Kafka's types.
 #[diagnostic::on_unimplemented(
-    message = "an `IntArray` is of i8, i16, i32, i64, u16 or u32, and not of `{Self}`; write `kafka_wire::LazyArray` for `IntArray`",
-    label = "not an integer of Kafka's"
+    message = "an `IntArray` holds i8, i16, i32, i64, u16 or u32, not `{Self}`; use `kafka_wire::LazyArray` for other Kafka types",
+    label = "not a Kafka integer type"
 )]
 pub trait IntElement: for<'de> Codec<'de> + Copy + fmt::Debug {}
 
@@ -24,8 +24,8 @@ pub trait IntElement: for<'de> Codec<'de> + Copy + fmt::Debug {}
 /// derive reports the array itself; a `derive(Debug)` next to it must not report the element too.
 #[doc(hidden)]
 #[diagnostic::on_unimplemented(
-    message = "an `IntArray` is of i8, i16, i32, i64, u16 or u32, and not of `{Self}`; write `kafka_wire::LazyArray` for `IntArray`",
-    label = "not an integer of Kafka's"
+    message = "an `IntArray` holds i8, i16, i32, i64, u16 or u32, not `{Self}`; use `kafka_wire::LazyArray` for other Kafka types",
+    label = "not a Kafka integer type"
 )]
 pub trait DebugElement: Sized {
     /// Lists the elements. An array of no integers is always empty.

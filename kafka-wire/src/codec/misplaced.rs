@@ -19,8 +19,8 @@ pub struct Misplaced<'de, T>(PhantomData<(&'de (), T)>);
 /// then rejects them with a text of their own.
 #[doc(hidden)]
 #[diagnostic::on_unimplemented(
-    message = "an alias or another type hides an `Option`, which must stand in the field itself; write `Option<{Self}>` as the type if that can be null, or `{Self}` in its place",
-    label = "an `Option` in disguise"
+    message = "an alias or another type hides an `Option`, which the derive must see; spell out the `Option` in the field if it is nullable, or remove the `Option`",
+    label = "hidden `Option`"
 )]
 pub trait OptionInField {
     /// The number inside all options.
@@ -30,8 +30,8 @@ pub trait OptionInField {
 /// Same as [`OptionInField`], inside an `Option`: Kafka has only one null.
 #[doc(hidden)]
 #[diagnostic::on_unimplemented(
-    message = "an alias hides an `Option` in this `Option`, and Kafka has one null; write `{Self}`",
-    label = "an `Option` in disguise"
+    message = "an alias hides an `Option` in this `Option`, but Kafka has only one null; remove one `Option`",
+    label = "hidden `Option`"
 )]
 pub trait OptionInOption: OptionInField<Number = <Self as OptionInOption>::Same> {
     /// The same as `Number`.
@@ -63,8 +63,8 @@ impl<T: OptionInOption> OptionInOption for Option<T> {
 /// No type implements this: unknown tagged fields are not a field of the schema.
 #[doc(hidden)]
 #[diagnostic::on_unimplemented(
-    message = "an alias hides `TaggedFields`, which are no field of the schema; write `kafka_wire::TaggedFields` as the type, and remove the keys of the field",
-    label = "`TaggedFields` in disguise"
+    message = "an alias hides `TaggedFields`, which is not a schema field; write `kafka_wire::TaggedFields` as the type, and remove the field's attributes",
+    label = "hidden `TaggedFields`"
 )]
 pub trait UnknownTaggedFields {}
 
@@ -102,9 +102,7 @@ macro_rules! misplaced {
 
 mod libraries;
 
-pub use libraries::{
-    ArrayOfStructs, ContentOnTheWire, Milliseconds, NumberOnTheWire, OnTheWire, StructOfFields,
-};
+pub use libraries::{ArrayOfStructs, Milliseconds, OnTheWire, StructOfFields};
 
 const MISPLACED: &str = "a type that is a field by itself";
 
@@ -116,18 +114,18 @@ misplaced! {
 /// No type implements this: a number is never null.
 #[doc(hidden)]
 #[diagnostic::on_unimplemented(
-    message = "`{T}` is never null in Kafka's protocol; add `#[kafka(none = -1)]` with the value that means `None`, or `#[kafka(optional)]` if `None` means absent, or remove the `Option`",
+    message = "`{T}` is never null in Kafka's protocol; add `#[kafka(none = <value>)]` with the wire value that peers send for `None`, or `#[kafka(optional)]` if `None` means absent (inline, it is encoded as the default), or remove the `Option`",
     label = "never null",
-    note = "also remove `nullable` and a default of null; for a parameter of a generic type, write another argument"
+    note = "also remove `nullable` and `default = null`; if this is a type parameter, use a different type argument"
 )]
 pub trait NumberInOption<T> {}
 
 /// No type implements this: an alias hides an `Option` of a number, which is never null.
 #[doc(hidden)]
 #[diagnostic::on_unimplemented(
-    message = "an alias hides an `Option`, and `{Self}` is never null; write `{Self}` as the type",
-    label = "an `Option` in disguise",
-    note = "a `default = …` can stand for what is absent"
+    message = "an alias hides an `Option`, and `{Self}` is never null; write `{Self}` as the type, or spell out the `Option` and add `none = <value>` or `optional`",
+    label = "hidden `Option`",
+    note = "`none` takes the wire value that peers send for `None`; with `optional`, `None` means absent"
 )]
 pub trait OptionOfNumber {}
 

@@ -16,9 +16,9 @@ use crate::schema::FieldType;
 /// The provided methods take the form of null from [`Codec::TYPE`], so an empty impl is enough. A number has
 /// no null: encoding `None` is an error, and decoding always gives `Some`.
 #[diagnostic::on_unimplemented(
-    message = "`{Self}` cannot be null in Kafka's protocol; remove the `Option`, or add `#[derive(kafka_wire::KafkaMessage)]` (in place of `Default`) to `{Self}` if that is a struct of yours",
+    message = "`{Self}` cannot be null in Kafka's protocol; remove the `Option`, or add `#[derive(kafka_wire::KafkaMessage)]` (in place of `Default`) to `{Self}` if it is your own struct",
     label = "never null",
-    note = "strings, bytes, records, arrays and structs with the derive can be null; numbers, bools and UUIDs cannot: with `#[kafka(none = -1)]`, `None` is that value, and with `#[kafka(optional)]`, it means that the field is absent"
+    note = "strings, bytes, records, arrays and structs with the derive can be null; numbers, bools and UUIDs cannot: add `#[kafka(none = <value>)]` with the wire value that peers send for `None`, or `#[kafka(optional)]` if `None` means absent"
 )]
 pub trait Nullable<'de>: Codec<'de> {
     /// The smallest size of a value or null.

@@ -155,6 +155,9 @@ pub(super) fn entity(
 /// Same as [`rename`] for a decoded message: encodes it in `version`, renames, and decodes again.
 /// Returns whether something was changed.
 ///
+/// If anything is renamed, the decoded copy replaces the message, which resets fields with
+/// `#[kafka(skip)]` to their defaults.
+///
 /// # Errors
 /// If the message cannot be encoded in `version`, or if a changed value cannot be encoded.
 pub fn rename_message<M>(

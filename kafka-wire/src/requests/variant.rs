@@ -13,7 +13,7 @@ use crate::schema::MessageSchema;
 /// A request, or an enum of requests that another enum includes. The derive implements it.
 // The expansion reaches a variant's type only through this trait, so that rustc reports a wrong type once.
 #[diagnostic::on_unimplemented(
-    message = "`{Self}` is not a request; remove the variant, or, if that is a struct of yours and meant as one, derive `KafkaMessage` (in place of `Default`) with `#[kafka(request, …)]` (if an alias hides a `Box`, spell it out instead)",
+    message = "`{Self}` is not a request; remove the variant, or, if it is your own request struct, derive `KafkaMessage` (in place of `Default`) with `#[kafka(request, …)]` (if an alias hides a `Box`, spell it out instead)",
     label = "not a request"
 )]
 pub trait Variant<'de>: Sized {
@@ -114,7 +114,7 @@ pub trait Visitor<T> {
 
 /// A [`Visitor`] that also accepts an enum with a fallback.
 #[diagnostic::on_unimplemented(
-    message = "a server answers only the requests that its enum lists; remove the variant with `#[kafka(fallback)]`",
+    message = "a server handles only the requests that its enum lists; remove the variant with `#[kafka(fallback)]`",
     label = "has a fallback"
 )]
 pub trait FallbackVisitor {

@@ -260,7 +260,7 @@ pub const fn check_pair<R: Request>() {
     if let (Some(asked), Some(answered)) = (request.api_key, response.api_key)
         && asked != answered
     {
-        let text = Text::new(response.root.name).push(" has api key ").number(answered as i128);
+        let text = Text::new(response.root.name).push(" has API key ").number(answered as i128);
         let text = text.push(", but ").push(request.root.name).push(" has ");
         // Either side can be wrong, and the response may belong to another crate.
         let is_apart = request.versions.intersect(response.versions).is_empty();

@@ -7,6 +7,7 @@ mod both_ways;
 mod bounds;
 mod captured;
 mod conversions;
+mod forbidden_lints;
 mod hygiene;
 pub mod hygiene_pedantic;
 mod int_enums;

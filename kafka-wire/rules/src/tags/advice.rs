@@ -61,7 +61,7 @@ pub(super) const fn tagged_later(
         Some(_) => text.push(" there"),
         None => text,
     };
-    text.push(" if older versions lack it")
+    text.push(" if older versions do not have the field")
 }
 
 /// Appends the keys of a field that is tagged in `meant` and stays in all its versions. Without
@@ -97,7 +97,7 @@ pub(super) const fn has_none(text: Text, flexible: VersionRange, parent: &Parent
     let text = text.push(" is flexible in ").range(flexible);
     match (parent.is_message, parent.versions) {
         (false, Some(versions)) => text.push(", and the struct exists in ").range(versions),
-        _ => text.push(", in none of its versions"),
+        _ => text.push(", which is outside its valid versions"),
     }
 }
 

@@ -12,7 +12,7 @@ pub(crate) const OF_STRUCT: &[Rule<()>] = &[
     Rule {
         name: "tags_are_distinct",
         mistake: "a tag that another field already has",
-        instead: "the next free number",
+        instead: "the tag from the schema, or an unused tag for a new field",
         check: (),
     },
     Rule {
@@ -52,7 +52,7 @@ pub fn of_struct<'n>(
         if expected != *tag && !is_reported {
             // Peers know a field by its tag, so only the author can tell whether the number may change.
             let missing = *first_missing.get_or_insert(expected);
-            let text = Text::new("tags count up from 0, and there is no tag ");
+            let text = Text::new("tags must be consecutive from 0, but there is no tag ");
             let text = text.number(missing.into()).fix("write ");
             let text = text.number_setting(syntax, Key::Tag, expected.into());
             let text = text.push(" if no peer uses tag ").number((*tag).into());
@@ -112,7 +112,7 @@ fn report_duplicates<'n>(
             let next = i128::from(free_tag(field));
             let text = Text::new("tag ").number(tag.into()).push(" is already taken by `");
             let text = text.push(name(first)).push("`").fix("write ");
-            report(field, Verdict::value(Key::Tag, text.number_setting(syntax, Key::Tag, next)));
+            report(field, Verdict::value(Key::Tag, text.tag_placeholder(syntax, next)));
             renumbered.push((field, next));
         }
     }

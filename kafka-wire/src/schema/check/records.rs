@@ -53,7 +53,7 @@ const fn check_value(types: &[RecordType], variants: &[&str], index: usize) {
     let text = text.number(row.record_type as i128).push(", which `").push(other);
     panic(
         &text.push(
-            "` has already; remove the variant, or correct the api key if the records differ",
+            "` already uses; remove the variant, or correct the API key if the records differ",
         ),
     );
 }
@@ -128,11 +128,11 @@ const fn is_of_kind(
     }
     let text = Text::new("`").push(variant);
     let text = text.push(match kind {
-        MessageKind::Metadata => "`, which holds one message, holds a `metadata` message",
-        MessageKind::CoordinatorKey => "` holds a `coordinator_key` first",
-        _ => "` holds a `coordinator_value` second",
+        MessageKind::Metadata => "` has one field, so it must hold a `metadata` message",
+        MessageKind::CoordinatorKey => "` must hold a `coordinator_key` first",
+        _ => "` must hold a `coordinator_value` second",
     });
-    let text = text.push(", and ").push(schema.root.name).push(" is a `");
+    let text = text.push(", but ").push(schema.root.name).push(" is a `");
     let text = text.push(schema.kind.word(Syntax::Attribute)).push("`");
     let text = match (kind, other) {
         (_, Some(other)) if is_kind(other, kind) => {
@@ -155,7 +155,7 @@ const fn is_of_kind(
             text.push("; remove the variant, or write the key of ").push(value.root.name)
         }
         (MessageKind::CoordinatorKey, _) if is_kind(schema, MessageKind::Metadata) => {
-            let text = text.push(", which has a value alone, as in `").push(variant).push("(");
+            let text = text.push(", which has no key, as in `").push(variant).push("(");
             text.push(schema.root.name).push(")`")
         }
         (_, Some(_)) => text.push("; remove the variant"),
@@ -257,7 +257,7 @@ const fn log_of(first: &MessageSchema, schema: &MessageSchema, is_taken: bool) -
         (Some(log), Some(here)) if !is_same_name(log, here) => {
             let text = Text::new(other).push(" is a record of the log ").quoted(log);
             let text = text.push(", and ").push(name).push(" of ").quoted(here);
-            let text = text.push(", which numbers its records on its own; ");
+            let text = text.push(", which numbers its record types separately; ");
             if is_taken {
                 return Some(text.push("remove the variant"));
             }
@@ -274,7 +274,7 @@ const fn log_of(first: &MessageSchema, schema: &MessageSchema, is_taken: bool) -
 #[inline]
 const fn lacks_log(name: &str, log: &str, lacking: &str) -> Text {
     let text = Text::new(name).push(" is a record of the log ").quoted(log).push(", and ");
-    let text = text.push(lacking).push(" does not say of which it is; add ");
+    let text = text.push(lacking).push(" does not name its log; add ");
     text.text_setting(Syntax::Attribute, Key::Log, log).push(" to `").push(lacking).push("`")
 }
 

@@ -22,11 +22,11 @@ pub const fn check_api_key(apis: &[RequestApi], variants: &[&str], index: usize,
     let mut names = variants;
     while let ([other, others @ ..], [other_name, other_names @ ..]) = (before, names) {
         if other.api_key.0 == api.api_key.0 {
-            let text = variant(name).push(" has api key ").number(api.api_key.0 as i128);
+            let text = variant(name).push(" has API key ").number(api.api_key.0 as i128);
             let text =
-                text.push(", which `").push(other_name).push("` has already; remove the variant");
+                text.push(", which `").push(other_name).push("` already uses; remove the variant");
             if !is_same_name(api.schema.root.name, other.schema.root.name) {
-                panic(&text.push(", or correct the api key of one request and its response"));
+                panic(&text.push(", or correct the API key of one request and its response"));
             }
             let all = served_by_all(apis, api);
             let text = match other.versions.contains_range(all) {
@@ -77,9 +77,9 @@ pub const fn check_served(
     }
     if api.versions.is_empty() && !both.is_empty() {
         let newest = VersionRange::new(both.max(), both.max());
-        let text = variant(name).push(" is served in no version: version ");
+        let text = variant(name).push(" has no version to serve: version ");
         let text = text.number(both.max() as i128).push(" of ").push(api.schema.root.name);
-        let text = text.push(" may still change; write ");
+        let text = text.push(" is unstable; write ");
         let text = text.setting(Syntax::Attribute, Key::Versions, newest);
         panic(&text.push(" on the variant to serve it"));
     }

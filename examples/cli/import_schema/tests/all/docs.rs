@@ -114,9 +114,9 @@ fn orphaned_docs_are_reported() {
     folder.write("rust/disk_report.rs", &documented);
     folder.write("schemas/DiskReport.json", &DISK.replace("\"Path\"", "\"Place\""));
     let expected = format!(
-        "{}: docs without a place: DiskReport.Disk.path: Where it is, or was.\n\
+        "{}: dropped the docs of a removed or renamed item: DiskReport.Disk.path: Where it is, or was.\n\
          1 of 2 files written; the others are unchanged\n",
-        folder.path.join("rust/disk_report.rs").display()
+        folder.path.join("rust").join("disk_report.rs").display()
     );
     assert_eq!(stdout(&folder.import(&[])), expected);
 }

@@ -74,7 +74,7 @@ fn a_file_without_a_schema_is_a_difference() {
     folder.write("rust/helpers.rs", "//! Somebody's own.\n");
     let output = folder.import(&["--check"]);
     assert_eq!(output.status.code(), Some(1));
-    let path = folder.path.join("rust/old_report.rs");
+    let path = folder.path.join("rust").join("old_report.rs");
     assert_eq!(stdout(&output), format!("{}: there is no schema for it\n", path.display()));
 }
 
@@ -92,7 +92,7 @@ fn writing_some_files_reports_files_of_other_schemas() {
         format!(
             "{}: there is no schema for it; remove it\n\
              2 of 2 files written; the others are unchanged\n",
-            folder.path.join("rust/disk_report.rs").display()
+            folder.path.join("rust").join("disk_report.rs").display()
         )
     );
 }
@@ -127,7 +127,7 @@ fn mistakes_are_reported_and_nothing_is_written() {
     folder.write("schemas/b/Broken.json", "{\n  \"type\": data\n}\n");
     let output = folder.import(&[]);
     assert_eq!(output.status.code(), Some(1));
-    let b = folder.path.join("schemas/b");
+    let b = folder.path.join("schemas").join("b");
     let expected = [
         format!("{}:2: no JSON: Unexpected word", b.join("Broken.json").display()),
         format!(
@@ -177,7 +177,7 @@ fn reports_wrong_usage() {
         assert!(said.starts_with("import_schema: ") || said.starts_with("error: "), "{said}");
     }
     let output = run(&[&folder.path.join("latin1"), "--out".as_ref(), &rust]);
-    let file = folder.path.join("latin1/Report.json");
+    let file = folder.path.join("latin1").join("Report.json");
     assert_eq!(
         String::from_utf8(output.stderr).unwrap(),
         format!("import_schema: {}: line 1 is not valid UTF-8; save it as UTF-8\n", file.display())

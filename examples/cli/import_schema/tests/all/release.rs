@@ -55,7 +55,7 @@ fn the_library_negotiates_and_serves_a_new_release_and_old_code_stays() {
     assert_eq!(
         stdout(&output),
         "3 of 3 files written; the others are unchanged\n\
-         left out, because only the base has them: DeleteGroupsRequest, DeleteGroupsResponse\n",
+         omitted because they exist only in the base: DeleteGroupsRequest, DeleteGroupsResponse\n",
         "{output:?}"
     );
     project.run(include_str!("data/release.rs"));
