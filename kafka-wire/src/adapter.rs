@@ -63,16 +63,17 @@ pub trait Adapter<T> {
     /// If `T` cannot hold the value. Decoding then fails with this text and the field's path.
     fn from_wire(wire: Self::Wire) -> Result<T, &'static str>;
 
-    /// What the field holds by default if [`from_wire`](Self::from_wire) refuses the field's default.
-    /// It does not count as that default, so give a field `none` if the bytes can lack it.
+    /// The value to use if [`from_wire`](Self::from_wire) rejects the field's default. The
+    /// placeholder is not treated as that default, so give the field a `none` attribute if it can
+    /// be absent on the wire.
     fn placeholder() -> T;
 }
 
 /// The [`Adapter`] for a [`Duration`] in milliseconds. `with = Millis` is an int32, like most of Kafka's
 /// timeouts, and `with = Millis<i64>` is an int64.
 ///
-/// Encoding drops parts of a millisecond, and refuses a duration that the integer cannot hold. Decoding
-/// refuses a negative number. Where -1 means "none", write `none = -1` on an `Option<Duration>`.
+/// Encoding truncates to whole milliseconds and fails if the integer overflows. Decoding rejects
+/// negative numbers. Where -1 means "none", write `none = -1` on an `Option<Duration>`.
 ///
 /// ```
 /// use std::time::Duration;

@@ -9,9 +9,8 @@ use crate::version::{ApiVersion, VersionRange};
 
 /// The number of an API. A request's header contains it as an int16: two bytes, big-endian.
 ///
-/// Every int16 is a valid `ApiKey`. The APIs of Kafka 4.4 have constants and a table of versions.
-/// For any other number, such as an API of a later Kafka or of your own, nothing but the number is
-/// known.
+/// Every int16 is a valid `ApiKey`. The APIs of Kafka 4.4 have constants and version information.
+/// Other keys, such as custom APIs or those of a later Kafka, carry only their number.
 ///
 /// ```
 /// use kafka_wire::{ApiKey, VersionRange};
@@ -60,7 +59,7 @@ impl ApiKey {
         }
     }
 
-    /// The servers that answer the API; empty for a dropped API or an unknown number.
+    /// The listeners that serve the API; empty for a removed or unknown API.
     #[must_use]
     pub const fn listeners(self) -> &'static [Listener] {
         table::listeners(self.0)

@@ -151,16 +151,16 @@ pub trait Codec<'de>: Default {
     /// encoded in a tagged field, and can be omitted in a version without the field.
     fn is_default(&self, default: DefaultValue) -> bool;
 
-    /// The value for a field's default in the schema. The provided method returns the type's own
-    /// default whatever the field says, so a type whose fields have other defaults must implement
-    /// it. The round-trip assertions of the feature `values` report a type that does not.
+    /// Builds the value for a field's schema default. The provided method ignores `default` and
+    /// returns the type's own default, so override it if fields of this type declare other
+    /// defaults. The round-trip assertions of the `values` feature detect a missing override.
     #[inline(always)]
     fn from_default(default: DefaultValue) -> Self {
         let _ = default;
         Self::default()
     }
 
-    /// The faster ways in which the runtime reads and writes this type.
+    /// The fast paths that the runtime uses to read and write this type.
     #[doc(hidden)]
     const METHODS: Methods<'de, Self> = Methods::BY_HAND;
 }

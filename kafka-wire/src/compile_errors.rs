@@ -1,5 +1,5 @@
-//! Names for rustc's notes. A note prints the first public path of a trait or type, and the name of this
-//! module says what they are for.
+//! Re-exports for rustc's diagnostics. A note prints an item's first public path, so this module's
+//! name tells the reader that these items exist only to produce compile errors.
 
 pub use crate::codec::{
     ArrayOfStructs, DebugElement, Disguised, DisguisedInOption, LazyElement, Milliseconds,

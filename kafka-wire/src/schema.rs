@@ -36,7 +36,7 @@ pub struct MessageSchema {
     pub versions: VersionRange,
     /// The versions with compact lengths and tagged fields. They may extend beyond `versions`.
     pub flexible: VersionRange,
-    /// The servers that answer this request; empty for other kinds.
+    /// The listeners that serve this request; empty for other kinds.
     pub listeners: &'static [Listener],
     /// Whether the highest version of this request may still change.
     pub latest_version_unstable: bool,
@@ -79,7 +79,8 @@ pub struct FieldSchema {
     pub tag: Option<u32>,
     /// The versions in which the field is tagged; none without a tag.
     pub tagged_versions: VersionRange,
-    /// Whether the attribute repeats `versions` as `tagged_versions`. Only errors make the difference.
+    /// Whether the attribute repeats `versions` as `tagged_versions`. This affects only error
+    /// messages.
     pub(crate) repeats_versions: bool,
     /// Whether the field has `optional`, so that its `None` is written as the default.
     pub(crate) optional: bool,

@@ -1,4 +1,4 @@
-//! What the derive's code does with a field.
+//! The traits through which generated code reads and writes a field.
 //!
 //! The expansion reaches a field's type through only one trait, so that rustc reports a type without a
 //! codec once. The blanket impls seal the traits. `read` and `write` belong to the walk; they are out of
@@ -26,7 +26,7 @@ pub trait Field<'de>: Sized {
     type Type;
     /// Same as [`Codec::TYPE`].
     const TYPE: FieldType;
-    /// What is known of the bytes before a value is read or written.
+    /// The type's compile-time wire layout.
     const LAYOUT: WireLayout;
 
     /// Same as [`Codec::from_default`].

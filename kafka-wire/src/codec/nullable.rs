@@ -117,7 +117,7 @@ pub trait Nullable<'de>: Codec<'de> {
         value.encode(writer)
     }
 
-    /// Writes null if room is ready, and returns whether it did.
+    /// Writes null if it fits in the spare capacity, and returns whether it did.
     #[doc(hidden)]
     #[inline(always)]
     fn null_in_room(writer: &mut Writer) -> bool {
@@ -164,7 +164,8 @@ pub trait Nullable<'de>: Codec<'de> {
     }
 }
 
-/// Whether a value has other bytes where it can be null. Only a struct has: one byte before it.
+/// Whether being nullable changes a value's encoding. This is true only for structs, which get a
+/// presence byte.
 pub(super) const fn has_presence_byte<'de, T: Codec<'de>>() -> bool {
     matches!(T::TYPE, FieldType::Struct(_))
 }

@@ -34,8 +34,7 @@ use visit::Visit;
 
 /// A name, id or address in a message, of a topic, group, node or host.
 ///
-/// [`rename`] visits them in the order of the bytes. To change one, change its
-/// [`value`](Self::value).
+/// [`rename`] visits them in wire order. To replace one, set its [`value`](Self::value).
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct Named<'a> {
@@ -43,8 +42,8 @@ pub struct Named<'a> {
     pub entity: EntityType,
     /// The field that has the value.
     pub field: &'static FieldSchema,
-    /// The node that a host or port belongs to, if the struct or an enclosing one has the node id
-    /// before it. This is the original id, not a changed one.
+    /// For a host or port, the id of its node, if that id appears earlier in the same or an
+    /// enclosing struct. This is the id before any renaming.
     pub node_id: Option<i32>,
     /// The value. Change it to replace the original.
     pub value: NameValue<'a>,
@@ -71,8 +70,8 @@ pub enum NameValue<'a> {
 /// that identify nothing: null, an empty text, a negative id, a zero UUID. All other bytes stay the
 /// same. Returns `None` if nothing was changed.
 ///
-/// For the catalogue, a table over all fields says what they identify. In your own messages, the
-/// attribute `entity` says it.
+/// For catalogue messages, a built-in table says what each field identifies. In custom messages,
+/// use the `entity` attribute.
 ///
 /// ```
 /// use kafka_wire::gateway::{NameValue, rename};
@@ -178,8 +177,8 @@ where
 }
 
 impl RequestFrame {
-    /// Renames in the request's body with [`rename`](crate::gateway::rename). Returns whether
-    /// something was changed.
+    /// Applies [`rename`](crate::gateway::rename) to the request body. Returns whether anything
+    /// changed.
     ///
     /// # Errors
     /// Same as `rename`, and if the catalogue lacks the API. The frame is then unchanged.
@@ -205,9 +204,9 @@ impl RequestFrame {
 }
 
 impl ResponseFrame {
-    /// Renames in the response's body with [`rename`](crate::gateway::rename). Returns whether
-    /// something was changed. For the response to an Envelope, `enveloped` is the request inside:
-    /// [`Paired`](crate::pairing::Paired) has it.
+    /// Applies [`rename`](crate::gateway::rename) to the response body. Returns whether anything
+    /// changed. For an Envelope response, pass the inner request from
+    /// [`Paired`](crate::pairing::Paired) as `enveloped`.
     ///
     /// # Errors
     /// Same as `rename`, and if the catalogue lacks the API. The frame is then unchanged.

@@ -1,4 +1,4 @@
-//! Values of messages without their types.
+//! Dynamically typed message values.
 
 use alloc::string::String;
 use alloc::vec::Vec;

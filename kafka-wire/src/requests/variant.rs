@@ -42,8 +42,8 @@ pub trait Variant<'de>: Sized {
         variant: impl FnOnce(Self) -> R,
     ) -> Result<Received<R>, RequestError>;
 
-    /// Encodes the request after `header`; `None` for a variant that nothing may read. It takes no `self`, so
-    /// that it cannot be confused with a method of the user's.
+    /// Encodes the request after `header`; `None` for a variant with `#[expect(dead_code)]`. It
+    /// takes no `self`, so that it cannot clash with a user-defined method.
     #[doc(hidden)]
     fn write_variant(_: &Self, _: RequestHeader) -> Option<Result<RequestFrame, EncodeError>> {
         None
@@ -100,7 +100,7 @@ pub trait VisitVariants<V> {
     fn visit_variants(visitor: &mut V);
 }
 
-/// Does something for the type `T`. See [`VisitVariants`].
+/// A visitor for the type `T`. See [`VisitVariants`].
 pub trait Visitor<T> {
     /// Called for the variant that holds a `T`.
     fn visit(&mut self);

@@ -11,12 +11,13 @@ use core::fmt;
 use super::{DefaultValue, FieldSchema};
 use crate::version::ApiVersion;
 
-/// Encodes what a type makes of a default, in a version that is not flexible; `None` if encoding fails.
+/// Builds a type's value from a default and encodes it in a non-flexible version; `None` on
+/// failure.
 type MakeDefault = fn(DefaultValue, ApiVersion) -> Option<Vec<u8>>;
 
 #[derive(Clone, Copy)]
 pub(crate) struct RustField {
-    /// What the type on the wire makes of a default, if only that type knows.
+    /// Builds the default, for a wire type that has its own conversion.
     #[cfg(any(feature = "values", feature = "evolution"))]
     pub(crate) make_default: Option<MakeDefault>,
     /// With an adapter: whether the value of a default decodes, and is encoded as the same value.
@@ -45,7 +46,7 @@ impl RustField {
     }
 }
 
-/// It is not a part of what the schema says, so all are equal.
+/// Always equal, because these details are not part of the wire schema.
 impl PartialEq for RustField {
     fn eq(&self, _: &Self) -> bool {
         true

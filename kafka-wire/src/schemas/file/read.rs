@@ -190,7 +190,7 @@ fn listeners(object: &Object<'_>) -> Vec<String> {
     const GONE: &str = "zkBroker";
     let mut listeners = object.texts("listeners").unwrap_or_default();
     if !object.errors().is_strict() && listeners.iter().any(|listener| listener == GONE) {
-        let note = "Kafka has no listener zkBroker since 4.0; it changes no byte and is left out";
+        let note = "Kafka has no listener zkBroker since 4.0; ignored (no effect on the encoding)";
         object.errors().note(&object.at("listeners"), note);
         listeners.retain(|listener| listener != GONE);
     }
@@ -204,7 +204,7 @@ fn entity(object: &Object<'_>) -> Option<String> {
         return Some(entity);
     }
     let note =
-        format!("\"{entity}\" is no entity type of Kafka's; it changes no byte and is left out");
+        format!("\"{entity}\" is not a Kafka entity type; ignored (no effect on the encoding)");
     object.errors().note(&object.at("entityType"), note);
     None
 }

@@ -23,8 +23,8 @@ fn words_of_old_generators_and_forks_are_noted() {
     assert_eq!(
         stderr(&output),
         format!(
-            "note: {path}:5: OldRequest: Kafka has no listener zkBroker since 4.0; it changes no byte and is left out\n\
-             note: {path}:10: OldRequest.StreamId: \"streamId\" is no entity type of Kafka's; it changes no byte and is left out\n"
+            "note: {path}:5: OldRequest: Kafka has no listener zkBroker since 4.0; ignored (no effect on the encoding)\n\
+             note: {path}:10: OldRequest.StreamId: \"streamId\" is not a Kafka entity type; ignored (no effect on the encoding)\n"
         )
     );
     let rust = folder.read("rust/old.rs");
