@@ -1,4 +1,4 @@
-//! Mistakes as data, and the one function that puts them into words.
+//! Structured diagnostics and their rendering as compile errors.
 
 use std::fmt;
 use std::panic::Location;
@@ -9,12 +9,12 @@ use quote::ToTokens;
 
 use crate::keys::Key;
 
-/// A mistake in the input.
+/// An error in the derive input.
 pub(crate) struct Diagnostic {
-    /// The smallest tokens that must change.
+    /// The smallest span of tokens that must change.
     pub(crate) at: TokenStream,
     problem: String,
-    /// Alternatives, the likeliest first.
+    /// Alternative fixes, most likely first.
     pub(crate) fixes: Vec<Fix>,
     #[cfg_attr(not(test), expect(dead_code, reason = "tests tell errors apart by it"))]
     pub(crate) origin: Origin,
@@ -28,24 +28,26 @@ pub(crate) enum Origin {
     Rule(&'static str),
 }
 
-/// A way to remove a mistake.
+/// A suggested fix. It contains a concrete value only if that value follows from the user's tokens
+/// or from Kafka's schema.
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) enum Fix {
-    /// Adds a key or replaces its value. The value of a flag is empty.
+    /// Adds an attribute or replaces its value. The value of a flag is empty.
     Set(Key, String),
     Remove(Key),
-    /// Removes the key at the error, which may be unknown or given twice.
+    /// Removes the attribute that the error points at, which may be unknown or a duplicate.
     RemoveEntry,
-    /// Replaces the key at the error, and keeps its value.
+    /// Renames the attribute that the error points at and keeps its value.
     Rename(Key),
-    /// Replaces the type at the error, or else the type of the field.
+    /// Replaces the type that the error points at, or otherwise the field's type.
     ChangeType(String),
-    /// A sentence, and the edits that carry it out. It has none if only a person can follow it.
+    /// A custom sentence and the edits that apply it. The list is empty if the fix is not
+    /// machine-applicable.
     Sentence(String, Vec<Self>),
 }
 
 impl Fix {
-    /// Advice that is not an edit, such as "move the inner array into a struct".
+    /// A suggestion that is not machine-applicable, such as "move the inner array into a struct".
     pub(crate) fn manual(advice: impl Into<String>) -> Self {
         Self::Sentence(advice.into(), Vec::new())
     }
@@ -80,12 +82,12 @@ impl Fix {
         }
     }
 
-    /// Sets a key to text in quotes.
+    /// Sets an attribute to a string literal.
     pub(crate) fn set_quoted(key: Key, text: impl fmt::Display) -> Self {
         Self::Set(key, format!("\"{text}\""))
     }
 
-    /// Replaces the key at the error, and its value, with this fix.
+    /// Makes this fix replace the whole attribute that the error points at.
     pub(crate) fn instead_of_entry(self) -> Self {
         let sentence = match &self {
             Self::Set(key, value) => format!("write `{}`", key.entry(value)),
@@ -144,7 +146,7 @@ impl fmt::Display for Diagnostic {
 /// Proof that the item has an error, and so does not compile. Only [`Diagnostics`] creates it.
 pub(crate) struct Reported(());
 
-/// The mistakes in one item. Nothing removes or changes an earlier one.
+/// An append-only list of the errors in one item.
 #[derive(Default)]
 pub(crate) struct Diagnostics(Vec<Diagnostic>);
 
@@ -158,7 +160,7 @@ impl Diagnostics {
         self.push(at.into_token_stream(), problem.into(), Origin::Derive(Location::caller()))
     }
 
-    /// Reports the verdict of the rule with this name.
+    /// Reports a violation of the named rule.
     pub(crate) fn report_rule(
         &mut self,
         at: impl ToTokens,
@@ -179,8 +181,8 @@ impl Diagnostics {
         &self.0
     }
 
-    /// Proof of an error in the item named `at`. If no check has said why the item has no model, that is
-    /// the error.
+    /// Returns proof that the item named `at` has an error. If no check has reported one, this
+    /// reports an internal error.
     pub(crate) fn reported(&mut self, at: impl ToTokens) -> Reported {
         if self.0.is_empty() {
             self.report(at, "the derive cannot read this type, which is a bug in kafka-derive");
@@ -195,7 +197,7 @@ impl Diagnostics {
         (self.0.len() == before).then_some(result)
     }
 
-    /// A `compile_error!` for each mistake, in the order of the source.
+    /// Emits a `compile_error!` for each error, in source order.
     pub(crate) fn into_compile_errors(self) -> TokenStream {
         let error = |error: &Diagnostic| syn::Error::new_spanned(&error.at, error);
         let mut errors: Vec<_> = self.0.iter().map(error).collect();
@@ -210,7 +212,8 @@ impl Diagnostics {
     }
 }
 
-/// The group around a macro's fragment has the span of `$name`, and its content that of the argument.
+/// Unwraps the invisible group around a macro fragment. The group's span points at `$name`, while
+/// its contents point at the macro argument.
 fn without_invisible_group(token: TokenTree) -> TokenStream {
     match token {
         TokenTree::Group(group) if group.delimiter() == Delimiter::None => group.stream(),

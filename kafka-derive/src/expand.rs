@@ -44,7 +44,7 @@ mod tags;
 mod variants;
 mod wrapper;
 
-/// Generates everything for the derive's input but its errors.
+/// Generates all output except the compile errors.
 pub(crate) fn item(input: &DeriveInput, analysis: &Analysis) -> TokenStream {
     let impls = match &analysis.output {
         Output::Impls(model) => impls(model),
@@ -68,7 +68,7 @@ fn impls(model: &Model) -> TokenStream {
     }
 }
 
-/// Generates impls that do nothing next to the errors, so that no other error follows.
+/// Generates no-op impls for a type with errors, to prevent follow-on errors.
 fn stubs(input: &DeriveInput, stubs: &Stubs) -> TokenStream {
     let ident = &input.ident;
     let generics = &input.generics;
@@ -78,7 +78,7 @@ fn stubs(input: &DeriveInput, stubs: &Stubs) -> TokenStream {
     match stubs.role {
         Role::Requests => requests(),
         Role::Records => records(),
-        // Each list has a block of its own, because both define the same helpers.
+        // Each expansion gets a separate block, because both define the same helpers.
         Role::AnyEnum => {
             let codec = codec();
             let lists = [requests(), records()];
@@ -88,7 +88,7 @@ fn stubs(input: &DeriveInput, stubs: &Stubs) -> TokenStream {
     }
 }
 
-/// The checks that are left to rustc, each at the tokens that would be wrong.
+/// Generates the checks that are deferred to rustc, each spanned at the offending tokens.
 fn assertions(assertions: &[Assertion]) -> TokenStream {
     let all = assertions.iter().map(|Assertion { ty, key, also, on }| {
         let known = quote!(__kafka::Known::<#ty>);
@@ -101,8 +101,8 @@ fn assertions(assertions: &[Assertion]) -> TokenStream {
     const_checks::evaluated(all)
 }
 
-/// Puts `impls` into a block that imports the runtime, or its re-export in `crate = …`. If the path leads
-/// nowhere, rustc reports this import instead of every name in the expansion.
+/// Wraps `impls` in a block that imports the runtime, or its re-export from `crate = …`. If the
+/// path does not resolve, rustc reports this import instead of every name in the expansion.
 fn imported(impls: TokenStream, re_export: Option<&Path>) -> TokenStream {
     let import = re_export.map_or_else(
         || quote!(::kafka_wire::__private as __kafka),

@@ -1,4 +1,4 @@
-//! Tests fixes as data: applies each one to the source, and validates the result.
+//! Tests suggested fixes by applying each one to the source and validating the result.
 
 use std::ops::Range;
 use std::path::Path;
@@ -59,7 +59,7 @@ fn has_key(entry: &TokenStream, key: Key) -> bool {
     Key::named(&name, tokens.next().is_some()) == Some(key)
 }
 
-/// The edits that carry out a fix; none if only a person can.
+/// The edits that apply a fix; empty if it is not machine-applicable.
 fn edits_of(fix: &Fix) -> &[Fix] {
     if let Fix::Sentence(_, edits) = fix { edits } else { std::slice::from_ref(fix) }
 }

@@ -1,5 +1,6 @@
-//! Tables that guess what a mistake was meant to be. A guess goes into the error and nowhere else: if
-//! the corrected input breaks a rule, the next compilation says so.
+//! Suggestions for common mistakes. A suggestion appears only in the error message and never
+//! affects validation, so if the corrected input breaks another rule, the next compilation reports
+//! it.
 
 mod code;
 mod json;

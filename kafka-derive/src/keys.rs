@@ -1,4 +1,5 @@
-//! The keys of the attribute language: their names, their places, and their rows in `ATTRIBUTES.md`.
+//! The attributes inside `#[kafka(…)]`: their names, where they apply, and their rows in
+//! `ATTRIBUTES.md`.
 
 use std::fmt;
 
@@ -44,13 +45,14 @@ impl fmt::Display for Place {
     }
 }
 
-/// A use of a key: `versions` means one thing on a message and another on a field.
+/// One meaning of an attribute. For example, `versions` has different meanings on a message and on
+/// a field.
 #[cfg_attr(not(test), expect(dead_code, reason = "a test compares the reference with the rows"))]
 struct Use {
     places: &'static [Place],
     /// A plausible value; empty for a flag.
     example: &'static str,
-    /// The places, in the reference's words.
+    /// The "Applies to" column in `ATTRIBUTES.md`.
     on: &'static str,
     meaning: &'static str,
 }
@@ -75,7 +77,7 @@ macro_rules! keys {
                 }
             }
 
-            /// `response` is two keys: the kind without a value, and the response type with one.
+            /// `response` is two attributes: the kind without a value, and the response type with one.
             pub(crate) fn named(name: &str, has_value: bool) -> Option<Self> {
                 match name {
                     "response" if !has_value => Some(Self::Kind(Kind::Response)),
@@ -221,12 +223,12 @@ impl Key {
         Self::kinds().chain(Self::WITHOUT_KINDS.iter().copied())
     }
 
-    /// The key for a property in a verdict; `None` for the kind and the type.
+    /// The attribute for a `kafka-rules` property; `None` for the message kind and the field type.
     pub(crate) fn from_rule(key: kafka_rules::Key) -> Option<Self> {
         Self::named(key.name(Syntax::Attribute), true)
     }
 
-    /// The places where the key belongs. A place can occur twice.
+    /// The places where the attribute belongs. A place can occur twice.
     pub(crate) fn places(self) -> impl Iterator<Item = Place> {
         self.uses().iter().flat_map(|one| one.places).copied()
     }
@@ -239,7 +241,7 @@ impl Key {
         self.uses().iter().all(|one| one.example.is_empty())
     }
 
-    /// Whether a struct with this key needs a kind.
+    /// Whether a struct with this attribute needs a kind.
     pub(crate) fn is_for_messages(self) -> bool {
         use Key::{ApiKey, Flexible, HeaderVersions, Log};
         self.is_for_requests() || matches!(self, ApiKey | Flexible | HeaderVersions | Log)
@@ -249,7 +251,7 @@ impl Key {
         matches!(self, Self::Response | Self::Listeners | Self::LatestVersionUnstable)
     }
 
-    /// The key with a value, as an attribute contains it.
+    /// Formats the attribute with `value`.
     pub(crate) fn entry(self, value: &str) -> String {
         match self {
             _ if value.is_empty() => self.to_string(),

@@ -1,5 +1,5 @@
-// If a link is defined twice, the first definition counts: in these docs the link leads to the
-// macro, and in the README to the file.
+// The first definition of a link wins, so these links lead to the macro in rustdoc and to the files
+// in the README.
 #![doc = "[attribute reference]: macro@crate::KafkaMessage\n"]
 #![doc = "[compile errors]: macro@crate::KafkaMessage#compile-errors\n\n"]
 #![doc = include_str!("../README.md")]
@@ -43,10 +43,10 @@ mod validate;
 /// }
 /// ```
 ///
-/// The common keys in `#[kafka(…)]`:
+/// The common attributes in `#[kafka(…)]`:
 ///
 /// - On a message: its kind (`request`, `response` or `data`), `versions` and `flexible`. A request and a
-///   response also need `api_key`, and a request needs `response`. A nested struct needs no key.
+///   response also need `api_key`, and a request needs `response`. A nested struct needs no attribute.
 /// - On a field: `versions`, `default`, `tagged`, `nullable` and `ignorable`; `none`, `optional`, `with` and
 ///   `skip` for types that you already have.
 /// - On an enum: `requests` or `records`. An enum of numbers has a `repr`, and a variant with `fallback`.

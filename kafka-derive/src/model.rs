@@ -11,13 +11,13 @@ use syn::{Generics, Ident, Path, Type, Visibility};
 use crate::diagnostic::Reported;
 use crate::types::Int;
 
-/// What to expand.
+/// The input to code generation.
 pub(crate) struct Analysis {
     /// The path in `crate = …`.
     pub(crate) re_export: Option<Path>,
     pub(crate) output: Output,
     pub(crate) assertions: Vec<Assertion>,
-    /// They do not depend on the output, so that a type with mistakes has them too.
+    /// Separate from `output`, so that a type with errors still gets its setters.
     pub(crate) setters: Vec<Setter>,
 }
 
@@ -31,16 +31,16 @@ pub(crate) struct Setter {
 #[expect(clippy::large_enum_variant, reason = "there is one of it")]
 pub(crate) enum Output {
     Impls(Model),
-    /// Only an item with an error gets stubs: they would lose every value.
+    /// Stub impls. They cannot encode or decode, so they require proof of an error.
     Stubs(Stubs, Reported),
     /// The type is unsized, so it can have no impl at all.
     Nothing(Reported),
 }
 
-/// The impls of a type with mistakes. They do nothing, and keep its uses from failing too.
+/// No-op impls for a type with errors. They prevent follow-on errors where the type is used.
 pub(crate) struct Stubs {
     pub(crate) role: Role,
-    /// The parts without mistakes, for rustc's checks between types.
+    /// The valid parts of the type, for rustc's cross-type checks.
     pub(crate) known: Option<Model>,
     pub(crate) response: Option<Type>,
     pub(crate) std_traits: bool,
@@ -51,7 +51,7 @@ pub(crate) struct Stubs {
 pub(crate) enum Role {
     /// As the type of a field.
     Field,
-    /// As the type of a field that is this integer.
+    /// As a field that is encoded as this integer.
     Integer(Int),
     Message(Kind),
     /// As a field, or as a message of any kind.
@@ -62,12 +62,12 @@ pub(crate) enum Role {
     AnyEnum,
 }
 
-/// A key that mentions null on a type that is not spelled `Option`. Only rustc knows whether the type is
-/// an alias of one, and so which error to report.
+/// A nullability attribute on a type that is not spelled `Option`. Only rustc knows whether the
+/// type is an alias for an `Option`, which determines the error to report.
 pub(crate) struct Assertion {
     pub(crate) ty: Type,
     pub(crate) key: &'static str,
-    /// What else to write for an `Option`.
+    /// Text appended to the suggestion to use an `Option`.
     pub(crate) also: &'static str,
     /// The tokens that the error points at.
     pub(crate) on: TokenStream,
@@ -86,12 +86,12 @@ pub(crate) struct Model {
     pub(crate) shape: Shape,
 }
 
-/// The goal of a struct's code.
+/// What a struct's generated code is optimized for.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Goal {
-    /// Straight-line code for flexible versions, in addition to the walk over the fields.
+    /// Straight-line code for flexible versions, in addition to the field walk.
     Speed,
-    /// Only the walk.
+    /// Only the field walk, which makes one runtime call per field.
     CodeSize,
     /// `CodeSize` in a crate with debug assertions, and `Speed` in any other.
     SpeedInRelease,
@@ -141,21 +141,21 @@ pub(crate) struct Field {
     pub(crate) ident: Ident,
     /// The name in the schema.
     pub(crate) name: String,
-    /// The type on the wire: the written one without its `Option`s, or what the adapter makes of that.
+    /// The wire type: the declared type without its `Option`s, or the adapter's `Wire` type.
     pub(crate) inner: Type,
     pub(crate) is_nullable: bool,
-    /// Whether null decodes as empty, in a type without an `Option` for it.
+    /// Whether the field has `nullable = empty`.
     pub(crate) null_as_empty: bool,
     /// What the outermost `Option` means, if not null.
     pub(crate) absence: Option<Absence>,
     pub(crate) adapter: Option<Adapter>,
     pub(crate) versions: Versions,
     pub(crate) tag: Option<u32>,
-    /// None without a tag.
+    /// Empty if the field has no tag.
     pub(crate) tagged_versions: Versions,
     /// Whether `tagged_versions` is written out.
     pub(crate) has_tagged_versions: bool,
-    /// None unless `is_nullable` or `null_as_empty`.
+    /// Empty unless `is_nullable` or `null_as_empty` is set.
     pub(crate) nullable_versions: Versions,
     pub(crate) flexible_versions: Option<Versions>,
     pub(crate) default: Option<FieldDefault>,
@@ -206,7 +206,8 @@ pub(crate) enum DefaultLiteral {
 }
 
 impl DefaultLiteral {
-    /// The value as the rules take it; `None` if only rustc knows it.
+    /// Converts the literal for `kafka-rules`; `None` for a constant, which only rustc can
+    /// evaluate.
     pub(crate) fn value(&self) -> Option<Value<'_>> {
         Some(match self {
             Self::Null => Value::Null,
@@ -227,7 +228,7 @@ pub(crate) struct Newtype {
 
 /// `#[repr(i8)] enum State { Empty = 0, #[kafka(fallback)] Other(i8) }`
 pub(crate) struct Enum {
-    /// The integer of `repr`, one of Kafka's.
+    /// The integer type in `repr`, which Kafka must support.
     pub(crate) repr: Ident,
     pub(crate) variants: Vec<(Ident, i128)>,
     pub(crate) fallback: Ident,
@@ -247,9 +248,10 @@ pub(crate) struct RequestVariant {
     pub(crate) request: Type,
     /// The supported versions, with the span of their literal; `None` for all.
     pub(crate) versions: Option<(Versions, Span)>,
-    /// Whether it takes the place of the same API in an included enum.
+    /// Whether this variant overrides the same API in an included enum.
     pub(crate) replaces: bool,
-    /// Whether the user expects rustc to find that nothing reads the request.
+    /// Whether an `#[expect(dead_code)]` covers this variant, so that generated code must not read
+    /// it.
     pub(crate) expects_dead_code: bool,
 }
 
@@ -263,7 +265,7 @@ pub(crate) struct Records {
     pub(crate) is_partial: bool,
 }
 
-/// Where the records of a log keep their type.
+/// Where a log stores each record's type number.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Framing {
     /// In the record's value, before the message.

@@ -1,6 +1,7 @@
 //! The first stage: reads the attributes of an item, its fields and its variants, each once.
 //!
-//! It knows only syntax. A wrong value is reported here and stays unknown to the later stages.
+//! This stage checks only syntax. It reports a malformed value, which later stages treat as
+//! unknown.
 
 use kafka_rules::facts::Fact;
 use syn::{Attribute, Data, DeriveInput, Fields, Ident, Lit, Type, Visibility};

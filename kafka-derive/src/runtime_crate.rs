@@ -1,4 +1,4 @@
-//! Recognizes kafka-wire among the crates that use the derive.
+//! Detects whether the derive is running inside kafka-wire.
 
 /// Whether the runtime itself is being compiled, with its catalogue of Kafka's messages.
 pub(crate) fn is_runtime() -> bool {

@@ -1,4 +1,4 @@
-//! Tests on generated items that the derive is never silent: an item has an error, or all its code.
+//! Property test: for any item, the derive either reports an error or generates complete code.
 
 use syn::DeriveInput;
 

@@ -131,7 +131,7 @@ impl Int {
         Primitive::ALL.iter().filter(|ty| ty.range().is_some()).map(|ty| Self(*ty))
     }
 
-    /// The integers that Rust has too. Errors suggest only these.
+    /// Kafka's integer types that are Rust primitives. Errors suggest only these.
     fn of_rust() -> impl Iterator<Item = Self> {
         Self::all().filter(|int| int.rust().starts_with(['i', 'u']))
     }
@@ -141,7 +141,7 @@ impl Int {
         Self::all().find(|int| int.rust() == name)
     }
 
-    /// Lists the integers that Rust has too: `i8, i16 or u32`.
+    /// Formats the supported integer types as a list: `i8, i16 or u32`.
     pub(crate) fn list() -> String {
         let mut names: Vec<&str> = Self::of_rust().map(Self::rust).collect();
         let last = names.pop().unwrap_or_default();
@@ -169,7 +169,7 @@ impl Int {
 }
 
 impl Kind<'_> {
-    /// The row in the table of Kafka's types; a struct if only rustc knows.
+    /// The corresponding Kafka type. A type that only rustc can resolve counts as a struct.
     pub(crate) fn primitive(self) -> Primitive {
         match self {
             Self::Bool => Primitive::Bool,
@@ -220,7 +220,8 @@ fn path(path: &Path) -> Kind<'_> {
     }
 }
 
-/// Whether a path such as `self::Bytes` names the user's own type with a name of Kafka's.
+/// Whether the path has the form `self::Bytes`, which marks a user-defined type with a built-in
+/// type's name.
 fn is_of_ones_own(path: &Path) -> bool {
     path.segments.len() == 2 && path.segments.first().is_some_and(|first| first.ident == "self")
 }
@@ -234,8 +235,8 @@ fn borrowed(reference: &TypeReference) -> Kind<'_> {
     }
 }
 
-/// `<by as Adapter<of>>::name`. The path has the span of all of `by`, so that rustc merges the errors of a wrong
-/// adapter.
+/// Builds `<by as Adapter<of>>::name`. The path spans all of `by`, so that rustc deduplicates the
+/// errors for a wrong adapter.
 pub(crate) fn adapter_item(by: impl ToTokens, of: impl ToTokens, name: &str) -> TokenStream {
     let mut spans = by.to_token_stream().into_iter().map(|token| token.span());
     let first = spans.next().unwrap_or_else(Span::call_site);
@@ -256,8 +257,8 @@ pub(crate) fn mentions(ty: &Type, idents: &[Ident]) -> bool {
     !idents.is_empty() && any(ty.to_token_stream(), idents)
 }
 
-/// The names of all lifetimes in the type; `None` if it contains more than types, or declares
-/// lifetimes.
+/// The names of all lifetimes in the type; `None` if it contains a macro, a const block or a
+/// `for<…>` binder.
 pub(crate) fn lifetimes(ty: &Type) -> Option<Vec<Ident>> {
     let mut names = Vec::new();
     collect_lifetimes(ty.to_token_stream(), &mut names).then_some(names)
@@ -321,7 +322,7 @@ pub(crate) fn is_named(ty: &Type, name: &str) -> bool {
     matches!(bare(ty), Type::Path(ty) if ty.qself.is_none() && ty.path.is_ident(name))
 }
 
-/// Whether the type is the enclosing `owner`, under a name that cannot be another type's.
+/// Whether the type unambiguously names the enclosing type `owner`.
 pub(crate) fn names_owner(ty: &Type, owner: &Ident) -> bool {
     let Type::Path(ty) = bare(ty) else { return false };
     let mut segments = ty.path.segments.iter();

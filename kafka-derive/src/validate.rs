@@ -1,7 +1,7 @@
 //! The second stage: checks the parsed item against Kafka's rules and Rust's, and builds the model.
 //!
-//! Every check reports and continues. Checks skip what is unknown, and the model leaves out what is
-//! wrong, so that neither the derive nor rustc reports a mistake twice.
+//! Every check reports its error and continues. Checks skip unknown values and the model omits
+//! invalid parts, so neither the derive nor rustc reports an error twice.
 
 use syn::{Data, Fields};
 
@@ -57,7 +57,7 @@ pub(crate) fn item(item: &Item<'_>, default_goal: Goal, errors: &mut Diagnostics
     let is_list = matches!(role, Role::Requests | Role::Records);
     let is_unsized = item.fields.last().is_some_and(|last| !types::is_sized(last.ty));
     let output = match model {
-        // A list without its wrong variants is still a list.
+        // A request or record enum can still be expanded without its invalid variants.
         Some(model) if errors.all().is_empty() || is_list => Output::Impls(model),
         _ if is_unsized => Output::Nothing(errors.reported(&syntax.ident)),
         known => {
@@ -69,7 +69,7 @@ pub(crate) fn item(item: &Item<'_>, default_goal: Goal, errors: &mut Diagnostics
     Analysis { re_export: attrs.re_export.clone(), output, assertions, setters: setters::of(item) }
 }
 
-/// The type in `response = …`, unless it or its key is the mistake.
+/// The type in `response = …`, unless that attribute caused the error.
 fn response_of_stub(item: &Item<'_>, known: Option<&Model>) -> Option<syn::Type> {
     if let Some(Shape::Struct(shape)) = known.map(|model| &model.shape) {
         return shape.message.as_ref()?.response.clone();
@@ -115,7 +115,7 @@ fn check_enum(item: &Item<'_>, errors: &mut Diagnostics) -> Body {
                 .fixes([Fix::Remove(Key::Records), Fix::Remove(Key::Requests)]);
             Body::unknown(Role::AnyEnum)
         }
-        // The wrong key may be the one that says what the enum lists.
+        // The invalid attribute may be a misspelled `requests` or `records`.
         (false, None) if item.repr.is_empty() && !(is_placed && attrs.is_complete) => {
             Body::unknown(Role::AnyEnum)
         }

@@ -1,4 +1,4 @@
-//! Reports what a schema change breaks: for peers, for JSON, and for code.
+//! Detects breaking schema changes in the wire format, in JSON and in source code.
 //!
 //! [`compare`] compares two versions of a schema, each a [`SCHEMA`](crate::KafkaMessage::SCHEMA) or
 //! read from a file. [`compare_all`] compares two sets of schemas. Both return every [`Difference`]
@@ -11,14 +11,15 @@
 //! | [`Level::Json`] | also programs that exchange Kafka's JSON | a renamed field |
 //! | [`Level::Source`] | also code that uses the structs | a new field; `String` to `Option<String>` |
 //!
-//! The rules are the ones that Kafka's `MetadataSchemaCheckerTool` is meant to check, judged by
-//! their effect on the bytes: fields match by name, a tag keeps its number, null can become legal
-//! but not illegal, and new tagged fields are fine. A version that the old request marks as
-//! unstable may change.
+//! The rules are those that Kafka's `MetadataSchemaCheckerTool` is meant to enforce, based on their
+//! effect on the wire format. Fields are matched by name, and a tag must keep its number. A field
+//! may become nullable but not the reverse, and new tagged fields are compatible. A version that
+//! the old request marks as unstable may change.
 //!
-//! [`assert_matches_kafka`] holds a struct of yours against the message that Kafka defines.
+//! [`assert_matches_kafka`] checks your struct against Kafka's definition of the message.
+//! [`assert_matches_schema`] checks it against a schema that you provide.
 //!
-//! In a test, one line compares structs with the committed schemas:
+//! A one-line test compares your structs with the committed schemas:
 //!
 //! ```no_run
 //! # use kafka_wire::KafkaMessage;

@@ -25,7 +25,7 @@ pub(super) fn expand<'t>(
     let mut seen = BTreeSet::new();
     let types = types.into_iter().filter_map(nested).filter(|ty| !impls.has_params(ty));
     let types: Vec<_> = types.filter(|ty| seen.insert(ty.to_token_stream().to_string())).collect();
-    // A type that nests nothing ends every path.
+    // A type with no nested types cannot be part of a cycle.
     if types.is_empty() && impls.is_one_type() {
         return TokenStream::new();
     }
@@ -36,7 +36,8 @@ pub(super) fn expand<'t>(
     let bounds = bounds.map(|proof| proof.bounds(proof.field, &[]));
     let [own, params, predicates] =
         [&impls.ty, &impls.params, &impls.predicates].map(|tokens| impls.statically(tokens));
-    // Without brackets of ours, rustc advises making an unknown type a parameter of the user's struct.
+    // Without generated angle brackets, rustc suggests adding an unknown type as a parameter of the
+    // user's struct.
     let lifetime = through.iter();
     let proven = quote!(<#(#lifetime,)* #params>);
     let heads = quote_spanned! {own.span()=>
@@ -57,8 +58,8 @@ struct Proof<'p> {
 }
 
 impl Proof<'_> {
-    /// The bounds for `ty`, and for each type between its angle brackets. The generic types `around` have
-    /// it as an argument. If one of these has no derive, it may not hold the argument, and the proof is not
+    /// Generates the bounds for `ty` and its type arguments. `around` lists the enclosing generic
+    /// types. If one of them does not use the derive, it may not store its argument, so no proof is
     /// required.
     fn bounds(&self, ty: &Type, around: &[&TokenStream]) -> TokenStream {
         let Some(ty @ Type::Path(path)) = nested(ty) else { return TokenStream::new() };
@@ -75,7 +76,7 @@ impl Proof<'_> {
         let span = self.field.span();
         let last = self.field.to_token_stream().into_iter().last().map_or(span, |last| last.span());
         let acyclic = quote_spanned!(last=> DoesNotContainItself);
-        // As the parameter of a function, a type may lack its lifetime, which rustc then reports only at
+        // A function parameter may elide its lifetime, so rustc reports a missing lifetime only at
         // the field.
         let nested_if = |test| quote_spanned!(span=> __kafka::Nested<fn(#inside), { #test }>);
         let derived = nested_if(quote_spanned!(span=> #(__kafka::Known::<#all>::IS_DERIVED)&&*));

@@ -12,7 +12,7 @@ const MOST_IN_CALL: usize = 5;
 /// Adjacent positional fields that may all have a fixed width, or else one field.
 pub(super) struct Run<'p, 'm> {
     pub(super) fields: Vec<&'p FieldPlan<'m>>,
-    /// The versions that have all of them.
+    /// The versions that contain all fields in the run.
     pub(super) together: Presence,
 }
 
@@ -37,7 +37,8 @@ impl<'p, 'm> Run<'p, 'm> {
         Self { fields: vec![planned], together: planned.positional }
     }
 
-    /// The versions that have all fields if `next` joins; `None` if it cannot join.
+    /// The versions that would contain all fields after adding `next`; `None` if it cannot join the
+    /// run.
     fn with(&self, next: &FieldPlan<'_>, form: Form) -> Option<Presence> {
         let last = self.fields.last()?;
         match form {
@@ -71,8 +72,8 @@ impl<'p, 'm> Run<'p, 'm> {
         self.fields.chunks(self.fields.len().div_ceil(calls)).map(call).collect()
     }
 
-    /// Straight-line code: `block`, which gets the width of all fields, or else `single` for each field
-    /// if rustc finds that one has no fixed width.
+    /// Generates straight-line code. It uses `block`, which receives the total width, unless rustc
+    /// finds a variable-width field. In that case it uses `single` for each field.
     pub(super) fn block(
         &self,
         block: impl FnOnce(TokenStream) -> TokenStream,

@@ -8,7 +8,8 @@ use super::default::conversion;
 use super::presence::Presence;
 
 impl FieldPlan<'_> {
-    /// A statement of the walk that calls `method` for the field at `place`. `tag` has the arguments for a tag.
+    /// Generates the field-walk statement that calls `method` on the field at `place`. `tag` holds
+    /// the extra arguments for a tagged field.
     pub(super) fn walk(
         &self,
         method: &str,

@@ -1,4 +1,4 @@
-//! The items of `Default` and `Codec`, which every type on the wire has.
+//! The `Default` and `Codec` impls that every wire type needs.
 
 use proc_macro2::{Span, TokenStream};
 use quote::quote;
@@ -16,7 +16,7 @@ pub(super) fn default(impls: &Impl, bounds: &[TokenStream], value: &TokenStream)
 /// The bodies of the required items of `Codec`. They can use `reader` and `writer`.
 pub(super) struct Codec {
     pub(super) ty: TokenStream,
-    /// The attribute of the three methods.
+    /// The inline attribute for the three methods.
     pub(super) inline: TokenStream,
     pub(super) decode: TokenStream,
     pub(super) encode: TokenStream,
@@ -54,8 +54,8 @@ impl Codec {
     }
 }
 
-/// The impl of `Nullable` for a number, whose bound nothing meets. The bound names the type itself, so that
-/// rustc's error does too.
+/// Generates a `Nullable` impl with an unsatisfiable bound, which gives a number a custom error
+/// message. The bound names the type, so that the error does too.
 pub(super) fn never_null(impls: &Impl, span: Span) -> TokenStream {
     let Impl { ty, de, .. } = impls;
     let bound = quote!(__kafka::Misplaced<#de, #ty>: __kafka::NumberInOption<#ty>);

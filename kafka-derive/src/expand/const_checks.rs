@@ -1,4 +1,4 @@
-//! The checks that only const evaluation can make, over the schemas of a message and its fields.
+//! Compile-time checks on message and field schemas that need const evaluation.
 
 use proc_macro2::TokenStream;
 use quote::{ToTokens, quote};
@@ -10,8 +10,8 @@ use super::spans::at;
 use crate::model::Absence;
 use crate::types::{self, classify};
 
-/// The checks that only const evaluation can make, each at the type that it checks. For a generic
-/// type, the constants of its impls contain them, so that rustc evaluates them where it is used.
+/// Generates the const checks, each spanned at the type that it checks. A generic type has them in
+/// its associated constants instead, so that rustc evaluates them per instantiation.
 pub(super) fn checks(context: &Context<'_>) -> TokenStream {
     let own = context.impls.statically(&context.impls.ty);
     let fields = field_checks(context, &quote!(<#own as __kafka::KafkaMessage>::SCHEMA));
@@ -52,7 +52,7 @@ fn may_be_wrong(planned: &FieldPlan<'_>) -> bool {
             || field.entity.is_some() && may_be_ones_own(innermost(&field.inner)))
 }
 
-/// Whether a type of the user's can have this name.
+/// Whether a user-defined type may have this name.
 fn may_be_ones_own(ty: &Type) -> bool {
     ["Bytes", "Records", "String", "Uuid"].iter().any(|name| types::is_named(ty, name))
 }
@@ -115,7 +115,8 @@ pub(super) fn defaults_of(context: &Context<'_>, schema: &TokenStream) -> Vec<To
             return None;
         }
         let written = types::spelled(&field.inner);
-        // With a name of Kafka's, the macro goes by the name, and would refuse the right default.
+        // The macro recognizes built-in types by name, so it would reject the correct default
+        // unless the type is qualified.
         let also = match (is_unknown, field.is_nullable) {
             _ if field.absence == Some(Absence::Sentinel) => {
                 " (here the attribute is `none`, and its value is what peers send for `None`)"

@@ -1,4 +1,4 @@
-//! A struct with what the generators of its impls need: its fields, and their place in the bytes.
+//! Shared context for generating a struct's impls: its fields and their wire layout.
 
 use proc_macro2::{Literal, Span, TokenStream};
 use quote::{format_ident, quote};
@@ -18,7 +18,7 @@ pub(super) struct Context<'m> {
     section: Qualified,
 }
 
-/// The code that a statement is part of.
+/// The kind of generated function that a statement belongs to.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Form {
     /// The walk over the positional fields, for any version.
@@ -29,12 +29,12 @@ pub(super) enum Form {
     Straight,
 }
 
-/// A field, with its place in the bytes.
+/// A field and its wire layout.
 pub(super) struct FieldPlan<'m> {
     pub(super) index: usize,
     pub(super) field: &'m Field,
     qualified: Qualified,
-    /// With `nullable = empty`: the type as one that can be null, for decoding.
+    /// With `nullable = empty`, the nullable form of the type, which decoding uses.
     pub(super) or_null: Option<Qualified>,
     has_codec: bool,
     /// Whether the type on the wire mentions a type parameter.
@@ -52,7 +52,7 @@ pub(super) struct FieldPlan<'m> {
     pub(super) own_lengths: Option<Presence>,
 }
 
-/// What the spelling of a type tells about its width.
+/// A type's encoded width, as far as its name reveals it.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Width {
     Bytes(usize),
@@ -119,8 +119,8 @@ impl<'m> Context<'m> {
                 .all(|field| field.flexible_versions.is_none() || is_simple(field))
     }
 
-    /// The attribute of each item of straight-line code. That code gains nothing without the optimizer. A
-    /// macro cannot see the optimization level, so debug assertions stand for it.
+    /// The `cfg` attribute for straight-line code, which gains nothing without the optimizer. A
+    /// macro cannot see the optimization level, so it uses debug assertions as a proxy.
     pub(super) fn straight_cfg(&self) -> Option<TokenStream> {
         (self.model.optimize_for == Goal::SpeedInRelease)
             .then(|| quote!(#[cfg(not(debug_assertions))]))
@@ -150,7 +150,8 @@ impl<'m> Context<'m> {
         self.shape.unknown_tagged_fields.as_ref().map(|(ident, _)| ident)
     }
 
-    /// That field of `self`, or its substitute.
+    /// The expression for the unknown tagged fields of `self`, or `()` if the struct does not keep
+    /// them.
     pub(super) fn kept_place(&self) -> TokenStream {
         self.kept().map_or_else(|| quote!(()), |ident| quote!(self.#ident))
     }
@@ -193,8 +194,8 @@ impl<'m> Context<'m> {
         }
     }
 
-    /// The inline attribute of functions that only structs with the key `inline` leave to the crates
-    /// that use them.
+    /// `#[inline]` if the struct has the `inline` attribute, which defers code generation to the
+    /// crates that use it.
     pub(super) fn inline(&self) -> TokenStream {
         match self.model.inline {
             true => quote!(#[inline]),
@@ -265,7 +266,7 @@ impl<'m> Context<'m> {
 }
 
 impl FieldPlan<'_> {
-    /// Whether only the schema has the value of the default.
+    /// Whether the default is an explicit value other than null or empty.
     pub(super) fn has_default_value(&self) -> bool {
         let default = self.field.default.as_ref().map(|default| &default.value);
         !matches!(default, None | Some(DefaultLiteral::Null | DefaultLiteral::Empty))
@@ -307,7 +308,8 @@ impl FieldPlan<'_> {
 
     /// An item of `Field` or `OptionalField`, for the field's type.
     pub(super) fn item(&self, name: &str) -> TokenStream {
-        // A function's arguments or result tell the type, and rustc checks the shorter path faster.
+        // The type is inferred from the arguments or result, and rustc checks the shorter path
+        // faster.
         if self.has_codec && name.starts_with(char::is_lowercase) {
             let name = Ident::new(name, Span::call_site());
             return match self.field.is_nullable {
@@ -336,7 +338,7 @@ impl FieldPlan<'_> {
     }
 }
 
-/// Whether the spelling leaves no doubt that the type has a codec, so that rustc has nothing to report.
+/// Whether the type's name guarantees that it has a codec, so that rustc has nothing to report.
 fn has_codec(ty: &Type) -> bool {
     types::is_known(ty)
         && match classify(ty) {

@@ -39,8 +39,8 @@ pub(super) fn straight(context: &Context<'_>) -> TokenStream {
     let tagged = tagged.map(absent);
     let runs = Run::all(context, Form::Straight).into_iter().map(|run| run_of(&run));
     let end = end(context);
-    // A call returns the message in memory, in pieces, and whoever moves it waits for them. LLVM counts
-    // only instructions, and would rather call.
+    // An out-of-line call returns the message through memory in small stores, which stalls the
+    // caller's next move. LLVM counts only instructions, so it would not inline this by itself.
     let inline = context.inline_straight(quote!(#[inline(always)]));
     let cfg = context.straight_cfg();
     quote! {
@@ -70,8 +70,9 @@ fn end(context: &Context<'_>) -> TokenStream {
 
 fn run_of(run: &Run<'_, '_>) -> TokenStream {
     let all = match run.fields.as_slice() {
-        // In a `Result<Uuid, _>`, the error overlaps the UUID from its eighth byte on, so LLVM moves
-        // the UUID in pieces. Seven bytes take two loads, which wait for all stores before them.
+        // In a `Result<Uuid, _>`, the error overlaps the UUID from its eighth byte, so LLVM moves
+        // the UUID in pieces. The first seven bytes take two loads, which stall on the preceding
+        // stores.
         [one] if !one.is_uuid() => single(one),
         _ => run.block(|width| block(run, &width), single),
     };

@@ -1,4 +1,5 @@
-//! `Default`, with the schema's defaults, and the tests for default values.
+//! Generates `Default` from the schema's defaults, and the checks for whether a value is the
+//! default.
 
 use proc_macro2::TokenStream;
 use quote::{quote, quote_spanned};
@@ -51,7 +52,7 @@ fn literal(planned: &FieldPlan<'_>) -> Option<TokenStream> {
     let default = planned.field.default.as_ref().map(|default| &default.value);
     match (classify(&planned.field.inner), default) {
         _ if !planned.is_primitive() => None,
-        // An integer that Rust does not have is a struct, and has no literals.
+        // A Kafka integer that is not a Rust primitive is a struct, so it has no literals.
         (Kind::Int(int), _) if int.rust().starts_with(char::is_uppercase) => None,
         (Kind::Int(int), None) => format!("0{}", int.rust()).parse().ok(),
         (Kind::Int(int), Some(DefaultLiteral::Int(value))) => {
@@ -82,7 +83,8 @@ pub(super) fn conversion(planned: &FieldPlan<'_>) -> Option<TokenStream> {
     })
 }
 
-/// For a field with an adapter: a function that says whether the field can hold the value of any default.
+/// For a field with an adapter, generates a function that checks whether the field can hold a given
+/// default.
 pub(super) fn holds(planned: &FieldPlan<'_>) -> Option<TokenStream> {
     planned.adapter.as_ref()?;
     let conversion = conversion(planned);
@@ -94,7 +96,7 @@ pub(super) fn holds(planned: &FieldPlan<'_>) -> Option<TokenStream> {
     Some(quote!(|__default| #conversion.holds(#wire, |__wire| #is_default(__wire, __default))))
 }
 
-/// The value of a field that the bytes do not contain.
+/// The value of a field that is absent from the input.
 pub(super) fn value(planned: &FieldPlan<'_>) -> TokenStream {
     match conversion(planned) {
         None => wire_value(planned),
@@ -134,11 +136,11 @@ fn is_std_or_known(ty: &Type) -> bool {
     types::is_known(ty) || matches!(classify(ty), Kind::Array(_)) && ends_in(ty, "Vec")
 }
 
-/// Whether a field has the bytes of the [`value`] that it has if the bytes do not contain it.
+/// Generates the check that a field encodes to the same bytes as its default [`value`].
 pub(super) fn test(planned: &FieldPlan<'_>) -> TokenStream {
     let ident = &planned.field.ident;
     match planned.field.absence {
-        // Only a tag tells `Some` of the default from `None`.
+        // Only a tagged field encodes `Some(default)` differently from `None`.
         Some(_) if planned.field.tag.is_some() => quote!(self.#ident.is_none()),
         _ => test_on_the_wire(planned),
     }
@@ -149,7 +151,7 @@ pub(super) fn test_on_the_wire(planned: &FieldPlan<'_>) -> TokenStream {
     let ident = &planned.field.ident;
     match conversion(planned) {
         None => wire_test(planned, &quote!(self.#ident)),
-        // A default of NaN does not equal itself, so `None` needs a test of its own.
+        // NaN does not equal itself, so `None` needs a separate check.
         Some(conversion) if planned.field.absence.is_some() => {
             quote!((self.#ident.is_none() || #conversion.is_default(&self.#ident)))
         }
@@ -165,7 +167,7 @@ fn wire_test(planned: &FieldPlan<'_>, place: &TokenStream) -> TokenStream {
     if let Some(literal) = literal(planned) {
         return quote!((#place == #literal));
     }
-    // Kafka never takes NaN for a default, but `none` must recognize it.
+    // Kafka never treats NaN as equal to the default, but `none` must recognize it.
     let default = planned.field.default.as_ref().map(|default| &default.value);
     if matches!(default, Some(DefaultLiteral::Float(value)) if value.is_nan())
         && planned.field.absence == Some(Absence::Sentinel)
@@ -187,19 +189,20 @@ pub(super) fn test_all(context: &Context<'_>, fields: Vec<&FieldPlan<'_>>) -> To
 
 /// Whether the struct holds its default.
 pub(super) fn is_default(context: &Context<'_>) -> TokenStream {
-    // A struct of numbers is often in a tagged field, and comparing them takes no call.
+    // A struct of numbers is common in tagged fields, and comparing numbers needs no call.
     let is_small = context.fields.iter().all(FieldPlan::is_primitive);
     let is_rare = context.model.inline && !is_small || context.shape.message.is_some();
     match context.model.std_traits && is_rare && has_one_default(context) {
-        // A call instead of a branch for each field, because every library that knows the struct has
-        // this function in its metadata, and nearly no program calls it.
+        // Emit one call instead of a branch per field. This function ends up in the metadata of
+        // every library that uses the struct, but is rarely called.
         true => quote!(__kafka::Struct::is_default(self)),
         false => test_all(context, context.fields.iter().collect()),
     }
 }
 
-/// Whether only a value that equals the struct's `Default` has its bytes. Another value can have them if a
-/// field is skipped or converted, also in a nested struct. The catalogue has no such fields.
+/// Whether `Default::default()` is the only value that encodes to the default bytes. That may not
+/// hold if a field is skipped or converted, including in a nested struct. The built-in messages
+/// have no such fields.
 fn has_one_default(context: &Context<'_>) -> bool {
     let is_plain = |field: &Field| {
         !field.is_converted() && !matches!(classify(&field.inner), Kind::Other | Kind::Box(_))

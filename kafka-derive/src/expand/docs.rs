@@ -132,7 +132,7 @@ fn ty(field: &Field, params: &[&syn::Ident]) -> String {
     }
 }
 
-/// The type in Kafka's words, or a link if only rustc knows it.
+/// Kafka's name for the type, or a link for a user-defined type.
 fn wire_type(ty: &Type, params: &[&syn::Ident], arrays: &str) -> String {
     match classify(ty) {
         types::Kind::Array(element) => wire_type(element, params, &format!("[]{arrays}")),
@@ -181,7 +181,7 @@ fn some(versions: Versions) -> String {
     if versions.is_empty() { String::new() } else { versions.to_string() }
 }
 
-/// The explicit default, or that of the type.
+/// The explicit default, or the type's default.
 fn default(field: &Field) -> String {
     match field.default.as_ref().map(|default| &default.value) {
         Some(DefaultLiteral::Null) => code("null"),

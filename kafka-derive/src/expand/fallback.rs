@@ -1,4 +1,4 @@
-//! Empty impls next to errors, so that code that uses the type does not fail too.
+//! Stub impls for a type with errors, which prevent follow-on errors where it is used.
 
 use proc_macro2::TokenStream;
 use quote::{ToTokens, format_ident, quote};
@@ -15,7 +15,7 @@ use crate::types;
 
 pub(super) fn expand(input: &DeriveInput, stubs: &Stubs) -> TokenStream {
     let ident = &input.ident;
-    // The checks between types show what else is wrong with a struct.
+    // Run the cross-type checks anyway, to report the struct's other errors.
     let known = stubs.known.as_ref().and_then(|model| match &model.shape {
         Shape::Struct(shape) => Some(Context::new(model, shape)),
         _ => None,
@@ -64,7 +64,7 @@ pub(super) fn expand(input: &DeriveInput, stubs: &Stubs) -> TokenStream {
     quote!(#schema #default #codec #nullable #message #std_traits #named_defaults #conversions #checks)
 }
 
-/// What is known of a message whose struct has the schema `root`.
+/// The known parts of the message traits for a struct with the schema `root`.
 fn message<'m>(
     stubs: &'m Stubs,
     known: Option<&Context<'_>>,
@@ -87,7 +87,7 @@ fn message<'m>(
     Some(Traits { kinds, schema, api_key, response: stubs.response.as_ref() })
 }
 
-/// Names each type that only rustc knows, so that rustc reports one without a codec.
+/// Mentions each user-defined type, so that rustc reports any that has no codec.
 fn asserted(context: &Context<'_>) -> TokenStream {
     let is_unknown = |ty| !context.impls.is_generic(ty) && !types::is_known(ty);
     let fields = context.fields.iter().filter(|planned| is_unknown(&planned.field.inner));

@@ -11,7 +11,7 @@ use crate::types::mentions;
 pub(super) struct Impl {
     /// The type, with its arguments.
     pub(super) ty: TokenStream,
-    /// The lifetime of the bytes: the struct's own, for which its fields borrow, or a new one.
+    /// The input lifetime: the struct's lifetime if its fields borrow, or otherwise a new one.
     pub(super) de: Lifetime,
     /// The type and const parameters, as an impl declares them.
     pub(super) params: TokenStream,
@@ -20,7 +20,7 @@ pub(super) struct Impl {
     lifetimes: Vec<Lifetime>,
     type_params: Vec<Ident>,
     const_params: Vec<Ident>,
-    /// Whether the declaration has bounds of its own. See [`Self::bound`].
+    /// Whether the user declared any bounds. See [`Self::bound`].
     pub(super) has_bounds: bool,
 }
 
@@ -58,7 +58,7 @@ impl Impl {
         }
     }
 
-    /// An impl of a trait that has the lifetime of the bytes.
+    /// Generates an impl of a trait that takes the input lifetime.
     pub(super) fn with_de(
         &self,
         of: TokenStream,
@@ -87,7 +87,8 @@ impl Impl {
         items: TokenStream,
     ) -> TokenStream {
         let Self { ty, de, params, predicates, .. } = self;
-        // After a lifetime with the user's span, rustc advises making an unknown type a parameter.
+        // If the lifetime had the user's span, rustc would suggest adding an unknown type as a
+        // parameter.
         let de = has_de.then(|| Lifetime::new(&de.to_string(), Span::mixed_site())).into_iter();
         let params = (has_de || !params.is_empty()).then(|| quote!(<#(#de,)* #params>));
         // The runtime's impls stay out of rustc's lists of the types that implement a trait, so that an error
@@ -101,7 +102,7 @@ impl Impl {
         }
     }
 
-    /// The lifetime of the bytes in the bounds of a [`plain`](Self::plain) impl.
+    /// The input lifetime to use in the bounds of a [`plain`](Self::plain) impl.
     pub(super) fn plain_de(&self) -> Lifetime {
         self.lifetimes
             .first()
@@ -118,17 +119,17 @@ impl Impl {
         )
     }
 
-    /// `tokens` as an item outside the impls can write them.
+    /// Replaces the type's lifetimes in `tokens` with `'static`, for use outside the impls.
     pub(super) fn statically(&self, tokens: impl ToTokens) -> TokenStream {
         self.with_lifetime(tokens, "'static")
     }
 
-    /// `ty` as the impl names it: the lifetime of the bytes replaces all lifetimes of the struct.
+    /// Replaces all of the struct's lifetimes in `ty` with the input lifetime.
     pub(super) fn ty(&self, ty: &Type) -> TokenStream {
         replace(ty.to_token_stream(), self.lifetimes.get(1..).unwrap_or_default(), &self.de)
     }
 
-    /// `ty` as the impls reach it, through the runtime's trait `through`.
+    /// Builds the qualified path `<ty as through>::`.
     pub(super) fn through(&self, ty: &Type, through: &TokenStream) -> Qualified {
         let written = self.ty(ty);
         let mut spans = written.clone().into_iter().map(|token| token.span());
@@ -151,14 +152,14 @@ impl Impl {
         !self.lifetimes.is_empty()
     }
 
-    /// Whether there is only one type, apart from lifetimes, so that constants can be evaluated at
-    /// the definition.
+    /// Whether the type has no type or const parameters, so that constants can be evaluated at its
+    /// definition.
     pub(super) fn is_one_type(&self) -> bool {
         self.params.is_empty()
     }
 
-    /// `T: for<'any> Codec<'any>`, or `Nullable`: for a type parameter whose default is in the
-    /// schema. `Default` has no lifetime of the bytes, and must be able to create it too.
+    /// `T: for<'any> Codec<'any>`, or `Nullable`, for a type parameter with a schema default.
+    /// `Default` must create that value but has no input lifetime.
     pub(super) fn any_bound(&self, inner: &TokenStream, nullable: bool) -> TokenStream {
         match nullable {
             true => quote!(#inner: for<'__any> __kafka::Nullable<'__any>),
@@ -168,9 +169,9 @@ impl Impl {
 
     /// `T: Codec<'de>`, or `Nullable`.
     ///
-    /// A bound of the user's, such as `KafkaMessageOwned`, may include a codec for all lifetimes, and rustc
-    /// could not choose between the two. Beside such bounds, this one names the expansion's own traits, which
-    /// hold for the same types and do not include `Codec`.
+    /// A user bound such as `KafkaMessageOwned` may already imply `Codec` for all lifetimes, which
+    /// would be ambiguous for rustc. In that case, this bound uses internal traits that hold for
+    /// the same types but do not imply `Codec`.
     pub(super) fn bound(&self, ty: &Type, de: &Lifetime, nullable: bool) -> TokenStream {
         let ty = self.ty(ty);
         let field = quote!(__kafka::Field<#de> + ::core::default::Default);

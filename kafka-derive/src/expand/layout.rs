@@ -8,8 +8,9 @@ use super::presence::Presence;
 use super::{block, default};
 use crate::types::{self, Kind, classify};
 
-/// The constant by which the runtime chooses the code for a struct with straight-line code. If each field
-/// may have a fixed width, also the functions that read and write the whole struct as one block.
+/// Generates the `LAYOUT` constant, which the runtime uses to select straight-line code. If every
+/// field may have a fixed width, it also generates functions that read and write the struct as one
+/// block.
 pub(super) fn expand(context: &Context<'_>) -> TokenStream {
     let cfg = context.straight_cfg();
     let nested = nested(context);
@@ -37,7 +38,7 @@ pub(super) fn expand(context: &Context<'_>) -> TokenStream {
     }
 }
 
-/// Whether a field contains an array that needs a loop of its own.
+/// Whether a field contains an array that needs a separate loop.
 fn nested(context: &Context<'_>) -> TokenStream {
     let variable = || context.fields.iter().filter(|planned| planned.width == Width::Variable);
     let known = variable().any(|planned| is_nested(planned) == Some(true));
@@ -46,8 +47,8 @@ fn nested(context: &Context<'_>) -> TokenStream {
     quote!(#(#layouts.nested ||)* #known)
 }
 
-/// What the spelling of the type tells: an array of strings needs a loop of its own, and one of
-/// numbers does not.
+/// Decides from the type's name, if possible. An array of strings needs a separate loop, and an
+/// array of numbers does not.
 fn is_nested(planned: &FieldPlan<'_>) -> Option<bool> {
     let ty = &planned.field.inner;
     match classify(ty) {

@@ -34,11 +34,11 @@ pub(super) fn expand(context: &Context<'_>) -> TokenStream {
 
 /// The items of `KafkaMessage`, and of the traits of a message's kind.
 pub(super) struct Traits<'m> {
-    /// Several if a mistake hides the kind.
+    /// Several kinds if an error makes the kind unknown.
     pub(super) kinds: &'m [Kind],
     pub(super) schema: TokenStream,
     pub(super) api_key: TokenStream,
-    /// `None` in a request is already reported.
+    /// For a request, `None` means that an error was already reported.
     pub(super) response: Option<&'m Type>,
 }
 
@@ -59,7 +59,8 @@ impl Traits<'_> {
                 Kind::Request => {
                     // rustc reports a response that is more private than its request at the whole item.
                     let span = response.map_or_else(Span::call_site, Type::span);
-                    // Beside bounds of the user's, those of the fields do not prove the response's.
+                    // If the user declared bounds, the field bounds do not imply that the response
+                    // implements `Response`.
                     let generic = response.filter(|ty| impls.has_bounds && impls.is_generic(ty));
                     let generic = generic.map(|ty| impls.ty(ty));
                     let of_response = generic.map(|ty| quote!(#ty: __kafka::Response));

@@ -30,7 +30,7 @@ fn nullable(impls: &Impl, ty: &Type) -> TokenStream {
     let de = &impls.de;
     let inner = impls.ty(ty);
     let any = impls.with_lifetime(ty, "'__any");
-    // rustc rejects an unmet bound at the definition, unless it is over a lifetime of its own.
+    // rustc rejects an unsatisfied bound at the definition unless the bound is higher-ranked.
     let bound = match impls.is_generic(ty) {
         true => impls.bound(ty, de, true),
         false => quote!(for<'__any> #any: __kafka::Nullable<'__any>),
@@ -57,7 +57,7 @@ fn size_of_inner(own: &TokenStream, method: &TokenStream) -> TokenStream {
     }
 }
 
-/// Whether the type is one of Kafka's that are never null, as its spelling tells.
+/// Whether the name identifies a Kafka type that is never null.
 fn is_number(ty: &Type) -> bool {
     types::is_known(ty) && !classify(ty).primitive().can_be_null()
 }

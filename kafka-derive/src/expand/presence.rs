@@ -5,7 +5,7 @@ use quote::quote;
 
 use crate::model::{Field, Versions};
 
-/// Some of the versions of a struct.
+/// A subset of a struct's versions.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Presence {
     Never,

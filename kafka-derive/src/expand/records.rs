@@ -34,7 +34,7 @@ pub(super) fn expand(ident: &Ident, generics: &Generics, shape: &Records) -> Tok
     let items = quote! {
         const TYPES: &'static [__kafka::RecordType] = #rows;
         const FRAMING: __kafka::Framing = __kafka::Framing::#framing;
-        // Inlined so that a library with the enum has no code of the messages in it.
+        // Inlined so that a library that defines the enum does not compile the messages' codecs.
         #[inline]
         fn read_variant(
             __position: ::core::primitive::usize,
@@ -136,7 +136,7 @@ fn checks(rows: &TokenStream, shape: &Records) -> Vec<TokenStream> {
     checks.collect()
 }
 
-/// An empty impl next to errors, so that code that uses the enum does not fail too.
+/// Generates a stub impl for an enum with errors, to prevent follow-on errors.
 pub(super) fn fallback(ident: &Ident, generics: &Generics) -> TokenStream {
     let framing = Framing::Metadata;
     let variants = Vec::new();

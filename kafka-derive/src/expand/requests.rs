@@ -90,7 +90,7 @@ fn lookup(variants: &Variants, shape: &Requests, own: &TokenStream) -> TokenStre
     }
 }
 
-/// The items with which another enum includes this one, and the function that encodes it.
+/// Generates the items that let another enum include this one, and the function that encodes it.
 fn as_variant(variants: &Variants, shape: &Requests) -> TokenStream {
     let read = shape.variants.iter().filter(|variant| !variant.expects_dead_code);
     let (idents, held): (Vec<_>, Vec<_>) =
@@ -200,10 +200,12 @@ fn given(variant: &RequestVariant) -> TokenStream {
     }
 }
 
-/// The checks that only const evaluation can make: versions at their literal, others at the request.
+/// Generates the const checks. Version errors point at the range literal, and other errors at the
+/// request type.
 fn checks(apis: &TokenStream, shape: &Requests) -> Vec<TokenStream> {
     let variants: Vec<_> = shape.variants.iter().map(|v| v.ident.to_string()).collect();
-    // Without any range, no error has ranges to merge.
+    // The list is only needed to merge ranges in an error message, so omit it if there are no
+    // ranges.
     let has_ranges = shape.variants.iter().any(|variant| variant.versions.is_some());
     let open = shape.variants.iter().filter(|_| has_ranges);
     let open: Vec<_> = open.map(|v| v.versions.is_none_or(|(it, _)| it.is_open_ended())).collect();
@@ -222,7 +224,7 @@ fn checks(apis: &TokenStream, shape: &Requests) -> Vec<TokenStream> {
     checks.flatten().collect()
 }
 
-/// An empty impl next to errors, so that code that uses the enum does not fail too.
+/// Generates a stub impl for an enum with errors, to prevent follow-on errors.
 pub(super) fn fallback(ident: &Ident, generics: &Generics) -> TokenStream {
     expand(
         ident,

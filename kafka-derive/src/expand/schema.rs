@@ -1,4 +1,4 @@
-//! The schema: the content of the attributes, as data.
+//! Generates the schema, which exposes the attributes as run-time data.
 
 use proc_macro2::TokenStream;
 use quote::{format_ident, quote};
@@ -74,8 +74,8 @@ fn field(context: &Context<'_>, planned: &FieldPlan<'_>) -> TokenStream {
     }
 }
 
-/// The `FieldType` of a type of the user's, without parameters of the struct. It has a value even if
-/// the type has no codec, which only rustc knows.
+/// The `FieldType` of a user-defined type that uses none of the struct's parameters. The expression
+/// compiles even if the type has no codec.
 pub(super) fn if_known(impls: &Impl, ty: &Type) -> Option<TokenStream> {
     let is_plain = || types::lifetimes(ty).is_some_and(|names| names.is_empty());
     (!types::is_known(ty) && !impls.has_params(ty) && is_plain())

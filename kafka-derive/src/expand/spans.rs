@@ -1,4 +1,4 @@
-//! Moves generated tokens to where rustc is to report errors in them.
+//! Sets the spans of generated tokens, which control where rustc reports errors.
 
 use proc_macro2::{Group, Span, TokenStream, TokenTree};
 

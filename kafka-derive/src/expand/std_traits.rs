@@ -1,4 +1,4 @@
-//! `Debug` and `PartialEq` for structs with the key `std_traits`. Both use one list of the fields, whose
+//! `Debug` and `PartialEq` for structs with the attribute `std_traits`. Both use one list of the fields, whose
 //! statements are calls without branches. What `#[derive]` generates has a branch for each field of
 //! `eq`, and rustc inlines the comparison of each field into it before it writes it to the metadata.
 

@@ -1,4 +1,4 @@
-//! What enums of requests and enums of records share: a table with a row for each variant, and its checks.
+//! Code shared by request enums and record enums: a table with one row per variant, and its checks.
 
 use proc_macro2::TokenStream;
 use quote::quote;
@@ -37,8 +37,9 @@ impl Variants {
         quote!(<#ty as #codec>)
     }
 
-    /// The table of `row`s, and the items that check it. `rows` writes the table, given the path that has
-    /// the schemas of a message. `checks` gets an expression for the table.
+    /// Returns the table of `row`s and the items that check it. `rows` builds the table from a
+    /// function that returns the path to a message's schemas. `checks` receives an expression for
+    /// the table.
     pub(super) fn table(
         &self,
         row: TokenStream,
@@ -51,7 +52,8 @@ impl Variants {
             let checks = checks(&table);
             return (quote!({ #(#checks;)* #table }), TokenStream::new());
         }
-        // The table itself has no value if one of the types is not such a message.
+        // The real table does not compile if a variant holds the wrong type, so check a lenient
+        // copy.
         let known = rows(&|ty| self.impls.statically(quote!(__kafka::Known::<#ty>)));
         let checks = evaluated(checks(&quote!(__KNOWN)));
         (table, quote!(const __KNOWN: &[#row] = #known; #checks))

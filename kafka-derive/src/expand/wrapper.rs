@@ -1,4 +1,4 @@
-//! Types that are encoded like another one: tuple structs and enums.
+//! Newtypes and integer enums, which delegate to the codec of an inner type.
 
 use proc_macro2::TokenStream;
 use quote::quote;

@@ -7,11 +7,11 @@ use super::values::form;
 use crate::diagnostic::Fix;
 use crate::keys::Key;
 
-/// The constructors of `Duration`, and the milliseconds in their unit.
+/// `Duration` constructors and their units in milliseconds.
 const UNITS: &[(&str, u64)] =
     &[("from_millis", 1), ("from_secs", 1000), ("from_mins", 60_000), ("from_hours", 3_600_000)];
 
-/// The fix that keeps the value of `code`. If that value is unknown, the fix names its form.
+/// Suggests the literal that equals `code`, or a placeholder if its value is unknown.
 pub(crate) fn literal_for_code(key: Key, code: &TokenStream) -> Fix {
     from_code(key, code).unwrap_or_else(|| form(key))
 }

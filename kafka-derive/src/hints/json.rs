@@ -1,4 +1,4 @@
-//! Shows entries of Kafka's JSON schemas in the form of the attribute.
+//! Translates entries pasted from Kafka's JSON schemas into attribute syntax.
 
 use super::keys::{alias, has_no_key};
 use super::nearest::normalize;
@@ -7,7 +7,7 @@ use crate::diagnostic::Fix;
 use crate::keys::Key;
 use crate::model::Kind;
 
-/// The fixes for pasted entries: their names without quotes, and their values as they are written.
+/// Suggests fixes for pasted `entries`, each an unquoted name and its value as written.
 pub(crate) fn pasted_json(entries: &[(String, String)]) -> [Fix; 2] {
     let ours: Vec<_> = entries.iter().filter_map(|(name, value)| entry(name, value)).collect();
     let rewritten = match ours.is_empty() {
@@ -17,7 +17,7 @@ pub(crate) fn pasted_json(entries: &[(String, String)]) -> [Fix; 2] {
     [Fix::manual(rewritten), Fix::manual("convert the schema file with `import_schema`")]
 }
 
-/// An entry in our form; `None` if the attribute does not need it.
+/// Translates one entry; `None` if it needs no attribute.
 fn entry(name: &str, value: &str) -> Option<String> {
     let word = normalize(name);
     let text = value.trim_matches('"');
@@ -36,7 +36,7 @@ fn entry(name: &str, value: &str) -> Option<String> {
         _ if key.is_flag() => (text != "false").then(|| key.to_string())?,
         Key::ApiKey | Key::Tagged => key.entry(text),
         Key::Default if text == "null" => key.entry(text),
-        // Only the field's type tells whether the quotes stay.
+        // Whether the quotes stay depends on the field's type, which is unknown here.
         Key::Default if text != value => key.entry("…"),
         Key::Listeners => match listeners(value) {
             Fix::Set(_, names) => key.entry(&names),

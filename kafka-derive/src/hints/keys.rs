@@ -1,11 +1,11 @@
-//! Hints for keys that are unknown, misplaced or missing.
+//! Hints for attributes that are unknown, misplaced or missing.
 
 use super::nearest::{nearest, normalize};
 use crate::diagnostic::Fix;
 use crate::keys::{Key, Place};
 use crate::model::{Kind, Versions};
 
-/// Other names of keys, from Kafka's JSON and from serde. Case and underscores do not matter.
+/// Attribute aliases from Kafka's JSON and from serde. Case and underscores are ignored.
 const ALIASES: &[(Key, &[&str])] = &[
     (Key::Versions, &["validVersions"]),
     (Key::Flexible, &["flexibleVersions"]),
@@ -21,7 +21,8 @@ const ALIASES: &[(Key, &[&str])] = &[
     (Key::Fallback, &["other", "unknown"]),
 ];
 
-/// Names that have no key: why, and what to do besides removing them.
+/// Names with no equivalent attribute, each with the reason and any step needed besides removing
+/// it.
 const WITHOUT_KEY: &[(&str, &str, &str)] = &[
     ("about", "use a doc comment for descriptions", ""),
     ("type", "the Rust type decides the wire type", ""),
@@ -32,13 +33,13 @@ const WITHOUT_KEY: &[(&str, &str, &str)] = &[
     ("flatten", "a nested struct has its own tag section", ", and write that struct's fields here"),
 ];
 
-/// Keys with which other derives change the bytes of a field.
+/// Attributes that other derives use to customize a field's encoding.
 const OWN_CODEC: &[&str] = &["serializewith", "deserializewith", "codec", "varint"];
 
-/// Keys with which other derives convert a field to another type.
+/// Attributes that other derives use to convert a field to another type.
 const CONVERSION: &[&str] = &["as", "into", "tryfrom", "tryinto", "map", "trymap"];
 
-/// Other crates' keys for the first version, the last one, and the first one with compact lengths.
+/// Other crates' attributes for the first version, the last one, and the first one with compact lengths.
 const FIRST_VERSION: &[&str] = &[
     "since",
     "min",
@@ -60,7 +61,7 @@ const FIRST_FLEXIBLE: &[&str] = &[
     "minflexibleversion",
 ];
 
-/// The problem of the unknown attribute `name`, and its fixes. `value` is its value without quotes.
+/// Returns the error message and fixes for the unknown attribute `name`. `value` is unquoted.
 pub(crate) fn unknown_key(name: &str, value: Option<&str>, place: Place) -> (String, Vec<Fix>) {
     let problem = format!("unknown attribute `{name}`");
     let word = normalize(name);
@@ -102,18 +103,18 @@ pub(crate) fn unknown_key(name: &str, value: Option<&str>, place: Place) -> (Str
     (format!("{problem} ({place} takes: {})", names.join(", ")), vec![fix])
 }
 
-/// The key that has `word` as another name. The word is normalized.
+/// Looks up an attribute by its normalized alias.
 pub(super) fn alias(word: &str) -> Option<Key> {
     let row = ALIASES.iter().find(|(_, names)| names.iter().any(|name| normalize(name) == word));
     row.map(|(key, _)| *key)
 }
 
-/// Whether `word` is a name that needs no key. The word is normalized.
+/// Whether `word` is a name that needs no attribute. The word is normalized.
 pub(super) fn has_no_key(word: &str) -> bool {
     WITHOUT_KEY.iter().any(|(name, ..)| normalize(name) == word)
 }
 
-/// The one fix for the values of a first and a last version.
+/// Suggests a single range for a pair of attributes such as `since` and `until`.
 pub(crate) fn since_and_until(since: &str, until: &str) -> Fix {
     match format!("{since}-{until}").parse::<Versions>() {
         Ok(range) => Fix::manual(format!(
@@ -135,7 +136,8 @@ pub(crate) fn is_last_version(name: &str) -> bool {
     LAST_VERSION.contains(&normalize(name).as_str())
 }
 
-/// Our entry for one whose value changes with its key. Without a number, it names the form.
+/// Translates a foreign attribute whose value also needs rewriting. Uses a placeholder if the value
+/// is not a number.
 fn rewritten_entry(word: &str, value: Option<&str>, place: Place) -> Option<Fix> {
     let version = value.and_then(|value| value.parse::<i32>().ok()).filter(|version| *version >= 0);
     let range = |key: Key, form: &str, known: Option<String>| match known {
@@ -168,7 +170,7 @@ fn rewritten_entry(word: &str, value: Option<&str>, place: Place) -> Option<Fix>
     })
 }
 
-/// The fixes for a key that does not belong on `place`.
+/// The fixes for an attribute that does not belong on `place`.
 pub(crate) fn misplaced_key(key: Key, place: Place) -> Vec<Fix> {
     let advice = match place {
         Place::Enum if key == Key::Kind(Kind::Request) => return vec![Fix::Rename(Key::Requests)],
@@ -191,7 +193,7 @@ pub(crate) fn misplaced_key(key: Key, place: Place) -> Vec<Fix> {
     vec![Fix::manual(advice), Fix::RemoveEntry]
 }
 
-/// The fix for a struct that has `keys` of a message, and no kind.
+/// Suggests a kind for a struct that has the message attributes `keys` but no kind.
 pub(crate) fn missing_kind(keys: &[Key]) -> Fix {
     let add = |kind| Fix::Set(Key::Kind(kind), String::new());
     match keys {

@@ -1,11 +1,12 @@
-//! Finds the word that a misspelled one is nearest to.
+//! Spelling suggestions by edit distance.
 
 /// The word in lower case without underscores, so that `apiKey` equals `api_key`.
 pub(super) fn normalize(word: &str) -> String {
     word.replace('_', "").to_lowercase()
 }
 
-/// The first candidate with the fewest differences from `word`, if at most a third of its letters differ.
+/// Returns the candidate with the smallest edit distance to `word`, if at most a third of its
+/// letters differ. The first candidate wins a tie.
 pub(super) fn nearest<T: Copy>(
     word: &str,
     candidates: impl IntoIterator<Item = T>,

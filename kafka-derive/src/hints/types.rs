@@ -1,4 +1,4 @@
-//! Rust types that Kafka's protocol lacks, and what replaces them.
+//! Rust types that Kafka's protocol does not support, and their replacements.
 
 use std::ops::RangeInclusive;
 
@@ -9,7 +9,7 @@ use syn::{Path, PathSegment, Type};
 use crate::diagnostic::Fix;
 use crate::types::{arguments, bare, is_named, is_sized, spelled};
 
-/// Names of types, how many type arguments they have, what is wrong with them, and what to write.
+/// Type names, their number of type arguments, the error message, and the suggestion.
 type Row = (&'static [&'static str], RangeInclusive<usize>, &'static str, Instead);
 
 enum Instead {
@@ -55,8 +55,8 @@ const WIDTHS: &[&str] = &[
     "Bool", "I8", "U8", "I16", "U16", "I32", "U32", "I64", "U64", "I128", "U128", "Isize", "Usize",
 ];
 
-/// What is wrong with a type that [`classify`](crate::types::classify) does not know, and its fixes;
-/// `None` if it can be a type of the user's.
+/// Returns the error message and fixes for a type that [`classify`](crate::types::classify) does
+/// not recognize; `None` if it may be a user-defined type.
 pub(crate) fn unsupported_type(ty: &Type) -> Option<(&'static str, Vec<Fix>)> {
     let vec_or_bytes = |element| match is_named(element, "u8") {
         true => BYTES.to_owned(),
@@ -83,7 +83,7 @@ pub(crate) fn unsupported_type(ty: &Type) -> Option<(&'static str, Vec<Fix>)> {
     Some((NOT_ON_THE_WIRE, vec![fix]))
 }
 
-/// The last segment of a path, unless the path leads to a type of the user's.
+/// The last segment of a path, unless the path names a user-defined type.
 fn library_type(path: &Path) -> Option<&PathSegment> {
     let first = &path.segments.first()?.ident;
     let is_library = ["std", "core", "alloc", "hashbrown"].iter().any(|name| first == name);

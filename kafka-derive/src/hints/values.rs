@@ -7,7 +7,8 @@ use crate::diagnostic::Fix;
 use crate::keys::{Key, Place};
 use crate::model::{Entity, Listener, Versions};
 
-/// The form of a key's value, if nothing tells the intended one. An example would look like the answer.
+/// Describes the expected value when the intended one is unknown. It gives no example, because
+/// users would paste it.
 pub(crate) fn form(key: Key) -> Fix {
     let form = match key {
         Key::ApiKey => "`api_key = <number>` with the number of the API or record type",
@@ -34,7 +35,7 @@ pub(crate) fn form(key: Key) -> Fix {
 
 pub(crate) fn missing_value(key: Key, place: Place) -> Vec<Fix> {
     match key {
-        // As a flag, it would say what holds without it.
+        // A bare `default`, as in serde, asks for what the derive does anyway.
         Key::Default => vec![Fix::Remove(key).when("for zero, empty or null"), form(key)],
         _ => switched(key, place, "true").unwrap_or_else(|| vec![form(key)]),
     }
@@ -61,7 +62,7 @@ pub(crate) fn null_as_empty() -> Fix {
         .when("without an `Option` if null and empty mean the same")
 }
 
-/// The fixes for a flag with a value. They keep what the value says.
+/// Suggests fixes for a flag that was given a value, preserving the value's meaning.
 pub(crate) fn flag_with_value(key: Key, value: &str) -> Vec<Fix> {
     let flag = Fix::Set(key, String::new());
     let ranges = version_range(Key::Versions, value);
@@ -70,7 +71,7 @@ pub(crate) fn flag_with_value(key: Key, value: &str) -> Vec<Fix> {
         (Key::Optional, _) if value.parse::<i64>().is_ok_and(i64::is_negative) => {
             vec![Fix::Set(Key::NoneValue, value.to_owned()).instead_of_entry()]
         }
-        // Alone, the flag would put the field into all versions.
+        // Dropping the value would add the field to all versions.
         (Key::Optional, Some(versions @ Fix::Set(_, range))) => {
             let advice = format!(
                 "write `optional, versions = {range}` if only those versions have the field"
@@ -83,7 +84,7 @@ pub(crate) fn flag_with_value(key: Key, value: &str) -> Vec<Fix> {
         (Key::Optional, _) if value != "true" => {
             vec![flag.instead_of_entry().when("if `None` means absent"), form(Key::NoneValue)]
         }
-        // Alone, the flag would take the field out of all versions.
+        // Dropping the value would remove the field from all versions.
         (Key::Skip, _) if value != "true" => {
             vec![Fix::manual("write `versions` with the versions that have the field instead")]
         }
@@ -91,7 +92,7 @@ pub(crate) fn flag_with_value(key: Key, value: &str) -> Vec<Fix> {
     }
 }
 
-/// The lowest and highest version for the numbers in a notation.
+/// Converts the numbers in a range notation to the lowest and highest version.
 type Bounds = fn(i32, i32) -> (i32, i32);
 
 const NO_END: i32 = i16::MAX as i32;
@@ -147,7 +148,7 @@ pub(crate) fn entity(word: &str) -> Vec<Fix> {
     }
 }
 
-/// The list of the listeners that are nearest to `words`.
+/// Suggests the listeners whose names are closest to `words`.
 pub(crate) fn listeners(words: &str) -> Fix {
     let words = words.split(|c: char| !c.is_alphanumeric() && c != '_');
     let all = || Listener::ALL.iter().copied();
@@ -177,7 +178,7 @@ pub(crate) fn default_word(word: &str) -> Option<&'static str> {
     DEFAULTS.iter().find(|(_, others)| others.contains(&word)).map(|(default, _)| *default)
 }
 
-/// The default for a number or bool that is in quotes, with the value that it has in Kafka's JSON.
+/// Suggests the unquoted form of a quoted number or bool, interpreted as in Kafka's JSON.
 pub(crate) fn unquoted_default(key: Key, text: &str, ty: Primitive) -> Option<Fix> {
     let value = match (ty.json(), text) {
         (Json::Bool | Json::Integer | Json::Float, "") => {

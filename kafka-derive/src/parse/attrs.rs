@@ -14,16 +14,16 @@ use crate::hints;
 use crate::keys::{Key, Place};
 use crate::model::{DefaultLiteral, Entity, Goal, Kind, Listener, Versions};
 
-/// The keys and their values. A value is `None` if its key is absent or the value is wrong.
+/// The attributes and their values. A value is `None` if its attribute is absent or the value is wrong.
 #[derive(Default)]
 pub(crate) struct Attrs {
-    /// Each key that is given, once.
+    /// The attributes that are present, without duplicates.
     pub(crate) entries: Vec<Entry>,
-    /// Whether every entry was understood. If not, a key that seems absent may be misspelled.
+    /// Whether every entry was understood. If not, an attribute that seems absent may be misspelled.
     pub(crate) is_complete: bool,
     /// Whether the values were understood too.
     pub(crate) is_well_formed: bool,
-    /// The doc comment, if schemas keep it.
+    /// The doc comment; empty unless the `doc-comments` feature is enabled.
     pub(crate) docs: String,
     /// Whether there is an `#[expect(dead_code)]`.
     pub(crate) expects_dead_code: bool,
@@ -183,12 +183,13 @@ impl Attrs {
         self.entry(key).is_some()
     }
 
-    /// The key that gives a field's outermost `Option` another meaning than null.
+    /// The `none` or `optional` attribute, which makes the outermost `Option` mean something other
+    /// than null.
     pub(crate) fn absence(&self) -> Option<&Entry> {
         self.entry(Key::NoneValue).or_else(|| self.entry(Key::Optional))
     }
 
-    /// The key that gives a field its default, and the value.
+    /// The attribute that gives a field its default, and the value.
     pub(crate) fn given_default(&self) -> Option<(&Entry, &DefaultLiteral)> {
         match self.entry(Key::NoneValue) {
             Some(entry) => Some((entry, self.none.as_ref()?)),
@@ -204,7 +205,7 @@ impl Attrs {
         })
     }
 
-    /// The `value` of `key`, as the rules take it.
+    /// Converts the `value` of `key` for `kafka-rules`.
     pub(crate) fn fact<T>(&self, key: Key, value: Option<T>) -> Fact<T> {
         match value {
             Some(value) => Fact::Is(value),
@@ -213,7 +214,7 @@ impl Attrs {
         }
     }
 
-    /// The tokens that a verdict is about, if their key is given.
+    /// The tokens that a rule violation points at, if the attribute is present.
     pub(crate) fn tokens_at(&self, at: At) -> Option<TokenStream> {
         let entry = self.entry(Key::from_rule(at.key())?)?;
         Some(match at {

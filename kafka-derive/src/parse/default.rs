@@ -12,7 +12,7 @@ use crate::keys::Key;
 use crate::lints::allow_qualified;
 use crate::model::DefaultLiteral;
 
-/// What is wrong with a value, and how else to write it.
+/// An error message and the suggested spellings of the value.
 type Mistake = (&'static str, Vec<String>);
 
 const NOT_A_DEFAULT: &str =
@@ -25,7 +25,7 @@ pub(super) fn parse(Value { key, tokens, errors, .. }: Value<'_>) -> Option<Defa
         Some((_, Lit::Bool(value))) => Ok(DefaultLiteral::Bool(value.value)),
         Some((negative, Lit::Int(digits))) => integer(negative, &digits),
         Some((negative, Lit::Float(digits))) => float(negative, &digits),
-        // Validation refuses null here, so advice on its spelling would lead to a second error.
+        // Validation rejects null here, so a spelling suggestion would only lead to a second error.
         _ if key == Key::NoneValue
             && hints::default_word(&literal::unquoted(tokens)) == Some("null") =>
         {
@@ -103,7 +103,7 @@ fn word(tokens: &TokenStream) -> Result<DefaultLiteral, Mistake> {
     })
 }
 
-/// Whether the value is one word in capitals.
+/// Whether the value is a single upper-case identifier.
 fn is_constant(tokens: &TokenStream) -> bool {
     syn::parse2::<Ident>(tokens.clone())
         .is_ok_and(|word| !word.to_string().contains(char::is_lowercase))

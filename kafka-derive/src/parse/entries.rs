@@ -1,4 +1,4 @@
-//! Splits the list in `#[kafka(…)]` into keys and the tokens of their values.
+//! Splits the list in `#[kafka(…)]` into attributes and the tokens of their values.
 
 use proc_macro2::{Delimiter, Ident, TokenStream, TokenTree};
 use quote::ToTokens;
@@ -10,7 +10,7 @@ use crate::diagnostic::{Diagnostics, Fix};
 use crate::hints;
 use crate::keys::{Key, Place};
 
-/// A key as it is written.
+/// An attribute as it is written.
 pub(crate) struct Entry {
     pub(crate) key: Key,
     pub(crate) ident: Ident,
@@ -30,12 +30,12 @@ pub(super) enum Form {
 }
 
 impl Entry {
-    /// Whether the key stands alone.
+    /// Whether the attribute has no value.
     pub(crate) fn is_flag(&self) -> bool {
         self.form == Form::Flag
     }
 
-    /// The tokens of the value, or the key if it has no value.
+    /// The tokens of the value, or the attribute if it has no value.
     pub(crate) fn value_or_key(&self) -> TokenStream {
         if self.value.is_empty() { self.ident.to_token_stream() } else { self.value.clone() }
     }
@@ -45,7 +45,7 @@ impl Entry {
 #[derive(Default)]
 pub(super) struct Entries {
     pub(super) known: Vec<Entry>,
-    /// Each unknown key, and its value without quotes.
+    /// Each unknown attribute, and its value without quotes.
     unknown: Vec<(Ident, Option<String>)>,
 }
 
@@ -112,7 +112,7 @@ pub(super) fn split(list: TokenStream, entries: &mut Entries, errors: &mut Diagn
     }
 }
 
-/// Parses what follows the key `ident`, up to the next comma.
+/// Parses what follows the attribute `ident`, up to the next comma.
 fn entry(
     ident: Ident,
     input: ParseStream<'_>,
@@ -127,7 +127,7 @@ fn entry(
     } else {
         (Form::Flag, TokenStream::new())
     };
-    // Other derives take any code there.
+    // Other derives accept arbitrary code as this value.
     if form == Form::Assignment && hints::is_conversion(&ident.to_string()) {
         skip_to_comma(input)?;
     }
@@ -146,7 +146,7 @@ fn entry(
     Ok(())
 }
 
-/// Whether the next entry is in braces, has a colon after its key, or has its key in quotes.
+/// Whether the next entry is in braces, has a colon after its attribute, or has its attribute in quotes.
 fn is_at_json(input: ParseStream<'_>) -> bool {
     let has_colon = input.peek2(Token![:]) && !input.peek2(Token![::]);
     input.peek(token::Brace) || has_colon || input.peek(LitStr) && input.peek2(Token![=])

@@ -1,4 +1,4 @@
-//! Parses the values of keys. Each parser reports a wrong value once, and returns `None` for it.
+//! Parses the values of attributes. Each parser reports a wrong value once, and returns `None` for it.
 
 use kafka_rules::HeaderVersion;
 use proc_macro2::TokenStream;
@@ -13,7 +13,7 @@ use crate::keys::{Key, Place};
 use crate::lints::allow_qualified;
 use crate::model::{Entity, Goal, Listener, Versions};
 
-/// The value of a key, not parsed yet.
+/// The value of an attribute, not parsed yet.
 pub(super) struct Value<'a> {
     pub(super) key: Key,
     pub(super) tokens: &'a TokenStream,
@@ -22,7 +22,7 @@ pub(super) struct Value<'a> {
 }
 
 impl Value<'_> {
-    /// Reports the value. Without hints, the error names the form.
+    /// Reports an invalid value. If `hints` is empty, the error describes the expected form.
     #[track_caller]
     fn reject<T>(self, problem: &str, hints: impl IntoIterator<Item = Fix>) -> Option<T> {
         let error = self.errors.report(self.tokens, problem).fixes(hints);
@@ -62,12 +62,12 @@ impl Value<'_> {
         self.reject(&problem, fixes)
     }
 
-    /// A schema name or a topic. The rules check its letters.
+    /// Parses a schema name or topic name. `kafka-rules` validates its characters.
     pub(super) fn text(self) -> Option<String> {
         literal::string(self.tokens).or_else(|| {
             let key = self.key;
             let word = syn::parse2::<Ident>(self.tokens.clone()).ok();
-            // The name of a constant is not its text.
+            // Do not suggest quoting a constant's name, which is not its value.
             let word = word.filter(|word| word.to_string().contains(char::is_lowercase));
             let problem =
                 format!("`{key}` takes a string literal, because a macro cannot read a constant");

@@ -33,8 +33,8 @@ pub(crate) fn shared(ty: &Type) -> Option<&Type> {
     types.first().copied().filter(|_| is_shared)
 }
 
-/// Whether the type is a number, a string or another single value of Kafka's, which is no container
-/// that somebody could keep unknown tagged fields in.
+/// Whether the type is a scalar, such as a number or string, and so cannot be meant to hold unknown
+/// tagged fields.
 pub(crate) fn is_value(ty: &Type) -> bool {
     use Kind::{Bool, Bytes, Float64, Int, Records, Str, Uuid};
     matches!(classify(ty), Bool | Int(_) | Float64 | Uuid | Str | Bytes | Records)

@@ -1,10 +1,10 @@
-//! What the checks of a struct or an enum return.
+//! The result of validating a struct or enum body.
 
 use crate::model::{Role, Shape};
 
 pub(super) struct Body {
     pub(super) role: Role,
-    /// The parts without mistakes, if they are enough for rustc's checks between types.
+    /// The valid parts, if they are enough for rustc's cross-type checks.
     pub(super) shape: Option<Shape>,
 }
 

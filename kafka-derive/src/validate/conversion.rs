@@ -1,4 +1,4 @@
-//! Takes a field's type apart by the keys `none`, `optional` and `with`.
+//! Splits a field's type into layers according to `none`, `optional` and `with`.
 
 use syn::Type;
 
@@ -49,7 +49,8 @@ pub(super) fn layers<'t>(
         return Layers { present, is_nullable, wire: value.clone(), adapter: None };
     };
 
-    // `Duration::MAX`. rustc checks the type of any other constant.
+    // Catches a constant of the unconverted type, such as `Duration::MAX`. rustc type-checks other
+    // constants.
     if let Some((entry, DefaultLiteral::Named(path))) = attrs.given_default()
         && let Some(owner) = path.segments.iter().nth_back(1)
         && !matches!(classify(value), Kind::Int(_))

@@ -1,4 +1,4 @@
-//! Checks one field of a struct: collects its facts and asks the shared rules.
+//! Validates one struct field by collecting its facts and applying the shared rules.
 
 use kafka_rules::facts::{self, Fact, Parent};
 use kafka_rules::field::OF_FIELD;
@@ -44,7 +44,7 @@ pub(super) fn check(
             check_null(item, present, attrs, &mut facts, parent, assertions, errors);
             check_default_spelling(attrs, &mut facts, errors);
         } else {
-            // The right type decides which of these are legal.
+            // The type is invalid, so its nullability and default cannot be checked.
             facts.ty = kafka_rules::Type::UNKNOWN;
             (facts.nullable, facts.default) = (Fact::Absent, Fact::Unknown);
         }
@@ -96,7 +96,7 @@ fn facts<'a>(attrs: &'a Attrs, inner: &Type, is_nullable: bool) -> facts::Field<
         nullable: attrs.fact(Key::Nullable, attrs.nullable),
         flexible: attrs.fact(Key::Flexible, attrs.flexible),
         default: match attrs.has(Key::NoneValue) {
-            // The rules would advise `default`, so `check_none` checks this value.
+            // The shared rules would suggest `default`, so `check_none` checks this value instead.
             true => Fact::Unknown,
             false => {
                 attrs.fact(Key::Default, attrs.default.as_ref().and_then(DefaultLiteral::value))
@@ -110,7 +110,7 @@ fn facts<'a>(attrs: &'a Attrs, inner: &Type, is_nullable: bool) -> facts::Field<
         (Fact::Absent, Fact::Absent) => Some(Versions::ALL),
         (Fact::Absent, versions) | (versions, _) => versions.known(),
     };
-    // The key that the parser has reported may be one that another key needs.
+    // A required attribute that seems missing may be the one that failed to parse.
     if !attrs.is_complete {
         if facts.tag.is_given() || facts.tagged_versions.is_given() {
             mark_absent_as_unknown(&mut facts.tag);
@@ -127,7 +127,7 @@ fn mark_absent_as_unknown<T: Copy>(fact: &mut Fact<T>) {
     }
 }
 
-/// Reports a number or bool in quotes, and a named default on a type that has no names.
+/// Reports a quoted number or bool, and a constant as the default of a non-integer type.
 fn check_default_spelling(attrs: &Attrs, facts: &mut facts::Field<'_>, errors: &mut Diagnostics) {
     let (Some(default), Some(ty)) = (&attrs.default, facts.ty.outer()) else { return };
     let at = attrs.entry(Key::Default).map(Entry::value_or_key);
@@ -156,7 +156,7 @@ fn check_tag_has_number(attrs: &Attrs, next_tag: u32, errors: &mut Diagnostics) 
     }
 }
 
-/// Reports the first broken rule of each group. What a rule finds wrong is unknown to later rules.
+/// Reports the first violated rule in each group. Later rules treat the offending value as unknown.
 fn check_rules(
     ident: &Ident,
     attrs: &Attrs,
@@ -164,7 +164,8 @@ fn check_rules(
     parent: &Parent<'_>,
     errors: &mut Diagnostics,
 ) {
-    // `check_field_type` asks the rules of types, because it knows the tokens of each part.
+    // `check_field_type` applies the type rules, because it has the tokens for each part of the
+    // type.
     for group in OF_FIELD.iter().filter(|group| group.subject != Subject::Type) {
         for rule in group.rules {
             let Some(verdict) = (rule.check)(facts, parent) else { continue };
@@ -183,7 +184,7 @@ fn check_rules(
                 Property::Tag => (facts.tag, facts.tagged_versions) = (Fact::Absent, Fact::Absent),
                 _ => {}
             }
-            // Notes do not build on each other.
+            // The rules for `map_key` and `entity` are independent, so report all of them.
             if group.subject != Subject::Note {
                 break;
             }

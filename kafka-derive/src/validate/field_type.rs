@@ -11,7 +11,7 @@ use crate::types::{
     Int, Kind, classify, ends_in, is_sized, is_tagged_fields, names_owner, spelled, static_lifetime,
 };
 
-/// The type as the rules take it.
+/// Converts the type for `kafka-rules`.
 pub(super) fn kafka_type(ty: &Type) -> kafka_rules::Type {
     match classify(ty) {
         Kind::Array(element) => {
@@ -116,7 +116,8 @@ fn check_unknown_type(ty: &Type, item: &Item<'_>, errors: &mut Diagnostics) {
     }
 }
 
-/// Reports a `'static` in the type. If a type of the user's has a codec for it, an alias can hide it.
+/// Reports a `'static` in the type. A user whose custom codec supports it can hide it behind an
+/// alias.
 pub(super) fn check_lifetimes(ty: &Type, errors: &mut Diagnostics) {
     if let Some(lifetime) = static_lifetime(ty) {
         errors

@@ -1,4 +1,4 @@
-//! Checks what enums of requests and enums of records have in common.
+//! Validation shared by request enums and record enums.
 
 use syn::{Ident, Type};
 
@@ -9,7 +9,7 @@ use crate::keys::{Key, Place};
 use crate::parse::{Item, Variant};
 use crate::types::{Kind, bare, classify, ends_in, is_sized, shared, spelled};
 
-/// What an enum lists, in the words of its errors.
+/// The terms that error messages use for a request enum or a record enum.
 pub(super) struct List {
     /// `request` or `record`
     pub(super) what: &'static str,
@@ -19,8 +19,8 @@ pub(super) struct List {
 }
 
 impl List {
-    /// Checks the fallback, and calls `check_variant` for each other variant. Returns the variants
-    /// without mistakes, and the name of the fallback if it has none.
+    /// Checks the fallback and calls `check_variant` for every other variant. Returns the valid
+    /// variants, and the fallback's name if it is valid.
     pub(super) fn check<T>(
         &self,
         item: &Item<'_>,
@@ -59,7 +59,7 @@ impl List {
                         )
                         .fix(Fix::manual("remove this variant"));
                 }
-                // The key that the parser has reported may be `fallback`, or narrow the versions.
+                // The attribute that failed to parse may be `fallback` or `versions`.
                 _ if !variant.attrs.is_complete => {}
                 _ if holds_frame => {
                     errors

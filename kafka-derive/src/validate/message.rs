@@ -1,4 +1,4 @@
-//! Checks the keys of a struct: those that make it a message, or those of a nested struct.
+//! Validates the struct-level attributes of messages and nested structs.
 
 use kafka_rules::facts::{self, Fact};
 use kafka_rules::message::{OF_MESSAGE, OF_NAME_AND_KEY, api_name};
@@ -13,7 +13,7 @@ use crate::model::{Kind, Message, Role, Versions};
 use crate::parse::{Attrs, Entry, Item};
 use crate::types::{self, bare, classify, lifetimes, names_owner, renamed, spelled};
 
-/// What a struct's own keys say. A range is `None` if it is unknown.
+/// The validated struct-level attributes. A range is `None` if it is unknown.
 pub(super) struct Head {
     pub(super) role: Role,
     pub(super) message: Option<Message>,
@@ -57,7 +57,7 @@ fn response_name(item: &Item<'_>) -> String {
     format!("{}Response", api_name(&item.syntax.ident.to_string()))
 }
 
-/// Checks that a struct without a kind has no key of a message. Returns whether it has none.
+/// Reports message-only attributes on a struct without a kind. Returns `true` if there are none.
 fn check_no_message_keys(attrs: &Attrs, errors: &mut Diagnostics) -> bool {
     let entries = || attrs.entries.iter().filter(|entry| entry.key.is_for_messages());
     let Some(Entry { key, ident, .. }) = entries().next() else { return true };
@@ -80,7 +80,7 @@ fn check_nested_versions(attrs: &Attrs, errors: &mut Diagnostics) -> Option<Vers
     None
 }
 
-/// In a schema, a log whose name is unknown. The checks between types skip it.
+/// Marks a log whose name is unknown. Cross-type checks skip it.
 const UNKNOWN_LOG: &str = "";
 
 fn check_message(
@@ -97,7 +97,7 @@ fn check_message(
         let broken = group.rules.iter().find_map(|rule| Some((rule.name, (rule.check)(&facts)?)));
         let Some((rule, verdict)) = broken else { continue };
         let at = match verdict.at {
-            // A key is missing, and may be the one that the parser has reported.
+            // The missing attribute may be the one that failed to parse.
             At::Key(Property::Kind) if !attrs.is_complete => continue,
             At::Key(Property::Kind) => kind_entry.ident.to_token_stream(),
             at => attrs.tokens_at(at).unwrap_or_else(|| item.syntax.ident.to_token_stream()),
@@ -123,7 +123,7 @@ fn check_message(
             .api_key
             .filter(|_| is_right(Property::ApiKey))
             .and_then(|it| it.try_into().ok()),
-        // If all versions are flexible, every key of a field is legal.
+        // Assume that all versions are flexible, which avoids follow-on errors on fields.
         flexible: flexible.unwrap_or(Versions::ALL),
         response: response.cloned(),
         listeners: attrs.listeners.clone().unwrap_or_default(),
@@ -132,7 +132,7 @@ fn check_message(
         header_versions: header_versions.unwrap_or_default(),
     };
     let versions = attrs.versions.filter(|_| is_right(Property::ValidVersions));
-    // If a key or the name does not fit the kind, the kind may be the mistake.
+    // If an attribute or the name does not fit the kind, the kind may be the mistake.
     let contradicts_kind = |at: &At| match at {
         At::Key(property) => *property != Property::Kind,
         At::Value(property) => *property == Property::Name,

@@ -34,7 +34,7 @@ pub(super) fn check_field_names(
     };
     let names: Vec<_> = fields.iter().map(name).collect();
     let idents: Vec<_> = fields.iter().map(|(ident, _)| ident.to_string()).collect();
-    // rustc reports two fields with one Rust name.
+    // rustc already reports duplicate field names.
     let is_first =
         |index: usize| idents.iter().position(|it| Some(it) == idents.get(index)) == Some(index);
     let known =
@@ -64,7 +64,7 @@ fn check_name(
         errors.report_rule(name_tokens(ident, attrs), "a_name_is_ascii", &verdict);
         return None;
     }
-    // The key that the parser has reported may be the name.
+    // The attribute that failed to parse may be `name`.
     if !attrs.is_complete {
         return None;
     }

@@ -1,4 +1,4 @@
-//! Checks that a field's keys and its `Option` agree about null.
+//! Checks that a field's nullability attributes agree with its type.
 
 use kafka_rules::Primitive;
 use kafka_rules::facts::{self, Fact, Parent, Value};
@@ -18,7 +18,7 @@ const NEEDS_DEFAULT: &str =
 
 /// `present` is the type without the `Option` of `none` or `optional`.
 ///
-/// Removes from `facts` what it reports, and what it leaves to rustc in `assertions`.
+/// Clears the values in `facts` that it reports or defers to rustc through `assertions`.
 pub(super) fn check_null(
     item: &Item<'_>,
     present: &Type,
@@ -105,7 +105,8 @@ pub(super) fn check_null(
     }
 }
 
-/// Checks `nullable = empty`. The shared rules report a number, and rustc checks a type that only it knows.
+/// Checks `nullable = empty`. The shared rules reject it on numbers, and rustc checks user-defined
+/// types.
 pub(super) fn check_null_as_empty(present: &Type, attrs: &Attrs, errors: &mut Diagnostics) {
     let Some(entry) = attrs.entry(Key::Nullable).filter(|_| attrs.null_as_empty) else { return };
     match classify(present) {
@@ -139,11 +140,11 @@ pub(super) fn check_null_as_empty(present: &Type, attrs: &Attrs, errors: &mut Di
     }
 }
 
-/// Whether `nullable` leaves an `Option` no version in which it is null.
+/// Whether the `nullable` range excludes all of the field's versions.
 fn is_never_null(facts: &facts::Field<'_>, parent: &Parent<'_>) -> bool {
     let Fact::Is(nullable) = facts.nullable else { return false };
     let reached = facts.versions.zip(parent.versions).map(|(own, valid)| own.intersect(valid));
-    // With a legal default, a range that does not matter is harmless.
+    // A range outside the field's versions is harmless if the field has an explicit default.
     let is_apart = |reached: Versions| {
         !facts.default.is_given() && !reached.is_empty() && nullable.intersect(reached).is_empty()
     };

@@ -1,4 +1,4 @@
-//! Checks enums over an integer.
+//! Validates integer enums.
 
 use kafka_rules::facts::Fact;
 use syn::{Fields, Ident};
@@ -68,8 +68,8 @@ fn check_repr<'i>(item: &'i Item<'_>, errors: &mut Diagnostics) -> Option<(&'i I
     repr
 }
 
-/// Checks that one variant keeps unknown numbers, and that no other holds a value. Returns its name
-/// if it is right.
+/// Checks that exactly one variant is the fallback and that no other variant holds a value. Returns
+/// the fallback's name if it is valid.
 fn check_fallback<'i>(
     item: &Item<'i>,
     int: Option<Int>,
@@ -78,7 +78,7 @@ fn check_fallback<'i>(
     let mut fallbacks = item.variants.iter().filter(|variant| variant.is_fallback());
     let first = fallbacks.next();
     let name = int.map_or("…", Int::rust);
-    // A key that the parser has reported may be `fallback`.
+    // An attribute that failed to parse may be `fallback`.
     let unmarked = item.variants.iter().filter(|it| !it.is_fallback() && it.attrs.is_complete);
     let with_value: Vec<_> =
         unmarked.filter(|it| !matches!(it.syntax.fields, Fields::Unit)).collect();
@@ -194,7 +194,7 @@ fn check_fit(
     None
 }
 
-/// Rust numbers the fallback like any other variant, so its `number` must be free.
+/// The fallback gets an implicit discriminant like any other variant, so `number` must be unused.
 fn check_fallback_number(
     fallback: &Ident,
     number: i128,

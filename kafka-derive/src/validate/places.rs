@@ -1,11 +1,11 @@
-//! Checks that keys are where they belong.
+//! Checks that attributes are where they belong.
 
 use crate::diagnostic::Diagnostics;
 use crate::hints;
 use crate::keys::{Key, Place};
 use crate::parse::{Attrs, Entry, Variant};
 
-/// Reports each key that does not belong on `place`. Returns whether all do.
+/// Reports each attribute that does not belong on `place`. Returns whether all do.
 pub(super) fn check_places(attrs: &Attrs, place: Place, errors: &mut Diagnostics) -> bool {
     let misplaced = attrs.entries.iter().filter(|entry| !entry.key.belongs_on(place));
     let report = |errors: &mut Diagnostics| {

@@ -23,7 +23,7 @@ pub(super) fn check(item: &Item<'_>, errors: &mut Diagnostics) -> Body {
     Body { role: Role::Records, shape: Some(Shape::Records(records)) }
 }
 
-/// The first record decides the form of all. Without records, the fallback does.
+/// The first record variant determines the framing. If there is none, the fallback determines it.
 fn framing(item: &Item<'_>) -> Framing {
     let first =
         item.variants.iter().filter(|it| !it.fields.is_empty()).min_by_key(|it| it.is_fallback());

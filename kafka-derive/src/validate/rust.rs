@@ -1,6 +1,7 @@
-//! Checks the rules of Rust that rustc would report again for each impl.
+//! Catches Rust errors that rustc would otherwise repeat for each generated impl.
 //!
-//! An omitted lifetime is not among them: a name such as `Cow` does not tell whether its type has one.
+//! Omitted lifetimes are not checked, because a name such as `Cow` does not reveal whether the type
+//! has one.
 
 use std::collections::HashSet;
 

@@ -17,7 +17,8 @@ pub(super) fn of(item: &Item<'_>) -> Vec<Setter> {
     item.fields.iter().filter_map(setter).collect()
 }
 
-/// Features are shared by a whole build, so this one must not add methods to the structs of other crates.
+/// Cargo unifies features across a build, so this feature must not add methods to structs in other
+/// crates.
 fn has_setters_by_feature(item: &Item<'_>) -> bool {
     cfg!(feature = "catalogue-setters")
         && is_runtime()

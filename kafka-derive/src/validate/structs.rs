@@ -1,5 +1,5 @@
-//! Checks a struct with named fields or without fields: its keys, each field, and what lies between
-//! fields.
+//! Validates a unit struct or a struct with named fields: its attributes, each field, and the rules
+//! across fields.
 
 use kafka_rules::{Syntax, facts, tags};
 use syn::{Ident, Type};
@@ -51,7 +51,7 @@ pub(super) fn check(
     let attrs: Vec<_> = fields.iter().map(|(ident, field)| (*ident, &field.attrs)).collect();
     let names = names::check_field_names(&attrs, errors);
 
-    // Each field with a wrong tag is offered another free one.
+    // Each field with an invalid tag is told about a different unused tag.
     let mut free = free_tags(&fields);
     let check_field = |((ident, field), name): (&Named<'_>, Option<String>)| {
         let needs_tag = is_tagged(&field.attrs) && valid_tag(&field.attrs).is_none();
@@ -78,9 +78,10 @@ pub(super) fn check(
     Body { role: head.role, shape: (head.role != Role::AnyMessage).then_some(Shape::Struct(shape)) }
 }
 
-/// Whether a field is for unknown tagged fields: by its key, its type or its name.
+/// Whether a field is for unknown tagged fields: by its attribute, its type or its name.
 fn keeps_unknown_tags((ident, field): &Named<'_>, all: &[Named<'_>]) -> bool {
-    // A schema can have a field with this name. The unknown ones are then in another field.
+    // A schema may have a regular field with this name. Unknown tagged fields then go into another
+    // field.
     let is_named = || {
         *ident == Key::UnknownTaggedFields.name()
             && !is_value(field.ty)
@@ -98,7 +99,7 @@ fn check_tag_sections(fields: &[Named<'_>], errors: &mut Diagnostics) -> Option<
             .fix(Fix::manual("remove this field"));
     }
     check_places(&field.attrs, Place::TagSection, errors);
-    // rustc checks what another name stands for.
+    // If the type may be an alias, rustc checks it.
     let may_be_alias = matches!(classify(field.ty), types::Kind::Other) && is_plain_path(field.ty);
     if !is_tagged_fields(field.ty) && !may_be_alias {
         errors
@@ -109,7 +110,7 @@ fn check_tag_sections(fields: &[Named<'_>], errors: &mut Diagnostics) -> Option<
     Some(((*first).clone(), field.ty.clone()))
 }
 
-/// The tags that no field has, ascending.
+/// The unused tags, in ascending order.
 fn free_tags(fields: &[Named<'_>]) -> impl Iterator<Item = u32> {
     (0..).filter(|tag| fields.iter().all(|(_, field)| field.attrs.tag != Some(i64::from(*tag))))
 }

@@ -1,11 +1,12 @@
-//! Rules between a struct and the fields that hold it, and between a request and its response.
+//! Cross-type rules: between a struct and the fields that hold it, and between a request and its
+//! response.
 
 use crate::facts::Place;
 use crate::rule::{Rule, Verdict};
 use crate::text::Part;
 use crate::{Key, Syntax, Text, VersionRange};
 
-/// These rules, as the reference lists them.
+/// This module's rows in `ERRORS.md`.
 pub(crate) const RULES: &[Rule<()>] = &[
     Rule {
         name: "a_struct_exists_where_it_is_used",
@@ -40,7 +41,7 @@ pub struct Use<'a> {
     pub syntax: Syntax,
     /// The versions of the field.
     pub field: VersionRange,
-    /// Whether the field has a tag, so that its versions have no end.
+    /// Whether the field has a tag, which requires open-ended versions.
     pub is_tagged: bool,
     /// The versions in which the struct that contains the field can occur.
     pub within: VersionRange,
@@ -48,7 +49,7 @@ pub struct Use<'a> {
     pub name: &'a str,
     /// The versions in which that struct exists.
     pub exists: VersionRange,
-    /// Where to apply the advice, if not where the verdict is reported.
+    /// Where to apply the fix, if the error is reported elsewhere.
     pub place: Place<'a>,
 }
 
@@ -98,7 +99,7 @@ impl Use<'_> {
             let text = text.fix("widen the versions of ").push(self.name);
             return Some(self.verdict(text.or("write "), meant));
         }
-        // Of the two ways, the first one keeps the field in all of its versions.
+        // Suggest widening the struct first, because that keeps the field in all of its versions.
         let text = self.widen(text.fix("write ")).or("write ");
         let text = text.setting(self.syntax, Key::Versions, meant);
         Some(Verdict::value(
@@ -110,7 +111,7 @@ impl Use<'_> {
         ))
     }
 
-    /// The advice for a field in versions that no message has: these were dropped, or are to come.
+    /// Suggests a fix for a field whose versions are all older or all newer than the message's.
     #[inline]
     const fn outside(&self, text: Text) -> Text {
         if self.field.is_empty() || self.field.max() < self.within.min() {
@@ -146,7 +147,7 @@ impl Use<'_> {
         }
     }
 
-    /// The advice if no versions of the field would be legal.
+    /// Suggests a fix when no version range would make the field valid.
     #[inline]
     const fn without_the_field(&self, text: Text) -> Text {
         if matches!(self.syntax, Syntax::Json) || self.here().is_empty() {
@@ -157,8 +158,8 @@ impl Use<'_> {
         self.name_the_field(text.or("remove the field"))
     }
 
-    /// The versions of the struct that include those of the field. A struct whose versions have no end
-    /// gets those of all fields beside this one, so that the advice on several fields is the same.
+    /// Suggests a range for the struct that covers the field. An open-ended struct is widened to
+    /// all of the parent's versions, so that errors on several fields agree.
     #[inline]
     const fn widen(&self, text: Text) -> Text {
         let exists = self.exists;

@@ -1,4 +1,4 @@
-//! Rules of defaults: the value must fit the field's type.
+//! Rules for defaults, which must fit the field's type.
 
 use alloc::string::String;
 
@@ -146,7 +146,8 @@ const fn out_of_range(ty: Primitive, value: i128, low: i64, high: i64) -> Option
     Some(text.number(low as i128).push(" to ").number(high as i128).or("choose another type"))
 }
 
-/// Begins an error: `the default of an int8 is not text; write `. The caller appends the advice.
+/// Starts an error such as `the default of an int8 cannot be text; write `. The caller appends the
+/// suggestion.
 #[must_use]
 #[inline]
 pub const fn mismatch(ty: Primitive, value: &Value<'_>, syntax: Syntax) -> Text {

@@ -1,5 +1,5 @@
-//! The facts that rules check. A wrong value is `Unknown`: it was already reported, so no rule judges
-//! it again.
+//! The inputs to the rules. An invalid value that was already reported is `Unknown`, and the rules
+//! skip it.
 
 use crate::header::HeaderVersion;
 use crate::{EntityType, MessageKind, Syntax, Type, VersionRange};
@@ -52,19 +52,19 @@ pub type Place<'a> = Option<(&'a str, &'a str)>;
 pub struct Parent<'a> {
     /// How the schema is written.
     pub syntax: Syntax,
-    /// Whether it is a message, not a struct nested in one.
+    /// Whether the parent is a message rather than a nested struct.
     pub is_message: bool,
-    /// The versions in which it can occur.
+    /// The versions in which the parent can occur.
     pub versions: Option<VersionRange>,
     /// The flexible versions of the message; unknown when the derive checks a nested struct.
     pub flexible: Option<VersionRange>,
-    /// Whether the message can only have the flexible versions `none`: it is a coordinator key.
+    /// Whether the message is a coordinator key, which can never be flexible.
     pub is_never_flexible: bool,
     /// The first version in which any of its fields is tagged.
     pub first_tagged: Option<i16>,
     /// The lowest free tag.
     pub next_tag: u32,
-    /// Where to apply the advice, if not where the verdict is reported.
+    /// Where to apply the fix, if the error is reported elsewhere.
     pub place: Place<'a>,
 }
 
@@ -73,25 +73,25 @@ pub struct Parent<'a> {
 pub struct Field<'a> {
     /// The type.
     pub ty: Type,
-    /// The versions in which it exists.
+    /// The versions in which the field exists.
     pub versions: Option<VersionRange>,
-    /// The versions in which it exists, as written.
+    /// The field's versions, as written.
     pub written_versions: Fact<VersionRange>,
     /// The tag.
     pub tag: Fact<i64>,
-    /// The versions in which it is tagged, as written.
+    /// The tagged versions, as written.
     pub tagged_versions: Fact<VersionRange>,
-    /// Whether it is an `Option`, or has `nullableVersions`.
+    /// Whether the field is an `Option` or has `nullableVersions`.
     pub is_nullable: bool,
-    /// The versions in which it can be null, as written.
+    /// The nullable versions, as written.
     pub nullable: Fact<VersionRange>,
     /// The versions in which its length is compact, as written.
     pub flexible: Fact<VersionRange>,
     /// The default, as written.
     pub default: Fact<Value<'a>>,
-    /// Whether it is the key of an array's elements.
+    /// Whether the field is a map key for the enclosing array.
     pub map_key: bool,
-    /// What its value identifies.
+    /// The entity type, which says what the value identifies.
     pub entity: Option<EntityType>,
 }
 
@@ -115,7 +115,7 @@ impl Field<'_> {
         }
     }
 
-    /// The versions in which it is tagged: by default, all of its versions.
+    /// The versions in which the field is tagged. With a tag, this defaults to all of its versions.
     #[must_use]
     #[inline]
     pub const fn tagged_in(&self) -> Option<VersionRange> {
@@ -126,7 +126,8 @@ impl Field<'_> {
         }
     }
 
-    /// The versions in which it can be null: by default, all of its versions.
+    /// The versions in which the field can be null. For a nullable field, this defaults to all of
+    /// its versions.
     #[must_use]
     #[inline]
     pub const fn nullable_in(&self) -> Option<VersionRange> {
@@ -170,18 +171,18 @@ pub struct Message<'a> {
     pub versions: Fact<VersionRange>,
     /// The flexible versions.
     pub flexible: Fact<VersionRange>,
-    /// The newest version that its flexible versions or fields name.
+    /// The highest version mentioned by the message's flexible range or by its fields.
     pub newest: Option<i16>,
     /// The first version in which any of its fields is tagged.
     pub first_tagged: Option<i16>,
-    /// Whether it names a response.
+    /// Whether the message names a response type.
     pub response: bool,
-    /// Whether it has listeners.
+    /// Whether the message declares listeners.
     pub listeners: bool,
     /// Whether its highest version may still change.
     pub latest_version_unstable: bool,
     /// The topic whose records contain the message.
     pub log: Fact<&'a str>,
-    /// The header before each version, by ascending versions; not empty.
+    /// The header versions, in ascending order of message version. Never empty.
     pub header_versions: Fact<&'a [HeaderVersion]>,
 }

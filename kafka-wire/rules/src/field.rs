@@ -1,4 +1,4 @@
-//! Rules of a single field: its type, null, compact lengths, and keys that do not change bytes.
+//! Rules for a single field: its type, nullability, compact lengths, and metadata attributes.
 
 use crate::facts::{Fact, Field, Parent};
 use crate::rule::{Change, Group, Rule, Subject, Verdict, rules};
@@ -46,12 +46,12 @@ pub const TYPE: Group<FieldRule> = Group {
     },
 };
 
-/// An element that no array has.
+/// Why a type cannot be an array element.
 #[derive(Debug, Clone, Copy)]
 pub struct Refused {
-    /// What is wrong.
+    /// The error message.
     pub why: &'static str,
-    /// What to do about it.
+    /// The suggested fix.
     pub advice: &'static str,
 }
 
@@ -182,8 +182,8 @@ pub const fn an_entity_has_its_type(field: &Field<'_>, parent: &Parent<'_>) -> O
     Some(Verdict::value(Key::Entity, text.push("` as the type").push(aside)))
 }
 
-/// The entity type of the same thing that has this type: a topic has a name and an id, and a host a
-/// port.
+/// Returns the related entity type that fits `ty`, such as a topic id for a topic name, or a port
+/// for a host.
 #[must_use]
 #[inline]
 pub const fn sibling(entity: EntityType, ty: Primitive) -> Option<EntityType> {
@@ -237,7 +237,7 @@ pub const fn the_type_can_be_null(field: &Field<'_>, parent: &Parent<'_>) -> Opt
     Some(Verdict::key(Key::Nullable, text))
 }
 
-/// Only strings and bytes can have flexible versions of their own.
+/// Only strings and bytes can override the message's flexible versions.
 #[must_use]
 #[inline]
 pub const fn only_strings_and_bytes_are_compact(
@@ -272,7 +272,7 @@ pub const fn a_compact_length_is_flexible(
     Some(Verdict::value(Key::Flexible, text.or("correct the message's flexible versions")))
 }
 
-/// The rules of a field, as the reference lists them.
+/// The field rules, in the order of `ERRORS.md`.
 #[inline]
 pub(crate) fn rules() -> impl Iterator<Item = &'static Rule<FieldRule>> {
     OF_FIELD.iter().flat_map(|group| group.rules)

@@ -1,17 +1,17 @@
-//! The ways out of a mistake, as data.
+//! Structured suggestions.
 
 use alloc::vec::Vec;
 
 use crate::Key;
 
-/// One way to remove a mistake.
+/// One way to fix an error.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Fix<'a> {
-    /// The advice in words.
+    /// The text of the suggestion.
     pub sentence: &'a str,
-    /// The changes that carry it out, on the field or message that the verdict is about. It is empty
-    /// if only a person can follow the advice, or if the advice applies elsewhere.
+    /// The edits that apply the fix to the offending field or message. Empty if the fix is not
+    /// machine-applicable or applies elsewhere.
     pub edits: Vec<Edit<'a>>,
 }
 

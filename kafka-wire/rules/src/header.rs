@@ -1,13 +1,12 @@
-//! The version of the header before a message.
+//! Header versions for requests and responses.
 
 use crate::{ApiVersion, VersionRange};
 
 const CONTROLLED_SHUTDOWN: i16 = 7;
 pub(crate) const API_VERSIONS: i16 = 18;
 
-/// The version of the header before a request of `version`, for the API `key` whose requests are
-/// flexible in the versions `flexible`: 2 in flexible versions (KIP-482), 1 in others, and 0 only for
-/// `ControlledShutdown` 0.
+/// Returns the request header version for `version` of the API `key`. It is 2 in the `flexible`
+/// versions (KIP-482) and 1 otherwise, except that `ControlledShutdown` version 0 uses 0.
 #[must_use]
 #[inline]
 pub const fn request_version(key: i16, version: ApiVersion, flexible: VersionRange) -> i16 {
@@ -18,9 +17,9 @@ pub const fn request_version(key: i16, version: ApiVersion, flexible: VersionRan
     }
 }
 
-/// The version of the header before a response of `version`, for the API `key` whose responses are
-/// flexible in the versions `flexible`: 1 in flexible versions (KIP-482), else 0. It is always 0 for
-/// `ApiVersions`, because a client must read that response before it knows the versions (KIP-511).
+/// Returns the response header version for `version` of the API `key`. It is 1 in the `flexible`
+/// versions (KIP-482) and 0 otherwise. `ApiVersions` always uses 0, because a client must read that
+/// response before it knows the supported versions (KIP-511).
 #[must_use]
 #[inline]
 pub const fn response_version(key: i16, version: ApiVersion, flexible: VersionRange) -> i16 {
@@ -37,7 +36,7 @@ pub const fn response_version(key: i16, version: ApiVersion, flexible: VersionRa
 pub struct HeaderVersion {
     /// The message's versions.
     pub versions: VersionRange,
-    /// The version of the header before them.
+    /// The header version that those message versions use.
     pub header: ApiVersion,
 }
 
@@ -50,7 +49,7 @@ impl HeaderVersion {
     }
 }
 
-/// Looks up the header version for `version` in an ascending list. The last entry with it counts.
+/// Looks up the header version for `version` in an ascending list. The last matching entry wins.
 #[must_use]
 #[inline]
 pub const fn listed(headers: &[HeaderVersion], version: ApiVersion) -> Option<ApiVersion> {

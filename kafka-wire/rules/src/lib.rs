@@ -1,10 +1,10 @@
 //! The rules of Kafka's message language, and the properties of each of its types.
 //!
-//! A [`Rule`] has a name, a line for the reference, and a predicate over facts: a field's type,
-//! versions, tag, nullability and default, and its parent's. Three programs collect the facts and
-//! render the [`Verdict`] in their own syntax: the derive, from tokens; const evaluation, between
-//! types; and the importer, from JSON. The derive and the importer check every rule that is added to
-//! a list in this crate; const evaluation calls those that need more than one type.
+//! A [`Rule`] has a name, a row in the error reference, and a predicate over facts such as a
+//! field's type, versions, tag, nullability and default. Three callers collect the facts and render
+//! the [`Verdict`] in their own syntax: the derive (from tokens), the const checks (across types)
+//! and the importer (from JSON). The derive and the importer apply every rule in this crate's
+//! lists. The const checks call only the rules that involve more than one type.
 //!
 //! Every function is `#[inline]`: `kafka-wire` calls nearly all of them only in constants, and so
 //! compiles no object code for them. This halves the CPU time of a release build of this crate.
@@ -41,7 +41,7 @@ pub use types::{Json, Null, Primitive, Type};
 pub use version::{ApiVersion, ParseVersionRangeError, VersionRange};
 pub use words::{EntityType, Listener, MessageKind};
 
-/// Each rule's mistake and what to write instead, as a table in Markdown.
+/// Renders each rule's mistake and fix as a Markdown table.
 #[must_use]
 #[inline]
 pub fn table() -> alloc::string::String {

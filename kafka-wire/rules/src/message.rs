@@ -1,4 +1,4 @@
-//! Rules of a message as a whole.
+//! Message-level rules.
 
 use alloc::string::String;
 
@@ -15,7 +15,8 @@ pub use header_versions::follow_from_flexible;
 /// A rule of a message.
 pub type MessageRule = fn(&Message<'_>) -> Option<Verdict>;
 
-/// Rules that apply even to a message in no version. Kafka's generator checks nothing else there.
+/// Rules that apply even to a message with no valid versions, for which Kafka's generator checks
+/// nothing else.
 pub const OF_NAME_AND_KEY: &[Group<MessageRule>] = &[
     alone(rules! {
         a_request_is_called_so:
@@ -175,7 +176,7 @@ fn versions_are_some(message: &Message<'_>) -> Option<Verdict> {
 #[inline]
 fn versions_end(message: &Message<'_>) -> Option<Verdict> {
     message.versions.known().filter(|versions| versions.is_open_ended())?;
-    // The rule of coordinator keys says which versions they have.
+    // A separate rule checks the versions of a coordinator key.
     if message.kind == MessageKind::CoordinatorKey {
         return None;
     }
@@ -207,7 +208,7 @@ fn flexible_is_given(message: &Message<'_>) -> Option<Verdict> {
 #[inline]
 fn flexible_has_no_end(message: &Message<'_>) -> Option<Verdict> {
     let flexible = message.flexible.known()?;
-    // The rule of coordinator keys says that they are not flexible at all.
+    // A separate rule rejects a flexible coordinator key.
     if flexible.is_empty()
         || flexible.is_open_ended()
         || message.kind == MessageKind::CoordinatorKey
@@ -296,7 +297,7 @@ fn only_a_record_has_a_log(message: &Message<'_>) -> Option<Verdict> {
     Some(Verdict::key(Key::Log, text.mark(Part::Removal(Key::Log))))
 }
 
-/// A topic of Kafka's that has records of this kind.
+/// An example of a Kafka topic that stores records of this kind.
 #[must_use]
 #[inline]
 pub const fn topic(kind: Option<MessageKind>) -> &'static str {

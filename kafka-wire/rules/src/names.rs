@@ -6,7 +6,7 @@ use alloc::string::String;
 use crate::rule::Rule;
 use crate::{Key, Syntax, Text};
 
-/// These rules, as the reference lists them.
+/// This module's rows in `ERRORS.md`.
 pub(crate) const RULES: &[Rule<()>] = &[
     Rule {
         name: "a_name_is_ascii",
@@ -63,8 +63,8 @@ pub fn not_a_struct_name(name: &str, syntax: Syntax) -> Option<Text> {
     Some(text.text_setting(syntax, Key::Name, &pascal_case(name)))
 }
 
-/// Checks that names are distinct in all three spellings by which Kafka finds fields. Reports a field
-/// whose name collides with an earlier one, with the text of the error.
+/// Checks that names are unique in all three spellings that Kafka uses to look up fields. Calls
+/// `report` for each field whose name collides with an earlier one.
 #[inline]
 pub fn are_distinct<'n>(
     names: impl Iterator<Item = (usize, &'n str)>,

@@ -1,16 +1,16 @@
-//! A rule and its verdict.
+//! Rules and their violations.
 
 use crate::facts::{Field, Parent};
 use crate::{Key, Primitive, Text, VersionRange};
 
-/// A rule.
+/// A validation rule for schemas.
 #[derive(Debug)]
 pub struct Rule<Check> {
     /// The name.
     pub name: &'static str,
-    /// The mistake, for the reference.
+    /// The "Mistake" column in `ERRORS.md`.
     pub mistake: &'static str,
-    /// The correction, for the reference.
+    /// The "Fix" column in `ERRORS.md`.
     pub instead: &'static str,
     /// The predicate, which returns a verdict if the rule is broken.
     pub check: Check,
@@ -43,22 +43,22 @@ pub enum Subject {
     Tag,
     /// The default.
     Default,
-    /// Keys that do not change bytes.
+    /// Attributes that do not affect the wire format.
     Note,
 }
 
-/// A mistake: the part that must change, and the error.
+/// A rule violation: the part that must change, and the error message.
 #[derive(Debug, Clone, Copy)]
 pub struct Verdict {
     /// The part that must change.
     pub at: At,
     /// The error: its [problem](Text::problem) and its [fixes](Text::fixes).
     pub text: Text,
-    /// What the advice changes, for the rules that are checked after it.
+    /// The effect of the suggested fix, for rules that are checked later.
     pub change: Change,
 }
 
-/// What the first way out of a mistake changes.
+/// The effect of an error's first suggested fix.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Change {
     /// Anything else, on which no other rule depends.
@@ -104,13 +104,13 @@ impl Verdict {
         Self { at: At::Value(key), text, change: Change::Other }
     }
 
-    /// A verdict on a key, whose advice makes this change.
+    /// Creates a violation at `key` whose fix makes `change`.
     #[inline]
     pub(crate) const fn change(key: Key, text: Text, change: Change) -> Self {
         Self { at: At::Key(key), text, change }
     }
 
-    /// A verdict on the value of `at`, whose advice is to write the range `meant` for `key`.
+    /// Creates a violation at the value of `at` whose fix sets `key` to the range `meant`.
     #[inline]
     pub(crate) const fn range(at: Key, text: Text, key: Key, meant: VersionRange) -> Self {
         Self { at: At::Value(at), text, change: Change::Write(key, meant) }

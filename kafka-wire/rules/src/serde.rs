@@ -1,4 +1,4 @@
-//! A range of versions for serde: the text that Kafka's schemas have, such as `"0-4"`.
+//! Serializes a version range as a string in Kafka's schema syntax, such as `"0-4"`.
 
 use alloc::string::String;
 

@@ -33,7 +33,7 @@ macro_rules! keys {
 keys! {
     /// The schema's name.
     Name "name" "name";
-    /// The kind of a message. In attributes, each kind is a key of its own.
+    /// The message kind. In Rust, each kind is a separate attribute.
     Kind "" "type";
     /// The api key of an API or record.
     ApiKey "api_key" "apiKey";
@@ -45,13 +45,13 @@ keys! {
     Flexible "flexible" "flexibleVersions";
     /// The response to a request.
     Response "response" "response";
-    /// The servers that can answer a request.
+    /// The servers that handle a request.
     Listeners "listeners" "listeners";
     /// Whether the highest version may still change.
     LatestVersionUnstable "latest_version_unstable" "latestVersionUnstable";
-    /// The version of the header before each version of a message.
+    /// The header version for each message version.
     HeaderVersions "header_versions" "headerVersions";
-    /// The topic whose records contain the message. Kafka's schemas lack it.
+    /// The topic whose records contain the message. Kafka's schemas have no such property.
     Log "log" "log";
     /// The type of a field. With attributes, it is the Rust type.
     Type "type" "type";

@@ -29,7 +29,7 @@ pub(crate) const OF_FIELD: Group<FieldRule> = Group {
     },
 };
 
-/// Follows advice that gives a tagged field more versions than its author wrote.
+/// Appended to a suggestion that extends a tagged field to more versions than the user wrote.
 const NEVER_RETIRED: &str =
     " (a tag cannot be retired: later versions send the field unless it has its default)";
 
@@ -52,7 +52,7 @@ pub const fn tagged_versions_need_a_tag(field: &Field<'_>, parent: &Parent<'_>) 
     Some(Verdict::change(Key::TaggedVersions, text, Change::AddTag(parent.next_tag)))
 }
 
-/// Returns the reason if another rule would refuse every tag of the field.
+/// Returns the reason if another rule would reject any tag on this field.
 #[inline]
 const fn never_tagged(field: &Field<'_>, parent: &Parent<'_>) -> Option<Text> {
     if field.map_key && !parent.is_message {
@@ -74,7 +74,7 @@ const fn never_tagged(field: &Field<'_>, parent: &Parent<'_>) -> Option<Text> {
     Some(has_none(text, flexible, parent))
 }
 
-/// What the flexible versions of a field belong to.
+/// Names the item that sets the field's flexible versions, for error messages.
 #[inline]
 const fn whose(field: &Field<'_>, parent: &Parent<'_>) -> &'static str {
     match field.flexible {
@@ -152,7 +152,7 @@ pub const fn a_tag_is_tagged_somewhere(field: &Field<'_>, parent: &Parent<'_>) -
     Some(Verdict::value(key, text.push(" with the first tagged version")))
 }
 
-/// A tag stays assigned forever, so tagged versions have no end.
+/// A tag is assigned permanently, so tagged versions must be open-ended.
 #[must_use]
 #[inline]
 pub const fn tagged_versions_have_no_end(
@@ -260,8 +260,8 @@ pub const fn tagged_versions_are_flexible(
             _ => text.push(" and ").removed(syntax, Key::TaggedVersions),
         };
         let text = text.place(parent.place);
-        // If the tagged versions end, they would be wrong in a flexible message too. Those of a
-        // nested struct only seem to end, because they are cut to the versions of the message.
+        // A bounded tagged range would also be invalid in a flexible message. In a nested struct,
+        // the range only appears bounded, because it is clipped to the message's versions.
         let is_wrong_anyway = parent.place.is_none() && !tagged.is_open_ended();
         if is_wrong_anyway || parent.is_never_flexible {
             let text = match parent.is_never_flexible {
@@ -295,8 +295,8 @@ pub const fn tagged_versions_are_flexible(
     ))
 }
 
-/// A tagged field is nullable in all of its tagged versions or in none. In any others, the byte that
-/// encodes null would have no meaning.
+/// A tagged field must be nullable in all of its tagged versions or in none. Otherwise, the byte
+/// that encodes null would have no meaning in some of them.
 #[must_use]
 #[inline]
 pub const fn tagged_versions_are_nullable_or_not(

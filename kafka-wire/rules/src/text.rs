@@ -1,4 +1,5 @@
-//! The text of an error, which const evaluation can build. It records its fixes as data while it is written.
+//! An error message builder that works in const evaluation. It records structured fixes alongside
+//! the text.
 
 use alloc::vec::Vec;
 
@@ -9,7 +10,7 @@ use crate::syntax::{Key, Syntax};
 
 const CAPACITY: usize = 1280;
 
-/// A text of up to 1280 bytes; a longer one ends in `…`.
+/// An error message of up to 1280 bytes. A longer message is truncated and ends in `…`.
 #[derive(Debug, Clone, Copy)]
 pub struct Text {
     bytes: [u8; CAPACITY],
@@ -18,7 +19,7 @@ pub struct Text {
     marks: [Option<Mark>; 8],
 }
 
-/// Says what the bytes `start..end` of a text are.
+/// Annotates the byte range `start..end` of a message.
 #[derive(Debug, Clone, Copy)]
 struct Mark {
     part: Part,
@@ -65,7 +66,7 @@ impl Text {
         self.slice(0, self.separators().next().map(|first| first.start))
     }
 
-    /// The alternative ways to remove the mistake, the likeliest first.
+    /// The alternative fixes, most likely first.
     #[must_use]
     #[inline]
     pub fn fixes(&self) -> Vec<Fix<'_>> {
@@ -120,7 +121,7 @@ impl Text {
         self
     }
 
-    /// Adds a part without words to the current fix.
+    /// Annotates the current fix without appending text.
     #[inline]
     pub(crate) const fn mark(self, part: Part) -> Self {
         self.mark_since(self.len, part)

@@ -53,7 +53,7 @@ macro_rules! types {
                 match self { $(Self::$name => $word,)+ }
             }
 
-            /// A Rust type for it; there can be several.
+            /// One of the Rust types that represent this type.
             #[must_use]
             #[inline]
             pub const fn rust(self) -> &'static str {
@@ -92,8 +92,8 @@ macro_rules! types {
     };
 }
 
-/// Passes the table of the types that contain no other type to the macro `$then`. The enums of types
-/// in the runtime follow from it.
+/// Passes the table of scalar types to the macro `$then`. The runtime generates its type enums from
+/// it.
 #[doc(hidden)]
 #[macro_export]
 #[rustfmt::skip]
@@ -183,7 +183,7 @@ impl Primitive {
         all.find(|one| one.name() == name && !matches!(one, Self::Struct | Self::Array))
     }
 
-    /// The type in a syntax. In Rust, a type that may not be imported has its path.
+    /// The type's name in `syntax`. A Rust type that may not be in scope is qualified.
     #[inline]
     pub const fn word(self, syntax: Syntax) -> &'static str {
         match (syntax, self) {

@@ -122,7 +122,7 @@ impl fmt::Debug for VersionRange {
     }
 }
 
-/// The error for a text that is not a version range.
+/// The error returned when a string is not a valid version range.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ParseVersionRangeError(());
 

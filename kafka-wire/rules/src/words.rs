@@ -1,4 +1,4 @@
-//! Closed sets of words in Kafka's schema files.
+//! Enums for the keywords in Kafka's schema files.
 
 macro_rules! words {
     ($(#[$doc:meta])* $name:ident { $($(#[$variant_doc:meta])* $variant:ident = $word:literal,)+ }) => {
@@ -14,7 +14,7 @@ macro_rules! words {
             #[doc(hidden)]
             pub const ALL: &[Self] = &[$(Self::$variant),+];
 
-            /// The word in Kafka's schemas.
+            /// The name used in Kafka's schemas.
             #[must_use]
             #[inline]
             pub const fn as_str(self) -> &'static str {
@@ -33,7 +33,7 @@ macro_rules! words {
                 }
             }
 
-            /// The value with this word.
+            /// Looks up a value by its name in Kafka's schemas.
             #[doc(hidden)]
             #[must_use]
             #[inline]
@@ -65,7 +65,7 @@ words! {
 }
 
 words! {
-    /// The servers that can answer a request.
+    /// The kinds of server that can handle a request.
     Listener {
         /// A broker.
         Broker = "broker",
@@ -75,9 +75,9 @@ words! {
 }
 
 words! {
-    /// What a value identifies. The first five words are Kafka's. We add the others, because
-    /// Kafka's schemas have no words for topic ids, hosts and principals, and do not mark some node
-    /// ids.
+    /// What a value identifies. Kafka defines the first five entity types. This crate adds the
+    /// others, because Kafka's schemas have none for topic ids, hosts or principals, and leave some
+    /// node ids unmarked.
     EntityType {
         /// `brokerId`, an int32: the node id of a broker or controller.
         BrokerId = "brokerId",
@@ -110,8 +110,8 @@ words! {
         PrincipalName = "principalName",
         /// `clusterId`, a string.
         ClusterId = "clusterId",
-        /// `resourceName`, a string: the resource of a config or an ACL, if its type has no word
-        /// here.
+        /// `resourceName`, a string: a config or ACL resource that has no more specific entity
+        /// type.
         ResourceName = "resourceName",
         /// `coordinatorKey`, a string: a group, a transactional id or a share partition, depending
         /// on the key type.
@@ -120,7 +120,7 @@ words! {
 }
 
 impl EntityType {
-    /// Whether Kafka's own schemas use this word.
+    /// Whether Kafka's own schemas use this entity type.
     #[must_use]
     #[inline]
     pub const fn is_kafkas(self) -> bool {

@@ -1,5 +1,5 @@
-//! Types that Kafka's protocol has only in certain places. If an alias puts one elsewhere, where the
-//! derive cannot see it, these traits make rustc say what to write.
+//! Custom compile errors for types that are valid only in certain positions. They apply when an
+//! alias hides the type from the derive.
 
 use core::marker::PhantomData;
 
@@ -15,8 +15,8 @@ use crate::tagged::TaggedFields;
 #[derive(Debug)]
 pub struct Misplaced<'de, T>(PhantomData<(&'de (), T)>);
 
-/// An `Option` of `T` is not a codec. Only numbers implement this, and the bound on [`Self::Number`]
-/// then rejects them with a text of their own.
+/// Reports that an `Option` is not a codec. Only numbers implement this trait, and the bound on
+/// [`Self::Number`] then rejects them with a more specific message.
 #[doc(hidden)]
 #[diagnostic::on_unimplemented(
     message = "an alias or another type hides an `Option`, which the derive must see; spell out the `Option` in the field if it is nullable, or remove the `Option`",
@@ -38,7 +38,7 @@ pub trait OptionInOption: OptionInField<Number = <Self as OptionInOption>::Same>
     type Same;
 }
 
-/// An `Option<T>` as a codec, which it never is.
+/// The unsatisfiable bound on the `Codec` impl for `Option<T>`.
 #[doc(hidden)]
 pub trait Disguised<T> {}
 
@@ -52,7 +52,7 @@ impl<'de, T: OptionInOption<Same: OptionOfNumber>> DisguisedInOption<T>
 {
 }
 
-/// Reports the inner one of two options.
+/// Reports the inner `Option` of a nested pair.
 impl<T: OptionInField> OptionInField for Option<T> {
     type Number = T::Number;
 }

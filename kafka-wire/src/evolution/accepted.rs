@@ -1,4 +1,4 @@
-//! Breaking changes that are intended.
+//! The allowlist of intended breaking changes.
 
 use core::fmt;
 use std::collections::{HashMap, HashSet};
@@ -6,7 +6,7 @@ use std::collections::{HashMap, HashSet};
 use super::difference::{Difference, Rule};
 use crate::version::VersionRange;
 
-/// The accepted changes from a file with one change and its reason per line.
+/// An allowlist of breaking changes, parsed from a file with one change and its reason per line.
 ///
 /// ```
 /// use kafka_wire::evolution::Accepted;
@@ -29,7 +29,7 @@ pub struct Accepted {
     by_key: HashMap<String, usize>,
 }
 
-/// A line that is not an accepted change.
+/// The error for a malformed line in a file of accepted changes.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct AcceptedError {
     /// The line number, starting at 1.
@@ -50,7 +50,7 @@ impl Accepted {
     /// lines that begin with `#`.
     ///
     /// # Errors
-    /// If a line has a different form or no reason.
+    /// If a line is malformed or has no reason.
     pub fn parse(text: &str) -> Result<Self, AcceptedError> {
         let text = text.strip_prefix('\u{feff}').unwrap_or(text);
         let lines = text.lines().enumerate().map(|(index, line)| (index + 1, line.trim()));

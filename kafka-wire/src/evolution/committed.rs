@@ -15,19 +15,18 @@ use crate::schemas::{OwnedMessage, Schemas, disk};
 const VARIABLE: &str = "KAFKA_SCHEMAS";
 const ACCEPTED: &str = "accepted.txt";
 
-/// Compares structs with the schemas in `folder`, which has one file for each message, written by
-/// [`schema_json`](crate::inspect::schema_json). A relative folder belongs to the package whose
-/// test calls this.
+/// Asserts that structs are compatible with the schemas in the directory `folder`. It holds one
+/// file per message, written by [`schema_json`](crate::inspect::schema_json). A relative path is
+/// resolved against the package under test.
 ///
-/// When you release, write the folder with `KAFKA_SCHEMAS=write cargo test` and commit it: the
-/// comparison is with the programs that already run. Changes that do not break them pass. An
-/// intended change gets a line with a reason in `accepted.txt` in that folder; the panic message
-/// contains the line. Writing the schemas again is refused as long as breaking changes are not
-/// accepted.
+/// At each release, run `KAFKA_SCHEMAS=write cargo test` and commit the directory, so that the test
+/// compares against what is deployed. Compatible changes pass. To accept a breaking change, add a
+/// line with a reason to `accepted.txt` in that directory; the panic message shows the line. The
+/// schemas are not rewritten while any breaking change is unaccepted.
 ///
 /// # Panics
-/// If a change breaks what programs with the two schemas exchange, or if a schema is not committed.
-/// The message says which and what to do.
+/// If a change breaks wire compatibility, or if a schema is not committed. The message explains how
+/// to proceed.
 #[track_caller]
 pub fn assert_compatible(folder: impl AsRef<Path>, schemas: &[&'static MessageSchema]) {
     if let Err(text) = check_committed(folder, schemas, Level::Wire) {
@@ -38,7 +37,7 @@ pub fn assert_compatible(folder: impl AsRef<Path>, schemas: &[&'static MessageSc
 /// Same as [`assert_compatible`], for any level, with a `Result` instead of a panic.
 ///
 /// # Errors
-/// The text with which [`assert_compatible`] panics.
+/// Returns the message that [`assert_compatible`] would panic with.
 pub fn check_committed(
     folder: impl AsRef<Path>,
     schemas: &[&'static MessageSchema],

@@ -113,7 +113,7 @@ rules! {
     Flexible = "flexible",
     /// The header version changed for some versions.
     Header = "header",
-    /// Other listeners answer the request.
+    /// The listeners that handle the request changed.
     Listeners = "listeners",
     /// The newest version became stable, or stopped being stable.
     Stability = "stability",
@@ -121,7 +121,7 @@ rules! {
     FieldGone = "field-gone",
     /// A field was added to versions.
     FieldNew = "field-new",
-    /// A field moved to a different place.
+    /// A field moved to a different position.
     FieldMoved = "field-moved",
     /// A field was renamed.
     FieldRenamed = "field-renamed",
@@ -129,9 +129,9 @@ rules! {
     Type = "type",
     /// A struct was renamed.
     StructRenamed = "struct-renamed",
-    /// Null became illegal, or a struct gained or lost its presence byte.
+    /// A field is no longer nullable, or a struct gained or lost its presence byte.
     Nullability = "nullability",
-    /// Null became legal.
+    /// A field became nullable.
     NullableNow = "nullable-now",
     /// A field's tag or tagged versions changed.
     Tag = "tag",
@@ -170,11 +170,11 @@ pub struct Difference {
     pub versions: VersionRange,
     /// The kind of difference.
     pub rule: Rule,
-    /// What the change breaks first; `None` if it breaks nothing.
+    /// The lowest level at which the change is breaking; `None` if it is compatible.
     pub breaks: Option<Level>,
-    /// Whom the change breaks; [`Affected::Both`] if it breaks nothing.
+    /// Which side the change breaks; [`Affected::Both`] if it is compatible.
     pub affected: Affected,
-    /// The old and the new state.
+    /// A description of the change.
     pub text: String,
 }
 

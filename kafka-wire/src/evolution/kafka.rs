@@ -1,4 +1,4 @@
-//! Compares a struct with Kafka's message of the same API, by bytes and values.
+//! Checks that a struct is wire-compatible with Kafka's message for the same API.
 
 use core::fmt;
 
@@ -22,10 +22,10 @@ use words::versions;
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Mismatch {
-    /// The path in your names: `Fetch.topics.partitions.epoch`. For a field that is missing, it is the path
-    /// of the struct.
+    /// The field's path, using your names: `Fetch.topics.partitions.epoch`. For a missing field,
+    /// this is the struct's path.
     pub place: String,
-    /// What differs, and after a `;`, what to write.
+    /// A description of the difference, followed by `;` and the suggested fix.
     pub text: String,
 }
 
@@ -35,10 +35,11 @@ impl fmt::Display for Mismatch {
     }
 }
 
-/// Asserts that `M` has the bytes and values of Kafka's message, in the versions that both have.
+/// Asserts that `M` encodes and decodes like Kafka's message, in the versions that both support.
 ///
-/// It finds Kafka's message in [`messages`](crate::messages) by API key and kind. A record also needs its
-/// `log` or Kafka's name if several logs have its key. A `data` message has no key, and needs Kafka's name.
+/// Kafka's message is looked up in [`messages`](crate::messages) by API key and kind. If several
+/// logs use a record's key, the record also needs its `log` or Kafka's name. A `data` message has
+/// no API key, so it needs Kafka's name.
 ///
 /// | Compared | Not compared |
 /// |---|---|
@@ -91,7 +92,7 @@ impl fmt::Display for Mismatch {
 /// ```
 ///
 /// # Panics
-/// With a line for each of the [`differences_from_kafka`], if there are any.
+/// If there are any [`differences_from_kafka`]. The panic message has one line per difference.
 #[track_caller]
 pub fn assert_matches_kafka<M: KafkaMessage>() {
     assert_matches_kafka_except::<M>(&[]);
@@ -118,7 +119,7 @@ pub fn assert_matches_kafka<M: KafkaMessage>() {
 /// ```
 ///
 /// # Panics
-/// With a line for each other difference, and for each path that has no difference.
+/// If there is any other difference, or if an accepted path has no difference.
 #[track_caller]
 pub fn assert_matches_kafka_except<M: KafkaMessage>(accepted: &[&str]) {
     assert_accepted(M::SCHEMA, &differences_from_kafka(M::SCHEMA), accepted);
@@ -149,8 +150,8 @@ fn assert_accepted(own: &MessageSchema, differences: &[Mismatch], accepted: &[&s
     assert!(lines.is_empty(), "{} differs from Kafka's message:{lines}", own.name());
 }
 
-/// Returns what [`assert_matches_kafka`] reports for the message with this schema. It is also a difference if
-/// Kafka has no such message, or none of its versions.
+/// Returns the differences that [`assert_matches_kafka`] reports for this schema. It also reports a
+/// difference if Kafka has no such message or supports none of its versions.
 #[must_use]
 pub fn differences_from_kafka(own: &MessageSchema) -> Vec<Mismatch> {
     match kafkas_message(own) {
@@ -194,7 +195,7 @@ pub fn differences_from_schema(own: &MessageSchema, kafka: &MessageSchema) -> Ve
     found
 }
 
-/// Finds the message that `own` stands for.
+/// Finds the built-in message that corresponds to `own`.
 fn kafkas_message(own: &MessageSchema) -> Result<&'static MessageSchema, String> {
     let is_alike = |kafka: &&MessageSchema| {
         (kafka.kind, kafka.api_key) == (own.kind, own.api_key)

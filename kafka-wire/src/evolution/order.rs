@@ -1,7 +1,7 @@
 //! Finds the fields that moved to a different place.
 
-/// Takes the old number for each place in the new order, and returns the places that must move so
-/// that all others keep their order. There are as few as possible.
+/// Takes each field's old index, in the new order. Returns the smallest set of positions that must
+/// have moved for all other fields to keep their relative order.
 pub(super) fn moved(old_numbers: &[usize]) -> Vec<usize> {
     // The longest increasing subsequence stays. `ends[n]` is the place at which the best one of
     // length n + 1 ends.
@@ -26,17 +26,18 @@ pub(super) fn moved(old_numbers: &[usize]) -> Vec<usize> {
     (0..old_numbers.len()).filter(|&place| stays.get(place) == Some(&false)).collect()
 }
 
-/// Finds the fields that a field has passed, without reading beyond the farthest one.
+/// Finds the fields whose order relative to a given field changed, without scanning past the
+/// farthest one.
 pub(super) struct Inversions<'n> {
     old_numbers: &'n [usize],
-    /// For each place, the highest number up to it.
+    /// The prefix maximums of the old indexes.
     highest: Vec<usize>,
-    /// For each place, the lowest number from it on.
+    /// The suffix minimums of the old indexes.
     lowest: Vec<usize>,
 }
 
 impl<'n> Inversions<'n> {
-    /// Takes the old number for each place in the new order.
+    /// Takes each field's old index, in the new order.
     pub(super) fn new(old_numbers: &'n [usize]) -> Self {
         let running = |pick: fn(usize, usize) -> usize| {
             move |so_far: &mut usize, number: &usize| {

@@ -10,14 +10,13 @@ use crate::version::{ApiVersion, VersionRange};
 /// A field that both structs have.
 #[derive(Clone, Copy)]
 pub(super) struct Pair<'m> {
-    /// The field's number in the old struct and in the new one.
+    /// The field's index in the old struct and in the new one.
     pub(super) numbers: (usize, usize),
     pub(super) old: &'m OwnedField,
     pub(super) new: &'m OwnedField,
 }
 
-/// Matches fields by name. Also matches a field with the one that took its place under another
-/// name.
+/// Matches fields by name, and renamed fields by position.
 ///
 /// A name can move: Kafka 4.3 renamed a field in the version that had it, and gave its name to a
 /// new field of the next version. So fields with equal names but no common version match only if no
@@ -62,8 +61,8 @@ struct Pairs<'m> {
 }
 
 impl<'m> Pairs<'m> {
-    /// Pairs the fields without a partner that have equal keys, if `is_one` agrees. `key` takes a
-    /// field and its number.
+    /// Pairs unmatched fields that have equal keys, if `is_one` returns `true`. `key` receives a
+    /// field and its index.
     fn add<K: Eq + Hash>(
         &mut self,
         mut key: impl FnMut(Side, usize, &OwnedField) -> Option<K>,
@@ -91,8 +90,8 @@ impl<'m> Pairs<'m> {
     }
 }
 
-/// Counts the fields before a field. Each version keeps its count so far, so the numbers of the
-/// fields must not decrease from call to call.
+/// Counts the inline fields that precede a field. It keeps a running count per version, so field
+/// indexes must not decrease between calls.
 struct Places<'m> {
     fields: &'m [OwnedField],
     /// For each version: the number of fields seen, and how many of them are inline.

@@ -54,8 +54,8 @@ impl Comparison<'_> {
         }
     }
 
-    /// Reports a removed field. If another field took its tag, the difference of that field reports
-    /// the tag.
+    /// Reports a removed field. If another field reuses its tag, the reuse is reported on that
+    /// field.
     fn gone(
         &mut self,
         field: &OwnedField,
@@ -155,7 +155,7 @@ impl Comparison<'_> {
     }
 }
 
-/// How many of the fields that a moved field has passed are named.
+/// The maximum number of other fields to name when reporting a moved field.
 const MOST_NAMED: usize = 16;
 
 fn by_tag(schema: &OwnedStruct) -> HashMap<u32, &OwnedField> {

@@ -35,7 +35,7 @@ pub const fn check_field(message: &MessageSchema, index: usize) {
     }
 }
 
-/// How long the list of a field's mistakes may become.
+/// The maximum length of a field's error list, in bytes.
 const ROOM: usize = 1240;
 
 /// A rule that a field of a nested struct breaks. Several fields of a message can lead to it.
@@ -54,7 +54,7 @@ impl Mistake {
     }
 }
 
-/// A walk over the mistakes of one field.
+/// The state of a traversal that collects one field's errors.
 struct Walk<'w> {
     /// The index of the field in the message.
     index: usize,
@@ -62,9 +62,9 @@ struct Walk<'w> {
     ordinal: usize,
     /// The mistakes, a line for each.
     mistakes: Option<Text>,
-    /// How many mistakes there is no room for.
+    /// The number of errors that did not fit in the list.
     more: usize,
-    /// Instead of reporting: the mistake to find, and the ordinal at which it first occurs.
+    /// In search mode, the error to look for. `first` receives the ordinal of its first occurrence.
     sought: Option<&'w Mistake>,
     first: Option<usize>,
 }
@@ -116,8 +116,8 @@ const fn check(
     }
 }
 
-/// Whether no rule of one field can be broken, because the type is right and there are no keys. This is
-/// true of most fields, and const evaluation of the rules takes a second of CPU for all messages.
+/// Whether the field has a valid type and no attributes that the rules check. This fast path covers
+/// most fields; evaluating the rules for all built-in messages would take a second of CPU time.
 #[inline]
 const fn is_plain(schema: &FieldSchema) -> bool {
     schema.tag.is_none()
@@ -179,7 +179,7 @@ const fn check_struct(
     };
     // Each argument of a generic struct can have its own mistake here.
     context.report(nested.name, held.check(), walk);
-    // The versions that are left if the advice is followed.
+    // The versions that remain after applying the suggested fix.
     let here = held.here().intersect(nested.versions);
     if here.is_empty() {
         return;
@@ -202,7 +202,7 @@ const fn facts(
 ) -> Field<'static> {
     Field {
         versions: Some(schema.versions.intersect(versions)),
-        // `versions = "0+"` has the effect of no key.
+        // `versions = "0+"` is equivalent to omitting the attribute.
         written_versions: match is_same(schema.versions, VersionRange::ALL) {
             true => Fact::Absent,
             false => Fact::Is(schema.versions),
@@ -316,7 +316,7 @@ impl<'m> Context<'m> {
         }
     }
 
-    /// Warns that advice about the versions in a nested struct fits only this message.
+    /// Warns that a version suggestion for a nested struct applies only to this message.
     #[inline]
     const fn if_shared(&self, text: Text, key: Key) -> Text {
         if self.outer.is_none() || matches!(key, Key::Type | Key::Entity) {
@@ -345,7 +345,8 @@ impl<'m> Context<'m> {
     }
 }
 
-/// Whether an earlier field, or this one earlier, leads to the same mistake in the same nested struct.
+/// Whether the same error in the same nested struct was already reported, for this field or an
+/// earlier one.
 #[inline]
 const fn is_told_before(message: &MessageSchema, walk: &Walk<'_>, mistake: &Mistake) -> bool {
     let mut index = 0;

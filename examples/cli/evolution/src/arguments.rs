@@ -19,7 +19,7 @@ change in a shared struct is reported at the first field that holds it.
 Exit status: 0 no breaking changes, or all are accepted; 1 breaking changes;
 2 usage error, unreadable input or a failed write";
 
-/// Compares two versions of message schemas, and reports what the change breaks and for whom
+/// Compares two versions of message schemas and reports breaking changes
 #[derive(Debug, clap::Parser)]
 #[command(name = "evolution", version, after_help = DETAILS, args_override_self = true)]
 pub struct Args {
@@ -29,13 +29,13 @@ pub struct Args {
     #[arg(required_unless_present_any = ["against", "of_crate"])]
     #[arg(conflicts_with_all = ["against", "of_crate", "schemas"])]
     new: Option<PathBuf>,
-    /// Compare one path with its state in a commit, branch or tag
+    /// Compare the path with its contents at a Git commit, branch or tag
     #[arg(long, value_name = "GIT-REF", conflicts_with_all = ["of_crate", "schemas"])]
     against: Option<String>,
     /// Compare with the schemas of the crate in DIR; cargo builds it
     #[arg(long = "crate", value_name = "DIR", requires = "schemas")]
     of_crate: Option<PathBuf>,
-    /// That crate's array or slice of `&MessageSchema`: my_crate::SCHEMAS
+    /// The Rust path of the crate's `&MessageSchema` list: my_crate::SCHEMAS
     #[arg(long, value_name = "PATH", requires = "of_crate")]
     schemas: Option<String>,
     /// wire: the bytes that programs exchange or store in logs
@@ -53,7 +53,7 @@ pub struct Args {
     /// text, json, or github (annotations for a workflow)
     #[arg(long, default_value = "text", hide_possible_values = true)]
     pub(crate) format: Format,
-    /// Leave out differences that break nothing
+    /// Omit non-breaking differences
     #[arg(long)]
     pub(crate) quiet: bool,
 }
@@ -65,7 +65,7 @@ pub(crate) enum Format {
     Github,
 }
 
-/// Where one side's schemas are.
+/// The source of the old or new schemas.
 #[derive(Debug)]
 pub(crate) enum Source<'a> {
     Path(&'a Path),
@@ -86,7 +86,7 @@ impl Args {
         }
     }
 
-    /// The names of the messages to compare; none for all.
+    /// The names of the messages to compare; empty means all.
     pub(crate) fn only(&self) -> Vec<&str> {
         self.only.iter().map(|name| name.trim()).collect()
     }

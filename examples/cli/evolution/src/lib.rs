@@ -1,4 +1,4 @@
-//! Reports what a change of Kafka schemas breaks.
+//! Reports breaking changes between two sets of Kafka schemas.
 //!
 //! `cargo run -p evolution -- OLD NEW`; `--help` lists all options.
 
@@ -24,7 +24,7 @@ pub fn run(args: Args) -> ExitCode {
     exit_code("evolution", compare(&args))
 }
 
-/// Returns whether everything that breaks is accepted.
+/// Returns whether all breaking changes are accepted.
 fn compare(args: &Args) -> Result<bool, Box<dyn Error>> {
     let accepted = match &args.accepted {
         Some(path) => Accepted::parse(&text::read(path)?)

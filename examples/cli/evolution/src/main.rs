@@ -1,4 +1,4 @@
-//! The program; the library has its arguments and does the work.
+//! The binary's entry point. The library defines the arguments and the logic.
 
 fn main() -> std::process::ExitCode {
     evolution::run(examples::program::parse())

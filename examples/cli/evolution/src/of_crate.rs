@@ -1,4 +1,4 @@
-//! Gets the schemas of a crate with a small program that depends on it.
+//! Exports a crate's schemas by building a small program that depends on it.
 
 use std::fs;
 use std::path::{Path, PathBuf};

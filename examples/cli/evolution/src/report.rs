@@ -118,7 +118,8 @@ fn escaped(text: &str, more: &[char]) -> String {
     text.chars().map(escape).collect()
 }
 
-/// Limits on following shared structs and on stored locations; Kafka has five thousand.
+/// Limits on the nesting depth of shared structs and on the number of stored locations. Kafka's
+/// schemas have about 5,000 locations.
 const DEEPEST: usize = 8;
 const MOST: usize = 50_000;
 
@@ -159,7 +160,7 @@ impl Places {
         self.0.entry(place).or_insert_with(|| (at.file.to_path_buf(), at.line));
     }
 
-    /// The location of a difference; if its field was removed, that of the enclosing item.
+    /// The location of a difference. For a removed field, this is the enclosing item's location.
     fn of(&self, difference: &Difference) -> Option<(String, usize)> {
         let mut place = difference.place();
         loop {

@@ -12,7 +12,7 @@ use crate::of_crate;
 
 type Texts = Vec<(PathBuf, String)>;
 
-/// Reads one side: its files, and a message for each of them.
+/// Reads the old or new schema files and resolves each into a message.
 pub(crate) fn read(source: &Source<'_>) -> Result<(Schemas, Vec<OwnedMessage>), String> {
     let (name, texts) = match *source {
         Source::Path(path) => {
@@ -36,7 +36,8 @@ pub(crate) fn read(source: &Source<'_>) -> Result<(Schemas, Vec<OwnedMessage>), 
         return Err(format!("{name} has schemas that cannot be compared:\n{}", lines.join("\n")));
     }
     let messages = schemas.messages();
-    // Each file has a message unless a check is missing, and a report must not hide that.
+    // Every valid file should resolve to a message. If validation missed an error, fail instead of
+    // omitting the file.
     let resolved: HashSet<&str> = messages.iter().map(OwnedMessage::name).collect();
     if let Some(file) = schemas.files().iter().find(|file| !resolved.contains(&*file.name)) {
         return Err(format!("{name}: {} cannot be read", escape::line(&file.name)));

@@ -21,15 +21,15 @@ assumes that its directory contains the schemas for --base-module.
 Exit status: 0 success; 1 something was rejected or differs; 2 usage error, unreadable input, or a
 file cannot be written";
 
-/// Writes Kafka's message schemas as Rust, annotated for the derive
+/// Generates Rust structs with derive attributes from Kafka's message schemas
 #[derive(Debug, clap::Parser)]
 #[command(name = "import_schema", version, after_help = DETAILS, args_override_self = true)]
 pub struct Args {
-    /// The schemas: all .json files in this folder and its subfolders
+    /// The directory to search recursively for .json schemas
     #[arg(value_name = "DIR")]
     pub(crate) folder: PathBuf,
-    /// The folder for the files, in a crate's sources. In kafka-wire, its tables
-    /// are written too
+    /// The output directory, in a crate's sources. Inside kafka-wire,
+    /// its lookup tables are generated too
     #[arg(long, value_name = "DIR", verbatim_doc_comment)]
     out: PathBuf,
     /// Write nothing; show the differences, and exit with 1 if there are any
@@ -38,12 +38,13 @@ pub struct Args {
     /// Remove the files of messages that no longer have a schema
     #[arg(long)]
     pub(crate) prune: bool,
-    /// Replace and prune files of messages that this program did not write
+    /// Also overwrite and prune message files that the importer did not generate
     #[arg(long)]
     pub(crate) force: bool,
-    /// Reject all that Kafka's newest generator rejects: the listener zkBroker,
-    /// other entity types, gaps between tags, no flexibleVersions, text after
-    /// the schema. By default, these are read with a note
+    /// Reject the listener zkBroker, unknown entity types, gaps between tags,
+    /// missing flexibleVersions and text after the schema, as Kafka's newest
+    /// generator does, and apiKey in a data or header schema. By default,
+    /// these are accepted with a note
     #[arg(long, verbatim_doc_comment)]
     pub(crate) strict: bool,
     /// Write only these APIs or messages: Fetch,Metadata,TopicRecord

@@ -1,4 +1,5 @@
-//! A release over a base: its module defines what changed, and re-exports the rest.
+//! Imports a release relative to a base release. The new module defines what changed and re-exports
+//! the rest.
 
 use std::collections::{HashMap, HashSet};
 
@@ -14,7 +15,7 @@ use crate::{Schemas, logs};
 #[derive(Debug)]
 pub(crate) struct Base {
     pub(crate) schemas: Schemas,
-    /// The path of the module with its messages, if not the catalogue.
+    /// The path of the module with the base's messages; `None` for the built-in messages.
     pub(crate) module: Option<String>,
 }
 
@@ -27,7 +28,8 @@ pub(crate) struct Inherited<'m> {
 }
 
 impl Base {
-    /// Moves the groups that mean the same as in the base out of `groups`, which are those of `newer`.
+    /// Removes the groups that are unchanged since the base from `groups`, and returns them.
+    /// `groups` belongs to `newer`.
     pub(crate) fn inherit<'m>(
         &self,
         newer: &Schemas,
@@ -63,7 +65,7 @@ impl Base {
         Inherited { from, groups: same }
     }
 
-    /// The names of the base's messages that `newer` lacks.
+    /// The names of the base's messages that are missing from `newer`.
     pub(crate) fn missing_in(&self, newer: &Schemas) -> Vec<&str> {
         let kept: HashSet<&str> = newer.living().map(|message| message.name.as_str()).collect();
         let names = self.schemas.living().map(|message| message.name.as_str());

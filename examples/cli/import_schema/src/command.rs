@@ -1,4 +1,4 @@
-//! Runs an import as the command line asks, and reports what it did.
+//! Runs the import command and reports the result.
 
 use std::error::Error;
 use std::path::{Path, PathBuf};
@@ -17,7 +17,7 @@ pub fn run(args: Args) -> ExitCode {
     exit_code("import_schema", import(&args))
 }
 
-/// Returns whether all went well: no errors, and with `--check` no differences.
+/// Returns `true` if there were no errors and, with `--check`, no differences.
 fn import(args: &Args) -> Result<bool> {
     let options = args.options();
     let mut schemas = read(&args.folder, args.strict)?;

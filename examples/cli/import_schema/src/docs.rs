@@ -1,16 +1,16 @@
-//! The doc comments of an existing file. They belong to the file's owner, so the importer writes
-//! them again at items with the same names. It also keeps how the structs are compiled,
-//! and where `Uuid` comes from.
+//! Preserves user edits in an existing file. Doc comments are carried over to items with the same
+//! names. The code generation attributes and the `Uuid` import are kept too.
 
 use std::collections::BTreeMap;
 use std::{iter, mem};
 
 use crate::schema::KINDS;
 
-/// The attribute of new structs in the catalogue: most APIs are rare, so their users compile them.
+/// The attribute for new built-in structs. Most APIs are rarely used, so their codecs are compiled
+/// only in the crates that use them.
 pub(crate) const RARE: &str = "#[kafka(optimize_for = code_size, inline, std_traits)]";
 
-/// The keys that say how a struct is compiled. They are together in one attribute, on its own line.
+/// The attributes that control code generation. They share one `#[kafka(…)]` on a separate line.
 const HOW_COMPILED: [&str; 3] = ["optimize_for = code_size", "inline", "std_traits"];
 
 /// Doc comments by item.
@@ -25,12 +25,12 @@ pub(crate) struct Docs {
     pub(crate) needs_uuid_crate: bool,
 }
 
-/// An item with docs. Message and struct have Kafka's names, because Rust's change when another
-/// struct takes or releases a name.
+/// Identifies a documented item. It uses Kafka's message and struct names, because the Rust names
+/// change when name collisions appear or disappear.
 #[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Item {
     pub(crate) message: String,
-    /// The message's name.
+    /// The struct's name in the schema.
     pub(crate) within: String,
     /// The Rust name without `r#`, or a module's name; empty for the struct.
     pub(crate) field: String,
@@ -87,8 +87,8 @@ impl Docs {
         }
     }
 
-    /// The attribute that says how one of the file's structs is compiled, if there is one, which then
-    /// applies to all its structs; `new` if the file has no struct.
+    /// The file's code generation attribute, if any, which applies to all of its structs. Returns
+    /// `new` if the file has no structs yet.
     pub(crate) fn how_compiled_or<'a>(&'a self, new: Option<&'a str>) -> Option<&'a str> {
         if self.structs { self.how_compiled.as_deref() } else { new }
     }
@@ -118,8 +118,8 @@ impl Docs {
     }
 }
 
-/// The trimmed lines that are not empty. What rustfmt may wrap is joined: an attribute, a `use`, a field
-/// and an array.
+/// Returns the trimmed, non-empty lines. Attributes, imports, fields and arrays that rustfmt
+/// wrapped are joined into one line.
 pub(crate) fn statements(text: &str) -> impl Iterator<Item = String> {
     let mut lines = text.lines().map(str::trim).filter(|line| !line.is_empty());
     iter::from_fn(move || {

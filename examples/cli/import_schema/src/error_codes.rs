@@ -1,4 +1,4 @@
-//! Kafka's error codes. They are not in schemas, but in lines of JSON.
+//! Reads Kafka's error codes from a JSON Lines file, because the schemas do not contain them.
 
 use std::io;
 use std::path::Path;

@@ -1,5 +1,5 @@
-//! Groups messages into files: request and response of an API, key and value of a coordinator's
-//! record, and every other message alone.
+//! Groups messages into files. A request shares a file with its response, and a coordinator key
+//! with its value. Every other message gets a separate file.
 
 use std::collections::HashMap;
 
@@ -9,7 +9,7 @@ pub(crate) use kafka_wire::schemas::file::pairs::{base, pairs};
 use crate::names;
 use crate::schema::Message;
 
-/// The files that declare the others, and paths that cannot be module names.
+/// The names of index files, and keywords that cannot be module names.
 const RESERVED: &[&str] = &["catalogue", "crate", "mod", "self", "super"];
 
 /// The messages of one file.
@@ -28,7 +28,7 @@ impl<'m> Group<'m> {
     }
 }
 
-/// The files of messages, sorted by name.
+/// Groups messages into files, sorted by name.
 pub(crate) fn all<'m>(messages: impl Iterator<Item = &'m Message>) -> Vec<Group<'m>> {
     let (first, second): (Vec<_>, Vec<_>) = messages.partition(|message| {
         let kind = message.kind.value;

@@ -8,7 +8,7 @@ use crate::names;
 /// The first line of a new index.
 pub(crate) const MESSAGES_HEAD: &str = "Messages, imported from their schemas.";
 
-/// The start of the list of schemas in a module over a base.
+/// The start of the schema list in a module imported with `--base`.
 pub(crate) const SCHEMAS: &str = "pub static SCHEMAS: ";
 
 /// The module for a user's crate.
@@ -20,7 +20,8 @@ pub(crate) fn module(groups: &[Group<'_>], docs: &Docs) -> String {
     format!("{head}\n{}\n{}", modules(groups, docs), exports(groups.iter()))
 }
 
-/// The module of a release over a base, which also lists its schemas for lookups by API key.
+/// Generates the module for an import with `--base`. It also lists the schemas, for lookups by API
+/// key.
 pub(crate) fn over_base(
     groups: &[Group<'_>],
     inherited: &Inherited<'_>,

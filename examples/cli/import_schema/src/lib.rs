@@ -1,8 +1,8 @@
 //! Converts Kafka's message schemas (JSON) into annotated Rust.
 //!
-//! [`Schemas::read`] reads and checks a folder, [`Schemas::files`] writes it as Rust, and
-//! [`output`] stores the result or compares it with existing files. [`run`] does all of it, as the
-//! program does.
+//! [`Schemas::read`] reads and validates a directory, and [`Schemas::files`] generates the Rust
+//! code. [`output`] writes the result or compares it with existing files. [`run`] performs all
+//! steps, as the command does.
 
 use std::collections::HashSet;
 use std::io;
@@ -47,9 +47,9 @@ pub struct Schemas {
 /// The options for writing schemas.
 #[derive(Debug, Clone, Default)]
 pub struct Options {
-    /// The target folder, which is one of a crate's modules.
+    /// The output directory, which is a module of a crate.
     pub out: PathBuf,
-    /// The APIs or messages whose files are written; if empty, all are.
+    /// The APIs or messages to generate; empty means all.
     pub only: Vec<String>,
     /// Whether text, bytes, records and arrays of integers borrow from the input.
     pub borrowed: bool,
@@ -61,24 +61,24 @@ pub struct Options {
 }
 
 impl Schemas {
-    /// Reads all `.json` files in a folder and its subfolders. Each folder is one of Kafka's
-    /// modules: API keys of records are unique in it. If `strict`, everything that Kafka's newest
-    /// generator rejects is an error. Otherwise, what older generators accept, and the private tags of
-    /// forks, are read with a [note](Self::notes).
+    /// Reads all `.json` files in a directory, recursively. Each directory is one Kafka module,
+    /// within which record API keys must be unique. With `strict`, anything that Kafka's newest
+    /// generator rejects is an error. Otherwise, constructs from older generators and forks, such
+    /// as private tags, are accepted with a [note](Self::notes).
     ///
     /// # Errors
-    /// If a file or folder cannot be read.
+    /// If a file or directory cannot be read.
     pub fn read(folder: &Path, strict: bool) -> io::Result<Self> {
         let texts = disk::texts(folder, disk::read)?;
         Ok(Self::parse_as(texts.iter().map(|(path, text)| (path.as_path(), text.as_str())), strict))
     }
 
-    /// Reads the texts of files, including those of older generators and of forks.
+    /// Parses file contents, accepting schemas from older generators and forks.
     pub fn parse<'t>(files: impl IntoIterator<Item = (&'t Path, &'t str)>) -> Self {
         Self::parse_as(files, false)
     }
 
-    /// Reads the texts of files, with `strict` as in [`read`](Self::read).
+    /// Parses file contents, with `strict` as in [`read`](Self::read).
     pub fn parse_as<'t>(
         files: impl IntoIterator<Item = (&'t Path, &'t str)>,
         strict: bool,
@@ -86,8 +86,8 @@ impl Schemas {
         Self { own: kafka_wire::schemas::Schemas::parse_as(files, strict), strict, base: None }
     }
 
-    /// Makes these schemas a release over `base`: only the APIs and records that differ from it get
-    /// files. The others are re-exported from `module`, by default kafka-wire's `messages`.
+    /// Sets the base release. Only APIs and records that differ from `base` are generated. The
+    /// others are re-exported from `module`, which defaults to kafka-wire's `messages`.
     #[must_use]
     pub fn over(self, base: Self, module: Option<String>) -> Self {
         Self { base: Some(Box::new(Base { schemas: base, module })), ..self }
@@ -99,7 +99,7 @@ impl Schemas {
         self.base.as_ref().map(|base| base.missing_in(self)).unwrap_or_default()
     }
 
-    /// The messages that have a version.
+    /// The messages that have at least one valid version.
     fn living(&self) -> impl Iterator<Item = &Message> {
         self.messages().iter().filter(|message| !message.is_gone())
     }
@@ -108,14 +108,14 @@ impl Schemas {
         self.own.files()
     }
 
-    /// The mistakes in the schemas, by file and line.
+    /// The errors in the schemas, sorted by file and line.
     #[must_use]
     pub fn errors(&self) -> &[Error] {
         self.own.errors()
     }
 
-    /// The mistakes in the schemas that `only` selects, in all if it is empty, and in the
-    /// [base](Self::over).
+    /// The errors in the [base](Self::over) and in the schemas that `only` selects. An empty `only`
+    /// selects all schemas.
     pub fn errors_of<'s>(&'s self, only: &'s [String]) -> impl Iterator<Item = &'s Error> {
         let file_of = |message: &'s Message| &*message.place.at.file;
         let read: HashSet<&Path> = self.messages().iter().map(file_of).collect();
@@ -132,7 +132,7 @@ impl Schemas {
         self.errors().iter().filter(is_asked_for).chain(of_base)
     }
 
-    /// What was read differently from how the files state it. None of it changes the bytes.
+    /// Notes on schema content that was ignored or filled in. None of it affects the wire format.
     #[must_use]
     pub fn notes(&self) -> &[Error] {
         self.own.notes()
@@ -144,7 +144,7 @@ impl Schemas {
         self.own.is_empty()
     }
 
-    /// The `names` that no API and no message has.
+    /// The `names` that match no API or message.
     pub fn unknown<'n>(&self, names: &'n [String]) -> impl Iterator<Item = &'n str> {
         names
             .iter()
@@ -152,13 +152,14 @@ impl Schemas {
             .filter(|name| !self.living().any(|message| is_called(message, name)))
     }
 
-    /// Returns the schemas as Rust, with the docs of the existing files. Mistakes are written
-    /// unchanged, so that the derive can report them too; check [`errors`](Self::errors) first to
-    /// avoid that. If only some files are written, the file that declares the modules also lists
-    /// the existing ones.
+    /// Generates the Rust files, keeping the docs from existing files. Invalid schemas are
+    /// translated as they are, so that the derive reports them too; check [`errors`](Self::errors)
+    /// first to avoid that. If only some files are generated, the module index still lists the
+    /// existing ones.
     ///
     /// # Errors
-    /// If an existing file cannot be read, or a release over a base would replace the catalogue.
+    /// If an existing file cannot be read, or if an import with a base would replace the built-in
+    /// messages.
     pub fn files(&self, options: &Options) -> io::Result<Vec<File>> {
         let target = Target::of(&options.out)?;
         if self.base.is_some() && options.out.join("catalogue.rs").exists() {
@@ -176,7 +177,7 @@ impl Schemas {
             files.push(File::new_or_like(options.path(group), &models.unwrap_or_default(), write)?);
         }
         if let Some(inherited) = inherited {
-            // kafka-wire's tables stay those of its catalogue.
+            // kafka-wire's tables continue to describe the built-in messages.
             let write = |docs: &_| index::over_base(&groups, &inherited, &style.runtime, docs);
             files.push(File::new(options.out.join("mod.rs"), write)?);
             return Ok(files);
@@ -189,10 +190,10 @@ impl Schemas {
         Ok(files)
     }
 
-    /// Returns the message files without a schema: it was removed, or is in another folder.
+    /// Returns the message files whose schema was removed or is in another directory.
     ///
     /// # Errors
-    /// If the folder or a file in it cannot be read.
+    /// If the directory or a file in it cannot be read.
     pub fn left_over(&self, options: &Options) -> io::Result<Vec<PathBuf>> {
         let (groups, _) = self.groups(&Target::of(&options.out)?, options);
         let known = groups.iter().map(|group| options.path(group)).collect();

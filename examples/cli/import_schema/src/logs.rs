@@ -48,8 +48,8 @@ const LOGS: &[Log] = &[
     },
 ];
 
-/// The topic with a message's records, from the module in its folder name: `metadata`, or
-/// `kafka-metadata-4.4.0` like its jar.
+/// The topic that stores a message's records. It is derived from the Kafka module in the directory
+/// name, such as `metadata` or the jar's name `kafka-metadata-4.4.0`.
 pub(crate) fn of(message: &Message) -> Option<&'static str> {
     if !message.kind.value.is_some_and(MessageKind::is_record) {
         return None;
@@ -63,7 +63,7 @@ pub(crate) fn of(message: &Message) -> Option<&'static str> {
     found.next().map(|log| log.topic)
 }
 
-/// The file of kafka-wire with an enum for each log.
+/// Generates the kafka-wire file that has a record enum for each log.
 pub(crate) fn enums(groups: &[Group<'_>]) -> String {
     let mut out = String::from(
         "//! The records of Kafka's logs, imported from its schemas.

@@ -9,7 +9,7 @@ pub(crate) use kafka_wire::schemas::file::names::{first_upper, snake_case};
 
 use crate::schema::{Field, Message};
 
-/// Words that cannot be names, or only after `r#`.
+/// Keywords, which need `r#` to be identifiers.
 const KEYWORDS: &[&str] = &[
     "abstract", "as", "async", "await", "become", "box", "break", "const", "continue", "do", "dyn",
     "else", "enum", "extern", "false", "final", "fn", "for", "gen", "if", "impl", "in", "let",
@@ -18,10 +18,10 @@ const KEYWORDS: &[&str] = &[
     "virtual", "where", "while", "yield",
 ];
 
-/// Keywords that `r#` does not make a name.
+/// Keywords that cannot be raw identifiers.
 const PATHS: &[&str] = &["self", "super", "crate"];
 
-/// Names with a meaning in a file of messages, other than those in the table of Kafka's types.
+/// Names that generated files use, besides those in the table of Kafka's types.
 const TYPES: &[&str] = &[
     "Box",
     "Clone",
@@ -41,7 +41,7 @@ const TYPES: &[&str] = &[
     "TaggedFields",
 ];
 
-/// Whether `name` has a meaning in a file of messages, so that no struct there may have it.
+/// Whether generated files already use `name`, so that no struct may have it.
 pub(crate) fn is_taken(name: &str) -> bool {
     TYPES.contains(&name) || Primitive::ALL.iter().any(|ty| ty.rust() == name)
 }

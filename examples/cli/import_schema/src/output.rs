@@ -13,7 +13,7 @@ use crate::disk;
 use crate::docs::Docs;
 use crate::owner::Index;
 
-/// A file of Rust.
+/// A generated Rust file.
 #[derive(Debug)]
 pub struct File {
     /// The file's path.
@@ -65,7 +65,7 @@ impl File {
     }
 }
 
-/// Writes the files that differ, all or none, and returns how many there are.
+/// Writes the changed files, either all of them or none, and returns their number.
 ///
 /// # Errors
 /// If a file cannot be written, or would replace one that the importer did not write.

@@ -1,7 +1,7 @@
-//! Tells the importer's files from the user's.
+//! Distinguishes generated files from hand-written ones.
 //!
-//! The files have no marker. A file is the importer's if it has nothing but doc comments, which an
-//! import keeps, and statements of the kinds that the importer writes.
+//! Generated files have no marker. A file counts as generated if it contains only doc comments,
+//! which an import preserves, and the kinds of statement that the importer writes.
 
 use std::collections::HashSet;
 use std::io;
@@ -12,11 +12,11 @@ use crate::index::{MESSAGES_HEAD, SCHEMAS};
 use crate::write::{DERIVES, VERSIONS_NOTE};
 use crate::{File, disk, names};
 
-/// A line of each of kafka-wire's tables, by its start.
+/// Line prefixes that identify kafka-wire's generated tables.
 const TABLES: [&str; 4] =
     ["\napis! {", "\nerror_codes! {", "\nmacro_rules! __for_each_message", "\n#[kafka(records)]"];
 
-/// The modules that the existing index of a folder exports messages from.
+/// The modules whose messages a directory's existing index exports.
 #[derive(Debug)]
 pub(crate) struct Index {
     folder: PathBuf,
@@ -45,8 +45,9 @@ impl Index {
         }
     }
 
-    /// Whether the importer wrote this file of messages. Users write structs in the same form, so the
-    /// file must also have the importer's name for it, and be in the index or have its first line.
+    /// Whether the importer generated this message file. Users write structs in the same form, so
+    /// the file name must also match the importer's, and the file must be in the index or start
+    /// with the generated first line.
     pub(crate) fn has_written(&self, path: &Path) -> io::Result<bool> {
         let text = disk::read(path)?;
         let module = path.file_stem().unwrap_or_default().to_string_lossy();
@@ -58,7 +59,7 @@ impl Index {
             && (self.modules.contains(&names::ident(&module)) || has_first_line(&text, first)))
     }
 
-    /// Whether `before` is an index, and `text` keeps each of its modules that is the user's.
+    /// Whether `before` is a generated index and `text` keeps all of its hand-written modules.
     fn is_index(&self, before: &str, text: &str) -> io::Result<bool> {
         let is_known = |statement: &String| {
             ["pub mod ", "pub use "].iter().any(|start| statement.starts_with(start))

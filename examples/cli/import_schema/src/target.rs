@@ -1,4 +1,4 @@
-//! The target of the files: kafka-wire with its catalogue, or a user's crate.
+//! The output crate: either kafka-wire itself or a user's crate.
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -12,7 +12,7 @@ use crate::schema::Message;
 use crate::write::Style;
 use crate::{Options, disk, index, logs, tables};
 
-/// The crate that a folder belongs to.
+/// The crate that the output directory belongs to.
 #[derive(Debug)]
 pub(crate) enum Target {
     /// kafka-wire, with the path of its sources.
@@ -21,7 +21,7 @@ pub(crate) enum Target {
 }
 
 impl Target {
-    /// The target of a folder, by the manifest above it.
+    /// Determines the target from the nearest `Cargo.toml` in or above `out`.
     pub(crate) fn of(out: &Path) -> io::Result<Self> {
         let out = std::path::absolute(out)?;
         for folder in out.ancestors() {
@@ -51,7 +51,7 @@ impl Target {
         matches!(self, Self::Crate) || message.kind.value != Some(MessageKind::Header)
     }
 
-    /// The files of kafka-wire from which a changed API takes its docs, the base's first.
+    /// The kafka-wire files to copy a changed API's docs from, starting with the base's file.
     pub(crate) fn models(&self, base: &str, group: &Group<'_>) -> Vec<PathBuf> {
         let Self::Catalogue(src) = self else { return Vec::new() };
         let folders = [base.trim_start_matches("crate::"), "messages"];
@@ -92,7 +92,7 @@ impl Target {
 }
 
 impl ErrorCodes {
-    /// kafka-wire's table of error codes, if `out` is a folder of kafka-wire.
+    /// Generates kafka-wire's error code table, if `out` is inside kafka-wire.
     ///
     /// # Errors
     /// If the existing file cannot be read.

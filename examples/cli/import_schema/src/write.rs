@@ -17,7 +17,7 @@ mod attribute;
 mod structs;
 mod types;
 
-/// The style of the messages.
+/// Code generation options.
 #[derive(Debug, Clone)]
 pub(crate) struct Style {
     /// The path of the runtime: `kafka_wire`, or `crate` inside it.
@@ -28,7 +28,8 @@ pub(crate) struct Style {
     pub(crate) borrowed: bool,
     /// Whether the schemas' `about` becomes docs where the file has none.
     pub(crate) about: bool,
-    /// Whether a struct whose tags leave a gap gets `private_tags`; if not, the derive refuses it.
+    /// Whether to add `private_tags` to a struct with gaps between its tags. Without it, the derive
+    /// rejects the struct.
     pub(crate) private_tags: bool,
 }
 
@@ -64,14 +65,14 @@ fn first_line(group: &Group<'_>) -> String {
 pub(crate) const DERIVES: [&str; 2] =
     ["#[derive(Debug, Clone, PartialEq, KafkaMessage)]", "#[derive(Clone, KafkaMessage)]"];
 
-/// The placeholder in the catalogue, where every public item has docs, for items that nobody has
-/// documented. A test finds it.
+/// The placeholder doc comment for new built-in items, which must all be documented. A test fails
+/// while any remains.
 pub(crate) const TO_DO: &str = "To be described.";
 
 /// The start of the attribute that documents the versions of a field in the catalogue.
 pub(crate) const VERSIONS_NOTE: &str = "#[cfg_attr(doc, doc = ";
 
-/// In the catalogue, every public item has docs; those of this field are always the same.
+/// The doc comment for the unknown tagged fields of every built-in struct.
 const UNKNOWN_TAGGED_FIELDS: &str = "    /// Tagged fields that this struct does not declare, kept so that encoding writes them back.\n";
 
 fn write_struct(
@@ -168,8 +169,8 @@ fn write_field(
     }
 }
 
-/// The line that tells rustdoc in which versions of its message a field exists, if not in all. As a doc comment,
-/// it would become a part of the schema, and of the docs that the next import keeps.
+/// Generates a rustdoc-only note on a field's versions, unless the field is in all of them. A
+/// regular doc comment would become part of the schema, and the next import would preserve it.
 fn versions_note(field: &Field, item: &Item<'_>) -> Option<String> {
     let valid = item.owner.versions.as_ref()?.versions();
     let here = field.versions.versions().intersect(item.versions.versions()).intersect(valid);

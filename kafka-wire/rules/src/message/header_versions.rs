@@ -111,7 +111,7 @@ fn the_response_of_api_versions_has_header_0(message: &Message<'_>) -> Option<Ve
 
 fn a_flexible_version_has_a_flexible_header(message: &Message<'_>) -> Option<Verdict> {
     let flexible = message.flexible.known()?;
-    // A version that no message has needs no header.
+    // Only the message's valid versions need a header.
     let flexible = message.versions.known().map_or(flexible, |valid| valid.intersect(flexible));
     let least = least_flexible(message.kind);
     let mut ranges = ranges(message)?.iter().filter(|_| !is_pinned(message));
@@ -159,7 +159,7 @@ fn wrong(message: &Message<'_>, text: Text) -> Verdict {
     Verdict::value(Key::HeaderVersions, text)
 }
 
-/// Appends to `text` the header versions that follow from the flexible versions, as the advice.
+/// Appends a suggestion to use the header versions that follow from the flexible versions.
 #[must_use]
 #[inline]
 pub fn follow_from_flexible(message: &Message<'_>, text: Text) -> Text {

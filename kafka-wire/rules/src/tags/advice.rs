@@ -1,4 +1,4 @@
-//! What to write for a wrong tag.
+//! Suggestions for invalid tags.
 
 use crate::facts::{Fact, Field, Parent};
 use crate::{Key, Text, VersionRange};
@@ -17,8 +17,8 @@ pub(super) const fn reached(
     }
 }
 
-/// Continues the advice for a field whose own flexible versions have no tags: without them, the
-/// message's hold.
+/// Suggests removing a field's `flexible` override that prevents tags, so that the message's
+/// flexible versions apply.
 #[inline]
 pub(super) const fn without_its_own(
     text: Text,
@@ -45,8 +45,9 @@ pub(super) const fn without_its_own(
     }
 }
 
-/// Continues the advice for a field that is tagged in all its versions, and may only be tagged in
-/// `meant`. Older versions either contain the field inline, or lack it; only the author knows.
+/// Suggests fixes for a field that is tagged in all its versions but may only be tagged in `meant`.
+/// It offers both options, because only the author knows whether older versions have the field
+/// inline or not at all.
 #[inline]
 pub(super) const fn tagged_later(
     text: Text,

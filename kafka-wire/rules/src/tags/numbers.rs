@@ -1,4 +1,4 @@
-//! Rules of the numbers of a struct's tags.
+//! Rules for a struct's tag numbers.
 
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
@@ -23,9 +23,9 @@ pub(crate) const OF_STRUCT: &[Rule<()>] = &[
     },
 ];
 
-/// Checks that tags are distinct and count up from 0, in any order. `tags` has the index and the tag
-/// of each tagged field, `None` for a wrong tag. `name` names a field in errors, and `free_tag` returns
-/// a free tag for a field, another one for each field.
+/// Checks that tags are unique and consecutive from 0, in any field order. `tags` holds each tagged
+/// field's index and tag, with `None` for an invalid tag. `name` names a field in errors.
+/// `free_tag` must return a different unused tag for each field.
 #[inline]
 pub fn of_struct<'n>(
     syntax: Syntax,
@@ -39,7 +39,7 @@ pub fn of_struct<'n>(
     if known.len() != tags.len() {
         return;
     }
-    // Applies the suggested numbers, so that only the remaining gaps are reported.
+    // Assume that each duplicate takes an unused tag, so that only the remaining gaps are reported.
     for (tag, field) in &mut known {
         if let Some((_, next)) = renumbered.iter().find(|(other, _)| other == field) {
             *tag = i64::try_from(*next).unwrap_or(*tag);
@@ -96,7 +96,7 @@ fn sorted_by_tag(tags: &[(usize, Option<i64>)]) -> Vec<(i64, usize)> {
     known
 }
 
-/// Returns each reported field with the tag that its verdict suggests.
+/// Returns each reported field with the unused tag that its error mentions.
 #[inline]
 fn report_duplicates<'n>(
     syntax: Syntax,

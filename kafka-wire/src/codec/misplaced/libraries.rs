@@ -1,6 +1,6 @@
-//! Types of Rust's libraries that Kafka's protocol lacks. The derive recognizes their names. If an
-//! alias hides one, or the name could be a type of the user's, these impls make rustc say what to
-//! write.
+//! Custom compile errors for library types that Kafka does not support. The derive recognizes these
+//! types by name. These impls apply when an alias hides one, or when the name could be a
+//! user-defined type.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::collections::{BinaryHeap, LinkedList, VecDeque};
@@ -35,7 +35,7 @@ use super::{
 )]
 pub trait OnTheWire<T> {}
 
-/// No type implements this: a duration needs an adapter, which says how wide it is.
+/// Never implemented. Reports that a `Duration` needs an adapter to select its integer width.
 #[doc(hidden)]
 #[diagnostic::on_unimplemented(
     message = "a `Duration` needs an adapter; add `#[kafka(with = kafka_wire::Millis)]` if the schema has int32 milliseconds, or `with = kafka_wire::Millis<i64>` for int64; for a `Vec<Duration>`, wrap the adapter in `kafka_wire::Each<…>`",
@@ -44,7 +44,7 @@ pub trait OnTheWire<T> {}
 )]
 pub trait Milliseconds {}
 
-/// No type implements this: a map is an array of structs, which have to be written.
+/// Never implemented. Reports that a map must be written as an array of structs.
 #[doc(hidden)]
 #[diagnostic::on_unimplemented(
     message = "`{T}` is an array in Kafka's protocol; use a `Vec` of structs, and mark the key field with `map_key`",
@@ -52,7 +52,7 @@ pub trait Milliseconds {}
 )]
 pub trait ArrayOfStructs<T> {}
 
-/// No type implements this: several values are a struct, which has to be written.
+/// Never implemented. Reports that a group of values must be written as a struct.
 #[doc(hidden)]
 #[diagnostic::on_unimplemented(
     message = "`{T}` is not a Kafka type; use a struct with named fields that derives `KafkaMessage`",

@@ -7,7 +7,7 @@ use crate::inspect::Value;
 use crate::schema::{FieldSchema, FieldType};
 use crate::version::VersionRange;
 
-/// For a field that stands for none of Kafka's.
+/// Reports a field that has no counterpart in Kafka's message.
 pub(super) fn extra(own: &FieldSchema, within: VersionRange) -> Option<String> {
     let wrong = versions([own.versions.intersect(within)].into_iter())?;
     Some(match own.tag {
@@ -63,7 +63,8 @@ pub(super) fn null(
         words::default(kafka)
     );
 
-    // Such a field never writes null, so it does no harm where Kafka has none.
+    // A field with `nullable = empty` never encodes null, so it is harmless where Kafka's is not
+    // nullable.
     if own.null_as_empty {
         let wrong = versions([theirs].into_iter()).filter(|_| !is_response)?;
         return Some(format!(
@@ -100,7 +101,7 @@ pub(super) fn null(
     Some(format!("{problem}; {advice}"))
 }
 
-/// Compares the form of the length, as if both messages had Kafka's `flexible` versions.
+/// Compares the length prefixes, assuming that both messages have Kafka's `flexible` versions.
 pub(super) fn length(
     own: &FieldSchema,
     kafka: &FieldSchema,
@@ -120,8 +121,8 @@ pub(super) fn length(
     ))
 }
 
-/// Whether the field's default stands for Kafka's, in a struct that exists `within` these versions. It does only
-/// where the bytes can lack the field.
+/// Whether the field can be absent `within` these versions, in which case its default must match
+/// Kafka's.
 pub(super) fn default_counts(
     own: &FieldSchema,
     kafka: &FieldSchema,
@@ -132,13 +133,14 @@ pub(super) fn default_counts(
         (Spot::Absent, Spot::Absent) | (Spot::Tagged(_), _) => true,
         _ => stands_for_absent,
     };
-    // With `optional`, what is absent is `None`, and only an inline `None` becomes the default.
+    // With `optional`, an absent field decodes to `None`, and only an inline `None` is encoded as
+    // the default.
     let is_written = !own.optional || within.iter().any(|version| own.is_positional(version));
     is_written && within.iter().any(is_filled_in)
 }
 
-/// Asks the field's adapter for Kafka's default, if the schema states it or if it `counts`. Any other default
-/// is only the zero of its type, which peers need never send.
+/// Checks that the field's adapter accepts Kafka's default, if the schema states it or if it
+/// `counts`. Any other default is just the type's zero value, which peers may never send.
 pub(super) fn refused_default(
     own: &FieldSchema,
     kafka: &FieldSchema,

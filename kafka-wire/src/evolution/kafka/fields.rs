@@ -14,13 +14,14 @@ pub(super) struct Comparison {
     pub(super) found: Vec<(String, String)>,
 }
 
-/// Where a struct is.
+/// A struct's position in its message.
 #[derive(Clone, Copy)]
 pub(super) struct Scope<'p> {
     pub(super) place: &'p str,
     /// The versions in which both messages have the struct.
     pub(super) versions: VersionRange,
-    /// Whether the struct's default stands for a field that is absent, so that all defaults in it count.
+    /// Whether the whole struct can be absent, in which case all of its defaults must match
+    /// Kafka's.
     pub(super) stands_for_absent: bool,
 }
 
@@ -43,14 +44,14 @@ impl Comparison {
         for &((index, partner), versions) in &pairs {
             let Some((field, kafkas)) = own.get(index).zip(kafka.get(partner)) else { continue };
             match swaps::swapped(((index, partner), versions), &pairs, &own, kafka) {
-                // Any other advice would fit the field to the wrong partner.
+                // Any other suggestion would adapt the field to the wrong counterpart.
                 Some(text) => self.report(scope, field, Some(text)),
                 None => self.values(field, kafkas, versions, scope),
             }
         }
     }
 
-    /// Says why some version has other fields than Kafka's.
+    /// Explains why the fields differ from Kafka's in some version.
     fn different_structs(&mut self, own: &[Member], kafka: &[Member], scope: Scope<'_>) {
         let Guess { in_order, elsewhere } = pairs::guess(own, kafka, scope.versions);
         let all = [in_order.as_slice(), &elsewhere].concat();
@@ -92,7 +93,7 @@ impl Comparison {
         }
     }
 
-    /// Compares two fields that are each other's bytes in `versions`.
+    /// Compares two fields that occupy the same bytes in `versions`.
     fn values(
         &mut self,
         own: &Member,
@@ -107,7 +108,7 @@ impl Comparison {
         let default_counts =
             field::default_counts(own, kafka, scope.versions, scope.stands_for_absent);
 
-        // Each advice changes the default too, so only the first one is given.
+        // Each of these fixes also changes the default, so report only the first.
         let of_value = field::null(own, kafka, versions, self.is_response)
             .or_else(|| field::refused_default(own, kafka, default_counts))
             .or_else(|| match has_inline_none && field::is_stated(kafka) {
@@ -133,7 +134,7 @@ impl Comparison {
         }
     }
 
-    /// A field that stands for several of Kafka's can have the same difference from each.
+    /// Records a difference once, even if the field corresponds to several of Kafka's fields.
     fn report(&mut self, scope: Scope<'_>, field: &Member, text: Option<String>) {
         let difference = text.map(|text| (scope.place_of(field), text));
         self.found.extend(difference.filter(|difference| !self.found.contains(difference)));

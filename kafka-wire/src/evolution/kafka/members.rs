@@ -1,16 +1,17 @@
-//! Lists the fields of a struct as its bytes have them.
+//! Flattens a struct into the fields that appear on the wire.
 //!
-//! In a version without tag sections, a struct is only its fields, one after another. So a nested struct equals
-//! its fields in its place, and an array of values equals an array of structs with one field.
+//! In a version without tag sections, a struct is encoded as just its fields. A nested struct is
+//! therefore equivalent to its inlined fields, and an array of values to an array of single-field
+//! structs.
 
 use core::ops::Deref;
 
 use crate::schema::{FieldSchema, FieldType, StructSchema};
 use crate::version::VersionRange;
 
-/// A field of a struct, or of a group in it.
+/// A field of a struct, or of a flattened nested struct.
 pub(super) struct Member {
-    /// The field, with only the versions that its group has too.
+    /// The field, restricted to the versions of its enclosing struct.
     field: FieldSchema,
     /// The path from the struct: `leader.epoch`. It is empty for the element of an array of values.
     pub(super) path: String,
@@ -26,7 +27,8 @@ impl Deref for Member {
     }
 }
 
-/// The members of a struct that exists `within` these versions of a message with these `flexible` versions.
+/// Flattens a struct that exists `within` these versions of a message with the given `flexible`
+/// versions.
 pub(super) fn of_struct(
     schema: &StructSchema,
     within: VersionRange,
@@ -52,7 +54,7 @@ pub(super) fn of_struct(
     members
 }
 
-/// The members of the struct or of the array's element in `field`. A single value is its own only member.
+/// The members of the struct or array element in `field`. A scalar has itself as its only member.
 pub(super) fn inside(
     field: &FieldSchema,
     within: VersionRange,
@@ -69,7 +71,8 @@ pub(super) fn inside(
     }
 }
 
-/// The field's struct, if that adds no byte to its fields in `versions`: no tag section and no byte for null.
+/// Returns the field's struct if it can be flattened in `versions`, meaning that it has no tag
+/// section or null marker.
 fn as_group(
     field: &FieldSchema,
     versions: VersionRange,

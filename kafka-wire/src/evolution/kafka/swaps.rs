@@ -1,11 +1,11 @@
-//! Finds fields of equal types that stand in each other's place. Only Kafka's own names can show that.
+//! Detects swapped fields of the same type. This works only for fields that use Kafka's names.
 
 use super::members::Member;
 use super::pairs::Pair;
 use crate::version::VersionRange;
 
-/// The text of the difference, if the field of `pair` has Kafka's name for another field, and the field in that
-/// place has such a name too. One such name alone may be a coincidence.
+/// Reports the field in `pair` if it has the name of a Kafka field at another position, and the
+/// field at that position is misnamed too. A single such name may be a coincidence.
 pub(super) fn swapped(
     (pair, versions): (Pair, VersionRange),
     all: &[(Pair, VersionRange)],
@@ -21,7 +21,8 @@ pub(super) fn swapped(
         let fields = own.get(index).zip(kafka.get(partner));
         fields.and_then(|(own, kafka)| compare_names(own.schema_name, kafka.schema_name))
     };
-    // The pair at the place that the field's name claims, if that is not its own.
+    // Finds the pair at the position that the field's name indicates, if the field is not already
+    // there.
     let claimed = |(index, partner): Pair| {
         together().find(|other| {
             other.0 != index && name_match(index, other.1) > name_match(index, partner)

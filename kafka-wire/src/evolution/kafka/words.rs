@@ -1,4 +1,4 @@
-//! Versions, types and defaults as a difference names them.
+//! Formats versions, types and defaults for reports.
 
 use crate::evolution::range::merged;
 use crate::schema::{DefaultValue, FieldSchema, FieldType};
@@ -24,7 +24,8 @@ pub(super) fn rust(ty: &FieldType) -> String {
     }
 }
 
-/// The default as `default = …` has it. Equal defaults have equal texts, however they were written.
+/// Formats the default as a `default = …` value. Equal defaults produce equal strings, however they
+/// were written.
 pub(super) fn default(field: &FieldSchema) -> String {
     match (field.default, field.ty) {
         (DefaultValue::Null, _) => "null".to_owned(),
@@ -40,7 +41,7 @@ pub(super) fn default(field: &FieldSchema) -> String {
     }
 }
 
-/// The keys that put a field where `field` is: `versions = "12+", tagged = 0`.
+/// The attributes for the versions and tag of `field`: `versions = "12+", tagged = 0`.
 pub(super) fn placement(field: &FieldSchema) -> String {
     let versions = format!("versions = \"{}\"", field.versions);
     match field.tag {

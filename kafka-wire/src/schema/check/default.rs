@@ -8,8 +8,8 @@ use kafka_rules::{Primitive, Syntax, Text, defaults};
 use super::{kafka_type, panic};
 use crate::schema::{DefaultValue, StructSchema};
 
-/// Checks that the default of field `index` fits its type. `also` ends the error: what
-/// else to write, as far as the derive knows.
+/// Checks that the default of field `index` fits its type. The derive supplies `also`, which is
+/// appended to the suggestion.
 #[track_caller]
 #[inline]
 pub const fn check_default(schema: &StructSchema, index: usize, also: &str) {
@@ -33,7 +33,7 @@ pub const fn check_default(schema: &StructSchema, index: usize, also: &str) {
                     "only arrays, strings, bytes and records can decode null as empty; remove `nullable`",
                 ));
             }
-            // The advice keeps a number that is only wrong because of its quotes.
+            // If only the quotes are wrong, suggest the same number without them.
             if let Value::Text(quoted) = value
                 && let Ok(number) = in_kafkas_json(quoted)
                 && defaults::misfit(ty, &Value::Int(number), Syntax::Attribute).is_none()

@@ -4,8 +4,9 @@ use kafka_rules::{Text, field};
 
 use super::{FieldType, kafka_type, panic};
 
-/// Checks a field whose type the derive does not know. `ty` is the type on the wire, if it is known.
-/// `written` has the key that mentions null, the type as written, and what else an `Option` needs.
+/// Checks a field whose type the derive does not recognize. `ty` is the wire type, if known.
+/// `written` holds the nullability attribute, the type as written, and text to append to the
+/// suggestion.
 #[track_caller]
 #[inline]
 pub const fn check_option(ty: FieldType, is_placed: bool, written: (&str, &str, &str)) {

@@ -1,4 +1,4 @@
-//! Rules of enums of records.
+//! Const checks for record enums.
 
 use kafka_rules::{Key, Syntax, Text};
 
@@ -6,8 +6,8 @@ use super::{is_same_name, panic};
 use crate::logs::RecordType;
 use crate::schema::{MessageKind, MessageSchema};
 
-/// Checks the key or the value message of variant `index`. Each has a call of its own, so that rustc reports a
-/// mistake at its type.
+/// Checks the key or value message of variant `index`. Each gets a separate call, so that rustc
+/// reports an error at the right type.
 #[track_caller]
 #[inline]
 pub const fn check_record(types: &[RecordType], variants: &[&str], index: usize, is_key: bool) {
@@ -45,7 +45,7 @@ const fn check_value(types: &[RecordType], variants: &[&str], index: usize) {
     let (text, other) = match (log, taken) {
         (None, None) => return,
         (None, Some(other)) => (Text::new("`"), other),
-        // With the missing log, the record type would be refused next.
+        // Adding the missing log would reveal the duplicate record type, so report both.
         (Some(wrong), Some(other)) if value.log.is_none() => (wrong.push("\n`"), other),
         (Some(wrong), _) => panic(&wrong),
     };
@@ -119,7 +119,7 @@ const fn is_of_kind(
     if is_kind(schema, kind) || schema.api_key.is_none() {
         return;
     }
-    // Of two such messages, the first one is reported.
+    // If both messages have the kind `metadata`, report only the first.
     if let (Some(key), MessageKind::CoordinatorValue) = (other, kind)
         && is_kind(schema, MessageKind::Metadata)
         && is_kind(key, MessageKind::Metadata)
@@ -242,8 +242,9 @@ const fn log_of_key(
     Some(text.push(" on `").push(key.root.name).push("`"))
 }
 
-/// Checks that both are in one log. Logs number their records independently. If the number of the second
-/// record is taken in the log of the first one, the record is of another log.
+/// Checks that both records belong to the same log. Logs number their record types independently,
+/// so a number that is already taken (`is_taken`) means that the second record belongs to another
+/// log.
 #[inline]
 const fn log_of(first: &MessageSchema, schema: &MessageSchema, is_taken: bool) -> Option<Text> {
     let name = schema.root.name;

@@ -1,4 +1,4 @@
-//! Rules of enums of requests.
+//! Const checks for request enums.
 
 use kafka_rules::{Key, Syntax, Text};
 
@@ -101,7 +101,7 @@ const fn served_by_all(mut apis: &[RequestApi], api: &RequestApi) -> VersionRang
     all
 }
 
-/// Removes the end of `all` if a variant without an end serves that version of `api`.
+/// Makes `all` open-ended if an open-ended variant serves its highest version of `api`.
 #[inline]
 const fn with_open_end(
     all: VersionRange,

@@ -102,7 +102,7 @@ impl<'s> Types<'s> {
                 "RecordsRef<'a>"
             }
             Primitive::Bytes => self.import("KafkaBytes"),
-            // A type that is not Rust's own begins with a capital.
+            // Non-primitive types start with a capital letter and need an import.
             other if other.rust().starts_with(char::is_uppercase) => self.import(other.rust()),
             other => other.rust(),
         };
@@ -183,7 +183,7 @@ fn is_secret(field: &Field) -> bool {
     NAMES.iter().any(|name| field.name.eq_ignore_ascii_case(name))
 }
 
-/// A type that Kafka does not have, as similar as possible in Rust.
+/// Translates a type that Kafka does not have into the closest Rust type.
 fn unknown(name: &str) -> String {
     let bits = |prefix| name.strip_prefix(prefix).filter(|bits: &&str| !bits.is_empty());
     match (bits("int"), bits("uint"), bits("float")) {

@@ -1,8 +1,12 @@
 //! Tests schemas from Kafka before 4.0 and from forks, and directories with files that `--only`
 //! excludes.
 
+use import_schema::{Options, Schemas, output};
+use serde_json::json;
+
 use crate::support::folder::{DISK, Folder, VOTE, run, stdout};
 use crate::support::project::Project;
+use crate::support::schema::message;
 
 const REQUEST: &str = include_str!("data/OldRequest.json");
 const RESPONSE: &str = include_str!("data/OldResponse.json");
@@ -18,7 +22,7 @@ fn words_of_old_generators_and_forks_are_noted() {
     folder.write("schemas/OldResponse.json", RESPONSE);
     let output = folder.import(&[]);
     assert!(output.status.success(), "{output:?}");
-    let path = folder.path.join("schemas/OldRequest.json");
+    let path = folder.path.join("schemas").join("OldRequest.json");
     let path = path.display();
     assert_eq!(
         stderr(&output),
@@ -51,7 +55,7 @@ fn differences_of_old_schemas_are_noted() {
     folder.write("schemas/DiskReport.json", &schema);
     let output = folder.import(&[]);
     assert!(output.status.success(), "{output:?}");
-    let path = folder.path.join("schemas/DiskReport.json");
+    let path = folder.path.join("schemas").join("DiskReport.json");
     let path = path.display();
     assert_eq!(
         stderr(&output),
@@ -179,4 +183,37 @@ fn uuids_come_from_the_runtime_unless_the_file_has_its_own_import() {
     folder.write("rust/disk_report.rs", &earlier);
     let output = folder.import(&["--check"]);
     assert!(output.status.success(), "{output:?}");
+}
+
+#[test]
+fn an_api_key_in_a_data_schema_is_ignored_with_a_note() {
+    let folder = Folder::new("data_with_api_key");
+    for name in ["Shelf", "Rack"] {
+        let mut schema = message(name, json!([]));
+        schema.as_object_mut().expect("an object").insert("apiKey".to_owned(), json!(1));
+        folder.write(&format!("schemas/{name}.json"), &schema.to_string());
+    }
+    let output = folder.import(&[]);
+    assert!(output.status.success(), "{output:?}");
+    assert_eq!(stderr(&output).matches("ignoring `apiKey`").count(), 2);
+    assert!(!folder.read("rust/shelf.rs").contains("api_key"));
+    assert_eq!(folder.import(&["--strict"]).status.code(), Some(1));
+}
+
+#[test]
+fn structs_named_like_library_types_compile() {
+    let names =
+        ["Instant", "SocketAddr", "RequestFrame", "AtomicBool", "NonZeroU8", "Duration", "Result"];
+    let inner = json!([{"name": "Label", "type": "string", "versions": "0+"}]);
+    let fields = names.map(|name| json!({"name": name, "type": format!("[]{name}"), "versions": "0+", "fields": inner}));
+    let text = message("Report", json!(fields)).to_string();
+    let schemas = Schemas::parse([("Report.json".as_ref(), text.as_str())]);
+    assert_eq!(schemas.errors(), []);
+
+    let project = Project::new("library_names");
+    for (module, borrowed) in [("owned", false), ("borrowed", true)] {
+        let options = Options { out: project.src.join(module), borrowed, ..Options::default() };
+        output::write(&schemas.files(&options).expect("the files")).expect("a directory");
+    }
+    project.compiles("pub mod borrowed; pub mod owned;");
 }

@@ -98,7 +98,7 @@ fn rejects_defaults_that_java_reads_differently() {
     assert_eq!(
         said("string", "x".repeat(32768)),
         [
-            "m.json:1: Report.F: a string has at most 32767 bytes, and this one 32768; write a shorter one"
+            "m.json:1: Report.F: a string can have at most 32767 bytes, but this one has 32768; write a shorter one"
         ]
     );
 }
@@ -115,7 +115,7 @@ fn a_dropped_message_is_checked_and_not_written() {
     assert_eq!(
         errors(&text.replace("\"ok\"", "\"not ok\"")),
         [
-            "m.json:1: Report.not ok: schema names are letters and digits of ASCII, a letter first; \"not ok\" is not one; write \"NotOk\""
+            "m.json:1: Report.not ok: a schema name must be ASCII letters and digits and start with a letter, so \"not ok\" is invalid; write \"NotOk\""
         ]
     );
 }
@@ -154,14 +154,16 @@ fn a_dropped_message_keeps_its_api_key() {
     assert_eq!(
         said(&[api("request", "Foo", "none"), response]),
         [
-            "the schema name of a request ends in `Request`, and \"Foo\" does not; write `\"name\": \"FooRequest\"`"
+            "the schema name of a request must end in `Request`, but \"Foo\" does not; write `\"name\": \"FooRequest\"`"
         ]
     );
     let mut without_key = api("metadata", "Foo", "none");
     without_key["apiKey"] = json!(null);
     assert_eq!(
         said(&[without_key]),
-        ["`metadata` also needs `apiKey`; add Kafka's number, such as `\"apiKey\": 54`"]
+        [
+            "`metadata` also needs `apiKey`; add `\"apiKey\": <number>` with the number of the API or record type"
+        ]
     );
 }
 
