@@ -7,7 +7,7 @@ use core::time::Duration;
 /// Converts a field of type `T` to and from a type of Kafka's protocol: `#[kafka(with = MyAdapter)]`.
 ///
 /// The schema, JSON and the tools show [`Wire`](Self::Wire), and the field's `default` is a value of
-/// `Wire`. An `Option` around `T` has [its usual meanings](macro@crate::KafkaMessage#ways-to-say-nothing).
+/// `Wire`. An `Option` around `T` has [its usual meanings](macro@crate::KafkaMessage#null-absent-and-sentinel-values).
 /// The adapter sees neither the `Option` nor the value of `none`.
 ///
 /// ```
