@@ -1,10 +1,10 @@
-//! Fields of foreign types, which convert to and from a type of Kafka's protocol.
+//! Adapters that convert foreign field types to and from Kafka's wire types.
 
 use alloc::vec::Vec;
 use core::marker::PhantomData;
 use core::time::Duration;
 
-/// Converts a field of type `T` to and from a type of Kafka's protocol: `#[kafka(with = MyAdapter)]`.
+/// Converts a field of type `T` to and from a Kafka wire type: `#[kafka(with = MyAdapter)]`.
 ///
 /// The schema, JSON and the tools show [`Wire`](Self::Wire), and the field's `default` is a value of
 /// `Wire`. An `Option` around `T` has [its usual meanings](macro@crate::KafkaMessage#null-absent-and-sentinel-values).
@@ -118,7 +118,7 @@ impl<Integer: TryFrom<u128> + TryInto<u64>> Adapter<Duration> for Millis<Integer
 
 /// The [`Adapter`] for a `Vec` that converts each element with the adapter `A`.
 ///
-/// The error of an element has the path of the field, without an index.
+/// If an element fails to convert, the error names the field but not the element's index.
 ///
 /// ```
 /// use std::time::Duration;

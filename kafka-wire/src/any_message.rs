@@ -98,7 +98,7 @@ impl MessageCodec {
         self.schema
     }
 
-    /// Decodes all of `bytes`, sharing them.
+    /// Decodes all of `bytes`. Zero-copy fields share the buffer.
     ///
     /// # Errors
     /// Same as [`KafkaMessage::from_bytes_with`].
@@ -116,7 +116,7 @@ impl MessageCodec {
         }
     }
 
-    /// Decodes a message and leaves `reader` after it, whatever follows.
+    /// Decodes one message and advances `reader` past it. Trailing bytes are allowed.
     ///
     /// # Errors
     /// Same as [`KafkaMessage::read`].

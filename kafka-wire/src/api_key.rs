@@ -7,7 +7,7 @@ use kafka_rules::header;
 use crate::schema::{HeaderVersion, Listener};
 use crate::version::{ApiVersion, VersionRange};
 
-/// The number of an API. A request's header contains it as an int16: two bytes, big-endian.
+/// The numeric id of an API, encoded in the request header as a big-endian int16.
 ///
 /// Every int16 is a valid `ApiKey`. The APIs of Kafka 4.4 have constants and version information.
 /// Other keys, such as custom APIs or those of a later Kafka, carry only their number.
@@ -99,8 +99,8 @@ impl ApiKey {
         }
     }
 
-    /// The flexible versions of the dropped APIs' requests and responses, as of Kafka 3.9. A proxy
-    /// may still stand in front of such a broker.
+    /// The flexible versions of the removed APIs, as of Kafka 3.9. A proxy may still need them to
+    /// talk to older brokers.
     const fn dropped(self) -> Option<VersionRange> {
         let from = match self {
             Self::LEADER_AND_ISR => 4,
@@ -147,8 +147,8 @@ struct Api {
 struct Versions {
     versions: VersionRange,
     flexible: VersionRange,
-    /// The header versions if they do not follow from the flexible versions, each up to the next
-    /// one.
+    /// Explicit header versions, for messages where the flexible versions do not imply them. Each
+    /// entry applies until the next one starts.
     headers: &'static [HeaderVersion],
 }
 

@@ -36,7 +36,7 @@ impl FromStr for Base64Uuid {
     }
 }
 
-/// The error for a text that is not a UUID in Kafka's base64.
+/// The error returned when a string is not a UUID in Kafka's base64 format.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ParseBase64UuidError(());
 

@@ -2,7 +2,7 @@
 //!
 //! With `std`, both use the CPU's instructions, which are detected at run time. Without it,
 //! `crc32fast` uses the instructions that the target is known to have, and CRC-32C uses a table.
-//! The feature `crc-fast` computes CRC-32C by carry-less multiplication of vectors.
+//! The `crc-fast` feature computes CRC-32C by carry-less multiplication of vectors.
 
 /// CRC-32C (Castagnoli).
 #[cfg(feature = "std")]

@@ -128,8 +128,8 @@ impl Client {
     ///
     /// # Errors
     /// If there is no such version, if a value cannot be encoded in it, or if the request is a
-    /// Produce with `acks = 0`: that one has no response and goes through
-    /// [`put_one_way`](Self::put_one_way). The buffer is then unchanged.
+    /// Produce with `acks = 0`, which has no response and needs [`put_one_way`](Self::put_one_way).
+    /// The buffer is then unchanged.
     pub fn enqueue<'de, M: Request + Codec<'de>>(
         &mut self,
         request: &M,
@@ -165,7 +165,7 @@ impl Client {
     /// ```
     ///
     /// # Errors
-    /// Same as `enqueue`, and if the server supports only older versions.
+    /// Same as `enqueue`. Also fails if the server supports only older versions.
     pub fn enqueue_from<'de, M: Request + Codec<'de>>(
         &mut self,
         request: &M,
@@ -196,7 +196,7 @@ impl Client {
     /// Enqueues a request without a response: Produce with `acks = 0`.
     ///
     /// # Errors
-    /// Same as [`enqueue`](Self::enqueue), and if the request has a response.
+    /// Same as [`enqueue`](Self::enqueue). Also fails if the request has a response.
     pub fn put_one_way<'de, M: Request + Codec<'de>>(
         &mut self,
         request: &M,

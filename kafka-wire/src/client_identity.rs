@@ -4,9 +4,9 @@
 //! id, a UUID, and a connection's first request carries both for all later ones. "First" means the first
 //! one with header 3, because a client that negotiates versions may begin with older headers.
 //!
-//! [`IdentityReceiver`] knows the sender of each request that arrives on a connection, and
-//! [`IdentitySender`] writes the ids into the requests that leave on one. A gateway uses one of each,
-//! because it may forward requests on another connection than the one on which they arrived.
+//! [`IdentityReceiver`] tracks the sender of incoming requests, and [`IdentitySender`] writes the
+//! ids into outgoing requests. A gateway needs both, because it receives and forwards a request on
+//! different connections.
 //!
 //! ```
 //! use bytes::Bytes;
@@ -83,7 +83,7 @@ const RESERVED: Uuid = Uuid::from_u128(1);
 /// The sender of a request.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Hash)]
 pub struct ClientIdentity {
-    /// The client's name for itself, for logs and quotas. Many clients can share one.
+    /// A name chosen by the client, used in logs and quotas. It need not be unique.
     pub client_id: Option<KafkaString>,
     /// The client's own id, the same on all its connections. `None` below header version 3.
     pub instance_id: Option<Uuid>,

@@ -73,7 +73,7 @@ pub use structs::{Struct, struct_of};
 pub use tag_section::TagSection;
 pub use writer::Writer;
 
-/// A type that a field of a message can have: it can be encoded and decoded.
+/// A type that can be encoded and decoded as a message field.
 ///
 /// Kafka's types implement it ([`FieldType`] shows the bytes of each), and
 /// `#[derive(KafkaMessage)]` implements it for structs, tuple structs and enums. You call it
@@ -137,7 +137,7 @@ pub trait Codec<'de>: Default {
     /// Decodes a value.
     ///
     /// # Errors
-    /// If the bytes are not such a value.
+    /// If the bytes are not a valid encoding of this type.
     fn decode(reader: &mut Reader<'de>) -> Result<Self, DecodeError>;
 
     /// Encodes the value.

@@ -1,5 +1,5 @@
-//! Records in the logs of Kafka's coordinators: of groups (`__consumer_offsets`), transactions
-//! (`__transaction_state`) and share groups (`__share_group_state`).
+//! Records in the logs of Kafka's group (`__consumer_offsets`), transaction (`__transaction_state`)
+//! and share (`__share_group_state`) coordinators.
 //!
 //! ```text
 //! key    00 03             record type 3: ConsumerGroupMetadata
@@ -30,7 +30,7 @@ pub(crate) const KEY_VERSION: i16 = 0;
 
 /// A record split into type, version and undecoded messages.
 ///
-/// It encodes to the same bytes again, even if its type or version is unknown.
+/// Re-encoding reproduces the original bytes, even if the record type or version is unknown.
 ///
 /// ```
 /// use bytes::Bytes;
@@ -60,7 +60,7 @@ pub(crate) const KEY_VERSION: i16 = 0;
 pub struct CoordinatorRecord {
     /// The record's key.
     pub key: CoordinatorKey,
-    /// The record's value; `None` if the record deletes the earlier one.
+    /// The record's value; `None` for a tombstone.
     pub value: Option<VersionPrefixed>,
 }
 

@@ -5,7 +5,7 @@ use core::fmt;
 /// The number of bytes to print.
 const SHOWN: usize = 16;
 
-/// Prints the number of bytes and the first of them: `3 bytes 010203`.
+/// Prints the length and the first few bytes: `3 bytes 010203`.
 pub(crate) struct Brief<'a>(pub(crate) &'a [u8]);
 
 impl fmt::Display for Brief<'_> {

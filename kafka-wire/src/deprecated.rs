@@ -1,4 +1,4 @@
-//! Earlier names, which forward to the current ones. The docs leave them out.
+//! Deprecated aliases, hidden from the docs.
 
 use bytes::Bytes;
 
@@ -77,7 +77,7 @@ impl Client {
 }
 
 impl ClientError {
-    /// A value only: a constant cannot be a pattern of a type without `PartialEq`.
+    /// Usable as a value but not as a pattern, because the type does not implement `PartialEq`.
     #[doc(hidden)]
     #[deprecated = "use `ClientError::Pairing(PairingError::UnsolicitedResponse)`"]
     #[allow(non_upper_case_globals, reason = "it stands for a variant")]

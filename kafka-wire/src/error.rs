@@ -1,4 +1,4 @@
-//! Errors of decoding and encoding: what went wrong, where, and the numbers involved.
+//! Decoding and encoding errors.
 
 mod decode;
 mod encode;

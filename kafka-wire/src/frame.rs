@@ -70,7 +70,7 @@ pub enum Split<'a> {
     },
 }
 
-/// Leaves out the bytes, which may contain a secret.
+/// Omits the bytes, which may contain a secret.
 impl fmt::Debug for Split<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {

@@ -5,7 +5,7 @@
 //!
 //! - [`Refusal`] builds an error response for any request.
 //! - [`rename`] visits every name, id and address in a message, and changes them in place.
-//! - [`rename_record`] does the same in a record of Kafka's own logs.
+//! - [`rename_record`] does the same in a record of Kafka's internal logs.
 //! - [`TopicNames`] maps topic ids to names. To avoid ids entirely, a gateway can advertise only
 //!   [`versions_with_topic_names`] in its ApiVersions response.
 //! - Each function that looks up schemas in the catalogue has a `_by` variant that takes them as

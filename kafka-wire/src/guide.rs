@@ -1,7 +1,7 @@
 //! Task-oriented guides. These modules contain only documentation.
 
-// Markdown uses the first definition of a link. So `links.md` leads to items here, and the pages' own
-// definitions lead to source files where the pages are read as plain Markdown.
+// Markdown uses the first definition of a link. In rustdoc, `links.md` comes first and points to
+// items. When a page is read as plain Markdown, its own definitions point to source files.
 
 #[cfg(feature = "evolution")]
 #[doc = include_str!("../docs/evolution.md")]

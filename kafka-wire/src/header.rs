@@ -15,9 +15,9 @@ use kafka_derive::KafkaMessage;
 /// adds the client id, `00 01 63`, or `ff ff` for null. Version 2 adds a tag section, `00` if it is
 /// empty (KIP-482); the client id keeps its int16 length.
 ///
-/// Version 3, which Kafka 4.4 does not have, adds a tagged field to version 2 (KIP-1313). This crate
-/// reads and writes version 3 as version 2, and keeps the new field as an unknown tagged field. The
-/// feature `unstable-kip-1313` adds `client_identity`, which understands that field.
+/// Version 3, which Kafka 4.4 does not have, adds a tagged field to version 2 (KIP-1313). This
+/// crate reads and writes version 3 as version 2, and keeps the new field as an unknown tagged
+/// field. The `unstable-kip-1313` feature adds `client_identity`, which understands that field.
 #[derive(Debug, Clone, PartialEq, Eq, KafkaMessage)]
 #[kafka(header, versions = "0-2", flexible = "2+")]
 pub struct RequestHeader {
@@ -27,7 +27,7 @@ pub struct RequestHeader {
     pub request_api_version: i16,
     /// A number that the client chooses and the response repeats.
     pub correlation_id: i32,
-    /// The client's name for itself, for logs and quotas.
+    /// A name chosen by the client, used in logs and quotas.
     #[kafka(versions = "1+", ignorable, flexible = "none")]
     pub client_id: Option<KafkaString>,
     /// Unknown tagged fields.

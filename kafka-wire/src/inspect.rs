@@ -1,5 +1,5 @@
-//! Tools that need only the [`SCHEMA`](crate::KafkaMessage::SCHEMA) of any message, including
-//! yours: samples, byte trees, values and schema export.
+//! Schema-driven tools: samples, byte trees, dynamic values and schema export. They need only a
+//! [`SCHEMA`](crate::KafkaMessage::SCHEMA), so they also work with custom messages.
 //!
 //! Everything here decodes and encodes by the schema instead of the derived code. It needs a
 //! [`MessageSchema`](crate::MessageSchema) but no type, and the two implementations can check each

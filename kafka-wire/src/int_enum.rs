@@ -1,9 +1,9 @@
-//! Converts enums over an integer to and from their numbers.
+//! Converts integer-backed enums to and from their wire values.
 
 // This trait is not at the crate's root, so that `use kafka_wire::*` adds no methods to a user's enum.
-/// An enum over an integer. `#[derive(KafkaMessage)]` implements this trait.
+/// An integer-backed enum. `#[derive(KafkaMessage)]` implements this trait.
 ///
-/// Kafka's own messages hold plain integers, which you can convert to an enum of yours:
+/// The built-in messages use plain integers, which you can convert to your own enum:
 ///
 /// ```
 /// use kafka_wire::KafkaMessage;

@@ -11,7 +11,7 @@ use crate::requests::{RequestError, RequestErrorKind};
 #[cfg(feature = "messages")]
 use crate::sasl::SaslError;
 
-/// The error of a client whose stream ends while it waits for a response.
+/// The error for a connection that closes while the client is waiting for a response.
 pub(crate) fn closed_by_server() -> io::Error {
     io::Error::new(ErrorKind::UnexpectedEof, "the server has closed the connection")
 }

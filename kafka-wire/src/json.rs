@@ -20,8 +20,9 @@
 //! version is accepted, but encoding then rejects a non-default value, or drops it if the field is
 //! `ignorable`.
 //!
-//! So JSON cannot keep a tag that holds the default: the `Some(0)` of a tagged `optional` field comes back
-//! as `None`. If you need both, give the field a `default` or a `none` that it never holds, such as -1.
+//! JSON therefore cannot represent a tagged field that is present with its default value: `Some(0)`
+//! in a tagged `optional` field round-trips to `None`. To distinguish them, set the field's
+//! `default` or `none` to an unused value, such as -1.
 //!
 //! `serde_json` parses and prints the text. It rejects the escape of an unpaired surrogate,
 //! `"\ud800"`, which UTF-8 cannot represent. Java's converters accept it and write `?` instead,
@@ -52,8 +53,9 @@
 //! # Ok::<(), json::Error>(())
 //! ```
 //!
-//! Keys are in schema order if `serde_json` has its feature `preserve_order`. A float64 in a text
-//! round-trips exactly if it has `float_roundtrip`. The payload of a NaN is lost.
+//! Enable `serde_json`'s `preserve_order` feature to get keys in schema order, and its
+//! `float_roundtrip` feature to round-trip float64 values through text exactly. NaN payloads are
+//! lost.
 
 mod cost;
 mod error;
@@ -85,7 +87,7 @@ use crate::options::DecodeOptions;
 use crate::schema::MessageSchema;
 use crate::version::ApiVersion;
 
-/// A message in Kafka's JSON, and the data that JSON has no place for.
+/// A message in Kafka's JSON format, plus the data that the format cannot represent.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Json {
     /// The message as an object.
@@ -117,7 +119,7 @@ pub fn decode(
 /// Encodes JSON into bytes, using only the schema.
 ///
 /// # Errors
-/// If `json` is not JSON of this message, or if a value cannot be encoded in `version`.
+/// If `json` does not match the schema, or if a value cannot be encoded in `version`.
 pub fn encode(
     schema: &'static MessageSchema,
     json: &Json,
@@ -162,8 +164,8 @@ pub fn from_json<M: KafkaMessage + for<'de> Codec<'de>>(
     M::from_bytes_with(&bytes, version, &unlimited()).map_err(|error| of_own_bytes(error.into()))
 }
 
-/// The error of decoding bytes that this module encoded. The only possible one concerns an array
-/// whose elements take no bytes: its count exceeds what any reader accepts.
+/// Converts an error from decoding this module's own output. That can fail only for an array of
+/// zero-sized elements, whose count exceeds what a reader accepts.
 fn of_own_bytes(error: Error) -> Error {
     match error.kind() {
         ErrorKind::Decode(error) => match error.kind() {

@@ -29,7 +29,7 @@
         feature = "gateway",
         feature = "evolution"
     ),
-    doc = "- [Schemas that cannot break silently](guide::evolution)\n"
+    doc = "- [Schema evolution](guide::evolution)\n"
 )]
 #![doc = "\n## Features\n"]
 #![cfg_attr(feature = "document-features", doc = document_features::document_features!())]

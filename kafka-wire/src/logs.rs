@@ -1,8 +1,8 @@
-//! Kafka's own logs: their names, and the records of one log as an enum.
+//! Kafka's internal logs: their topic names, and enums of their records.
 //!
 //! Kafka keeps its state in topics. An enum with `#[kafka(records)]` lists the records of one such
 //! topic. The derive implements [`LogRecords`] for it, which decodes a record into the variant of
-//! its type and encodes it again. The feature `messages` has an enum for each of Kafka's logs.
+//! its type and encodes it again. The `messages` feature has an enum for each of Kafka's logs.
 //!
 //! | log | records |
 //! |---|---|
@@ -49,8 +49,8 @@
 //! # Ok::<(), kafka_wire::DecodeError>(())
 //! ```
 //!
-//! Control records have batches of their own and are not included: `records::ControlRecord` decodes
-//! them.
+//! Control records are in separate batches and are not included; decode them with
+//! `records::ControlRecord`.
 
 use bytes::Bytes;
 use uuid::Uuid;
@@ -95,7 +95,7 @@ pub const SHARE_GROUP_STATE: &str = "__share_group_state";
 /// The log of remote storage (KIP-405), unless a plugin keeps that metadata elsewhere.
 pub const REMOTE_LOG_METADATA: &str = "__remote_log_metadata";
 
-/// The topics of all Kafka's own logs.
+/// The topic names of all internal logs.
 pub const ALL: [&str; 5] =
     [CLUSTER_METADATA, CONSUMER_OFFSETS, TRANSACTION_STATE, SHARE_GROUP_STATE, REMOTE_LOG_METADATA];
 
@@ -187,7 +187,7 @@ pub trait LogRecords<'de>: Sized {
         Self::read(key.map(reader), value.map(reader))
     }
 
-    /// Decodes everything that the readers of key and value have left, within their limits.
+    /// Decodes the remaining bytes of the key and value readers, subject to their limits.
     ///
     /// # Errors
     /// Same as [`from_bytes`](Self::from_bytes).

@@ -1,4 +1,4 @@
-//! Messages: the traits that the derive implements for a struct with a kind.
+//! The message traits that the derive implements.
 
 use alloc::vec::Vec;
 
@@ -51,7 +51,7 @@ pub trait KafkaMessage: Sized {
     /// Same as [`from_bytes`](Self::from_bytes), within the limits of `options`.
     ///
     /// # Errors
-    /// Same as `from_bytes`, and if a limit is exceeded.
+    /// Same as `from_bytes`. Also fails if a limit is exceeded.
     #[inline]
     fn from_bytes_with<'de>(
         bytes: &'de Bytes,
@@ -80,7 +80,7 @@ pub trait KafkaMessage: Sized {
     /// Same as [`from_slice`](Self::from_slice), within the limits of `options`.
     ///
     /// # Errors
-    /// Same as `from_slice`, and if a limit is exceeded.
+    /// Same as `from_slice`. Also fails if a limit is exceeded.
     #[inline]
     fn from_slice_with<'de>(
         bytes: &'de [u8],
@@ -107,7 +107,7 @@ pub trait KafkaMessage: Sized {
         read(reader, version)
     }
 
-    /// Encodes the message and appends it to what `writer` has written.
+    /// Encodes the message and appends it to `writer`.
     ///
     /// Afterwards, the writer has this version, and is flexible if the message is.
     ///
@@ -160,8 +160,8 @@ pub trait KafkaMessage: Sized {
         Writer::segments(|writer| self.write(writer, version))
     }
 
-    /// The length of what [`to_bytes`](Self::to_bytes) returns, counted by [`Writer::count`]
-    /// without an allocation of that size.
+    /// The encoded size in bytes. It is computed with [`Writer::count`], which avoids allocating
+    /// the buffer that [`to_bytes`](Self::to_bytes) would.
     ///
     /// # Errors
     /// Same as `to_bytes`.
@@ -173,7 +173,7 @@ pub trait KafkaMessage: Sized {
     }
 }
 
-/// Decodes all that `reader` has left as one message.
+/// Decodes the rest of `reader` as exactly one message.
 #[inline(always)]
 pub(crate) fn whole<'de, M: KafkaMessage + Codec<'de>>(
     reader: &mut Reader<'de>,
@@ -224,8 +224,8 @@ pub trait Response: KafkaMessage {
 /// }
 /// ```
 ///
-/// Code that also takes messages that borrow has the bound `M: KafkaMessage + Codec<'de>`, where `'de` is the
-/// lifetime of the bytes.
+/// To accept borrowing messages too, use the bound `M: KafkaMessage + Codec<'de>`, where `'de` is
+/// the lifetime of the input.
 pub trait KafkaMessageOwned: KafkaMessage + for<'de> Codec<'de> {}
 
 impl<M: KafkaMessage + for<'de> Codec<'de>> KafkaMessageOwned for M {}

@@ -1,6 +1,6 @@
-//! The messages of Kafka 4.4: one module for each API, with its request, response and nested
-//! structs; one for each record of the metadata log; one for the key and value of each of the
-//! coordinators' records; and one for each message inside other records.
+//! All messages of Kafka 4.4. Each API has a module with its request, response and nested structs.
+//! There is also a module for each metadata record, each coordinator record (key and value), and
+//! each message embedded in other records.
 //!
 //! The modules contain only definitions, imported from Kafka's schemas with
 //! `examples/cli/import_schema`. Each field has the schema's name in snake case. In every flexible

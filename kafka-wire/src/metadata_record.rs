@@ -1,7 +1,7 @@
-//! Records of the metadata log (`__cluster_metadata`, KIP-500) and of the log of remote storage
-//! (`__remote_log_metadata`, KIP-405), which share a frame format.
+//! Records of the cluster metadata log (`__cluster_metadata`, KIP-500) and the remote log metadata
+//! topic (`__remote_log_metadata`, KIP-405), which share a frame format.
 //!
-//! The value of such a record is three uvarints followed by a message that ends with the record:
+//! A record's value is three uvarints followed by the message:
 //!
 //! ```text
 //! 01    frame version 1
@@ -31,7 +31,7 @@ const FRAME_VERSION: i16 = 1;
 
 /// A record with a decoded frame and an undecoded message.
 ///
-/// It encodes to the same bytes again, even if its type or version is unknown.
+/// Re-encoding reproduces the original bytes, even if the record type or version is unknown.
 ///
 /// ```
 /// use bytes::Bytes;
@@ -66,7 +66,7 @@ pub struct MetadataRecord {
     pub body: Bytes,
 }
 
-/// Leaves out the bytes of the body, which may contain a secret.
+/// Omits the bytes of the body, which may contain a secret.
 impl fmt::Debug for MetadataRecord {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("MetadataRecord")
@@ -101,7 +101,7 @@ impl MetadataRecord {
     /// Same as [`message`](Self::message), within the limits of `options`.
     ///
     /// # Errors
-    /// Same as `message`, and if a limit is exceeded.
+    /// Same as `message`. Also fails if a limit is exceeded.
     pub fn message_with<'de, M: KafkaMessage + Codec<'de>>(
         &'de self,
         options: &DecodeOptions,
@@ -214,7 +214,7 @@ fn int16(reader: &mut Reader<'_>, field: &'static FieldSchema) -> Result<i16, De
         .map_err(|error| error.inside(PathSegment::Field(field)))
 }
 
-// The parts of the frame in the path of an error.
+// Pseudo-fields that represent the frame in error paths.
 static FRAME_VERSION_FIELD: FieldSchema =
     FieldSchema::new("frame_version", "FrameVersion", FieldType::Int16);
 static RECORD_TYPE_FIELD: FieldSchema =

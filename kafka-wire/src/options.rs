@@ -1,6 +1,6 @@
 //! Decoding limits.
 
-/// Limits decoding and the memory that it may reserve.
+/// Size and memory limits for decoding.
 ///
 /// ```
 /// use kafka_wire::DecodeOptions;
@@ -74,8 +74,8 @@ impl DecodeOptions {
         Self { memory_limit: Some(bytes), ..self }
     }
 
-    /// Whether a known tag counts as an unknown one in a version where its field is not tagged. Set
-    /// this in a proxy that forwards such fields. By default, such a tag is an error, as in Kafka.
+    /// Whether a known tag is treated as unknown in a version where its field is not tagged. Enable
+    /// this in a proxy that must forward such fields. By default the tag is an error, as in Kafka.
     #[must_use]
     pub const fn keep_misplaced_tags(&self) -> bool {
         self.keep_misplaced_tags

@@ -168,8 +168,8 @@ impl<T> Pairing<T> {
         self.push(request.correlation_id, request, body, value)
     }
 
-    /// Adds a request and replaces its correlation id by this connection's next one: 0, 1, 2 and so
-    /// on. The response gets the original id back. Returns `value` if the request expects no
+    /// Adds a request and replaces its correlation id with the next id on this connection (0, 1, 2,
+    /// …). The original id is restored in the response. Returns `value` if the request expects no
     /// response.
     ///
     /// ```
@@ -218,8 +218,8 @@ impl<T> Pairing<T> {
                 false => PairingError::UnsolicitedResponse,
             });
         };
-        // Compared before the header is decoded, because another request can have another header
-        // version. A frame too short for an id is an error below.
+        // Compare ids before decoding the header, because a response to a different request may use
+        // a different header version. A frame too short to contain an id fails below.
         let received = frame.get(SIZE_LENGTH..).and_then(|after_size| after_size.first_chunk());
         if let Some(received) = received.copied().map(i32::from_be_bytes)
             && received != oldest.correlation_id
@@ -301,8 +301,7 @@ impl<T> Default for Pairing<T> {
 }
 
 impl<T> Paired<T> {
-    /// Returns the response inside, if the request is an Envelope and its response has one
-    /// (KIP-590).
+    /// Returns the inner response of an Envelope response, if there is one (KIP-590).
     ///
     /// # Errors
     /// If the Envelope response or the header inside is malformed, or if the correlation id inside

@@ -89,7 +89,7 @@ pub trait Unknown {
     const MESSAGE: &'static MessageSchema = Self::SCHEMAS.0;
     /// Whether the type has the derive.
     const IS_DERIVED: bool = false;
-    /// Whether a pair is one of two equal types.
+    /// Whether both types of a pair are the same.
     const IS_SAME: bool = false;
 }
 

@@ -1,5 +1,4 @@
-//! The file in which a broker keeps a partition's producers, such as
-//! `00000000000000000042.snapshot`.
+//! A partition's producer state snapshot file, such as `00000000000000000042.snapshot`.
 //!
 //! ```text
 //! 00 01          version 1

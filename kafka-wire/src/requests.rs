@@ -167,7 +167,7 @@ pub trait Requests<'de>: Sized {
     /// Same as [`from_frame`](Self::from_frame), within the limits of `options`.
     ///
     /// # Errors
-    /// Same as `from_frame`, and if a limit is exceeded.
+    /// Same as `from_frame`. Also fails if a limit is exceeded.
     #[inline(always)]
     fn from_frame_with(
         frame: &'de Bytes,
@@ -186,7 +186,7 @@ pub trait Requests<'de>: Sized {
     /// Same as [`from_frame`](Self::from_frame), except that there is no size to check.
     fn read(reader: &mut Reader<'de>) -> Result<Received<Self>, RequestError> {
         let start = reader.peek();
-        // If the bytes are too few for an API, reading the header fails.
+        // If the input is too short to contain an API key, reading the header fails.
         let (api_key, version) = frame::peek_api(reader).unwrap_or((ApiKey(-1), -1));
         let Some(api) = Self::position(api_key).and_then(|at| Self::APIS.get(at)) else {
             return unknown(reader, start, None);
@@ -200,11 +200,11 @@ pub trait Requests<'de>: Sized {
     }
 }
 
-/// Encodes the request in an enum of requests, so that a proxy can forward what it has decoded and changed.
+/// Re-encodes a request enum as a frame, so that a proxy can forward a request it has modified.
 ///
-/// The frame gets `header`, with the API key of the request, and the version that `header` names. A request
-/// that stayed undecoded keeps its own version. If [`ApiKey`] does not know its API, it takes only the
-/// correlation id from `header`.
+/// The frame uses `header` and its version, with the API key replaced by the request's. An
+/// undecoded (fallback) request keeps its own version. If its API is unknown to [`ApiKey`], only
+/// the correlation id is taken from `header`.
 ///
 /// ```
 /// use bytes::Bytes;
@@ -262,7 +262,7 @@ impl<R> Received<R> {
     }
 }
 
-/// Handles a request that no variant holds, from `start` on.
+/// Handles a request that matches no variant, reading it from `start`.
 #[cold]
 fn unknown<'de, R: Requests<'de>>(
     reader: &mut Reader<'de>,

@@ -3,7 +3,7 @@
 //! [`Server`] and [`Client`] enforce the message order of Kafka's SASL protocol. Both are sans-I/O.
 //! After an error, flush the buffer and close the connection.
 //!
-//! The feature `sasl-mechanisms` has PLAIN, SCRAM-SHA-256 and SCRAM-SHA-512: `Passwords` for a
+//! The `sasl-mechanisms` feature has PLAIN, SCRAM-SHA-256 and SCRAM-SHA-512: `Passwords` for a
 //! server and `Login` for a client. For another mechanism, implement [`ServerMechanism`] or
 //! [`ClientMechanism`].
 //!

@@ -59,7 +59,7 @@ pub struct StructSchema {
     pub versions: VersionRange,
     /// The fields, in the order of their bytes.
     pub fields: &'static [FieldSchema],
-    /// The struct's doc comment; empty without the feature `inspect`.
+    /// The struct's doc comment; empty without the `inspect` feature.
     pub docs: &'static str,
 }
 
@@ -86,13 +86,13 @@ pub struct FieldSchema {
     pub(crate) optional: bool,
     /// Whether the field has `nullable = empty`, so that it reads null and never writes it.
     pub(crate) null_as_empty: bool,
-    /// What else the assertions need to know.
+    /// Rust-side details used by the test assertions.
     #[cfg(feature = "inspect")]
     pub(crate) rust: rust_field::RustField,
     /// The versions in which the field can be null. They may extend beyond `versions`.
     pub nullable_versions: VersionRange,
-    /// The versions in which this string or bytes field has a compact length, if not the message's
-    /// flexible versions.
+    /// Overrides the versions in which this string or bytes field has a compact length. `None` uses
+    /// the message's flexible versions.
     pub flexible_versions: Option<VersionRange>,
     /// The value if the bytes do not contain the field.
     pub default: DefaultValue,
@@ -102,7 +102,7 @@ pub struct FieldSchema {
     pub map_key: bool,
     /// What the value identifies.
     pub entity_type: Option<EntityType>,
-    /// The field's doc comment; empty without the feature `inspect`.
+    /// The field's doc comment; empty without the `inspect` feature.
     pub docs: &'static str,
 }
 
@@ -172,8 +172,9 @@ impl PartialEq for DefaultValue {
     }
 }
 
-/// The version of [`RequestHeader`](crate::RequestHeader) that has the layout of request header
-/// `version`. Header 3 is header 2 with a tagged field (KIP-1313), which stays among the unknown ones.
+/// Maps a request header `version` to the [`RequestHeader`](crate::RequestHeader) version with the
+/// same layout. Version 3 only adds a tagged field to version 2 (KIP-1313), which is kept as an
+/// unknown field.
 #[inline]
 pub(crate) const fn header_layout(version: ApiVersion) -> ApiVersion {
     if version > 2 { 2 } else { version }
@@ -206,8 +207,7 @@ impl MessageSchema {
         }
     }
 
-    /// The version of [`RequestHeader`](crate::RequestHeader) that has the layout of the header before
-    /// `version`.
+    /// The [`RequestHeader`](crate::RequestHeader) layout version for a request in `version`.
     #[inline]
     pub(crate) const fn request_header_layout(&self, version: ApiVersion) -> ApiVersion {
         header_layout(self.request_header_version(version))

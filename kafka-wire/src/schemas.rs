@@ -1,13 +1,13 @@
 //! Schemas read at run time, from Kafka's JSON files or from exports of
 //! [`schema_json`](crate::inspect::schema_json).
 //!
-//! [`Schemas`] reads files, checks them against the rules of Kafka's generator, and reports
-//! mistakes by file and line. An [`OwnedMessage`] is the schema of one message. A
-//! [`SCHEMA`](crate::KafkaMessage::SCHEMA) converts into one too, so comparisons take either. Tools
-//! that work on bytes take a `&'static MessageSchema`, because their errors outlive them;
-//! [`OwnedMessage::leak`] creates one.
+//! [`Schemas`] reads schema files, checks them against the rules of Kafka's generator, and reports
+//! errors by file and line. An [`OwnedMessage`] is the schema of one message. A derived
+//! [`SCHEMA`](crate::KafkaMessage::SCHEMA) also converts into one, so you can compare both kinds.
+//! Tools that work on bytes need a `&'static MessageSchema`, because their errors refer to the
+//! schema; [`OwnedMessage::leak`] creates one.
 //!
-//! A file of more than 16 MiB, and a message that nests more than 63 structs, are errors.
+//! Files are limited to 16 MiB, and struct nesting to 63 levels.
 //!
 //! ```
 //! use kafka_wire::schemas::OwnedMessage;
@@ -44,7 +44,7 @@ pub use owned::{OwnedDefault, OwnedField, OwnedMessage, OwnedStruct, OwnedType};
 use file::error::Errors;
 use file::written::Message;
 
-/// The schemas in a set of files, and the mistakes in them.
+/// The schemas loaded from a set of files, and any errors in them.
 #[derive(Debug)]
 pub struct Schemas {
     files: Vec<Message>,
@@ -55,9 +55,9 @@ pub struct Schemas {
 /// What is checked across schemas.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Together {
-    /// They are all schemas of a module.
+    /// The schemas form a complete Kafka module.
     Module,
-    /// They are some schemas, where a request may lack its response.
+    /// The schemas are an arbitrary subset, so a request may be missing its response.
     Some,
 }
 
@@ -85,7 +85,7 @@ impl Schemas {
         Ok(Self::parse_each(borrowed(&texts)))
     }
 
-    /// Reads the texts of files, with `strict` as in [`read`](Self::read).
+    /// Parses schemas from file contents. `strict` works as in [`read`](Self::read).
     pub fn parse_as<'t>(
         files: impl IntoIterator<Item = (&'t Path, &'t str)>,
         strict: bool,
@@ -93,7 +93,7 @@ impl Schemas {
         Self::parse(files, strict, Together::Module)
     }
 
-    /// Reads the texts of files, where each schema stands alone as in
+    /// Parses schemas from file contents, checking each on its own like
     /// [`read_each`](Self::read_each).
     pub fn parse_each<'t>(files: impl IntoIterator<Item = (&'t Path, &'t str)>) -> Self {
         Self::parse(files, false, Together::Some)
@@ -122,7 +122,7 @@ impl Schemas {
         Self { files, errors, notes }
     }
 
-    /// The mistakes in the schemas, by file and line.
+    /// The errors in the schemas, sorted by file and line.
     #[must_use]
     pub fn errors(&self) -> &[Error] {
         &self.errors
@@ -150,7 +150,7 @@ impl Schemas {
         self.files.iter().filter(is_right).filter_map(resolve::message).collect()
     }
 
-    /// The schemas in the form of their files.
+    /// The syntax trees of the schema files.
     #[doc(hidden)]
     #[must_use]
     pub fn files(&self) -> &[Message] {
@@ -162,7 +162,7 @@ impl OwnedMessage {
     /// Parses one schema.
     ///
     /// # Errors
-    /// The first mistake in the schema.
+    /// Returns the first error in the schema.
     pub fn parse(text: &str) -> Result<Self, Error> {
         let path = Path::new("schema");
         let Schemas { files, errors, .. } = Schemas::parse_each([(path, text)]);

@@ -1,5 +1,4 @@
-//! `Serialize` and `Deserialize` for the types of fields. Each has the form of the plain type that
-//! it stands for.
+//! `Serialize` and `Deserialize` for the field types. Each serializes like its underlying type.
 
 use alloc::collections::BTreeMap;
 use alloc::string::String;

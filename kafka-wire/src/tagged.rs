@@ -12,8 +12,9 @@ use crate::debug::Brief;
 
 /// The unknown tagged fields of a struct, in ascending order of tags.
 ///
-/// Decoding keeps them, and encoding merges them with the known ones, so that a message of a newer
-/// peer passes through unchanged. It takes one pointer, which is null if there are none.
+/// Decoding preserves these fields, and encoding merges them with the known ones, so a message from
+/// a newer peer passes through unchanged. The type is pointer-sized, and does not allocate when
+/// empty.
 ///
 /// In flexible versions, every struct ends with a tag section (KIP-482). It starts with the number
 /// of fields, including known ones, as a uvarint. Each field has its tag, a uvarint up to
@@ -35,7 +36,7 @@ use crate::debug::Brief;
 #[derive(Default, Eq, Hash)]
 #[allow(clippy::derived_hash_with_manual_eq, reason = "it is what would be derived")]
 pub struct TaggedFields(
-    /// Never empty, so that null is the only form of no fields.
+    /// Never `Some` when empty, so that the empty set has a single representation.
     // Only `drop_fields` drops it, so that no struct compiles that code again.
     ManuallyDrop<Option<Box<Fields>>>,
 );
@@ -153,8 +154,8 @@ impl PartialEq for TaggedFields {
     }
 }
 
-/// `extern "C"` tells other crates that this cannot unwind, so that the destructors of structs and of their
-/// arrays have no second path that drops the rest.
+/// `extern "C"` tells other crates that this cannot unwind, so their struct and array destructors
+/// need no unwind cleanup path.
 #[cold]
 #[inline(never)]
 extern "C" fn drop_fields(fields: Option<Box<Fields>>) {

@@ -8,9 +8,9 @@
 //!
 //! [`assert_round_trip`] is a one-line round-trip test for your struct.
 //!
-//! [`Versioned`] is a message and a version that can carry it. With the feature `arbitrary`, a fuzz target
-//! can take it as its input. With the feature `proptest`, it has a strategy, and the module `strategy` has
-//! strategies for a given version. Both work for your own messages too.
+//! [`Versioned`] is a message and a version that can carry it. With the `arbitrary` feature, a fuzz
+//! target can take it as its input. With the `proptest` feature, it has a strategy, and the module
+//! `strategy` has strategies for a given version. Both work for your own messages too.
 //!
 //! ```
 //! use kafka_wire::messages::EndQuorumEpochRequest;
@@ -94,8 +94,8 @@ impl Values {
         Self { random: Random::Seed(seed), elements: 0, bytes: 0, has_unknown_tags: true }
     }
 
-    /// Generates values from `data`, such as the input of a fuzzer. Shorter data and smaller bytes lead
-    /// to simpler values; fields that the data does not reach hold their defaults.
+    /// Generates values from `data`, such as fuzzer input. Shorter data and smaller bytes produce
+    /// simpler values. Once the data runs out, the remaining fields get their defaults.
     ///
     /// ```
     /// use kafka_wire::messages::EndQuorumEpochResponse;
@@ -176,7 +176,7 @@ impl Values {
     }
 
     fn field(&mut self, field: &FieldSchema, at: At) -> Value {
-        // With `nullable = empty`, null would come back as other bytes.
+        // With `nullable = empty`, null would not round-trip.
         let keeps_null = field.is_nullable(at.version) && !field.null_as_empty;
         match keeps_null && self.random.below(4) == 0 {
             true => Value::Null,

@@ -27,7 +27,7 @@ pub(crate) const PREFIX: usize = 2;
 
 /// A decoded version and an undecoded message.
 ///
-/// It encodes to the same bytes again, even if the version is unknown.
+/// Re-encoding reproduces the original bytes, even if the version is unknown.
 ///
 /// ```
 /// use bytes::Bytes;
@@ -83,7 +83,7 @@ impl VersionPrefixed {
     /// Same as [`message`](Self::message), within the limits of `options`.
     ///
     /// # Errors
-    /// Same as `message`, and if a limit is exceeded.
+    /// Same as `message`. Also fails if a limit is exceeded.
     pub fn message_with<'de, M: KafkaMessage + Codec<'de>>(
         &'de self,
         options: &DecodeOptions,
@@ -92,8 +92,8 @@ impl VersionPrefixed {
         whole(&mut reader, self.version).map_err(|error| error.shifted(PREFIX))
     }
 
-    /// Decodes the fields that `M` knows, as the consumer protocol requires: a version newer than
-    /// those of `M` is decoded as the newest version of `M`, and remaining bytes are skipped.
+    /// Decodes with forward compatibility, as the consumer protocol requires. If the version is
+    /// newer than `M` supports, it decodes the newest version of `M`. Trailing bytes are skipped.
     ///
     /// ```
     /// use bytes::Bytes;
@@ -118,7 +118,7 @@ impl VersionPrefixed {
     /// Same as [`newest`](Self::newest), within the limits of `options`.
     ///
     /// # Errors
-    /// Same as `newest`, and if a limit is exceeded.
+    /// Same as `newest`. Also fails if a limit is exceeded.
     pub fn newest_with<'de, M: KafkaMessage + Codec<'de>>(
         &'de self,
         options: &DecodeOptions,
@@ -151,7 +151,7 @@ pub fn encode<'de, M: KafkaMessage + Codec<'de>>(
     })
 }
 
-/// The version in the path of an error.
+/// The pseudo-field that represents the version prefix in error paths.
 pub(crate) static VERSION: FieldSchema = FieldSchema::new("version", "Version", FieldType::Int16);
 
 /// Splits off an int16, which error paths call `name`.

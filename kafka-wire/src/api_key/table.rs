@@ -1,8 +1,8 @@
 //! The APIs of Kafka 4.4.
 
 apis! {
-    // key, constant, name, versions and flexible versions of the request, of the response,
-    // listeners, and whether the highest version is unstable
+    // Columns: key, constant, name, request versions (all, flexible), response versions (all,
+    // flexible), listeners, and whether the highest version is unstable.
     /// Appends batches of records to partitions; sent by producers to the partitions' leaders.
     0, PRODUCE, "Produce", 3-13 9+, 3-13 9+, [Broker];
     /// Reads records; sent by consumers and followers to a partition's leader, and by nodes to copy

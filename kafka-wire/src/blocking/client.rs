@@ -135,7 +135,7 @@ impl<S: Read + Write> Client<S> {
     /// response.
     ///
     /// # Errors
-    /// Same as `enqueue`, and if the connection fails or the response is malformed.
+    /// Same as `enqueue`. Also fails if the connection fails or the response is malformed.
     pub fn send<M>(&mut self, request: &M) -> Result<M::Response, ClientError>
     where
         M: Request + for<'de> Codec<'de>,
@@ -148,7 +148,7 @@ impl<S: Read + Write> Client<S> {
     /// [`enqueue_from`](Inner::enqueue_from).
     ///
     /// # Errors
-    /// Same as `send`, and if the server supports only older versions.
+    /// Same as `send`. Also fails if the server supports only older versions.
     pub fn send_from<M>(
         &mut self,
         request: &M,

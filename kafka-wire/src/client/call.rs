@@ -79,7 +79,7 @@ impl<M: Request> Call<M> {
     /// Same as [`decode`](Self::decode), within the limits of `options`.
     ///
     /// # Errors
-    /// Same as `decode`, and if a limit is exceeded.
+    /// Same as `decode`. Also fails if a limit is exceeded.
     pub fn decode_with<'de>(
         self,
         frame: &'de ResponseFrame,

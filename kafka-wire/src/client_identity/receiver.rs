@@ -16,7 +16,7 @@ pub struct IdentityReceiver {
 }
 
 impl IdentityReceiver {
-    /// Creates the state of a connection without requests.
+    /// Creates a receiver for a new connection.
     #[must_use]
     pub const fn new() -> Self {
         Self { client_id: None, instance_id: None }

@@ -1,9 +1,9 @@
-//! Identifies the sender of sent requests.
+//! Adds the client's identity to outgoing requests.
 
 use super::{ApiVersion, ClientIdentity, FIRST_VERSION, RequestHeader, set_instance_id};
 
-/// Writes the sender's ids into the requests that leave on one connection of a client, or of a gateway
-/// to a broker.
+/// Writes the sender's ids into the outgoing requests on one connection from a client or gateway to
+/// a broker.
 #[derive(Debug, Clone)]
 pub struct IdentitySender {
     identity: ClientIdentity,
@@ -11,7 +11,7 @@ pub struct IdentitySender {
 }
 
 impl IdentitySender {
-    /// Creates the state of a connection without requests.
+    /// Creates a sender for a new connection.
     #[must_use]
     pub const fn new(identity: ClientIdentity) -> Self {
         Self { identity, sent: false }

@@ -1,4 +1,4 @@
-//! Bytes after a length.
+//! Length-prefixed bytes.
 
 use alloc::borrow::{Cow, ToOwned};
 use alloc::vec::Vec;

@@ -31,8 +31,8 @@ impl<W> Conversion<W> {
         Self { default: WireDefault { make, test }, step: Same }
     }
 
-    /// Adds the functions of an adapter. With the adapter as a bound, rustc would report a wrong one at
-    /// each later call too.
+    /// Adds an adapter's functions. They are passed as values because a trait bound would make
+    /// rustc repeat the error for a wrong adapter at every later call.
     #[inline(always)]
     pub fn with<T>(
         self,

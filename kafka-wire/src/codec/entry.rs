@@ -1,4 +1,5 @@
-//! Whole messages. Without straight-line code, everything that is not generic is compiled once.
+//! Entry points for whole messages. For messages without straight-line code, the non-generic parts
+//! are compiled only once.
 
 use alloc::vec::Vec;
 use core::mem::ManuallyDrop;
@@ -15,7 +16,7 @@ use crate::message::{KafkaMessage, whole};
 use crate::options::DecodeOptions;
 use crate::schema::MessageSchema;
 
-/// Decodes all of `bytes`. `shared` contains them if their parts can be shared.
+/// Decodes all of `bytes`. `shared` is the backing buffer, if zero-copy decoding is possible.
 #[inline(always)]
 pub(crate) fn from_bytes<'de, M: KafkaMessage + Codec<'de>>(
     bytes: &'de [u8],
@@ -24,7 +25,7 @@ pub(crate) fn from_bytes<'de, M: KafkaMessage + Codec<'de>>(
     options: &DecodeOptions,
 ) -> Result<M, DecodeError> {
     let reader = Reader::new(bytes, options).with_shared(shared);
-    // Without a destructor: `read_whole` takes the error, which is all that the cursor can own.
+    // No drop is needed: the cursor can own only an error, and `read_whole` takes that.
     let mut fields = ManuallyDrop::new(FieldReader::new(
         reader.at_version(version, M::SCHEMA.is_flexible(version)),
     ));
@@ -253,7 +254,8 @@ fn append_by(
         |buf| {
             let mut writer = Writer::over_memory(buf);
             writer.set_version(version, schema.is_flexible(version));
-            // Without a destructor, which would keep the error's address beyond the call below.
+            // Avoid the destructor, which would keep the error's address live across the call
+            // below.
             let mut fields = ManuallyDrop::new(FieldWriter::new(writer));
             write(&mut fields);
             let result = match fields.failed {

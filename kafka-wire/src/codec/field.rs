@@ -63,7 +63,7 @@ pub trait Field<'de>: Sized {
     /// Writes a value of fixed width.
     fn to_block(&self, block: &mut BlockMut<'_>);
 
-    // A tuple struct with bounds of its own reaches its field through these, in place of `Codec`.
+    // A tuple struct with its own bounds accesses its field through these instead of `Codec`.
 
     /// Same as [`Codec::min_size`].
     fn min_size(version: i16, flexible: bool) -> usize;
@@ -227,7 +227,7 @@ pub trait OptionalField<'de>: Sized {
         null: Null,
     ) -> Result<(), EncodeError>;
 
-    // A tuple struct with bounds of its own reaches its field through these, in place of `Nullable`.
+    // A tuple struct with its own bounds accesses its field through these instead of `Nullable`.
 
     fn min_nullable_size(version: i16, flexible: bool) -> usize;
     fn decode_nullable(reader: &mut Reader<'de>) -> Result<Option<Self>, DecodeError>;

@@ -28,8 +28,8 @@ impl FieldPairs<'_> {
         matches!(pairs.0, Task::Compare(true))
     }
 
-    /// Prints the first of each pair, with the names in `schema`, and then with those in `others`, which
-    /// has spaces between them.
+    /// Prints the first value of each pair. Field names come from `schema`, followed by the
+    /// space-separated names in `others`.
     pub(super) fn print(
         mut to: fmt::DebugStruct<'_, '_>,
         schema: &StructSchema,

@@ -1,8 +1,8 @@
 //! Reads the fields of structs in any version. The derive generates one call for each field.
 //!
-//! The derive decides which versions have a field. The calls do everything else, out of line, so
-//! that a message takes little code. The calls return nothing, and generated code checks none of
-//! them: the first error is kept, and ends all later reads at once.
+//! The derive decides which versions have a field. The calls do everything else, out of line, to
+//! keep the generated code small. They return nothing and need no error checks: the first error is
+//! stored, and all later reads fail immediately.
 
 use super::Reader;
 use crate::error::DecodeError;

@@ -1,4 +1,4 @@
-//! Arrays of integers that stay encoded.
+//! Zero-copy integer arrays.
 
 use alloc::string::String;
 use core::fmt;
@@ -20,15 +20,15 @@ use crate::schema::{DefaultValue, FieldType};
 )]
 pub trait IntElement: for<'de> Codec<'de> + Copy + fmt::Debug {}
 
-/// A type that `Debug` accepts as an element. Besides the integers, these are the types for which the
-/// derive reports the array itself; a `derive(Debug)` next to it must not report the element too.
+/// An element type for which `IntArray` implements `Debug`. This includes invalid element types
+/// that the derive already reports, so that `derive(Debug)` does not add a second error.
 #[doc(hidden)]
 #[diagnostic::on_unimplemented(
     message = "an `IntArray` holds i8, i16, i32, i64, u16 or u32, not `{Self}`; use `kafka_wire::LazyArray` for other Kafka types",
     label = "not a Kafka integer type"
 )]
 pub trait DebugElement: Sized {
-    /// Lists the elements. An array of no integers is always empty.
+    /// Lists the elements. An array with a non-integer element type is always empty.
     fn list(_: IntArray<'_, Self>, _: &mut fmt::DebugList<'_, '_>) {}
 }
 
@@ -107,7 +107,7 @@ impl<'a, T: IntElement> IntArray<'a, T> {
         Some(T::FROM_BLOCK(&mut Block::new(bytes)))
     }
 
-    /// The elements, from the first.
+    /// Iterates over the elements.
     #[inline]
     pub fn iter(self) -> impl DoubleEndedIterator<Item = T> + ExactSizeIterator + 'a
     where

@@ -16,10 +16,10 @@ pub struct WireLayout {
     pub(super) fixed_from: i16,
     /// Whether this is a derived struct, which implements `Struct`.
     pub(super) is_struct: bool,
-    /// Whether this is a struct that also has straight-line code for flexible versions. Arrays of it
-    /// then get a loop of their own.
+    /// Whether this is a struct that also has straight-line code for flexible versions. Arrays of
+    /// such structs get a dedicated loop.
     pub(super) straight: bool,
-    /// Whether the type contains an array of variable-width elements, which needs a loop of its own.
+    /// Whether the type contains an array of variable-width elements, which needs a dedicated loop.
     pub nested: bool,
     /// Whether the type's codec is written by hand, or calls such a codec directly. It may then leave the
     /// cursor in another version.
@@ -46,19 +46,19 @@ impl WireLayout {
         Self { width, fixed: width, ..Self::VALUE }
     }
 
-    /// An array with a loop of its own, if `nested`.
+    /// An array. `nested` says whether it needs a dedicated loop.
     pub(super) const fn array(nested: bool) -> Self {
         Self { nested, ..Self::VALUE }
     }
 
-    /// A struct with straight-line code, which contains an array with a loop of its own if `nested`.
+    /// A struct with straight-line code. `nested` says whether one of its arrays needs a loop.
     #[must_use]
     pub const fn straight(nested: bool) -> Self {
         Self { straight: true, nested, ..Self::WALKED }
     }
 
-    /// The same struct, whose fields have these `widths` in the versions from `from` on. A width of 0
-    /// stands for a field without a fixed one.
+    /// Adds the struct's field `widths`, which apply starting at version `from`. A width of 0 marks
+    /// a variable-width field.
     #[must_use]
     pub const fn block(self, mut widths: &[usize], from: i16) -> Self {
         let mut fixed = 0;

@@ -60,7 +60,7 @@ impl<T> Copy for Wire<'_, T> {}
 
 impl<'a, T> Wire<'a, T> {
     fn reader(&self) -> Reader<'a> {
-        // The elements respected the limit when they were checked, and each one is returned here.
+        // The elements already passed the memory limit during validation, and none is retained.
         let options = DecodeOptions::new()
             .with_memory_limit(usize::MAX)
             .with_misplaced_tags_kept(self.keep_misplaced_tags);
@@ -96,7 +96,7 @@ impl<'a, T: Codec<'a>> LazyArray<'a, T> {
                 Ok(element) => drop(element),
                 Err(error) => return Err(error.at_index(index)),
             }
-            // Returns the charged memory to the limit, up to what the bytes just read justify.
+            // Refund the charged memory, up to a bound proportional to the bytes just read.
             reader.restore_memory(&before);
         }
         let bytes = start.get(..start.len() - reader.remaining()).unwrap_or_default();
@@ -134,8 +134,9 @@ impl<'a, T: LazyElement<'a> + Clone> LazyArray<'a, T> {
     }
 }
 
-/// An element that `Debug` and `PartialEq` accept. Besides the types with a codec, these are types for
-/// which the derive reports the array itself; a `derive(Debug)` next to it must not report them too.
+/// An element type for which `LazyArray` implements `Debug` and `PartialEq`. This includes invalid
+/// element types that the derive already reports, so that `derive(Debug)` does not add a second
+/// error.
 #[doc(hidden)]
 pub trait LazyElement<'a>: Sized {
     /// Reads an element; `None` without a codec.

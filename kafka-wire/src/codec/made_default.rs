@@ -8,7 +8,7 @@ use crate::schema::{DefaultValue, FieldSchema};
 
 #[doc(hidden)]
 impl FieldSchema {
-    /// The field has the type `T`.
+    /// Records that the field's Rust type is `T`.
     #[must_use]
     #[inline]
     pub const fn made_by<'de, T: Codec<'de>>(self) -> Self {
@@ -16,7 +16,7 @@ impl FieldSchema {
     }
 }
 
-/// The bytes of the `T` that stands for `default`, in a `version` that is not flexible.
+/// Encodes the `T` built from `default`, in a non-flexible `version`.
 pub(crate) fn bytes_of_default<'de, T: Codec<'de>>(
     default: DefaultValue,
     version: i16,

@@ -62,7 +62,7 @@ impl<'de, T: Codec<'de>> Methods<'de, T> {
     pub(super) const BY_HAND: Self =
         Self { layout: WireLayout { by_hand: true, ..WireLayout::VALUE }, ..Self::VALUE };
 
-    /// For a type that is encoded like a type with `layout`, and so in a block if that is a number.
+    /// For a type with the same encoding as a type with `layout`. Numbers use the block fast path.
     #[must_use]
     pub const fn new(
         layout: WireLayout,
@@ -96,8 +96,8 @@ fn block_in_room<'de, T: Codec<'de>>(value: &T, writer: &mut Writer) -> bool {
     T::WIDTH > 0 && writer.put_block(T::WIDTH, |block| T::TO_BLOCK(value, block))
 }
 
-/// The entries of a type's [`Methods`]. Each is a constant by itself, so that a branch on it disappears
-/// before rustc compiles both arms, and a call does not bring the other functions with it.
+/// The entries of a type's [`Methods`] as separate constants. This lets rustc skip dead branches,
+/// and instantiate only the functions that are called.
 pub(crate) trait MethodsOf<'de>: Codec<'de> {
     const WIDTH: usize = Self::METHODS.layout.width;
     const FIXED: usize = Self::METHODS.layout.fixed;

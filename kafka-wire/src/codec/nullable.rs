@@ -9,9 +9,9 @@ use crate::schema::FieldType;
 
 /// A type that can be null in Kafka's protocol: strings, bytes, records, arrays and structs.
 ///
-/// In a message, such a field is an `Option`. Null is the length or count -1, `ffff` for a string
-/// and `ffffffff` for others, or `00` if the length is compact. A struct has one byte before it
-/// (KIP-893).
+/// A nullable field is an `Option`. Null is encoded as a length or count of -1: `ffff` for a
+/// string, `ffffffff` for other types, or `00` if the length is compact. A nullable struct is
+/// preceded by a presence byte instead (KIP-893).
 ///
 /// The provided methods take the form of null from [`Codec::TYPE`], so an empty impl is enough. A number has
 /// no null: encoding `None` is an error, and decoding always gives `Some`.
@@ -27,7 +27,7 @@ pub trait Nullable<'de>: Codec<'de> {
         if const { has_presence_byte::<Self>() } { 1 } else { Self::min_size(version, flexible) }
     }
 
-    /// Decodes a value or null. Before a struct, there is an int8, which is negative for null.
+    /// Decodes a value or null. A struct is preceded by an int8, which is negative for null.
     ///
     /// # Errors
     /// If the bytes are neither a value nor null.
@@ -170,7 +170,7 @@ pub(super) const fn has_presence_byte<'de, T: Codec<'de>>() -> bool {
     matches!(T::TYPE, FieldType::Struct(_))
 }
 
-/// Reads the length of a value of `ty` if that is null. Returns whether it did.
+/// Consumes the length prefix of a `ty` value if it encodes null. Returns whether it did.
 fn take_null(ty: &FieldType, reader: &mut Reader<'_>) -> bool {
     let mut ahead = reader.clone();
     let is_null = match ty {
@@ -235,8 +235,8 @@ fn encode_struct<'de, T: Codec<'de>>(
     }
 }
 
-/// Implements the methods of [`Nullable`] for a type whose length is written by `$put_null` if it is
-/// null. `$decode` decodes a value or null, in flexible versions or others.
+/// Implements [`Nullable`] for a type that encodes null in its length prefix. `$put_null` writes
+/// null, and `$decode` decodes a value or null in any version.
 macro_rules! null_is_a_length {
     ($put_null:ident, |$reader:ident, $flexible:ident| $decode:expr) => {
         #[inline(always)]

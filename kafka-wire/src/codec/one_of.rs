@@ -1,8 +1,8 @@
 //! A choice between functions that compiles only the chosen one.
 
-/// The first function if the constant condition holds, or else the second. In a branch on a constant,
-/// rustc would compile the functions of both arms, with all that they call, before it drops one arm.
-/// A constant that holds a function pointer has only the one, and LLVM calls it like any other function.
+/// Selects the first function if the constant condition holds, and otherwise the second. With a
+/// plain `if`, rustc would instantiate both functions and their callees before dropping the dead
+/// arm. A constant function pointer instantiates only one, and LLVM still emits a direct call.
 macro_rules! one_of {
     ($condition:expr, $first:expr, $second:expr $(,)?) => {
         const { if $condition { $first } else { $second } }

@@ -20,9 +20,9 @@ pub(crate) use tags::Tags;
 
 /// A cursor from which a [`Codec`](crate::Codec) reads a slice of bytes, front to back.
 ///
-/// It knows the version and whether that is flexible. If the bytes are in a [`Bytes`], it returns
-/// parts of it without copying. Every read is checked against the remaining bytes; after a failed
-/// read, the cursor is somewhere in the slice.
+/// The reader tracks the message version and whether it is flexible. If the input is a [`Bytes`],
+/// it returns zero-copy slices. Every read is bounds-checked; after a failed read, the position
+/// within the input is unspecified.
 #[derive(Clone)]
 pub struct Reader<'de> {
     rest: &'de [u8],
@@ -38,7 +38,7 @@ pub struct Reader<'de> {
     keep_misplaced_tags: bool,
 }
 
-/// Leaves out the bytes, which may contain a secret.
+/// Omits the bytes, which may contain a secret.
 impl fmt::Debug for Reader<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Reader")
@@ -52,7 +52,7 @@ impl fmt::Debug for Reader<'_> {
 }
 
 impl<'de> Reader<'de> {
-    /// Creates a cursor over `bytes`, which cannot be shared.
+    /// Creates a cursor over a plain slice. Owned values are copied out of it.
     #[must_use]
     pub fn new(bytes: &'de [u8], options: &DecodeOptions) -> Self {
         let memory = options.memory_limit(bytes.len());
@@ -68,7 +68,7 @@ impl<'de> Reader<'de> {
         }
     }
 
-    /// Creates a cursor over `bytes`, whose parts can be shared.
+    /// Creates a cursor over `bytes` that returns zero-copy slices of them.
     #[must_use]
     pub fn shared(bytes: &'de Bytes, options: &DecodeOptions) -> Self {
         Self { shared: Some(bytes), ..Self::new(bytes, options) }
@@ -101,7 +101,7 @@ impl<'de> Reader<'de> {
         self.flexible
     }
 
-    /// Whether known tags count as unknown ones in versions where their fields are not tagged.
+    /// Whether a known tag is treated as unknown in versions where its field is not tagged.
     #[must_use]
     #[inline]
     pub fn keeps_misplaced_tags(&self) -> bool {
@@ -166,13 +166,13 @@ impl<'de> Reader<'de> {
         }
     }
 
-    /// Returns `part`, a part of the input, shared if possible, or else copied.
+    /// Converts `part`, a slice of the input, to `Bytes`. This is zero-copy if the input is shared.
     ///
     /// # Errors
     /// If a copy exceeds the memory limit.
     ///
     /// # Panics
-    /// If the input can be shared and `part` is not a part of it.
+    /// If the input is shared and `part` lies outside it.
     #[inline(always)]
     pub fn share(&mut self, part: &'de [u8]) -> Result<Bytes, DecodeError> {
         match self.shared {
@@ -184,10 +184,10 @@ impl<'de> Reader<'de> {
         }
     }
 
-    /// Charges `bytes` of memory to the limit. Call this before reserving them.
+    /// Charges `bytes` against the memory limit. Call this before allocating.
     ///
     /// # Errors
-    /// If less memory remains.
+    /// If the memory limit would be exceeded.
     #[inline(always)]
     pub fn reserve(&mut self, bytes: usize) -> Result<(), DecodeError> {
         match self.try_reserve(bytes) {
@@ -212,7 +212,7 @@ impl<'de> Reader<'de> {
         Self { rest: part, end: self.offset(), ..self.clone() }
     }
 
-    /// Ends a part, and checks that all of it was read.
+    /// Finishes a cursor created by [`sub`](Self::sub), and checks that it was fully consumed.
     ///
     /// # Errors
     /// If bytes remain in the part.
@@ -270,7 +270,7 @@ impl<'de> Reader<'de> {
         true
     }
 
-    /// The bytes whose parts can be shared.
+    /// The backing buffer, if the input is shared.
     pub(crate) fn whole(&self) -> Option<&'de Bytes> {
         self.shared
     }
@@ -285,8 +285,8 @@ impl<'de> Reader<'de> {
         self.rest = rest;
     }
 
-    /// Reads with a copy of the cursor, for a call out of line. The address of this one is then never taken,
-    /// so that it can live in registers. After an error, this one has not advanced.
+    /// Passes a copy of the cursor to an out-of-line call. The address of `self` is never taken, so
+    /// it can stay in registers. On error, `self` does not advance.
     #[inline(always)]
     pub(super) fn with_copy<T>(
         &mut self,
@@ -335,8 +335,8 @@ impl<'de> Reader<'de> {
         Ok(())
     }
 
-    /// Gives back the memory reserved since `before`, up to 16 times the bytes read since. Without
-    /// this limit, values that need much memory for few bytes could be repeated at no cost.
+    /// Refunds the memory charged since `before`, up to 16 times the bytes read since then. Without
+    /// this cap, input could repeat small values with large allocations at no cost.
     pub(crate) fn restore_memory(&mut self, before: &Self) {
         let read = before.rest.len().saturating_sub(self.rest.len());
         let back = before.memory.saturating_sub(self.memory).min(read.saturating_mul(16));

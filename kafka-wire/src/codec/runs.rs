@@ -7,8 +7,8 @@ use super::{Block, BlockMut, Codec, MethodsOf, Writer, one_of};
 /// Above this element size, a run's tag counts are checked in a separate pass.
 const LARGE: usize = 32;
 
-/// The function `$of` for elements of `$size` bytes, which is a constant of `T`. A parameter of `$of`
-/// cannot be computed from `T`, so this looks the function up when it is compiled.
+/// Selects the instance of `$of` for elements of `$size` bytes, an associated constant of `T`. A
+/// const generic argument cannot depend on `T`, so this does a compile-time lookup instead.
 macro_rules! sized {
     ($size:expr, $of:ident) => {
         sized! { $size, $of,
@@ -37,7 +37,7 @@ fn too_long<'de, T: Codec<'de>>(_: &[u8]) -> Option<Vec<T>> {
     None
 }
 
-// A slice of arrays has a length, for which LLVM unrolls a loop. It does not unroll one over `chunks_exact`.
+// LLVM unrolls a loop over a slice of arrays, whose length it knows, but not over `chunks_exact`.
 
 #[inline(always)]
 fn from_plain<'de, T: Codec<'de>, const N: usize>(run: &[u8]) -> Option<Vec<T>> {

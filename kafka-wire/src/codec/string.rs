@@ -1,4 +1,4 @@
-//! Strings: UTF-8 after a length.
+//! Length-prefixed UTF-8 strings.
 
 use alloc::borrow::{Borrow, Cow, ToOwned};
 use alloc::string::String;
@@ -28,7 +28,7 @@ use crate::schema::{DefaultValue, FieldType};
 pub struct KafkaString(Text);
 
 impl Clone for KafkaString {
-    // Out of line; otherwise, each struct's derive would contain it.
+    // Out of line, so that it is not duplicated in every struct's derived `Clone`.
     #[inline(never)]
     fn clone(&self) -> Self {
         Self(self.0.clone())
@@ -45,7 +45,7 @@ impl KafkaString {
         Self(Text::new())
     }
 
-    /// Refers to `text` without a copy or an allocation, also in a constant.
+    /// Creates a string from a static `text` without copying or allocating. Usable in constants.
     ///
     /// ```
     /// use kafka_wire::KafkaString;
@@ -167,8 +167,9 @@ impl fmt::Display for KafkaString {
     }
 }
 
-/// Implements [`Codec`] and [`Nullable`] for a type of text. `make` converts what `read` or
-/// `read_nullable` has found. `put` writes a text, and `put_in_room` only if room is ready.
+/// Implements [`Codec`] and [`Nullable`] for a string type. `make` converts the result of `read` or
+/// `read_nullable`. `put` writes a string; `put_in_room` does so only if it fits in the spare
+/// capacity.
 macro_rules! string {
     ($(
         impl $rust:ty = ($read:ident, $read_nullable:ident), |$reader:ident, $found:ident| $make:expr,

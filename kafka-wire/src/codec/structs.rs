@@ -23,7 +23,7 @@ pub trait Struct<'de>: Codec<'de> {
     /// With known tags: reads a tag section that is not empty.
     fn read_tags(&mut self, _: &mut FieldReader<'de>) {}
 
-    /// With known tags: writes a tag section that may not be empty.
+    /// With known tags: writes a possibly non-empty tag section.
     fn write_tags(&self, _: &mut FieldWriter) {}
 
     /// With known tags or a fixed size: whether the tag section may have fields.

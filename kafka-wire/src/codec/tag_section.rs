@@ -5,8 +5,9 @@ use crate::error::{DecodeError, EncodeError};
 use crate::schema::StructSchema;
 use crate::tagged::TaggedFields;
 
-/// Where a struct keeps unknown tagged fields. As with [`Field`](super::Field), the expansion uses the
-/// field only through this trait, because a type with the name `TaggedFields` can be another one.
+/// Storage for a struct's unknown tagged fields. As with [`Field`](super::Field), generated code
+/// accesses the field only through this trait, because the name `TaggedFields` may refer to a
+/// user's type.
 #[diagnostic::on_unimplemented(
     message = "unknown tagged fields are kept in `kafka_wire::TaggedFields`, and this `{Self}` is another type; write `kafka_wire::TaggedFields`",
     label = "keeps no unknown tagged fields",
@@ -107,7 +108,7 @@ impl TagSection for TaggedFields {
     }
 }
 
-/// Stands for the field in a struct that skips unknown tagged fields.
+/// The placeholder for structs that discard unknown tagged fields.
 #[diagnostic::do_not_recommend]
 impl TagSection for () {
     #[inline(always)]

@@ -35,8 +35,9 @@ const BLOCK: usize = 80;
 
 /// A cursor to which a [`Codec`](crate::Codec) writes, front to back, in one pass.
 ///
-/// It knows the version and whether that is flexible. It writes to a buffer; to a counter, which
-/// keeps no bytes; or to segments, where large bytes are not copied.
+/// The writer tracks the message version and whether it is flexible. It has three modes: appending
+/// to a buffer, only counting bytes, or producing segments so that large byte strings are not
+/// copied.
 ///
 /// ```
 /// use kafka_wire::Writer;
@@ -51,8 +52,8 @@ const BLOCK: usize = 80;
 /// # Ok::<(), kafka_wire::EncodeError>(())
 /// ```
 pub struct Writer {
-    /// What was written. No field has a destructor, so that a writer can live in registers; the
-    /// functions that create a writer take the fields out again.
+    /// The output. No field has a destructor, so that a writer can stay in registers; the function
+    /// that creates a writer must take the fields back out.
     ///
     /// It grows only out of line. Everything else is appended within its capacity, so that a write is
     /// one check, one store, and one addition.
@@ -69,7 +70,7 @@ enum Target {
     Segments(ManuallyDrop<Box<Segments>>),
 }
 
-/// Leaves out the bytes, which may contain a secret.
+/// Omits the bytes, which may contain a secret.
 impl fmt::Debug for Writer {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Writer")
@@ -136,7 +137,7 @@ impl Writer {
         }
     }
 
-    /// Writes `bytes` and a text without its length.
+    /// Writes `bytes`, followed by a string without a length prefix.
     #[inline(always)]
     pub(crate) fn put_array_and_text<const N: usize>(&mut self, bytes: [u8; N], text: &Text) {
         if !text.append_inline(&mut self.buf, |_| bytes) {
@@ -187,9 +188,8 @@ impl Writer {
         }
     }
 
-    /// Writes a run of `length` bytes with `write`, after making room for all of it. `write` writes
-    /// either all of them or nothing, and returns which. When only counting, `check` says what it
-    /// would return.
+    /// Reserves `length` bytes and fills them with `write`, which writes all or nothing and returns
+    /// whether it succeeded. A counting writer calls `check` instead to get the same result.
     #[inline(always)]
     pub(super) fn put_run(
         &mut self,
@@ -208,7 +208,7 @@ impl Writer {
         write(self)
     }
 
-    /// Writes `bytes`. In segments, bytes of 1024 or more are kept by reference.
+    /// Writes `bytes`. When writing segments, values of at least 1024 bytes are not copied.
     #[inline(always)]
     pub fn put_shared(&mut self, bytes: &Bytes) {
         match &mut self.target {
@@ -228,8 +228,8 @@ impl Writer {
         }
     }
 
-    /// Moves the writer to another place for a call out of line, and back. Its own address is then never
-    /// taken, so that it can live in registers.
+    /// Moves the writer into a temporary for an out-of-line call, and then back. The address of
+    /// `self` is never taken, so it can stay in registers.
     #[inline(always)]
     pub(super) fn with_moved<R>(&mut self, write: impl FnOnce(&mut Self) -> R) -> R {
         let mut own = self.take();

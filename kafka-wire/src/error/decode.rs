@@ -73,7 +73,7 @@ pub enum DecodeErrorKind {
         /// The length of the valid part in bytes.
         valid_up_to: usize,
     },
-    /// A varint of more than 32 bits (64 for a varlong), or of more bytes than those need.
+    /// A varint that overflows 32 bits (64 for a varlong), or exceeds the maximum encoded length.
     VarintOverflow,
     /// A tag that is not greater than the previous one.
     TagOrder {
@@ -158,7 +158,7 @@ impl DecodeError {
         Self(Box::new(Located::new(kind, Some(offset))))
     }
 
-    /// The offset of the wrong value's first byte, from the start of the input.
+    /// The offset at which the invalid value starts, relative to the start of the input.
     #[must_use]
     pub fn offset(&self) -> usize {
         self.0.offset.unwrap_or_default()

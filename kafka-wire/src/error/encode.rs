@@ -61,7 +61,7 @@ pub enum EncodeErrorKind {
         /// The lowest of their tags.
         tag: u32,
     },
-    /// An unknown tagged field with the tag of a known field in this version.
+    /// An unknown tagged field whose tag collides with a known field in this version.
     TagTaken {
         /// The tag.
         tag: u32,

@@ -60,8 +60,8 @@ impl Path {
         self.reversed.iter().rev().copied()
     }
 
-    /// The index after the part of a record batch called `name`: the number of the batch for
-    /// `batches`, and of the record for `records`.
+    /// The index that follows the path segment `name` in a record batch error: the batch index for
+    /// `batches`, or the record index for `records`.
     ///
     /// ```
     /// use kafka_wire::{Records, records::RecordsErrorKind};
@@ -96,9 +96,8 @@ impl Path {
         }
     }
 
-    /// Sets the message and version, unless the path has a message. Code that handles tag sections
-    /// knows only a tag's number or a field's schema; the message and the version turn both into a
-    /// tagged field.
+    /// Sets the message and version, unless they are already set. Tag section code records only a
+    /// tag number or a field schema, so this also resolves those segments to tagged fields.
     pub(crate) fn set_message(&mut self, message: &'static MessageSchema, version: ApiVersion) {
         if self.message.is_some() {
             return;

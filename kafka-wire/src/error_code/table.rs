@@ -93,8 +93,8 @@ error_codes! {
     30, GROUP_AUTHORIZATION_FAILED;
     /// The client is not authorized for this cluster operation. It needs an ACL on the cluster.
     31, CLUSTER_AUTHORIZATION_FAILED;
-    /// A record's timestamp is farther from the broker's clock than the topic allows. The producer
-    /// must send other timestamps.
+    /// A record's timestamp differs from the broker's clock by more than the topic allows. The
+    /// producer must correct the timestamp.
     32, INVALID_TIMESTAMP;
     /// The broker has not enabled the SASL mechanism. The client chooses one that the SaslHandshake
     /// response lists.
@@ -107,7 +107,7 @@ error_codes! {
     35, UNSUPPORTED_VERSION;
     /// A topic with that name already exists. The client uses it or chooses another name.
     36, TOPIC_ALREADY_EXISTS;
-    /// The number of partitions is not allowed: below 1, or not more than the topic has. The client
+    /// The partition count is below 1, or does not exceed the topic's current count. The client
     /// must correct it.
     37, INVALID_PARTITIONS;
     /// The replication factor is below 1 or exceeds the number of brokers. The client must lower
@@ -141,8 +141,8 @@ error_codes! {
     /// The transaction is in a state that does not allow the request. The producer must be closed;
     /// it has a bug.
     48, INVALID_TXN_STATE;
-    /// The coordinator has another producer id for the transactional id, or none any more. The
-    /// producer gets a new id from InitProducerId.
+    /// The transactional id maps to a different producer id, or no longer has one. The producer
+    /// gets a new id from InitProducerId.
     49, INVALID_PRODUCER_ID_MAPPING;
     /// The transaction timeout exceeds the broker's `transaction.max.timeout.ms`. The producer's
     /// configuration must be corrected.
@@ -160,10 +160,9 @@ error_codes! {
     /// This part of the request was not tried because another part failed. The client corrects that
     /// one and repeats the request.
     55, OPERATION_NOT_ATTEMPTED;
-    /// A disk of the broker has failed. The client refreshes its metadata and tries again with the
-    /// new leader.
+    /// A broker disk has failed. The client refreshes its metadata and retries with the new leader.
     56, KAFKA_STORAGE_ERROR, retriable;
-    /// The broker has no log directory of that path. The client must name one of its `log.dirs`.
+    /// The broker has no log directory at this path. The client must use one of its `log.dirs`.
     57, LOG_DIR_NOT_FOUND;
     /// The client's credentials are wrong. It must not try again with the same ones.
     58, SASL_AUTHENTICATION_FAILED;
@@ -194,12 +193,11 @@ error_codes! {
     67, INVALID_PRINCIPAL_TYPE;
     /// The group still has members. They must leave before the group or its offsets can be changed.
     68, NON_EMPTY_GROUP;
-    /// The coordinator has no group of that id. The client creates it by joining, or has nothing to
-    /// delete.
+    /// The group does not exist. Joining creates it; a delete request has nothing to do.
     69, GROUP_ID_NOT_FOUND;
     /// The broker has dropped the fetch session. The client opens a new one with a full fetch.
     70, FETCH_SESSION_ID_NOT_FOUND, retriable;
-    /// The request is not the next one of its fetch session. The client opens a new session with a
+    /// The request is out of sequence in its fetch session. The client opens a new session with a
     /// full fetch.
     71, INVALID_FETCH_SESSION_EPOCH, retriable;
     /// The partition leader has no listener with the name that the client connected through. The
@@ -213,8 +211,8 @@ error_codes! {
     /// The client's leader epoch is newer than the broker's, which has yet to learn of it. The
     /// client tries again.
     75, UNKNOWN_LEADER_EPOCH, retriable;
-    /// The records are compressed in a way that the version of the request does not allow, such as
-    /// zstd in an old one. The client needs a newer version.
+    /// The request version does not support the compression type, for example zstd in an old
+    /// version. The client must use a newer version.
     76, UNSUPPORTED_COMPRESSION_TYPE;
     /// The broker has re-registered since it sent the request. It must use its new epoch.
     77, STALE_BROKER_EPOCH;
@@ -273,7 +271,7 @@ error_codes! {
     97, PRINCIPAL_DESERIALIZATION_FAILURE;
     /// The leader no longer has the snapshot. The replica fetches again to learn of a newer one.
     98, SNAPSHOT_NOT_FOUND;
-    /// The position lies outside of the snapshot's bytes. The replica begins the snapshot again.
+    /// The position is outside the snapshot. The replica restarts the snapshot download.
     99, POSITION_OUT_OF_RANGE;
     /// The broker does not know the topic id; the topic may be new, or have been deleted and
     /// created again. The client refreshes its metadata and tries again.
@@ -296,8 +294,8 @@ error_codes! {
     /// A replica of the new ISR is fenced or shutting down. The leader tries again with another ISR
     /// (KIP-841).
     107, INELIGIBLE_REPLICA;
-    /// The change of the ISR took effect and made another replica leader. The old leader waits for
-    /// its new role.
+    /// The ISR change took effect and made another replica the leader. The old leader waits for its
+    /// new role.
     108, NEW_LEADER_ELECTED;
     /// The records are only in remote storage now. The follower builds its state from there
     /// (KIP-405).
@@ -339,14 +337,14 @@ error_codes! {
     121, INVALID_RECORD_STATE;
     /// The broker has dropped the share session. The consumer opens a new one (KIP-932).
     122, SHARE_SESSION_NOT_FOUND, retriable;
-    /// The request is not the next one of its share session. The consumer opens a new session
+    /// The request is out of sequence in its share session. The consumer opens a new session
     /// (KIP-932).
     123, INVALID_SHARE_SESSION_EPOCH, retriable;
     /// The state of a share-partition has a newer epoch than the request. The sender reads the
     /// state again (KIP-932).
     124, FENCED_STATE_EPOCH;
-    /// The KRaft request is meant for a voter with another node id or directory id. The sender must
-    /// learn the present voters (KIP-853).
+    /// The KRaft request is addressed to a voter with a different node id or directory id. The
+    /// sender must refresh its voter set (KIP-853).
     125, INVALID_VOTER_KEY;
     /// The controller to add is a voter already. There is nothing to do (KIP-853).
     126, DUPLICATE_VOTER;

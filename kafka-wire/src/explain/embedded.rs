@@ -29,7 +29,7 @@ pub struct Embedded<'a> {
     pub bytes: &'a [u8],
 }
 
-/// Leaves out the bytes, which may contain a secret.
+/// Omits the bytes, which may contain a secret.
 impl fmt::Debug for Embedded<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Embedded")
@@ -80,7 +80,7 @@ impl<'a> Embedded<'a> {
     }
 }
 
-/// What a group's protocol type tells about the metadata of its members.
+/// A group's protocol type, which determines the format of its members' metadata.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum ProtocolType {
     /// The message's version has no protocol type.

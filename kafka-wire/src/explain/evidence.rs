@@ -8,11 +8,11 @@ use crate::error_code::ErrorCode;
 use crate::inspect::{Content, Node, Role, Tree};
 use crate::schema::FieldType;
 
-/// The maximum number of texts that a reason quotes, and of characters in each.
+/// Limits on how many strings a reason quotes, and on the length of each.
 const QUOTED: usize = 3;
 const QUOTED_CHARS: usize = 24;
 
-/// The evidence for and against bytes being the message of a tree.
+/// The evidence for and against the message type with which a tree was decoded.
 ///
 /// Points are roughly bits of information: how unlikely it is that a value is there by chance.
 #[derive(Debug, Default)]

@@ -32,13 +32,13 @@ pub struct Guess {
     points: i64,
 }
 
-/// Returns the messages in `schemas` and the versions that all of `bytes` can be decoded as,
-/// likeliest first.
+/// Returns every message in `schemas`, with its versions, that decodes all of `bytes`. The most
+/// likely match comes first.
 ///
-/// The api key and version in a request's header leave no doubt. A response contains neither, and its
-/// bytes often decode as several messages. Readable texts, known error codes, correct checksums and
-/// plausible lengths are reasons for a message. Control characters in texts, unknown tagged fields and
-/// implausible numbers are reasons against it. The order is a heuristic and may change.
+/// A request is identified by the API key and version in its header. A response contains neither,
+/// and often decodes as several messages. Readable strings, known error codes, correct checksums
+/// and plausible lengths raise a candidate's rank. Control characters in strings, unknown tagged
+/// fields and implausible numbers lower it. The ranking is a heuristic and may change.
 ///
 /// ```
 /// use kafka_wire::DecodeOptions;

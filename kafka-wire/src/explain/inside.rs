@@ -68,14 +68,14 @@ impl Context {
         Self::default()
     }
 
-    /// Assigns all records to this topic, whatever the message contains.
+    /// Treats all records as belonging to `topic`, regardless of the topics in the message.
     #[must_use]
     pub fn with_log(mut self, topic: impl Into<String>) -> Self {
         self.log = Some(topic.into());
         self
     }
 
-    /// Declares that the response of an Envelope contains the response to this request.
+    /// Sets the API and version of the inner request, for decoding an Envelope response.
     #[must_use]
     pub fn with_enveloped(mut self, api_key: ApiKey, version: ApiVersion) -> Self {
         self.enveloped = Some((api_key, version));
@@ -105,8 +105,9 @@ impl Context {
 
 /// Finds the content of a message's fields, in the order of the nodes.
 ///
-/// A message inside can be malformed; then its tree has the error. The result omits bytes that may be
-/// something else, such as the metadata of protocols other than `consumer`, and records of unknown types.
+/// If an embedded message is malformed, its tree reports the error. Bytes that cannot be identified
+/// are omitted, such as the metadata of protocols other than `consumer`, and records of unknown
+/// types.
 ///
 /// ```
 /// use kafka_wire::explain::{Context, What, inside};

@@ -29,7 +29,7 @@ pub(super) enum Log {
 }
 
 impl Log {
-    /// The log with the records of the topic `name`, if that is one of Kafka's own.
+    /// The log format of the topic `name`, if it is one of Kafka's internal topics.
     pub(super) fn of(name: &str) -> Option<Self> {
         Some(match name {
             CLUSTER_METADATA => Self::Metadata(ClusterMetadataRecord::TYPES),
@@ -72,7 +72,7 @@ pub(super) fn control_key(key: &[u8]) -> Option<Embedded<'_>> {
     (version >= 0).then(|| Embedded::new(schema, version, Form::Prefixed, key))
 }
 
-/// The message in the value of a control record. A newer version begins like the newest known one.
+/// The message in a control record's value. Newer versions only append to the newest known one.
 pub(super) fn control_value<'a>(key: &[u8], value: &'a [u8]) -> Option<Embedded<'a>> {
     let (schema, form): (&'static MessageSchema, _) = match ControlRecordType(int16(key.get(2..)?)?)
     {

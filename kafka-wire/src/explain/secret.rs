@@ -103,9 +103,9 @@ impl Secrets {
 
     /// Finds the secrets in the bytes of a tree, including those in Envelopes and in records.
     ///
-    /// If a compressed batch holds a secret, all its compressed bytes are secret. If a message that can
-    /// hold one does not decode, its body is secret from the first string on, because a wrong length
-    /// moves a secret into any later field.
+    /// If a compressed batch contains a secret, all its compressed bytes are treated as secret. If
+    /// a message that can contain secrets fails to decode, everything from its first string onward
+    /// is treated as secret, because a corrupt length can shift a secret into any later field.
     ///
     /// `log` is the topic of the records, if the message does not name it. For the response to an
     /// Envelope, `enveloped` is the request inside; without it, the whole response inside is secret.
@@ -122,8 +122,8 @@ impl Secrets {
 
     /// Finds the secrets in the value of a record of the topic `log`.
     ///
-    /// Kafka's own records are recognized whatever the topic, because files get copied. In the metadata
-    /// log, a record of an unknown type is secret.
+    /// Kafka's internal records are recognized regardless of the topic, because log files may have
+    /// been copied elsewhere. In the metadata log, records of unknown type are treated as secret.
     #[must_use]
     pub fn in_record(log: Option<&str>, key: Option<&[u8]>, value: &[u8]) -> Self {
         let mut search = Search::default();
@@ -142,7 +142,7 @@ impl Secrets {
         }
     }
 
-    /// Finds what may be secret in a frame that has no tree. `frame` begins with the size prefix.
+    /// Finds possible secrets in an undecoded frame. `frame` includes the size prefix.
     ///
     /// Without an `api`, the frame may be a raw SASL token, so everything after the size is secret.
     #[must_use]
@@ -218,7 +218,7 @@ impl Secrets {
 
     /// Copies a tree, with zeros for the secrets. `masked` is the [mask](Self::mask) of the tree's bytes.
     ///
-    /// The rows, the error and the checksums stay those of the original bytes.
+    /// The rows, error and checksums still describe the original bytes.
     #[must_use]
     pub fn mask_tree<'m>(&self, tree: &Tree<'_>, masked: &'m [u8]) -> Tree<'m> {
         tree.map_contents(masked, |node| {

@@ -55,7 +55,7 @@ pub struct RequestFrame {
     body_offset: usize,
 }
 
-/// Leaves out the bytes of the body, which may contain a secret.
+/// Omits the bytes of the body, which may contain a secret.
 impl fmt::Debug for RequestFrame {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("RequestFrame")
@@ -78,7 +78,7 @@ impl RequestFrame {
     /// Same as [`from_bytes`](Self::from_bytes), within the limits of `options`.
     ///
     /// # Errors
-    /// Same as `from_bytes`, and if a limit is exceeded.
+    /// Same as `from_bytes`. Also fails if a limit is exceeded.
     pub fn from_bytes_with(frame: &Bytes, options: &DecodeOptions) -> Result<Self, DecodeError> {
         Self::split(&mut reader(frame, options)?)
     }
@@ -143,7 +143,7 @@ impl RequestFrame {
     /// Same as [`message`](Self::message), within the limits of `options`.
     ///
     /// # Errors
-    /// Same as `message`, and if a limit is exceeded.
+    /// Same as `message`. Also fails if a limit is exceeded.
     pub fn message_with<'de, M: Request + Codec<'de>>(
         &'de self,
         options: &DecodeOptions,
@@ -232,7 +232,7 @@ pub fn decode_request<'de, M: Request + Codec<'de>>(
     options: &DecodeOptions,
 ) -> Result<(RequestHeader, M), DecodeError> {
     let mut reader = reader(frame, options)?;
-    // If the bytes are too few for a version, the read below fails.
+    // If the input is too short to contain a version, the read below fails.
     let header_version =
         peek_api(&reader).map_or(0, |(_, version)| M::SCHEMA.request_header_layout(version));
     let header = read_request_header(&mut reader, header_version)?;
@@ -315,12 +315,12 @@ pub(super) fn write_header<M: Request>(
 /// Reads a request header, deriving the header version from its API key and API version.
 #[inline(always)]
 pub(crate) fn read_header(reader: &mut Reader<'_>) -> Result<RequestHeader, DecodeError> {
-    // If the bytes are too few for a version, the read below fails.
+    // If the input is too short to contain a version, the read below fails.
     let version = peek_api(reader).map_or(0, |(key, version)| header_version(key, version));
     read_request_header(reader, version)
 }
 
-/// The header version; 0 if it is unknown, because all versions begin like 0.
+/// The header version. Defaults to 0 for an unknown API, because it is a prefix of all versions.
 fn header_version(key: ApiKey, version: ApiVersion) -> i16 {
     key.request_header_version(version).map_or(0, header_layout)
 }

@@ -53,7 +53,7 @@ pub struct ResponseFrame {
     body_offset: usize,
 }
 
-/// Leaves out the bytes of the body, which may contain a secret.
+/// Omits the bytes of the body, which may contain a secret.
 impl fmt::Debug for ResponseFrame {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("ResponseFrame")
@@ -84,8 +84,8 @@ impl ResponseFrame {
         Self { api_key, version, header, body, body_offset: 0 }
     }
 
-    /// Splits a frame, including its size, that answers a request of `api_key` in `version`. Take
-    /// the frame from a stream with [`take`](super::take).
+    /// Splits the response to a request with this `api_key` and `version`. The frame includes its
+    /// size prefix; use [`take`](super::take) to get it from a stream.
     ///
     /// # Errors
     /// If the size does not match the bytes, or if the header is malformed.
@@ -100,7 +100,7 @@ impl ResponseFrame {
     /// Same as [`from_bytes`](Self::from_bytes), within the limits of `options`.
     ///
     /// # Errors
-    /// Same as `from_bytes`, and if a limit is exceeded.
+    /// Same as `from_bytes`. Also fails if a limit is exceeded.
     pub fn from_bytes_with(
         frame: &Bytes,
         api_key: ApiKey,
@@ -140,7 +140,7 @@ impl ResponseFrame {
     /// Same as [`message`](Self::message), within the limits of `options`.
     ///
     /// # Errors
-    /// Same as `message`, and if a limit is exceeded.
+    /// Same as `message`. Also fails if a limit is exceeded.
     pub fn message_with<'de, M: Response + Codec<'de>>(
         &'de self,
         options: &DecodeOptions,
@@ -301,7 +301,7 @@ fn answered_version(key: ApiKey, version: ApiVersion, body: &[u8]) -> ApiVersion
     }
 }
 
-/// The header version; 0 if it is unknown, because all versions begin like 0.
+/// The header version. Defaults to 0 for an unknown API, because it is a prefix of all versions.
 fn header_version(key: ApiKey, version: ApiVersion) -> i16 {
     key.response_header_version(version).unwrap_or(0)
 }

@@ -52,7 +52,7 @@ pub struct SendBuffer {
     next: usize,
 }
 
-/// Leaves out the bytes, which may contain a secret.
+/// Omits the bytes, which may contain a secret.
 impl fmt::Debug for SendBuffer {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("SendBuffer").field("remaining", &Length(self.remaining())).finish()
@@ -82,7 +82,7 @@ impl SendBuffer {
     /// response.
     ///
     /// # Errors
-    /// Same as `put_request`, and if the request does not match `expected`.
+    /// Same as `put_request`. Also fails if the request does not match `expected`.
     pub(crate) fn put_request_if<'de, M: Request + Codec<'de>>(
         &mut self,
         header: &RequestHeader,
@@ -125,7 +125,8 @@ impl SendBuffer {
     /// `buffer.put_frame(|writer| frame.write(writer))`.
     ///
     /// # Errors
-    /// Same as `write`, and if the frame has 2^31 bytes or more. The buffer is then unchanged.
+    /// Same as `write`. Also fails if the frame has 2^31 bytes or more. The buffer is then
+    /// unchanged.
     #[inline(always)]
     pub fn put_frame(
         &mut self,

@@ -40,7 +40,7 @@ pub struct Splitter {
     options: DecodeOptions,
 }
 
-/// Leaves out the bytes, which may contain a secret.
+/// Omits the bytes, which may contain a secret.
 impl fmt::Debug for Splitter {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Splitter")

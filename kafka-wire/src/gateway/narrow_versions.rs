@@ -33,9 +33,9 @@ impl ApiVersionsResponse {
 }
 
 impl ResponseFrame {
-    /// Narrows the versions in a response to ApiVersions, so that clients use no others: each API keeps
-    /// those of its versions that are in `versions`, and Produce [keeps its lowest
-    /// version](ApiVersionsResponse::narrow). Returns whether something changed.
+    /// Restricts the versions that an ApiVersions response advertises to clients. Each API's range
+    /// is intersected with `versions`, except that Produce [keeps its lowest
+    /// version](ApiVersionsResponse::narrow). Returns whether anything changed.
     ///
     /// ```
     /// use kafka_wire::frame::{ResponseFrame, encode_response};

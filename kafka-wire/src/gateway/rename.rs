@@ -32,7 +32,7 @@ pub use log_record::rename_record;
 use lookup::Lookup;
 use visit::Visit;
 
-/// A name, id or address in a message, of a topic, group, node or host.
+/// A name, id or address that identifies a topic, group, node or host in a message.
 ///
 /// [`rename`] visits them in wire order. To replace one, set its [`value`](Self::value).
 #[derive(Debug)]
@@ -49,7 +49,7 @@ pub struct Named<'a> {
     pub value: NameValue<'a>,
 }
 
-/// The value of a name, id or address. The variant cannot change: a text cannot become a number.
+/// The value of a name, id or address. A replacement must use the same variant.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum NameValue<'a> {
@@ -94,7 +94,7 @@ pub enum NameValue<'a> {
 /// It does not look into records, SASL tokens and the user data of assignors, or into texts that
 /// may quote names: error messages, and config values such as `advertised.listeners`. To decode the
 /// response inside an Envelope, it needs the request inside, which [`ResponseFrame::rename`] takes.
-/// For the records of Kafka's own logs, use `rename_log_record` or [`rename_record`].
+/// For the records of Kafka's internal logs, use `rename_log_record` or [`rename_record`].
 ///
 /// # Errors
 /// If `body` is not a message of `schema` in `version`, or if a changed value cannot be encoded.
@@ -181,7 +181,7 @@ impl RequestFrame {
     /// changed.
     ///
     /// # Errors
-    /// Same as `rename`, and if the catalogue lacks the API. The frame is then unchanged.
+    /// Same as `rename`. Also fails if the catalogue lacks the API. The frame is then unchanged.
     pub fn rename(
         &mut self,
         visitor: &mut dyn FnMut(&mut Named<'_>),
@@ -209,7 +209,7 @@ impl ResponseFrame {
     /// [`Paired`](crate::pairing::Paired) as `enveloped`.
     ///
     /// # Errors
-    /// Same as `rename`, and if the catalogue lacks the API. The frame is then unchanged.
+    /// Same as `rename`. Also fails if the catalogue lacks the API. The frame is then unchanged.
     pub fn rename(
         &mut self,
         enveloped: Option<&RequestInfo>,

@@ -131,7 +131,7 @@ impl TopicNames {
         }
     }
 
-    /// Forgets a topic forever, because it was deleted.
+    /// Permanently removes a deleted topic.
     pub fn remove(&mut self, id: Uuid) {
         self.forget(id);
         self.bury(id);

@@ -124,7 +124,7 @@ pub(super) fn skip(reader: &mut Reader<'_>, ty: &FieldType, null: Null) -> Resul
     }
 }
 
-/// Skips a struct, and calls `field` with the number of each known field and a cursor at it.
+/// Skips a struct, calling `field` with each known field's index and a cursor at its start.
 fn walk_struct<'a>(
     reader: &mut Reader<'a>,
     schema: &'static StructSchema,

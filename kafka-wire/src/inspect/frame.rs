@@ -12,7 +12,7 @@ pub fn header_version(schema: &MessageSchema, version: ApiVersion) -> Option<Api
     schema.header_version(version)
 }
 
-/// The header of `version` of a message: its schema, and the version that has its layout.
+/// The header schema and layout version for this `version` of a message.
 pub(super) fn header(
     schema: &MessageSchema,
     version: ApiVersion,

@@ -44,7 +44,7 @@ pub enum Part {
 #[derive(Debug, Clone, Copy, PartialEq)]
 #[non_exhaustive]
 pub enum Role {
-    /// A whole frame with this message, and the version if the bytes reach that far.
+    /// A whole frame, with its message and version. The version is `None` if it was cut off.
     Message(&'static MessageSchema, Option<ApiVersion>),
     /// The frame around the message: its size prefix.
     Frame,
@@ -112,7 +112,7 @@ pub enum Role {
 #[derive(Clone, Copy, PartialEq)]
 #[non_exhaustive]
 pub enum Content<'a> {
-    /// Other rows, without a value.
+    /// A grouping row, which has child rows but no value.
     Rows,
     /// A bool.
     Bool(bool),
@@ -128,10 +128,10 @@ pub enum Content<'a> {
     Bytes(&'a [u8]),
     /// A null string, bytes, records, array or struct.
     Null,
-    /// An array with this many elements, or a section with this many tagged fields. The rows below
-    /// have them.
+    /// The number of elements in an array, or of fields in a tag section. They follow as child
+    /// rows.
     Array(usize),
-    /// A struct. The rows below have its fields.
+    /// A struct. Its fields follow as child rows.
     Struct,
 }
 
@@ -203,7 +203,7 @@ impl<'a> Node<'a> {
         self.content
     }
 
-    /// The field whose value this is.
+    /// The field that this row's value belongs to.
     #[must_use]
     pub fn field(&self) -> Option<&'static FieldSchema> {
         match self.role {

@@ -39,7 +39,7 @@ pub fn read(
     Tree::body_for(Purpose::Value, schema, bytes, version, options).to_value()
 }
 
-/// Same as [`read`]; what is built from the value counts against the limit too.
+/// Same as [`read`], but also charges a later conversion of the value against the memory limit.
 #[cfg(feature = "json")]
 pub(crate) fn read_for(
     cost: Cost,
@@ -71,7 +71,7 @@ impl Tree<'_> {
 }
 
 impl StructValue {
-    /// Fills the fields from the rows below one of this `depth`.
+    /// Fills the fields from the children of the row at `depth`.
     fn fill(&mut self, depth: u16, nodes: &mut &[Node<'_>]) {
         let mut section_tag = 0;
         while let Some(row) = nodes.first().filter(|row| row.depth > depth) {

@@ -280,7 +280,7 @@ fn with_crc(role: Role, batch: &RecordBatch<'_>) -> Role {
     }
 }
 
-/// The parts of a record, and the number of bytes that remain where each starts.
+/// The parts of a record, each with the number of input bytes remaining at its start.
 struct Parts {
     parts: Vec<(Part, usize)>,
     /// One more than the number of parts that can have a row.

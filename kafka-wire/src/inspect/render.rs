@@ -199,13 +199,13 @@ impl fmt::Display for Node<'_> {
     }
 }
 
-/// `EndQuorumEpoch` of EndQuorumEpochRequest.
+/// The API name, such as `EndQuorumEpoch` for EndQuorumEpochRequest.
 pub(super) fn api_name(schema: &MessageSchema) -> Option<&'static str> {
     let name = schema.name();
     name.strip_suffix("Request").or_else(|| name.strip_suffix("Response"))
 }
 
-/// `zstd, CreateTime, transactional`.
+/// Formats batch attributes: `zstd, CreateTime, transactional`.
 fn attributes(content: Content<'_>, magic: i8) -> String {
     match content {
         Content::Int(bits) => crate::records::tree::attributes_text(bits, magic),
@@ -213,7 +213,7 @@ fn attributes(content: Content<'_>, magic: i8) -> String {
     }
 }
 
-/// `request, api key 54`.
+/// Describes a message's kind: `request, api key 54`.
 fn what(schema: &MessageSchema) -> String {
     match schema.api_key {
         Some(api_key) => format!("{}, api key {api_key}", schema.kind.as_str()),

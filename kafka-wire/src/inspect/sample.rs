@@ -25,10 +25,10 @@ pub const EMPTY_BATCH: [u8; 61] = *b"\
     \xff\xff\xff\xff\
     \0\0\0\0";
 
-/// Returns the smallest message in `version` that shows every field. Each number is zero whatever
-/// its default, each string and bytes is empty, each array has one element, each nullable struct is
-/// present, each records field has one [`EMPTY_BATCH`], and tagged fields are left out. An array
-/// whose elements take no bytes is empty, because a count must be justified by bytes.
+/// Returns the smallest message in `version` that shows every field. Numbers are zero regardless of
+/// their defaults, strings and bytes are empty, arrays have one element, nullable structs are
+/// present, records fields have one [`EMPTY_BATCH`], and tagged fields are omitted. Arrays of
+/// zero-sized elements are empty, because decoders reject a count that exceeds the remaining bytes.
 ///
 /// # Errors
 /// If the message does not have `version`.
@@ -46,7 +46,7 @@ pub fn sample_value(schema: &'static MessageSchema, version: ApiVersion) -> Stru
 /// empty client id and correlation id 0, and the message.
 ///
 /// # Errors
-/// Same as `sample`, and if the message's kind has no header.
+/// Same as `sample`. Also fails if the message's kind has no header.
 pub fn sample_frame(
     schema: &'static MessageSchema,
     version: ApiVersion,

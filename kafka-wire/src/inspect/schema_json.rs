@@ -134,7 +134,7 @@ fn field(field: &FieldSchema, within: VersionRange, structs: &Structs, indent: u
 /// The versions in which a struct's field can occur, if the struct occurs in `within`.
 fn occurring(field: &FieldSchema, within: VersionRange) -> VersionRange {
     let within = match field.tag {
-        // Kafka requires that a tagged field's versions have no end.
+        // Kafka requires a tagged field's version range to be open-ended.
         Some(_) => VersionRange::from(within.min()),
         None => within,
     };
@@ -173,8 +173,8 @@ fn default(field: &FieldSchema) -> Option<String> {
 
 /// The structs of a message.
 struct Structs {
-    /// The structs that several fields hold, and those inside them: Kafka accepts an inline struct
-    /// only once, and never inside a common one.
+    /// Structs used by several fields, and the structs nested in them. Kafka allows an inline
+    /// struct to be defined only once, and never inside a common struct.
     common: Vec<&'static StructSchema>,
     /// Each struct with a unique name.
     names: Vec<(&'static StructSchema, String)>,

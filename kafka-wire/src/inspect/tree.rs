@@ -15,12 +15,12 @@ use crate::options::DecodeOptions;
 use crate::schema::MessageSchema;
 use crate::version::ApiVersion;
 
-/// Bytes split by a schema, with a row for each value, length and tag.
+/// An annotated view of an encoded message, with a row for each value, length and tag.
 ///
-/// The rows are in the order of their bytes, each with its depth. The [leaves](Self::leaves), which
-/// have no rows below them, cover the bytes without gap or overlap. If the bytes do not match the
-/// schema, the rows cover the valid part, and [`error`](Self::error) is the error of decoding. An
-/// array that is cut short has rows for its complete elements.
+/// Rows are in wire order, and each has a depth. The [leaves](Self::leaves) cover the input without
+/// gaps or overlaps. If the input does not match the schema, the rows cover the valid part, and
+/// [`error`](Self::error) returns the decoding error. A truncated array has rows for its complete
+/// elements.
 ///
 /// The rows, and the value that can be built from them, respect [`DecodeOptions::memory_limit`].
 /// Rows inside of records take at most half of it; if they need more, one row says so.
@@ -97,8 +97,7 @@ impl<'a> Tree<'a> {
         })
     }
 
-    /// Splits a response with its header and without a size prefix, as the response of an Envelope holds
-    /// it.
+    /// Splits a response that has a header but no size prefix, as found in an Envelope response.
     #[must_use]
     pub fn response(
         schema: &'static MessageSchema,
@@ -159,8 +158,8 @@ impl<'a> Tree<'a> {
         &self.nodes
     }
 
-    /// The rows without rows below them. Their bytes are contiguous, from the first byte to the
-    /// last, or to [`read`](Self::read).
+    /// The rows that have no children. They cover the input contiguously, up to
+    /// [`read`](Self::read).
     pub fn leaves(&self) -> impl Iterator<Item = &Node<'a>> {
         let next = self.nodes.iter().skip(1).map(Node::depth).chain([0]);
         let leaves = self.nodes.iter().zip(next).filter(|(node, next)| *next <= node.depth());
@@ -173,7 +172,7 @@ impl<'a> Tree<'a> {
         self.read
     }
 
-    /// The error of decoding the bytes.
+    /// The decoding error, if any.
     #[must_use]
     pub fn error(&self) -> Option<&DecodeError> {
         self.error.as_ref().map(|(error, _)| error)
@@ -253,8 +252,8 @@ impl<'a> Tree<'a> {
                 let result = header_and_body(walker, &mut frame, schema, version, check);
                 match split {
                     Split::Frame { .. } => result.and_then(|()| reader.finish()),
-                    // A frame that is cut short has rows for its valid part. The error is about the
-                    // frame, as in decoding, and not about its last value.
+                    // A truncated frame gets rows for its valid part. As in typed decoding, the
+                    // error refers to the frame rather than to its last value.
                     Split::Incomplete { .. } => {
                         walker.close_to(1);
                         let kind = DecodeErrorKind::UnexpectedEnd { needed: size, remaining: held };
@@ -341,7 +340,7 @@ fn header<'a>(
     })
 }
 
-/// Builds the rows of the message, which must end with the bytes.
+/// Builds the message's rows, and rejects trailing bytes.
 fn body<'a>(
     walker: &mut Walker<'a>,
     reader: &mut Reader<'a>,

@@ -27,7 +27,7 @@ impl<'a> Walker<'a> {
             .map_err(|error| error.in_message(message, version))
     }
 
-    /// Charges the memory of what is built from values to the limit.
+    /// Charges the cost of converting a value against the memory limit.
     fn reserve(&self, reader: &mut Reader<'a>, made: Made<'a>) -> Result<(), DecodeError> {
         match self.purpose {
             Purpose::Other(cost) => reader.reserve(cost(made)),
@@ -328,7 +328,7 @@ impl<'a> Walker<'a> {
     }
 }
 
-/// The count that the bytes cannot hold.
+/// The claimed element count, if the error says that it exceeds the input.
 fn claimed(error: &DecodeError) -> Option<usize> {
     match error.kind() {
         DecodeErrorKind::CountTooLarge { count, .. } => Some(count),

@@ -11,7 +11,8 @@ use crate::version::ApiVersion;
 /// Encodes a message, using only its schema. See [`read`](super::read).
 ///
 /// # Errors
-/// Same as [`to_bytes`](crate::KafkaMessage::to_bytes), and if the value does not match the schema.
+/// Same as [`to_bytes`](crate::KafkaMessage::to_bytes). Also fails if the value does not match the
+/// schema.
 pub fn write(
     schema: &'static MessageSchema,
     value: &StructValue,

@@ -1,4 +1,4 @@
-//! Computes the memory of JSON before it is built.
+//! Estimates the memory usage of a JSON value before building it.
 
 use alloc::string::String;
 
@@ -33,7 +33,7 @@ pub(super) fn cost(made: Made<'_>) -> usize {
     }
 }
 
-/// The most nodes for this many keys: a full node is split in half.
+/// The maximum node count for this many keys, given that a full node splits in half.
 fn nodes(keys: usize) -> usize {
     if keys <= 11 { keys.min(1) } else { keys.div_ceil(5) }
 }

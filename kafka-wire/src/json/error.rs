@@ -1,4 +1,4 @@
-//! The error of converting JSON.
+//! JSON conversion errors.
 
 use alloc::boxed::Box;
 use alloc::format;
@@ -36,7 +36,7 @@ pub enum ErrorKind {
     },
     /// A value that the version cannot carry.
     Encode(EncodeErrorKind),
-    /// Bytes that are not such a message.
+    /// The bytes could not be decoded.
     Decode(DecodeError),
 }
 

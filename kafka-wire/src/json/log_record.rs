@@ -1,4 +1,4 @@
-//! Converts records of Kafka's own logs to JSON.
+//! Converts records of Kafka's internal logs to JSON.
 
 use bytes::Bytes;
 
@@ -23,7 +23,7 @@ pub struct LogRecordJson {
     pub version: Option<ApiVersion>,
     /// The message in the key; `None` if the value is the whole record.
     pub key: Option<Json>,
-    /// The message in the value; `None` if the record deletes the earlier one with its key.
+    /// The message in the value; `None` for a tombstone.
     pub value: Option<Json>,
 }
 
@@ -62,7 +62,7 @@ pub fn log_record(
 
 /// Decodes a record of a control batch in any log. Returns `None` if its type is unknown.
 ///
-/// If the message's version is newer than this crate, it is decoded as far as it is known.
+/// If the message's version is newer than this crate, only the known fields are decoded.
 ///
 /// # Errors
 /// If the key is not a control record's, or if the value is null or malformed.

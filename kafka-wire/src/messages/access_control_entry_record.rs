@@ -19,7 +19,7 @@ pub struct AccessControlEntryRecord {
     pub resource_name: KafkaString,
     /// How `resource_name` is matched: 3 literally, 4 as a prefix (KIP-290).
     pub pattern_type: i8,
-    /// Principal whom the ACL concerns, such as `User:alice`; `User:*` for everybody.
+    /// Principal that the ACL applies to, such as `User:alice`; `User:*` for everybody.
     pub principal: KafkaString,
     /// IP address from which the principal connects; `*` for any.
     pub host: KafkaString,

@@ -32,8 +32,8 @@ pub struct AddOffsetsToTxnRequest {
 pub struct AddOffsetsToTxnResponse {
     /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
-    /// 0 if the group is enlisted; CONCURRENT_TRANSACTIONS while the previous transaction still
-    /// completes.
+    /// 0 if the group is enlisted; CONCURRENT_TRANSACTIONS while the previous transaction is still
+    /// completing.
     pub error_code: ErrorCode,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,

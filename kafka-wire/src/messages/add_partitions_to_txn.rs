@@ -75,14 +75,14 @@ pub struct AddPartitionsToTxnTopic {
     pub unknown_tagged_fields: TaggedFields,
 }
 
-/// Outcome for each partition: per transaction from version 4, for the only transaction before.
+/// Outcome for each partition, grouped by transaction from version 4.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 24, versions = "0-5", flexible = "3+")]
 pub struct AddPartitionsToTxnResponse {
     /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
-    /// Error of the whole request from version 4, such as CLUSTER_AUTHORIZATION_FAILED; 0 for none.
+    /// Top-level error code from version 4, such as CLUSTER_AUTHORIZATION_FAILED; 0 for none.
     #[cfg_attr(doc, doc = "Only in versions 4+.")]
     #[kafka(versions = "4+", ignorable)]
     pub error_code: ErrorCode,

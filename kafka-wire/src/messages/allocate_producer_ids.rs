@@ -25,7 +25,7 @@ pub struct AllocateProducerIdsRequest {
 pub struct AllocateProducerIdsResponse {
     /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
-    /// Error of the whole request; 0 for none.
+    /// Top-level error code; 0 for none.
     pub error_code: ErrorCode,
     /// First producer id of the block.
     #[kafka(entity = "producerId")]

@@ -77,7 +77,7 @@ pub struct AlterClientQuotasResponse {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(name = "EntryData")]
 pub struct ResponseEntryData {
-    /// Error of this entity's changes; 0 if they were made, or would be with `validate_only`.
+    /// Error code for this entity's changes; 0 if they were made, or would be with `validate_only`.
     pub error_code: ErrorCode,
     /// Human-readable error message; null if there is none.
     #[kafka(default = empty)]

@@ -67,7 +67,7 @@ pub struct AlterConfigsResponse {
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct AlterConfigsResourceResponse {
-    /// Error of this resource, such as INVALID_CONFIG or POLICY_VIOLATION; 0 for none.
+    /// Error code for this resource, such as INVALID_CONFIG or POLICY_VIOLATION; 0 for none.
     pub error_code: ErrorCode,
     /// Human-readable error message; null if there is none.
     #[kafka(default = empty)]

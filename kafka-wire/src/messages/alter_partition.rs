@@ -58,7 +58,8 @@ pub struct RequestPartitionData {
     #[cfg_attr(doc, doc = "Only in versions 3+.")]
     #[kafka(versions = "3+")]
     pub new_isr_with_epochs: Vec<BrokerState>,
-    /// 0 if the leader has recovered; 1 while it still recovers from an unclean election (KIP-704).
+    /// 0 if the leader has recovered; 1 while it is still recovering from an unclean election
+    /// (KIP-704).
     #[kafka(versions = "1+")]
     pub leader_recovery_state: i8,
     /// Epoch of the partition state that the leader knows; the controller rejects the change with
@@ -92,7 +93,7 @@ pub struct BrokerState {
 pub struct AlterPartitionResponse {
     /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
-    /// Error of the whole request, such as STALE_BROKER_EPOCH or NOT_CONTROLLER; 0 for none.
+    /// Top-level error code, such as STALE_BROKER_EPOCH or NOT_CONTROLLER; 0 for none.
     pub error_code: ErrorCode,
     /// Outcome for each topic of the request.
     pub topics: Vec<ResponseTopicData>,
@@ -121,8 +122,8 @@ pub struct ResponseTopicData {
 pub struct ResponsePartitionData {
     /// Partition index.
     pub partition_index: i32,
-    /// Error of this partition; INELIGIBLE_REPLICA if a member of the new ISR is fenced or shutting
-    /// down (KIP-841).
+    /// Error code for this partition; INELIGIBLE_REPLICA if a member of the new ISR is fenced or
+    /// shutting down (KIP-841).
     pub error_code: ErrorCode,
     /// Node id of the partition's leader.
     #[kafka(entity = "brokerId")]

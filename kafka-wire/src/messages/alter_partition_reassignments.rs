@@ -64,7 +64,7 @@ pub struct AlterPartitionReassignmentsResponse {
     #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", default = true, ignorable)]
     pub allow_replication_factor_change: bool,
-    /// Error of the whole request; 0 for none.
+    /// Top-level error code; 0 for none.
     pub error_code: ErrorCode,
     /// Human-readable error message; null if there is none.
     #[kafka(default = empty)]
@@ -94,7 +94,7 @@ pub struct ReassignableTopicResponse {
 pub struct ReassignablePartitionResponse {
     /// Partition index.
     pub partition_index: i32,
-    /// Error of this move; NO_REASSIGNMENT_IN_PROGRESS if there was nothing to cancel.
+    /// Error code for this move; NO_REASSIGNMENT_IN_PROGRESS if there was nothing to cancel.
     pub error_code: ErrorCode,
     /// Human-readable error message; null if there is none.
     #[kafka(default = empty)]

@@ -75,8 +75,8 @@ pub struct AlterReplicaLogDirTopicResult {
 pub struct AlterReplicaLogDirPartitionResult {
     /// Partition index.
     pub partition_index: i32,
-    /// Error of this replica; LOG_DIR_NOT_FOUND if the broker does not have the directory, 0 for
-    /// none.
+    /// Error code for this replica; LOG_DIR_NOT_FOUND if the broker does not have the directory, 0
+    /// for none.
     pub error_code: ErrorCode,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,

@@ -41,7 +41,7 @@ pub struct AlterShareGroupOffsetsRequestTopic {
 pub struct AlterShareGroupOffsetsRequestPartition {
     /// Partition index.
     pub partition_index: i32,
-    /// Offset of the first record that the share group is to read.
+    /// Offset of the first record that the share group should read.
     pub start_offset: i64,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,
@@ -54,7 +54,7 @@ pub struct AlterShareGroupOffsetsRequestPartition {
 pub struct AlterShareGroupOffsetsResponse {
     /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
-    /// Error of the whole request, such as NON_EMPTY_GROUP while the group has members; 0 for none.
+    /// Top-level error code, such as NON_EMPTY_GROUP while the group has members; 0 for none.
     pub error_code: ErrorCode,
     /// Human-readable error message; null if there is none.
     #[kafka(default = null)]
@@ -86,7 +86,7 @@ pub struct AlterShareGroupOffsetsResponseTopic {
 pub struct AlterShareGroupOffsetsResponsePartition {
     /// Partition index.
     pub partition_index: i32,
-    /// Error of setting this partition's start offset; 0 for none.
+    /// Error code from setting this partition's start offset; 0 for none.
     pub error_code: ErrorCode,
     /// Human-readable error message; null if there is none.
     #[kafka(default = null)]

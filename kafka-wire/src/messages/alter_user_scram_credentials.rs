@@ -39,7 +39,7 @@ pub struct ScramCredentialUpsertion {
     pub name: KafkaString,
     /// Mechanism that the credential is for: 1 SCRAM-SHA-256, 2 SCRAM-SHA-512.
     pub mechanism: i8,
-    /// Rounds of hashing; Kafka accepts 4096 to 16384.
+    /// Hash iteration count; Kafka accepts 4096 to 16384.
     pub iterations: i32,
     /// Random salt that the client has chosen.
     pub salt: SecretBytes,
@@ -69,7 +69,7 @@ pub struct AlterUserScramCredentialsResponse {
 pub struct AlterUserScramCredentialsResult {
     /// User from the request.
     pub user: KafkaString,
-    /// Error of this user's changes, such as UNACCEPTABLE_CREDENTIAL; 0 for none.
+    /// Error code for this user's changes, such as UNACCEPTABLE_CREDENTIAL; 0 for none.
     pub error_code: ErrorCode,
     /// Human-readable error message; null if there is none.
     #[kafka(default = empty)]

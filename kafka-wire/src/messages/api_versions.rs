@@ -1,6 +1,6 @@
 //! ApiVersions: tells which APIs, in which versions, and which features a node supports. API key
 //! 18; KIP-35, KIP-584. It is the first request on a connection; a node that does not know the
-//! request's version answers in version 0 (KIP-511).
+//! request's version responds in version 0 (KIP-511).
 
 use alloc::vec::Vec;
 
@@ -23,11 +23,11 @@ pub struct ApiVersionsRequest {
     #[kafka(versions = "3+", ignorable)]
     pub client_software_version: KafkaString,
     /// Cluster that the client expects to reach; null if not known yet. A node of another cluster
-    /// answers REBOOTSTRAP_REQUIRED (KIP-1242).
+    /// returns REBOOTSTRAP_REQUIRED (KIP-1242).
     #[cfg_attr(doc, doc = "Only in versions 5+.")]
     #[kafka(versions = "5+", default = null, ignorable)]
     pub cluster_id: Option<KafkaString>,
-    /// Node that the client expects to reach; -1 if not known yet. Another node answers
+    /// Node that the client expects to reach; -1 if not known yet. Another node returns
     /// REBOOTSTRAP_REQUIRED (KIP-1242).
     #[cfg_attr(doc, doc = "Only in versions 5+.")]
     #[kafka(versions = "5+", default = -1, ignorable)]
@@ -106,7 +106,7 @@ pub struct SupportedFeatureKey {
     pub unknown_tagged_fields: TaggedFields,
 }
 
-/// Level of one feature that holds for the whole cluster (KIP-584).
+/// Level of one feature that applies to the whole cluster (KIP-584).
 #[derive(Clone, KafkaMessage)]
 #[kafka(std_traits)]
 #[kafka(versions = "3+")]

@@ -70,7 +70,7 @@ pub struct RequestPartitionData {
 pub struct AssignReplicasToDirsResponse {
     /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
-    /// Error of the whole request; 0 for none.
+    /// Top-level error code; 0 for none.
     pub error_code: ErrorCode,
     /// Outcome for each directory of the request.
     pub directories: Vec<ResponseDirectoryData>,
@@ -111,7 +111,7 @@ pub struct ResponseTopicData {
 pub struct ResponsePartitionData {
     /// Partition index.
     pub partition_index: i32,
-    /// Error of this assignment; NOT_LEADER_OR_FOLLOWER if the broker has no replica of the
+    /// Error code for this assignment; NOT_LEADER_OR_FOLLOWER if the broker has no replica of the
     /// partition, 0 for none.
     pub error_code: ErrorCode,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

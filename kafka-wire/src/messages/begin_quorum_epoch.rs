@@ -7,7 +7,7 @@ use uuid::Uuid;
 
 use crate::{ErrorCode, KafkaMessage, KafkaString, TaggedFields};
 
-/// Sent by a newly elected leader of the KRaft quorum to each voter until it answers or fetches.
+/// Sent by a newly elected leader of the KRaft quorum to each voter until it responds or fetches.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(request, api_key = 53, versions = "0-1", flexible = "1+")]
@@ -88,9 +88,9 @@ pub struct LeaderEndpoint {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 53, versions = "0-1", flexible = "1+")]
 pub struct BeginQuorumEpochResponse {
-    /// Error of the whole request, such as INCONSISTENT_CLUSTER_ID; 0 for none.
+    /// Top-level error code, such as INCONSISTENT_CLUSTER_ID; 0 for none.
     pub error_code: ErrorCode,
-    /// The voter's answer for each topic.
+    /// The voter's response for each topic.
     pub topics: Vec<ResponseTopicData>,
     /// Addresses of the leaders named in `topics` (KIP-853).
     #[cfg_attr(doc, doc = "Only in versions 1+.")]
@@ -100,7 +100,7 @@ pub struct BeginQuorumEpochResponse {
     pub unknown_tagged_fields: TaggedFields,
 }
 
-/// The voter's answer for the partitions of one topic.
+/// The voter's response for the partitions of one topic.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(name = "TopicData")]
@@ -108,7 +108,7 @@ pub struct ResponseTopicData {
     /// Topic name.
     #[kafka(entity = "topicName")]
     pub topic_name: KafkaString,
-    /// The voter's answer for each partition.
+    /// The voter's response for each partition.
     pub partitions: Vec<ResponsePartitionData>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,
@@ -132,7 +132,7 @@ pub struct ResponsePartitionData {
     pub unknown_tagged_fields: TaggedFields,
 }
 
-/// Address of a leader that the answering voter knows.
+/// Address of a leader that the responding voter knows.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(versions = "1+")]

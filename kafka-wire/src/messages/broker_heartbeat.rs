@@ -1,4 +1,4 @@
-//! BrokerHeartbeat: a broker keeps its registration alive, and asks to be fenced or shut down. API
+//! BrokerHeartbeat: keeps a broker's registration alive, and can request fencing or shutdown. API
 //! key 63; KIP-631.
 
 use alloc::vec::Vec;
@@ -22,7 +22,7 @@ pub struct BrokerHeartbeatRequest {
     pub broker_epoch: i64,
     /// Offset of the last metadata record that the broker has applied.
     pub current_metadata_offset: i64,
-    /// True while the broker wants to stay or become fenced, so that it leads nothing.
+    /// True while the broker wants to stay or become fenced, so that it leads no partitions.
     pub want_fence: bool,
     /// True when the broker asks for a controlled shutdown.
     pub want_shut_down: bool,
@@ -46,11 +46,11 @@ pub struct BrokerHeartbeatRequest {
 pub struct BrokerHeartbeatResponse {
     /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
-    /// Error of the whole request; 0 for none.
+    /// Top-level error code; 0 for none.
     pub error_code: ErrorCode,
     /// True if the broker has nearly caught up with the metadata log.
     pub is_caught_up: bool,
-    /// True while the broker is fenced: clients do not see it and it leads nothing.
+    /// True while the broker is fenced: clients do not see it and it leads no partitions.
     #[kafka(default = true)]
     pub is_fenced: bool,
     /// True once the broker may stop, because its leaderships have moved.

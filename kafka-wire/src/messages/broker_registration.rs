@@ -83,8 +83,8 @@ pub struct Feature {
 pub struct BrokerRegistrationResponse {
     /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
-    /// Error of the registration; DUPLICATE_BROKER_REGISTRATION while another process is registered
-    /// under the id.
+    /// Error code for the registration; DUPLICATE_BROKER_REGISTRATION while another process is
+    /// registered under the id.
     pub error_code: ErrorCode,
     /// Epoch of the new registration, which the broker sends with later requests; -1 on error.
     #[kafka(default = -1)]

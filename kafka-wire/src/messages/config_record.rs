@@ -14,7 +14,7 @@ pub struct ConfigRecord {
     pub resource_name: KafkaString,
     /// Config key, such as `cleanup.policy`.
     pub name: KafkaString,
-    /// Value as text; null removes the config, so that the default holds again.
+    /// Value as text; null removes the config, so that the default applies again.
     #[kafka(default = empty)]
     pub value: Option<KafkaString>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

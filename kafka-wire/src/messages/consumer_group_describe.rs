@@ -40,7 +40,7 @@ pub struct ConsumerGroupDescribeResponse {
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct DescribedGroup {
-    /// Error of this group, such as GROUP_ID_NOT_FOUND; 0 for none.
+    /// Error code for this group, such as GROUP_ID_NOT_FOUND; 0 for none.
     pub error_code: ErrorCode,
     /// Human-readable error message; null if there is none.
     #[kafka(default = null)]

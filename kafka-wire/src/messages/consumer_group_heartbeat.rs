@@ -73,8 +73,8 @@ pub struct RequestTopicPartitions {
 pub struct ConsumerGroupHeartbeatResponse {
     /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
-    /// Error of the heartbeat; after FENCED_MEMBER_EPOCH or UNKNOWN_MEMBER_ID the member gives up
-    /// its partitions and joins again.
+    /// Error code for the heartbeat; after FENCED_MEMBER_EPOCH or UNKNOWN_MEMBER_ID the member
+    /// releases its partitions and rejoins.
     pub error_code: ErrorCode,
     /// Human-readable error message; null if there is none.
     #[kafka(default = null)]
@@ -84,7 +84,7 @@ pub struct ConsumerGroupHeartbeatResponse {
     pub member_id: Option<KafkaString>,
     /// Epoch that the member sends with its next heartbeat.
     pub member_epoch: i32,
-    /// Milliseconds until the member is to send its next heartbeat.
+    /// Milliseconds until the member should send its next heartbeat.
     pub heartbeat_interval_ms: i32,
     /// Partitions that the member should hold; null if they have not changed.
     #[kafka(default = null)]

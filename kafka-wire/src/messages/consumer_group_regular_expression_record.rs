@@ -29,7 +29,7 @@ pub struct ConsumerGroupRegularExpressionValue {
     pub topics: Vec<KafkaString>,
     /// Version of the cluster metadata that the expression was matched against.
     pub version: i64,
-    /// When the expression was matched, in milliseconds since 1970.
+    /// When the expression was matched, in milliseconds since the Unix epoch.
     pub timestamp: i64,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,

@@ -16,12 +16,12 @@ pub struct ConsumerGroupTargetAssignmentMemberKey {
     /// Consumer group that the target assignment belongs to.
     #[kafka(versions = "0")]
     pub group_id: KafkaString,
-    /// Member that is to hold the partitions.
+    /// Member that should hold the partitions.
     #[kafka(versions = "0")]
     pub member_id: KafkaString,
 }
 
-/// Partitions that the member is to hold once the group has rebalanced.
+/// Partitions that the member should hold once the group has rebalanced.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(coordinator_value, api_key = 7, versions = "0", flexible = "0+")]

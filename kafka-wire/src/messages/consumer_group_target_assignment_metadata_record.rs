@@ -23,8 +23,8 @@ pub struct ConsumerGroupTargetAssignmentMetadataValue {
     /// Group epoch of the target assignment. If it is below the group's epoch, the assignment must
     /// be recomputed.
     pub assignment_epoch: i32,
-    /// When the assignment was computed, in milliseconds since 1970; 0 in records before Kafka 4.3
-    /// (KIP-1263).
+    /// When the assignment was computed, in milliseconds since the Unix epoch; 0 in records before
+    /// Kafka 4.3 (KIP-1263).
     #[kafka(tagged = 0, ignorable)]
     pub assignment_timestamp: i64,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

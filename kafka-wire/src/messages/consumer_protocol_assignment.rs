@@ -11,7 +11,7 @@ use crate::{KafkaBytes, KafkaMessage, KafkaString};
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(data, versions = "0-3", flexible = "none")]
 pub struct ConsumerProtocolAssignment {
-    /// Topics with the partitions that the consumer is to read.
+    /// Topics with the partitions that the consumer should read.
     pub assigned_partitions: Vec<TopicPartition>,
     /// Data of the assignor itself, such as the state of a sticky one; null for none.
     #[kafka(default = null)]
@@ -25,6 +25,6 @@ pub struct TopicPartition {
     /// Topic name.
     #[kafka(map_key, entity = "topicName")]
     pub topic: KafkaString,
-    /// Indexes of the partitions that the consumer is to read.
+    /// Indexes of the partitions that the consumer should read.
     pub partitions: Vec<i32>,
 }

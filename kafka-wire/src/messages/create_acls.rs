@@ -28,9 +28,9 @@ pub struct AclCreation {
     /// How the name is to be matched: 3 literally, 4 as a prefix (KIP-290).
     #[kafka(versions = "1+", default = 3)]
     pub resource_pattern_type: i8,
-    /// Principal that the new ACL concerns, such as `User:alice`; `User:*` for everybody.
+    /// Principal that the new ACL applies to, such as `User:alice`; `User:*` for everybody.
     pub principal: KafkaString,
-    /// IP address that the new ACL concerns; `*` for any.
+    /// IP address that the new ACL applies to; `*` for any.
     pub host: KafkaString,
     /// Operation to allow or deny: 2 all, 3 read, 4 write, 5 create, 6 delete, 7 alter, 8 describe,
     /// 9 cluster action, 10 describe configs, 11 alter configs, 12 idempotent write, 13 create
@@ -59,7 +59,8 @@ pub struct CreateAclsResponse {
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct AclCreationResult {
-    /// Error of adding this ACL; SECURITY_DISABLED if the cluster has no authorizer, 0 for none.
+    /// Error code from adding this ACL; SECURITY_DISABLED if the cluster has no authorizer, 0 for
+    /// none.
     pub error_code: ErrorCode,
     /// Human-readable error message; null if there is none.
     #[kafka(default = empty)]

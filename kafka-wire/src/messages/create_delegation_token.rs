@@ -39,12 +39,12 @@ pub struct CreatableRenewers {
     pub unknown_tagged_fields: TaggedFields,
 }
 
-/// The new token with its secret and its times.
+/// The new token, with its secret and timestamps.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 38, versions = "1-3", flexible = "2+")]
 pub struct CreateDelegationTokenResponse {
-    /// Error of the whole request; 0 for none.
+    /// Top-level error code; 0 for none.
     pub error_code: ErrorCode,
     /// Type of the principal who owns the token.
     pub principal_type: KafkaString,
@@ -58,15 +58,15 @@ pub struct CreateDelegationTokenResponse {
     #[cfg_attr(doc, doc = "Only in versions 3+.")]
     #[kafka(versions = "3+")]
     pub token_requester_principal_name: KafkaString,
-    /// When the token was issued, in milliseconds since 1970.
+    /// When the token was issued, in milliseconds since the Unix epoch.
     pub issue_timestamp_ms: i64,
-    /// When the token ends unless it is renewed, in milliseconds since 1970.
+    /// When the token expires unless it is renewed, in milliseconds since the Unix epoch.
     pub expiry_timestamp_ms: i64,
-    /// Time past which the token cannot be renewed, in milliseconds since 1970.
+    /// Time past which the token cannot be renewed, in milliseconds since the Unix epoch.
     pub max_timestamp_ms: i64,
     /// Id of the token; the user name when a client authenticates with it by SCRAM.
     pub token_id: KafkaString,
-    /// Secret of the token; in base64 the password when a client authenticates with it by SCRAM.
+    /// Secret of the token; its base64 form is the password for SCRAM authentication.
     pub hmac: SecretBytes,
     /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,

@@ -67,7 +67,8 @@ pub struct CreatePartitionsTopicResult {
     /// Topic name.
     #[kafka(entity = "topicName")]
     pub name: KafkaString,
-    /// Error of this topic; INVALID_PARTITIONS if it has as many partitions already, 0 for none.
+    /// Error code for this topic; INVALID_PARTITIONS if it already has at least that many
+    /// partitions, 0 for none.
     pub error_code: ErrorCode,
     /// Human-readable error message; null if there is none.
     #[kafka(default = null)]

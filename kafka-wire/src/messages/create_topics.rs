@@ -99,7 +99,7 @@ pub struct CreatableTopicResult {
     #[cfg_attr(doc, doc = "Only in versions 7+.")]
     #[kafka(versions = "7+", ignorable)]
     pub topic_id: Uuid,
-    /// Error of this topic; TOPIC_ALREADY_EXISTS if the name is taken, 0 for none.
+    /// Error code for this topic; TOPIC_ALREADY_EXISTS if the name is taken, 0 for none.
     pub error_code: ErrorCode,
     /// Human-readable error message; null if there is none.
     #[kafka(versions = "1+", default = empty, ignorable)]
@@ -140,8 +140,8 @@ pub struct CreatableTopicConfigs {
     /// True if the config cannot be changed at run time.
     #[cfg_attr(doc, doc = "Only in versions 5+.")]
     pub read_only: bool,
-    /// Origin of the value: 1 topic, 2 broker, 3 all brokers, 4 broker's file, 5 Kafka's default;
-    /// 0 or -1 if unknown.
+    /// Origin of the value: 1 topic, 2 broker, 3 all brokers, 4 static broker config, 5 Kafka's
+    /// default; 0 or -1 if unknown.
     #[cfg_attr(doc, doc = "Only in versions 5+.")]
     #[kafka(default = -1, ignorable)]
     pub config_source: i8,

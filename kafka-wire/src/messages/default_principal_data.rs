@@ -3,7 +3,7 @@
 
 use crate::{KafkaMessage, KafkaString, TaggedFields};
 
-/// Principal that Kafka's own principal builder has made, serialized for the controller.
+/// A principal from Kafka's default principal builder, serialized for the controller.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(data, versions = "0", flexible = "0+")]
@@ -12,8 +12,8 @@ pub struct DefaultPrincipalData {
     pub r#type: KafkaString,
     /// Name of the authenticated principal.
     pub name: KafkaString,
-    /// True if the principal authenticated with a delegation token; such a client gets no further
-    /// token.
+    /// True if the principal authenticated with a delegation token, and so cannot create more
+    /// tokens.
     pub token_authenticated: bool,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,

@@ -16,11 +16,11 @@ pub struct DelegationTokenRecord {
     pub requester: KafkaString,
     /// Principals who may renew the token besides its owner, such as `User:carol`.
     pub renewers: Vec<KafkaString>,
-    /// When the controller issued the token, in milliseconds since 1970.
+    /// When the controller issued the token, in milliseconds since the Unix epoch.
     pub issue_timestamp: i64,
-    /// Time beyond which the token cannot be renewed, in milliseconds since 1970.
+    /// Time beyond which the token cannot be renewed, in milliseconds since the Unix epoch.
     pub max_timestamp: i64,
-    /// When the token ends if it is not renewed, in milliseconds since 1970.
+    /// When the token expires if it is not renewed, in milliseconds since the Unix epoch.
     pub expiration_timestamp: i64,
     /// Random id of the token; the secret is derived from it and the cluster's key.
     pub token_id: KafkaString,

@@ -63,7 +63,7 @@ pub struct DeleteAclsResponse {
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct DeleteAclsFilterResult {
-    /// Error of this filter; 0 if its ACLs were looked up.
+    /// Error code for this filter; 0 if its ACLs were looked up.
     pub error_code: ErrorCode,
     /// Human-readable error message; null if there is none.
     #[kafka(default = empty)]
@@ -78,7 +78,7 @@ pub struct DeleteAclsFilterResult {
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct DeleteAclsMatchingAcl {
-    /// Error of removing this ACL; 0 if it was removed.
+    /// Error code from removing this ACL; 0 if it was removed.
     pub error_code: ErrorCode,
     /// Human-readable error message; null if there is none.
     #[kafka(default = empty)]
@@ -91,9 +91,9 @@ pub struct DeleteAclsMatchingAcl {
     /// How the ACL matched resource names: 3 literally, 4 as a prefix (KIP-290).
     #[kafka(versions = "1+", default = 3)]
     pub pattern_type: i8,
-    /// Principal that the ACL concerned, such as `User:alice`.
+    /// Principal that the ACL applied to, such as `User:alice`.
     pub principal: KafkaString,
-    /// IP address that the ACL concerned; `*` for any.
+    /// IP address that the ACL applied to; `*` for any.
     pub host: KafkaString,
     /// Operation of the ACL: 2 all, 3 read, 4 write, 5 create, 6 delete, 7 alter, 8 describe, 9
     /// cluster action, 10 describe configs, 11 alter configs, 12 idempotent write, 13 create

@@ -38,7 +38,7 @@ pub struct DeletableGroupResult {
     /// Group that was to be removed.
     #[kafka(map_key, entity = "groupId")]
     pub group_id: KafkaString,
-    /// Error of removing this group, such as NON_EMPTY_GROUP; 0 for none.
+    /// Error code from removing this group, such as NON_EMPTY_GROUP; 0 for none.
     pub error_code: ErrorCode,
     /// Human-readable error message; null if there is none.
     #[cfg_attr(doc, doc = "Only in versions 3+.")]

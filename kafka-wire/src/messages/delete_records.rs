@@ -79,7 +79,8 @@ pub struct DeleteRecordsPartitionResult {
     /// Smallest log start offset among the live replicas: nothing before it can be read any more;
     /// -1 on error.
     pub low_watermark: i64,
-    /// Error of this partition, such as OFFSET_OUT_OF_RANGE beyond the high watermark; 0 for none.
+    /// Error code for this partition, such as OFFSET_OUT_OF_RANGE beyond the high watermark; 0 for
+    /// none.
     pub error_code: ErrorCode,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,

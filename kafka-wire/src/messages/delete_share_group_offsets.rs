@@ -6,8 +6,7 @@ use uuid::Uuid;
 
 use crate::{ErrorCode, KafkaMessage, KafkaString, TaggedFields};
 
-/// Sent by an administrator to the group coordinator to forget what a share group without members
-/// has read.
+/// Sent by an administrator to the group coordinator to delete the offsets of an empty share group.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(request, api_key = 92, versions = "0", flexible = "0+")]
@@ -40,7 +39,7 @@ pub struct DeleteShareGroupOffsetsRequestTopic {
 pub struct DeleteShareGroupOffsetsResponse {
     /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
-    /// Error of the whole request, such as NON_EMPTY_GROUP or GROUP_ID_NOT_FOUND; 0 for none.
+    /// Top-level error code, such as NON_EMPTY_GROUP or GROUP_ID_NOT_FOUND; 0 for none.
     pub error_code: ErrorCode,
     /// Human-readable error message; null if there is none.
     #[kafka(default = null)]
@@ -60,7 +59,7 @@ pub struct DeleteShareGroupOffsetsResponseTopic {
     pub topic_name: KafkaString,
     /// Topic id (KIP-516).
     pub topic_id: Uuid,
-    /// Error of removing the share group's offsets in this topic; 0 for none.
+    /// Error code from removing the share group's offsets in this topic; 0 for none.
     pub error_code: ErrorCode,
     /// Human-readable error message; null if there is none.
     #[kafka(default = null)]

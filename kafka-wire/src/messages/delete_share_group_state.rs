@@ -73,7 +73,7 @@ pub struct DeleteStateResult {
 pub struct PartitionResult {
     /// Partition index.
     pub partition: i32,
-    /// Error of removing this share-partition's state, such as NOT_COORDINATOR; 0 for none.
+    /// Error code from removing this share-partition's state, such as NOT_COORDINATOR; 0 for none.
     pub error_code: ErrorCode,
     /// Human-readable error message; null if there is none.
     #[kafka(default = null)]

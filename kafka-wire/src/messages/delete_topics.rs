@@ -67,7 +67,7 @@ pub struct DeletableTopicResult {
     #[cfg_attr(doc, doc = "Only in versions 6+.")]
     #[kafka(versions = "6+", ignorable)]
     pub topic_id: Uuid,
-    /// Error of removing this topic, such as TOPIC_DELETION_DISABLED; 0 for none.
+    /// Error code from removing this topic, such as TOPIC_DELETION_DISABLED; 0 for none.
     pub error_code: ErrorCode,
     /// Human-readable error message; null if there is none.
     #[cfg_attr(doc, doc = "Only in versions 5+.")]

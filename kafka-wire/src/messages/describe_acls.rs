@@ -43,7 +43,7 @@ pub struct DescribeAclsRequest {
 pub struct DescribeAclsResponse {
     /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
-    /// Error of the whole request; SECURITY_DISABLED if the cluster has no authorizer, 0 for none.
+    /// Top-level error code; SECURITY_DISABLED if the cluster has no authorizer, 0 for none.
     pub error_code: ErrorCode,
     /// Human-readable error message; null if there is none.
     #[kafka(default = empty)]
@@ -76,9 +76,9 @@ pub struct DescribeAclsResource {
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct AclDescription {
-    /// Principal that the ACL concerns, such as `User:alice`.
+    /// Principal that the ACL applies to, such as `User:alice`.
     pub principal: KafkaString,
-    /// IP address that the ACL concerns; `*` for any.
+    /// IP address that the ACL applies to; `*` for any.
     pub host: KafkaString,
     /// What is denied or allowed: 2 all, 3 read, 4 write, 5 create, 6 delete, 7 alter, 8 describe,
     /// 9 cluster action, 10 describe configs, 11 alter configs, 12 idempotent write, 13 create

@@ -40,7 +40,7 @@ pub struct ComponentData {
 pub struct DescribeClientQuotasResponse {
     /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
-    /// Error of the whole request; 0 for none.
+    /// Top-level error code; 0 for none.
     pub error_code: ErrorCode,
     /// Human-readable error message; null if there is none.
     #[kafka(default = empty)]
@@ -83,7 +83,7 @@ pub struct EntityData {
 pub struct ValueData {
     /// Name of the quota, such as `consumer_byte_rate`.
     pub key: KafkaString,
-    /// Limit in the unit of the quota, such as bytes a second.
+    /// Limit in the unit of the quota, such as bytes per second.
     pub value: f64,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,

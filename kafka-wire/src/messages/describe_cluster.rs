@@ -31,8 +31,8 @@ pub struct DescribeClusterRequest {
 pub struct DescribeClusterResponse {
     /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
-    /// Error of the whole request; MISMATCHED_ENDPOINT_TYPE if the node is not of the requested
-    /// type, 0 for none.
+    /// Top-level error code; MISMATCHED_ENDPOINT_TYPE if the node is not of the requested type, 0
+    /// for none.
     pub error_code: ErrorCode,
     /// Human-readable error message; null if there is none.
     #[kafka(default = null)]
@@ -41,7 +41,7 @@ pub struct DescribeClusterResponse {
     #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", default = 1)]
     pub endpoint_type: i8,
-    /// Cluster that the answering node belongs to.
+    /// Cluster that the responding node belongs to.
     pub cluster_id: KafkaString,
     /// Node id of the active controller; -1 if unknown. A KRaft broker names any live broker, which
     /// forwards requests.

@@ -55,7 +55,7 @@ pub struct DescribeConfigsResponse {
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct DescribeConfigsResult {
-    /// Error of this resource, such as UNKNOWN_TOPIC_OR_PARTITION; 0 for none.
+    /// Error code for this resource, such as UNKNOWN_TOPIC_OR_PARTITION; 0 for none.
     pub error_code: ErrorCode,
     /// Human-readable error message; null if there is none.
     #[kafka(default = empty)]
@@ -65,7 +65,7 @@ pub struct DescribeConfigsResult {
     pub resource_type: i8,
     /// Resource that the configs belong to.
     pub resource_name: KafkaString,
-    /// Configs of the resource, also those that are not overridden.
+    /// Configs of the resource, including those that are not overridden.
     pub configs: Vec<DescribeConfigsResourceResult>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,
@@ -82,8 +82,8 @@ pub struct DescribeConfigsResourceResult {
     pub value: Option<KafkaString>,
     /// True if only a restart of the broker can change the config.
     pub read_only: bool,
-    /// Where the value comes from: 1 topic, 2 broker, 3 all brokers, 4 broker's file, 5 Kafka's
-    /// default, 6 broker loggers, 7 client metrics, 8 group; 0 or -1 if unknown.
+    /// Where the value comes from: 1 topic, 2 broker, 3 all brokers, 4 static broker config, 5
+    /// Kafka's default, 6 broker loggers, 7 client metrics, 8 group; 0 or -1 if unknown.
     #[kafka(versions = "1+", default = -1, ignorable)]
     pub config_source: i8,
     /// True for passwords and the like, whose `value` is always null.
@@ -115,8 +115,8 @@ pub struct DescribeConfigsSynonym {
     /// Value in this source, as text; null if it is sensitive.
     #[kafka(default = empty)]
     pub value: Option<KafkaString>,
-    /// Config source: 1 topic, 2 broker, 3 all brokers, 4 broker's file, 5 Kafka's default, 6
-    /// broker loggers, 7 client metrics, 8 group.
+    /// Config source: 1 topic, 2 broker, 3 all brokers, 4 static broker config, 5 Kafka's default,
+    /// 6 broker loggers, 7 client metrics, 8 group.
     pub source: i8,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,

@@ -34,7 +34,7 @@ pub struct DescribeDelegationTokenOwner {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 41, versions = "1-3", flexible = "2+")]
 pub struct DescribeDelegationTokenResponse {
-    /// Error of the whole request; 0 for none.
+    /// Top-level error code; 0 for none.
     pub error_code: ErrorCode,
     /// Tokens that matched.
     pub tokens: Vec<DescribedDelegationToken>,
@@ -60,11 +60,11 @@ pub struct DescribedDelegationToken {
     #[cfg_attr(doc, doc = "Only in versions 3+.")]
     #[kafka(versions = "3+")]
     pub token_requester_principal_name: KafkaString,
-    /// When the token was made, in milliseconds since 1970.
+    /// When the token was made, in milliseconds since the Unix epoch.
     pub issue_timestamp: i64,
-    /// When the token expires unless it is renewed, in milliseconds since 1970.
+    /// When the token expires unless it is renewed, in milliseconds since the Unix epoch.
     pub expiry_timestamp: i64,
-    /// Time beyond which the token cannot be renewed, in milliseconds since 1970.
+    /// Time beyond which the token cannot be renewed, in milliseconds since the Unix epoch.
     pub max_timestamp: i64,
     /// Id of the token; a client sends it as its SCRAM user name.
     pub token_id: KafkaString,

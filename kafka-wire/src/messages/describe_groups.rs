@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 use crate::{ErrorCode, KafkaBytes, KafkaMessage, KafkaString, TaggedFields};
 
 /// Sent by an admin client to the group coordinator to describe classic groups;
-/// ConsumerGroupDescribe is for groups of KIP-848.
+/// ConsumerGroupDescribe is for KIP-848 groups.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(request, api_key = 15, versions = "0-6", flexible = "5+")]
@@ -41,8 +41,8 @@ pub struct DescribeGroupsResponse {
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct DescribedGroup {
-    /// Error of this classic group; GROUP_ID_NOT_FOUND from version 6 if there is no such group
-    /// (KIP-1043).
+    /// Error code for this classic group; GROUP_ID_NOT_FOUND from version 6 if there is no such
+    /// group (KIP-1043).
     pub error_code: ErrorCode,
     /// Human-readable error message; null if there is none.
     #[cfg_attr(doc, doc = "Only in versions 6+.")]

@@ -38,7 +38,7 @@ pub struct DescribableLogDirTopic {
 pub struct DescribeLogDirsResponse {
     /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
-    /// Error of the whole request; 0 for none.
+    /// Top-level error code; 0 for none.
     #[cfg_attr(doc, doc = "Only in versions 3+.")]
     #[kafka(versions = "3+", ignorable)]
     pub error_code: ErrorCode,
@@ -52,7 +52,7 @@ pub struct DescribeLogDirsResponse {
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct DescribeLogDirsResult {
-    /// Error of this directory; KAFKA_STORAGE_ERROR if it has failed, 0 for none.
+    /// Error code for this directory; KAFKA_STORAGE_ERROR if it has failed, 0 for none.
     pub error_code: ErrorCode,
     /// Absolute path of the directory.
     pub log_dir: KafkaString,

@@ -62,7 +62,8 @@ pub struct TopicResponse {
 pub struct PartitionResponse {
     /// Partition index.
     pub partition_index: i32,
-    /// Error of this partition; NOT_LEADER_OR_FOLLOWER if the broker does not lead it, 0 for none.
+    /// Error code for this partition; NOT_LEADER_OR_FOLLOWER if the broker does not lead it, 0 for
+    /// none.
     pub error_code: ErrorCode,
     /// Human-readable error message; null if there is none.
     #[kafka(default = null)]
@@ -85,7 +86,8 @@ pub struct ProducerState {
     /// Sequence number of the producer's last record; -1 if it has none.
     #[kafka(default = -1)]
     pub last_sequence: i32,
-    /// Timestamp of the producer's last batch, in milliseconds since 1970; -1 if it has none.
+    /// Timestamp of the producer's last batch, in milliseconds since the Unix epoch; -1 if it has
+    /// none.
     #[kafka(default = -1)]
     pub last_timestamp: i64,
     /// Epoch of the transaction coordinator that wrote the producer's last marker.

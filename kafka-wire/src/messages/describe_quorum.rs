@@ -7,7 +7,7 @@ use uuid::Uuid;
 use crate::{ErrorCode, KafkaMessage, KafkaString, TaggedFields};
 
 /// Sent by an admin client to see how far each replica of the metadata log has caught up; the
-/// quorum's leader answers.
+/// quorum's leader responds.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(request, api_key = 55, versions = "0-2", flexible = "0+")]
@@ -49,7 +49,7 @@ pub struct RequestPartitionData {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 55, versions = "0-2", flexible = "0+")]
 pub struct DescribeQuorumResponse {
-    /// Error of the whole request; 0 for none.
+    /// Top-level error code; 0 for none.
     pub error_code: ErrorCode,
     /// Human-readable error message; null if there is none.
     #[cfg_attr(doc, doc = "Only in versions 2+.")]
@@ -86,7 +86,8 @@ pub struct ResponseTopicData {
 pub struct ResponsePartitionData {
     /// Partition index.
     pub partition_index: i32,
-    /// Error of this partition; NOT_LEADER_OR_FOLLOWER if the node is not the leader, 0 for none.
+    /// Error code for this partition; NOT_LEADER_OR_FOLLOWER if the node is not the leader, 0 for
+    /// none.
     pub error_code: ErrorCode,
     /// Human-readable error message; null if there is none.
     #[cfg_attr(doc, doc = "Only in versions 2+.")]
@@ -120,13 +121,13 @@ pub struct ReplicaState {
     pub replica_directory_id: Uuid,
     /// Offset after the replica's last record; -1 if unknown.
     pub log_end_offset: i64,
-    /// When the replica last fetched, by the leader's clock in milliseconds since 1970; -1 if
-    /// unknown (KIP-836).
+    /// When the replica last fetched, by the leader's clock in milliseconds since the Unix epoch;
+    /// -1 if unknown (KIP-836).
     #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", default = -1, ignorable)]
     pub last_fetch_timestamp: i64,
-    /// When the replica last had the whole log, by the leader's clock in milliseconds since 1970;
-    /// -1 if unknown (KIP-836).
+    /// When the replica last had the whole log, by the leader's clock in milliseconds since the
+    /// Unix epoch; -1 if unknown (KIP-836).
     #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", default = -1, ignorable)]
     pub last_caught_up_timestamp: i64,

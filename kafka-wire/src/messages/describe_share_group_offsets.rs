@@ -68,7 +68,7 @@ pub struct DescribeShareGroupOffsetsResponseGroup {
     pub group_id: KafkaString,
     /// Topics with the share group's offsets.
     pub topics: Vec<DescribeShareGroupOffsetsResponseTopic>,
-    /// Error of this share group, such as GROUP_ID_NOT_FOUND; 0 for none.
+    /// Error code for this share group, such as GROUP_ID_NOT_FOUND; 0 for none.
     pub error_code: ErrorCode,
     /// Human-readable error message; null if there is none.
     #[kafka(default = null)]
@@ -103,11 +103,11 @@ pub struct DescribeShareGroupOffsetsResponsePartition {
     pub start_offset: i64,
     /// Epoch of the partition's leader that was stored with the start offset.
     pub leader_epoch: i32,
-    /// Records that the share group has still to deliver; -1 if unknown (KIP-1226).
+    /// Records that the share group has yet to deliver; -1 if unknown (KIP-1226).
     #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", default = -1, ignorable)]
     pub lag: i64,
-    /// Error of looking up this partition; 0 for none.
+    /// Error code from looking up this partition; 0 for none.
     pub error_code: ErrorCode,
     /// Human-readable error message; null if there is none.
     #[kafka(default = null)]

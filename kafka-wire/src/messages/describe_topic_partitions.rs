@@ -71,7 +71,7 @@ pub struct DescribeTopicPartitionsResponse {
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct DescribeTopicPartitionsResponseTopic {
-    /// Error of this topic, such as UNKNOWN_TOPIC_OR_PARTITION; 0 for none.
+    /// Error code for this topic, such as UNKNOWN_TOPIC_OR_PARTITION; 0 for none.
     pub error_code: ErrorCode,
     /// Topic name; null if unknown.
     #[kafka(default = empty, map_key, entity = "topicName")]
@@ -96,7 +96,7 @@ pub struct DescribeTopicPartitionsResponseTopic {
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct DescribeTopicPartitionsResponsePartition {
-    /// Error of this partition; LEADER_NOT_AVAILABLE if it has no leader, 0 for none.
+    /// Error code for this partition; LEADER_NOT_AVAILABLE if it has no leader, 0 for none.
     pub error_code: ErrorCode,
     /// Partition index.
     pub partition_index: i32,

@@ -34,8 +34,8 @@ pub struct DescribeTransactionsResponse {
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct TransactionState {
-    /// Error of this transactional id; TRANSACTIONAL_ID_NOT_FOUND if the coordinator does not know
-    /// it, 0 for none.
+    /// Error code for this transactional id; TRANSACTIONAL_ID_NOT_FOUND if the coordinator does not
+    /// know it, 0 for none.
     pub error_code: ErrorCode,
     /// Transactional id that is described.
     #[kafka(entity = "transactionalId")]
@@ -43,9 +43,9 @@ pub struct TransactionState {
     /// `Empty`, `Ongoing`, `PrepareCommit`, `PrepareAbort`, `CompleteCommit`, `CompleteAbort`,
     /// `PrepareEpochFence` or `Dead`.
     pub transaction_state: KafkaString,
-    /// Milliseconds that the producer allows a transaction; after them the coordinator aborts it.
+    /// The producer's transaction timeout in milliseconds, after which the coordinator aborts it.
     pub transaction_timeout_ms: i32,
-    /// When the transaction began, in milliseconds since 1970; -1 if none has begun.
+    /// When the transaction began, in milliseconds since the Unix epoch; -1 if none has begun.
     pub transaction_start_time_ms: i64,
     /// Producer id that the transactional id has now.
     #[kafka(entity = "producerId")]

@@ -35,7 +35,7 @@ pub struct UserName {
 pub struct DescribeUserScramCredentialsResponse {
     /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
-    /// Error of the whole request; 0 for none.
+    /// Top-level error code; 0 for none.
     pub error_code: ErrorCode,
     /// Human-readable error message; null if there is none.
     #[kafka(default = empty)]
@@ -52,7 +52,7 @@ pub struct DescribeUserScramCredentialsResponse {
 pub struct DescribeUserScramCredentialsResult {
     /// User who has the credentials.
     pub user: KafkaString,
-    /// Error of this user; RESOURCE_NOT_FOUND if there are no credentials, 0 for none.
+    /// Error code for this user; RESOURCE_NOT_FOUND if there are no credentials, 0 for none.
     pub error_code: ErrorCode,
     /// Human-readable error message; null if there is none.
     #[kafka(default = empty)]
@@ -69,7 +69,7 @@ pub struct DescribeUserScramCredentialsResult {
 pub struct CredentialInfo {
     /// Mechanism of the credential: 1 SCRAM-SHA-256, 2 SCRAM-SHA-512.
     pub mechanism: i8,
-    /// Rounds of hashing that the credential was made with.
+    /// Hash iteration count used to derive the credential.
     pub iterations: i32,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,

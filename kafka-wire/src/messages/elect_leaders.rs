@@ -46,7 +46,7 @@ pub struct TopicPartitions {
 pub struct ElectLeadersResponse {
     /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
-    /// Error of the whole request; 0 for none.
+    /// Top-level error code; 0 for none.
     #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+")]
     pub error_code: ErrorCode,
@@ -75,8 +75,8 @@ pub struct ReplicaElectionResult {
 pub struct PartitionResult {
     /// Index of the partition with the election.
     pub partition_id: i32,
-    /// Error of this election; ELECTION_NOT_NEEDED if the leader is already the right one, 0 for
-    /// none.
+    /// Error code for this election; ELECTION_NOT_NEEDED if the leader is already the right one, 0
+    /// for none.
     pub error_code: ErrorCode,
     /// Human-readable error message; null if there is none.
     #[kafka(default = empty)]

@@ -105,7 +105,7 @@ pub struct LeaderEndpoint {
 #[kafka(inline, std_traits)]
 #[kafka(response, api_key = 54, versions = "0-1", flexible = "1+")]
 pub struct EndQuorumEpochResponse {
-    /// Error of the whole request; 0 for none.
+    /// Top-level error code; 0 for none.
     pub error_code: ErrorCode,
     /// The voter's state for each topic that lost its leader.
     pub topics: Vec<ResponseTopicData>,
@@ -138,7 +138,8 @@ pub struct ResponseTopicData {
 pub struct ResponsePartitionData {
     /// Partition index.
     pub partition_index: i32,
-    /// Error of this partition; FENCED_LEADER_EPOCH if the voter knows a newer epoch, 0 for none.
+    /// Error code for this partition; FENCED_LEADER_EPOCH if the voter knows a newer epoch, 0 for
+    /// none.
     pub error_code: ErrorCode,
     /// Node id of the leader that the voter knows; -1 for none.
     #[kafka(entity = "brokerId")]

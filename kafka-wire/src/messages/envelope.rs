@@ -2,7 +2,7 @@
 
 use crate::{ErrorCode, KafkaBytes, KafkaMessage, SecretBytes, TaggedFields};
 
-/// Sent by a broker to the active controller, around a client's request that only the controller
+/// Sent by a broker to the active controller to forward a client request that only the controller
 /// can handle.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
@@ -29,7 +29,7 @@ pub struct EnvelopeResponse {
     /// Response for the client: header and body; null on error.
     #[kafka(default = null)]
     pub response_data: Option<SecretBytes>,
-    /// Error of the envelope itself, such as NOT_CONTROLLER; the client's own errors are in
+    /// Error code for the envelope itself, such as NOT_CONTROLLER; the client's own errors are in
     /// `response_data`.
     pub error_code: ErrorCode,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

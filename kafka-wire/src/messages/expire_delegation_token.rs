@@ -21,9 +21,9 @@ pub struct ExpireDelegationTokenRequest {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 40, versions = "1-2", flexible = "2+")]
 pub struct ExpireDelegationTokenResponse {
-    /// Error of the whole request; 0 for none.
+    /// Top-level error code; 0 for none.
     pub error_code: ErrorCode,
-    /// New expiry of the token, in milliseconds since 1970.
+    /// New expiry of the token, in milliseconds since the Unix epoch.
     pub expiry_timestamp_ms: i64,
     /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,

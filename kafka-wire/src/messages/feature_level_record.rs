@@ -9,7 +9,7 @@ use crate::{KafkaMessage, KafkaString, TaggedFields};
 pub struct FeatureLevelRecord {
     /// Feature whose level is set, such as `metadata.version`.
     pub name: KafkaString,
-    /// Level that holds from here on; 0 turns the feature off.
+    /// Level that applies from here on; 0 turns the feature off.
     pub feature_level: i16,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,

@@ -1,6 +1,5 @@
-//! Fetch: reads records, as a consumer or as a follower that copies its leader. API key 1. Fetch
-//! sessions by KIP-227, consumers that read from followers by KIP-392, topic ids from version 13 by
-//! KIP-516.
+//! Fetch: reads records, for consumers and follower replicas. API key 1; KIP-227 (fetch sessions),
+//! KIP-392 (follower fetching), KIP-516 (topic ids, from version 13).
 
 use alloc::vec::Vec;
 
@@ -8,8 +7,8 @@ use uuid::Uuid;
 
 use crate::{ErrorCode, KafkaMessage, KafkaString, Records, TaggedFields};
 
-/// Sent by consumers and by follower replicas to read records; by nodes also to copy the metadata
-/// log from its KRaft leader.
+/// Sent by consumers and follower replicas to read records. Nodes also use it to replicate the
+/// metadata log from the KRaft leader.
 #[derive(Clone, KafkaMessage)]
 #[kafka(std_traits)]
 #[kafka(request, api_key = 1, versions = "4-18", flexible = "12+")]
@@ -23,7 +22,7 @@ pub struct FetchRequest {
     #[cfg_attr(doc, doc = "Only in versions 4-14.")]
     #[kafka(versions = "0-14", default = -1, entity = "brokerId")]
     pub replica_id: i32,
-    /// The follower that fetches (KIP-903); default from a consumer.
+    /// Identity of the fetching follower (KIP-903); consumers leave it at its default.
     #[cfg_attr(doc, doc = "Only in versions 15+.")]
     #[kafka(versions = "15+", tagged = 1)]
     pub replica_state: ReplicaState,
@@ -53,8 +52,8 @@ pub struct FetchRequest {
     #[cfg_attr(doc, doc = "Only in versions 7+.")]
     #[kafka(versions = "7+")]
     pub forgotten_topics_data: Vec<ForgottenTopic>,
-    /// Rack of the consumer (its `client.rack`), so that it can read from a near replica (KIP-392);
-    /// empty if not set.
+    /// Rack of the consumer (its `client.rack`), so that it can read from a nearby replica
+    /// (KIP-392); empty if not set.
     #[cfg_attr(doc, doc = "Only in versions 11+.")]
     #[kafka(versions = "11+", ignorable)]
     pub rack_id: KafkaString,
@@ -103,7 +102,7 @@ pub struct FetchTopic {
 pub struct FetchPartition {
     /// Partition index.
     pub partition: i32,
-    /// Leader epoch that the sender knows; the broker answers FENCED_LEADER_EPOCH if it is out of
+    /// Leader epoch that the sender knows; the broker returns FENCED_LEADER_EPOCH if it is out of
     /// date. -1 skips the check (KIP-320).
     #[cfg_attr(doc, doc = "Only in versions 9+.")]
     #[kafka(versions = "9+", default = -1, ignorable)]
@@ -163,8 +162,8 @@ pub struct FetchResponse {
     /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     #[kafka(versions = "1+", ignorable)]
     pub throttle_time_ms: i32,
-    /// 0, or an error of the whole request such as FETCH_SESSION_ID_NOT_FOUND, after which the
-    /// client begins a new session.
+    /// 0, or a top-level error such as FETCH_SESSION_ID_NOT_FOUND, after which the client begins a
+    /// new session.
     #[cfg_attr(doc, doc = "Only in versions 7+.")]
     #[kafka(versions = "7+", ignorable)]
     pub error_code: ErrorCode,
@@ -206,8 +205,8 @@ pub struct FetchableTopicResponse {
 pub struct PartitionData {
     /// Partition index.
     pub partition_index: i32,
-    /// Error of this partition; NOT_LEADER_OR_FOLLOWER after the leader moved, OFFSET_OUT_OF_RANGE
-    /// if the log does not have the offset.
+    /// Error code for this partition; NOT_LEADER_OR_FOLLOWER after the leader moved,
+    /// OFFSET_OUT_OF_RANGE if the log does not have the offset.
     pub error_code: ErrorCode,
     /// Offset after the last record that all in-sync replicas have; consumers read no further.
     pub high_watermark: i64,
@@ -263,7 +262,7 @@ pub struct EpochEndOffset {
     pub unknown_tagged_fields: TaggedFields,
 }
 
-/// Leader of a partition as the answering node knows it.
+/// Leader of a partition as the responding node knows it.
 #[derive(Clone, KafkaMessage)]
 #[kafka(std_traits)]
 #[kafka(versions = "12+")]
@@ -280,7 +279,7 @@ pub struct LeaderIdAndEpoch {
     pub unknown_tagged_fields: TaggedFields,
 }
 
-/// Snapshot of the metadata log, named by where it ends.
+/// Snapshot of the metadata log, identified by its end offset and epoch.
 #[derive(Clone, KafkaMessage)]
 #[kafka(std_traits)]
 #[kafka(versions = "12+")]

@@ -63,7 +63,7 @@ pub struct RequestPartitionSnapshot {
     pub unknown_tagged_fields: TaggedFields,
 }
 
-/// Snapshot to read, named by where it ends.
+/// Snapshot to read, identified by its end offset and epoch.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(name = "SnapshotId")]
@@ -84,7 +84,7 @@ pub struct FetchSnapshotResponse {
     /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     #[kafka(ignorable)]
     pub throttle_time_ms: i32,
-    /// Error of the whole request; 0 for none.
+    /// Top-level error code; 0 for none.
     pub error_code: ErrorCode,
     /// Topics with the pieces that were read.
     pub topics: Vec<ResponseTopicSnapshot>,
@@ -117,11 +117,12 @@ pub struct ResponseTopicSnapshot {
 pub struct ResponsePartitionSnapshot {
     /// Index of the partition that the snapshot belongs to.
     pub index: i32,
-    /// Error of this piece; SNAPSHOT_NOT_FOUND if the leader has removed the snapshot, 0 for none.
+    /// Error code for this piece; SNAPSHOT_NOT_FOUND if the leader has removed the snapshot, 0 for
+    /// none.
     pub error_code: ErrorCode,
     /// Snapshot that the piece is from.
     pub snapshot_id: ResponseSnapshotId,
-    /// Leader of the partition, if the answering node knows one.
+    /// Leader of the partition, if the responding node knows one.
     #[kafka(tagged = 0)]
     pub current_leader: LeaderIdAndEpoch,
     /// Bytes of the whole snapshot.
@@ -134,7 +135,7 @@ pub struct ResponsePartitionSnapshot {
     pub unknown_tagged_fields: TaggedFields,
 }
 
-/// Snapshot that a piece is from, named by where it ends.
+/// Snapshot that a piece is from, identified by its end offset and epoch.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(name = "SnapshotId")]
@@ -147,7 +148,7 @@ pub struct ResponseSnapshotId {
     pub unknown_tagged_fields: TaggedFields,
 }
 
-/// KRaft leader as the answering node knows it.
+/// KRaft leader as the responding node knows it.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct LeaderIdAndEpoch {

@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 
 use crate::{ErrorCode, KafkaMessage, KafkaString, TaggedFields};
 
-/// Sent by a client to any broker, before requests that only a coordinator answers.
+/// Sent by a client to any broker, before requests that only a coordinator handles.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(request, api_key = 10, versions = "0-6", flexible = "3+")]
@@ -37,8 +37,8 @@ pub struct FindCoordinatorResponse {
     #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", ignorable)]
     pub throttle_time_ms: i32,
-    /// Error of the lookup, up to version 3; COORDINATOR_NOT_AVAILABLE means that the client should
-    /// try again.
+    /// Error code for the lookup, up to version 3; COORDINATOR_NOT_AVAILABLE means that the client
+    /// should try again.
     #[cfg_attr(doc, doc = "Only in versions 0-3.")]
     #[kafka(versions = "0-3")]
     pub error_code: ErrorCode,
@@ -84,7 +84,7 @@ pub struct Coordinator {
     /// TCP port.
     #[cfg_attr(doc, doc = "Only in versions 4+.")]
     pub port: i32,
-    /// Error of this key, such as COORDINATOR_NOT_AVAILABLE; 0 for none.
+    /// Error code for this key, such as COORDINATOR_NOT_AVAILABLE; 0 for none.
     #[cfg_attr(doc, doc = "Only in versions 4+.")]
     pub error_code: ErrorCode,
     /// Human-readable error message; null if there is none.

@@ -1,4 +1,4 @@
-//! GetTelemetrySubscriptions asks which metrics the client is to push. API key 71; KIP-714.
+//! GetTelemetrySubscriptions asks which metrics the client should push. API key 71; KIP-714.
 
 use alloc::vec::Vec;
 
@@ -26,7 +26,7 @@ pub struct GetTelemetrySubscriptionsRequest {
 pub struct GetTelemetrySubscriptionsResponse {
     /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
-    /// Error of the whole request; 0 for none.
+    /// Top-level error code; 0 for none.
     pub error_code: ErrorCode,
     /// Id that the broker assigned to this client; may be zero if the request already carried one.
     pub client_instance_id: Uuid,

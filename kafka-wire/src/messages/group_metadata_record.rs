@@ -4,8 +4,7 @@ use alloc::vec::Vec;
 
 use crate::{KafkaBytes, KafkaMessage, KafkaString, TaggedFields};
 
-/// Key of the record with the state of one classic group. A record without a value deletes the
-/// group.
+/// Key of the record with the state of one classic group. A tombstone deletes the group.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(coordinator_key, api_key = 2, versions = "0", flexible = "none")]
@@ -36,8 +35,8 @@ pub struct GroupMetadataValue {
     /// Member id of the leader, which computes assignments; null while the group is empty.
     #[kafka(name = "leader", default = empty)]
     pub leader: Option<KafkaString>,
-    /// Time in milliseconds since 1970 at which the group entered its present state; -1 if unknown.
-    /// Expiry of offsets counts from it (KIP-211).
+    /// Time in milliseconds since the Unix epoch at which the group entered its current state; -1
+    /// if unknown. Expiry of offsets counts from it (KIP-211).
     #[cfg_attr(doc, doc = "Only in versions 2+.")]
     #[kafka(name = "currentStateTimestamp", versions = "2+", default = -1, ignorable)]
     pub current_state_timestamp: i64,

@@ -2,8 +2,8 @@
 
 use crate::{ErrorCode, KafkaMessage, KafkaString, TaggedFields};
 
-/// A member tells its group coordinator regularly that it is alive. Classic groups only; groups of
-/// KIP-848 have their own heartbeat.
+/// A member tells its group coordinator regularly that it is alive. Classic groups only; KIP-848
+/// groups have their own heartbeat.
 #[derive(Clone, KafkaMessage)]
 #[kafka(std_traits)]
 #[kafka(request, api_key = 12, versions = "0-4", flexible = "4+")]

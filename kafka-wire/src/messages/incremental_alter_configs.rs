@@ -44,8 +44,8 @@ pub struct AlterableConfig {
     /// Config key, such as `retention.ms`.
     #[kafka(map_key)]
     pub name: KafkaString,
-    /// Operation: 0 sets the value, 1 deletes it so that the default holds, 2 appends to a list, 3
-    /// removes from a list.
+    /// Operation: 0 sets the value, 1 deletes it so that the default applies, 2 appends to a list,
+    /// 3 removes from a list.
     #[kafka(map_key)]
     pub config_operation: i8,
     /// New value, or the list elements to append or remove, separated by commas; null to delete.
@@ -72,7 +72,7 @@ pub struct IncrementalAlterConfigsResponse {
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct AlterConfigsResourceResponse {
-    /// Error of this resource, such as INVALID_CONFIG; 0 if all of its changes were applied.
+    /// Error code for this resource, such as INVALID_CONFIG; 0 if all of its changes were applied.
     pub error_code: ErrorCode,
     /// Human-readable error message; null if there is none.
     #[kafka(default = empty)]

@@ -2,8 +2,8 @@
 
 use crate::{ErrorCode, KafkaMessage, KafkaString, TaggedFields};
 
-/// A producer asks for its id and epoch before it writes: any broker if it is only idempotent, the
-/// transaction coordinator if it is transactional.
+/// Sent by a producer to get its id and epoch before it writes. An idempotent producer can ask any
+/// broker; a transactional producer must ask its transaction coordinator.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(request, api_key = 22, versions = "0-6", flexible = "2+")]
@@ -13,11 +13,10 @@ pub struct InitProducerIdRequest {
     /// fenced; null for an idempotent producer.
     #[kafka(default = empty, entity = "transactionalId")]
     pub transactional_id: Option<KafkaString>,
-    /// Milliseconds after which the coordinator aborts an open transaction; without meaning if
+    /// Milliseconds after which the coordinator aborts an open transaction; ignored if
     /// `transactional_id` is null.
     pub transaction_timeout_ms: i32,
-    /// Id that the producer already has and whose epoch it wants raised (KIP-360); -1 for a new
-    /// one.
+    /// The producer's current id, when requesting an epoch bump (KIP-360); -1 to get a new id.
     #[cfg_attr(doc, doc = "Only in versions 3+.")]
     #[kafka(versions = "3+", default = -1, entity = "producerId")]
     pub producer_id: i64,
@@ -46,7 +45,7 @@ pub struct InitProducerIdResponse {
     /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     #[kafka(ignorable)]
     pub throttle_time_ms: i32,
-    /// Error of the whole request; 0 for none.
+    /// Top-level error code; 0 for none.
     pub error_code: ErrorCode,
     /// Id for record batches and transactional requests; -1 on error.
     #[kafka(default = -1, entity = "producerId")]

@@ -77,7 +77,7 @@ pub struct InitializeStateResult {
 pub struct PartitionResult {
     /// Partition index.
     pub partition: i32,
-    /// Error of this partition; FENCED_STATE_EPOCH if newer state exists, 0 if the state was
+    /// Error code for this partition; FENCED_STATE_EPOCH if newer state exists, 0 if the state was
     /// created.
     pub error_code: ErrorCode,
     /// Human-readable error message; null if there is none.

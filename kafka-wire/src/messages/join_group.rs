@@ -56,7 +56,7 @@ pub struct JoinGroupRequestProtocol {
     pub unknown_tagged_fields: TaggedFields,
 }
 
-/// The new generation of the group. The coordinator answers once all members have joined or the
+/// The new generation of the group. The coordinator responds once all members have joined or the
 /// rebalance timeout is over.
 #[derive(Clone, KafkaMessage)]
 #[kafka(std_traits)]
@@ -66,7 +66,7 @@ pub struct JoinGroupResponse {
     #[cfg_attr(doc, doc = "Only in versions 2+.")]
     #[kafka(versions = "2+", ignorable)]
     pub throttle_time_ms: i32,
-    /// Error of the whole request; 0 for none.
+    /// Top-level error code; 0 for none.
     pub error_code: ErrorCode,
     /// Number of the new generation, to repeat in SyncGroup and Heartbeat; -1 on error.
     #[kafka(default = -1)]
@@ -80,7 +80,7 @@ pub struct JoinGroupResponse {
     pub protocol_name: Option<KafkaString>,
     /// Member id of the leader; empty on error.
     pub leader: KafkaString,
-    /// True if the leader must not compute an assignment, because the present one stays (KIP-814).
+    /// True if the leader must not compute an assignment, because the current one stays (KIP-814).
     #[cfg_attr(doc, doc = "Only in versions 9+.")]
     #[kafka(versions = "9+")]
     pub skip_assignment: bool,

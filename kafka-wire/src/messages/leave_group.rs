@@ -1,4 +1,4 @@
-//! LeaveGroup: members leave a classic group. API key 13; several at once by KIP-345.
+//! LeaveGroup: removes members from a classic group. API key 13; KIP-345 added batching.
 
 use alloc::vec::Vec;
 
@@ -56,7 +56,7 @@ pub struct LeaveGroupResponse {
     #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", ignorable)]
     pub throttle_time_ms: i32,
-    /// Error of the whole request; 0 for none.
+    /// Top-level error code; 0 for none.
     pub error_code: ErrorCode,
     /// One outcome for each member of the request, from version 3.
     #[cfg_attr(doc, doc = "Only in versions 3+.")]
@@ -78,7 +78,7 @@ pub struct MemberResponse {
     #[cfg_attr(doc, doc = "Only in versions 3+.")]
     #[kafka(default = empty)]
     pub group_instance_id: Option<KafkaString>,
-    /// Error of this member, such as UNKNOWN_MEMBER_ID; 0 for none.
+    /// Error code for this member, such as UNKNOWN_MEMBER_ID; 0 for none.
     #[cfg_attr(doc, doc = "Only in versions 3+.")]
     pub error_code: ErrorCode,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

@@ -25,13 +25,13 @@ pub struct LegacyOffsetCommitKey {
 #[kafka(coordinator_value, api_key = 0, versions = "0", flexible = "none")]
 #[kafka(log = "__consumer_offsets")]
 pub struct LegacyOffsetCommitValue {
-    /// Offset of the next record that the group is to read.
+    /// Offset of the next record that the group should read.
     #[kafka(name = "offset", versions = "0")]
     pub offset: i64,
     /// Text that the consumer stored with the offset; empty if none.
     #[kafka(name = "metadata", versions = "0")]
     pub metadata: KafkaString,
-    /// When the offset was committed, in milliseconds since 1970.
+    /// When the offset was committed, in milliseconds since the Unix epoch.
     #[kafka(name = "commitTimestamp", versions = "0")]
     pub commit_timestamp: i64,
 }

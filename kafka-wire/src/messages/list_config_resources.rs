@@ -27,7 +27,7 @@ pub struct ListConfigResourcesRequest {
 pub struct ListConfigResourcesResponse {
     /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
-    /// Error of the whole request; 0 for none.
+    /// Top-level error code; 0 for none.
     pub error_code: ErrorCode,
     /// Resources of the requested kinds.
     pub config_resources: Vec<ConfigResource>,

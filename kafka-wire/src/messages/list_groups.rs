@@ -32,7 +32,7 @@ pub struct ListGroupsResponse {
     #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", ignorable)]
     pub throttle_time_ms: i32,
-    /// Error of the whole request; 0 for none.
+    /// Top-level error code; 0 for none.
     pub error_code: ErrorCode,
     /// Groups that passed the filters and that the caller may see.
     pub groups: Vec<ListedGroup>,

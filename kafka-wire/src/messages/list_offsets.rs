@@ -52,10 +52,10 @@ pub struct ListOffsetsPartition {
     #[cfg_attr(doc, doc = "Only in versions 4+.")]
     #[kafka(versions = "4+", default = -1, ignorable)]
     pub current_leader_epoch: i32,
-    /// Time of the first record wanted, in milliseconds since 1970. Or: -1 the end of the log, -2
-    /// its start, -3 (version 7+) the highest timestamp (KIP-734), -4 (8+) the start on local disk
-    /// (KIP-405), -5 (9+) the last offset in remote storage (KIP-1005), -6 (11+) the first offset not
-    /// in remote storage yet (KIP-1023).
+    /// Time of the first record wanted, in milliseconds since the Unix epoch. Or: -1 the end of the
+    /// log, -2 its start, -3 (version 7+) the highest timestamp (KIP-734), -4 (8+) the start on
+    /// local disk (KIP-405), -5 (9+) the last offset in remote storage (KIP-1005), -6 (11+) the
+    /// first offset not in remote storage yet (KIP-1023).
     pub timestamp: i64,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,
@@ -95,8 +95,8 @@ pub struct ListOffsetsTopicResponse {
 pub struct ListOffsetsPartitionResponse {
     /// Partition index.
     pub partition_index: i32,
-    /// Error of this partition; OFFSET_NOT_AVAILABLE while a new leader does not know its high
-    /// watermark yet.
+    /// Error code for this partition; OFFSET_NOT_AVAILABLE while a new leader does not know its
+    /// high watermark yet.
     pub error_code: ErrorCode,
     /// Timestamp of the record that was found; -1 if none matched or no timestamp was requested.
     #[kafka(versions = "1+", default = -1)]

@@ -37,10 +37,10 @@ pub struct ListTransactionsRequest {
 pub struct ListTransactionsResponse {
     /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
-    /// Error of the whole request; COORDINATOR_LOAD_IN_PROGRESS while the broker still loads
+    /// Top-level error code; COORDINATOR_LOAD_IN_PROGRESS while the broker is still loading
     /// transactions.
     pub error_code: ErrorCode,
-    /// States of the request that the broker does not know.
+    /// Requested state filters that the broker does not recognize.
     pub unknown_state_filters: Vec<KafkaString>,
     /// Transactional ids that passed the filters.
     pub transaction_states: Vec<TransactionState>,

@@ -76,8 +76,8 @@ pub struct MetadataResponse {
     #[cfg_attr(doc, doc = "Only in versions 8-10.")]
     #[kafka(versions = "8-10", default = -2147483648)]
     pub cluster_authorized_operations: i32,
-    /// Error of the whole request; after REBOOTSTRAP_REQUIRED, the client starts again with its
-    /// bootstrap servers (KIP-1102).
+    /// Top-level error code; after REBOOTSTRAP_REQUIRED, the client starts again with its bootstrap
+    /// servers (KIP-1102).
     #[cfg_attr(doc, doc = "Only in versions 13+.")]
     #[kafka(versions = "13+", ignorable)]
     pub error_code: ErrorCode,
@@ -108,7 +108,7 @@ pub struct MetadataResponseBroker {
 #[derive(Clone, KafkaMessage)]
 #[kafka(std_traits)]
 pub struct MetadataResponseTopic {
-    /// Error of this topic; LEADER_NOT_AVAILABLE right after it was created,
+    /// Error code for this topic; LEADER_NOT_AVAILABLE right after it was created,
     /// UNKNOWN_TOPIC_OR_PARTITION if there is none.
     pub error_code: ErrorCode,
     /// Topic name; null if the topic was requested by an unknown id.
@@ -137,7 +137,7 @@ pub struct MetadataResponseTopic {
 #[derive(Clone, KafkaMessage)]
 #[kafka(std_traits)]
 pub struct MetadataResponsePartition {
-    /// Error of this partition; LEADER_NOT_AVAILABLE if it has no leader now, 0 for none.
+    /// Error code for this partition; LEADER_NOT_AVAILABLE if it has no leader now, 0 for none.
     pub error_code: ErrorCode,
     /// Partition index.
     pub partition_index: i32,

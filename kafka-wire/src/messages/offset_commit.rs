@@ -16,7 +16,7 @@ pub struct OffsetCommitRequest {
     /// Consumer group that commits the offsets.
     #[kafka(entity = "groupId")]
     pub group_id: KafkaString,
-    /// Generation of a classic member, or epoch of a member of KIP-848; -1 from a client outside of
+    /// Generation of a classic member, or epoch of a KIP-848 member; -1 from a client outside of
     /// the group protocol.
     #[kafka(versions = "1+", default = -1, ignorable)]
     pub generation_id_or_member_epoch: i32,
@@ -114,8 +114,8 @@ pub struct OffsetCommitResponseTopic {
 pub struct OffsetCommitResponsePartition {
     /// Partition index.
     pub partition_index: i32,
-    /// Error of this offset; ILLEGAL_GENERATION or STALE_MEMBER_EPOCH if the group has rebalanced,
-    /// 0 for none.
+    /// Error code for this offset; ILLEGAL_GENERATION or STALE_MEMBER_EPOCH if the group has
+    /// rebalanced, 0 for none.
     pub error_code: ErrorCode,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,

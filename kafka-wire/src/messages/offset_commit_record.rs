@@ -37,11 +37,11 @@ pub struct OffsetCommitValue {
     /// Text that the client gave with the offset; empty if none.
     #[kafka(name = "metadata")]
     pub metadata: KafkaString,
-    /// Time of the commit, in milliseconds since 1970.
+    /// Time of the commit, in milliseconds since the Unix epoch.
     #[kafka(name = "commitTimestamp")]
     pub commit_timestamp: i64,
-    /// When the offset expires, in milliseconds since 1970; -1 for the broker's setting. Only
-    /// version 1 has it (KIP-211).
+    /// When the offset expires, in milliseconds since the Unix epoch; -1 for the broker's setting.
+    /// Only version 1 has it (KIP-211).
     #[cfg_attr(doc, doc = "Only in version 1.")]
     #[kafka(name = "expireTimestamp", versions = "1", default = -1, ignorable)]
     pub expire_timestamp: i64,

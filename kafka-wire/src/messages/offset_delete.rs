@@ -4,8 +4,8 @@ use alloc::vec::Vec;
 
 use crate::{ErrorCode, KafkaMessage, KafkaString};
 
-/// Sent by an administrator to the group coordinator to forget how far a group has read topics that
-/// it no longer subscribes to.
+/// Sent by an administrator to the group coordinator to delete a group's committed offsets for
+/// topics that it no longer subscribes to.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(request, api_key = 47, versions = "0", flexible = "none")]
@@ -42,7 +42,7 @@ pub struct OffsetDeleteRequestPartition {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 47, versions = "0", flexible = "none")]
 pub struct OffsetDeleteResponse {
-    /// Error of the whole request; 0 for none.
+    /// Top-level error code; 0 for none.
     pub error_code: ErrorCode,
     /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     #[kafka(ignorable)]
@@ -69,7 +69,7 @@ pub struct OffsetDeleteResponsePartition {
     /// Partition index.
     #[kafka(map_key)]
     pub partition_index: i32,
-    /// Error of this offset; GROUP_SUBSCRIBED_TO_TOPIC if the group still reads the topic, 0 for
-    /// none.
+    /// Error code for this offset; GROUP_SUBSCRIBED_TO_TOPIC if the group still reads the topic, 0
+    /// for none.
     pub error_code: ErrorCode,
 }

@@ -1,5 +1,5 @@
-//! OffsetFetch: reads the committed offsets of groups; of several from version 8 (KIP-709). API key
-//! 9.
+//! OffsetFetch: reads a group's committed offsets. Version 8 adds multiple groups per request
+//! (KIP-709). API key 9.
 
 use alloc::vec::Vec;
 
@@ -60,11 +60,11 @@ pub struct OffsetFetchRequestGroup {
     #[cfg_attr(doc, doc = "Only in versions 8+.")]
     #[kafka(entity = "groupId")]
     pub group_id: KafkaString,
-    /// Member that sends the request, for groups of KIP-848; null from an admin client.
+    /// Member that sends the request, for KIP-848 groups; null from an admin client.
     #[cfg_attr(doc, doc = "Only in versions 9+.")]
     #[kafka(versions = "9+", default = null, ignorable)]
     pub member_id: Option<KafkaString>,
-    /// Epoch of the member that sends the request, checked for groups of KIP-848; -1 from an admin
+    /// Epoch of the member that sends the request, checked for KIP-848 groups; -1 from an admin
     /// client.
     #[cfg_attr(doc, doc = "Only in versions 9+.")]
     #[kafka(versions = "9+", default = -1, ignorable)]
@@ -97,7 +97,7 @@ pub struct OffsetFetchRequestTopics {
     pub unknown_tagged_fields: TaggedFields,
 }
 
-/// Committed offsets of the groups; up to version 7 of the one group.
+/// Committed offsets of the requested groups; versions up to 7 cover a single group.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 9, versions = "1-10", flexible = "6+")]
@@ -110,7 +110,7 @@ pub struct OffsetFetchResponse {
     #[cfg_attr(doc, doc = "Only in versions 1-7.")]
     #[kafka(versions = "0-7")]
     pub topics: Vec<OffsetFetchResponseTopic>,
-    /// Error of the group, versions 2 to 7; 0 for none.
+    /// Error code for the group, versions 2 to 7; 0 for none.
     #[cfg_attr(doc, doc = "Only in versions 2-7.")]
     #[kafka(versions = "2-7", ignorable)]
     pub error_code: ErrorCode,
@@ -157,8 +157,8 @@ pub struct OffsetFetchResponsePartition {
     #[cfg_attr(doc, doc = "Only in versions 1-7.")]
     #[kafka(default = empty)]
     pub metadata: Option<KafkaString>,
-    /// Error of this partition; UNSTABLE_OFFSET_COMMIT means that the client should try again, 0
-    /// for none.
+    /// Error code for this partition; UNSTABLE_OFFSET_COMMIT means that the client should try
+    /// again, 0 for none.
     #[cfg_attr(doc, doc = "Only in versions 1-7.")]
     pub error_code: ErrorCode,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -177,7 +177,7 @@ pub struct OffsetFetchResponseGroup {
     /// Topics with the group's committed offsets.
     #[cfg_attr(doc, doc = "Only in versions 8+.")]
     pub topics: Vec<OffsetFetchResponseTopics>,
-    /// Error of this group, such as NOT_COORDINATOR or STALE_MEMBER_EPOCH; 0 for none.
+    /// Error code for this group, such as NOT_COORDINATOR or STALE_MEMBER_EPOCH; 0 for none.
     #[cfg_attr(doc, doc = "Only in versions 8+.")]
     pub error_code: ErrorCode,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -223,8 +223,8 @@ pub struct OffsetFetchResponsePartitions {
     #[cfg_attr(doc, doc = "Only in versions 8+.")]
     #[kafka(default = empty)]
     pub metadata: Option<KafkaString>,
-    /// Error of this partition; UNSTABLE_OFFSET_COMMIT while a transaction may still change the
-    /// offset, 0 for none.
+    /// Error code for this partition; UNSTABLE_OFFSET_COMMIT while a transaction may still change
+    /// the offset, 0 for none.
     #[cfg_attr(doc, doc = "Only in versions 8+.")]
     pub error_code: ErrorCode,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

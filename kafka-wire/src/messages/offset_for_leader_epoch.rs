@@ -30,13 +30,13 @@ pub struct OffsetForLeaderTopic {
     /// Topic name.
     #[kafka(map_key, entity = "topicName")]
     pub topic: KafkaString,
-    /// Partitions with the epoch to find the end of.
+    /// Partitions, each with the leader epoch to look up.
     pub partitions: Vec<OffsetForLeaderPartition>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,
 }
 
-/// Epoch to find the end of in one partition.
+/// The leader epoch to look up in one partition.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct OffsetForLeaderPartition {
@@ -45,7 +45,7 @@ pub struct OffsetForLeaderPartition {
     /// Leader epoch that the sender knows, rejected if out of date; -1 skips the check (KIP-320).
     #[kafka(versions = "2+", default = -1, ignorable)]
     pub current_leader_epoch: i32,
-    /// Leader epoch whose end is wanted, mostly the epoch of the sender's last record.
+    /// Leader epoch whose end offset is requested, usually the epoch of the sender's last record.
     pub leader_epoch: i32,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,
@@ -59,13 +59,13 @@ pub struct OffsetForLeaderEpochResponse {
     /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     #[kafka(versions = "2+", ignorable)]
     pub throttle_time_ms: i32,
-    /// Topics with the ends that were found.
+    /// Epoch end offsets, by topic.
     pub topics: Vec<OffsetForLeaderTopicResult>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,
 }
 
-/// Ends of epochs in the partitions of one topic.
+/// Epoch end offsets for one topic.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct OffsetForLeaderTopicResult {
@@ -82,8 +82,8 @@ pub struct OffsetForLeaderTopicResult {
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct EpochEndOffset {
-    /// Error of this partition; FENCED_LEADER_EPOCH or UNKNOWN_LEADER_EPOCH if the sender's
-    /// metadata is out of step, 0 for none.
+    /// Error code for this partition; FENCED_LEADER_EPOCH or UNKNOWN_LEADER_EPOCH if the sender's
+    /// metadata is out of sync, 0 for none.
     pub error_code: ErrorCode,
     /// Partition index.
     pub partition: i32,

@@ -7,7 +7,7 @@ use uuid::Uuid;
 use crate::{KafkaMessage, TaggedFields};
 
 /// The active controller writes it whenever the state of a partition changes. Fields that are
-/// absent leave the old value; the partition epoch rises by one.
+/// absent leave the old value; the partition epoch is incremented.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(metadata, api_key = 5, versions = "0-2", flexible = "0+", log = "__cluster_metadata")]
@@ -27,7 +27,7 @@ pub struct PartitionChangeRecord {
     /// Node ids of all replicas, preferred leader first; null if unchanged.
     #[kafka(tagged = 2, default = null, entity = "brokerId")]
     pub replicas: Option<Vec<i32>>,
-    /// Node ids of the replicas that a reassignment takes away; null if unchanged, empty if none is
+    /// Node ids of the replicas that a reassignment removes; null if unchanged, empty if none is
     /// left.
     #[kafka(tagged = 3, default = null, entity = "brokerId")]
     pub removing_replicas: Option<Vec<i32>>,
@@ -35,7 +35,7 @@ pub struct PartitionChangeRecord {
     #[kafka(tagged = 4, default = null, entity = "brokerId")]
     pub adding_replicas: Option<Vec<i32>>,
     /// -1 if unchanged; 0 if the leader has recovered; 1 if the leader comes from an unclean
-    /// election and still recovers (KIP-704).
+    /// election and is still recovering (KIP-704).
     #[kafka(tagged = 5, default = -1)]
     pub leader_recovery_state: i8,
     /// Log directory of each replica, in the order of the replicas (KIP-858); null if unchanged.

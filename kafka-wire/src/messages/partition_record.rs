@@ -22,7 +22,7 @@ pub struct PartitionRecord {
     pub replicas: Vec<i32>,
     /// Node ids of the in-sync replicas.
     pub isr: Vec<i32>,
-    /// Node ids of the replicas that a reassignment takes away; empty if none.
+    /// Node ids of the replicas that a reassignment removes; empty if none.
     #[kafka(entity = "brokerId")]
     pub removing_replicas: Vec<i32>,
     /// Node ids of the replicas that a reassignment adds; empty if none.
@@ -31,18 +31,18 @@ pub struct PartitionRecord {
     /// Node id of the leader; -1 if there is none.
     #[kafka(default = -1, entity = "brokerId")]
     pub leader: i32,
-    /// 0 if the leader has recovered; 1 if the leader comes from an unclean election and still
-    /// recovers (KIP-704).
+    /// 0 if the leader has recovered; 1 if the leader comes from an unclean election and is still
+    /// recovering (KIP-704).
     #[kafka(tagged = 0)]
     pub leader_recovery_state: i8,
     /// Current leader epoch. Brokers reject requests with an older one.
     #[kafka(default = -1)]
     pub leader_epoch: i32,
-    /// Rises with every change of the partition, and orders AlterPartition requests.
+    /// Incremented on every change of the partition; used to order AlterPartition requests.
     #[kafka(default = -1)]
     pub partition_epoch: i32,
-    /// Log directory of each replica, in the order of `replicas` (KIP-858). UUIDs 0, 1 and 2 stand
-    /// for an unknown, an unassigned and a lost directory.
+    /// Log directory of each replica, in the order of `replicas` (KIP-858). Reserved UUIDs: 0 is
+    /// `MIGRATING` (directory not known yet), 1 is `UNASSIGNED`, and 2 is `LOST`.
     #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+")]
     pub directories: Vec<Uuid>,

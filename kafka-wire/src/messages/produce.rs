@@ -15,8 +15,8 @@ pub struct ProduceRequest {
     /// Transactional id of the batches, for authorization; null for batches outside a transaction.
     #[kafka(versions = "3+", default = null, entity = "transactionalId")]
     pub transactional_id: Option<KafkaString>,
-    /// Replicas that must have the batch before the broker answers: -1 all in-sync ones, 1 only the
-    /// leader, 0 none. With 0 the broker sends no response at all.
+    /// Replicas that must have the batch before the broker responds: -1 all in-sync ones, 1 only
+    /// the leader, 0 none. With 0 the broker sends no response at all.
     pub acks: i16,
     /// Milliseconds that the broker waits for the in-sync replicas when `acks` is -1.
     pub timeout_ms: i32,
@@ -99,13 +99,13 @@ pub struct TopicProduceResponse {
 pub struct PartitionProduceResponse {
     /// Partition index.
     pub index: i32,
-    /// Error of this batch; NOT_LEADER_OR_FOLLOWER after the leader moved.
+    /// Error code for this batch; NOT_LEADER_OR_FOLLOWER after the leader moved.
     /// DUPLICATE_SEQUENCE_NUMBER means that the batch is in the log already.
     pub error_code: ErrorCode,
     /// Offset of the first record of the batch; -1 on error.
     pub base_offset: i64,
-    /// Time in milliseconds since 1970 that the broker gave to the records if the topic uses
-    /// LogAppendTime; -1 if they keep the time of the producer.
+    /// Time in milliseconds since the Unix epoch that the broker gave to the records if the topic
+    /// uses LogAppendTime; -1 if they keep the time of the producer.
     #[kafka(versions = "2+", default = -1, ignorable)]
     pub log_append_time_ms: i64,
     /// Log start offset of the partition; an idempotent producer uses it to distinguish expired
@@ -147,7 +147,7 @@ pub struct BatchIndexAndErrorMessage {
     pub unknown_tagged_fields: TaggedFields,
 }
 
-/// The leader to which the producer can retry at once, without a Metadata request.
+/// The leader to which the producer can retry immediately, without a Metadata request.
 #[derive(Clone, KafkaMessage)]
 #[kafka(std_traits)]
 #[kafka(versions = "10+")]

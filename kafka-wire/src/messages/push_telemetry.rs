@@ -34,7 +34,7 @@ pub struct PushTelemetryRequest {
 pub struct PushTelemetryResponse {
     /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
-    /// Error of the push, such as TELEMETRY_TOO_LARGE or UNKNOWN_SUBSCRIPTION_ID; 0 for none.
+    /// Error code for the push, such as TELEMETRY_TOO_LARGE or UNKNOWN_SUBSCRIPTION_ID; 0 for none.
     pub error_code: ErrorCode,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,

@@ -75,8 +75,8 @@ pub struct ReadStateResult {
 pub struct PartitionResult {
     /// Partition index.
     pub partition: i32,
-    /// Error of this partition; FENCED_LEADER_EPOCH if a newer leader has read the state. 0 for
-    /// none.
+    /// Error code for this partition; FENCED_LEADER_EPOCH if a newer leader has read the state. 0
+    /// for none.
     pub error_code: ErrorCode,
     /// Human-readable error message; null if there is none.
     #[kafka(default = null)]
@@ -102,7 +102,7 @@ pub struct StateBatch {
     pub last_offset: i64,
     /// State of each offset: 0 available, 2 acknowledged, 4 archived.
     pub delivery_state: i8,
-    /// How often the records were delivered to a member.
+    /// Number of times the records were delivered to a member.
     pub delivery_count: i16,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,

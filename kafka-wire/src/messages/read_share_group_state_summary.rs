@@ -75,7 +75,7 @@ pub struct ReadStateSummaryResult {
 pub struct PartitionResult {
     /// Partition index.
     pub partition: i32,
-    /// Error of this partition; 0 if the summary is valid.
+    /// Error code for this partition; 0 if the summary is valid.
     pub error_code: ErrorCode,
     /// Human-readable error message; null if there is none.
     #[kafka(default = null)]

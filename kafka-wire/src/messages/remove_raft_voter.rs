@@ -22,14 +22,14 @@ pub struct RemoveRaftVoterRequest {
     pub unknown_tagged_fields: TaggedFields,
 }
 
-/// Whether the voter was removed. The leader answers once the new set of voters is committed.
+/// Whether the voter was removed. The leader responds once the new set of voters is committed.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 81, versions = "0", flexible = "0+")]
 pub struct RemoveRaftVoterResponse {
     /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
-    /// Error of the whole request; 0 for none.
+    /// Top-level error code; 0 for none.
     pub error_code: ErrorCode,
     /// Human-readable error message; null if there is none.
     #[kafka(default = empty, ignorable)]

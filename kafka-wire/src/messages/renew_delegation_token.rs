@@ -11,21 +11,21 @@ use crate::{ErrorCode, KafkaMessage, SecretBytes, TaggedFields};
 pub struct RenewDelegationTokenRequest {
     /// HMAC of the token, which identifies it and serves as its password.
     pub hmac: SecretBytes,
-    /// Milliseconds from now for which the token is to stay valid, at most the broker's
-    /// `delegation.token.expiry.time.ms`; 0 or less for exactly that time.
+    /// Renewal period in milliseconds from now, capped at the broker's
+    /// `delegation.token.expiry.time.ms`; 0 or less uses that setting.
     pub renew_period_ms: i64,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,
 }
 
-/// Until when the token is valid now.
+/// The renewed token's new expiry time.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 39, versions = "1-2", flexible = "2+")]
 pub struct RenewDelegationTokenResponse {
-    /// Error of the whole request; 0 for none.
+    /// Top-level error code; 0 for none.
     pub error_code: ErrorCode,
-    /// New end of the token's validity, in milliseconds since 1970.
+    /// New end of the token's validity, in milliseconds since the Unix epoch.
     pub expiry_timestamp_ms: i64,
     /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,

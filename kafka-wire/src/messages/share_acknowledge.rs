@@ -1,4 +1,4 @@
-//! ShareAcknowledge reports what became of records that a share group's member acquired. API key
+//! ShareAcknowledge reports the outcome of records that a share group's member acquired. API key
 //! 79; KIP-932.
 
 use alloc::vec::Vec;
@@ -20,7 +20,7 @@ pub struct ShareAcknowledgeRequest {
     /// Id that the member gave itself when it joined with ShareGroupHeartbeat.
     #[kafka(default = empty)]
     pub member_id: Option<KafkaString>,
-    /// Epoch of the share session, one more in each request; -1 to close the session. 0 is not
+    /// Epoch of the share session, incremented with each request; -1 to close the session. 0 is not
     /// allowed: only ShareFetch opens one.
     pub share_session_epoch: i32,
     /// True if a batch contains acknowledge type 4, which extends the lock (KIP-1222).
@@ -81,7 +81,7 @@ pub struct AcknowledgementBatch {
 pub struct ShareAcknowledgeResponse {
     /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
-    /// Error of the whole request; 0 for none.
+    /// Top-level error code; 0 for none.
     pub error_code: ErrorCode,
     /// Human-readable error message; null if there is none.
     #[kafka(default = null)]
@@ -118,8 +118,8 @@ pub struct ShareAcknowledgeTopicResponse {
 pub struct PartitionData {
     /// Partition index.
     pub partition_index: i32,
-    /// Error of this partition; INVALID_RECORD_STATE if records were not acquired by the member, 0
-    /// for none.
+    /// Error code for this partition; INVALID_RECORD_STATE if records were not acquired by the
+    /// member, 0 for none.
     pub error_code: ErrorCode,
     /// Explanation of the partition's error; null if there is none.
     #[kafka(default = null)]
@@ -136,7 +136,7 @@ pub struct PartitionData {
 pub struct LeaderIdAndEpoch {
     /// Node id of the leader; -1 if unknown.
     pub leader_id: i32,
-    /// Epoch of this leadership, as far as the answering broker knows.
+    /// Epoch of this leadership, as far as the responding broker knows.
     pub leader_epoch: i32,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,

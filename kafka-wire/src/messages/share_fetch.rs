@@ -20,10 +20,10 @@ pub struct ShareFetchRequest {
     /// Id of the member, as in ShareGroupHeartbeat.
     #[kafka(default = empty)]
     pub member_id: Option<KafkaString>,
-    /// 0 opens a share session, in which partitions are named once; each later request has one more.
-    /// -1 closes the session.
+    /// 0 opens a share session, each later request increments it, and -1 closes the session.
+    /// Partitions need to be listed only once per session.
     pub share_session_epoch: i32,
-    /// Milliseconds that the broker waits for `min_bytes` before it answers.
+    /// Milliseconds that the broker waits for `min_bytes` before it responds.
     pub max_wait_ms: i32,
     /// Bytes of records for which the broker waits, up to `max_wait_ms`.
     pub min_bytes: i32,
@@ -118,7 +118,7 @@ pub struct ForgottenTopic {
 pub struct ShareFetchResponse {
     /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
-    /// Error of the whole request; 0 for none.
+    /// Top-level error code; 0 for none.
     pub error_code: ErrorCode,
     /// Human-readable error message; null if there is none.
     #[kafka(default = null)]
@@ -154,13 +154,14 @@ pub struct ShareFetchableTopicResponse {
 pub struct PartitionData {
     /// Partition index.
     pub partition_index: i32,
-    /// Error of fetching from this partition; NOT_LEADER_OR_FOLLOWER after the leader moved, 0 for
-    /// none.
+    /// Error code for the fetch from this partition; NOT_LEADER_OR_FOLLOWER after the leader moved,
+    /// 0 for none.
     pub error_code: ErrorCode,
     /// Explanation of the fetch error; null if there is none.
     #[kafka(default = null)]
     pub error_message: Option<KafkaString>,
-    /// Error of the acknowledgements; INVALID_RECORD_STATE if the lock had timed out, 0 for none.
+    /// Error code for the acknowledgements; INVALID_RECORD_STATE if the lock had timed out, 0 for
+    /// none.
     pub acknowledge_error_code: ErrorCode,
     /// Explanation of the acknowledgement error; null if there is none.
     #[kafka(default = null)]
@@ -183,7 +184,7 @@ pub struct PartitionData {
 pub struct LeaderIdAndEpoch {
     /// Node id of the leader; -1 if unknown.
     pub leader_id: i32,
-    /// Epoch of this leadership, as far as the answering broker knows.
+    /// Epoch of this leadership, as far as the responding broker knows.
     pub leader_epoch: i32,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,
@@ -197,8 +198,8 @@ pub struct AcquiredRecords {
     pub first_offset: i64,
     /// Last acquired offset, inclusive.
     pub last_offset: i64,
-    /// How often these records have been delivered, this time included; above 1 after a release or
-    /// a timeout.
+    /// Number of times these records have been delivered, this time included; above 1 after a
+    /// release or a timeout.
     pub delivery_count: i16,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,

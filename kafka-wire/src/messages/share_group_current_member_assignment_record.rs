@@ -7,8 +7,7 @@ use uuid::Uuid;
 
 use crate::{KafkaMessage, KafkaString, TaggedFields};
 
-/// Key of the record with the present assignment of one member. A record without a value deletes
-/// the assignment.
+/// Key of the record with the current assignment of one member. A tombstone deletes the assignment.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(coordinator_key, api_key = 14, versions = "0", flexible = "none")]

@@ -38,7 +38,7 @@ pub struct ShareGroupDescribeResponse {
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct DescribedGroup {
-    /// Error of this group; GROUP_ID_NOT_FOUND if it is not a share group, 0 for none.
+    /// Error code for this group; GROUP_ID_NOT_FOUND if it is not a share group, 0 for none.
     pub error_code: ErrorCode,
     /// Explanation of the group's error; null if there is none.
     #[kafka(default = null)]
@@ -48,13 +48,13 @@ pub struct DescribedGroup {
     pub group_id: KafkaString,
     /// State of the group: `Empty`, `Stable` or `Dead`; empty on error.
     pub group_state: KafkaString,
-    /// Rises with each change of members, subscriptions or subscribed topics.
+    /// Incremented on each change of members, subscriptions or subscribed topics.
     pub group_epoch: i32,
     /// Group epoch for which the assignment was computed.
     pub assignment_epoch: i32,
     /// Name of the server-side assignor of the group, such as `simple`.
     pub assignor_name: KafkaString,
-    /// Present members of the group.
+    /// Current members of the group.
     pub members: Vec<Member>,
     /// Bit field of the operations that the requester may do on the group, one bit for each ACL
     /// operation code; -2147483648 if not requested.

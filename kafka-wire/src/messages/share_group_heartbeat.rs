@@ -7,8 +7,8 @@ use uuid::Uuid;
 
 use crate::{ErrorCode, KafkaMessage, KafkaString, TaggedFields};
 
-/// A member of a share group reports to its group coordinator at the interval of the last response.
-/// The first one joins the group.
+/// Sent by a share group member to its group coordinator, at the interval given in the last
+/// response. The first heartbeat joins the group.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(request, api_key = 76, versions = "1", flexible = "0+")]
@@ -38,7 +38,7 @@ pub struct ShareGroupHeartbeatRequest {
 pub struct ShareGroupHeartbeatResponse {
     /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
-    /// Error of the whole request; 0 for none.
+    /// Top-level error code; 0 for none.
     pub error_code: ErrorCode,
     /// Human-readable error message; null if there is none.
     #[kafka(default = null)]

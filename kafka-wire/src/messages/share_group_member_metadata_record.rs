@@ -5,8 +5,7 @@ use alloc::vec::Vec;
 
 use crate::{KafkaMessage, KafkaString, TaggedFields};
 
-/// Key of the record with the subscription of one member. A record without a value removes the
-/// member.
+/// Key of the record with the subscription of one member. A tombstone removes the member.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(coordinator_key, api_key = 10, versions = "0", flexible = "none")]

@@ -2,8 +2,7 @@
 
 use crate::{KafkaMessage, KafkaString, TaggedFields};
 
-/// Key of the record that makes a group id a share group. A record without a value deletes the
-/// group.
+/// Key of the record that makes a group id a share group. A tombstone deletes the group.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(coordinator_key, api_key = 11, versions = "0", flexible = "none")]

@@ -7,8 +7,7 @@ use uuid::Uuid;
 
 use crate::{KafkaMessage, KafkaString, TaggedFields};
 
-/// Key of the record with the partitions of one share group. A record without a value removes the
-/// list.
+/// Key of the record with the partitions of one share group. A tombstone removes the list.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(coordinator_key, api_key = 15, versions = "0", flexible = "none")]

@@ -7,8 +7,7 @@ use uuid::Uuid;
 
 use crate::{KafkaMessage, KafkaString, TaggedFields};
 
-/// Key of the record with the target assignment of one member. A record without a value deletes the
-/// target.
+/// Key of the record with the target assignment of one member. A tombstone deletes the target.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(coordinator_key, api_key = 13, versions = "0", flexible = "none")]

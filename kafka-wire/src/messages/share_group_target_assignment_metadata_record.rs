@@ -3,8 +3,8 @@
 
 use crate::{KafkaMessage, KafkaString, TaggedFields};
 
-/// Key of the record with the epoch of the group's target assignment. A record without a value
-/// deletes the target.
+/// Key of the record with the epoch of the group's target assignment. A tombstone deletes the
+/// target.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(coordinator_key, api_key = 12, versions = "0", flexible = "none")]
@@ -24,8 +24,8 @@ pub struct ShareGroupTargetAssignmentMetadataValue {
     /// Group epoch for which the target was computed. If it is below the group's epoch, the target
     /// must be recomputed.
     pub assignment_epoch: i32,
-    /// Time in milliseconds since 1970 at which the computation was done (KIP-1263); 0 if not
-    /// recorded.
+    /// Time in milliseconds since the Unix epoch at which the computation was done (KIP-1263); 0 if
+    /// not recorded.
     #[kafka(tagged = 0, ignorable)]
     pub assignment_timestamp: i64,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

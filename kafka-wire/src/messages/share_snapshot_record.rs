@@ -7,7 +7,7 @@ use uuid::Uuid;
 
 use crate::{KafkaMessage, KafkaString, TaggedFields};
 
-/// Key of a snapshot: a share group and a partition. A record without a value deletes the state.
+/// Key of a snapshot: a share group and a partition. A tombstone deletes the state.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(coordinator_key, api_key = 0, versions = "0", flexible = "none")]
@@ -24,15 +24,14 @@ pub struct ShareSnapshotKey {
     pub partition: i32,
 }
 
-/// Complete state of a share group in one partition. The share coordinator writes it at first and
-/// after a number of ShareUpdate records.
+/// Complete state of a share group in one partition. The share coordinator writes it at
+/// initialization, and again after a certain number of ShareUpdate records.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(coordinator_value, api_key = 0, versions = "0", flexible = "0+")]
 #[kafka(log = "__share_group_state")]
 pub struct ShareSnapshotValue {
-    /// Number of this snapshot, one more each time. ShareUpdate records name the snapshot that they
-    /// change.
+    /// Incremented with each snapshot. ShareUpdate records use it to refer to their base snapshot.
     pub snapshot_epoch: i32,
     /// Epoch of the state, from InitializeShareGroupState.
     pub state_epoch: i32,
@@ -44,9 +43,9 @@ pub struct ShareSnapshotValue {
     /// unknown.
     #[kafka(tagged = 0, default = -1)]
     pub delivery_complete_count: i32,
-    /// Time in milliseconds since 1970 at which the state was created.
+    /// Time in milliseconds since the Unix epoch at which the state was created.
     pub create_timestamp: i64,
-    /// Time in milliseconds since 1970 at which this snapshot was written.
+    /// Time in milliseconds since the Unix epoch at which this snapshot was written.
     pub write_timestamp: i64,
     /// State of the offsets from `start_offset` on. Offsets outside these batches are available.
     pub state_batches: Vec<StateBatch>,
@@ -64,7 +63,7 @@ pub struct StateBatch {
     pub last_offset: i64,
     /// State of each offset: 0 available, 2 acknowledged, 4 archived.
     pub delivery_state: i8,
-    /// How often the records were delivered to a member.
+    /// Number of times the records were delivered to a member.
     pub delivery_count: i16,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,

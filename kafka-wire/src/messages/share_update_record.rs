@@ -57,7 +57,7 @@ pub struct StateBatch {
     pub last_offset: i64,
     /// State of each offset: 0 available, 2 acknowledged, 4 archived.
     pub delivery_state: i8,
-    /// How often the records were delivered to a member.
+    /// Number of times the records were delivered to a member.
     pub delivery_count: i16,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,

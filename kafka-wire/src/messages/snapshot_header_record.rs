@@ -9,7 +9,8 @@ use crate::{KafkaMessage, TaggedFields};
 pub struct SnapshotHeaderRecord {
     /// Version of this record's own format; 0.
     pub version: i16,
-    /// Append time, in milliseconds since 1970, of the last log record that the snapshot includes.
+    /// Append time, in milliseconds since the Unix epoch, of the last log record that the snapshot
+    /// includes.
     pub last_contained_log_timestamp: i64,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,

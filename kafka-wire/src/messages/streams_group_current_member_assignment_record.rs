@@ -5,8 +5,7 @@ use alloc::vec::Vec;
 
 use crate::{KafkaMessage, KafkaString, TaggedFields};
 
-/// Key of the record with the present tasks of one member. A record without a value deletes the
-/// assignment.
+/// Key of the record with the current tasks of one member. A tombstone deletes the assignment.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(coordinator_key, api_key = 22, versions = "0", flexible = "none")]

@@ -41,7 +41,7 @@ pub struct StreamsGroupDescribeResponse {
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct DescribedGroup {
-    /// Error of this group; GROUP_ID_NOT_FOUND if it is not a streams group, 0 for none.
+    /// Error code for this group; GROUP_ID_NOT_FOUND if it is not a streams group, 0 for none.
     pub error_code: ErrorCode,
     /// Explanation of the group's error; null if there is none.
     #[kafka(default = null)]
@@ -52,14 +52,14 @@ pub struct DescribedGroup {
     /// State of the group, such as `Stable`, `NotReady` (topics are missing) or `Reconciling`;
     /// empty on error.
     pub group_state: KafkaString,
-    /// Rises with each change of members, topology or topics.
+    /// Incremented on each change of members, topology or topics.
     pub group_epoch: i32,
     /// Group epoch for which the target assignment was computed.
     pub assignment_epoch: i32,
     /// Subtopologies with their topics, as the group uses them; may be null on error.
     #[kafka(default = null)]
     pub topology: Option<Topology>,
-    /// Present members of the group.
+    /// Current members of the group.
     pub members: Vec<Member>,
     /// Bit field of the operations that the requester may do on the group, one bit for each ACL
     /// operation code; -2147483648 if not requested.
@@ -69,12 +69,12 @@ pub struct DescribedGroup {
     #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", default = null)]
     pub topology_description: Option<TopologyDescription>,
-    /// What became of the topology description: 0 not requested, 1 none stored, 2 the broker failed
-    /// to read it, 3 returned.
+    /// Status of the topology description: 0 not requested, 1 none stored, 2 the broker failed to
+    /// read it, 3 returned.
     #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+")]
     pub topology_description_status: i8,
-    /// Task assignor that the next computation will use; the present assignment may come from
+    /// Task assignor that the next computation will use; the current assignment may come from
     /// another (KIP-1357). Null on error.
     #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", default = null, ignorable)]
@@ -90,7 +90,7 @@ pub struct Topology {
     /// Epoch of the topology, raised by an application that changes its topology.
     pub epoch: i32,
     /// Subtopologies with patterns and partition counts resolved; null while source topics are
-    /// missing or partitioned wrongly.
+    /// missing or incorrectly partitioned.
     #[kafka(default = null)]
     pub subtopologies: Option<Vec<Subtopology>>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
@@ -168,7 +168,7 @@ pub struct Member {
     pub topology_epoch: i32,
     /// Id of the application process. Members of the same process share local state.
     pub process_id: KafkaString,
-    /// Address at which the process answers interactive queries (`application.server`); null if not
+    /// Address at which the process serves interactive queries (`application.server`); null if not
     /// configured.
     #[kafka(default = null)]
     pub user_endpoint: Option<Endpoint>,
@@ -188,7 +188,7 @@ pub struct Member {
     pub unknown_tagged_fields: TaggedFields,
 }
 
-/// Address at which a process answers interactive queries.
+/// Address at which a process serves interactive queries.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct Endpoint {

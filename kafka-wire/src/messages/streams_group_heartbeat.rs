@@ -6,8 +6,8 @@ use alloc::vec::Vec;
 
 use crate::{ErrorCode, KafkaMessage, KafkaString, TaggedFields};
 
-/// A Kafka Streams thread reports to its group coordinator at the interval of the last response.
-/// The first one joins the group.
+/// Sent by a Kafka Streams thread to its group coordinator, at the interval given in the last
+/// response. The first heartbeat joins the group.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(request, api_key = 88, versions = "0-1", flexible = "0+")]
@@ -163,7 +163,7 @@ pub struct RequestTaskIds {
     pub unknown_tagged_fields: TaggedFields,
 }
 
-/// Address at which this process answers interactive queries.
+/// Address at which this process serves interactive queries.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(name = "Endpoint")]
@@ -197,7 +197,7 @@ pub struct TaskOffset {
 pub struct StreamsGroupHeartbeatResponse {
     /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
-    /// Error of the whole request; 0 for none.
+    /// Top-level error code; 0 for none.
     pub error_code: ErrorCode,
     /// Human-readable error message; null if there is none.
     #[kafka(default = null)]
@@ -249,8 +249,8 @@ pub struct StreamsGroupHeartbeatResponse {
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct Status {
-    /// 0 stale topology, 1 source topics missing, 2 topics partitioned wrongly, 3 internal topics
-    /// missing, 4 shut down, 5 assignment delayed, 6 client tags missing.
+    /// 0 stale topology, 1 source topics missing, 2 topics incorrectly partitioned, 3 internal
+    /// topics missing, 4 shut down, 5 assignment delayed, 6 client tags missing.
     pub status_code: i8,
     /// Human-readable details, such as the names of missing topics.
     pub status_detail: KafkaString,
@@ -275,7 +275,7 @@ pub struct ResponseTaskIds {
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct EndpointToPartitions {
-    /// Address at which the process of the member answers interactive queries.
+    /// Address at which the process of the member serves interactive queries.
     pub user_endpoint: ResponseEndpoint,
     /// Input partitions of the active tasks of the member.
     pub active_partitions: Vec<TopicPartition>,
@@ -285,7 +285,7 @@ pub struct EndpointToPartitions {
     pub unknown_tagged_fields: TaggedFields,
 }
 
-/// Address at which a process of the group answers interactive queries.
+/// Address at which a process of the group serves interactive queries.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(name = "Endpoint")]

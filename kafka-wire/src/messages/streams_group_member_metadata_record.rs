@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 
 use crate::{KafkaMessage, KafkaString, TaggedFields};
 
-/// Key of the record about one member. A record without a value removes the member.
+/// Key of the record about one member. A tombstone removes the member.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(coordinator_key, api_key = 19, versions = "0", flexible = "none")]
@@ -42,7 +42,7 @@ pub struct StreamsGroupMemberMetadataValue {
     pub topology_epoch: i32,
     /// Id of the application process that the member is a thread of.
     pub process_id: KafkaString,
-    /// Address at which the process answers interactive queries; null if not configured.
+    /// Address at which the process serves interactive queries; null if not configured.
     #[kafka(default = null)]
     pub user_endpoint: Option<Endpoint>,
     /// Tags of the process, by which standby tasks are spread over racks or zones.
@@ -51,7 +51,7 @@ pub struct StreamsGroupMemberMetadataValue {
     pub unknown_tagged_fields: TaggedFields,
 }
 
-/// Address at which the process of the member answers interactive queries.
+/// Address at which the process of the member serves interactive queries.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 pub struct Endpoint {

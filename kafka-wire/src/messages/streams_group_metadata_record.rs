@@ -4,8 +4,7 @@ use alloc::vec::Vec;
 
 use crate::{KafkaMessage, KafkaString, TaggedFields};
 
-/// Key of the record that makes a group id a streams group. A record without a value deletes the
-/// group.
+/// Key of the record that makes a group id a streams group. A tombstone deletes the group.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(coordinator_key, api_key = 17, versions = "0", flexible = "none")]

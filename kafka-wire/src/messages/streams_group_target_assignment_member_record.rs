@@ -5,8 +5,7 @@ use alloc::vec::Vec;
 
 use crate::{KafkaMessage, KafkaString, TaggedFields};
 
-/// Key of the record with the target tasks of one member. A record without a value deletes the
-/// target.
+/// Key of the record with the target tasks of one member. A tombstone deletes the target.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(coordinator_key, api_key = 21, versions = "0", flexible = "none")]
@@ -27,11 +26,11 @@ pub struct StreamsGroupTargetAssignmentMemberKey {
 #[kafka(coordinator_value, api_key = 21, versions = "0", flexible = "0+")]
 #[kafka(log = "__consumer_offsets")]
 pub struct StreamsGroupTargetAssignmentMemberValue {
-    /// Target tasks that are to process records.
+    /// Target tasks that will process records.
     pub active_tasks: Vec<TaskIds>,
-    /// Target tasks that are to keep copies of state.
+    /// Target tasks that will keep copies of state.
     pub standby_tasks: Vec<TaskIds>,
-    /// Target tasks that are to build state before they become active.
+    /// Target tasks that will build state before they become active.
     pub warmup_tasks: Vec<TaskIds>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,

@@ -3,8 +3,8 @@
 
 use crate::{KafkaMessage, KafkaString, TaggedFields};
 
-/// Key of the record with the epoch of the target tasks of a streams group. A record without a
-/// value deletes the target.
+/// Key of the record with the epoch of the target tasks of a streams group. A tombstone deletes the
+/// target.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(coordinator_key, api_key = 20, versions = "0", flexible = "none")]
@@ -25,8 +25,8 @@ pub struct StreamsGroupTargetAssignmentMetadataValue {
     /// Group epoch for which the target tasks were computed. If it is below the group's epoch, they
     /// must be recomputed.
     pub assignment_epoch: i32,
-    /// Time in milliseconds since 1970 at which the tasks were computed (KIP-1263); 0 if not
-    /// recorded.
+    /// Time in milliseconds since the Unix epoch at which the tasks were computed (KIP-1263); 0 if
+    /// not recorded.
     #[kafka(tagged = 0, ignorable)]
     pub assignment_timestamp: i64,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.

@@ -4,8 +4,7 @@ use alloc::vec::Vec;
 
 use crate::{KafkaMessage, KafkaString, TaggedFields};
 
-/// Key of the record with the topology of a streams group. A record without a value deletes the
-/// topology.
+/// Key of the record with the topology of a streams group. A tombstone deletes the topology.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(coordinator_key, api_key = 23, versions = "0", flexible = "none")]

@@ -32,7 +32,7 @@ pub struct SubscriptionInfoData {
     #[cfg_attr(doc, doc = "Only in versions 1-6.")]
     #[kafka(name = "standbyTasks", versions = "1-6")]
     pub standby_tasks: Vec<TaskId>,
-    /// `host:port` in UTF-8 at which the process answers interactive queries; empty if not
+    /// `host:port` in UTF-8 at which the process serves interactive queries; empty if not
     /// configured.
     #[cfg_attr(doc, doc = "Only in versions 2+.")]
     #[kafka(name = "userEndPoint", versions = "2+")]

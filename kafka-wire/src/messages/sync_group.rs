@@ -51,7 +51,7 @@ pub struct SyncGroupRequestAssignment {
     pub unknown_tagged_fields: TaggedFields,
 }
 
-/// The assignment of one member. The coordinator answers once the leader has sent all assignments.
+/// The assignment of one member. The coordinator responds once the leader has sent all assignments.
 #[derive(Clone, KafkaMessage)]
 #[kafka(std_traits)]
 #[kafka(response, api_key = 14, versions = "0-5", flexible = "4+")]

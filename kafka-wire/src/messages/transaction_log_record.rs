@@ -4,8 +4,7 @@ use alloc::vec::Vec;
 
 use crate::{KafkaMessage, KafkaString, TaggedFields};
 
-/// Key of the record with the state of one transactional id. A record without a value deletes the
-/// state.
+/// Key of the record with the state of one transactional id. A tombstone deletes the state.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(coordinator_key, api_key = 0, versions = "0", flexible = "none")]
@@ -23,7 +22,7 @@ pub struct TransactionLogKey {
 #[kafka(coordinator_value, api_key = 0, versions = "0-1", flexible = "1+")]
 #[kafka(log = "__transaction_state")]
 pub struct TransactionLogValue {
-    /// Producer id of the present transaction.
+    /// Producer id of the current transaction.
     pub producer_id: i64,
     /// Producer id of the last completed transaction, kept to recognize a retry (KIP-890); -1 for
     /// none.
@@ -49,9 +48,9 @@ pub struct TransactionLogValue {
     /// Partitions that take part in the transaction; null in state 0.
     #[kafka(default = empty)]
     pub transaction_partitions: Option<Vec<PartitionsSchema>>,
-    /// Time in milliseconds since 1970 of the last change of this state.
+    /// Time in milliseconds since the Unix epoch of the last change of this state.
     pub transaction_last_update_timestamp_ms: i64,
-    /// Time in milliseconds since 1970 at which the transaction began; -1 if none has.
+    /// Time in milliseconds since the Unix epoch at which the transaction began; -1 if none has.
     pub transaction_start_timestamp_ms: i64,
     /// Level of `transaction.version` that the producer uses; 2 raises its epoch with each
     /// transaction (KIP-890).

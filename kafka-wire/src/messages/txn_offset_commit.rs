@@ -22,7 +22,7 @@ pub struct TxnOffsetCommitRequest {
     /// Producer id from InitProducerId.
     #[kafka(entity = "producerId")]
     pub producer_id: i64,
-    /// Epoch of `producer_id`. A lower one than the newest is rejected as fenced.
+    /// Epoch of `producer_id`. A producer with a stale epoch is fenced.
     pub producer_epoch: i16,
     /// Generation or member epoch of the consumer, by which zombies are fenced (KIP-447); -1 to
     /// skip the check.
@@ -117,8 +117,8 @@ pub struct TxnOffsetCommitResponseTopic {
 pub struct TxnOffsetCommitResponsePartition {
     /// Partition index.
     pub partition_index: i32,
-    /// Error of this partition, such as ILLEGAL_GENERATION or FENCED_INSTANCE_ID for a zombie; 0
-    /// for none.
+    /// Error code for this partition, such as ILLEGAL_GENERATION or FENCED_INSTANCE_ID for a
+    /// zombie; 0 for none.
     pub error_code: ErrorCode,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,

@@ -4,8 +4,8 @@ use alloc::vec::Vec;
 
 use crate::{ErrorCode, KafkaMessage, KafkaString, TaggedFields};
 
-/// An admin client sets the cluster-wide levels of features, such as `metadata.version`, at the
-/// active controller.
+/// Sent by an admin client to the active controller to set cluster-wide feature levels, such as
+/// `metadata.version`.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(request, api_key = 57, versions = "0-2", flexible = "0+")]
@@ -33,11 +33,11 @@ pub struct FeatureUpdateKey {
     pub feature: KafkaString,
     /// Level to set; below 1 to disable the feature.
     pub max_version_level: i16,
-    /// True if the level may fall. Version 1 has `upgrade_type` instead.
+    /// True to permit lowering the level. Version 1 has `upgrade_type` instead.
     #[cfg_attr(doc, doc = "Only in version 0.")]
     #[kafka(versions = "0")]
     pub allow_downgrade: bool,
-    /// Direction allowed: 1 raise, 2 lower if no metadata is lost, 3 lower in any case (KIP-778).
+    /// 1 upgrade, 2 safe downgrade (no metadata is lost), 3 unsafe downgrade (KIP-778).
     #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", default = 1)]
     pub upgrade_type: i8,
@@ -45,19 +45,19 @@ pub struct FeatureUpdateKey {
     pub unknown_tagged_fields: TaggedFields,
 }
 
-/// Whether all levels were set. From version 2 on there is only the common error.
+/// Whether all levels were set. From version 2, only the top-level error is returned.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 57, versions = "0-2", flexible = "0+")]
 pub struct UpdateFeaturesResponse {
     /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
-    /// Error of the whole request; 0 for none.
+    /// Top-level error code; 0 for none.
     pub error_code: ErrorCode,
     /// Human-readable error message; null if there is none.
     #[kafka(default = empty)]
     pub error_message: Option<KafkaString>,
-    /// Results, one for each feature; replaced by the common error in version 2.
+    /// Results, one for each feature; replaced by the top-level error in version 2.
     #[cfg_attr(doc, doc = "Only in versions 0-1.")]
     #[kafka(versions = "0-1", ignorable)]
     pub results: Vec<UpdatableFeatureResult>,
@@ -74,7 +74,8 @@ pub struct UpdatableFeatureResult {
     #[cfg_attr(doc, doc = "Only in versions 0-1.")]
     #[kafka(map_key)]
     pub feature: KafkaString,
-    /// Error of this feature; INVALID_UPDATE_VERSION if the level is not supported, 0 for none.
+    /// Error code for this feature; INVALID_UPDATE_VERSION if the level is not supported, 0 for
+    /// none.
     #[cfg_attr(doc, doc = "Only in versions 0-1.")]
     pub error_code: ErrorCode,
     /// Human-readable error message; null if there is none.

@@ -68,7 +68,7 @@ pub struct KRaftVersionFeature {
 pub struct UpdateRaftVoterResponse {
     /// Quota throttle time in milliseconds; 0 if the client is not throttled.
     pub throttle_time_ms: i32,
-    /// Error of the whole request; 0 for none.
+    /// Top-level error code; 0 for none.
     pub error_code: ErrorCode,
     /// Leader of the quorum, as far as the receiver knows; the voter retries there.
     #[kafka(tagged = 0)]

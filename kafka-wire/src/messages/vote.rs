@@ -7,14 +7,14 @@ use uuid::Uuid;
 
 use crate::{ErrorCode, KafkaMessage, KafkaString, TaggedFields};
 
-/// A candidate, or a replica before it becomes one, asks each voter whether it would make it
-/// leader.
+/// Sent by a candidate to each voter to request its vote, or by a prospective candidate to request
+/// a pre-vote.
 #[derive(Clone, KafkaMessage)]
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(request, api_key = 52, versions = "0-2", flexible = "0+")]
 #[kafka(listeners(controller), response = VoteResponse)]
 pub struct VoteRequest {
-    /// Cluster id. A voter of another cluster answers INCONSISTENT_CLUSTER_ID; null to skip the
+    /// Cluster id. A voter of another cluster returns INCONSISTENT_CLUSTER_ID; null to skip the
     /// check.
     #[kafka(default = null)]
     pub cluster_id: Option<KafkaString>,
@@ -22,7 +22,7 @@ pub struct VoteRequest {
     #[cfg_attr(doc, doc = "Only in versions 1+.")]
     #[kafka(versions = "1+", default = -1, ignorable, entity = "brokerId")]
     pub voter_id: i32,
-    /// The one topic `__cluster_metadata`.
+    /// Always the single topic `__cluster_metadata`.
     pub topics: Vec<RequestTopicData>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,
@@ -36,7 +36,7 @@ pub struct RequestTopicData {
     /// Name of the topic of the election: `__cluster_metadata`.
     #[kafka(entity = "topicName")]
     pub topic_name: KafkaString,
-    /// The one partition 0.
+    /// Always the single partition 0.
     pub partitions: Vec<RequestPartitionData>,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,
@@ -49,7 +49,7 @@ pub struct RequestTopicData {
 pub struct RequestPartitionData {
     /// Index of the partition: 0.
     pub partition_index: i32,
-    /// Epoch of the election: a candidate has raised its epoch, a pre-vote has not.
+    /// Epoch of the election. A candidate bumps its epoch for a vote, but not for a pre-vote.
     pub replica_epoch: i32,
     /// Node id of the replica that wants to become leader.
     #[kafka(entity = "brokerId")]
@@ -84,7 +84,7 @@ pub struct RequestPartitionData {
 #[kafka(optimize_for = code_size, inline, std_traits)]
 #[kafka(response, api_key = 52, versions = "0-2", flexible = "0+")]
 pub struct VoteResponse {
-    /// Error of the whole request; 0 for none.
+    /// Top-level error code; 0 for none.
     pub error_code: ErrorCode,
     /// Votes by topic.
     pub topics: Vec<ResponseTopicData>,
@@ -117,12 +117,12 @@ pub struct ResponseTopicData {
 pub struct ResponsePartitionData {
     /// Index of the partition voted on: 0.
     pub partition_index: i32,
-    /// Error of this vote; FENCED_LEADER_EPOCH if the voter knows a newer epoch, 0 for none.
+    /// Error code for this vote; FENCED_LEADER_EPOCH if the voter knows a newer epoch, 0 for none.
     pub error_code: ErrorCode,
     /// Node id of the leader that the voter knows; -1 if it knows none.
     #[kafka(entity = "brokerId")]
     pub leader_id: i32,
-    /// Epoch of the voter. The asking replica adopts a higher one.
+    /// Epoch of the voter. The requester adopts it if it is higher than its own.
     pub leader_epoch: i32,
     /// True if the voter gives its vote. It votes for at most one candidate in an epoch; pre-votes
     /// do not count.

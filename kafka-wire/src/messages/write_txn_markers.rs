@@ -96,7 +96,8 @@ pub struct WritableTxnMarkerTopicResult {
 pub struct WritableTxnMarkerPartitionResult {
     /// Partition index.
     pub partition_index: i32,
-    /// Error of this marker; 0 for none. The coordinator retries after NOT_LEADER_OR_FOLLOWER.
+    /// Error code for this marker; 0 for none. The coordinator retries after
+    /// NOT_LEADER_OR_FOLLOWER.
     pub error_code: ErrorCode,
     /// Tagged fields that this struct does not declare, kept so that encoding writes them back.
     pub unknown_tagged_fields: TaggedFields,

@@ -1,4 +1,4 @@
-//! Errors of matching responses with requests.
+//! Errors from matching responses with requests.
 
 use core::fmt;
 

@@ -60,8 +60,8 @@ pub struct Exchange<I> {
     pub started: I,
     /// When the response arrived or was sent; `None` without a response.
     pub finished: Option<I>,
-    /// The error that the caller found in the response; `None` if it did not look. With the feature
-    /// `inspect`, `pairing::error_codes` finds all errors of an undecoded response.
+    /// The error that the caller found in the response; `None` if it did not look. With the
+    /// `inspect` feature, `pairing::error_codes` finds all errors of an undecoded response.
     pub error_code: Option<ErrorCode>,
     /// Whether the response was decoded; `None` without a response.
     pub handling: Option<Handling>,

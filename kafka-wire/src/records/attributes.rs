@@ -76,10 +76,9 @@ impl fmt::Debug for Compression {
     }
 }
 
-/// Whose clock a batch's timestamps come from (KIP-32).
+/// The source of a batch's timestamps: the producer or the broker (KIP-32).
 ///
-/// The attributes have one bit for it, so there cannot be a third value, and a `match` needs no
-/// other arms.
+/// This enum is exhaustive, because the type is stored in a single attribute bit.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Hash)]
 pub enum TimestampType {
     /// The producer's clock, with a timestamp for each record.

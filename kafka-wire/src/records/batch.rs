@@ -126,9 +126,10 @@ impl<'a> RecordBatch<'a> {
 
     /// The offset of the first record, or of the record that was first before compaction.
     ///
-    /// A compressed message of magic 0 or 1 contains only the offset of its last record, which this
-    /// returns. [`BatchRecords::base_offset`](super::BatchRecords::base_offset) returns that of the
-    /// first record in every format.
+    /// For a compressed message of magic 0 or 1, this returns the offset of the last record,
+    /// because the header stores no other.
+    /// [`BatchRecords::base_offset`](super::BatchRecords::base_offset) returns the first record's
+    /// offset in every format.
     #[must_use]
     pub fn base_offset(&self) -> i64 {
         self.header.base_offset
@@ -165,14 +166,14 @@ impl<'a> RecordBatch<'a> {
         self.header.attributes.compression()
     }
 
-    /// Whose clock the timestamps come from; `None` in magic 0, which has no timestamps.
+    /// The timestamp type; `None` in magic 0, which has no timestamps.
     #[must_use]
     pub fn timestamp_type(&self) -> Option<TimestampType> {
         (self.magic() > 0).then(|| self.header.attributes.timestamp_type())
     }
 
-    /// The base of the records' timestamps, or the delete horizon. The timestamp in magic 1, and -1
-    /// in magic 0.
+    /// The base for the records' timestamp deltas, which is the delete horizon if one is set.
+    /// Returns the message's timestamp in magic 1, and -1 in magic 0.
     #[must_use]
     pub fn base_timestamp(&self) -> i64 {
         self.header.base_timestamp
@@ -186,7 +187,7 @@ impl<'a> RecordBatch<'a> {
     }
 
     /// The time at which tombstones and transaction markers in the batch may be dropped (KIP-534),
-    /// in milliseconds since 1970; set by compaction.
+    /// in milliseconds since the Unix epoch; set by compaction.
     #[must_use]
     pub fn delete_horizon(&self) -> Option<i64> {
         let set = self.magic() > 1 && self.header.attributes.has_delete_horizon();
@@ -224,7 +225,7 @@ impl<'a> RecordBatch<'a> {
         self.magic() > 1 && self.header.attributes.is_transactional()
     }
 
-    /// Whether the batch is a control batch, whose records are Kafka's own and not for consumers.
+    /// Whether this is a control batch. Its records are internal to Kafka, not for applications.
     #[must_use]
     pub fn is_control(&self) -> bool {
         self.magic() > 1 && self.header.attributes.is_control()

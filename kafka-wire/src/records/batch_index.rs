@@ -79,7 +79,7 @@ impl BatchIndex {
         self.add(Entry { last_offset, max_timestamp, end: self.size() + batch.size() });
     }
 
-    /// Adds the batches of another index, whose bytes follow those of this one.
+    /// Appends the batches of `other`, whose data directly follows this index's data.
     pub fn append(&mut self, other: &Self) {
         let start = self.size();
         for entry in &other.entries {
@@ -134,8 +134,8 @@ impl BatchIndex {
         start..self.start(first + count)
     }
 
-    /// The first batch at or after `offset` that has a record with `timestamp` or a later one: its
-    /// range and its last offset.
+    /// Finds the first batch at or after `offset` with a record timestamp of at least `timestamp`.
+    /// Returns the batch's byte range and last offset.
     #[must_use]
     pub fn since(&self, timestamp: i64, offset: i64) -> Option<(Range<usize>, i64)> {
         if self.max_timestamp < Some(timestamp) {

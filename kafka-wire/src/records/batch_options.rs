@@ -9,7 +9,7 @@ use crate::checksum::crc32c;
 use crate::codec::BlockMut;
 use crate::error::EncodeError;
 
-/// The fields of a batch that do not come from its records, and its compression and size limit.
+/// Options for building a batch: header fields, compression and size limit.
 ///
 /// ```
 /// use kafka_wire::records::{BatchOptions, Compression};
@@ -47,8 +47,9 @@ impl Default for BatchOptions {
     }
 }
 
-/// The options of an existing batch, to build a similar one with other records or another codec.
-/// For its last offset, use [`set_last_offset`](super::RecordBatchBuilder::set_last_offset).
+/// Copies the options of an existing batch, for rebuilding it with different records or
+/// compression. To preserve its last offset, also call
+/// [`set_last_offset`](super::RecordBatchBuilder::set_last_offset).
 impl From<&RecordBatch<'_>> for BatchOptions {
     fn from(batch: &RecordBatch<'_>) -> Self {
         let is_broker_time = batch.timestamp_type() == Some(TimestampType::LogAppendTime);
@@ -92,7 +93,7 @@ impl BatchOptions {
         }
     }
 
-    /// Sets the format: 2, or 0 or 1 for readers that know nothing newer.
+    /// Sets the record format version. Use 0 or 1 only for legacy readers; the default is 2.
     #[must_use]
     pub const fn with_magic(self, magic: i8) -> Self {
         Self { magic, ..self }
@@ -171,8 +172,8 @@ impl BatchOptions {
         Self { compression_ratio: ratio, ..self }
     }
 
-    /// Builds a batch without records, which compaction leaves behind to keep the header: 61 bytes,
-    /// up to `last_offset`.
+    /// Builds a 61-byte batch that has no records and ends at `last_offset`. Compaction leaves such
+    /// batches behind to preserve the header.
     ///
     /// # Errors
     /// If the options contradict each other or `last_offset`.

@@ -91,12 +91,12 @@ impl<'a> RecordBatch<'a> {
         })
     }
 
-    /// The offset and timestamp of the first record at or after `min_offset` with `timestamp` or a
-    /// later one: what ListOffsets asks for. [`BatchIndex::since`](super::BatchIndex::since) finds
-    /// the batch.
+    /// Finds the first record at or after `min_offset` whose timestamp is at least `timestamp`, and
+    /// returns its offset and timestamp, as ListOffsets requires. Use
+    /// [`BatchIndex::since`](super::BatchIndex::since) to find the batch.
     ///
     /// # Errors
-    /// Same as [`records`](Self::records), and if a record up to the found one is malformed.
+    /// Same as [`records`](Self::records). Also fails if the search reaches a malformed record.
     pub fn offset_since(
         &self,
         timestamp: i64,

@@ -69,7 +69,7 @@ pub enum BuildErrorKind {
         /// The codec.
         compression: Compression,
     },
-    /// A codec whose feature is off.
+    /// A codec whose Cargo feature is disabled.
     CodecNotBuiltIn {
         /// The codec; its feature has the same name.
         compression: Compression,

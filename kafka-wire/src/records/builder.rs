@@ -43,8 +43,8 @@ const ESTIMATION_FACTOR: f32 = 1.05;
 #[derive(Clone)]
 pub struct RecordBatchBuilder {
     options: BatchOptions,
-    /// The earlier content, space for the header, and records up to `at`, followed by zeros to
-    /// overwrite.
+    /// Holds any previous content, space for the header, and the records up to `at`. The rest is
+    /// zero-filled scratch space.
     buf: Vec<u8>,
     start: usize,
     at: usize,
@@ -246,10 +246,10 @@ impl RecordBatchBuilder {
         self.buf.resize(if end <= capacity { doubled.min(capacity) } else { doubled }, 0);
     }
 
-    /// Whether a record fits into the batch's maximum size, by the rule of Kafka's producers. The
-    /// first record always fits. Compressed records count with the ratio of
-    /// [`with_compression_ratio`](BatchOptions::with_compression_ratio) plus 5 percent, and the new
-    /// record with its full size. [`append`](Self::append) does not check this.
+    /// Whether a record fits within the maximum batch size, using the same estimate as Kafka's
+    /// producer. The first record always fits. In a compressed batch, existing records are scaled
+    /// by the [expected ratio](BatchOptions::with_compression_ratio) plus 5 percent, and the new
+    /// record counts at full size. [`append`](Self::append) does not check this.
     #[must_use]
     pub fn has_room_for<'h>(
         &self,
@@ -329,8 +329,7 @@ impl RecordBatchBuilder {
         self.options.base_offset.wrapping_add(self.last_offset_delta.into())
     }
 
-    /// Sets the batch's last offset to `offset` instead of the last record's, for a batch whose
-    /// last records compaction has removed.
+    /// Overrides the batch's last offset. Use it when compaction has removed the trailing records.
     ///
     /// # Errors
     /// If `offset` is below the last record's, or impossible in this batch.

@@ -36,11 +36,11 @@ use fault::Fault;
     allow(dead_code, reason = "without built-in codecs, no stream fails")
 )]
 pub(super) enum End {
-    /// At its end, without an error.
+    /// The stream ended normally.
     Reached,
-    /// With an error.
+    /// The stream failed.
     Broken(&'static str),
-    /// Inside an LZ4 checksum, which Kafka's stream does not expect.
+    /// The input ended inside an LZ4 checksum, a case that Kafka's stream does not handle.
     ChecksumCut,
 }
 
@@ -63,8 +63,7 @@ impl Decompressor {
             Err(Fault::Malformed(reason)) => {
                 buffer.clear();
                 match self.custom(compression) {
-                    // It is unknown what a stream over a custom codec would return before the
-                    // error.
+                    // With a custom codec, we cannot know how much output precedes the error.
                     Some(_) => End::Broken(reason),
                     None => delivered(compression, records, &mut buffer, limit, reason),
                 }
@@ -147,8 +146,8 @@ impl Decompressor {
         if !buffer.is_unique() {
             return Vec::new();
         }
-        // One byte stays until the conversion into a `Vec`: an empty `Bytes` may release its
-        // memory, and a full one would be moved.
+        // Keep one byte for the conversion to `Vec`: an empty `Bytes` may release its allocation,
+        // and a full one would have its contents moved.
         buffer.truncate(1);
         let mut buffer = Vec::from(buffer);
         buffer.clear();

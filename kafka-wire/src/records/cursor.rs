@@ -90,14 +90,14 @@ impl<'a> Cursor<'a> {
         Ok(varint::unzigzag64(value))
     }
 
-    /// Bytes after their length, a varint; -1 means null.
+    /// Reads bytes with a varint length prefix; -1 means null.
     #[inline(always)]
     pub(super) fn nullable(&mut self) -> Result<Option<&'a [u8]>, DecodeErrorKind> {
         let length = self.varint()?;
         self.nullable_take(length)
     }
 
-    /// Bytes after their length, an int32; -1 means null.
+    /// Reads bytes with an int32 length prefix; -1 means null.
     pub(super) fn nullable_int32(&mut self) -> Result<Option<&'a [u8]>, DecodeErrorKind> {
         let length = i32::from_be_bytes(self.array()?);
         self.nullable_take(length)

@@ -1,8 +1,7 @@
 //! Decodes a record of magic 2.
 //!
-//! One function walks the bytes and reports to a [`Trace`] where it is. Reading uses a trace that
-//! ignores this. If reading fails, the bytes are walked again with a trace that finds what is wrong
-//! and where.
+//! The decoder reports its position to a [`Trace`]. Normal decoding uses a no-op trace. On failure,
+//! the record is decoded again with a trace that locates the error.
 
 use super::cursor::Cursor;
 use super::error::RecordsErrorKind;

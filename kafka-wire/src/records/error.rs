@@ -73,7 +73,7 @@ pub enum RecordsErrorKind {
         /// The batch's format.
         magic: i8,
     },
-    /// A codec whose feature is off.
+    /// A codec whose Cargo feature is disabled.
     CodecNotBuiltIn {
         /// The codec; its feature has the same name.
         compression: Compression,

@@ -145,7 +145,7 @@ pub(super) fn split(bytes: &[u8], offset: usize) -> Result<Split, DecodeError> {
     Ok(if size > bytes.len() { Split::Partial(Some(size)) } else { Split::Batch(size) })
 }
 
-/// The error for `remaining` bytes that must be whole batches but are not.
+/// The error for a partial batch of `remaining` bytes where only whole batches are allowed.
 #[cold]
 pub(super) fn partial(size: Option<usize>, remaining: usize, offset: usize) -> DecodeError {
     let of = |needed, remaining| DecodeErrorKind::UnexpectedEnd { needed, remaining };

@@ -65,7 +65,7 @@ impl<'a> RecordBatchMut<'a> {
         RecordBatch::at(self.bytes, None, 0, 0)
     }
 
-    /// Sets the offset of the first record; the others get the following ones.
+    /// Sets the base offset. Record offsets are relative to it.
     pub fn set_base_offset(&mut self, offset: i64) {
         put(self.bytes, 0, offset.to_be_bytes());
     }

@@ -29,7 +29,7 @@ pub(super) struct Inner {
 }
 
 /// Decodes the message at the start of `bytes`, and returns the rest. `inner` is set for messages
-/// inside a compressed one, and for bytes that need not be a message.
+/// inside a compressed wrapper, and for bytes that are not known to be a message.
 pub(crate) fn message<'a>(
     bytes: &'a [u8],
     inner: Option<&Inner>,

@@ -127,7 +127,7 @@ impl Decompressor {
     }
 }
 
-/// Leaves out the decompressed bytes.
+/// Omits the decompressed bytes.
 impl fmt::Debug for Decompressor {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Decompressor")

@@ -61,8 +61,8 @@ struct Appended {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Sequence {
-    /// The batch must be appended: it is its producer's next one, the first one of a new producer,
-    /// or has no producer id.
+    /// The batch should be appended: it is next in sequence, comes from a new producer, or has no
+    /// producer id.
     Next,
     /// The batch is already in the log.
     Repeated {

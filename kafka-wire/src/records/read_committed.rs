@@ -47,8 +47,8 @@ pub struct ReadCommitted {
 }
 
 impl ReadCommitted {
-    /// Takes the aborted transactions of a partition's response, each a producer id and the offset
-    /// of the first record, in any order.
+    /// Creates a filter from a partition's aborted transactions, given as
+    /// `(producer id, first offset)` pairs in any order.
     #[must_use]
     pub fn new(aborted: impl IntoIterator<Item = (i64, i64)>) -> Self {
         let mut pending: Vec<(i64, i64)> =

@@ -10,16 +10,17 @@ use crate::error::DecodeErrorKind;
 
 /// A record. It borrows the batch's bytes.
 ///
-/// The encoding in magic 2 is: the length, a varint; attributes, an int8 of 0; the timestamp and
-/// the offset relative to the batch's, a varlong and a varint; key and value, each after its
-/// length, a varint that is -1 for null; the number of headers, a varint, and the headers. In magic
-/// 0 and 1, it is: offset and size, int64 and int32; CRC-32, magic and attributes; the timestamp,
-/// in magic 1; key and value, each after its length, an int32.
+/// In magic 2, a record consists of its length (varint), attributes (int8, always 0), timestamp
+/// delta (varlong), offset delta (varint), key, value, header count (varint) and headers. The key
+/// and value have varint length prefixes, where -1 means null.
+///
+/// In magic 0 and 1, it consists of its offset (int64), size (int32), CRC-32, magic, attributes,
+/// timestamp (magic 1 only), key and value. The key and value have int32 length prefixes.
 #[derive(Clone, Copy, Default, PartialEq)]
 pub struct Record<'a> {
     /// The record's offset in the partition.
     pub offset: i64,
-    /// Milliseconds since 1970; -1 if there is none, as in magic 0.
+    /// Milliseconds since the Unix epoch; -1 if there is none, as in magic 0.
     pub timestamp: i64,
     /// The key, or null.
     pub key: Option<&'a [u8]>,
@@ -96,7 +97,7 @@ pub struct RecordHeaders<'a>(pub(super) Repr<'a>);
 
 #[derive(Clone, Copy)]
 pub(super) enum Repr<'a> {
-    /// A number of encoded headers, which were checked once.
+    /// Encoded headers that have already been validated, and their count.
     Wire {
         bytes: &'a [u8],
         count: usize,

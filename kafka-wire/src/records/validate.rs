@@ -39,20 +39,24 @@ impl ValidationOptions {
     /// appends them, and returns the batch to store.
     ///
     /// `version` is the version of the request, and `now` is the broker's clock in milliseconds
-    /// since 1970. Nothing here needs the partition: validate before you lock it, then [assign the
-    /// offsets](ValidatedBatch::set_base_offset).
+    /// since the Unix epoch. Nothing here needs the partition: validate before you lock it, then
+    /// [assign the offsets](ValidatedBatch::set_base_offset).
     ///
-    /// The result is that of Kafka 4.4 (`ProduceRequest.validateRecords`, then `LogValidator`),
-    /// including the error code: exactly one batch of magic 2, zstd only in Produce version 7 or
-    /// newer (KIP-110), a count that matches offsets and records, a sequence number with a producer
-    /// id (KIP-98), no control batch, keys for a compacted topic, and timestamps near the broker's
-    /// clock (KIP-32, KIP-937).
+    /// The checks and error codes match Kafka 4.4 (`ProduceRequest.validateRecords`, then
+    /// `LogValidator`):
     ///
-    /// If the codec stays the same, the batch shares the request's memory and gets only a new
-    /// header: the topic's timestamp type, and the highest timestamp, which is computed from the
-    /// records because clients send wrong ones. If the topic has another codec, the records are
-    /// written again. They are decompressed at most once, within the limits of the
-    /// [`Decompressor`]. An incomplete batch after the first one is dropped.
+    /// - There must be exactly one batch, of magic 2, and it must not be a control batch.
+    /// - zstd requires Produce version 7 or newer (KIP-110).
+    /// - The record count must match the offsets and the records.
+    /// - A producer id requires a sequence number (KIP-98).
+    /// - A compacted topic requires keys.
+    /// - Timestamps must be close enough to the broker's clock (KIP-32, KIP-937).
+    ///
+    /// If the codec is unchanged, the batch shares the request's memory and only its header is
+    /// rewritten, with the topic's timestamp type and the maximum timestamp. That timestamp is
+    /// computed from the records, because clients send incorrect ones. If the topic uses a
+    /// different codec, the records are re-encoded. They are decompressed at most once, within the
+    /// limits of the [`Decompressor`]. A partial batch after the first batch is dropped.
     ///
     /// ```
     /// use kafka_wire::records::{

@@ -55,10 +55,10 @@ impl RequestApi {
 
     /// The versions to advertise in an ApiVersions response.
     ///
-    /// These are the decoded versions, with an exception for Produce. If it is supported from
-    /// version 3 on (the oldest one since Kafka 4.0), it is advertised from version 0 on, as Kafka
-    /// does, because librdkafka otherwise does not compress (KAFKA-18659). No client that supports
-    /// newer versions sends 0 to 2.
+    /// These are the versions that the server decodes, except for Produce. If its range starts at
+    /// or below version 3 (the oldest since Kafka 4.0), it is advertised from version 0. Kafka does
+    /// the same, because librdkafka otherwise disables compression (KAFKA-18659). Clients that
+    /// support newer versions never send 0 to 2.
     #[must_use]
     #[inline]
     pub const fn advertised(&self) -> VersionRange {

@@ -1,4 +1,4 @@
-//! Errors of requests that cannot be decoded or are not supported.
+//! Errors for malformed or unsupported requests.
 
 use alloc::boxed::Box;
 use alloc::vec;

@@ -60,7 +60,7 @@ pub(super) fn refusal(error_code: ErrorCode) -> ApiVersionsResponse {
     ApiVersionsResponse { error_code, ..ApiVersionsResponse::default() }
 }
 
-/// Letters and digits, and `-` and `.` between them.
+/// Whether `text` is alphanumeric, with `-` and `.` allowed except at either end.
 fn is_software_name(text: &str) -> bool {
     let inner = |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'.');
     let outer = [text.as_bytes().first(), text.as_bytes().last()];

@@ -3,7 +3,7 @@
 use crate::codec::Codec;
 use crate::message::Request;
 
-// cargo-semver-checks knows a derived trait by its module, so this one stays here.
+// Do not move this trait: cargo-semver-checks identifies a derived trait by its module path.
 /// A request that can be decoded, implemented by the derive.
 #[doc(hidden)]
 pub trait RequestCodec<'de>: Request + Codec<'de> {

@@ -25,8 +25,7 @@ pub struct Responder {
 }
 
 impl Responder {
-    /// Creates the responder for a request with this key and header, whose body is what remains in
-    /// `body`.
+    /// Creates the responder for a request. `body` must be positioned after the header.
     #[inline(always)]
     pub(super) fn new(api_key: ApiKey, header: &RequestHeader, body: &Reader<'_>) -> Self {
         let expects_response = expects_response(api_key, header.request_api_version, body);
@@ -106,9 +105,10 @@ impl<M: Request> ResponseTo<M> {
     /// none [is expected](Responder::expects_response).
     ///
     /// # Errors
-    /// If the response has a value that the version cannot carry. Its type always has the version,
-    /// because [`Requests::APIS`](super::Requests::APIS) has only common versions. The buffer is
-    /// then unchanged.
+    /// If the response has a value that cannot be encoded in this version. The buffer is then
+    /// unchanged. The version itself is always supported, because
+    /// [`Requests::APIS`](super::Requests::APIS) lists only versions common to the request and its
+    /// response.
     #[inline]
     pub fn encode<'de>(
         self,

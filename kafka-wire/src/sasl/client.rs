@@ -109,7 +109,7 @@ impl<M: ClientMechanism> Client<M> {
     /// tokens, or 1.
     ///
     /// # Errors
-    /// Same as `start`, and if version 0 is used for re-authentication.
+    /// Same as `start`. Also fails if version 0 is used for re-authentication.
     pub fn start_at(
         &mut self,
         version: i16,
@@ -135,8 +135,8 @@ impl<M: ClientMechanism> Client<M> {
         Ok(())
     }
 
-    /// Handles a frame of the server, including its size, at the time `now_ms`, and appends the
-    /// next token.
+    /// Handles a server frame received at `now_ms`, and appends the next token. The frame includes
+    /// its size prefix.
     ///
     /// # Errors
     /// If no exchange is in progress, if one side rejects the other, or if the frame is malformed.

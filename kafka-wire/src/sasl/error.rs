@@ -1,4 +1,4 @@
-//! Errors of SASL authentication.
+//! SASL authentication errors.
 
 use core::fmt;
 

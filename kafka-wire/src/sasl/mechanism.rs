@@ -1,4 +1,4 @@
-//! The traits of SASL mechanisms, for you to implement.
+//! Traits for implementing SASL mechanisms.
 
 use alloc::boxed::Box;
 use alloc::string::String;
@@ -102,7 +102,7 @@ impl ServerStep {
 }
 
 impl fmt::Debug for ServerStep {
-    /// Leaves out the token, which may be a secret.
+    /// Omits the token, which may be a secret.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("ServerStep")
             .field("principal", &self.done.as_ref().map(|done| &done.principal))

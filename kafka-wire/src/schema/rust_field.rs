@@ -20,7 +20,7 @@ pub(crate) struct RustField {
     /// Builds the default, for a wire type that has its own conversion.
     #[cfg(any(feature = "values", feature = "evolution"))]
     pub(crate) make_default: Option<MakeDefault>,
-    /// With an adapter: whether the value of a default decodes, and is encoded as the same value.
+    /// For a field with an adapter, tests whether a default survives a round trip through it.
     #[cfg(any(feature = "values", feature = "evolution"))]
     pub(crate) holds: Option<fn(DefaultValue) -> bool>,
     /// Whether the field has `none`, so that its default is `None`.

@@ -5,7 +5,7 @@ use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
-/// The size of the largest schema file. Kafka's largest has less than 20 KB.
+/// Maximum schema file size. Kafka's largest is under 20 KB.
 const LARGEST_MIB: u64 = 16;
 
 /// Reads the text of a file.

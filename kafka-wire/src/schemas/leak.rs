@@ -1,4 +1,4 @@
-//! Converts into a schema that lives as long as the program.
+//! Leaks an owned schema to get a `'static` one.
 
 use alloc::boxed::Box;
 use alloc::collections::BTreeMap;
@@ -10,8 +10,8 @@ use super::owned::{OwnedDefault, OwnedField, OwnedMessage, OwnedStruct};
 use crate::schema::{DefaultValue, FieldSchema, MessageSchema, StructSchema};
 
 impl OwnedMessage {
-    /// Converts into the type that trees, samples, values and JSON take. The memory is never freed:
-    /// call this once for each schema and keep the result.
+    /// Leaks the schema to get the `'static` form that byte trees, samples, values and JSON need.
+    /// The memory is never freed, so call this once per schema and keep the result.
     ///
     /// Errors refer to a field of the schema and outlive the call, so the schema must outlive it
     /// too.

@@ -65,8 +65,8 @@ pub struct OwnedField {
     pub tagged_versions: VersionRange,
     /// The versions in which the field can be null. They may extend beyond `versions`.
     pub nullable_versions: VersionRange,
-    /// The versions in which this string or bytes field has a compact length, if not the message's
-    /// flexible versions.
+    /// Overrides the versions in which this string or bytes field has a compact length. `None` uses
+    /// the message's flexible versions.
     pub flexible_versions: Option<VersionRange>,
     /// The value if the bytes do not contain the field.
     pub default: OwnedDefault,
@@ -116,8 +116,7 @@ macro_rules! owned_type {
                 }
             }
 
-            /// Converts into a type that lives as long as the program. `leak` converts the struct in
-            /// it.
+            /// Converts to a `'static` type, using `leak` for any nested struct.
             pub(super) fn leak(
                 &self,
                 leak: &mut impl FnMut(&Arc<OwnedStruct>) -> &'static StructSchema,
@@ -131,7 +130,7 @@ macro_rules! owned_type {
                 }
             }
 
-            /// The word in Kafka's schemas; `None` for a struct or array.
+            /// The type's name in Kafka's schemas; `None` for a struct or array.
             fn word(&self) -> Option<&'static str> {
                 match self {
                     $(Self::$name => Some($word),)+

@@ -50,7 +50,7 @@ pub(super) struct Session {
     pub(super) options: DecodeOptions,
     pub(super) closed: Signal,
     responses: Arc<Pool>,
-    /// The wrapper keeps a `Context` unwind safe, whatever implements the lease.
+    /// `AssertUnwindSafe` keeps `Context` unwind safe for any lease implementation.
     pub(super) lease: AssertUnwindSafe<OnceLock<Arc<dyn Lease>>>,
     /// Whether the newest request lets the next one start. Only the connection's task uses it.
     is_deferred: AtomicBool,
@@ -126,7 +126,7 @@ impl Context {
         self.session.options.memory_limit(self.frame.len())
     }
 
-    /// The client's address. An IPv4 client of an IPv6 listener has its IPv4 address.
+    /// The client's address. IPv4-mapped IPv6 addresses are converted to IPv4.
     #[must_use]
     pub fn peer(&self) -> SocketAddr {
         self.session.peer.address()
@@ -191,7 +191,7 @@ impl Context {
     }
 }
 
-/// Leaves out the frame, which may contain a secret.
+/// Omits the frame, which may contain a secret.
 impl fmt::Debug for Context {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Context")

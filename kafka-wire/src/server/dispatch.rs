@@ -77,7 +77,7 @@ impl<'a> InFlight<'a> {
     ) -> io::Result<Self> {
         let options = &session.options;
         let mut reader = frame::reader(&frame, options)?;
-        // If the bytes are too few for an API, reading the header fails.
+        // If the input is too short to contain an API key, reading the header fails.
         let (api_key, version) = frame::peek_api(&reader).unwrap_or((ApiKey(-1), -1));
         let route = config.route(api_key);
         let Some(Route { api, endpoint }) = route.filter(|it| it.api.versions.contains(version))

@@ -370,7 +370,7 @@ pub(super) fn api_key_of(start: &[u8]) -> Option<ApiKey> {
     Some(ApiKey(i16::from_be_bytes(*key)))
 }
 
-/// Leaves out the bytes, which may contain a secret.
+/// Omits the bytes, which may contain a secret.
 impl fmt::Debug for Frames {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Frames").field("buffer", &Length(self.buffer.len())).finish_non_exhaustive()

@@ -98,7 +98,7 @@ impl Call<'_> {
     }
 }
 
-/// Leaves out the request, which may contain a secret.
+/// Omits the request, which may contain a secret.
 impl fmt::Debug for Call<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Call").field("context", &self.context).finish_non_exhaustive()
@@ -135,7 +135,7 @@ impl AnyHook for Nested {
     }
 }
 
-/// A request whose handler has a hook around it.
+/// A decoded request wrapped in a hook.
 struct Hooked<'a> {
     hook: &'a dyn AnyHook,
     api: &'a RequestApi,

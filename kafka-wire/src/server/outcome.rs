@@ -226,7 +226,7 @@ impl Outcome {
     }
 }
 
-/// Leaves out the response, which may contain a secret.
+/// Omits the response, which may contain a secret.
 impl fmt::Debug for Outcome {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &self.kind {

@@ -32,7 +32,7 @@ impl Peer {
         Self { principal: Some(principal.into()), ..self }
     }
 
-    /// The peer's address. An IPv4 client of an IPv6 listener has its IPv4 address.
+    /// The peer's address. IPv4-mapped IPv6 addresses are converted to IPv4.
     #[must_use]
     pub fn address(&self) -> SocketAddr {
         self.address

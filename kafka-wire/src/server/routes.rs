@@ -93,7 +93,7 @@ impl Route {
 /// The server's handler, or a value inside it.
 type Shared<H> = Arc<dyn AsRef<H> + Send + Sync>;
 
-/// The visitor that collects a route for each request of an enum at the `Level` of inclusion.
+/// Collects a route for each request in an enum. `Level` tells outermost and included enums apart.
 #[allow(missing_debug_implementations, reason = "other crates cannot name it")]
 pub struct Routes<H, Level> {
     handler: Shared<H>,

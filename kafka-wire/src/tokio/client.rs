@@ -166,7 +166,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Client<S> {
     /// [`enqueue_from`](Inner::enqueue_from).
     ///
     /// # Errors
-    /// Same as `send`, and if the server supports only older versions.
+    /// Same as `send`. Also fails if the server supports only older versions.
     pub async fn send_from<M>(
         &mut self,
         request: &M,

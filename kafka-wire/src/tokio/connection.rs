@@ -131,7 +131,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Connection<S> {
     /// responses are read.
     ///
     /// # Errors
-    /// Same as `next_frame`, and if writing fails.
+    /// Same as `next_frame`. Also fails if writing fails.
     pub async fn exchange(&mut self) -> io::Result<Option<Bytes>> {
         loop {
             if let Some(frame) = self.splitter.next_frame().map_err(invalid)? {

@@ -1,4 +1,4 @@
-//! The errors of streams.
+//! Stream errors.
 
 use std::io::{self, ErrorKind};
 

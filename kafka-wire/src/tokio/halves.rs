@@ -40,7 +40,7 @@ struct Shared<S> {
     wakers: Arc<Wakers>,
 }
 
-/// Leaves out the frames, which may contain a secret.
+/// Omits the frames, which may contain a secret.
 impl<S> fmt::Debug for Shared<S> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Shared").finish_non_exhaustive()

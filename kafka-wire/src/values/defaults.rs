@@ -40,7 +40,7 @@ pub(super) fn check(
     Ok(())
 }
 
-/// The bytes of the default, by the codec of Kafka's own type.
+/// The expected encoding of the default, from the built-in codec for the field's wire type.
 fn expected(field: &FieldSchema, version: ApiVersion) -> Option<Vec<u8>> {
     let default = field.default;
     match field.ty {

@@ -10,9 +10,9 @@ use crate::records::{BatchOptions, RecordBatchBuilder};
 use crate::schema::{EntityType, FieldSchema, FieldType, MessageSchema, StructSchema};
 use crate::version::ApiVersion;
 
-/// Returns a value to show to people, for example in documentation. Every field of `version` is set,
-/// tagged fields included. Numbers count up, so that each can be found in the bytes, and strings say
-/// what they name.
+/// Returns a human-readable value, for example for documentation. Every field of `version` is set,
+/// including tagged fields. Numbers are sequential, so each is easy to find in the encoded bytes,
+/// and strings are descriptive.
 ///
 /// ```
 /// use kafka_wire::messages::EndQuorumEpochRequest;
@@ -64,7 +64,7 @@ impl Example {
                 Value::Array(Vec::new())
             }
             FieldType::Array(element) => {
-                // Two numbers show what is repeated; a second struct would only be longer.
+                // Two numbers illustrate an array; a second struct would only add length.
                 let count = if element.width() == 0 { 1 } else { 2 };
                 Value::Array((0..count).map(|_| self.of_type(element, field)).collect())
             }

@@ -1,7 +1,8 @@
-//! Finds where two values of a message differ, by what `{:#?}` prints.
+//! Finds where two messages differ by comparing their `{:#?}` output.
 //!
-//! `PartialEq` only says that they differ, and some differences are right: a version drops the fields that it
-//! lacks, and an inline `None` comes back as the default. Only `Debug` shows the fields of any type.
+//! `PartialEq` does not say where values differ, and some differences are expected: a version drops
+//! the fields that it does not have, and an inline `None` decodes as the default. Only `Debug`
+//! exposes the fields of an arbitrary type.
 
 use alloc::format;
 use alloc::string::String;
@@ -34,7 +35,7 @@ fn nodes<'t>(mut lines: &[&'t str]) -> Vec<Node<'t>> {
     while let [line, rest @ ..] = lines {
         let (inside, later) =
             rest.split_at(rest.iter().take_while(|next| depth(next) > depth(line)).count());
-        // A closing bracket says nothing that the opening one has not said.
+        // Closing brackets carry no information.
         if !line.trim_start().starts_with([')', ']', '}']) {
             nodes_here
                 .push(Node { line: line.trim().trim_end_matches(','), children: nodes(inside) });

@@ -91,7 +91,8 @@ impl Random {
         }
     }
 
-    /// Draws the length of a text or bytes: mostly short, sometimes at a uvarint's step, rarely maximal.
+    /// Draws a string or bytes length: usually short, sometimes at a uvarint boundary, rarely
+    /// maximal.
     pub(super) fn length(&mut self) -> usize {
         match self.below(64) {
             0..=10 => 0,

@@ -23,9 +23,9 @@ const ATTEMPTS: usize = 16 * CASES;
 /// therefore needs no `PartialEq`, and can hold NaN. The values are the same in each run, and have no
 /// unknown tagged fields.
 ///
-/// The values come from the schema of `M` itself, so **it cannot see a wrong annotation**: a field in the wrong
-/// versions, of the wrong type or with the wrong default passes. With the feature `evolution`,
-/// `assert_matches_kafka` compares these with Kafka's message.
+/// The values come from the schema of `M` itself, so **it cannot see a wrong annotation**: a field
+/// in the wrong versions, of the wrong type or with the wrong default passes. With the `evolution`
+/// feature, `assert_matches_kafka` compares these with Kafka's message.
 ///
 /// This function is for tests: it leaks the bytes, so that `M` can borrow from them.
 ///
@@ -68,7 +68,7 @@ pub fn assert_round_trip<M: KafkaMessage + Codec<'static>>() {
 
 /// Same as [`assert_round_trip`], for your own values, each in every version that can carry it.
 ///
-/// It compares only bytes, so it passes a codec that loses a part of the value while it encodes.
+/// It compares only bytes, so it cannot detect a codec that loses data during encoding.
 /// [`assert_round_trip_keeps`] compares the values too.
 ///
 /// # Panics
@@ -79,10 +79,11 @@ pub fn assert_round_trip_of<M: KafkaMessage + Codec<'static>>(values: impl IntoI
     assert_each(values, |_, _, _| Ok(()));
 }
 
-/// Same as [`assert_round_trip_of`], and each value must come back equal.
+/// Same as [`assert_round_trip_of`], but also asserts that each decoded value equals the original.
 ///
-/// Two changes are allowed: a field that the version lacks is dropped, and an inline `None` of an `optional`
-/// field comes back as the default. It tells these from other changes by the output of a derived `Debug`.
+/// Two changes are allowed: a field that is absent from the version is dropped, and an inline
+/// `None` in an `optional` field decodes as the default. These are recognized from the derived
+/// `Debug` output.
 ///
 /// ```should_panic
 /// use std::time::Duration;
@@ -126,7 +127,8 @@ fn assert_defaults(schema: &MessageSchema) {
     }
 }
 
-/// Sends each value through each version that can carry it. `compare` gets the value, and what came back.
+/// Round-trips each value in every version that can encode it. `compare` gets the original and the
+/// decoded value.
 #[track_caller]
 fn assert_each<M: KafkaMessage + Codec<'static>>(
     values: impl IntoIterator<Item = M>,

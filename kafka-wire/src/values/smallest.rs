@@ -38,7 +38,7 @@ pub fn smallest_bytes(
     write(schema, &smallest(schema, version), version)
 }
 
-/// The [`smallest`] value as the message's own type, yours included.
+/// The [`smallest`] value as a typed message, which may be a custom one.
 ///
 /// # Errors
 /// If the message does not have the version.

@@ -4,7 +4,7 @@ use crate::version::ApiVersion;
 
 /// A message, and a version that can carry it.
 ///
-/// With the feature `arbitrary` a fuzz target takes it as its input:
+/// With the `arbitrary` feature a fuzz target takes it as its input:
 ///
 #[cfg_attr(feature = "arbitrary", doc = "```")]
 #[cfg_attr(not(feature = "arbitrary"), doc = "```ignore")]

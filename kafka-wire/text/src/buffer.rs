@@ -96,7 +96,8 @@ impl Buffer {
     #[inline(always)]
     pub fn append_prefixed<const N: usize>(&mut self, prefix: [u8; N], bytes: &[u8]) -> bool {
         let Some(room) = self.first_room(N + bytes.len()) else { return false };
-        // The length comes first, so that `memcpy` can be a tail call. Nothing can see it meanwhile.
+        // Update the length first, so that `memcpy` can be a tail call. Nothing can observe it
+        // before the copy.
         self.length += N + bytes.len();
         // SAFETY: the spare capacity holds at least `N` bytes and is not aliased.
         unsafe { room.copy_from_nonoverlapping(prefix.as_ptr(), N) };
@@ -155,10 +156,10 @@ impl Buffer {
     }
 }
 
-/// Lends the memory of `vec` to `write`, which returns it with its result. After an error, `vec` has
-/// its former length; if `write` panics, it is empty.
+/// Lends the allocation of `vec` to `write`, which returns it along with a result. On error, `vec`
+/// is truncated to its previous length. If `write` panics, `vec` is left empty.
 ///
-/// The fields of `vec` are not replaced meanwhile, because only the returned buffer is stored there.
+/// `vec` is not reset during the call; it is overwritten once, with the returned buffer.
 ///
 /// # Errors
 /// The error that `write` returns.

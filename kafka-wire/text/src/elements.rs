@@ -6,8 +6,8 @@ use core::mem::{ManuallyDrop, forget, replace};
 /// Replaces the unallocated vector `place` with `count` default elements, calling `fill` on each as
 /// it is created. If `fill` returns false, stops after that element and returns false.
 ///
-/// `push` does the same with a path that grows the vector and one that drops the element, which rustc and
-/// LLVM would compile for each of the hundreds of structs in Kafka's arrays.
+/// Using `push` would add a grow path and a drop path, which rustc and LLVM would compile for each
+/// of the hundreds of element types in Kafka's messages.
 #[must_use]
 #[inline(always)]
 pub fn fill_defaults<T: Default>(

@@ -1,12 +1,13 @@
-//! All `unsafe` code of `kafka-wire`: its string, its write buffer, and the filling of arrays.
+//! All of `kafka-wire`'s `unsafe` code: the string type, the write buffer, and in-place array
+//! initialization.
 //!
 //! These items make strings and arrays cheap to decode, and every value cheap to encode. More than
 //! half of the `unsafe` blocks belong to the buffer and the arrays, so every encode and decode runs
 //! some, with or without strings. The project's other crates forbid `unsafe`.
 //!
-//! - [`Text`] is built from three words in registers. If a string were copied byte by byte into an
-//!   array, wider loads would move it right after that. A processor stalls on a load that overlaps
-//!   several unfinished stores, which instruction counts do not show.
+//! - [`Text`] is assembled from three words in registers. Copying a string byte by byte and then
+//!   moving it with wider loads would cause a store-forwarding stall, a cost that instruction
+//!   counts do not show.
 //! - Text in a frame is nearly always short ASCII, and more of the frame follows it.
 //!   [`ascii_prefix`] and [`Text::from_ascii_prefix`] then check three words without a loop.
 //! - [`Buffer`] is a vector split into its raw parts. Its methods write only into spare capacity,

@@ -2,8 +2,9 @@
 
 use crate::words::{is_ascii, prefix};
 
-/// The first `length` bytes of `bytes`, if they are at most 24 ASCII bytes and `bytes` has at least
-/// 24. `None` does not mean that they are wrong: use [`ascii`] or `from_utf8` then.
+/// Returns the first `length` bytes as a string if they are ASCII, `length` is at most 24, and
+/// `bytes` has at least 24 bytes. `None` does not imply invalid text; fall back to [`ascii`] or
+/// `from_utf8`.
 #[must_use]
 #[inline(always)]
 pub fn ascii_prefix(bytes: &[u8], length: usize) -> Option<&str> {

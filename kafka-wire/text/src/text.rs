@@ -18,7 +18,7 @@ pub const INLINE: usize = 23;
 /// UTF-8 text that is cheap to clone: up to [`INLINE`] bytes are inline, and longer text is
 /// reference-counted.
 ///
-/// It takes 24 bytes, also in an `Option`.
+/// Both `Text` and `Option<Text>` are 24 bytes.
 ///
 /// If it is inline, all bytes of the struct before the tag hold the text, followed by zeros. If it is
 /// shared, `head` is the pointer from an `Arc<str>`, and `middle` is the length of the text. Static text
@@ -76,15 +76,15 @@ impl Text {
         Self { head: Head { bytes: 0 }, middle: 0, tail: Tail::EMPTY }
     }
 
-    /// Refers to `text`, whatever its length.
+    /// Borrows a static `text` of any length without copying.
     #[must_use]
     pub const fn from_static(text: &'static str) -> Self {
         let head = Head { shared: text.as_ptr() };
         Self { head, middle: text.len() as u64, tail: Tail::STATIC }
     }
 
-    /// Copies the first `length` bytes of `bytes`, if they are at most [`INLINE`] ASCII bytes and
-    /// `bytes` has at least 24. `None` does not mean that they are wrong.
+    /// Copies the first `length` bytes if they are ASCII, `length` is at most [`INLINE`], and
+    /// `bytes` has at least 24 bytes. `None` does not imply invalid text.
     #[must_use]
     #[inline(always)]
     pub fn from_ascii_prefix(bytes: &[u8], length: usize) -> Option<Self> {
@@ -211,8 +211,8 @@ impl Drop for Text {
     }
 }
 
-/// `extern "C"` tells other crates that this cannot unwind. Otherwise, the destructor of each struct has a
-/// second path after each string, which drops the remaining fields.
+/// `extern "C"` tells other crates that this cannot unwind. Otherwise, every struct's destructor
+/// would need an unwind cleanup path after each string field.
 ///
 /// # Safety
 /// Unless `tail` is that of static text, same as [`Arc::decrement_strong_count`].

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 /// Comments that many messages share.
 const STANDARD: [&str; 8] = [
-    "Error of the whole request; 0 for none.",
+    "Top-level error code; 0 for none.",
     "Human-readable error message; null if there is none.",
     "Host name or IP address.",
     "Quota throttle time in milliseconds; 0 if the client is not throttled.",

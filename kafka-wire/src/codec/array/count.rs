@@ -72,8 +72,8 @@ fn count_in_old_version(
     reader.nullable_count_in(min_size(schema, reader.version(), false), false)
 }
 
-/// The size of the smallest element, if the elements do not fit into the remaining bytes. Takes no
-/// cursor, so that the caller's can live in registers.
+/// Returns the minimum element size if `count` elements cannot fit in the remaining bytes. Takes no
+/// cursor, so that the caller's cursor can stay in registers.
 #[cold]
 #[inline(never)]
 fn check(count: usize, schema: &StructSchema, version: i16, remaining: usize) -> Option<usize> {

@@ -21,8 +21,9 @@ pub(super) fn decode_elements<'de, T: Codec<'de>>(
     decode(reader, count, flexible)
 }
 
-/// The function for elements of this type; for a struct with straight-line code, only in flexible versions.
-/// Callers choose it in a constant, so that rustc compiles none of the others.
+/// Selects the decoder for elements of type `T`. For a struct with straight-line code, it handles
+/// only flexible versions. Callers evaluate this in a constant, so that rustc instantiates only the
+/// selected function.
 pub(super) const fn decoder<'de, T: Codec<'de>>() -> Decode<'de, T> {
     match T::FIXED {
         _ if T::IS_STRUCT && !T::STRAIGHT => walked,
@@ -139,13 +140,14 @@ fn one_by_one<'de, T: Codec<'de>>(
     read(reader, count)
 }
 
-/// Charges the memory of the elements. Each decoder calls this itself, so that [`nested`] does so out of line.
+/// Charges the elements against the memory limit. Each decoder calls this itself, so that
+/// [`nested`] does so out of line.
 #[inline(always)]
 fn charge<T>(reader: &mut Reader<'_>, count: usize) -> Result<(), DecodeError> {
     reader.reserve(count.saturating_mul(size_of::<T>()))
 }
 
-/// The loop over elements whose memory is charged. Structs get here only in flexible versions.
+/// Decodes elements whose memory is already charged. Structs get here only in flexible versions.
 #[inline(always)]
 fn each<'de, T: Codec<'de>>(
     reader: &mut Reader<'de>,

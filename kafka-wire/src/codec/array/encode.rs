@@ -17,8 +17,9 @@ pub(in crate::codec) fn encode_elements<'de, T: Codec<'de>>(
     encode(elements, writer, writer.is_flexible())
 }
 
-/// The function for elements of this type; for a struct with straight-line code, only in flexible versions.
-/// Callers choose it in a constant, so that rustc compiles none of the others.
+/// Selects the encoder for elements of type `T`. For a struct with straight-line code, it handles
+/// only flexible versions. Callers evaluate this in a constant, so that rustc instantiates only the
+/// selected function.
 pub(super) const fn encoder<'de, T: Codec<'de>>() -> Encode<T> {
     match T::FIXED {
         _ if T::IS_STRUCT && !T::STRAIGHT => {
@@ -152,6 +153,6 @@ fn each<'de, T: Codec<'de>>(
 #[inline(always)]
 fn index_of<T>(element: &T, elements: &[T]) -> usize {
     let offset = core::ptr::from_ref(element).addr() - elements.as_ptr().addr();
-    // Elements without a size are all equal, so the first one fails.
+    // Zero-sized elements are all equal, so the first one is the one that failed.
     offset.checked_div(size_of::<T>()).unwrap_or_default()
 }

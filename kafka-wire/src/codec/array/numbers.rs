@@ -34,7 +34,7 @@ fn put_few<'de, T: Codec<'de>>(elements: &[T], writer: &mut Writer) -> bool {
         *counted += 1 + elements.len() * T::WIDTH;
         return true;
     }
-    // After this test, LLVM removes the one in each arm.
+    // This check lets LLVM remove the capacity check in each arm.
     writer.has_room(1 + 3 * T::WIDTH)
         && match elements {
             [] => put_with_count::<T, 0>([], writer),

@@ -7,7 +7,7 @@ use crate::codec::{Codec, MethodsOf, Reader, struct_of};
 use crate::error::DecodeError;
 use crate::schema::{StructSchema, largest_min_size, min_size};
 
-/// What is needed to check a count of structs, so that this code is compiled only once.
+/// Type-erased element information, so that the array count check is compiled only once.
 struct Element {
     schema: &'static StructSchema,
     /// Upper bounds on the minimum element size, for non-flexible and flexible versions. A count
@@ -23,8 +23,8 @@ impl Element {
         Self { schema, sizes, memory: size_of::<T>() }
     }
 
-    /// The size with which `count` is checked: the constant if the count fits with it, or else the
-    /// smallest size in this version, which takes a pass over the schema.
+    /// The element size to check `count` against. Uses the constant upper bound if `count` fits
+    /// with it; otherwise computes this version's minimum size from the schema.
     #[inline(always)]
     fn size(&self, reader: &Reader<'_>, count: usize) -> usize {
         let [old, flexible] = self.sizes;
@@ -63,8 +63,9 @@ pub(in crate::codec) fn read_nullable_array<'de, T: Codec<'de>>(
 }
 
 impl FieldReader<'_> {
-    /// Reads the count of field `index`, and charges the memory of the elements. `None` is null, or an
-    /// error that is kept. Nearly every count is small and passes a check that needs no stack frame.
+    /// Reads the count of field `index`, and charges the elements against the memory limit. Returns
+    /// `None` for null, or after storing an error. Nearly every count is small and passes a check
+    /// that needs no stack frame.
     #[inline(never)]
     fn count(&mut self, element: &Element, index: u16, null: Null) -> Option<usize> {
         let [old, flexible] = element.sizes;

@@ -47,8 +47,8 @@ impl FieldWriter {
         Some(OpenSection { start: self.writer.encoded(), count: 0, unknown })
     }
 
-    /// Checks that the version has tag sections, and that the unknown tags are not known in it.
-    /// Keeps the error, which callers would otherwise need a stack frame for.
+    /// Checks that the version has tag sections, and that no unknown tag collides with a known one.
+    /// Stores the error instead of returning it, so that callers need no stack frame.
     #[cold]
     #[inline(never)]
     fn check_unknown(&mut self, schema: &'static StructSchema, unknown: &TaggedFields) {

@@ -1,5 +1,5 @@
-//! Creates the errors of reading, out of line and from numbers passed by value, so that the hot path
-//! never takes a cursor's address.
+//! Constructors for decoding errors. They are out of line and take numbers by value, so that the
+//! hot path never takes a cursor's address.
 
 use crate::error::{DecodeError, DecodeErrorKind, PathSegment};
 use crate::schema::StructSchema;
@@ -10,7 +10,7 @@ pub(super) fn short(needed: usize, remaining: usize, end: usize) -> DecodeError 
     DecodeError::new(DecodeErrorKind::UnexpectedEnd { needed, remaining }, end - remaining)
 }
 
-/// The error for bytes that end inside a block, with the field in which they end.
+/// The error for a truncated block. It names the field in which the input ends.
 #[cold]
 #[inline(never)]
 pub(super) fn short_block(

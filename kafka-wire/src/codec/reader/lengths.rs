@@ -93,7 +93,7 @@ impl<'de> Reader<'de> {
     /// Reads the bytes after a [`length`](Self::length). `None` is null.
     ///
     /// # Errors
-    /// Same as `length`, and if fewer bytes remain.
+    /// Same as `length`. Also fails if fewer bytes remain.
     #[inline(always)]
     pub fn nullable_bytes(&mut self) -> Result<Option<&'de [u8]>, DecodeError> {
         self.nullable_bytes_in(self.flexible)
@@ -114,7 +114,7 @@ impl<'de> Reader<'de> {
     /// Reads bytes that cannot be null.
     ///
     /// # Errors
-    /// Same as [`nullable_bytes`](Self::nullable_bytes), and if they are null.
+    /// Same as [`nullable_bytes`](Self::nullable_bytes). Also fails if they are null.
     #[inline(always)]
     pub fn bytes(&mut self) -> Result<&'de [u8], DecodeError> {
         self.bytes_in(self.flexible)
@@ -191,7 +191,7 @@ impl<'de> Reader<'de> {
     /// Reads a string that cannot be null.
     ///
     /// # Errors
-    /// Same as [`nullable_str`](Self::nullable_str), and if it is null.
+    /// Same as [`nullable_str`](Self::nullable_str). Also fails if it is null.
     #[inline(always)]
     pub fn str(&mut self) -> Result<&'de str, DecodeError> {
         self.str_in(self.flexible)
@@ -207,11 +207,11 @@ impl<'de> Reader<'de> {
         }
     }
 
-    /// Reads an array's count. Checks it against the remaining bytes: each element takes at least
-    /// `element`. `None` is null.
+    /// Reads an array's count and checks that the elements can fit in the remaining input, at
+    /// `element` bytes or more each. Returns `None` for null.
     ///
     /// # Errors
-    /// Same as [`length`](Self::length), and if the elements cannot fit.
+    /// Same as [`length`](Self::length). Also fails if the elements cannot fit.
     #[inline(always)]
     pub fn nullable_count(&mut self, element: usize) -> Result<Option<usize>, DecodeError> {
         self.nullable_count_in(element, self.flexible)
@@ -254,7 +254,7 @@ impl<'de> Reader<'de> {
     /// Reads an array's count, which cannot be null.
     ///
     /// # Errors
-    /// Same as [`nullable_count`](Self::nullable_count), and if it is null.
+    /// Same as [`nullable_count`](Self::nullable_count). Also fails if it is null.
     #[inline(always)]
     pub fn count(&mut self, element: usize) -> Result<usize, DecodeError> {
         self.count_in(element, self.flexible)

@@ -27,7 +27,7 @@ pub(crate) struct Tag<'de> {
     pub(crate) known: Known,
 }
 
-/// What a struct knows about a tag in the version that is read.
+/// The result of looking up a tag in a struct's schema for the current version.
 #[derive(Debug)]
 pub(crate) enum Known {
     /// The field that has the tag, and its index.

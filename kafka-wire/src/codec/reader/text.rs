@@ -39,8 +39,8 @@ impl Reader<'_> {
         }
     }
 
-    /// Reads a valid string, unless its length is a varint of several bytes. Otherwise, it reads and
-    /// charges nothing.
+    /// Fast path for a valid string whose length is not a multi-byte varint. For any other input,
+    /// returns `None` without advancing or charging memory.
     #[inline(always)]
     fn usual_text(&mut self, flexible: bool) -> Option<Text> {
         let (length, rest) = match (flexible, self.rest) {
@@ -53,7 +53,7 @@ impl Reader<'_> {
             self.rest = rest;
             return Some(Text::new());
         }
-        // Each path advances by itself: here LLVM knows that the bytes suffice.
+        // Advance separately in each branch, because LLVM can drop the bounds check in this one.
         if let Some(text) = Text::from_ascii_prefix(rest, length) {
             self.rest = rest.get(length..).unwrap_or_default();
             return Some(text);

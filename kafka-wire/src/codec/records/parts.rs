@@ -1,4 +1,4 @@
-//! Records in several buffers, which a server sends as they are.
+//! Records stored in several buffers, which a server sends without concatenating them.
 
 use alloc::vec::Vec;
 use std::sync::OnceLock;

@@ -1,4 +1,4 @@
-//! Code that is rare or long. Inlined code calls it through [`Writer::with_moved`].
+//! Slow paths, which inlined code calls through [`Writer::with_moved`].
 
 use super::{COUNTED_ROOM, FIRST_ROOM, Target, Writer};
 use crate::codec::varint::uvarint_bytes;

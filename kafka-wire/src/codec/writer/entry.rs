@@ -55,7 +55,7 @@ impl Writer {
         Ok(())
     }
 
-    /// Counts the written bytes and keeps none of them. Meanwhile, it takes 1 KiB of memory.
+    /// Counts the written bytes without keeping them. Uses a 1 KiB scratch buffer.
     ///
     /// # Errors
     /// Same as `write`.
@@ -131,9 +131,9 @@ impl Writer {
     }
 }
 
-/// What a [`SendBuffer`](crate::frame::SendBuffer) does with its writer between frames.
+/// Operations that [`SendBuffer`](crate::frame::SendBuffer) uses between frames.
 impl Writer {
-    /// The large bytes, if any were written.
+    /// The zero-copy segments, if any were written.
     #[inline(always)]
     pub(crate) fn shared(&self) -> Option<&Segments> {
         match &self.target {
@@ -156,8 +156,8 @@ impl Writer {
         self.buf.get(start..end).unwrap_or_default()
     }
 
-    /// Removes what was written since the buffer had `at` bytes. Shared bytes at that very position stay:
-    /// they are older, because a frame starts with its size.
+    /// Truncates the output to `at` buffer bytes. Shared segments at exactly that position are
+    /// kept: they belong to an earlier frame, because every frame starts with its size.
     #[cold]
     pub(crate) fn rewind(&mut self, at: usize) {
         self.buf.truncate(at);
@@ -167,7 +167,7 @@ impl Writer {
         }
     }
 
-    /// Forgets everything that was written, and keeps at most `most` bytes of memory.
+    /// Clears the output, keeping at most `most` bytes of capacity.
     #[inline(always)]
     pub(crate) fn clear(&mut self, most: usize) {
         self.buf.truncate(0);

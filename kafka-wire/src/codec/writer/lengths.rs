@@ -40,8 +40,8 @@ impl Writer {
         self.with_moved(|writer| put_any_uvarint(writer, zigzag64(value)));
     }
 
-    /// Writes the length of bytes or the count of an array: an int32, or in flexible versions a
-    /// uvarint of it plus 1.
+    /// Writes a byte length or array count as an int32, or in flexible versions as the uvarint
+    /// `length + 1`.
     ///
     /// # Errors
     /// If it is 2^31 or more.
@@ -78,7 +78,7 @@ impl Writer {
         }
     }
 
-    /// Writes null in place of the length of a string or of something else, if there is room.
+    /// Writes a null length prefix for a string or another type, if it fits in the spare capacity.
     #[inline(always)]
     pub(in crate::codec) fn put_null_in_room(&mut self, string: bool) -> bool {
         match (self.flexible, string) {
@@ -117,8 +117,8 @@ impl Writer {
         }
     }
 
-    /// Writes a string: its length, an int16 or in flexible versions a uvarint of it plus 1, and
-    /// UTF-8.
+    /// Writes a length-prefixed UTF-8 string. The prefix is an int16, or in flexible versions a
+    /// uvarint of the length plus 1.
     ///
     /// # Errors
     /// If it is longer than 32767 bytes.
@@ -177,8 +177,8 @@ impl Writer {
         }
     }
 
-    /// Writes the output of `write` after its size in bytes, a uvarint, like the value of a tagged
-    /// field.
+    /// Writes the output of `write`, prefixed with its size as a uvarint, like a tagged field's
+    /// value.
     ///
     /// # Errors
     /// Same as `write`.

@@ -1,10 +1,10 @@
-//! Bytes that are kept by reference between written bytes.
+//! Zero-copy segments, interleaved with the writer's buffer.
 
 use alloc::vec::Vec;
 
 use bytes::Bytes;
 
-/// Large bytes and their positions in the buffer.
+/// Large byte strings and their positions in the buffer.
 #[derive(Default)]
 pub(crate) struct Segments {
     /// The large bytes, each with its position in the buffer.
@@ -14,8 +14,8 @@ pub(crate) struct Segments {
 }
 
 impl Segments {
-    /// Keeps `bytes`, which belong at `position` of the buffer. Out of line, so that not every field of bytes
-    /// contains the code that grows the list.
+    /// Inserts `bytes` at `position` in the buffer, by reference. Out of line, so that the code to
+    /// grow the list is not duplicated for every bytes field.
     #[inline(never)]
     pub(super) fn push(&mut self, position: usize, bytes: &Bytes) {
         self.length += bytes.len();

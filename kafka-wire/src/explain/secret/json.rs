@@ -12,8 +12,8 @@ use crate::json::LogRecordJson;
 use crate::options::DecodeOptions;
 
 impl Secrets {
-    /// Replaces each value with a secret byte by [`HIDDEN`](Self::HIDDEN). `json` is Kafka's JSON of the
-    /// message in `tree`.
+    /// Replaces every value that contains a secret with [`HIDDEN`](Self::HIDDEN). `json` must be
+    /// the JSON form of the message in `tree`.
     pub fn hide_json(&self, tree: &Tree<'_>, json: &mut Value) {
         if self.is_empty() {
             return;

@@ -127,7 +127,8 @@ impl Search {
                 (Role::RecordsField("Key", "bytes"), content) => {
                     key = Some(if let Content::Bytes(key) = content { Some(key) } else { None });
                 }
-                // The record's value takes the key, so the values of its headers find none.
+                // The record's value consumes the key, so that header values are not paired with
+                // it.
                 (Role::RecordsField("Value", _), content) => {
                     if let (Some(key), Content::Bytes(value), true) =
                         (key.take(), content, has_data)
@@ -212,7 +213,7 @@ pub(super) fn message<'a>(
     Some((Log::of(own_log)?.value(key, value)?, own_log))
 }
 
-/// Whether bytes of a log that do not decode may hold records with secrets.
+/// Whether undecodable log data may contain records with secrets.
 pub(super) fn may_hold_records(log: Option<&str>, bytes: &[u8]) -> bool {
     let schemas: [&MessageSchema; 2] = [ConfigRecord::SCHEMA, UserScramCredentialRecord::SCHEMA];
     // A metadata record begins with the frame version 1, its type and its version.
@@ -223,7 +224,7 @@ pub(super) fn may_hold_records(log: Option<&str>, bytes: &[u8]) -> bool {
     log.map_or_else(|| bytes.windows(3).any(begins_record), |log| log == CLUSTER_METADATA)
 }
 
-/// Whether a wrong length can have moved a secret into this row.
+/// Whether a corrupt length could have shifted a secret into this row.
 fn may_be_shifted(node: &Node<'_>) -> bool {
     match (node.role(), node.content()) {
         // A client id that overruns into the body contains a zero byte from a length or tag count.

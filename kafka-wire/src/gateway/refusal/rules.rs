@@ -10,12 +10,12 @@ pub(super) enum Source {
     Int(i64),
     /// A string.
     Text(&'static str),
-    /// The request's field with this name. For an array: an element for each element of `A`, of `A`
-    /// and `B` (`A+B`), or of `B` in each element of `A` (`A.B`).
+    /// Echoes the request field with this name. For an array, `A` mirrors the elements of `A`,
+    /// `A+B` the elements of both arrays, and `A.B` the elements of `B` within each element of `A`.
     Asked(&'static str),
     /// Same as `Asked` in versions up to this one; in later versions, the array is empty.
     AskedUpTo(i16, &'static str),
-    /// The default, although the value could be repeated.
+    /// The default, even though the request has a value that could be echoed.
     Default,
     /// Empty, although the default is null.
     Empty,

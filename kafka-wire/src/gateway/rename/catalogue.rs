@@ -1,4 +1,4 @@
-//! What each field of the catalogue identifies, if Kafka's own `entityType` does not say it.
+//! Entity types for catalogue fields that Kafka's `entityType` does not cover.
 
 use crate::messages;
 use crate::schema::{EntityType, FieldSchema, FieldType, MessageSchema, StructSchema};
@@ -178,8 +178,8 @@ pub(in crate::gateway) fn has_table(message: &MessageSchema) -> bool {
         .is_some_and(|known| known.kind == message.kind && known.api_key == message.api_key)
 }
 
-/// What a field of `structure` identifies. For a message that the table does not cover, only the
-/// attribute `entity` says it.
+/// Classifies a field of `structure`. Messages that the table does not cover rely on the `entity`
+/// attribute alone.
 pub(super) fn class(
     message: &MessageSchema,
     has_table: bool,

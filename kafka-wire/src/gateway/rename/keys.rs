@@ -1,4 +1,4 @@
-//! Names whose kind is in another field: resources, entities of quotas, keys of coordinators.
+//! Names whose kind depends on another field: resources, quota entities and coordinator keys.
 
 use alloc::borrow::Cow;
 use alloc::format;

@@ -64,7 +64,7 @@ pub trait CompressionCodec: fmt::Debug + Send + Sync {
     /// The codec's number in the attributes of a batch, from 1 to 7.
     fn compression(&self) -> Compression;
 
-    /// Compresses `bytes` and appends them to `out`. `level` is that of
+    /// Compresses `bytes` and appends the result to `out`. `level` comes from
     /// [`BatchOptions::with_level`](crate::records::BatchOptions::with_level).
     ///
     /// # Errors
@@ -76,15 +76,15 @@ pub trait CompressionCodec: fmt::Debug + Send + Sync {
         out: &mut Vec<u8>,
     ) -> Result<(), &'static str>;
 
-    /// Decompresses all of `bytes` into `out`, and stops if that is full.
+    /// Decompresses all of `bytes` into `out`, stopping if `out` reaches its limit.
     ///
     /// # Errors
-    /// The reason, if `bytes` are malformed; or the error of `out`.
+    /// Returns a reason if `bytes` are malformed, or propagates the error from `out`.
     fn decompress(&self, bytes: &[u8], out: &mut Decompressed<'_>) -> Result<(), &'static str>;
 }
 
-/// Decompressed bytes, up to the limit of a [`Decompressor`](crate::records::Decompressor). With the feature `std`, it implements
-/// `std::io::Write`.
+/// Decompressed bytes, up to the limit of a [`Decompressor`](crate::records::Decompressor). With
+/// the `std` feature, it implements `std::io::Write`.
 #[derive(Debug)]
 pub struct Decompressed<'a> {
     buffer: &'a mut Vec<u8>,

@@ -66,8 +66,8 @@ const TRAILER: usize = 8;
 /// member.
 const LEAST_REST: usize = 27;
 
-/// Decompresses what Java's `GZIPInputStream` returns from malformed members. After a member,
-/// anything without a valid header ends the stream.
+/// Reproduces the output of Java's `GZIPInputStream` for malformed input. After a member, anything
+/// without a valid header ends the stream.
 pub(super) fn delivered(input: &[u8], out: &mut Vec<u8>, limit: usize) -> End {
     const BROKEN: End = End::Broken("corrupt header, block or checksum");
     let Some(mut at) = header_size(input) else { return BROKEN };

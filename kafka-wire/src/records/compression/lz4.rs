@@ -15,7 +15,7 @@ const MAGIC: [u8; 4] = [0x04, 0x22, 0x4d, 0x18];
 const HEADER: [u8; 2] = [0x60, 0x40];
 const BLOCK_SIZE: usize = 64 << 10;
 
-/// The checksum of that header, and the wrong one of batches of magic 0.
+/// The correct checksum of that header, and the incorrect one used by magic 0.
 const HEADER_CHECKSUM: u8 = 0x82;
 const BROKEN_HEADER_CHECKSUM: u8 = 0x1a;
 
@@ -127,8 +127,8 @@ fn decompress_block(block: &[u8], out: &mut Vec<u8>, room: usize) -> Result<(), 
     }
 }
 
-/// Decompresses what Kafka's `Lz4BlockInputStream` returns from a malformed frame: all blocks
-/// before the error.
+/// Reproduces the output of Kafka's `Lz4BlockInputStream` for a malformed frame: all blocks before
+/// the error.
 pub(super) fn delivered(input: &[u8], out: &mut Vec<u8>, limit: usize) -> End {
     match decompress(input, out, limit, 2) {
         Ok(()) => End::Reached,
@@ -187,8 +187,8 @@ fn take<const N: usize>(rest: &mut &[u8]) -> Result<[u8; N], Fault> {
     Ok(*head)
 }
 
-/// Compresses into a frame for a batch of `magic`. As in Kafka's `compression.lz4.level`, 9 selects
-/// the fast algorithm, and all other levels the one that compresses better.
+/// Compresses into a frame for a batch of `magic`. As with Kafka's `compression.lz4.level`, 9
+/// selects the fast compressor, and every other level selects high compression.
 pub(super) fn compress(
     input: &[u8],
     out: &mut Vec<u8>,
@@ -209,7 +209,7 @@ pub(super) fn compress(
     Ok(())
 }
 
-/// Writes a block after its size. A block that compression does not shrink is stored as it is.
+/// Writes a size-prefixed block. A block that does not shrink is stored uncompressed.
 fn compress_block(
     block: &[u8],
     out: &mut Vec<u8>,

@@ -1,6 +1,6 @@
 //! Snappy in the format of snappy-java's `SnappyOutputStream`: a header, then independently
-//! compressed blocks, each after its length, an int32. Without the header, all bytes are one block;
-//! other clients write that.
+//! compressed blocks with int32 length prefixes. Input without the header is a single raw block,
+//! which some other clients write.
 
 use snap::raw::{Decoder, Encoder, decompress_len, max_compress_len};
 
@@ -46,7 +46,7 @@ pub(super) fn decompress(input: &[u8], out: &mut Vec<u8>, limit: usize) -> Resul
 /// all of them, or none if a block in them is malformed.
 const READ: usize = 2 << 10;
 
-/// Decompresses what snappy-java's `SnappyInputStream` returns from malformed blocks.
+/// Reproduces the output of snappy-java's `SnappyInputStream` for malformed input.
 pub(super) fn delivered(input: &[u8], out: &mut Vec<u8>, limit: usize) -> End {
     let end = blocks(input, out, limit);
     if end != End::Reached {
@@ -115,7 +115,7 @@ fn block(compressed: &[u8], out: &mut Vec<u8>, limit: usize) -> Result<(), Fault
         return Err(Fault::Limit);
     }
     if size > out.capacity() - start {
-        // Doubles, so that a batch of many blocks is moved only a few times, but keeps to the limit.
+        // Double the capacity, up to the limit, to amortize reallocation over many blocks.
         out.reserve_exact(size.max(start).min(limit - start));
     }
     out.resize(start + size, 0);

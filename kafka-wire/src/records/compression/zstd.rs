@@ -38,8 +38,8 @@ const READ: usize = 16 << 10;
 /// The logarithm of the largest window that zstd, and so Kafka, accepts by default.
 const MOST_WINDOW_LOG: u32 = 27;
 
-/// Decompresses what zstd-jni's `ZstdInputStreamNoFinalizer` returns from malformed frames.
-/// `reason` says why they are malformed.
+/// Reproduces the output of zstd-jni's `ZstdInputStreamNoFinalizer` for malformed frames. `reason`
+/// says why they are malformed.
 pub(super) fn delivered(
     input: &[u8],
     out: &mut Vec<u8>,
@@ -91,7 +91,7 @@ impl<'a> Stream<'a> {
         }
     }
 
-    /// Fills `chunk` as far as one read does, possibly not at all.
+    /// Performs one read into `chunk`, which may produce no bytes.
     fn read(&mut self, chunk: &mut Vec<u8>) -> Read {
         chunk.clear();
         loop {

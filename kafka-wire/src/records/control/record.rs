@@ -127,7 +127,8 @@ impl RecordBatchBuilder {
     /// Appends a control record with the next offset, and returns that offset.
     ///
     /// # Errors
-    /// Same as [`append_control`](Self::append_control), and if the message cannot be encoded.
+    /// Same as [`append_control`](Self::append_control). Also fails if the message cannot be
+    /// encoded.
     pub fn append_control_record(
         &mut self,
         timestamp: i64,

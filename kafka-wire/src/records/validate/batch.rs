@@ -42,8 +42,7 @@ pub struct ValidatedBatch {
 }
 
 impl ValidatedBatch {
-    /// Gives the first record this offset and the others the following ones. Returns the offset
-    /// after the last.
+    /// Assigns consecutive offsets starting at `offset`, and returns the next free offset.
     pub fn set_base_offset(&mut self, offset: i64) -> i64 {
         put(&mut self.header, 0, offset.to_be_bytes());
         self.last_offset().wrapping_add(1)
@@ -86,7 +85,7 @@ impl ValidatedBatch {
         bytes.freeze()
     }
 
-    /// Whether the records were written again in the topic's codec.
+    /// Whether the records were re-encoded with the topic's codec.
     #[must_use]
     pub fn is_rebuilt(&self) -> bool {
         self.rebuilt
@@ -118,7 +117,7 @@ impl ValidatedBatch {
         self.fields().max_timestamp
     }
 
-    /// Whose clock the timestamps come from.
+    /// The timestamp type.
     #[must_use]
     pub fn timestamp_type(&self) -> TimestampType {
         self.fields().attributes.timestamp_type()

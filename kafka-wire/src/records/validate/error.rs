@@ -39,7 +39,7 @@ pub struct ValidationError {
 pub enum ValidationErrorKind {
     /// No complete batch.
     NoBatch,
-    /// A batch length that no batch can have.
+    /// An invalid batch length.
     BatchLength {
         /// The length.
         length: i32,
@@ -73,7 +73,7 @@ pub enum ValidationErrorKind {
         /// The codec.
         compression: Compression,
     },
-    /// A codec whose feature is off.
+    /// A codec whose Cargo feature is disabled.
     CodecNotBuiltIn {
         /// The codec; its feature has the same name.
         compression: Compression,
@@ -183,7 +183,7 @@ pub enum InvalidRecordKind {
         /// The latest accepted timestamp.
         most: i64,
     },
-    /// A batch that claims the broker's clock (`LogAppendTime`) where only the broker may.
+    /// A produced batch with the timestamp type `LogAppendTime`, which only the broker may set.
     LogAppendTime,
 }
 

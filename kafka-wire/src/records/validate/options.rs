@@ -2,8 +2,7 @@
 
 use crate::records::attributes::{Compression, TimestampType};
 
-/// What a topic requires of produced batches: the part of its configuration that
-/// [`validate`](Self::validate) checks.
+/// The topic configuration that [`validate`](Self::validate) checks produced batches against.
 ///
 /// ```
 /// use kafka_wire::records::{Compression, TimestampType, ValidationOptions};
@@ -63,14 +62,14 @@ impl ValidationOptions {
             .with_timestamp_after_max(60 * 60 * 1000)
     }
 
-    /// Sets whose timestamps the topic keeps: `message.timestamp.type` (KIP-32).
+    /// Sets the topic's `message.timestamp.type` (KIP-32).
     #[must_use]
     pub const fn with_timestamp_type(self, timestamp_type: TimestampType) -> Self {
         Self { timestamp_type, ..self }
     }
 
-    /// Sets the codec of all batches in the topic: `compression.type`, unless it is `producer`.
-    /// `uncompressed` is [`Compression::NONE`].
+    /// Sets the topic's `compression.type`. For `uncompressed`, pass [`Compression::NONE`]. For
+    /// `producer`, which is the default, do not call this method.
     #[must_use]
     pub const fn with_compression(self, compression: Compression) -> Self {
         Self { compression: Some(compression), ..self }
@@ -109,9 +108,9 @@ impl ValidationOptions {
         self.max_batch_size
     }
 
-    /// Sets the largest record in a compressed batch, in bytes without its length:
-    /// `max.decompressed.message.bytes`. A larger record is rejected with `INVALID_RECORD`. The
-    /// [`Decompressor`](super::super::Decompressor) limits a whole batch.
+    /// Sets `max.decompressed.message.bytes`: the maximum size of a record in a compressed batch,
+    /// excluding its length prefix. A larger record is rejected with `INVALID_RECORD`. The
+    /// [`Decompressor`](super::super::Decompressor) limits the batch as a whole.
     #[must_use]
     pub const fn with_max_record_size(self, bytes: usize) -> Self {
         Self { max_record_size: bytes, ..self }

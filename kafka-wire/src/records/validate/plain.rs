@@ -48,7 +48,8 @@ impl PlainRecords {
     /// only once.
     ///
     /// # Errors
-    /// Also for a malformed record that Kafka tolerates, because readers may disagree on its contents.
+    /// Same as [`ValidationOptions::validate`]. It also rejects malformed records that Kafka
+    /// tolerates, because readers may disagree on their contents.
     pub fn validate(
         options: &ValidationOptions,
         produced: &Records,
@@ -89,7 +90,7 @@ impl PlainRecords {
     }
 }
 
-/// Leaves out the records.
+/// Omits the records.
 impl fmt::Debug for PlainRecords {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("PlainRecords").field("size", &self.size()).finish_non_exhaustive()

@@ -22,7 +22,7 @@ use crate::records::record::{Record, RecordHeaders, Repr};
 /// U+FFFD, which replaces invalid UTF-8.
 const REPLACEMENT: &[u8] = "\u{fffd}".as_bytes();
 
-/// Writes records again, as Kafka's `LogValidator` does if the topic has its own codec.
+/// Re-encodes records, as Kafka's `LogValidator` does when the topic uses a different codec.
 pub(super) struct Rebuild {
     options: BatchOptions,
     /// Space for the header, then the records.
@@ -181,9 +181,9 @@ fn put_header_key(key: &[u8], out: &mut Vec<u8>) {
     }
 }
 
-/// Replaces invalid UTF-8 by U+FFFD, as Java does: like
-/// [`String::from_utf8_lossy`](alloc::string::String::from_utf8_lossy), but with a single one for a
-/// surrogate.
+/// Replaces invalid UTF-8 with U+FFFD as Java does. Unlike
+/// [`String::from_utf8_lossy`](alloc::string::String::from_utf8_lossy), it replaces an encoded
+/// surrogate with a single character.
 #[cold]
 fn replaced(text: &[u8]) -> Vec<u8> {
     let mut out = Vec::new();

@@ -144,7 +144,7 @@ impl<'a> Source<'a> {
         }
     }
 
-    /// The flaw if the bytes end here.
+    /// The error to report if the input ends here.
     fn at_end(&self) -> Flaw {
         match self.end {
             End::Reached => CUT,
@@ -162,10 +162,10 @@ impl<'a> Source<'a> {
     }
 }
 
-/// The remaining bytes, read laxly.
+/// A lenient cursor over the remaining bytes.
 struct Lax<'a> {
     rest: &'a [u8],
-    /// The flaw if the bytes end.
+    /// The error to report at the end of the input.
     cut: Flaw,
 }
 

@@ -8,10 +8,10 @@ use super::scram::{Proved, Started};
 use super::{PasswordMechanism, plain};
 use crate::sasl::{ClientMechanism, Rejected};
 
-/// A client's user and password, for PLAIN or SCRAM.
+/// A client's username and password, for PLAIN or SCRAM.
 ///
-/// Pass it to `authenticate` of the blocking client or of
-/// tokio's, or to the sans-I/O [`Client`](crate::sasl::Client).
+/// Pass it to the blocking or tokio client's `authenticate` method, or to the sans-I/O
+/// [`Client`](crate::sasl::Client).
 ///
 /// With SCRAM, the exchange succeeds only if the server proves that it knows the password and
 /// requests 4096 to 16384 iterations, Kafka's range. The exchange panics if the operating system's
@@ -44,7 +44,7 @@ impl Login {
     }
 }
 
-/// Leaves out the password.
+/// Omits the password.
 impl fmt::Debug for Login {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Login")

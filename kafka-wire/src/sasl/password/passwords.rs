@@ -95,7 +95,7 @@ impl Passwords {
     }
 }
 
-/// Leaves out the credentials and the secret.
+/// Omits the credentials and the secret.
 impl fmt::Debug for Passwords {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Passwords")

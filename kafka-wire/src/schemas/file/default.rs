@@ -24,7 +24,7 @@ pub enum Default {
 
 /// The default of a field; `None` if it is wrong.
 pub fn of(field: &Field) -> Option<Default> {
-    // Kafka ignores the default of a records field: it is null unless something else is said.
+    // Kafka ignores the declared default of a records field; a nullable one defaults to null.
     let is_records = field.ty.is(Primitive::Records);
     let Some(Written { value, .. }) = field.default.as_ref().filter(|_| !is_records) else {
         return Some(match is_nullable(field) {

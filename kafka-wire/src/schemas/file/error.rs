@@ -1,4 +1,4 @@
-//! Mistakes in schemas and their locations.
+//! Schema errors and their locations.
 
 use std::cell::RefCell;
 use std::fmt;
@@ -16,7 +16,7 @@ pub struct At {
     pub place: String,
 }
 
-/// A mistake in a schema: file, line, field and reason.
+/// An error in a schema: file, line, field and reason.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Error {
     /// The file.
@@ -87,7 +87,7 @@ impl Errors {
         self.push(Error::new(at, reason));
     }
 
-    /// Reports something that is read differently from how the file states it.
+    /// Warns that part of the file was ignored or reinterpreted.
     pub fn note(&self, at: &At, reason: impl Into<String>) {
         self.notes.borrow_mut().push(Error::new(at, reason));
     }

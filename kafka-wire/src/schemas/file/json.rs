@@ -1,5 +1,5 @@
-//! Parses JSON with comments, as Kafka's generator does: numbers and booleans may be quoted, texts
-//! may lack quotes, and a single value may replace a list of one.
+//! Parses JSON with comments, as Kafka's generator does. Numbers and booleans may be quoted, and
+//! are accepted where a string is expected. A single value is accepted as a one-element list.
 
 use std::path::Path;
 use std::rc::Rc;
@@ -34,7 +34,7 @@ pub fn parse<T>(
     parse_line(file, 0, text, errors, read)
 }
 
-/// Calls `read` with the object that starts after so many lines of the file.
+/// Calls `read` with the object that starts at the given line offset in the file.
 pub fn parse_line<T>(
     file: &Rc<Path>,
     lines: usize,
@@ -242,7 +242,7 @@ fn elements<'s>(value: &'s Value<'s>) -> impl Iterator<Item = &'s Value<'s>> {
     }
 }
 
-/// `a`, `b` or `c`.
+/// Formats a list of alternatives: `a`, `b` or `c`.
 fn list(words: &[&str]) -> String {
     let quoted: Vec<String> = words.iter().map(|word| format!("`{word}`")).collect();
     match quoted.split_last() {

@@ -9,11 +9,11 @@ use super::types::{Type, java_trim};
 #[derive(Debug, Clone)]
 pub struct Written {
     pub text: String,
-    /// The meaning, or an error if Java reads a different value than a person does.
+    /// The parsed value, or an error if Java would interpret the literal in a surprising way.
     pub(super) value: Result<Parsed, String>,
 }
 
-/// The meaning of a text. One that is not of the type stays a text.
+/// A parsed default. A literal that does not match the field's type is kept as text.
 #[derive(Debug, Clone, PartialEq)]
 pub(super) enum Parsed {
     Null,
@@ -71,7 +71,7 @@ fn null_or_text(text: &str) -> Parsed {
     }
 }
 
-/// Decimal with a sign, hexadecimal without.
+/// Parses a signed decimal or unsigned hexadecimal integer.
 fn int(text: &str) -> Parsed {
     let value = match text.strip_prefix("0x").filter(|digits| !digits.is_empty()) {
         Some(digits) if digits.starts_with(['+', '-']) => None,
@@ -104,7 +104,7 @@ fn octal(text: &str) -> Option<String> {
     })
 }
 
-/// Java turns 32 hexadecimal bits into a negative number, which no value on the wire equals.
+/// Java reads a hex literal with bit 31 set as negative, so it never equals a uint32 value.
 fn uint32(text: &str) -> Result<Parsed, String> {
     match int(text) {
         Parsed::Int(number, Some(_))

@@ -1,5 +1,5 @@
-//! A schema in the form of its file. Each word and range is kept as text with its meaning, so that
-//! a schema with mistakes can be written unchanged.
+//! The syntax tree of a schema file. Keywords and ranges keep their source text alongside the
+//! parsed value, so that an invalid schema can be written back unchanged.
 
 use std::collections::HashMap;
 use std::path::Path;
@@ -71,7 +71,7 @@ pub const KINDS: [MessageKind; 7] = [
     MessageKind::CoordinatorValue,
 ];
 
-/// The kind of a message; without a value if it is not one of Kafka's kinds. The text may be empty.
+/// A message kind and its source text, which may be empty. An unknown kind has no value.
 #[derive(Debug, Clone)]
 pub struct Kind {
     pub text: String,
@@ -112,7 +112,7 @@ pub struct Field {
     pub fields: Option<Vec<Self>>,
 }
 
-/// Versions; without a value if the text is not a range.
+/// A version range and its source text. A malformed range has no value.
 #[derive(Debug, Clone)]
 pub struct Range {
     pub text: String,

@@ -1,4 +1,4 @@
-//! Reuses zstd's contexts, because creating one takes longer than a small batch does.
+//! Reuses zstd contexts, because creating one takes longer than processing a small batch.
 //!
 //! Each thread keeps one of each kind, and all builders and decompressors on that thread share it.
 //! A builder lives for one batch only, and a context in each decompressor would cost a server about
@@ -20,7 +20,7 @@ macro_rules! with_context {
             thread_local! {
                 static IDLE: Cell<Option<$context<'static>>> = const { Cell::new(None) };
             }
-            // `try_with` fails only while the thread ends.
+            // `try_with` fails only during thread teardown.
             let idle = IDLE.try_with(Cell::take).ok().flatten();
             let mut context = idle.unwrap_or_else($context::create);
             let result = work(&mut context);

@@ -10,7 +10,7 @@ use super::super::default::{self, is_nullable};
 use super::super::error::Errors;
 use super::super::written::{Field, Message, Place, Range, Type};
 
-/// Reports a verdict at its key.
+/// Reports a rule violation at the location of the offending key.
 pub(super) fn report(verdict: &Verdict, place: &Place, errors: &Errors) {
     let (At::Key(key) | At::Value(key)) = verdict.at;
     errors.at(&place.of(key.name(Syntax::Json)), verdict.text.as_str());
@@ -33,7 +33,7 @@ pub(super) fn message(message: &Message) -> Option<facts::Message<'_>> {
         flexible: message.flexible().map_or(Fact::Unknown, Fact::Is),
         newest: None,
         first_tagged: None,
-        // The response is in a file of its own.
+        // The response is in a separate file.
         response: kind == MessageKind::Request,
         listeners: !message.listeners.is_empty(),
         latest_version_unstable: message.latest_version_unstable,

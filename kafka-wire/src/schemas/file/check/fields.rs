@@ -1,4 +1,4 @@
-//! Rules for one field: the shared ones, and those of Kafka's JSON.
+//! Per-field rules: those shared with the derive, and those specific to Kafka's JSON.
 
 use crate::schema::EntityType;
 use kafka_rules::Primitive;
@@ -61,7 +61,7 @@ fn ty(field: &Field, error: &impl Fn(&str, String)) {
 fn entity(field: &Field, error: &impl Fn(&str, String)) {
     let Some(entity) = field.entity_type.as_deref() else { return };
     if EntityType::named(entity).is_none() {
-        // Lists only Kafka's words. Ours are accepted, but Kafka's generator rejects them.
+        // Suggest only Kafka's entity types, because its generator rejects this crate's extra ones.
         let reason = format!(
             "there is no entity type \"{entity}\"; it is brokerId, groupId, producerId, topicName or transactionalId"
         );

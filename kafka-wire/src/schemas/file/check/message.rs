@@ -1,4 +1,4 @@
-//! Rules for a message as a whole: the shared ones, and those of listeners.
+//! Message-level rules: those shared with the derive, and the listener checks.
 
 use kafka_rules::Group;
 use kafka_rules::message::{MessageRule, OF_MESSAGE, OF_NAME_AND_KEY};

@@ -26,14 +26,14 @@ pub(super) fn check(message: &Message, errors: &Errors) {
 
 struct Walk<'m> {
     common: Common<'m>,
-    /// The levels of structs inside each common struct; `None` while the walk is inside it.
+    /// The nesting depth inside each common struct; `None` while it is being visited.
     heights: HashMap<&'m str, Option<usize>>,
     circular: HashSet<&'m str>,
 }
 
 impl<'m> Walk<'m> {
-    /// The levels of structs inside `fields`, which belong to a struct at `depth`. The error is the
-    /// field that passes the limit.
+    /// The nesting depth inside `fields`, which belong to a struct at `depth`. On error, returns
+    /// the field that exceeds the limit.
     fn height(&mut self, fields: &'m [Field], depth: usize) -> Result<usize, &'m At> {
         let mut height = 0;
         for field in fields {

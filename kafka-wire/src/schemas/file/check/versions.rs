@@ -1,5 +1,5 @@
-//! Checks that a struct exists in every version in which a field holds it, and that there is such a
-//! version.
+//! Checks that a struct exists in every version in which a field uses it, and that there is at
+//! least one such version.
 
 use std::collections::HashSet;
 
