@@ -132,7 +132,7 @@ impl fmt::Display for BuildErrorKind {
                 "codec {compression} is not built in; turn on the feature `{compression}` of kafka-wire"
             ),
             Self::Level { compression, level, least, most } => {
-                write!(f, "level {level} is outside the levels of {compression}, {least} to {most}")
+                write!(f, "level {level} is outside the range for {compression}, {least} to {most}")
             }
             Self::Compress { compression, reason } => write!(f, "{compression}: {reason}"),
         }

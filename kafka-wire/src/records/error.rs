@@ -138,7 +138,7 @@ impl fmt::Display for RecordsErrorKind {
             Self::Magic { magic } => write!(f, "unknown magic {magic}; known: 0, 1, 2"),
             Self::Checksum { stored, computed } => write!(
                 f,
-                "the checksum is {computed:08x}, but {stored:08x} is stored; the bytes were changed"
+                "the checksum is {computed:08x}, but {stored:08x} is stored; the batch is corrupt"
             ),
             Self::NegativeCount { count } => write!(f, "negative record count {count}"),
             Self::NegativeRecordLength { length } => write!(f, "negative record length {length}"),

@@ -180,8 +180,8 @@ impl Outcome {
             }
             // Only a hook can make this mistake.
             Kind::Response(keyed) if keyed.api_key != api.api_key => {
-                let text = format!("a response of {} to {}", keyed.api_key, api.api_key);
-                error!("a hook returned {text}");
+                let text = format!("{} response to {} request", keyed.api_key, api.api_key);
+                error!("a hook returned the wrong response type: {text}");
                 return Err(io::Error::other(text));
             }
             // The usual response is encoded in place.

@@ -28,7 +28,7 @@ pub(super) fn check(
                 || !field.optional && !field.rust.can_hold(field.default))
         {
             return Err(format!(
-                "the type of {place} cannot make its default, {:?}; implement `Codec::from_default`, \
+                "the type of {place} cannot build its default, {:?}; implement `Codec::from_default`, \
                  or, if an adapter rejects that value, write an `Option` with `none` in place of `default`",
                 field.default
             ));

@@ -172,7 +172,7 @@ fn a_value_that_an_adapter_changes_is_reported() {
 }
 
 #[test]
-#[should_panic(expected = "the type of Join.rebalance cannot make its default, Int(-1)")]
+#[should_panic(expected = "the type of Join.rebalance cannot build its default, Int(-1)")]
 fn a_default_that_the_adapter_refuses_is_reported() {
     #[derive(KafkaMessage)]
     #[kafka(data, versions = "0", flexible = "none")]

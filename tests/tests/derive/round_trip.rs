@@ -115,7 +115,7 @@ fn a_value_that_encoding_loses_is_reported() {
 }
 
 #[test]
-#[should_panic(expected = "the type of Holder.value.time cannot make its default, Int(500)")]
+#[should_panic(expected = "the type of Holder.value.time cannot build its default, Int(500)")]
 fn a_default_that_a_codec_cannot_make_is_reported_without_a_value() {
     #[derive(KafkaMessage)]
     struct Wait {

@@ -313,7 +313,7 @@ fn a_failed_build_changes_nothing() {
     fails(ONE.with_magic(0).with_log_append_time(0), "batches of magic 0 do not have timestamps");
     let zstd = ONE.with_compression(Compression::ZSTD);
     fails(zstd.with_magic(1), "batches of magic 1 do not have zstd");
-    fails(zstd.with_level(23), "level 23 is outside the levels of zstd, -131072 to 22");
+    fails(zstd.with_level(23), "level 23 is outside the range for zstd, -131072 to 22");
     fails(ONE.with_compression(Compression(5)), "unknown codec Compression(5)");
 
     let at = |offset, timestamp| Record { offset, timestamp, ..Record::default() };

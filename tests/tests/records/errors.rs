@@ -76,7 +76,7 @@ fn reports_a_wrong_checksum() {
     let batch = records.batches().next().expect("a batch").expect("whole");
     assert_eq!(
         batch.records(&mut Decompressor::default()).expect_err("it was changed").to_string(),
-        "batches[0].crc: the checksum is ca5b2bf9, but 3830a8fa is stored; the bytes were changed \
+        "batches[0].crc: the checksum is ca5b2bf9, but 3830a8fa is stored; the batch is corrupt \
          (offset 17)"
     );
 }
@@ -315,6 +315,6 @@ fn verifies_checksums_inside_a_compressed_message() {
     assert_eq!(
         read.expect_err("the inner one is wrong").to_string(),
         "batches[0].decompressed.records[0].crc: the checksum is ad02ee37, but acc08400 is stored; \
-         the bytes were changed (offset 12)"
+         the batch is corrupt (offset 12)"
     );
 }

@@ -24,7 +24,7 @@ pub(super) const MOST_RECORDS: usize = 1000;
 /// let error = options.validate(&Records::default(), 9, 0, &mut Decompressor::default()).unwrap_err();
 /// assert_eq!(error.kind(), ValidationErrorKind::NoBatch);
 /// assert_eq!(error.code(), ErrorCode::INVALID_RECORD);
-/// assert_eq!(error.to_string(), "expected a record batch; the partition has none that is complete");
+/// assert_eq!(error.to_string(), "the request contains no complete record batch for this partition");
 /// ```
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ValidationError {
@@ -298,7 +298,7 @@ impl fmt::Display for ValidationErrorKind {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match *self {
             Self::NoBatch => {
-                f.write_str("expected a record batch; the partition has none that is complete")
+                f.write_str("the request contains no complete record batch for this partition")
             }
             Self::BatchLength { length } => write!(f, "invalid batch length {length}"),
             Self::Magic { magic } => write!(f, "expected a batch of magic 2, found magic {magic}"),

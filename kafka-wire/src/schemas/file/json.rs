@@ -138,7 +138,7 @@ impl<'s> Object<'s> {
         let unknown: Vec<String> =
             names.filter(|name| !known.contains(name)).map(str::to_owned).collect();
         for name in &unknown {
-            let reason = format!("there is no key `{name}` here; it may be {}", list(known));
+            let reason = format!("unknown key `{name}`; expected {}", list(known));
             self.errors().at(&self.at(name), reason);
         }
         unknown
@@ -157,13 +157,13 @@ impl<'s> Object<'s> {
     }
 
     fn wrong(&self, key: &str, wanted: &str) {
-        self.errors().at(&self.at(key), format!("`{key}` is {wanted}"));
+        self.errors().at(&self.at(key), format!("`{key}` must be {wanted}"));
     }
 
     pub fn text(&self, key: &str) -> Option<String> {
         let text = plain(self.value(key)?);
         if text.is_none() {
-            self.wrong(key, "a text");
+            self.wrong(key, "a string");
         }
         text
     }

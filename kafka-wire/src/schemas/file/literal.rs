@@ -44,7 +44,7 @@ impl Written {
             Some(Primitive::String) if text != "null" => string(&text),
             Some(Primitive::Uuid) => Ok(Parsed::Text(text.clone())),
             Some(Primitive::Records) if text != "null" => {
-                Err(String::from("Kafka does not read a default of records; remove `default`"))
+                Err(String::from("Kafka ignores a records field's default; remove `default`"))
             }
             _ => Ok(null_or_text(&text)),
         };
@@ -96,7 +96,7 @@ fn octal(text: &str) -> Option<String> {
     let decimal: u64 = rest.parse().ok()?;
     Some(match u64::from_str_radix(rest, 8) {
         Ok(octal) if octal != decimal => format!(
-            "\"{text}\" is {sign}{octal} in Java, which reads a leading 0 as octal; write \"{sign}{octal}\", or \"{sign}{decimal}\" for the number as it looks"
+            "\"{text}\" is {sign}{octal} in Java, which reads a leading 0 as octal; write \"{sign}{octal}\", or \"{sign}{decimal}\" if you meant decimal"
         ),
         _ => format!(
             "Java reads a leading 0 as octal, and \"{text}\" has one; write \"{sign}{decimal}\""
@@ -111,7 +111,7 @@ fn uint32(text: &str) -> Result<Parsed, String> {
             if number > i32::MAX.into() && u32::try_from(number).is_ok() =>
         {
             Err(format!(
-                "\"{text}\" is not a default of a uint32, since it is below 0 in Java; write {number}"
+                "\"{text}\" is not a valid uint32 default, because Java reads it as negative; write {number}"
             ))
         }
         value => Ok(value),
@@ -122,7 +122,7 @@ fn uint32(text: &str) -> Result<Parsed, String> {
 fn string(text: &str) -> Result<Parsed, String> {
     let wrong = || {
         format!(
-            r#""{text}" is not a default of a string with Java's escapes; write \\ for a backslash"#
+            r#""{text}" contains an invalid or unsupported Java escape; write \\ for a backslash"#
         )
     };
     unescaped(text).map(Parsed::Text).ok_or_else(wrong)

@@ -101,7 +101,7 @@ fn read_kind(object: &Object<'_>, text: String) -> Kind {
     let value = KINDS.into_iter().find(|kind| kind.as_str() == text);
     if value.is_none() && !text.is_empty() {
         let known: Vec<&str> = KINDS.iter().map(|kind| kind.as_str()).collect();
-        let reason = format!("there is no type `{text}`; it is one of {}", known.join(", "));
+        let reason = format!("unknown message type `{text}`; expected one of {}", known.join(", "));
         object.errors().at(&object.at("type"), reason);
     }
     Kind { text, value }
@@ -124,7 +124,7 @@ fn header_versions(object: &Object<'_>) -> HeaderVersions {
         Some(entries) => entries.sort_by_key(|entry| entry.versions.min()),
         None => object.errors().at(
             &object.at("headerVersions"),
-            "`headerVersions` has a version range and its header in each entry; write them, such as `{\"0\": \"1\", \"1+\": \"2\"}`",
+            "`headerVersions` must map version ranges to header versions; write entries such as `{\"0\": \"1\", \"1+\": \"2\"}`",
         ),
     }
     HeaderVersions { text, value }

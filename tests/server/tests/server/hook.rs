@@ -65,9 +65,10 @@ async fn sees_and_changes_messages_typed_or_as_bytes() {
 
 #[tokio::test(start_paused = true)]
 async fn closes_after_earlier_responses() {
-    for (how, error) in
-        [("close", "closed by the hook"), ("mismatch", "a response of Heartbeat to ApiKey(1000)")]
-    {
+    for (how, error) in [
+        ("close", "closed by the hook"),
+        ("mismatch", "Heartbeat response to ApiKey(1000) request"),
+    ] {
         let (mut client, served) = connect(&server().0.with_hook(Obey));
         client.send(&[work("later", 10), work(how, 0), work("", 0)]).await;
         assert_eq!(client.ids().await, [0]);

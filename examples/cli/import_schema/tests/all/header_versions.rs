@@ -47,14 +47,14 @@ fn accepts_what_kafkas_generator_accepts() {
 #[test]
 fn rejects_what_kafkas_generator_rejects() {
     for (head, valid, flexible, headers, reason) in [
-        (REQUEST, "0-5", "2+", "{}", "has a version range and its header"),
-        (REQUEST, "0-5", "2+", r#"{"": "1"}"#, "has a version range and its header"),
-        (REQUEST, "0-5", "2+", r#"{"abc": "1"}"#, "has a version range and its header"),
-        (REQUEST, "0-5", "2+", r#"{"none": "1"}"#, "has a version range and its header"),
-        (REQUEST, "0-5", "2+", r#"{"5-3": "1"}"#, "has a version range and its header"),
-        (REQUEST, "0-5", "2+", r#"{"-5+": "1"}"#, "has a version range and its header"),
-        (REQUEST, "0-5", "2+", r#"{"0+": "x"}"#, "has a version range and its header"),
-        (REQUEST, "0-5", "2+", r#"{"0+": ""}"#, "has a version range and its header"),
+        (REQUEST, "0-5", "2+", "{}", "must map version ranges to header"),
+        (REQUEST, "0-5", "2+", r#"{"": "1"}"#, "must map version ranges to header"),
+        (REQUEST, "0-5", "2+", r#"{"abc": "1"}"#, "must map version ranges to header"),
+        (REQUEST, "0-5", "2+", r#"{"none": "1"}"#, "must map version ranges to header"),
+        (REQUEST, "0-5", "2+", r#"{"5-3": "1"}"#, "must map version ranges to header"),
+        (REQUEST, "0-5", "2+", r#"{"-5+": "1"}"#, "must map version ranges to header"),
+        (REQUEST, "0-5", "2+", r#"{"0+": "x"}"#, "must map version ranges to header"),
+        (REQUEST, "0-5", "2+", r#"{"0+": ""}"#, "must map version ranges to header"),
         (REQUEST, "0-5", "2+", r#"{"0+": null}"#, "an object of version ranges"),
         (REQUEST, "0-5", "2+", r#"["0+"]"#, "an object of version ranges"),
         (REQUEST, "0-5", "2+", r#"{"0+": "-1"}"#, "a request header are 0-3, not -1"),

@@ -113,7 +113,7 @@ fn nested_common_structs_are_visited_once() {
     let circles = with((0..size).map(|i| common(i, held(&all))).collect());
     let said = errors(&circles);
     assert_eq!(said.len(), size);
-    assert_eq!(said[0], "m.json:1: Report.S0: the struct contains itself; that cannot be written");
+    assert_eq!(said[0], "m.json:1: Report.S0: the struct contains itself, which is not supported");
 
     // Each struct contains the next one twice, so there are 2^39 paths to the last.
     let last = |i: usize| if i + 1 == size { json!([]) } else { held(&[name(i + 1), name(i + 1)]) };
@@ -203,7 +203,7 @@ fn accepts_a_byte_order_mark_and_crlf() {
     let said = errors(text);
     assert!(
         said.contains(&String::from(
-            "m.json:3: Report: there is no type `7`; it is one of request, response, header, data, \
+            "m.json:3: Report: unknown message type `7`; expected one of request, response, header, data, \
          metadata, coordinator-key, coordinator-value"
         )),
         "{said:?}"

@@ -25,16 +25,16 @@ fn rejects_what_only_kafkas_generator_rejects() {
         let field = json!({"name": "F", "type": "float64", "versions": "0+", "default": default});
         said(field, "type", "data".into())
     };
-    assert_eq!(field("about", json!([])), ["m.json:1: Report.F: `about` is a text"]);
+    assert_eq!(field("about", json!([])), ["m.json:1: Report.F: `about` must be a string"]);
     assert_eq!(field("about", json!(7)), [""; 0]);
     for (default, reason) in [
         (
             "010",
-            "\"010\" is 8 in Java, which reads a leading 0 as octal; write \"8\", or \"10\" for the number as it looks",
+            "\"010\" is 8 in Java, which reads a leading 0 as octal; write \"8\", or \"10\" if you meant decimal",
         ),
         (
             "-010",
-            "\"-010\" is -8 in Java, which reads a leading 0 as octal; write \"-8\", or \"-10\" for the number as it looks",
+            "\"-010\" is -8 in Java, which reads a leading 0 as octal; write \"-8\", or \"-10\" if you meant decimal",
         ),
         ("08", "Java reads a leading 0 as octal, and \"08\" has one; write \"8\""),
         ("00", "Java reads a leading 0 as octal, and \"00\" has one; write \"0\""),
@@ -42,7 +42,7 @@ fn rejects_what_only_kafkas_generator_rejects() {
         assert_eq!(field("default", default.into()), [format!("m.json:1: Report.F: {reason}")]);
     }
     let records = json!({"name": "F", "type": "records", "versions": "0+", "default": "x"});
-    let reason = "Kafka does not read a default of records; remove `default`";
+    let reason = "Kafka ignores a records field's default; remove `default`";
     assert_eq!(said(records, "type", "data".into()), [format!("m.json:1: Report.F: {reason}")]);
     // Java trims only characters up to U+0020.
     assert_eq!(float("\t1 "), [""; 0]);
@@ -85,13 +85,13 @@ fn rejects_defaults_that_java_reads_differently() {
     assert_eq!(
         said("uint32", "0x80000000".into()),
         [
-            "m.json:1: Report.F: \"0x80000000\" is not a default of a uint32, since it is below 0 in Java; write 2147483648"
+            "m.json:1: Report.F: \"0x80000000\" is not a valid uint32 default, because Java reads it as negative; write 2147483648"
         ]
     );
     assert_eq!(
         said("string", "\\u0041".into()),
         [
-            r#"m.json:1: Report.F: "\u0041" is not a default of a string with Java's escapes; write \\ for a backslash"#
+            r#"m.json:1: Report.F: "\u0041" contains an invalid or unsupported Java escape; write \\ for a backslash"#
         ]
     );
     assert_eq!(said("string", "x".repeat(32767)), [""; 0]);

@@ -63,7 +63,7 @@ fn entity(field: &Field, error: &impl Fn(&str, String)) {
     if EntityType::named(entity).is_none() {
         // Suggest only Kafka's entity types, because its generator rejects this crate's extra ones.
         let reason = format!(
-            "there is no entity type \"{entity}\"; it is brokerId, groupId, producerId, topicName or transactionalId"
+            "unknown entity type \"{entity}\"; expected brokerId, groupId, producerId, topicName or transactionalId"
         );
         error("entityType", reason);
     }

@@ -20,7 +20,7 @@ pub(super) fn check(message: &Message, errors: &Errors) {
         errors.at(at, reason);
     }
     for common in message.common.iter().filter(|it| walk.circular.contains(it.name.as_str())) {
-        errors.at(&common.place.at, "the struct contains itself; that cannot be written");
+        errors.at(&common.place.at, "the struct contains itself, which is not supported");
     }
 }
 

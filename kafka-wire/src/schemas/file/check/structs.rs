@@ -43,7 +43,7 @@ impl<'m> Checker<'m> {
                 self.errors.at(&at, text);
             }
             if !names.insert(&common.name) {
-                self.errors.at(&at, format!("there is a struct {} already", common.name));
+                self.errors.at(&at, format!("struct {} is already defined", common.name));
             }
             self.own_name(&at, &common.name);
             let versions = common.versions.versions();
@@ -76,9 +76,8 @@ impl<'m> Checker<'m> {
                 let reason = format!("{name} is among the commonStructs; remove `fields` here");
                 self.errors.at(&field.place.of("fields"), reason);
             } else if let Some(line) = self.inline.insert(name, at.line) {
-                let reason = format!(
-                    "{name} has fields in line {line} already; put it among the commonStructs"
-                );
+                let reason =
+                    format!("{name} is already defined on line {line}; move it to commonStructs");
                 self.errors.at(&at, reason);
             }
             self.collect(nested);
