@@ -5,7 +5,6 @@ use quote::quote;
 
 use super::generics::Impl;
 use super::spans::as_written;
-use crate::lints::allow_qualified;
 
 /// The impl of `Default`. It is inlined so that an array can create its elements in place.
 pub(super) fn default(impls: &Impl, bounds: &[TokenStream], value: &TokenStream) -> TokenStream {
@@ -59,7 +58,9 @@ impl Codec {
 pub(super) fn never_null(impls: &Impl, span: Span) -> TokenStream {
     let Impl { ty, de, .. } = impls;
     let bound = quote!(__kafka::Misplaced<#de, #ty>: __kafka::NumberInOption<#ty>);
-    allow_qualified(as_written(impls.with_de(quote!(__kafka::Nullable), &[bound], quote!()), span))
+    // A qualified path with the user's span would trigger `unused_qualifications`, so use an alias.
+    let nullable = as_written(impls.with_de(quote!(__Nullable), &[bound], quote!()), span);
+    quote!(use __kafka::Nullable as __Nullable; #nullable)
 }
 
 /// The function that turns a named default into its number, which `number` computes from `self`. It is

@@ -119,7 +119,7 @@ pub(super) fn defaults_of(context: &Context<'_>, schema: &TokenStream) -> Vec<To
         // unless the type is qualified.
         let also = match (is_unknown, field.is_nullable) {
             _ if field.absence == Some(Absence::Sentinel) => {
-                " (here the attribute is `none`, and its value is what peers send for `None`)"
+                " (for this field, write `none` instead of `default`, with the value that peers send for `None`)"
                     .to_owned()
             }
             // Another argument of the generic type may need another default.

@@ -149,7 +149,8 @@ fn included(impls: &Impl, shape: &Requests) -> TokenStream {
 fn visit(ident: &Ident, impls: &Impl, shape: &Requests) -> TokenStream {
     let Impl { ty, de, params, predicates, .. } = impls;
     let de = impls.has_lifetimes().then_some(de).into_iter();
-    let of = allow_qualified(quote_spanned!(ident.span()=> __kafka::VisitVariants<__Visitor>));
+    // A qualified path with the user's span would trigger `unused_qualifications`, so use an alias.
+    let of = quote_spanned!(ident.span()=> __VisitVariants<__Visitor>);
     let ty = ty.clone().into_iter().map(|token| match token {
         TokenTree::Punct(_) => as_written(token.into(), ident.span()),
         token => token.into(),
@@ -172,6 +173,7 @@ fn visit(ident: &Ident, impls: &Impl, shape: &Requests) -> TokenStream {
     let read = shape.variants.iter().filter(|variant| !variant.expects_dead_code);
     let read = read.map(|variant| &variant.ident);
     quote! {
+        use __kafka::VisitVariants as __VisitVariants;
         #[automatically_derived]
         impl<#(#de,)* #params __Visitor> #of for #(#ty)* where #predicates #(__Visitor: #traits),* {
             fn visit_variants(__visitor: &mut __Visitor) {

@@ -59,7 +59,7 @@ pub(crate) fn switched(key: Key, place: Place, value: &str) -> Option<Vec<Fix>> 
 
 pub(crate) fn null_as_empty() -> Fix {
     Fix::Set(Key::Nullable, "empty".to_owned())
-        .when("without an `Option` if null and empty mean the same")
+        .when("to decode null as empty if both mean the same")
 }
 
 /// Suggests fixes for a flag that was given a value, preserving the value's meaning.

@@ -146,7 +146,7 @@ fn entry(
     Ok(())
 }
 
-/// Whether the next entry is in braces, has a colon after its attribute, or has its attribute in quotes.
+/// Whether the next entry is in braces, has a colon after its name, or has its name in quotes.
 fn is_at_json(input: ParseStream<'_>) -> bool {
     let has_colon = input.peek2(Token![:]) && !input.peek2(Token![::]);
     input.peek(token::Brace) || has_colon || input.peek(LitStr) && input.peek2(Token![=])

@@ -191,7 +191,7 @@ pub const fn example(ty: Primitive, syntax: Syntax) -> &'static str {
         (String, Syntax::Attribute) => "`default = <text>` with the schema's default in quotes",
         (String, Syntax::Json) => "text",
         (Bytes | Records | Array | Struct, Syntax::Attribute) => {
-            "`default = empty`, or remove the attribute, which makes an `Option` default to null"
+            "`default = empty`, or remove `default` (an `Option` then defaults to null)"
         }
         (Bytes | Records | Array | Struct, Syntax::Json) => {
             "\"null\", or remove `default` for empty"

@@ -120,7 +120,8 @@ fn nan_as_none_is_the_default_in_json_and_round_trips() {
         nested: Limit,
     }
 
-    let json = |version| kafka_wire::json::to_json(&Rates::default(), version).unwrap().to_string();
+    let json =
+        |version| kafka_wire::json::to_json(&Rates::default(), version).unwrap().value.to_string();
     assert_eq!(json(0), "{}");
     assert!(!json(1).contains("tagged"), "{}", json(1));
     assert_round_trip::<Rates>();

@@ -467,8 +467,11 @@ fn every_stated_default_is_checked_in_every_single_version() {
                         .iter_mut()
                         .filter(|it| !within.is_empty() && it.is_positional(version))
                     {
-                        if matches!(field.default, DefaultValue::Int(..0 | 1..) | DefaultValue::Bool(true))
-                        {
+                        let is_stated = match field.default {
+                            DefaultValue::Int(number) => number != 0,
+                            other => other == DefaultValue::Bool(true),
+                        };
+                        if is_stated {
                             changed += 1;
                             *field = field.optional();
                             if !keeps_default {
