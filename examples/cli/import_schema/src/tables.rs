@@ -35,8 +35,8 @@ pub(crate) fn apis(messages: &[Message], docs: &Docs) -> String {
     out.push_str(
         "
 apis! {
-    // key, constant, name, versions and flexible versions of the request, of the response,
-    // listeners, and whether the highest version is unstable
+    // Columns: key, constant, name, request versions (all, flexible), response versions (all,
+    // flexible), listeners, and whether the highest version is unstable.
 ",
     );
     for (key, row) in living {

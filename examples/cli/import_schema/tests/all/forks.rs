@@ -137,7 +137,10 @@ fn private_tags_are_noted_and_give_the_same_bytes_at_run_time() {
     folder.write("schemas/DiskReport.json", &schema);
     let output = folder.import(&["--strict"]);
     assert_eq!(output.status.code(), Some(1));
-    assert!(stderr(&output).contains("DiskReport.Tier: tags count up from 0"), "{output:?}");
+    assert!(
+        stderr(&output).contains("DiskReport.Tier: tags must be consecutive from 0"),
+        "{output:?}"
+    );
 
     let output = run(&[&folder.path.join("schemas"), "--out".as_ref(), &project.src.join("fork")]);
     assert!(output.status.success(), "{output:?}");
