@@ -48,7 +48,7 @@ fn thousands_of_fields_are_matched_by_name_and_by_place() {
     assert_eq!(compare(&old, &old), []);
     let renamed = compare(&old, &wide("G", &mut (0..4000)));
     assert_eq!(renamed.len(), 4000);
-    assert_eq!((&*renamed[3999].field, &*renamed[3999].text), ("F3999", "is called G3999 now"));
+    assert_eq!((&*renamed[3999].field, &*renamed[3999].text), ("F3999", "was renamed to G3999"));
     let reversed = compare(&old, &wide("F", &mut (0..4000).rev()));
     assert_eq!(reversed.len(), 3999);
     assert!(reversed.iter().all(|it| it.rule == Rule::FieldMoved && it.text.ends_with(" others")));
