@@ -9,6 +9,7 @@ from functools import partial
 
 from broker import Example, Kafka
 from cluster import Cluster
+from old_schemas import check_recipe
 from older import KafkaWithZooKeeper, OlderKafka
 from programs import ROOT, built, cargo, check, ending, run
 
@@ -100,6 +101,8 @@ def main() -> None:
 
     if given.others is None:
         cluster_and_kafka(program, given.full, given.times)
+    if given.full:
+        check_recipe()
     if given.full or given.others is not None:
         chosen = [each for each in OTHER_KAFKAS if (given.others or "") in each[0]]
         check(chosen, f"no title contains {given.others!r}")
