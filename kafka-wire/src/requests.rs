@@ -95,8 +95,8 @@ pub trait Requests<'de>: Sized {
     /// versions, these are the stable versions common to the request and its response.
     const APIS: &'static [RequestApi];
 
-    /// `Self`. rustc checks a bound on this type only if the trait holds, so a type without the derive
-    /// gets one error.
+    /// Always `Self`. rustc checks bounds on this type only if the trait is implemented, so a
+    /// missing derive causes one error instead of several.
     #[doc(hidden)]
     type Enum;
 
@@ -104,22 +104,22 @@ pub trait Requests<'de>: Sized {
     #[doc(hidden)]
     fn position(api_key: ApiKey) -> Option<usize>;
 
-    /// Decodes the message that `header` announces, which must be one of the enum's.
+    /// Decodes the request body for the API in `header`, which must belong to this enum.
     #[doc(hidden)]
     fn read_variant(
         header: RequestHeader,
         reader: &mut Reader<'de>,
     ) -> Result<Received<Self>, RequestError>;
 
-    /// The variant for all other requests.
+    /// Wraps an unmatched request in the fallback variant. Returns `None` if the enum has none.
     #[doc(hidden)]
     #[must_use]
     fn fallback(_: RequestFrame) -> Option<Self> {
         None
     }
 
-    /// The ApiVersions response: no error, and what is [advertised](RequestApi::advertised) from
-    /// [`APIS`](Self::APIS).
+    /// Builds a successful ApiVersions response with the [advertised](RequestApi::advertised)
+    /// versions of [`APIS`](Self::APIS).
     #[cfg(feature = "messages")]
     #[must_use]
     fn api_versions() -> ApiVersionsResponse {
@@ -139,8 +139,9 @@ pub trait Requests<'de>: Sized {
             .map_or_else(identity::refusal, |()| Self::api_versions())
     }
 
-    /// Same as [`answer_api_versions`](Self::answer_api_versions), and `REBOOTSTRAP_REQUIRED` if the
-    /// client expects another cluster or node than `node` (KIP-1242).
+    /// Same as [`answer_api_versions`](Self::answer_api_versions), but responds with
+    /// `REBOOTSTRAP_REQUIRED` if the client's expected cluster or node differs from `node`
+    /// (KIP-1242).
     #[cfg(feature = "messages")]
     #[must_use]
     fn answer_api_versions_as(
@@ -225,8 +226,8 @@ pub trait Requests<'de>: Sized {
 /// ```
 ///
 /// # Errors
-/// If the request does not have the version, or if a value cannot be encoded in it. Also for a variant with
-/// `#[expect(dead_code)]`, which promises that nothing reads its request.
+/// If the request does not support the version, or a value cannot be encoded in it. Also fails for
+/// a variant marked `#[expect(dead_code)]`, because the generated code must not read that variant.
 pub fn to_frame<'de, R: Variant<'de>>(
     request: &R,
     header: RequestHeader,
@@ -254,7 +255,7 @@ pub struct Received<R> {
 }
 
 impl<R> Received<R> {
-    /// Converts the request, and keeps the rest.
+    /// Maps the request with `convert`, leaving the other fields unchanged.
     #[inline]
     pub fn map<T>(self, convert: impl FnOnce(R) -> T) -> Received<T> {
         let Self { header, request, responder, trailing_bytes } = self;

@@ -8,8 +8,8 @@
 //! [`ClientMechanism`].
 //!
 //! - Before authentication, a client may send only ApiVersions, SaslHandshake and SaslAuthenticate.
-//! - After SaslHandshake version 0 come raw tokens: a size and the token, without header or message
-//!   (KIP-43). After version 1, tokens are in SaslAuthenticate (KIP-152).
+//! - After SaslHandshake version 0, tokens are sent raw: size-prefixed, with no request header
+//!   (KIP-43). After version 1, they are sent in SaslAuthenticate requests (KIP-152).
 //! - A session can have a lifetime. Before it expires, the client re-authenticates on the same
 //!   connection, with the same mechanism and principal (KIP-368), at most once per second.
 //!

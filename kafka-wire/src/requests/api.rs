@@ -1,4 +1,4 @@
-//! An API of a server.
+//! Describes a supported API: its key, versions and schemas.
 
 use crate::api_key::ApiKey;
 use crate::schema::MessageSchema;
@@ -17,12 +17,13 @@ pub struct RequestApi {
     pub schema: &'static MessageSchema,
     /// The response's schema.
     pub response: &'static MessageSchema,
-    /// All versions after this one have header version 2.
+    /// Request versions above this value use header version 2. `i16::MAX` forces a schema lookup.
     before_flexible_header: i16,
 }
 
 impl RequestApi {
-    /// Creates the API of a request and its response, with the versions `given` by the variant.
+    /// Creates an entry from the request and response schemas. `given` is the variant's `versions`
+    /// attribute, if any.
     #[doc(hidden)]
     #[must_use]
     #[inline]
@@ -75,8 +76,8 @@ pub(super) fn advertised(apis: &[RequestApi]) -> SupportedVersions {
     apis.iter().map(|api| (api.api_key, api.advertised())).collect()
 }
 
-/// The versions in `given` that both messages have. An open-ended range excludes an unstable
-/// version.
+/// Intersects `given` with the versions of the request and the response. An unstable latest version
+/// is included only if `given` is a closed range that contains it.
 const fn served(
     request: &MessageSchema,
     response: &MessageSchema,

@@ -53,8 +53,8 @@ impl FindCoordinatorRequest {
 }
 
 impl FindCoordinatorResponse {
-    /// Returns the response for a request of this `version`: before version 4, the first of
-    /// `coordinators` is moved into the response itself.
+    /// Converts a batched response to the form that `version` uses. Before version 4, the first
+    /// entry of `coordinators` is moved into the top-level fields.
     #[must_use]
     #[inline]
     pub fn for_version(mut self, version: ApiVersion) -> Self {
@@ -100,8 +100,8 @@ impl OffsetFetchRequest {
 }
 
 impl OffsetFetchResponse {
-    /// Returns the response for a request of this `version`: before version 8, the first of
-    /// `groups` is moved into the response itself.
+    /// Converts a batched response to the form that `version` uses. Before version 8, the first
+    /// entry of `groups` is moved into the top-level fields.
     #[must_use]
     #[inline]
     pub fn for_version(mut self, version: ApiVersion) -> Self {

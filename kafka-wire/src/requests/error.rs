@@ -38,7 +38,7 @@ pub enum RequestErrorKind {
     UnknownApi,
     /// The variant does not support the version.
     UnsupportedVersion {
-        /// The versions that it supports.
+        /// The versions that the server supports for this API.
         versions: VersionRange,
     },
 }
@@ -62,7 +62,7 @@ impl RequestError {
         Self(Box::new(Inner { kind, header: Some(header), apis }))
     }
 
-    /// What is wrong.
+    /// The kind of error.
     #[must_use]
     pub fn kind(&self) -> &RequestErrorKind {
         &self.0.kind
@@ -110,8 +110,8 @@ impl RequestError {
         out.put_response(&header, &response, 0).is_ok()
     }
 
-    /// Returns a responder for sending an error response, if the API's messages have the request's
-    /// version.
+    /// Returns a responder for sending an error response, or `None` if the header could not be
+    /// decoded. The response type must support the request's version.
     #[must_use]
     pub fn responder(&self) -> Option<Responder> {
         self.0.header.as_ref().map(Responder::of)
@@ -150,7 +150,7 @@ impl fmt::Debug for RequestError {
 
 impl core::error::Error for RequestError {}
 
-/// The version of the response that every client can decode.
+/// Version 0 of the ApiVersions response, which every client can decode.
 #[derive(KafkaMessage)]
 #[kafka(response, api_key = 18, versions = "0", flexible = "none", name = "ApiVersionsResponse")]
 #[kafka(optimize_for = code_size, inline)]

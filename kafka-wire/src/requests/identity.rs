@@ -1,4 +1,4 @@
-//! Checks what an ApiVersions request says about the client and about the node that it expects.
+//! Validates the client software and the expected node identity in an ApiVersions request.
 
 use crate::codec::KafkaString;
 use crate::error_code::ErrorCode;
@@ -24,8 +24,8 @@ impl NodeIdentity {
     }
 }
 
-/// Checks an ApiVersions request as Kafka's broker does. Without an `identity`, the client may
-/// expect any node.
+/// Validates an ApiVersions request as Kafka's broker does. If `identity` is `None`, any expected
+/// cluster id and node id are accepted.
 ///
 /// # Errors
 /// `INVALID_REQUEST` (42) if the name or version of the client's software is malformed (KIP-511),
@@ -55,7 +55,7 @@ pub fn check_api_versions(
     }
 }
 
-/// The response to a request that failed the check. It lists no versions.
+/// Builds an ApiVersions error response, with an empty API list.
 pub(super) fn refusal(error_code: ErrorCode) -> ApiVersionsResponse {
     ApiVersionsResponse { error_code, ..ApiVersionsResponse::default() }
 }

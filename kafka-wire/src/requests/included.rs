@@ -1,4 +1,5 @@
-//! Builds and checks the table of an enum that includes other enums, at compile time.
+//! Builds and validates, at compile time, the API table of a request enum that includes other
+//! enums.
 #![allow(clippy::indexing_slicing, reason = "the derive gives all tables a row for each variant")]
 
 use kafka_rules::Text;
@@ -12,9 +13,10 @@ use crate::version::VersionRange;
 pub(super) const NAMELESS: &MessageSchema =
     &MessageSchema::new(MessageKind::Data, VersionRange::NONE, StructSchema::EMPTY);
 
-/// What the variants of an enum include and replace.
+/// Per-variant tables for a request enum that includes other enums.
 ///
-/// In the methods, `own` has the API of each variant's request.
+/// The methods' `own` parameter has one entry per variant: the API of its request, or a placeholder
+/// if the variant holds an enum.
 #[doc(hidden)]
 #[derive(Debug, Clone, Copy)]
 pub struct Included {
@@ -121,7 +123,7 @@ impl Included {
         }
     }
 
-    /// Appends the fix for a key that the enum in variant `index` shares with variant `other`.
+    /// Appends a suggested fix for an API key conflict between variants `index` and `other`.
     #[inline]
     const fn advice(self, text: Text, names: &[&str], index: usize, other: usize) -> Text {
         let text = match (self.replaces[index], self.is_enum(other)) {
@@ -135,7 +137,7 @@ impl Included {
         text.push(", or remove one of the variants")
     }
 
-    /// A key that both variants would serve.
+    /// Finds an API key that variants `index` and `other` would both serve.
     #[inline]
     const fn conflict(self, own: &[RequestApi], index: usize, other: usize) -> Option<ApiKey> {
         let mut apis = self.apis[index];
@@ -151,7 +153,7 @@ impl Included {
         None
     }
 
-    /// Whether another variant takes the place of `key` in variant `index`.
+    /// Whether a `replaces` variant overrides API `key` of the enum included by variant `index`.
     #[inline]
     const fn is_replaced(self, own: &[RequestApi], index: usize, key: ApiKey) -> bool {
         if !self.is_enum(index) || self.replaces[index] {
@@ -168,7 +170,7 @@ impl Included {
         false
     }
 
-    /// Whether the enum in another variant has a key of variant `index`.
+    /// Whether variant `index` shares an API key with an enum included by another variant.
     #[inline]
     const fn overlaps_an_enum(self, own: &[RequestApi], index: usize) -> bool {
         let mut other = 0;

@@ -1,4 +1,4 @@
-//! What a variant requires of its request.
+//! The trait bound on the request types in a request enum.
 
 use crate::codec::Codec;
 use crate::message::Request;

@@ -30,11 +30,11 @@ pub struct Client<M> {
 enum State {
     /// No exchange is in progress.
     Idle,
-    /// The response to SaslHandshake comes next.
+    /// Waiting for the SaslHandshake response.
     Handshake(Call<SaslHandshakeRequest>),
-    /// The response to SaslAuthenticate comes next.
+    /// Waiting for the SaslAuthenticate response.
     Token(Call<SaslAuthenticateRequest>),
-    /// A raw token comes next, after SaslHandshake version 0.
+    /// Waiting for the server's next raw token, after SaslHandshake version 0.
     RawToken,
     Failed,
 }
@@ -49,7 +49,7 @@ pub enum Progress {
 }
 
 impl<M: ClientMechanism> Client<M> {
-    /// Creates the state of a connection that is not authenticated.
+    /// Creates the state machine for a new, unauthenticated connection.
     #[must_use]
     pub fn new(mechanism: M) -> Self {
         Self {

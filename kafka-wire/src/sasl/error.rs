@@ -20,9 +20,9 @@ pub enum SaslError {
     UnexpectedRequest(ApiKey),
     /// A request in an unsupported version.
     UnsupportedVersion {
-        /// The API.
+        /// The request's API key.
         api_key: ApiKey,
-        /// The version.
+        /// The unsupported version.
         version: ApiVersion,
     },
     /// A frame before authentication that is larger than
@@ -33,11 +33,11 @@ pub enum SaslError {
     },
     /// The listener does not offer the mechanism.
     UnsupportedMechanism(KafkaString),
-    /// The mechanism does not accept the peer.
+    /// The mechanism rejected the peer's credentials or token.
     Rejected(Rejected),
     /// The server returned an error for SaslHandshake or SaslAuthenticate.
     Refused {
-        /// The error.
+        /// The error code in the server's response.
         error_code: ErrorCode,
         /// The server's error message, if any.
         message: Option<KafkaString>,

@@ -38,7 +38,7 @@ impl<M: ServerMechanism + ?Sized> ServerMechanism for Box<M> {
     }
 }
 
-/// The client's side of an exchange. Each authentication of a connection restarts it.
+/// The client side of a SASL mechanism. The same value is reused for re-authentication.
 pub trait ClientMechanism {
     /// The mechanism's name, such as `PLAIN`.
     fn name(&self) -> &str;
@@ -65,13 +65,13 @@ pub(super) struct Done {
 }
 
 impl ServerStep {
-    /// The exchange continues: `token` goes to the client, which answers with another.
+    /// Continues the exchange by sending `token` to the client as a challenge.
     #[must_use]
     pub fn next(token: impl Into<Bytes>) -> Self {
         Self { token: token.into(), done: None }
     }
 
-    /// The exchange is complete: the client is `principal`.
+    /// Completes the exchange, authenticating the client as `principal`.
     #[must_use]
     pub fn done(principal: impl Into<KafkaString>) -> Self {
         let done = Done { principal: principal.into(), lifetime_ms: None };

@@ -63,7 +63,7 @@ impl FromStr for PasswordMechanism {
     }
 }
 
-/// A name that is not a [`PasswordMechanism`].
+/// The error returned when a string does not name a [`PasswordMechanism`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct UnknownMechanism(());
 
@@ -75,7 +75,8 @@ impl fmt::Display for UnknownMechanism {
 
 impl std::error::Error for UnknownMechanism {}
 
-/// The rejection shared by unknown users and wrong passwords.
+/// Builds the rejection for both an unknown user and a wrong password, so that a client cannot tell
+/// them apart.
 fn wrong_credentials(user: &str) -> Rejected {
     Rejected::new("wrong user or password").with_user(user)
 }

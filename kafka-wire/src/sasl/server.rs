@@ -32,9 +32,9 @@ pub struct Server<M: Mechanisms> {
 }
 
 enum State<X> {
-    /// ApiVersions or SaslHandshake comes next.
+    /// Waiting for an ApiVersions or SaslHandshake request.
     Unauthenticated,
-    /// A token comes next.
+    /// Waiting for the client's next SASL token.
     Exchange(Exchange<X>),
     /// The client has a session.
     Authenticated,
@@ -54,7 +54,7 @@ struct Exchange<X> {
 pub struct Session {
     /// The client's principal, from the mechanism.
     pub principal: KafkaString,
-    /// The mechanism.
+    /// The name of the SASL mechanism that the client authenticated with.
     pub mechanism: KafkaString,
     /// When the session ends, unless the client authenticates again; `None` if never.
     pub expires_at_ms: Option<u64>,
@@ -79,7 +79,7 @@ pub enum ServerEvent {
 }
 
 impl<M: Mechanisms> Server<M> {
-    /// Creates the state of a connection that is not authenticated.
+    /// Creates the state machine for a new, unauthenticated connection.
     #[must_use]
     pub fn new(mechanisms: M) -> Self {
         Self { mechanisms, state: State::Unauthenticated, session: None, renewed_at_ms: None }
@@ -118,7 +118,8 @@ impl<M: Mechanisms> Server<M> {
         result
     }
 
-    /// The token that [`handle_frame`](Self::handle_frame) would take from `frame`.
+    /// Extracts the token that [`handle_frame`](Self::handle_frame) would pass to the mechanism,
+    /// without advancing the exchange.
     #[cfg(feature = "server")]
     pub(crate) fn token_in(&self, frame: &Bytes) -> Option<Bytes> {
         let State::Exchange(exchange) = &self.state else { return None };
@@ -164,7 +165,7 @@ impl<M: Mechanisms> Server<M> {
         now_ms: u64,
         out: &mut SendBuffer,
     ) -> Result<ServerEvent, SaslError> {
-        // Only the API key matters here; nothing else of other requests is read.
+        // Peek at the API key only, because the caller decodes ordinary requests.
         let key = frame.get(SIZE_LENGTH..).and_then(|after_size| after_size.first_chunk());
         let api_key = key.copied().map(i16::from_be_bytes).map(ApiKey);
         let expires_at_ms = self.session.as_ref().and_then(|session| session.expires_at_ms);
@@ -255,7 +256,7 @@ impl<M: Mechanisms> Server<M> {
                 })
             });
 
-        // The client learns why it is rejected. Other errors only close the connection.
+        // Tell the client why it was rejected. Other errors close the connection with no response.
         let text = match &result {
             Err(SaslError::Rejected(rejected)) => KafkaString::from(rejected.text.as_str()),
             Err(error @ (SaslError::MechanismChanged | SaslError::PrincipalChanged)) => {
@@ -271,7 +272,8 @@ impl<M: Mechanisms> Server<M> {
         result
     }
 
-    /// Evaluates a token; `answer` appends the server's token with the session's lifetime.
+    /// Passes a client token to the mechanism, then calls `answer` with the server's token and the
+    /// session lifetime in milliseconds.
     fn step(
         &mut self,
         mut exchange: Exchange<M::Mechanism>,
@@ -279,7 +281,7 @@ impl<M: Mechanisms> Server<M> {
         now_ms: u64,
         answer: impl FnOnce(Bytes, u64) -> Result<(), SaslError>,
     ) -> Result<ServerEvent, SaslError> {
-        // As in Kafka, the client learns this when it sends a token.
+        // As in Kafka, a changed mechanism is reported on the first token, not on the handshake.
         if self.session.as_ref().is_some_and(|session| session.mechanism != exchange.name) {
             return Err(SaslError::MechanismChanged);
         }

@@ -32,11 +32,11 @@ struct State {
 
 /// How to handle a frame, given the SASL state.
 pub(super) enum Admitted {
-    /// A request for its handler, with the client's principal if it has one yet.
+    /// Pass the request to its handler. Holds the client's principal, if authenticated.
     Request(Option<KafkaString>),
-    /// A token for [`Authentication::exchange_raw`].
+    /// The frame is a raw SASL token; pass it to [`Authentication::exchange_raw`].
     RawToken,
-    /// A [failure](Authentication::take_failure).
+    /// The frame is rejected; [`Authentication::take_failure`] returns the reason.
     No,
 }
 
@@ -63,8 +63,8 @@ impl Authentication {
         })
     }
 
-    /// Advances the exchange by a SASL request, and returns its response; `None` if the request does
-    /// not belong to an exchange.
+    /// Feeds a SASL request to the state machine and returns the response. Returns `None` if the
+    /// request is not part of an exchange.
     pub(super) async fn exchange<R>(&self, frame: &Bytes, version: ApiVersion) -> Option<R>
     where
         R: Response + for<'de> Codec<'de>,
@@ -80,8 +80,8 @@ impl Authentication {
         self.advance(frame, true).await
     }
 
-    /// Returns the response to a frame. `is_raw` applies to the next frame, if the exchange
-    /// continues.
+    /// Feeds a frame to the state machine and returns the response frame. `is_raw` says whether the
+    /// next frame is a raw token, if the exchange continues.
     async fn advance(&self, frame: &Bytes, is_raw: bool) -> Bytes {
         let step = {
             let server = &mut lock(&self.state).server;

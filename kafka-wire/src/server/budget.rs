@@ -27,7 +27,7 @@ pub(super) struct Budget(Mutex<State>);
 #[derive(Debug)]
 struct State {
     room: Room,
-    /// Keyed by ticket, so in arrival order.
+    /// Frames waiting for memory. Tickets increase, so iteration is in arrival order.
     waiting: BTreeMap<u64, Waiter>,
     next_ticket: u64,
 }

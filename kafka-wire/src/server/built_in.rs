@@ -12,7 +12,8 @@ use crate::messages::{
 use crate::requests::check_api_versions;
 use crate::version::ApiVersion;
 
-/// Clients that know only older versions of ApiVersions reject a feature whose lowest level is 0.
+/// The first ApiVersions version that may list a feature with minimum level 0. Older clients reject
+/// such features.
 const FEATURES_FROM_LEVEL_0: ApiVersion = 4;
 
 #[diagnostic::do_not_recommend]

@@ -52,7 +52,7 @@ impl Config {
         }
     }
 
-    /// Requires SASL, and returns the mechanisms.
+    /// Makes SASL authentication mandatory, and returns the mechanism set for the caller to fill.
     pub(super) fn require_sasl(&mut self) -> &mut AnyMechanisms {
         self.add_built_in::<SaslHandshakeRequest>();
         self.add_built_in::<SaslAuthenticateRequest>();
@@ -64,7 +64,7 @@ impl Config {
     }
 }
 
-/// The routes as an ApiVersions response lists them.
+/// Converts routes to the API list of an ApiVersions response.
 pub(super) fn advertised<'a>(routes: impl IntoIterator<Item = &'a Route>) -> Vec<ApiVersion> {
     let apis = routes.into_iter().map(|Route { api, .. }| (api.api_key, api.advertised()));
     (&apis.collect::<SupportedVersions>()).into()

@@ -86,9 +86,10 @@ struct Connection<'a, S> {
     frames: Option<Frames>,
     /// Set when the current poll finds that the next frame has not arrived yet.
     awaits_frame: bool,
-    /// In the order of arrival. All but the last one are deferred or done.
+    /// In-flight requests in arrival order. All but the newest are deferred or done.
     in_flight: VecDeque<InFlight<'a>>,
-    /// The current in-flight limit: `max_in_flight` plus the extra requests admitted by size.
+    /// The current in-flight limit: `max_in_flight` plus the number of Produce requests admitted
+    /// under `max_in_flight_produce_bytes`.
     most_in_flight: usize,
     extra_bytes: usize,
     output: Output,
@@ -231,7 +232,7 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
             })
     }
 
-    /// Starts the next request if it may start and has arrived. Returns the size of its frame.
+    /// Starts the next request if it has arrived and is allowed to run. Returns its frame size.
     fn start(&mut self, cx: &mut Context<'_>) -> Option<usize> {
         let may_start = !self.awaits_frame && self.may_start();
         let frames = self.frames.as_mut().filter(|_| may_start)?;
@@ -314,7 +315,8 @@ impl<'a, S: AsyncRead + AsyncWrite + Unpin> Connection<'a, S> {
         request.charge.is_some()
     }
 
-    /// Admits a Produce request by size if it would otherwise take the last in-flight slot.
+    /// Tries to charge a Produce request to `max_in_flight_produce_bytes`, so that it does not take
+    /// the last in-flight slot.
     #[cold]
     fn count_as_extra(&mut self, request: &mut InFlight<'a>, cx: &Context<'_>) {
         let bytes = request.bytes() + REQUEST_MEMORY;

@@ -52,7 +52,8 @@ pub(super) struct Session {
     responses: Arc<Pool>,
     /// `AssertUnwindSafe` keeps `Context` unwind safe for any lease implementation.
     pub(super) lease: AssertUnwindSafe<OnceLock<Arc<dyn Lease>>>,
-    /// Whether the newest request lets the next one start. Only the connection's task uses it.
+    /// Whether the newest request has deferred its response, which lets the next request start.
+    /// Only the connection's task uses this flag.
     is_deferred: AtomicBool,
     states: Mutex<Vec<Arc<dyn Any + Send + Sync>>>,
 }
@@ -92,7 +93,7 @@ impl Session {
 }
 
 impl Context {
-    /// The version of the request, and so of its response.
+    /// The API version of the request. The response uses the same version.
     #[must_use]
     pub fn version(&self) -> ApiVersion {
         self.header.request_api_version

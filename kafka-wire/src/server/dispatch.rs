@@ -39,7 +39,7 @@ pub(super) struct InFlight<'a> {
     pub(super) charge: Option<Box<Charge>>,
     /// Memory used by the decoded request, excluding its frame.
     pub(super) decoded_bytes: usize,
-    /// Set if the request is beyond `max_in_flight`.
+    /// A dedicated waker, set if this request does not count against `max_in_flight`.
     pub(super) extra: Option<Arc<OwnWaker>>,
 }
 
@@ -166,18 +166,18 @@ impl<'a> InFlight<'a> {
         matches!(self.progress, Progress::Done(_))
     }
 
-    /// Whether it is done, and neither closes nor pauses the connection.
+    /// Whether the request has finished without closing or throttling the connection.
     pub(super) fn lets_next_start(&self) -> bool {
         let Progress::Done(outcome) = &self.progress else { return false };
         !outcome.closes() && outcome.throttle_time_ms == 0
     }
 
-    /// The memory of the frame and of the decoded request.
+    /// Memory used by the frame and the decoded request, in bytes.
     pub(super) fn bytes(&self) -> usize {
         self.asked.frame.len() + self.decoded_bytes
     }
 
-    /// Same as [`poll`](Self::poll), but skips an extra request that has not been woken.
+    /// Same as [`poll`](Self::poll), but a request with a dedicated waker is polled only if woken.
     pub(super) fn poll_again(&mut self, cx: &mut task::Context<'_>) {
         let Some(own) = &mut self.extra else { return self.poll(cx) };
 

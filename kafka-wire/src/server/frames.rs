@@ -61,7 +61,7 @@ pub struct Frames {
 /// Tracks an incomplete frame's progress against [`Limits::min_frame_rate`].
 #[derive(Clone, Copy)]
 struct Pace {
-    /// The bytes that have arrived.
+    /// Bytes of the frame received so far.
     bytes: usize,
     deadline: Instant,
 }
@@ -273,7 +273,8 @@ impl Frames {
         if self.is_authenticated { READ_AHEAD } else { UNCOUNTED }
     }
 
-    /// Reads once: into the buffer if it has been sized for a large frame, or else through the stack.
+    /// Performs one read: directly into the buffer if it is sized for a large frame, and otherwise
+    /// through a stack buffer.
     fn poll_read<S: AsyncRead + Unpin>(
         &mut self,
         stream: &mut S,
@@ -319,7 +320,7 @@ impl Frames {
         self.buffer.capacity() - self.buffer.len()
     }
 
-    /// Unlike `reserve`, this allocates exactly `capacity`.
+    /// Grows the buffer to exactly `capacity` bytes, whereas `reserve` may over-allocate.
     fn reallocate(&mut self, capacity: usize) {
         let old = mem::replace(&mut self.buffer, BytesMut::with_capacity(capacity));
         self.buffer.extend_from_slice(&old);

@@ -29,7 +29,8 @@ use crate::sasl::SaslError;
 /// Initial backoff after a failed `accept`. It doubles with each consecutive failure.
 const FIRST_PAUSE: Duration = Duration::from_millis(5);
 const LONGEST_PAUSE: Duration = Duration::from_secs(1);
-/// Kafka gives each socket 100 KiB, and Linux lets a buffer grow up to 32 MiB.
+/// Receive buffer size when small buffers are enabled. For comparison, Kafka uses 100 KiB, and
+/// Linux can grow a buffer to 32 MiB.
 const SMALL_RECEIVE_BUFFER: usize = 128 << 10;
 
 /// Admission control: tracks connections and memory against [`Limits`]. Clones share the counts.
@@ -65,7 +66,7 @@ impl Default for Gate {
 }
 
 impl Gate {
-    /// Creates a gate without connections.
+    /// Creates a gate that enforces `limits`.
     #[must_use]
     pub fn new(limits: Limits) -> Self {
         let budget = Arc::new(Budget::new(limits.queued_max_request_bytes));
@@ -81,13 +82,13 @@ impl Gate {
         }))
     }
 
-    /// The limits.
+    /// The limits that this gate enforces.
     #[must_use]
     pub fn limits(&self) -> &Limits {
         &self.0.limits
     }
 
-    /// The connections that count against [`Limits::max_connections`] now.
+    /// The number of open connections counted against [`Limits::max_connections`].
     #[must_use]
     pub fn connections(&self) -> usize {
         lock(&self.0.connections).all
@@ -269,7 +270,7 @@ fn is_hangup(error: &io::Error) -> bool {
     matches!(error.kind(), BrokenPipe | ConnectionReset | NotConnected | UnexpectedEof)
 }
 
-/// Counts a connection until it is dropped.
+/// RAII guard that counts a connection against the connection limits.
 struct Counted {
     gate: Gate,
     network: IpAddr,

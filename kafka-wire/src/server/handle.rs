@@ -211,7 +211,7 @@ impl<R: fmt::Debug> fmt::Debug for Answer<R> {
 /// for [`Refusal`](crate::gateway::Refusal). `?` converts an [`ErrorCode`] into this type.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Refused {
-    /// The error.
+    /// The error code to send to the client.
     pub code: ErrorCode,
     /// A human-readable message, sent if the response has a field for it.
     pub message: Option<KafkaString>,

@@ -56,7 +56,7 @@ pub struct Call<'a> {
     pub(super) api: &'a RequestApi,
     pub(super) decoded: Box<dyn Decoded<'a> + 'a>,
     pub(super) context: Context,
-    /// Where the request starts in its frame.
+    /// Byte offset of the request body within the frame.
     pub(super) body_offset: usize,
 }
 
@@ -117,7 +117,7 @@ impl<H: Hook> AnyHook for H {
     }
 }
 
-/// Puts `outer` around `inner`.
+/// Combines two hooks so that `outer` wraps `inner`.
 pub(super) fn nest(outer: impl Hook, inner: Arc<dyn AnyHook>) -> Arc<dyn AnyHook> {
     Arc::new(Nested { outer: Box::new(outer), inner })
 }

@@ -40,7 +40,7 @@ pub(super) struct LeaseWatch<'a> {
 }
 
 impl<'a> LeaseWatch<'a> {
-    /// Boxed to keep connections without a lease small.
+    /// Starts watching `lease`. The watch is boxed to keep connections without a lease small.
     #[cold]
     pub(super) fn new(lease: &'a Arc<dyn Lease>) -> Box<Self> {
         Box::new(Self { lease: &**lease, lost: lease.until_lost(), renewed: None })

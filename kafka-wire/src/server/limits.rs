@@ -124,12 +124,12 @@ pub enum Limit {
     ConnectionsMaxIdle,
     /// [`Limits::socket_request_max_bytes`].
     SocketRequestMaxBytes {
-        /// The size that the frame announced.
+        /// The frame size in bytes, from its size prefix.
         size: usize,
     },
     /// [`Limits::sasl_server_max_receive_size`].
     SaslServerMaxReceiveSize {
-        /// The size that the frame announced.
+        /// The frame size in bytes, from its size prefix.
         size: usize,
     },
     /// [`Limits::queued_max_request_bytes`].
@@ -145,7 +145,7 @@ pub enum Limit {
 }
 
 impl Limit {
-    /// The limit inside `error`, if it has one.
+    /// Returns the exceeded limit, if that is what caused `error`.
     #[must_use]
     pub fn of(error: &io::Error) -> Option<Self> {
         error.get_ref()?.downcast_ref().copied()

@@ -33,7 +33,8 @@ pub struct Line {
 #[derive(Debug, Default)]
 struct Window {
     start: Option<Instant>,
-    /// Keyed by hash. Suppressed lines add no entries.
+    /// Lines logged in this window, keyed by a hash of the tier and its key. Suppressed lines add
+    /// no entries.
     counts: HashMap<u64, u32>,
     skipped: u64,
 }

@@ -33,13 +33,13 @@ pub(super) struct AnyMechanisms {
     immediate: Option<Arc<dyn Mechanisms<Mechanism = Exchange> + Send + Sync>>,
 }
 
-/// One exchange. The sans-I/O state machine cannot await, so an async step runs first and stores
-/// its result here.
+/// The mechanism state of one SASL exchange. The sans-I/O state machine cannot await, so an async
+/// step runs first and stores its result here.
 pub(super) enum Exchange {
     Immediate(Box<dyn ServerMechanism + Send>),
-    /// The next token has not arrived.
+    /// An async mechanism waiting for the client's next token.
     Idle(Box<dyn AnyAsync>),
-    /// A step is running, or has been dropped.
+    /// An async step is running or was cancelled.
     Stepping,
     Stepped(Box<dyn AnyAsync>, Result<ServerStep, Rejected>),
 }
@@ -53,7 +53,7 @@ pub(super) trait AnyAsync: Send + Sync {
     fn step(self: Box<Self>, token: Bytes) -> Step;
 }
 
-/// Boxes each exchange of `M`.
+/// Adapter that type-erases the exchanges of `M` by boxing them.
 struct Boxing<M>(M);
 
 impl AnyMechanisms {

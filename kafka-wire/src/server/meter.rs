@@ -20,12 +20,13 @@ pub struct Meter {
     pub requests: Mutex<BTreeMap<(ApiKey, ErrorCode), u64>>,
     /// Total size of completed requests.
     pub bytes_in: AtomicU64,
-    /// Total size of their responses.
+    /// Total size of the responses to completed requests.
     pub bytes_out: AtomicU64,
 }
 
 impl Meter {
-    /// Out of line, so that a server without a meter pays only for a branch.
+    /// Records a completed request. Not inlined, so that a server without a meter pays only for a
+    /// branch.
     #[inline(never)]
     pub(super) fn count(&self, asked: &Asked<'_>, outcome: &mut Outcome) {
         let error = error_of(asked, outcome).unwrap_or(ErrorCode::NONE);
@@ -59,7 +60,7 @@ fn error_of(asked: &Asked<'_>, outcome: &mut Outcome) -> Option<ErrorCode> {
     } else {
         let schema = asked.api.response;
         let version = asked.version;
-        // Without a body, the connection closes.
+        // There is no response to send, so the connection will close. Count that as a server error.
         let Some(body) = outcome.encode(asked) else {
             return Some(ErrorCode::UNKNOWN_SERVER_ERROR);
         };

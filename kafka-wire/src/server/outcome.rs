@@ -35,7 +35,7 @@ pub struct Outcome {
 
 enum Kind {
     Response(Box<Keyed<dyn AnyResponse>>),
-    /// A response after [`Outcome::encode`]. No hook sees this.
+    /// A response body cached by [`Outcome::encode`]. Hooks never see this variant.
     Encoded(Bytes),
     Refused(Refused),
     /// The response frame for a raw SASL token.
@@ -184,7 +184,7 @@ impl Outcome {
                 error!("a hook returned the wrong response type: {text}");
                 return Err(io::Error::other(text));
             }
-            // The usual response is encoded in place.
+            // Fast path: encode directly into the send buffer.
             Kind::Response(keyed) if self.throttle_time_ms == 0 => {
                 return keyed.response.put(&header, version, out).map_err(unencodable);
             }
@@ -239,7 +239,7 @@ impl fmt::Debug for Outcome {
     }
 }
 
-/// Logs a response that does not fit its version. That is a bug in the handler, not in the client.
+/// Logs a response that cannot be encoded in the request's version, which is a handler bug.
 #[cold]
 fn unencodable(error: EncodeError) -> io::Error {
     error!(%error, "cannot encode a handler's response");

@@ -14,7 +14,7 @@ use super::responses::{Pool, Reservation, UNCOUNTED};
 use crate::frame::SendBuffer;
 use crate::tokio::poll_send;
 
-/// A send buffer that has held more than this is freed when it is empty.
+/// A send buffer that has held more than this many bytes is freed once it drains.
 const KEPT: usize = 512;
 /// The window, in seconds, over which a peer's read rate is measured.
 const PERIOD: u8 = 5;
@@ -32,9 +32,10 @@ pub(super) struct Output {
     backlog: Option<Box<Backlog>>,
 }
 
-/// Responses that wait for the peer to read.
+/// Tracks responses that are still buffered because the peer has not read them.
 struct Backlog {
-    /// Never shrinks, because the buffer frees no memory until it is empty.
+    /// Memory charged for the unsent bytes. It never shrinks, because the buffer frees no memory
+    /// until it is empty.
     reservation: Reservation,
     /// Bytes written in the window that ends at `period_end`.
     written: usize,
@@ -59,8 +60,8 @@ impl Output {
         self.buffer.has_remaining() || self.is_unflushed || self.state == Writing::Closing
     }
 
-    /// Writes and flushes the buffer, and shuts the stream down if it is closing. Sets `is_active` if
-    /// the stream takes a byte.
+    /// Writes and flushes the buffer, and shuts the stream down if it is closing. Sets `is_active`
+    /// if any bytes were written.
     pub(super) fn poll_write<S: AsyncWrite + Unpin>(
         &mut self,
         stream: &mut S,

@@ -9,7 +9,7 @@ use std::sync::atomic::Ordering::SeqCst;
 
 use ::tokio::sync::Notify;
 
-/// A response up to this size does not count.
+/// A response up to this size is not charged to the budget.
 pub(super) const UNCOUNTED: usize = 8 << 10;
 /// The smallest grant, so that a fetch is still worth its round trip.
 const LEAST_GRANTED: usize = 64 << 10;

@@ -33,7 +33,7 @@ where
 {
     fn routes(handler: Arc<H>) -> Vec<Route> {
         let mut routes = Routes::collect::<A::Enum>(Arc::new(handler));
-        // The enum's table has the versions that its variants declare.
+        // Apply the version ranges declared on the enum's variants.
         for route in &mut routes {
             let declared = A::APIS.iter().find(|api| api.api_key == route.api.api_key);
             route.api = declared.copied().unwrap_or(route.api);
@@ -42,7 +42,8 @@ where
     }
 }
 
-/// Names the `Frame` of a request. A bound `M: RequestCodec<'static>` would compete with `OwnedRequest`.
+/// Exposes a request's `Frame` type indirectly, because a direct `M: RequestCodec<'static>` bound
+/// would be ambiguous with the bounds of `OwnedRequest`.
 pub trait FrameOf<M> {
     type Frame;
 }
@@ -51,7 +52,8 @@ impl<M: RequestCodec<'static>> FrameOf<M> for Single {
     type Frame = M::Frame;
 }
 
-/// Implemented for the `Frame` of a request `M` that has no lifetime.
+/// Rejects borrowing requests with a custom diagnostic. Only implemented for `()`, the `Frame` type
+/// of a request without a lifetime.
 #[diagnostic::on_unimplemented(
     message = "a server needs requests that own their data, and `{M}` borrows; use `KafkaString`, `Bytes` and `Records` for its fields, and remove its lifetime",
     label = "has a request with a lifetime"
@@ -60,7 +62,7 @@ pub trait NotBorrowed<M> {}
 
 impl<M> NotBorrowed<M> for () {}
 
-/// A request that borrows nothing from its frame, with a response that can cross threads.
+/// A request that owns its data. Both the request and its response are `Send`.
 #[diagnostic::on_unimplemented(
     message = "a server needs requests and responses that own their data and are `Send`; change the fields of `{Self}` or of its response"
 )]
@@ -90,7 +92,7 @@ impl Route {
     }
 }
 
-/// The server's handler, or a value inside it.
+/// A shared reference to the server's handler, or to an included enum's sub-handler.
 type Shared<H> = Arc<dyn AsRef<H> + Send + Sync>;
 
 /// Collects a route for each request in an enum. `Level` tells outermost and included enums apart.
@@ -103,7 +105,7 @@ pub struct Routes<H, Level> {
     level: PhantomData<Level>,
 }
 
-/// The level of the server's own enum, which cannot have a fallback.
+/// `Level` marker for the server's top-level enum, which cannot have a fallback.
 #[derive(Debug)]
 pub enum Outermost {}
 
@@ -136,7 +138,8 @@ impl<H> FallbackVisitor for Routes<H, Included> {
     fn visit(&mut self) {}
 }
 
-/// Builds the routes for a `T`. Implemented by each variant kind.
+/// Builds the routes for a variant that holds a `T`. Implemented for both variant kinds: a single
+/// request and an included enum.
 pub trait RoutesOf<T, H> {
     fn routes(handler: Shared<H>) -> Vec<Route>;
 }
@@ -184,7 +187,7 @@ pub(super) trait Endpoint: Send + Sync {
     ) -> Result<Box<dyn Decoded<'a> + 'a>, DecodeError>;
 }
 
-/// A request and its handler.
+/// A type-erased decoded request, paired with the handler that will run it.
 pub(super) trait Decoded<'a>: Send {
     fn request(&self) -> &dyn Any;
     fn request_mut(&mut self) -> &mut dyn Any;

@@ -27,7 +27,7 @@ impl Timer {
     }
 }
 
-/// `start + time`, for a `time` that may be `Duration::MAX`.
+/// Returns `start + time`, capping `time` at ten years so that `Duration::MAX` cannot overflow.
 pub(super) fn after(start: Instant, time: Duration) -> Instant {
     const DECADE: Duration = Duration::from_secs(10 * 365 * 24 * 60 * 60);
     start + time.min(DECADE)

@@ -30,15 +30,15 @@ impl<C: Credentials + ?Sized> Credentials for Arc<C> {
     }
 }
 
-/// What a server stores in place of a password, for one hash (RFC 5802). It has the fields of
-/// Kafka's [`UserScramCredentialRecord`], and converts from it.
+/// The salt and keys that a server stores instead of a password, for one SCRAM hash function (RFC
+/// 5802). It has the same fields as Kafka's [`UserScramCredentialRecord`] and converts from it.
 #[derive(Debug, Clone)]
 pub struct ScramCredential {
     /// The salt with which the password was hashed.
     pub salt: SecretBytes,
-    /// The hash of the client key, by which the server checks the client's proof.
+    /// The hash of the client key, used to verify the client's proof.
     pub stored_key: SecretBytes,
-    /// The key with which the server proves itself to the client.
+    /// The key that the server uses to prove its identity to the client.
     pub server_key: SecretBytes,
     /// The PBKDF2 iteration count. Kafka allows 4096 to 16384.
     pub iterations: u32,
@@ -100,7 +100,7 @@ struct User {
 }
 
 impl Users {
-    /// Creates a set without users.
+    /// Creates an empty set of users.
     #[must_use]
     pub fn new() -> Self {
         Self::default()

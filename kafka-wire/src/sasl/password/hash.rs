@@ -15,7 +15,8 @@ pub enum ScramHash {
 }
 
 impl ScramHash {
-    /// The hash of a `mechanism` field in AlterUserScramCredentials or UserScramCredentialRecord.
+    /// Looks up the hash function for the `mechanism` field of AlterUserScramCredentials or
+    /// UserScramCredentialRecord. Returns `None` for an unknown value.
     #[must_use]
     pub const fn from_number(number: i8) -> Option<Self> {
         match number {
@@ -34,7 +35,7 @@ impl ScramHash {
         }
     }
 
-    /// The salted password, which AlterUserScramCredentials carries: PBKDF2 with this hash.
+    /// Computes the salted password for AlterUserScramCredentials, using PBKDF2 with this hash.
     #[must_use]
     pub fn salted_password(self, password: &str, salt: &[u8], iterations: u32) -> Vec<u8> {
         let password = password.as_bytes();
@@ -71,7 +72,7 @@ fn hmac<H: EagerHash>(key: &[u8], bytes: &[u8]) -> Vec<u8> {
 /// Length of a nonce or salt in base-36 digits: about 129 bits.
 const DIGITS: usize = 25;
 
-/// A nonce, salt or secret from the operating system's generator.
+/// Generates a nonce, salt or secret with the operating system's random number generator.
 pub(super) fn random_text() -> String {
     let mut bytes = [0; DIGITS];
     getrandom::fill(&mut bytes).expect("the OS random number generator failed");

@@ -33,7 +33,7 @@ enum State {
 }
 
 impl Login {
-    /// Creates a login. It can authenticate any number of times.
+    /// Creates client credentials. They can be reused for any number of authentications.
     #[must_use]
     pub fn new(
         mechanism: PasswordMechanism,

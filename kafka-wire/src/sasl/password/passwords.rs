@@ -134,11 +134,12 @@ impl ServerMechanism for Exchange {
     fn step(&mut self, token: &[u8]) -> Result<ServerStep, Rejected> {
         let passwords = &self.passwords;
         match mem::replace(&mut self.state, State::Ended) {
-            // PLAIN has only this token.
+            // PLAIN completes in a single step.
             State::First(PasswordMechanism::Plain) => {
                 Ok(passwords.admit(plain::verify(token, &*passwords.credentials)?))
             }
-            // SCRAM names the user first, and gets a challenge whether or not the user exists.
+            // The first SCRAM message names the user. Send a challenge even if the user does not
+            // exist.
             State::First(PasswordMechanism::Scram(hash)) => {
                 let first = ClientFirst::parse(token)?;
                 // Computed for known users too, so that both take equally long.

@@ -5,7 +5,7 @@ use subtle::ConstantTimeEq;
 use super::{Credentials, ScramHash, check_identity, wrong_credentials};
 use crate::sasl::Rejected;
 
-/// The client's token.
+/// Builds the client's PLAIN token, with an empty authorization identity.
 pub(super) fn token(user: &str, password: &str) -> Result<String, Rejected> {
     match user.contains('\0') || password.contains('\0') {
         true => Err(Rejected::new("PLAIN cannot carry a NUL in a user or password")),

@@ -27,7 +27,7 @@ const ITERATIONS: RangeInclusive<u32> = ScramCredential::DEFAULT_ITERATIONS..=16
 /// Our client's GS2 header: no channel binding and no authorization identity.
 const HEADER: &str = "n,,";
 
-/// The client's first message, as the server reads it.
+/// The parsed SCRAM `client-first-message`.
 pub(super) struct ClientFirst<'t> {
     pub(super) user: String,
     header: &'t str,
@@ -40,7 +40,7 @@ impl<'t> ClientFirst<'t> {
     pub(super) fn parse(token: &'t [u8]) -> Result<Self, Rejected> {
         let message = text(token)?;
         let mut parts = message.splitn(3, ',');
-        // `y` says that the client could bind the channel, but believes that the server cannot.
+        // `y` means that the client supports channel binding but thinks that the server does not.
         let (Some("n" | "y"), Some(identity), Some(bare)) =
             (parts.next(), parts.next(), parts.next())
         else {
@@ -96,7 +96,7 @@ impl<'t> ClientFirst<'t> {
     }
 }
 
-/// A server that waits for the client's proof.
+/// Server state after sending the challenge: waiting for the client's proof.
 pub(super) struct Challenged {
     hash: ScramHash,
     user: String,
@@ -107,7 +107,7 @@ pub(super) struct Challenged {
     /// The nonce that librdkafka before 2.6.1 sends: the client nonce followed by the combined
     /// nonce.
     repeated_nonce: String,
-    /// The messages so far, as both sides sign them.
+    /// The messages exchanged so far. They begin the `AuthMessage` that both sides sign.
     transcript: String,
 }
 
@@ -140,7 +140,7 @@ impl Challenged {
     }
 }
 
-/// A client that waits for the server's first message.
+/// Client state after sending its first message: waiting for the server's challenge.
 #[derive(Clone)]
 pub(super) struct Started {
     hash: ScramHash,
@@ -184,7 +184,7 @@ impl Started {
     }
 }
 
-/// A client that waits for the server's signature.
+/// Client state after sending its proof: waiting for the server's signature.
 #[derive(Clone)]
 pub(super) struct Proved {
     signature: Vec<u8>,
@@ -214,7 +214,7 @@ fn text(token: &[u8]) -> Result<&str, Rejected> {
     text.ok_or_else(|| malformed("UTF-8 without NUL"))
 }
 
-/// The value of an attribute that must start with `key`, and must not be empty.
+/// Strips the `key` prefix from an attribute. Fails if the prefix is missing or the value is empty.
 fn value<'t>(attribute: Option<&'t str>, key: &str) -> Result<&'t str, Rejected> {
     let value = attribute.and_then(|attribute| attribute.strip_prefix(key));
     value
