@@ -1,12 +1,12 @@
-//! The bytes of adjacent fixed-width fields, read and written without a check for each field.
+//! Cursors that read and write adjacent fixed-width fields with a single bounds check.
 
 #[cfg(feature = "records")]
 use super::varint::uvarint_bytes;
 
-/// The bytes of a run that is being read.
+/// A read cursor over adjacent fixed-width fields.
 ///
-/// The caller has checked their length. Reading past the end, which never happens, returns zeros;
-/// so the compiler can drop the error path.
+/// The caller has already checked the length. An out-of-bounds read would return zeros instead of
+/// failing, so the compiler emits no error path.
 #[derive(Debug)]
 pub struct Block<'a> {
     rest: &'a [u8],
@@ -32,14 +32,15 @@ impl<'a> Block<'a> {
     }
 }
 
-/// The output space for a run. A write past the end, which never happens, would be ignored.
+/// A write cursor for adjacent fixed-width fields. The caller sizes the buffer, so an out-of-bounds
+/// write cannot happen; it would be ignored.
 #[derive(Debug)]
 pub struct BlockMut<'a> {
     rest: &'a mut [u8],
 }
 
 impl<'a> BlockMut<'a> {
-    /// Creates a block that fills all of `room`.
+    /// Creates a cursor that writes into `room`.
     #[inline]
     #[must_use]
     pub(crate) fn new(room: &'a mut [u8]) -> Self {

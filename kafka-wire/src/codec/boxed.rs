@@ -106,7 +106,7 @@ impl<'de, T: Nullable<'de>> Nullable<'de> for Box<T> {
     }
 }
 
-/// Boxes a value, and charges its memory. Null needs none.
+/// Boxes a non-null value and charges the allocation against the memory limit.
 #[inline(always)]
 fn boxed<T>(value: Option<T>, reader: &mut Reader<'_>) -> Result<Option<Box<T>>, DecodeError> {
     match value {

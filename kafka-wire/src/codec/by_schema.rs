@@ -1,4 +1,4 @@
-//! The encoding of values, for code that knows only their schema.
+//! Schema-driven encoding and decoding, for code that has no Rust type for a value.
 //!
 //! Each function here implements one rule of Kafka's grammar. Byte trees, the gateway's visitors
 //! and error responses all use them, each with its own traversal order.
@@ -9,7 +9,7 @@ use super::{Null, Reader, Writer};
 use crate::error::{DecodeError, DecodeErrorKind};
 use crate::schema::{FieldSchema, FieldType};
 
-/// A value that contains no other value.
+/// A decoded value other than a struct or an array.
 #[derive(Debug, Clone, Copy)]
 #[cfg_attr(
     not(feature = "inspect"),
@@ -38,8 +38,8 @@ impl FieldSchema {
 }
 
 impl<'de> Reader<'de> {
-    /// Reads with the length encoding of `field`, whose flexible versions may differ from the
-    /// message's.
+    /// Calls `read` with the length encoding (compact or not) that `field` uses. A field can
+    /// override its message's flexible versions.
     #[inline]
     pub(crate) fn in_lengths_of<T, E>(
         &mut self,
@@ -54,7 +54,7 @@ impl<'de> Reader<'de> {
         Ok(value)
     }
 
-    /// Reads the count of an array of `element`; `None` is null.
+    /// Reads the count of an array whose element type is `element`. Returns `None` for null.
     pub(crate) fn count_of(
         &mut self,
         element: &FieldType,
@@ -67,7 +67,7 @@ impl<'de> Reader<'de> {
         }
     }
 
-    /// Reads a value that contains no other value.
+    /// Reads a value of type `ty`, which must not be a struct or an array.
     pub(crate) fn scalar(
         &mut self,
         ty: &FieldType,
@@ -117,7 +117,7 @@ impl Writer {
         fits
     }
 
-    /// Writes null in place of a value of this type.
+    /// Writes the null encoding for type `ty`.
     #[cfg(feature = "inspect")]
     pub(crate) fn put_null_of(&mut self, ty: &FieldType, null: Null) {
         match (ty, null) {

@@ -9,8 +9,8 @@ use super::{Codec, Methods, Nullable, Reader, Writer, null_is_a_length};
 use crate::error::{DecodeError, EncodeError};
 use crate::schema::{DefaultValue, FieldType};
 
-/// Implements [`Codec`] and [`Nullable`] for a type of bytes. `make` converts borrowed bytes, with
-/// access to the reader. `raw` gets the bytes of a value, and `put` writes them.
+/// Implements [`Codec`] and [`Nullable`] for a byte string type. `make` builds a value from a
+/// borrowed slice and the reader. `raw` returns a value's bytes, and `put` writes them.
 macro_rules! bytes {
     ($(
         impl $rust:ty as $type:ident = |$bytes:ident, $reader:ident| $make:expr,
@@ -44,7 +44,7 @@ macro_rules! bytes {
 
                 #[inline(always)]
                 fn encode_in_room<'de>($value: &$rust, $writer: &mut Writer) -> bool {
-                    // The length comes first, because `raw` may have to join long records.
+                    // Check the length first, because `raw` may concatenate large record buffers.
                     $value.len() < 0x7f && $writer.put_short::<4>($raw, $writer.is_flexible())
                 }
 

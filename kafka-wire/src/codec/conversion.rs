@@ -1,7 +1,7 @@
 //! Runtime support for fields with the `none`, `optional` or `with` attribute.
 //!
-//! Such a field has a Rust value and a wire value. The expansion passes closures that treat the wire value
-//! like any other field, and this file converts between the two.
+//! These fields have different Rust and wire types. Generated code passes closures that read or
+//! write the wire type, and this module converts between the two.
 
 use super::{FieldReader, FieldWriter, Reader, Writer};
 use crate::error::{DecodeError, DecodeErrorKind, EncodeError, EncodeErrorKind};
@@ -10,14 +10,14 @@ use crate::schema::StructSchema;
 /// Why an adapter rejected a value.
 type Refusal = &'static str;
 
-/// The conversion of one field, whose wire value is a `W`.
+/// Converts a field between its wire type `W` and its Rust type, using the steps in `S`.
 #[derive(Debug)]
 pub struct Conversion<W, S = Same> {
     default: WireDefault<W>,
     step: S,
 }
 
-/// The field's default: a function that makes it, and one that tests for it.
+/// Functions that build and recognize a field's default wire value.
 #[derive(Debug)]
 pub struct WireDefault<W> {
     make: fn() -> W,
@@ -59,13 +59,13 @@ impl<W> Conversion<Option<W>> {
 }
 
 impl<W, S: Step<W>> Conversion<W, S> {
-    /// Adds an `Option`, in which `None` means absent.
+    /// Wraps the converted value in an `Option`; `None` means the field is absent.
     #[inline(always)]
     pub fn optional(self) -> Conversion<W, Optional<S>> {
         Conversion { default: self.default, step: Optional(self.step) }
     }
 
-    /// Adds an `Option`, in which `None` is the default on the wire.
+    /// Wraps the converted value in an `Option`; `None` maps to the field's default wire value.
     #[inline(always)]
     pub fn sentinel(self) -> Conversion<W, Sentinel<S>> {
         Conversion { default: self.default, step: Sentinel(self.step) }
@@ -78,19 +78,20 @@ impl<W, S: Step<W>> Conversion<W, S> {
         self.step.lend(&value, &self.default, test) == Ok(before)
     }
 
-    /// The value if the bytes do not contain the field.
+    /// Returns the Rust value for a field that is absent from the encoded message.
     #[inline(always)]
     pub fn absent(self) -> S::Value {
         self.step.absent(&self.default)
     }
 
-    /// Whether `value` is the default on the wire.
+    /// Whether `value` converts to the field's default wire value.
     #[inline(always)]
     pub fn is_default(self, value: &S::Value) -> bool {
         self.step.lend(value, &self.default, self.default.test).unwrap_or(false)
     }
 
-    /// Reads field `index` in the walk.
+    /// Reads the wire value of field `index` with `read`, and stores the converted value in
+    /// `place`.
     #[inline(always)]
     pub fn read<'de>(
         self,
@@ -113,7 +114,7 @@ impl<W, S: Step<W>> Conversion<W, S> {
         }
     }
 
-    /// Writes field `index` in the walk.
+    /// Converts `value` and writes it as field `index` with `write`.
     #[inline(always)]
     pub fn write(
         self,
@@ -127,7 +128,7 @@ impl<W, S: Step<W>> Conversion<W, S> {
         }
     }
 
-    /// Decodes field `index` of `schema` in straight-line code.
+    /// Decodes and converts field `index` of `schema` on the fast path for flexible versions.
     #[inline(always)]
     pub fn decode<'de>(
         self,
@@ -142,7 +143,7 @@ impl<W, S: Step<W>> Conversion<W, S> {
         })
     }
 
-    /// Encodes field `index` of `schema` in straight-line code.
+    /// Converts and encodes field `index` of `schema` on the fast path for flexible versions.
     #[inline(always)]
     pub fn encode(
         self,
@@ -158,18 +159,18 @@ impl<W, S: Step<W>> Conversion<W, S> {
     }
 }
 
-/// A step from the wire value `W` to a Rust value.
+/// A composable two-way conversion between the wire type `W` and a Rust type.
 pub trait Step<W> {
-    /// The Rust value.
+    /// The Rust type that this step produces.
     type Value;
 
-    /// The value if the bytes do not contain the field.
+    /// Returns the Rust value for a field that is absent from the encoded message.
     fn absent(&self, default: &WireDefault<W>) -> Self::Value;
 
     /// Converts a decoded value.
     fn take(&self, wire: W, default: &WireDefault<W>) -> Result<Self::Value, Refusal>;
 
-    /// Calls `to` with the wire value for `value`.
+    /// Converts `value` to its wire value and passes that to the callback `to`.
     fn lend<R>(
         &self,
         value: &Self::Value,
@@ -178,7 +179,7 @@ pub trait Step<W> {
     ) -> Result<R, Refusal>;
 }
 
-/// The wire value itself.
+/// The identity step: the Rust type is the wire type.
 #[derive(Debug)]
 pub struct Same;
 
@@ -206,7 +207,7 @@ impl<W> Step<W> for Same {
     }
 }
 
-/// `with` on a `T`: the functions of the adapter.
+/// The step for the `with` attribute: converts between `W` and `T` using an adapter's functions.
 #[derive(Debug)]
 pub struct With<W, T> {
     from_wire: fn(W) -> Result<T, Refusal>,
@@ -245,7 +246,7 @@ impl<W, T> Step<W> for With<W, T> {
     }
 }
 
-/// `with` on an `Option<T>`, in which `None` is null.
+/// The step for the `with` attribute on a nullable field. Null maps to `None`.
 #[derive(Debug)]
 pub struct WithNullable<W, T>(With<W, T>);
 
@@ -273,7 +274,7 @@ impl<W, T> Step<Option<W>> for WithNullable<W, T> {
     }
 }
 
-/// `optional` around the step `S`.
+/// The step for the `optional` attribute: wraps `S` and maps an absent field to `None`.
 #[derive(Debug)]
 pub struct Optional<S>(S);
 
@@ -310,7 +311,8 @@ impl<W, S: Step<W>> Step<W> for Optional<S> {
     }
 }
 
-/// `none = …` around the step `S`, which never sees that value.
+/// The step for the `none` attribute: maps the sentinel value to `None`, and passes all other
+/// values to `S`.
 #[derive(Debug)]
 pub struct Sentinel<S>(S);
 

@@ -1,5 +1,5 @@
-//! Entry points for whole messages. For messages without straight-line code, the non-generic parts
-//! are compiled only once.
+//! Entry points for encoding and decoding whole messages. Messages without an inlined fast path
+//! share the non-generic functions here, which are compiled only once.
 
 use alloc::vec::Vec;
 use core::mem::ManuallyDrop;
@@ -29,7 +29,7 @@ pub(crate) fn from_bytes<'de, M: KafkaMessage + Codec<'de>>(
     let mut fields = ManuallyDrop::new(FieldReader::new(
         reader.at_version(version, M::SCHEMA.is_flexible(version)),
     ));
-    // Created in the return value, so that the message is not moved there.
+    // Decode directly into the return value to avoid moving the message.
     let mut result = Ok(M::default());
     if let Ok(message) = &mut result
         && let Err(error) = read_whole(M::SCHEMA, message, &mut fields)
@@ -89,7 +89,7 @@ pub(crate) fn encode_into<'de, M: KafkaMessage + Codec<'de>>(
     )
 }
 
-/// Same as [`from_bytes`], for a message with straight-line code.
+/// Same as [`from_bytes`], for a message with an inlined fast path.
 #[inline(always)]
 pub(crate) fn straight_from_bytes<'de, M: KafkaMessage + Codec<'de>>(
     bytes: &'de [u8],
@@ -100,7 +100,7 @@ pub(crate) fn straight_from_bytes<'de, M: KafkaMessage + Codec<'de>>(
     whole(&mut Reader::new(bytes, options).with_shared(shared), version)
 }
 
-/// Same as [`KafkaMessage::read`].
+/// Implements [`KafkaMessage::read`] for a message with an inlined fast path.
 #[inline(always)]
 pub(crate) fn straight_read<'de, M: KafkaMessage + Codec<'de>>(
     reader: &mut Reader<'de>,
@@ -117,7 +117,7 @@ pub(crate) fn straight_read<'de, M: KafkaMessage + Codec<'de>>(
     }
 }
 
-/// Same as [`KafkaMessage::write`].
+/// Implements [`KafkaMessage::write`] for a message with an inlined fast path.
 #[inline(always)]
 pub(crate) fn straight_write<'de, M: KafkaMessage + Codec<'de>>(
     message: &M,
@@ -135,7 +135,7 @@ pub(crate) fn straight_write<'de, M: KafkaMessage + Codec<'de>>(
     }
 }
 
-/// Same as [`KafkaMessage::to_bytes`].
+/// Implements [`KafkaMessage::to_bytes`] for a message with an inlined fast path.
 #[inline(always)]
 pub(crate) fn straight_to_bytes<'de, M: KafkaMessage + Codec<'de>>(
     message: &M,
@@ -146,30 +146,33 @@ pub(crate) fn straight_to_bytes<'de, M: KafkaMessage + Codec<'de>>(
     Ok(Bytes::from(buf))
 }
 
-/// Same as [`KafkaMessage::encode_into`].
+/// Implements [`KafkaMessage::encode_into`] for a message with an inlined fast path.
 #[inline(always)]
 pub(crate) fn straight_encode_into<'de, M: KafkaMessage + Codec<'de>>(
     message: &M,
     version: i16,
     buf: &mut Vec<u8>,
 ) -> Result<(), EncodeError> {
-    // Straight-line code handles only flexible versions. All others start the walk directly, so that the
-    // writer's state is not moved between two structs.
+    // The fast path handles only flexible versions. Other versions go directly to the
+    // field-by-field encoder, which avoids moving a `Writer` into a `FieldWriter`.
     if !M::SCHEMA.is_flexible(version) {
         return encode_into(message, version, buf);
     }
     Writer::append(buf, |writer| message.write(writer, version))
 }
 
-/// Replaces a message with the error in it. Cold, so that LLVM does not copy the message's destructor
-/// into each caller; `inline`, so that it shares that destructor with the caller's codegen unit.
+/// Replaces the partially decoded message in `result` with `error`.
+///
+/// `#[cold]` stops LLVM from copying the message's destructor into each caller. `#[inline]` lets
+/// this function share that destructor with the caller's codegen unit.
 #[cold]
 #[inline]
 fn fail<M>(result: &mut Result<M, DecodeError>, error: DecodeError) {
     drop(core::mem::replace(result, Err(error)));
 }
 
-/// Borrows the caller's cursor, because copying it is a large part of decoding a small message.
+/// Decodes `message` and rejects trailing bytes. Borrows the caller's cursor, because copying it
+/// would be a large part of the cost for a small message.
 #[inline(never)]
 fn read_whole<'de>(
     schema: &'static MessageSchema,
@@ -236,8 +239,10 @@ pub(crate) fn append<'de>(
     append_by(schema, version, buf, |fields| message.write_fields(fields))
 }
 
-/// Small messages spend most of their instructions here. So whatever only an error needs is out of line,
-/// and [`encode_into`] has its own copy, in which the versions are constants.
+/// Checks the version and appends the fields that `write` produces to `buf`.
+///
+/// This setup dominates the cost of encoding a small message. Error handling is therefore out of
+/// line, and inlining into [`encode_into`] turns the version ranges into constants.
 #[inline(always)]
 fn append_by(
     schema: &'static MessageSchema,
@@ -267,7 +272,7 @@ fn append_by(
     )
 }
 
-/// Takes the error of `fields`.
+/// Takes the error stored in `fields`, and adds the field and message to its path.
 #[cold]
 #[inline(never)]
 fn failed(fields: &mut FieldWriter, schema: &'static MessageSchema) -> Result<(), EncodeError> {

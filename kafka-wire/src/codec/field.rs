@@ -1,8 +1,9 @@
 //! The traits through which generated code reads and writes a field.
 //!
-//! The expansion reaches a field's type through only one trait, so that rustc reports a type without a
-//! codec once. The blanket impls seal the traits. `read` and `write` belong to the walk; they are out of
-//! line, so that each is compiled once for a type. `decode` and `encode` belong to straight-line code.
+//! Generated code accesses a field's type through only one trait, so that rustc reports a missing
+//! codec only once. The blanket impls seal the traits. `read` and `write` handle any version and
+//! are never inlined, so they are compiled once per type. `decode` and `encode` are the inlined
+//! fast path for flexible versions.
 
 use super::nullable::has_presence_byte;
 use super::{
@@ -12,8 +13,10 @@ use super::{
 use crate::error::{DecodeError, EncodeError};
 use crate::schema::{DefaultValue, FieldType, StructSchema};
 
-/// The type of a field that is not an `Option`. Errors name field `index` of `schema`.
-// rustc takes the text from this trait or from `Codec`, and merges two errors only if they are equal.
+/// Reads and writes a field whose type is not an `Option`. The `schema` and `index` arguments
+/// identify the field in errors.
+// Keep this diagnostic identical to the one on `Codec`: rustc may use either, and deduplicates
+// errors only if their text matches.
 #[diagnostic::on_unimplemented(
     message = "`{Self}` is not a Kafka type; add `#[derive(kafka_wire::KafkaMessage)]` (in place of `Default`) to `{Self}` if it is your own struct or enum, or use one of the types or bounds in the notes",
     label = "not on the wire",
@@ -22,7 +25,7 @@ use crate::schema::{DefaultValue, FieldType, StructSchema};
     note = "for a type parameter that is a message, write the bound `kafka_wire::KafkaMessageOwned` or `kafka_wire::RequestOwned`; both include `for<'de> Codec<'de>`"
 )]
 pub trait Field<'de>: Sized {
-    /// `Self`.
+    /// Always `Self`.
     type Type;
     /// Same as [`Codec::TYPE`].
     const TYPE: FieldType;
@@ -37,7 +40,7 @@ pub trait Field<'de>: Sized {
     fn read(&mut self, fields: &mut FieldReader<'de>, index: u16);
     /// Writes the value.
     fn write(&self, fields: &mut FieldWriter, index: u16);
-    /// Writes the tag, the size and the value.
+    /// Writes the value as a tagged field, preceded by its tag and size.
     fn write_tag(
         &self,
         section: &mut OpenSection<'_>,
@@ -177,7 +180,7 @@ fn write_tagged_value<'de, T: Codec<'de>>(
     fields.end_tag(size, index);
 }
 
-/// Out of line, so that a number in one block needs no stack frame.
+/// Slow path for writing a tagged number. Not inlined, so that the fast path needs no stack frame.
 #[cold]
 #[inline(never)]
 fn write_any_tagged_number<'de, T: Codec<'de>>(
@@ -246,7 +249,7 @@ impl<'de, T: Nullable<'de>> OptionalField<'de> for T {
         Codec::from_default(default)
     }
 
-    /// For a default other than null.
+    /// Whether `value` equals `default`, which must not be null.
     #[inline(always)]
     fn is_default(value: &Option<Self>, default: DefaultValue) -> bool {
         matches!(value, Some(value) if Codec::is_default(value, default))

@@ -15,12 +15,12 @@ pub struct FieldPairs<'f>(Task<'f>);
 enum Task<'f> {
     /// Whether all pairs so far are equal.
     Compare(bool),
-    /// Prints the first of each pair.
+    /// Prints the first value of each pair.
     Print(&'f mut dyn FnMut(&dyn fmt::Debug)),
 }
 
 impl FieldPairs<'_> {
-    /// Whether all pairs that `list` gives are equal.
+    /// Whether every field pair that `list` visits is equal.
     #[inline(always)]
     pub(super) fn compare(list: impl FnOnce(&mut FieldPairs<'_>)) -> bool {
         let mut pairs = FieldPairs(Task::Compare(true));
@@ -44,7 +44,7 @@ impl FieldPairs<'_> {
         to.finish()
     }
 
-    /// The next field of both structs.
+    /// Compares or prints the next field, given its value in each of the two structs.
     #[inline(never)]
     pub fn pair<F: fmt::Debug + PartialEq>(&mut self, one: &F, other: &F) {
         match &mut self.0 {

@@ -18,17 +18,17 @@ pub(super) use arrays::{read_array, read_nullable_array, read_reserved_elements}
 pub(super) use structs::{ReadFields, read_nullable_struct, read_root, read_struct, walk};
 pub(super) use values::{read_nullable, read_value};
 
-/// The index for an error that is in the struct, not in one of its fields.
+/// The sentinel field index for an error that concerns the struct as a whole.
 pub(crate) const NO_FIELD: u16 = u16::MAX;
 
 /// Whether and how the field can be null in the current version.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Null {
-    /// It cannot be null.
+    /// The field is not nullable.
     Never,
-    /// It can be null, and is positional.
+    /// The field is nullable and encoded inline.
     Here,
-    /// It can be null, and is tagged.
+    /// The field is nullable and tagged.
     Tagged,
 }
 
@@ -61,7 +61,7 @@ impl<'de> FieldReader<'de> {
         self.error.is_some()
     }
 
-    /// Keeps the first error, which is in field `index` of the current struct.
+    /// Records an error in field `index` of the current struct, unless an error is already stored.
     #[cold]
     #[inline(never)]
     pub(super) fn fail(&mut self, error: DecodeError, index: u16) {
@@ -72,7 +72,7 @@ impl<'de> FieldReader<'de> {
         }
     }
 
-    /// Charges the memory of the box in field `index`.
+    /// Charges the `Box` allocation for field `index` against the memory limit.
     #[inline(never)]
     pub(super) fn boxed(&mut self, memory: usize, index: u16) {
         if let Err(error) = self.reader.reserve(memory) {
@@ -80,7 +80,8 @@ impl<'de> FieldReader<'de> {
         }
     }
 
-    /// When leaving a struct of `schema`, adds it to the error. `index` is its index in the parent.
+    /// Propagates the stored error to the parent struct, adding the failed field of `schema` to its
+    /// path. `index` is this struct's field index in the parent.
     #[cold]
     #[inline(never)]
     fn fail_in_struct(&mut self, schema: &'static StructSchema, index: u16) {
@@ -110,7 +111,8 @@ impl<'de> FieldReader<'de> {
         }
     }
 
-    /// Reads a field with its own flexible versions. `compact` says if this version is one of them.
+    /// Reads a field that overrides its message's flexible versions. `compact` selects compact
+    /// length prefixes.
     pub fn in_own_lengths(&mut self, compact: bool, read: impl FnOnce(&mut Self)) {
         let version = self.reader.version();
         let flexible = self.reader.is_flexible();

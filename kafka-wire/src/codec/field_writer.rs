@@ -81,14 +81,15 @@ impl FieldWriter {
         }
     }
 
-    /// Keeps the first error, which is in field `index` of the current struct.
+    /// Records an error in field `index` of the current struct, unless an error is already stored.
     #[cold]
     #[inline(never)]
     pub(crate) fn fail(&mut self, error: EncodeError, index: u16) {
         self.failed.get_or_insert((error, index));
     }
 
-    /// When leaving a struct of `schema`, adds it to the error. `index` is its index in the parent.
+    /// Propagates the stored error to the parent struct, adding the failed field of `schema` to its
+    /// path. `index` is this struct's field index in the parent.
     #[cold]
     #[inline(never)]
     pub(crate) fn fail_in_struct(&mut self, schema: &'static StructSchema, index: u16) {
@@ -105,7 +106,8 @@ impl FieldWriter {
         self.failed = self.failed.take().map(|(error, index)| (error.at_index(element), index));
     }
 
-    /// Field `index` is not in this version, which is an error unless it `is_default`.
+    /// Skips field `index`, which this version does not have. Records an error if `is_default` is
+    /// false, because the value would be lost.
     #[inline(always)]
     pub fn absent(&mut self, is_default: bool, index: u16) {
         if !is_default {
@@ -119,7 +121,7 @@ impl FieldWriter {
         self.fail(EncodeError::not_in_version(), index);
     }
 
-    /// Field `index` is null, and cannot be in this version.
+    /// Records an error: field `index` is null but is not nullable in this version.
     #[cold]
     #[inline(never)]
     pub(crate) fn fail_null(&mut self, index: u16) {
@@ -137,7 +139,8 @@ impl FieldWriter {
         (self.writer, result)
     }
 
-    /// Writes a field with its own flexible versions. `compact` says if this version is one of them.
+    /// Writes a field that overrides its message's flexible versions. `compact` selects compact
+    /// length prefixes.
     pub fn in_own_lengths(&mut self, compact: bool, write: impl FnOnce(&mut Self)) {
         let version = self.writer.version();
         let flexible = self.writer.is_flexible();

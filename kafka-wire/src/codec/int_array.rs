@@ -13,7 +13,7 @@ use super::{
 use crate::error::{DecodeError, DecodeErrorKind, EncodeError};
 use crate::schema::{DefaultValue, FieldType};
 
-/// An integer that an [`IntArray`] can contain: one of Kafka's types.
+/// A Kafka integer type that an [`IntArray`] can contain.
 #[diagnostic::on_unimplemented(
     message = "an `IntArray` holds i8, i16, i32, i64, u16 or u32, not `{Self}`; use `kafka_wire::LazyArray` for other Kafka types",
     label = "not a Kafka integer type"

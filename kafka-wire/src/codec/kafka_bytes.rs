@@ -13,7 +13,7 @@ use crate::debug::{Brief, Length};
 use crate::error::{DecodeError, EncodeError};
 use crate::schema::{DefaultValue, FieldType};
 
-/// The bytes of a field, sharing the message's memory.
+/// A zero-copy bytes field that shares the message's buffer.
 ///
 /// It works like [`Bytes`], except that `Debug` prints only the length and the first sixteen bytes,
 /// so that you can log any message. Encoding: the length, an int32, or in flexible versions a
@@ -29,7 +29,7 @@ use crate::schema::{DefaultValue, FieldType};
 #[derive(Clone, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct KafkaBytes(Bytes);
 
-/// The bytes of a secret, such as a password's hash, sharing the message's memory.
+/// A zero-copy bytes field that holds a secret, such as a password hash.
 ///
 /// `Debug` prints only the number of bytes, so that logging a message reveals no secret. In Kafka's
 /// messages, these are SASL tokens, SCRAM salts and keys, the HMACs of delegation tokens, and the
@@ -62,7 +62,7 @@ impl KafkaBytes {
         Self(Bytes::new())
     }
 
-    /// The bytes.
+    /// Returns the underlying bytes.
     #[must_use]
     pub fn as_bytes(&self) -> &Bytes {
         &self.0
@@ -70,13 +70,13 @@ impl KafkaBytes {
 }
 
 impl SecretBytes {
-    /// The secret.
+    /// Returns the secret bytes.
     #[must_use]
     pub fn expose(&self) -> &Bytes {
         &self.0
     }
 
-    /// Converts into the secret, without a copy.
+    /// Consumes the wrapper and returns the secret bytes without copying.
     #[must_use]
     pub fn into_exposed(self) -> Bytes {
         self.0

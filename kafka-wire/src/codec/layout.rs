@@ -1,33 +1,34 @@
 //! Compile-time information about a type's wire layout.
 
-/// Maximum element size in a fixed-width run, excluding the tag count. `runs.rs` has a function for
-/// each size.
+/// Maximum element size for the fixed-size array fast path, in bytes, excluding the tag count.
+/// `runs.rs` has a function for each size.
 const MOST: usize = 64;
 
-/// How the bytes of a type are laid out. The runtime chooses the code for a type by this constant.
+/// A type's wire layout, used to select its encoder and decoder at compile time.
 #[derive(Debug, Clone, Copy)]
 pub struct WireLayout {
     /// The size of a number, bool or UUID in bytes, which is the same in every version; 0 for others.
     pub width: usize,
-    /// The size in bytes, without the tag section, of a struct with only numbers, bools and UUIDs,
-    /// if it is the same in every version from `fixed_from` on; otherwise `width`.
+    /// The encoded size of a fixed-size struct in bytes, excluding its tag section. A struct
+    /// qualifies if it has only numbers, bools and UUIDs, and its size is constant from version
+    /// `fixed_from` on. For other types, this equals `width`.
     pub(super) fixed: usize,
     /// The first version in which the size is `fixed`.
     pub(super) fixed_from: i16,
     /// Whether this is a derived struct, which implements `Struct`.
     pub(super) is_struct: bool,
-    /// Whether this is a struct that also has straight-line code for flexible versions. Arrays of
-    /// such structs get a dedicated loop.
+    /// Whether this is a struct with straight-line code, the inlined fast path for flexible
+    /// versions. Arrays of these structs get a dedicated loop.
     pub(super) straight: bool,
     /// Whether the type contains an array of variable-width elements, which needs a dedicated loop.
     pub nested: bool,
-    /// Whether the type's codec is written by hand, or calls such a codec directly. It may then leave the
-    /// cursor in another version.
+    /// Whether the codec is hand-written, or directly calls a hand-written codec. If so, it may
+    /// change the cursor's version, which the caller must restore.
     pub(super) by_hand: bool,
 }
 
 impl WireLayout {
-    /// A type that is encoded only by its `encode`.
+    /// The layout of a type with no fast path.
     pub(super) const VALUE: Self = Self {
         width: 0,
         fixed: 0,
@@ -38,27 +39,28 @@ impl WireLayout {
         by_hand: false,
     };
 
-    /// A struct without straight-line code.
+    /// The layout of a struct that is always read and written field by field.
     pub(super) const WALKED: Self = Self { is_struct: true, nested: true, ..Self::VALUE };
 
-    /// A number, bool or UUID.
+    /// The layout of a number, bool or UUID.
     pub(super) const fn number(width: usize) -> Self {
         Self { width, fixed: width, ..Self::VALUE }
     }
 
-    /// An array. `nested` says whether it needs a dedicated loop.
+    /// The layout of an array. `nested` says whether it needs a dedicated loop.
     pub(super) const fn array(nested: bool) -> Self {
         Self { nested, ..Self::VALUE }
     }
 
-    /// A struct with straight-line code. `nested` says whether one of its arrays needs a loop.
+    /// The layout of a struct with an inlined fast path. `nested` says whether it contains an array
+    /// that needs a dedicated loop.
     #[must_use]
     pub const fn straight(nested: bool) -> Self {
         Self { straight: true, nested, ..Self::WALKED }
     }
 
-    /// Adds the struct's field `widths`, which apply starting at version `from`. A width of 0 marks
-    /// a variable-width field.
+    /// Marks the struct as fixed-size starting at version `from`, given its field `widths`. Has no
+    /// effect if a width is 0, meaning variable, or if the total is too large.
     #[must_use]
     pub const fn block(self, mut widths: &[usize], from: i16) -> Self {
         let mut fixed = 0;
@@ -72,7 +74,7 @@ impl WireLayout {
         Self { fixed, fixed_from: from, ..self }
     }
 
-    /// A tuple struct or an enum over a type with this layout.
+    /// The layout of a newtype or enum that wraps a type with this layout.
     pub(super) const fn wrapped(self) -> Self {
         Self { nested: self.nested, by_hand: self.by_hand, ..Self::number(self.width) }
     }

@@ -39,7 +39,7 @@ enum Elements<'a, T> {
     Slice(&'a [T]),
 }
 
-/// Checked elements.
+/// Encoded elements that have been validated, with the reader state needed to decode them again.
 struct Wire<'a, T> {
     bytes: &'a [u8],
     shared: Option<&'a Bytes>,
@@ -139,7 +139,7 @@ impl<'a, T: LazyElement<'a> + Clone> LazyArray<'a, T> {
 /// error.
 #[doc(hidden)]
 pub trait LazyElement<'a>: Sized {
-    /// Reads an element; `None` without a codec.
+    /// Decodes the next element. Always returns `None` for a type that has no codec.
     fn next(_: &mut Reader<'a>) -> Option<Self> {
         None
     }
@@ -223,7 +223,7 @@ impl<'de, T: Codec<'de>> Codec<'de> for LazyArray<'de, T> {
             Elements::Wire(wire) => {
                 let mut reader = wire.reader();
                 for index in 0..wire.count {
-                    // The elements were checked, so none fails.
+                    // Decoding cannot fail, because the elements were already validated.
                     let element = T::DECODE(&mut reader).unwrap_or_default();
                     T::ENCODE(&element, writer).map_err(|error| error.at_index(index))?;
                 }
@@ -247,7 +247,7 @@ impl<'de, T: Codec<'de>> Nullable<'de> for LazyArray<'de, T> {
     });
 }
 
-/// Same as [`Codec::decode`], but inlines a struct's straight-line code into the loop over the elements.
+/// Same as [`Codec::decode`], but inlines a struct's fast path into the caller's loop.
 #[inline(always)]
 fn element<'de, T: Codec<'de>>(reader: &mut Reader<'de>) -> Result<T, DecodeError> {
     let decode = one_of!(T::IS_STRUCT, decode_inline, T::DECODE);

@@ -26,8 +26,8 @@ pub struct Methods<'de, T> {
     pub(super) read_fields: fn(&mut T, &mut FieldReader<'de>),
     /// Same as [`Struct::write`]. Called only for a struct or a message.
     pub(super) write_fields: fn(&T, &mut FieldWriter),
-    /// Decodes in a flexible version. Straight-line code calls this for its fields, so that only the
-    /// outermost struct also compiles code for old versions.
+    /// Decodes in a flexible version. A struct's fast path calls this for each field, so that only
+    /// the outermost struct includes code for non-flexible versions.
     pub(super) decode_flexible: Decode<'de, T>,
     /// Encodes in a flexible version.
     pub(super) encode_flexible: Encode<T>,
@@ -43,7 +43,7 @@ pub struct Methods<'de, T> {
 }
 
 impl<'de, T: Codec<'de>> Methods<'de, T> {
-    /// For a type that has only `decode` and `encode`.
+    /// The method table for a type that has only `decode` and `encode`.
     pub(super) const VALUE: Self = Self {
         layout: WireLayout::VALUE,
         read_field: field_reader::read_value,
@@ -58,11 +58,12 @@ impl<'de, T: Codec<'de>> Methods<'de, T> {
         has_tagged_fields: |_| false,
     };
 
-    /// For a codec that is written by hand.
+    /// The method table for a hand-written codec.
     pub(super) const BY_HAND: Self =
         Self { layout: WireLayout { by_hand: true, ..WireLayout::VALUE }, ..Self::VALUE };
 
-    /// For a type with the same encoding as a type with `layout`. Numbers use the block fast path.
+    /// Creates the method table for a number, or for a wrapper around a type with `layout`.
+    /// `from_block` and `to_block` are used only for fixed-width types.
     #[must_use]
     pub const fn new(
         layout: WireLayout,
@@ -74,7 +75,7 @@ impl<'de, T: Codec<'de>> Methods<'de, T> {
 }
 
 impl<'de, T: Struct<'de>> Methods<'de, T> {
-    /// For a derived struct.
+    /// The method table for a derived struct.
     pub const STRUCT: Self = Self {
         layout: T::LAYOUT,
         read_field: field_reader::read_struct,
@@ -90,7 +91,7 @@ impl<'de, T: Struct<'de>> Methods<'de, T> {
     };
 }
 
-/// Writes a value of fixed width if there is room.
+/// Writes a fixed-width value if it fits in the spare capacity. Returns whether it was written.
 #[inline(always)]
 fn block_in_room<'de, T: Codec<'de>>(value: &T, writer: &mut Writer) -> bool {
     T::WIDTH > 0 && writer.put_block(T::WIDTH, |block| T::TO_BLOCK(value, block))
@@ -101,7 +102,7 @@ fn block_in_room<'de, T: Codec<'de>>(value: &T, writer: &mut Writer) -> bool {
 pub(crate) trait MethodsOf<'de>: Codec<'de> {
     const WIDTH: usize = Self::METHODS.layout.width;
     const FIXED: usize = Self::METHODS.layout.fixed;
-    /// The size of an element in a run. A struct ends with its tag count.
+    /// The encoded size of a fixed-size array element, including a struct's one-byte tag count.
     const STRIDE: usize = Self::FIXED + Self::IS_STRUCT as usize;
     const FIXED_FROM: i16 = Self::METHODS.layout.fixed_from;
     const IS_STRUCT: bool = Self::METHODS.layout.is_struct;

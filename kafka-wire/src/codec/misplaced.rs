@@ -9,8 +9,8 @@ use crate::error::{DecodeError, DecodeErrorKind, EncodeError, EncodeErrorKind};
 use crate::schema::{DefaultValue, StructSchema};
 use crate::tagged::TaggedFields;
 
-/// Wraps a type in a bound. Without the wrapper, rustc prints only its generic message for a
-/// missing codec.
+/// A wrapper used in unsatisfiable bounds to trigger a custom diagnostic. Without it, rustc prints
+/// only the generic message for a missing codec.
 #[doc(hidden)]
 #[derive(Debug)]
 pub struct Misplaced<'de, T>(PhantomData<(&'de (), T)>);
@@ -23,11 +23,11 @@ pub struct Misplaced<'de, T>(PhantomData<(&'de (), T)>);
     label = "hidden `Option`"
 )]
 pub trait OptionInField {
-    /// The number inside all options.
+    /// The numeric type that remains after unwrapping all nested `Option`s.
     type Number;
 }
 
-/// Same as [`OptionInField`], inside an `Option`: Kafka has only one null.
+/// Same as [`OptionInField`], for a nested `Option`, which Kafka cannot represent.
 #[doc(hidden)]
 #[diagnostic::on_unimplemented(
     message = "an alias hides an `Option` in this `Option`, but Kafka has only one null; remove one `Option`",
@@ -42,7 +42,7 @@ pub trait OptionInOption: OptionInField<Number = <Self as OptionInOption>::Same>
 #[doc(hidden)]
 pub trait Disguised<T> {}
 
-/// Same as [`Disguised`], inside an `Option`.
+/// The counterpart of [`Disguised`] for the `Nullable` impl.
 #[doc(hidden)]
 pub trait DisguisedInOption<T>: Disguised<T> {}
 
@@ -60,7 +60,7 @@ impl<T: OptionInOption> OptionInOption for Option<T> {
     type Same = T::Same;
 }
 
-/// No type implements this: unknown tagged fields are not a field of the schema.
+/// Never implemented. Reports that a type alias hides `TaggedFields` from the derive.
 #[doc(hidden)]
 #[diagnostic::on_unimplemented(
     message = "an alias hides `TaggedFields`, which is not a schema field; write `kafka_wire::TaggedFields` as the type, and remove the field's attributes",
@@ -111,7 +111,7 @@ misplaced! {
     impl<'de> TaggedFields where UnknownTaggedFields, UnknownTaggedFields;
 }
 
-/// No type implements this: a number is never null.
+/// Never implemented. Reports that a number cannot be null.
 #[doc(hidden)]
 #[diagnostic::on_unimplemented(
     message = "`{T}` is never null in Kafka's protocol; add `#[kafka(none = <value>)]` with the wire value that peers send for `None`, or `#[kafka(optional)]` if `None` means absent (inline, it is encoded as the default), or remove the `Option`",
@@ -120,7 +120,7 @@ misplaced! {
 )]
 pub trait NumberInOption<T> {}
 
-/// No type implements this: an alias hides an `Option` of a number, which is never null.
+/// Never implemented. Reports that a type alias hides an `Option` around a number.
 #[doc(hidden)]
 #[diagnostic::on_unimplemented(
     message = "an alias hides an `Option`, and `{Self}` is never null; write `{Self}` as the type, or spell out the `Option` and add `none = <value>` or `optional`",

@@ -21,7 +21,7 @@ use crate::schema::FieldType;
     note = "strings, bytes, records, arrays and structs with the derive can be null; numbers, bools and UUIDs cannot: add `#[kafka(none = <value>)]` with the wire value that peers send for `None`, or `#[kafka(optional)]` if `None` means absent"
 )]
 pub trait Nullable<'de>: Codec<'de> {
-    /// The smallest size of a value or null.
+    /// The minimum encoded size in bytes when the field is nullable.
     #[inline(always)]
     fn min_nullable_size(version: i16, flexible: bool) -> usize {
         if const { has_presence_byte::<Self>() } { 1 } else { Self::min_size(version, flexible) }
@@ -125,8 +125,8 @@ pub trait Nullable<'de>: Codec<'de> {
         false
     }
 
-    /// Same as [`decode_nullable`](Self::decode_nullable), for a tagged field. Before a struct, there
-    /// is a uvarint instead, which is 0 for null.
+    /// Same as [`decode_nullable`](Self::decode_nullable), for a tagged field. A tagged struct's
+    /// presence marker is a uvarint, which is 0 for null.
     ///
     /// # Errors
     /// If the bytes are neither a value nor null.
@@ -183,7 +183,7 @@ fn take_null(ty: &FieldType, reader: &mut Reader<'_>) -> bool {
     is_null
 }
 
-/// Writes null in place of a value of `ty`.
+/// Writes the null encoding for type `ty`.
 #[inline(always)]
 fn put_null(ty: &FieldType, writer: &mut Writer) -> Result<(), EncodeError> {
     match ty {
@@ -208,7 +208,7 @@ fn encode_by_hand<'de, T: Nullable<'de>>(
     writer.keeping_version(|writer| T::encode_nullable(value, writer))
 }
 
-/// A struct or null, in straight-line code: an int8 before the struct, which is negative for null.
+/// Decodes a nullable struct in a flexible version. A negative int8 presence marker means null.
 #[inline(always)]
 fn decode_struct<'de, T: Codec<'de>>(reader: &mut Reader<'de>) -> Result<Option<T>, DecodeError> {
     match reader.presence()? {

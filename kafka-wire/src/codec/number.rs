@@ -76,7 +76,7 @@ integer! {
     u32: Uint32;
 }
 
-/// Passes the types that are never null to the macro `$then`, after `$before`.
+/// Invokes the macro `$then` with the tokens in `$before`, followed by all non-nullable types.
 macro_rules! numbers {
     ($then:ident $($before:tt)*) => {
         $then! { $($before)* bool i8 i16 i32 i64 u16 u32 f64 uuid::Uuid }

@@ -1,4 +1,4 @@
-//! A choice between functions that compiles only the chosen one.
+//! Compile-time selection between two functions, which instantiates only the selected one.
 
 /// Selects the first function if the constant condition holds, and otherwise the second. With a
 /// plain `if`, rustc would instantiate both functions and their callees before dropping the dead

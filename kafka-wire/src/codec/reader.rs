@@ -87,7 +87,7 @@ impl<'de> Reader<'de> {
         self.flexible = flexible;
     }
 
-    /// The version.
+    /// The message version being decoded.
     #[must_use]
     #[inline]
     pub fn version(&self) -> i16 {
@@ -115,7 +115,7 @@ impl<'de> Reader<'de> {
         self.rest.len()
     }
 
-    /// The remaining bytes, without taking them.
+    /// Returns the remaining bytes without consuming them.
     #[must_use]
     #[inline]
     pub fn peek(&self) -> &'de [u8] {
@@ -207,7 +207,7 @@ impl<'de> Reader<'de> {
         Ok(self.part(part))
     }
 
-    /// A cursor over `part`, the bytes that were taken last.
+    /// Returns a cursor over `part`, which must be the bytes just consumed.
     pub(crate) fn part(&self, part: &'de [u8]) -> Self {
         Self { rest: part, end: self.offset(), ..self.clone() }
     }
@@ -250,19 +250,19 @@ impl<'de> Reader<'de> {
 }
 
 impl<'de> Reader<'de> {
-    /// The remaining part of the memory limit.
+    /// The remaining memory budget in bytes.
     #[cfg(any(feature = "inspect", feature = "server"))]
     pub(crate) fn memory(&self) -> usize {
         self.memory
     }
 
-    /// Returns `bytes` of reserved memory to the limit.
+    /// Refunds `bytes` to the memory budget.
     #[cfg(feature = "inspect")]
     pub(crate) fn give_back(&mut self, bytes: usize) {
         self.memory = self.memory.saturating_add(bytes);
     }
 
-    /// Same as [`reserve`](Self::reserve), without an error.
+    /// Same as [`reserve`](Self::reserve), but returns `false` instead of an error.
     #[inline(always)]
     pub(super) fn try_reserve(&mut self, bytes: usize) -> bool {
         let Some(memory) = self.memory.checked_sub(bytes) else { return false };
@@ -279,7 +279,7 @@ impl<'de> Reader<'de> {
         Self { shared, ..self }
     }
 
-    /// Replaces the remaining bytes with `rest`, a part of them.
+    /// Advances the cursor to `rest`, a suffix of the remaining input.
     #[inline(always)]
     pub(crate) fn set_rest(&mut self, rest: &'de [u8]) {
         self.rest = rest;
@@ -309,15 +309,16 @@ impl<'de> Reader<'de> {
         result
     }
 
-    /// Continues where `other`, a copy of this cursor, stopped. The version stays unchanged, so
-    /// that the compiler can remember it.
+    /// Copies the position and memory budget from `other`, a clone of this cursor. The version is
+    /// not copied, so the compiler knows that it is unchanged.
     #[inline(always)]
     pub(crate) fn restore(&mut self, other: &Self) {
         self.rest = other.rest;
         self.memory = other.memory;
     }
 
-    /// Enters `part`, the bytes that were taken last. [`leave`](Self::leave) continues after it.
+    /// Restricts the cursor to `part`, which must be the bytes just consumed. Pass the result to
+    /// [`leave`](Self::leave) to resume after them.
     #[inline]
     pub(crate) fn enter(&mut self, part: &'de [u8]) -> Outer<'de> {
         let outer = Outer { rest: self.rest, end: self.end };
@@ -326,7 +327,7 @@ impl<'de> Reader<'de> {
         outer
     }
 
-    /// Leaves the part that [`enter`](Self::enter) entered, and checks that all of it was read.
+    /// Undoes [`enter`](Self::enter). Fails if the entered slice was not fully consumed.
     #[inline]
     pub(crate) fn leave(&mut self, outer: Outer<'de>) -> Result<(), DecodeError> {
         self.finish()?;
@@ -344,7 +345,7 @@ impl<'de> Reader<'de> {
     }
 }
 
-/// The state of a cursor outside the part that it has entered.
+/// The cursor position saved by `Reader::enter` and restored by `Reader::leave`.
 #[derive(Debug)]
 pub(crate) struct Outer<'de> {
     rest: &'de [u8],

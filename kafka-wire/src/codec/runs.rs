@@ -1,10 +1,10 @@
-//! Arrays of elements that all take the same number of bytes, with a single bounds check.
+//! Encodes and decodes arrays of fixed-size elements with a single bounds check.
 
 use alloc::vec::Vec;
 
 use super::{Block, BlockMut, Codec, MethodsOf, Writer, one_of};
 
-/// Above this element size, a run's tag counts are checked in a separate pass.
+/// For elements larger than this many bytes, the tag counts are checked in a separate pass.
 const LARGE: usize = 32;
 
 /// Selects the instance of `$of` for elements of `$size` bytes, an associated constant of `T`. A
@@ -32,7 +32,8 @@ pub(super) fn from_run<'de, T: Codec<'de>>(run: &[u8]) -> Option<Vec<T>> {
     one_of!(T::IS_STRUCT, sized!(T::STRIDE, from_tagged), sized!(T::STRIDE, from_plain))(run)
 }
 
-/// Never called: the [`WireLayout`](super::WireLayout) of longer elements has no fixed size.
+/// Fallback for oversized elements. Never called, because [`WireLayout`](super::WireLayout) does
+/// not mark them as fixed-size.
 fn too_long<'de, T: Codec<'de>>(_: &[u8]) -> Option<Vec<T>> {
     None
 }
@@ -83,15 +84,17 @@ fn has_no_tags<const N: usize>(run: &[[u8; N]]) -> bool {
     rest.iter().map(tag_count).fold(tags, |tags, count| tags | count) == 0
 }
 
-/// Out of line: if this is inlined, LLVM keeps the counters of the drop loop in the reading loop.
+/// Drops `elements`. Not inlined, because LLVM would otherwise maintain the drop loop's counters
+/// inside the decoding loop.
 #[cold]
 #[inline(never)]
 fn discard<T>(elements: Vec<T>) {
     drop(elements);
 }
 
-/// Writes each element as [`STRIDE`](MethodsOf::STRIDE) bytes, a struct with a tag count of 0. Returns
-/// `false` if an element has tagged fields; nothing is then written. The caller has made room.
+/// Writes each element as [`STRIDE`](MethodsOf::STRIDE) bytes; structs get an empty tag section. If
+/// any element has tagged fields, writes nothing and returns `false`. The caller must reserve the
+/// capacity.
 #[inline(always)]
 pub(super) fn to_run<'de, T: Codec<'de>>(elements: &[T], writer: &mut Writer) -> bool {
     one_of!(T::IS_STRUCT, put_structs, put_numbers)(elements, writer)
@@ -108,7 +111,7 @@ fn put_structs<'de, T: Codec<'de>>(elements: &[T], writer: &mut Writer) -> bool 
     })
 }
 
-/// Writes elements of [`WIDTH`](MethodsOf::WIDTH) bytes. The caller has made room.
+/// Writes elements of [`WIDTH`](MethodsOf::WIDTH) bytes. The caller must reserve the capacity.
 ///
 /// Each group of four needs one capacity check and one length update. The last three are written
 /// without a loop, because LLVM would vectorize it.

@@ -58,7 +58,7 @@ impl KafkaString {
         Self(Text::from_static(text))
     }
 
-    /// The text.
+    /// Returns the contents as a string slice.
     #[must_use]
     #[inline]
     pub fn as_str(&self) -> &str {
@@ -67,7 +67,8 @@ impl KafkaString {
 }
 
 impl KafkaString {
-    /// Copies the first `length` bytes if they are short UTF-8. `None` does not mean an error.
+    /// Fast path that copies the first `length` bytes if they are valid UTF-8 and fit inline. On
+    /// `None`, the caller must use the slow path.
     #[inline(always)]
     pub(crate) fn from_short(bytes: &[u8], length: usize) -> Option<Self> {
         match Text::from_ascii_prefix(bytes, length) {

@@ -1,4 +1,4 @@
-//! What the derive implements for a struct.
+//! The trait that the derive implements for structs.
 
 use core::fmt;
 
@@ -8,8 +8,8 @@ use super::{
 use crate::error::{DecodeError, EncodeError};
 use crate::schema::{self, StructSchema};
 
-/// The fields of a derived struct. Every struct has the walk, `read` and `write`. The derive adds the
-/// other methods where they apply.
+/// Field-level operations of a derived struct. The derive always generates `read` and `write`, and
+/// overrides the other methods where they apply.
 pub trait Struct<'de>: Codec<'de> {
     /// The struct's compile-time wire layout.
     const LAYOUT: WireLayout = WireLayout::WALKED;
@@ -20,53 +20,56 @@ pub trait Struct<'de>: Codec<'de> {
     /// Writes the fields, in any version.
     fn write(&self, fields: &mut FieldWriter);
 
-    /// With known tags: reads a tag section that is not empty.
+    /// Reads a non-empty tag section. Generated for structs that declare tagged fields.
     fn read_tags(&mut self, _: &mut FieldReader<'de>) {}
 
-    /// With known tags: writes a possibly non-empty tag section.
+    /// Writes the tag section. Generated for structs that declare tagged fields.
     fn write_tags(&self, _: &mut FieldWriter) {}
 
-    /// With known tags or a fixed size: whether the tag section may have fields.
+    /// Whether the tag section may be non-empty. Generated for structs that declare tagged fields
+    /// or have a fixed size.
     fn has_tagged_fields(&self) -> bool {
         false
     }
 
-    /// With straight-line code: decodes in a flexible version.
+    /// Decodes in a flexible version. Generated for structs with an inlined fast path.
     #[inline(always)]
     fn decode(reader: &mut Reader<'de>) -> Result<Self, DecodeError> {
         Codec::decode(reader)
     }
 
-    /// With straight-line code: encodes in a flexible version.
+    /// Encodes in a flexible version. Generated for structs with an inlined fast path.
     #[inline(always)]
     fn encode(&self, writer: &mut Writer) -> Result<(), EncodeError> {
         Codec::encode(self, writer)
     }
 
-    /// With a fixed size: reads the fields from a block.
+    /// Reads the fields from a block. Generated for fixed-size structs.
     fn from_block(_: &mut Block<'_>) -> Self {
         Self::default()
     }
 
-    /// With a fixed size: writes the fields to a block.
+    /// Writes the fields to a block. Generated for fixed-size structs.
     fn to_block(&self, _: &mut BlockMut<'_>) {}
 
-    /// With `std_traits`: lists the fields of two structs, for `Debug` and `PartialEq`.
+    /// Visits the corresponding fields of two values, for `Debug` and `PartialEq`. Generated for
+    /// structs with the `std_traits` attribute.
     fn pair(&self, _: &Self, _: &mut FieldPairs<'_>) {}
 
-    /// Whether two structs have equal fields, by `pair`.
+    /// Compares two values field by field, using `pair`.
     #[inline(never)]
     fn eq(&self, other: &Self) -> bool {
         FieldPairs::compare(|pairs| self.pair(other, pairs))
     }
 
-    /// Whether the struct equals its default, by `pair`.
+    /// Compares the struct with its default, using `pair`.
     #[inline(never)]
     fn is_default(&self) -> bool {
         self.eq(&Self::default())
     }
 
-    /// Prints the struct as `#[derive(Debug)]` does, by `pair`. `others` names the fields outside the schema.
+    /// Formats the struct like `#[derive(Debug)]`, using `pair`. `others` holds the space-separated
+    /// names of fields that are not in the schema.
     #[inline(never)]
     fn fmt(&self, name: &str, others: &str, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         FieldPairs::print(f.debug_struct(name), struct_of::<Self>(), others, &|pairs| {

@@ -14,13 +14,13 @@ use crate::tagged::TaggedFields;
     note = "a field with your own `TaggedFields`, which is on the wire, is written `self::TaggedFields`"
 )]
 pub trait TagSection: Sized {
-    /// No unknown tagged fields.
+    /// Creates empty storage.
     fn default() -> Self;
 
     /// The unknown tagged fields, if they are kept.
     fn kept(&self) -> Option<&TaggedFields>;
 
-    /// Same as [`kept`](Self::kept), mutable.
+    /// The mutable version of [`kept`](Self::kept).
     fn kept_mut(&mut self) -> Option<&mut TaggedFields>;
 
     /// Decodes a section without known tags, in a flexible version.
@@ -46,7 +46,8 @@ pub trait TagSection: Sized {
     /// Writes a section without known tags, if the version has one.
     fn write(&self, fields: &mut FieldWriter);
 
-    /// Reads the nonempty section of a struct of `schema`. `known` gets the index of each known field.
+    /// Reads a non-empty tag section, calling `known` with the index of each field that `schema`
+    /// declares.
     #[inline(always)]
     fn read_tags<'de>(
         &mut self,
@@ -57,8 +58,8 @@ pub trait TagSection: Sized {
         fields.section(schema, self.kept_mut(), known);
     }
 
-    /// Writes the section of a struct of `schema`, if the version has one. `known` writes the known
-    /// fields, by tag.
+    /// Writes the tag section if the version is flexible. `known` must write the fields that
+    /// `schema` declares, in tag order.
     #[inline(always)]
     fn write_tags(
         &self,

@@ -1,4 +1,4 @@
-//! Varints: seven bits a byte, the lowest first, the top bit set on all but the last.
+//! Varints: seven bits per byte, least significant first. The top bit is a continuation bit.
 //!
 //! `uvarint` is Kafka's unsigned varint (lengths, counts, tags), one to five bytes. `varint` and
 //! `varlong` are zig-zag (records), one to five and one to ten bytes: Kafka's protocol guide,
@@ -9,8 +9,8 @@ use crate::error::{DecodeError, DecodeErrorKind};
 /// The maximum length of a uvarint, in bytes.
 pub(crate) const UVARINT_MAX: usize = 5;
 
-/// Reads up to 64 bits in at most `max` bytes, of which the last one is at most `last`. Returns the
-/// value and the remaining bytes.
+/// Reads a varint of at most `max` bytes, and returns it with the remaining input. `last` is the
+/// largest value that byte number `max` can have without overflow.
 #[inline]
 fn read(bytes: &[u8], max: usize, last: u8) -> Result<(u64, &[u8]), DecodeErrorKind> {
     let mut value = 0;
@@ -26,7 +26,8 @@ fn read(bytes: &[u8], max: usize, last: u8) -> Result<(u64, &[u8]), DecodeErrorK
     Err(DecodeErrorKind::UnexpectedEnd { needed: 1, remaining: 0 })
 }
 
-/// The error for `bytes`, which end at the offset `end`. An incomplete varint is reported there.
+/// Builds the error for an invalid varint at the start of `bytes`. `end` is the input offset at
+/// which `bytes` ends; truncation is reported at that offset.
 #[cold]
 fn failed(kind: DecodeErrorKind, bytes: &[u8], end: usize) -> DecodeError {
     match kind {
@@ -49,13 +50,15 @@ pub(crate) fn long_uvarlong(bytes: &[u8]) -> Result<(u64, &[u8]), DecodeErrorKin
     read(bytes, 10, 0x01)
 }
 
-/// Same as [`long_uvarint`]. `bytes` end at the offset `end`, for errors.
+/// Same as [`long_uvarint`], but errors include an offset. `end` is the input offset at which
+/// `bytes` ends.
 #[inline(never)]
 pub(crate) fn uvarint(bytes: &[u8], end: usize) -> Result<(u32, &[u8]), DecodeError> {
     long_uvarint(bytes).map_err(|kind| failed(kind, bytes, end))
 }
 
-/// Reads a zig-zag varint of up to 64 bits. `bytes` end at the offset `end`, for errors.
+/// Reads a zig-zag varint of up to 64 bits. `end` is the input offset at which `bytes` ends, used
+/// in errors.
 pub(crate) fn varlong(bytes: &[u8], end: usize) -> Result<(i64, &[u8]), DecodeError> {
     match long_uvarlong(bytes) {
         Ok((value, rest)) => Ok((unzigzag64(value), rest)),
@@ -63,7 +66,7 @@ pub(crate) fn varlong(bytes: &[u8], end: usize) -> Result<(i64, &[u8]), DecodeEr
     }
 }
 
-/// Encodes `value`. Returns the bytes and their number.
+/// Encodes `value` as a uvarint. Returns a buffer and the number of bytes used.
 #[inline]
 pub(crate) fn uvarint_bytes(value: u64) -> ([u8; 10], usize) {
     let mut bytes = [0; 10];

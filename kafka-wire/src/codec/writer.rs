@@ -21,16 +21,17 @@ pub(in crate::codec) use cold::put_any_length;
 use super::BlockMut;
 use crate::debug::Length;
 
-/// Byte strings of at least this size bypass the counter's buffer, and shared ones become segments.
+/// Minimum size at which a byte string is not copied. A counting writer only adds its length, and a
+/// segment writer keeps shared bytes by reference.
 const LONG: usize = 1024;
 
 /// Minimum allocation in bytes.
 const FIRST_ROOM: usize = 128;
 
-/// The size of a counter's buffer. A full buffer is counted and then overwritten.
+/// Scratch buffer size of a counting writer. A full buffer is added to the count and reused.
 const COUNTED_ROOM: usize = 1024;
 
-/// The size of the largest block, in bytes: a run of five UUIDs.
+/// Maximum size of a block of adjacent fixed-width fields, in bytes: five UUIDs.
 const BLOCK: usize = 80;
 
 /// A cursor to which a [`Codec`](crate::Codec) writes, front to back, in one pass.
@@ -55,8 +56,8 @@ pub struct Writer {
     /// The output. No field has a destructor, so that a writer can stay in registers; the function
     /// that creates a writer must take the fields back out.
     ///
-    /// It grows only out of line. Everything else is appended within its capacity, so that a write is
-    /// one check, one store, and one addition.
+    /// Only the slow path grows the buffer. A write within its capacity is one check, one store,
+    /// and one addition.
     buf: Buffer,
     target: Target,
     version: i16,
@@ -65,7 +66,7 @@ pub struct Writer {
 
 enum Target {
     Buffer,
-    /// How many bytes were counted before those in the buffer, which is overwritten repeatedly.
+    /// Only counts bytes. Holds the total so far, excluding those in the scratch buffer.
     Counter(usize),
     Segments(ManuallyDrop<Box<Segments>>),
 }
@@ -82,7 +83,7 @@ impl fmt::Debug for Writer {
 }
 
 impl Writer {
-    /// The version.
+    /// The message version being encoded.
     #[must_use]
     #[inline]
     pub fn version(&self) -> i16 {
@@ -129,7 +130,8 @@ impl Writer {
         debug_assert!(is_put);
     }
 
-    /// Makes room for `length` more bytes. LLVM merges this check with that of the next write.
+    /// Reserves capacity for `length` more bytes. LLVM merges this capacity check with the next
+    /// write's.
     #[inline(always)]
     fn reserve(&mut self, length: usize) {
         if !self.has_room(length) {
@@ -152,13 +154,14 @@ impl Writer {
         length <= self.buf.room()
     }
 
-    /// Writes `bytes` if there is room.
+    /// Writes `bytes` if they fit in the spare capacity. Returns whether they were written.
     #[inline(always)]
     pub(super) fn put_in_room(&mut self, bytes: &[u8]) -> bool {
         self.buf.append(bytes)
     }
 
-    /// Writes `size` bytes for each element, if there is room and `fill` returns `true` for all.
+    /// Appends `size` bytes per element, filled in by `fill`. Writes nothing and returns `false` if
+    /// they exceed the spare capacity or `fill` returns `false`.
     #[inline(always)]
     pub(super) fn put_each_in_room<T>(
         &mut self,
@@ -169,8 +172,8 @@ impl Writer {
         self.buf.append_each(elements, size, fill)
     }
 
-    /// Writes a block of `width` bytes, a constant, if there is room. The block becomes a few stores
-    /// into the buffer.
+    /// Appends `width` bytes, filled in by `fill`, if they fit in the spare capacity. With a
+    /// constant `width`, this compiles to a few stores.
     #[inline(always)]
     pub(super) fn put_block(&mut self, width: usize, fill: impl FnOnce(&mut BlockMut<'_>)) -> bool {
         let mut bytes = [0; BLOCK];
@@ -219,7 +222,7 @@ impl Writer {
         }
     }
 
-    /// Writes `bytes`, which may be long.
+    /// Writes `bytes`. A counting writer counts a long slice without copying it.
     #[inline(always)]
     pub(crate) fn put_bytes(&mut self, bytes: &[u8]) {
         match &mut self.target {
@@ -260,21 +263,21 @@ impl Writer {
         }
     }
 
-    /// Restores the state of a writer taken with [`take`](Self::take). The version stays unchanged,
-    /// so that the compiler can remember it.
+    /// Restores the state of a writer taken with [`take`](Self::take). The version is not copied,
+    /// so the compiler knows that it is unchanged.
     #[inline(always)]
     pub(crate) fn restore(&mut self, other: Self) {
         self.buf = other.buf;
         self.target = other.target;
     }
 
-    /// The number of bytes in the buffer itself.
+    /// The buffer's length, excluding zero-copy segments.
     #[inline]
     pub(crate) fn encoded(&self) -> usize {
         self.buf.len()
     }
 
-    /// The bytes written to the buffer since `encoded` was `start`, without shared ones.
+    /// The buffer's contents from position `start` on, excluding zero-copy segments.
     pub(crate) fn encoded_since(&self, start: usize) -> &[u8] {
         self.buf.get(start..).unwrap_or_default()
     }

@@ -8,19 +8,19 @@ use crate::tagged::TaggedFields;
 /// The extra memory needed to convert a value to another form, such as JSON.
 pub(crate) type Cost = fn(Made<'_>) -> usize;
 
-/// A part of a value, for computing a cost.
+/// The part of a decoded value whose memory cost is being estimated.
 #[derive(Debug, Clone, Copy)]
 #[cfg_attr(not(feature = "json"), allow(dead_code, reason = "only JSON is made of values"))]
 pub(crate) enum Made<'a> {
-    /// A struct in this version.
+    /// A struct, with its schema and the message version.
     Struct(&'static StructSchema, i16),
     /// An array with this many elements.
     Array(usize),
-    /// A value of this type without nested values.
+    /// A scalar, with its type and content.
     Scalar(FieldType, Content<'a>),
     /// A tagged field, without its value.
     TaggedField(&'static FieldSchema),
-    /// An unknown tagged field. The names of the enclosing fields have this many bytes.
+    /// An unknown tagged field, with the total length of the enclosing fields' names in bytes.
     UnknownTag(usize),
 }
 
@@ -38,7 +38,7 @@ fn default_value(field: &FieldSchema) -> usize {
     }
 }
 
-/// The memory of an array's element.
+/// The memory that one array element of type `ty` uses.
 pub(super) fn element(ty: &FieldType) -> usize {
     size_of::<Value>()
         + match ty {
@@ -47,7 +47,7 @@ pub(super) fn element(ty: &FieldType) -> usize {
         }
 }
 
-/// The memory of text or bytes, in addition to the value that holds them.
+/// The heap memory that a string or byte string uses; 0 for other scalars.
 pub(super) fn scalar(content: Content<'_>) -> usize {
     match content {
         Content::Text(text) => text.len(),
@@ -56,7 +56,7 @@ pub(super) fn scalar(content: Content<'_>) -> usize {
     }
 }
 
-/// The memory of an unknown tagged field, in addition to its bytes. The vector reserves room for
-/// twice as many.
+/// The memory overhead per unknown tagged field, excluding its value. Allows for the vector
+/// doubling its capacity.
 pub(super) const UNKNOWN_TAG: usize =
     4 * size_of::<(u32, bytes::Bytes)>() + size_of::<TaggedFields>();

@@ -1,4 +1,4 @@
-//! Drops values that a version has no field for.
+//! Resets fields that do not exist in a target version.
 
 use alloc::vec::Vec;
 

@@ -1,4 +1,4 @@
-//! The header of a message.
+//! Selects the header schema and version for a message.
 
 use crate::KafkaMessage;
 use crate::header::{RequestHeader, ResponseHeader};

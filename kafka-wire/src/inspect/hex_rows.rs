@@ -1,4 +1,4 @@
-//! The bytes of a tree in rows of sixteen.
+//! A hex dump of a tree's input, with sixteen bytes per row.
 
 use alloc::vec::Vec;
 use core::fmt;
@@ -10,21 +10,21 @@ use crate::debug::Brief;
 /// The number of bytes in a row.
 const WIDTH: usize = 16;
 
-/// Up to sixteen bytes of a [`Tree`].
+/// One row of a [`Tree`]'s hex dump, with up to sixteen bytes.
 ///
 /// [`Display`](fmt::Display) writes the offset and the bytes in hex.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct HexRow<'a> {
     /// The offset of the first byte from the start of the input.
     pub offset: usize,
-    /// The bytes, split where their part changes.
+    /// The row's bytes, grouped by the frame part that they belong to.
     pub spans: Vec<HexSpan<'a>>,
 }
 
-/// Bytes of one part.
+/// Consecutive bytes in a hex dump row that belong to the same frame part.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub struct HexSpan<'a> {
-    /// The part that the bytes belong to; `None` after an error.
+    /// The frame part that the bytes belong to; `None` for bytes left unread after a decode error.
     pub part: Option<Part>,
     /// The bytes.
     pub bytes: &'a [u8],
@@ -40,7 +40,7 @@ impl fmt::Debug for HexSpan<'_> {
 }
 
 impl<'a> Tree<'a> {
-    /// Returns the bytes in rows of sixteen, with the parts that they belong to.
+    /// Returns a hex dump with sixteen bytes per row, labeled by frame part.
     #[must_use]
     pub fn hex_rows(&self) -> Vec<HexRow<'a>> {
         let mut ends = self.part_ends().into_iter().peekable();
@@ -66,7 +66,7 @@ impl<'a> Tree<'a> {
         .collect()
     }
 
-    /// The end of each run of bytes that belong to one part.
+    /// Splits the input into ranges by frame part. Returns each range's part and end offset.
     fn part_ends(&self) -> Vec<(Option<Part>, usize)> {
         let mut ends: Vec<(Option<Part>, usize)> = Vec::new();
         let leaves = self.leaves().map(|leaf| (Some(leaf.part()), leaf.offset() + leaf.size()));

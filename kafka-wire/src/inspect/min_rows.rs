@@ -2,7 +2,7 @@
 
 use crate::schema::FieldType;
 
-/// The fewest rows of an array's element.
+/// The minimum number of tree rows that an array element of type `ty` produces.
 pub(super) fn fewest_rows(ty: &FieldType, version: i16, flexible: bool) -> usize {
     match ty {
         FieldType::Struct(schema) => {

@@ -18,7 +18,7 @@ use crate::version::ApiVersion;
 pub struct Node<'a> {
     pub(super) depth: u16,
     pub(super) part: Part,
-    /// Whether the length is a uvarint.
+    /// Whether the value's length prefix is compact (a uvarint).
     pub(super) compact: bool,
     pub(super) offset: usize,
     pub(super) size: usize,
@@ -26,7 +26,7 @@ pub struct Node<'a> {
     pub(super) content: Content<'a>,
 }
 
-/// The part of a frame that bytes belong to. A page can give each part a color.
+/// The part of a frame that a byte belongs to, for example to color a hex dump.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub enum Part {
@@ -44,17 +44,18 @@ pub enum Part {
 #[derive(Debug, Clone, Copy, PartialEq)]
 #[non_exhaustive]
 pub enum Role {
-    /// A whole frame, with its message and version. The version is `None` if it was cut off.
+    /// A whole frame, with its message schema and version. The version is `None` if the input ends
+    /// before it.
     Message(&'static MessageSchema, Option<ApiVersion>),
-    /// The frame around the message: its size prefix.
+    /// The framing section, which contains the size prefix.
     Frame,
     /// The size prefix, an int32.
     FrameSize,
-    /// The header, in this header version.
+    /// The header, with its schema and header version.
     Header(&'static MessageSchema, ApiVersion),
-    /// A field of the header for this message.
+    /// A header field, with the schema of the message that the header precedes.
     HeaderField(&'static FieldSchema, &'static MessageSchema),
-    /// The message itself.
+    /// The message body.
     Body(&'static MessageSchema),
     /// A field.
     Field(&'static FieldSchema),
@@ -67,7 +68,7 @@ pub enum Role {
     Presence,
     /// A tag section: its count, and its fields if there are any.
     TaggedFields,
-    /// The count of a tag section with fields, a uvarint.
+    /// The field count of a non-empty tag section, a uvarint.
     TagCount,
     /// One field of a tag section, with its tag and size.
     TaggedField(u32),
@@ -81,14 +82,14 @@ pub enum Role {
     RecordBatch(usize),
     /// A field of a batch or record, with its name and type: `int64`, `varint`.
     RecordsField(&'static str, &'static str),
-    /// The checksum of a batch, and the expected one.
+    /// The checksum stored in a batch.
     RecordsCrc {
         /// The checksum computed from the bytes.
         computed: u32,
     },
-    /// The attributes of a batch of this magic.
+    /// A batch's attributes field.
     BatchAttributes {
-        /// The batch's format.
+        /// The batch's magic byte (format version).
         magic: i8,
     },
     /// A record, with its index in the batch.
@@ -104,7 +105,7 @@ pub enum Role {
     RecordHeader(usize),
     /// All records of a batch, in compressed form.
     CompressedRecords(Compression),
-    /// Bytes that are not a batch or record, and the reason.
+    /// Bytes that could not be parsed as a batch or record, with the reason.
     UnreadRecords(DecodeErrorKind),
 }
 
@@ -173,7 +174,7 @@ impl<'a> Node<'a> {
         self.depth.into()
     }
 
-    /// The part that the row's own bytes belong to.
+    /// The frame part that this row belongs to. Its child rows may belong to other parts.
     #[must_use]
     pub fn part(&self) -> Part {
         self.part
@@ -185,7 +186,7 @@ impl<'a> Node<'a> {
         self.offset
     }
 
-    /// The row's size in bytes, including the rows below it.
+    /// The row's size in bytes, including its child rows.
     #[must_use]
     pub fn size(&self) -> usize {
         self.size

@@ -55,7 +55,7 @@ impl Tree<'_> {
     /// Returns the value of the message, without its header.
     ///
     /// # Errors
-    /// The tree's own error.
+    /// Returns the decode error if the tree has one.
     pub fn to_value(&self) -> Result<StructValue, DecodeError> {
         if let Some(error) = self.error() {
             return Err(error.clone());
@@ -95,7 +95,7 @@ impl StructValue {
 }
 
 impl Value {
-    /// The value of the first row in `nodes`. Consumes that row and those below it.
+    /// Builds a value from the first row in `nodes`, consuming that row and its descendants.
     fn of(ty: &FieldType, nodes: &mut &[Node<'_>]) -> Self {
         let Some(row) = next(nodes) else {
             return Self::Null;

@@ -1,4 +1,4 @@
-//! The count of an array.
+//! Reads and validates an array's element count.
 
 use crate::codec::{Codec, MethodsOf, Reader, one_of, struct_of};
 use crate::error::DecodeError;
@@ -17,7 +17,7 @@ pub(super) fn count<'de, T: Codec<'de>>(
     }
 }
 
-/// Same as [`count`]; `None` is null.
+/// Same as [`count`], but returns `None` for a null array.
 #[inline(always)]
 pub(super) fn nullable_count<'de, T: Codec<'de>>(
     reader: &mut Reader<'de>,
@@ -35,8 +35,8 @@ fn count_of_values<'de, T: Codec<'de>>(
     reader.nullable_count_in(T::min_size(reader.version(), flexible), flexible)
 }
 
-/// Nearly every count passes a check against a constant size. Only if that fails is the minimum
-/// size for this version computed from the schema.
+/// Reads the count of a struct array. Nearly every count passes a check against a constant element
+/// size; the exact minimum size for this version is computed only if that check fails.
 #[inline(always)]
 fn count_of_structs<'de, T: Codec<'de>>(
     reader: &mut Reader<'de>,
@@ -63,7 +63,8 @@ fn count_of_structs<'de, T: Codec<'de>>(
     }
 }
 
-/// Out of line, because straight-line code does not get here.
+/// Reads the count of a struct array in a non-flexible version. Not inlined, because the fast path
+/// handles only flexible versions.
 #[inline(never)]
 fn count_in_old_version(
     reader: &mut Reader<'_>,

@@ -56,7 +56,8 @@ fn walked<'de, T: Codec<'de>>(
     field_reader::read_reserved_elements(reader, count)
 }
 
-/// Elements that contain loops. Each loop gets a separate function.
+/// Decodes elements that contain nested arrays. The loop is not inlined, so each nesting level
+/// compiles to a separate function.
 #[inline(always)]
 fn nested<'de, T: Codec<'de>>(
     reader: &mut Reader<'de>,
@@ -79,7 +80,8 @@ fn each_out_of_line<'de, T: Codec<'de>>(
     each(reader, count, T::STRAIGHT || reader.is_flexible())
 }
 
-/// Elements without loops, decoded inline. Only a local cursor can live in registers.
+/// Decodes elements that need no inner loop. Works on a local copy of the reader, which the
+/// compiler can keep in registers.
 #[inline(always)]
 fn flat<'de, T: Codec<'de>>(
     reader: &mut Reader<'de>,
@@ -109,7 +111,8 @@ fn fixed_in_later_versions<'de, T: Codec<'de>>(
     }
 }
 
-/// Decodes fixed-size elements as one run, unless they have tagged fields or are truncated.
+/// Decodes fixed-size elements with a single bounds check. Falls back to one element at a time if
+/// any has tagged fields or the input is truncated.
 #[inline(always)]
 fn fixed<'de, T: Codec<'de>>(
     reader: &mut Reader<'de>,
@@ -147,7 +150,8 @@ fn charge<T>(reader: &mut Reader<'_>, count: usize) -> Result<(), DecodeError> {
     reader.reserve(count.saturating_mul(size_of::<T>()))
 }
 
-/// Decodes elements whose memory is already charged. Structs get here only in flexible versions.
+/// Decodes `count` elements one at a time. The caller has charged them against the memory limit.
+/// For structs, this is called only in flexible versions.
 #[inline(always)]
 fn each<'de, T: Codec<'de>>(
     reader: &mut Reader<'de>,

@@ -44,7 +44,8 @@ fn by_version<'de, T: Codec<'de>>(
     }
 }
 
-/// Elements that contain loops. Each loop gets a separate function.
+/// Encodes elements that contain nested arrays. The loop is not inlined, so each nesting level
+/// compiles to a separate function.
 #[inline(always)]
 fn nested<'de, T: Codec<'de>>(
     elements: &[T],
@@ -66,7 +67,8 @@ fn each_out_of_line<'de, T: Codec<'de>>(
     each(elements, writer, T::STRAIGHT || writer.is_flexible())
 }
 
-/// Elements without loops, encoded inline. Only a local cursor can live in registers.
+/// Encodes elements that need no inner loop. Moves the writer into a local, which the compiler can
+/// keep in registers.
 #[inline(always)]
 fn flat<'de, T: Codec<'de>>(
     elements: &[T],
@@ -95,7 +97,8 @@ fn fixed_in_later_versions<'de, T: Codec<'de>>(
     }
 }
 
-/// Elements of a fixed size, as one run unless they have tagged fields.
+/// Encodes fixed-size elements with a single capacity check. Falls back to one element at a time if
+/// any has tagged fields.
 #[inline(always)]
 fn fixed<'de, T: Codec<'de>>(
     elements: &[T],
@@ -123,7 +126,7 @@ fn one_by_one<'de, T: Codec<'de>>(elements: &[T], writer: &mut Writer) -> Result
     write(elements, writer)
 }
 
-/// The loop over the elements. Structs get here only in flexible versions.
+/// Encodes the elements one at a time. For structs, this is called only in flexible versions.
 #[inline(always)]
 fn each<'de, T: Codec<'de>>(
     elements: &[T],
@@ -132,7 +135,7 @@ fn each<'de, T: Codec<'de>>(
 ) -> Result<(), EncodeError> {
     let version = writer.version();
     let mut result = Ok(());
-    // The test for the end comes last, so that LLVM turns each error into a jump out of the loop.
+    // The exit condition comes last, so that LLVM turns each error into a jump out of the loop.
     let mut rest = elements.iter();
     if let Some(mut element) = rest.next() {
         loop {
@@ -149,7 +152,7 @@ fn each<'de, T: Codec<'de>>(
     result
 }
 
-/// The index of an element, from its address, so that the loop needs no counter.
+/// Computes an element's index from its address, so that the encoding loop needs no counter.
 #[inline(always)]
 fn index_of<T>(element: &T, elements: &[T]) -> usize {
     let offset = core::ptr::from_ref(element).addr() - elements.as_ptr().addr();

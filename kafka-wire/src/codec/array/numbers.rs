@@ -1,4 +1,4 @@
-//! Encodes an array of numbers in straight-line code.
+//! The fast path for encoding an array of numbers in a flexible version.
 //!
 //! Most such arrays list the replicas of a partition, so only the code for up to three elements is inlined.
 
@@ -8,7 +8,7 @@ use super::encode_flexible;
 use crate::codec::{Codec, MethodsOf, Writer};
 use crate::error::EncodeError;
 
-/// Same as [`encode_flexible`].
+/// Same as [`encode_flexible`], with an inlined fast path for up to three elements.
 #[inline(always)]
 pub(super) fn encode<'de, T: Codec<'de>>(
     array: &Vec<T>,
@@ -25,7 +25,8 @@ fn encode_any<'de, T: Codec<'de>>(array: &Vec<T>, writer: &mut Writer) -> Result
     encode_flexible(array, writer)
 }
 
-/// Writes the array if it has up to three elements and there is room. Returns whether it did.
+/// Writes the array if it has at most three elements and fits in the spare capacity. Returns
+/// whether it was written.
 #[inline(always)]
 fn put_few<'de, T: Codec<'de>>(elements: &[T], writer: &mut Writer) -> bool {
     if let Some(counted) = writer.counted()

@@ -1,4 +1,4 @@
-//! Arrays of structs.
+//! Reads arrays of structs.
 
 use alloc::vec::Vec;
 
@@ -10,8 +10,8 @@ use crate::schema::{StructSchema, largest_min_size, min_size};
 /// Type-erased element information, so that the array count check is compiled only once.
 struct Element {
     schema: &'static StructSchema,
-    /// Upper bounds on the minimum element size, for non-flexible and flexible versions. A count
-    /// that fits with the bound fits in every such version.
+    /// The minimum element size, maximized over all non-flexible versions and over all flexible
+    /// versions. A count that fits at this size needs no per-version check.
     sizes: [u32; 2],
     memory: usize,
 }
@@ -36,7 +36,7 @@ impl Element {
     }
 }
 
-/// Reads an array of structs, which is field `index`.
+/// Reads field `index` as an array of structs.
 #[inline(always)]
 pub(in crate::codec) fn read_array<'de, T: Codec<'de>>(
     value: &mut Vec<T>,
@@ -83,7 +83,7 @@ impl FieldReader<'_> {
         self.any_count(element, index, null)
     }
 
-    /// Same as [`count`](Self::count), for any count.
+    /// Slow path of [`count`](Self::count), which handles large counts, null and errors.
     #[inline(never)]
     fn any_count(&mut self, element: &Element, index: u16, null: Null) -> Option<usize> {
         let reader = &mut self.reader;

@@ -1,13 +1,13 @@
-//! Runs of fixed-width fields with a single bounds check.
+//! Reads adjacent fixed-width fields with a single bounds check.
 
 use super::FieldReader;
 use crate::codec::{Block, Codec, Field, MethodsOf};
 
-/// Methods for two to five fields. If a field turns out to have no fixed width, or the bounds check fails,
-/// they take the fields one by one.
+/// Defines methods that read two to five adjacent fields at once. They fall back to one field at a
+/// time if a field has a variable width or the input is too short.
 macro_rules! runs {
     ($($name:ident: $first:ident $($type:ident)*, $first_value:ident $($value:ident)*;)*) => {$(
-        /// Reads adjacent fields, of which the first has `index`.
+        /// Reads adjacent fields, starting at field `index`.
         #[inline(never)]
         pub fn $name<$first: Codec<'de>, $($type: Codec<'de>),*>(
             &mut self,
@@ -15,7 +15,7 @@ macro_rules! runs {
             $($value: &mut $type,)*
             index: u16,
         ) {
-            // Out of line, so that the run needs no stack frame.
+            // Not inlined, so that the fast path needs no stack frame.
             #[cold]
             #[inline(never)]
             fn one_by_one<'de, $first: Codec<'de>, $($type: Codec<'de>),*>(

@@ -1,11 +1,11 @@
-//! Structs.
+//! Reads top-level and nested structs.
 
 use super::{FieldReader, Null};
 use crate::codec::{Codec, MethodsOf, Reader, struct_of};
 use crate::error::DecodeError;
 use crate::schema::StructSchema;
 
-/// A struct as a trait object, so that the code for whole messages is compiled only once.
+/// A dyn-compatible way to read a struct, so that the message entry points are compiled only once.
 pub(in crate::codec) trait ReadFields<'de> {
     fn read_fields(&mut self, fields: &mut FieldReader<'de>);
 }
@@ -16,7 +16,7 @@ impl<'de, T: Codec<'de>> ReadFields<'de> for T {
     }
 }
 
-/// Reads an outermost struct.
+/// Reads a top-level struct.
 #[inline(always)]
 pub(in crate::codec) fn read_root<'de>(
     schema: &'static StructSchema,
@@ -29,7 +29,7 @@ pub(in crate::codec) fn read_root<'de>(
     Ok(())
 }
 
-/// [`Codec::decode`] for a struct, by the walk.
+/// Implements [`Codec::decode`] for a struct by reading it field by field.
 #[inline]
 pub(in crate::codec) fn walk<'de, T: Codec<'de>>(
     reader: &mut Reader<'de>,
@@ -39,7 +39,7 @@ pub(in crate::codec) fn walk<'de, T: Codec<'de>>(
     Ok(value)
 }
 
-/// Reads a struct, which is field `index`.
+/// Reads field `index` as a nested struct.
 #[inline(always)]
 pub(in crate::codec) fn read_struct<'de, T: Codec<'de>>(
     value: &mut T,

@@ -1,4 +1,4 @@
-//! Tag sections.
+//! Reads a struct's tagged fields.
 
 use super::{FieldReader, NO_FIELD};
 use crate::codec::reader::Known;
@@ -22,8 +22,8 @@ impl<'de> FieldReader<'de> {
         self.reader.is_flexible() && !self.reader.no_tagged_fields()
     }
 
-    /// Reads the nonempty tag section of a struct of `schema`. `read` gets the index of each known
-    /// field. Unknown fields go to `unknown`, or are skipped.
+    /// Reads a non-empty tag section, calling `read` with the index of each field that `schema`
+    /// declares. Unknown fields are stored in `unknown`, or skipped if it is `None`.
     #[inline(never)]
     pub(in crate::codec) fn section(
         &mut self,
@@ -69,8 +69,8 @@ impl<'de> FieldReader<'de> {
         Ok(())
     }
 
-    /// Reads the nonempty tag section of a struct without known tags. Out of line, so that an empty one
-    /// needs no stack frame.
+    /// Reads the non-empty tag section of a struct that declares no tagged fields. Not inlined, so
+    /// that reading an empty section needs no stack frame.
     #[cold]
     #[inline(never)]
     pub(in crate::codec) fn unknown_section(&mut self, kept: Option<&mut TaggedFields>) {
@@ -81,7 +81,8 @@ impl<'de> FieldReader<'de> {
 }
 
 impl<'de> Reader<'de> {
-    /// Reads the nonempty tag section of a struct with known tags, for straight-line code.
+    /// Reads a non-empty tag section into `value`. The generated fast path calls this for structs
+    /// that declare tagged fields.
     #[doc(hidden)]
     #[inline(always)]
     pub fn tagged_fields<T: Struct<'de>>(&mut self, value: T) -> Result<T, DecodeError> {
@@ -91,7 +92,8 @@ impl<'de> Reader<'de> {
     }
 }
 
-/// Takes and returns the cursor by value, so that the caller's own can live in registers.
+/// Reads a tag section into `value`. Takes and returns the reader by value, so that the caller's
+/// reader can stay in registers.
 #[cold]
 #[inline(never)]
 fn read_tags<'de, T: Struct<'de>>(

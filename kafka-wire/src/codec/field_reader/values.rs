@@ -1,4 +1,4 @@
-//! Values other than structs and arrays of structs.
+//! Reads fields other than structs and arrays of structs.
 
 use super::{FieldReader, Null};
 use crate::codec::{Block, Codec, MethodsOf, Nullable};
@@ -20,7 +20,7 @@ pub(in crate::codec) fn read_value<'de, T: Codec<'de>>(
         return;
     }
     match const { T::WIDTH > 0 } {
-        // Out of line, so that a number needs no stack frame.
+        // Not inlined, so that reading a number needs no stack frame.
         true => read_missing_value(value, fields, index),
         false => read_any_value(value, fields, index),
     }
@@ -34,7 +34,7 @@ fn read_any_value<'de, T: Codec<'de>>(value: &mut T, fields: &mut FieldReader<'d
     }
 }
 
-/// Reports that the bytes end before a value of fixed width.
+/// Records the error for a truncated fixed-width value.
 #[cold]
 #[inline(never)]
 fn read_missing_value<'de, T: Codec<'de>>(

@@ -1,13 +1,13 @@
-//! Runs of fixed-width fields with a single bounds check.
+//! Writes adjacent fixed-width fields with a single capacity check.
 
 use super::FieldWriter;
 use crate::codec::{Codec, Field, MethodsOf};
 
-/// Methods for two to five fields. If a field turns out to have no fixed width, or the bounds check fails,
-/// they take the fields one by one.
+/// Defines methods that write two to five adjacent fields at once. They fall back to one field at a
+/// time if a field has a variable width or the buffer must grow.
 macro_rules! runs {
     ($($name:ident: $first:ident $($type:ident)*, $first_value:ident $($value:ident)*;)*) => {$(
-        /// Writes adjacent fields, of which the first has `index`.
+        /// Writes adjacent fields, starting at field `index`.
         #[inline(never)]
         pub fn $name<'de, $first: Codec<'de>, $($type: Codec<'de>),*>(
             &mut self,
@@ -15,7 +15,7 @@ macro_rules! runs {
             $($value: &$type,)*
             index: u16,
         ) {
-            // Out of line, so that the run needs no stack frame.
+            // Not inlined, so that the fast path needs no stack frame.
             #[cold]
             #[inline(never)]
             fn one_by_one<'de, $first: Codec<'de>, $($type: Codec<'de>),*>(

@@ -1,4 +1,4 @@
-//! Structs and arrays of them.
+//! Writes structs and arrays of structs.
 
 #![allow(clippy::ptr_arg, reason = "the signatures are those of `Methods`")]
 
@@ -10,8 +10,8 @@ use crate::codec::{Codec, Field, MethodsOf, Writer, struct_of};
 use crate::error::EncodeError;
 use crate::schema::StructSchema;
 
-/// A struct as a trait object, so that the code for whole messages is compiled only once. `'de`
-/// selects one of the type's codecs.
+/// A dyn-compatible way to write a struct, so that the message entry points are compiled only once.
+/// `'de` is needed only to select the `Codec<'de>` impl.
 pub(crate) trait WriteFields<'de> {
     fn write_fields(&self, fields: &mut FieldWriter);
 }
@@ -22,7 +22,7 @@ impl<'de, T: Codec<'de>> WriteFields<'de> for T {
     }
 }
 
-/// [`Codec::encode`] for a struct, by the walk.
+/// Implements [`Codec::encode`] for a struct by writing it field by field.
 #[inline(always)]
 pub(in crate::codec) fn walk<'de, T: Codec<'de>>(
     value: &T,
@@ -31,7 +31,7 @@ pub(in crate::codec) fn walk<'de, T: Codec<'de>>(
     write_root(const { struct_of::<T>() }, value, writer)
 }
 
-/// Writes an outermost struct.
+/// Writes a top-level struct.
 #[inline(never)]
 pub(in crate::codec) fn write_root(
     schema: &'static StructSchema,
@@ -45,7 +45,7 @@ pub(in crate::codec) fn write_root(
     result
 }
 
-/// Writes a struct, which is field `index`.
+/// Writes field `index` as a nested struct.
 #[inline(always)]
 pub(in crate::codec) fn write_struct<'de, T: Codec<'de>>(
     value: &T,
@@ -81,7 +81,7 @@ pub(in crate::codec) fn write_nullable_struct<'de, T: Codec<'de>>(
     }
 }
 
-/// Writes an array of structs, which is field `index`.
+/// Writes field `index` as an array of structs.
 #[inline(always)]
 pub(in crate::codec) fn write_array<'de, T: Codec<'de>>(
     elements: &Vec<T>,
@@ -94,7 +94,7 @@ pub(in crate::codec) fn write_array<'de, T: Codec<'de>>(
     }
 }
 
-/// Writes a nullable array of structs or of variable-width values, which is field `index`.
+/// Writes field `index` as a nullable array of structs or variable-width values.
 #[inline(always)]
 pub(in crate::codec) fn write_nullable_array<'de, T: Codec<'de>>(
     value: &Option<Vec<T>>,

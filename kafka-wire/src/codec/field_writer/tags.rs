@@ -1,4 +1,4 @@
-//! Tag sections.
+//! Writes a struct's tagged fields.
 
 use super::FieldWriter;
 use crate::codec::field_reader::NO_FIELD;
@@ -27,7 +27,7 @@ impl FieldWriter {
         }
     }
 
-    /// Begins the tag section of a struct of `schema`; `None` if the version has no tag sections.
+    /// Begins a struct's tag section. Returns `None` if the version is not flexible.
     #[inline(always)]
     pub(crate) fn begin_tags<'a>(
         &mut self,
@@ -75,7 +75,8 @@ impl FieldWriter {
         Ok(())
     }
 
-    /// Writes a tag, a size and a value of fixed width as one block, if that is possible. Returns whether it did.
+    /// Fast path that writes a fixed-width tagged field with a single capacity check. Returns
+    /// `false` if the caller must use the slow path.
     #[inline(always)]
     pub(crate) fn put_tagged_number<'de, T: Codec<'de>>(
         &mut self,
@@ -171,7 +172,8 @@ impl FieldWriter {
 }
 
 impl Writer {
-    /// Writes the tag section of a struct with known tags, for straight-line code.
+    /// Writes the tag section of `value`. The generated fast path calls this for structs that
+    /// declare tagged fields.
     #[doc(hidden)]
     #[inline(always)]
     pub fn tagged_fields<'de, T: Struct<'de>>(&mut self, value: &T) -> Result<(), EncodeError> {
@@ -185,7 +187,8 @@ impl Writer {
     }
 }
 
-/// Takes and returns the writer by value, so that the caller's own can live in registers.
+/// Writes the tag section of `value`. Takes and returns the writer by value, so that the caller's
+/// writer can stay in registers.
 #[cold]
 #[inline(never)]
 fn write_tags<'de, T: Struct<'de>>(value: &T, writer: Writer) -> (Writer, Result<(), EncodeError>) {

@@ -1,4 +1,4 @@
-//! Values other than structs and arrays of structs.
+//! Writes fields other than structs and arrays of structs.
 
 use alloc::vec::Vec;
 
@@ -20,8 +20,9 @@ pub(in crate::codec) fn write_value<'de, T: Codec<'de>>(
     }
 }
 
-/// Writes an array of variable-width values, which is field `index`. Most values are short, and this
-/// loop writes them; [`Codec::encode`] of the array would move the writer to the stack and back.
+/// Writes field `index` as an array of variable-width values. Short values, the common case, are
+/// written directly, because the array's [`Codec::encode`] would move the writer to the stack and
+/// back.
 #[inline(always)]
 pub(in crate::codec) fn write_values<'de, T: Codec<'de>>(
     elements: &Vec<T>,
@@ -40,8 +41,9 @@ pub(in crate::codec) fn write_values<'de, T: Codec<'de>>(
     }
 }
 
-/// Writes the rest of an array, after the count and some elements if these are `written`. Out of line,
-/// so that the caller needs no stack frame.
+/// Slow path that writes the rest of an array. `written` is the number of elements already written,
+/// or `None` if the count is not written either. Not inlined, so that the caller needs no stack
+/// frame.
 #[inline(never)]
 fn write_any_values<'de, T: Codec<'de>>(
     elements: &[T],
@@ -61,7 +63,7 @@ fn write_any_values<'de, T: Codec<'de>>(
     }
 }
 
-/// Out of line, so that callers need no stack frame.
+/// Slow path for writing field `index`. Not inlined, so that callers need no stack frame.
 #[inline(never)]
 fn write_any_value<'de, T: Codec<'de>>(value: &T, fields: &mut FieldWriter, index: u16) {
     if const { T::WIDTH > 0 } {
@@ -118,7 +120,8 @@ fn write_any_nullable<'de, T: Nullable<'de>>(
         (Some(value), FieldType::Struct(_), Null::Here) => {
             T::encode_nullable(Some(value), &mut fields.writer)
         }
-        // Straight-line code calls this method too, and a hand-written one can differ from `encode`.
+        // Call `encode_nullable`, as the fast path does, because a hand-written impl can differ
+        // from `encode`.
         (Some(value), ..) if const { T::BY_HAND && !has_presence_byte::<T>() } => {
             T::encode_nullable(Some(value), &mut fields.writer)
         }

@@ -61,8 +61,8 @@ impl<'de> Reader<'de> {
         self.length_in(self.flexible)
     }
 
-    /// Same as [`length`](Self::length), compact if `flexible`. Straight-line code passes a constant,
-    /// so that it contains no code for the other form.
+    /// Same as [`length`](Self::length), with `flexible` as an argument. The fast path passes a
+    /// constant, so that the other branch is optimized out.
     #[inline(always)]
     pub(in crate::codec) fn length_in(
         &mut self,
@@ -90,7 +90,7 @@ impl<'de> Reader<'de> {
         }
     }
 
-    /// Reads the bytes after a [`length`](Self::length). `None` is null.
+    /// Reads a byte string with a [`length`](Self::length) prefix. Returns `None` for null.
     ///
     /// # Errors
     /// Same as `length`. Also fails if fewer bytes remain.
@@ -129,8 +129,8 @@ impl<'de> Reader<'de> {
         }
     }
 
-    /// Reads a string after its length, an int16, or in flexible versions a uvarint of the length
-    /// plus 1. `None` is null.
+    /// Reads a length-prefixed string. The prefix is an int16, or in flexible versions a uvarint of
+    /// the length plus 1. Returns `None` for null.
     ///
     /// # Errors
     /// If it is incomplete, longer than 32767 bytes, or not UTF-8.
@@ -139,7 +139,8 @@ impl<'de> Reader<'de> {
         self.nullable_str_in(self.flexible)
     }
 
-    /// Same as [`nullable_str`](Self::nullable_str), where `flexible` may be a constant.
+    /// Same as [`nullable_str`](Self::nullable_str), but takes `flexible` as an argument to allow
+    /// constant folding.
     #[inline(always)]
     pub(in crate::codec) fn nullable_str_in(
         &mut self,
@@ -174,7 +175,8 @@ impl<'de> Reader<'de> {
         }
     }
 
-    /// Reads the text after a string's length, which began when `before` bytes remained.
+    /// Reads `length` bytes as UTF-8. `before` is the remaining input size at the length prefix,
+    /// used for error offsets.
     #[inline(always)]
     fn str_of(&mut self, length: usize, before: usize) -> Result<&'de str, DecodeError> {
         if length == 0 {
@@ -197,7 +199,7 @@ impl<'de> Reader<'de> {
         self.str_in(self.flexible)
     }
 
-    /// Same as [`str`](Self::str), where `flexible` may be a constant.
+    /// Same as [`str`](Self::str), but takes `flexible` as an argument to allow constant folding.
     #[inline(always)]
     pub(in crate::codec) fn str_in(&mut self, flexible: bool) -> Result<&'de str, DecodeError> {
         let before = self.rest.len();
@@ -237,7 +239,7 @@ impl<'de> Reader<'de> {
         let before = self.rest.len();
         let Some(count) = self.length_in(flexible)? else { return Ok(None) };
         let element = element(self, count);
-        // An element without bytes counts as one byte, as in Kafka, so that a count is never free.
+        // As in Kafka, a zero-size element counts as one byte, so the input size bounds the count.
         let smallest = element.max(1);
         match count.checked_mul(smallest) {
             Some(bytes) if bytes <= self.rest.len() => {
@@ -273,13 +275,15 @@ impl<'de> Reader<'de> {
         }
     }
 
-    /// The error for null that was read when `before` bytes remained.
+    /// Builds the error for an unexpected null. `before` is the remaining input size at the start
+    /// of the value.
     #[inline(always)]
     pub(in crate::codec) fn null_since(&self, before: usize) -> DecodeError {
         null(before, self.end)
     }
 
-    /// The error for a count that was read when `before` bytes remained.
+    /// Builds the error for an array count that exceeds the input. `before` is the remaining input
+    /// size at the start of the count.
     #[inline(always)]
     pub(in crate::codec) fn count_too_large(
         &self,
@@ -320,7 +324,7 @@ impl<'de> Reader<'de> {
     }
 }
 
-/// Reads text that is long, not ASCII, or at the end of the input.
+/// Slow path for reading a string that is long, not ASCII, or near the end of the input.
 #[inline(never)]
 fn any_str(rest: &[u8], length: usize, before: usize, end: usize) -> Result<&str, DecodeError> {
     let Some(bytes) = rest.get(..length) else {

@@ -1,4 +1,4 @@
-//! Methods that the derive's expansions call, for runs of fixed-width fields and for tag sections.
+//! Reader methods that generated code calls for adjacent fixed-width fields and tag sections.
 
 use super::Reader;
 use super::errors::short_block;
@@ -9,8 +9,8 @@ use crate::tagged::TaggedFields;
 
 #[doc(hidden)]
 impl<'de> Reader<'de> {
-    /// Decodes field `index` of `schema`, which has its own flexible versions. `compact` says if this
-    /// version is one of them.
+    /// Decodes field `index` of `schema`, which overrides its message's flexible versions.
+    /// `compact` selects compact length prefixes.
     #[inline(always)]
     pub fn in_own_lengths<T>(
         &mut self,
@@ -26,7 +26,8 @@ impl<'de> Reader<'de> {
         result.map_err(|error| error.in_field(schema, index))
     }
 
-    /// Takes the next `WIDTH` bytes. They hold the fixed-width fields of `schema` from `first` on.
+    /// Consumes `WIDTH` bytes of adjacent fixed-width fields, starting at field `first` of
+    /// `schema`.
     #[inline(always)]
     pub fn block<const WIDTH: usize>(
         &mut self,
@@ -51,7 +52,7 @@ impl<'de> Reader<'de> {
         self.with_copy(unknown_section)
     }
 
-    /// Same as [`unknown_tagged_fields`](Self::unknown_tagged_fields), but keeps no field.
+    /// Same as [`unknown_tagged_fields`](Self::unknown_tagged_fields), but discards the fields.
     #[inline(always)]
     pub(crate) fn skip_tagged_fields(&mut self) -> Result<(), DecodeError> {
         if self.no_tagged_fields() {

@@ -6,7 +6,7 @@ use crate::error::{DecodeError, DecodeErrorKind, PathSegment};
 use crate::schema::{FieldSchema, StructSchema};
 use crate::tagged::TaggedFields;
 
-/// The position in a tag section.
+/// Iteration state for reading a tag section.
 #[derive(Debug)]
 pub(crate) struct Tags {
     /// The number of fields that are still to be read.
@@ -14,12 +14,12 @@ pub(crate) struct Tags {
     left: usize,
     /// The lowest tag that can follow, because tags must ascend.
     lowest: u32,
-    /// The index of the field after the last known one. Tags are mostly in field order, so the
-    /// search for the next one starts there.
+    /// The field index at which the next tag lookup starts. This is just after the previous match,
+    /// because tags usually follow field order.
     next: usize,
 }
 
-/// A field of a tag section.
+/// A tagged field whose value has not been decoded yet.
 #[derive(Debug)]
 pub(crate) struct Tag<'de> {
     pub(crate) tag: u32,
@@ -36,9 +36,9 @@ pub(crate) enum Known {
         allow(dead_code, reason = "typed code needs only the index")
     )]
     Field(u16, &'static FieldSchema),
-    /// No field has the tag, or it counts as unknown.
+    /// No field has the tag, or the tag is misplaced and the options treat it as unknown.
     Unknown,
-    /// The field is tagged only in other versions. This is an error at the offset of the tag.
+    /// The field is tagged only in other versions. Holds the tag's byte offset for the error.
     Misplaced(usize),
 }
 
@@ -68,7 +68,8 @@ impl<'de> Reader<'de> {
         }
     }
 
-    /// Reads the next tagged field of a struct of `schema`; `None` after the last one.
+    /// Reads the next tagged field and looks it up in `schema`. Returns `None` at the end of the
+    /// section.
     #[inline(always)]
     pub(crate) fn next_tag(
         &mut self,
@@ -134,7 +135,7 @@ impl<'de> Reader<'de> {
         Ok(tag)
     }
 
-    /// Reads the value of a tagged field, after its size.
+    /// Reads a tagged field's size-prefixed value.
     #[inline(always)]
     fn tagged_value(&mut self) -> Result<&'de [u8], DecodeError> {
         let before = self.rest.len();
@@ -158,7 +159,7 @@ impl<'de> Reader<'de> {
         Ok(())
     }
 
-    /// Keeps the value of an unknown tag.
+    /// Stores an unknown tagged field in `fields`, charging it against the memory limit.
     pub(crate) fn keep_tagged_field(
         &mut self,
         fields: &mut TaggedFields,

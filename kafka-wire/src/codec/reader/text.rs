@@ -1,4 +1,4 @@
-//! Owned text.
+//! Reads owned strings.
 
 use kafka_text::{INLINE, Text};
 
@@ -9,7 +9,8 @@ use crate::error::DecodeError;
 const COUNTS: usize = 3 * size_of::<usize>();
 
 impl Reader<'_> {
-    /// Reads a string that cannot be null. `flexible` is the same as the reader's, but may be a constant.
+    /// Reads a non-nullable string. `flexible` must match the reader's; it is an argument to allow
+    /// constant folding.
     #[inline(always)]
     pub(in crate::codec) fn text(&mut self, flexible: bool) -> Result<Text, DecodeError> {
         if let Some(text) = self.usual_text(flexible) {
@@ -82,7 +83,7 @@ impl Reader<'_> {
     }
 }
 
-/// The memory that a text of `length` bytes allocates.
+/// The heap bytes that a string of `length` bytes needs; 0 if it is stored inline.
 #[inline(always)]
 fn memory_of(length: usize) -> usize {
     if length > INLINE { length + COUNTS } else { 0 }

@@ -10,7 +10,7 @@ use crate::codec::Writer;
 pub(super) struct Parts {
     parts: Vec<Bytes>,
     length: usize,
-    /// A copy of all parts, for a hook or a handler that reads the records.
+    /// The concatenated parts, built lazily when a hook or handler reads the records.
     joined: OnceLock<Bytes>,
 }
 

@@ -4,7 +4,8 @@ use super::{COUNTED_ROOM, FIRST_ROOM, Target, Writer};
 use crate::codec::varint::uvarint_bytes;
 use crate::error::{EncodeError, EncodeErrorKind};
 
-/// Makes room for `length` more bytes. A counter restarts its buffer.
+/// Reserves capacity for `length` more bytes. A counting writer first counts and clears its scratch
+/// buffer.
 #[cold]
 #[inline(never)]
 pub(super) fn grow(writer: &mut Writer, length: usize) {

@@ -11,10 +11,11 @@ use super::{Segments, Target, Writer};
 use crate::error::EncodeError;
 
 impl Writer {
-    /// Appends to `buf`.
+    /// Calls `write` with a writer that appends to `buf`.
     ///
     /// # Errors
-    /// Same as `write`. `buf` is then unchanged. (If `write` panics, it is empty.)
+    /// Returns any error from `write`, leaving `buf` unchanged. If `write` panics, `buf` is left
+    /// empty.
     #[inline(always)]
     pub fn append(
         buf: &mut Vec<u8>,
@@ -90,7 +91,7 @@ impl Writer {
         Self { buf: Buffer::new(), target: Target::Buffer, version: 0, flexible: false }
     }
 
-    /// Keeps large shared bytes by reference from now on.
+    /// Switches to segment mode, which keeps large `Bytes` values by reference.
     #[inline(always)]
     pub(crate) fn keep_segments(&mut self) {
         if !matches!(self.target, Target::Segments(_)) {
@@ -98,7 +99,7 @@ impl Writer {
         }
     }
 
-    /// Takes the buffer and the segments, and leaves a writer without memory.
+    /// Takes the buffer and the segments, leaving an empty writer.
     pub(crate) fn take_parts(&mut self) -> (Vec<u8>, Option<Box<Segments>>) {
         let Self { buf, target, .. } = mem::replace(self, Self::empty());
         let segments = match target {
@@ -150,7 +151,7 @@ impl Writer {
         }
     }
 
-    /// The bytes in the buffer itself from `start` to `end`.
+    /// The buffer's contents in `start..end`, excluding zero-copy segments.
     #[inline(always)]
     pub(crate) fn between(&self, start: usize, end: usize) -> &[u8] {
         self.buf.get(start..end).unwrap_or_default()

@@ -16,7 +16,7 @@ impl Writer {
         }
     }
 
-    /// Writes a uvarint if it takes one or two bytes and there is room.
+    /// Writes a uvarint if it takes at most two bytes and fits in the spare capacity.
     #[inline(always)]
     pub(super) fn put_short_uvarint(&mut self, value: usize) -> bool {
         let [low, ..] = value.to_le_bytes();
@@ -50,8 +50,8 @@ impl Writer {
         self.put_length_in(length, self.flexible)
     }
 
-    /// Same as [`put_length`](Self::put_length), compact if `flexible`. Straight-line code passes a
-    /// constant, so that it contains no code for the other form.
+    /// Same as [`put_length`](Self::put_length), with `flexible` as an argument. The fast path
+    /// passes a constant, so that the other branch is optimized out.
     #[inline(always)]
     pub(in crate::codec) fn put_length_in(
         &mut self,
@@ -88,7 +88,7 @@ impl Writer {
         }
     }
 
-    /// Writes the length of bytes or the count of an array, if it is short and there is room.
+    /// Writes a byte length or array count if it is below 127 and fits in the spare capacity.
     #[inline(always)]
     pub(in crate::codec) fn put_short_length(&mut self, length: usize) -> bool {
         let [low, ..] = length.to_le_bytes();
@@ -99,15 +99,15 @@ impl Writer {
         }
     }
 
-    /// Writes bytes after their length, if they are short and there is room. The length takes one
-    /// byte if `flexible`, else `OLD`, which is 2 or 4.
+    /// Writes a length-prefixed byte string if it has at most 126 bytes and fits in the spare
+    /// capacity. `OLD` is the prefix size in non-flexible versions: 2 or 4.
     #[inline(always)]
     pub(in crate::codec) fn put_short<const OLD: usize>(
         &mut self,
         bytes: &[u8],
         flexible: bool,
     ) -> bool {
-        // For up to 126 bytes, the last byte of the length is its whole value.
+        // A length up to 126 fits in the prefix's last byte.
         let [length, ..] = bytes.len().to_le_bytes();
         match (flexible, OLD) {
             _ if bytes.len() >= 0x7f => false,
@@ -139,14 +139,16 @@ impl Writer {
         self.with_moved(|writer| put_any_str(writer, text))
     }
 
-    /// Same as [`put_str_in`](Self::put_str_in), if the text is short and there is room.
+    /// Fast path of [`put_str_in`](Self::put_str_in), for a short string that fits in the spare
+    /// capacity.
     #[inline(always)]
     pub(in crate::codec) fn put_str_in_room(&mut self, text: &str, flexible: bool) -> bool {
         self.put_short::<2>(text.as_bytes(), flexible)
     }
 
-    /// Same as [`put_str_in`](Self::put_str_in). Copies inline text together with the bytes after it,
-    /// which the next field overwrites, so that the copy takes two instructions instead of a call.
+    /// Same as [`put_str_in`](Self::put_str_in), for a `Text`. An inline string is written with a
+    /// fixed-size copy, which takes two instructions instead of a call. The next field overwrites
+    /// the excess bytes.
     #[inline(always)]
     pub(in crate::codec) fn put_text_in(
         &mut self,
@@ -159,7 +161,8 @@ impl Writer {
         self.put_str_in(text.as_str(), flexible)
     }
 
-    /// Same as [`put_text_in`](Self::put_text_in), if the text is inline and there is room.
+    /// Fast path of [`put_text_in`](Self::put_text_in), for an inline string that fits in the spare
+    /// capacity.
     #[inline(always)]
     pub(in crate::codec) fn put_text_in_room(&mut self, text: &Text, flexible: bool) -> bool {
         match flexible {
@@ -191,20 +194,20 @@ impl Writer {
         self.end_sized(size)
     }
 
-    /// Writes a placeholder for the size of what is written until [`end_sized`](Self::end_sized).
+    /// Writes a one-byte size placeholder, which [`end_sized`](Self::end_sized) fills in.
     #[inline(always)]
     pub(in crate::codec) fn begin_sized(&mut self) -> (usize, usize) {
         self.put_array([0]);
         self.place()
     }
 
-    /// The position after a size's placeholder, in the buffer and in the whole output.
+    /// Returns the current position in the buffer and in the whole output, for `end_sized`.
     #[inline(always)]
     pub(in crate::codec) fn place(&self) -> (usize, usize) {
         (self.buf.len(), self.written())
     }
 
-    /// Replaces the placeholder with the size of what was written since, and inserts bytes if needed.
+    /// Fills in the size placeholder, shifting the value if its size needs more than one byte.
     #[inline(always)]
     pub(in crate::codec) fn end_sized(
         &mut self,
@@ -213,7 +216,8 @@ impl Writer {
         self.end_counted(start, self.written().wrapping_sub(before))
     }
 
-    /// Replaces the placeholder byte before `start` with `count`, and inserts bytes if needed.
+    /// Replaces the placeholder byte before `start` with the uvarint `count`, shifting the later
+    /// bytes if needed.
     #[inline(always)]
     pub(in crate::codec) fn end_counted(
         &mut self,
@@ -222,7 +226,8 @@ impl Writer {
     ) -> Result<(), EncodeError> {
         let [low, ..] = count.to_le_bytes();
         if count < 0x80 {
-            // A counter may have restarted its buffer; then nobody reads this byte.
+            // A counting writer may have cleared its buffer. That is harmless, because its contents
+            // are never read.
             if let Some(place) = self.buf.get_mut(start.wrapping_sub(1)) {
                 *place = low;
             }
@@ -231,7 +236,8 @@ impl Writer {
         self.insert_count(start, count)
     }
 
-    /// Nearly every larger count takes two bytes, for which this makes one call instead of three.
+    /// Replaces the placeholder with a multi-byte `count`. The common two-byte case is handled
+    /// here, with one call instead of three.
     #[inline(never)]
     fn insert_count(&mut self, start: usize, count: usize) -> Result<(), EncodeError> {
         if count >= 0x4000 || !matches!(self.target, Target::Buffer) || !self.put_in_room(&[0]) {

@@ -1,4 +1,4 @@
-//! Methods that the derive's expansions call, for runs of fixed-width fields and for tag sections.
+//! Writer methods that generated code calls for adjacent fixed-width fields and tag sections.
 
 use bytes::Bytes;
 
@@ -11,8 +11,8 @@ use crate::tagged::TaggedFields;
 
 #[doc(hidden)]
 impl Writer {
-    /// Encodes field `index` of `schema`, which has its own flexible versions. `compact` says if this
-    /// version is one of them.
+    /// Encodes field `index` of `schema`, which overrides its message's flexible versions.
+    /// `compact` selects compact length prefixes.
     #[inline(always)]
     pub fn in_own_lengths(
         &mut self,
@@ -31,7 +31,7 @@ impl Writer {
     /// Writes the `WIDTH` bytes that `fill` puts into a block.
     #[inline(always)]
     pub fn block<const WIDTH: usize>(&mut self, fill: impl FnOnce(&mut BlockMut<'_>)) {
-        // First, so that no field occupies a register during the call that grows the buffer.
+        // Reserve first, so that no field occupies a register while the buffer grows.
         self.reserve(WIDTH);
         let mut bytes = [0; WIDTH];
         fill(&mut BlockMut::new(&mut bytes));
@@ -39,7 +39,8 @@ impl Writer {
         debug_assert!(is_put);
     }
 
-    /// Field `index` of `schema` is not in this version, which is an error unless it `is_default`.
+    /// Skips field `index` of `schema`, which this version does not have. Fails if `is_default` is
+    /// false, because the value would be lost.
     // With `&self`, rustc would prefer a method of this name in a user's trait with a blanket impl.
     #[inline(always)]
     pub fn absent(

@@ -7,9 +7,9 @@ use bytes::Bytes;
 /// Large byte strings and their positions in the buffer.
 #[derive(Default)]
 pub(crate) struct Segments {
-    /// The large bytes, each with its position in the buffer.
+    /// Each zero-copy segment, with the buffer position at which it is inserted.
     pub(crate) shared: Vec<(usize, Bytes)>,
-    /// The sum of their lengths.
+    /// The total size of `shared` in bytes.
     pub(crate) length: usize,
 }
 
@@ -22,7 +22,7 @@ impl Segments {
         self.shared.push((position, bytes.clone()));
     }
 
-    /// Interleaves the pieces with the parts of `buf` between them.
+    /// Splits `buf` at the segment positions, and returns all pieces in output order.
     pub(super) fn interleave(self, buf: Vec<u8>) -> Vec<Bytes> {
         let mut rest = Bytes::from(buf);
         let mut all = Vec::with_capacity(2 * self.shared.len() + 1);
