@@ -11,7 +11,7 @@ use crate::keys::Key;
 
 /// An error in the derive input.
 pub(crate) struct Diagnostic {
-    /// The smallest span of tokens that must change.
+    /// The tokens that the error points at.
     pub(crate) at: TokenStream,
     problem: String,
     /// Alternative fixes, most likely first.
@@ -52,7 +52,8 @@ impl Fix {
         Self::Sentence(advice.into(), Vec::new())
     }
 
-    /// Suggests the type `ty`, with a placeholder for each number type in it that Kafka does not have.
+    /// Suggests changing the type to `ty`. Number types that Kafka does not support are shown as a
+    /// placeholder.
     pub(crate) fn change_type(ty: String) -> Self {
         let is_bytes = ty.contains("Vec<u8>") || ty.contains("[u8]");
         let is_unsupported = |word: &&str| {
@@ -68,7 +69,7 @@ impl Fix {
         }
     }
 
-    /// Suggests an `Option` around the field's type, which makes the type `ty`.
+    /// Suggests wrapping the field's type in an `Option`. `ty` is the resulting type.
     pub(crate) fn wrap_in_option(ty: String) -> Self {
         Self::Sentence("wrap the type in an `Option`".to_owned(), vec![Self::ChangeType(ty)])
     }

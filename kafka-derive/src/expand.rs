@@ -1,8 +1,8 @@
 //! The third stage: generates the impls.
 //!
-//! The expansion calls the runtime, which it imports as `__kafka`, instead of
-//! containing its code: one statement for each field and direction. Its locals start with `__` too,
-//! except for the parameters that rustdoc shows.
+//! The generated code stays small by calling the runtime, which it imports as `__kafka`: each field
+//! takes one statement to encode and one to decode. Generated locals also start with `__`, except
+//! for parameters that appear in rustdoc.
 
 use proc_macro2::{Span, TokenStream};
 use quote::{quote, quote_spanned};
@@ -107,8 +107,8 @@ fn imported(impls: TokenStream, re_export: Option<&Path>) -> TokenStream {
     let import = re_export.map_or_else(
         || quote!(::kafka_wire::__private as __kafka),
         |path| {
-            // rustc reports a wrong import from its first to its last token. Other crates have a `__private`
-            // too, so this imports the module by its second name.
+            // The span makes an unresolved import point at the user's path. Import the module by
+            // its alias `__kafka_wire`, because other crates also have a `__private` module.
             let last = path.segments.last().map_or_else(Span::call_site, |last| last.ident.span());
             quote_spanned!(Span::call_site().located_at(last)=> #path::__kafka_wire as __kafka)
         },

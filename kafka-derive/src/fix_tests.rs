@@ -22,7 +22,8 @@ fn range(tokens: &impl Spanned) -> Range<usize> {
     tokens.span().byte_range()
 }
 
-/// The attributes of the innermost item, variant or field around the byte `at`, and a field's type.
+/// Returns the attributes of the innermost item, variant or field at byte offset `at`. For a field,
+/// also returns its type.
 fn owner(input: &mut DeriveInput, at: usize) -> (&mut Vec<Attribute>, Option<&mut Type>) {
     let (fields, attrs) = match &mut input.data {
         Data::Struct(data) => (Some(&mut data.fields), &mut input.attrs),
@@ -38,7 +39,7 @@ fn owner(input: &mut DeriveInput, at: usize) -> (&mut Vec<Attribute>, Option<&mu
     }
 }
 
-/// Takes the entries out of all `#[kafka(…)]`.
+/// Removes all `#[kafka(…)]` attributes and returns their entries.
 fn take_entries(attrs: &mut Vec<Attribute>) -> Vec<TokenStream> {
     let mut entries = Vec::new();
     attrs.retain(|attr| {
@@ -64,7 +65,7 @@ fn edits_of(fix: &Fix) -> &[Fix] {
     if let Fix::Sentence(_, edits) = fix { edits } else { std::slice::from_ref(fix) }
 }
 
-/// Applies the edits for the error at the bytes `at` of `source`, which `input` was parsed from.
+/// Applies `edits` to `input`, which was parsed from `source`. `at` is the error's byte range.
 fn apply(edits: &[Fix], at: &Range<usize>, source: &str, input: &mut DeriveInput) {
     let is_for_struct = matches!(edits, [Fix::Set(Key::PrivateTags, _)]);
     let (attrs, mut ty) = owner(input, if is_for_struct { usize::MAX } else { at.start });
@@ -132,7 +133,7 @@ fn each_fix_in_the_compile_fail_cases_removes_its_error() {
                 let mut fixed = input.clone();
                 apply(edits_of(fix), &range(&error.at), source, &mut fixed);
                 applied += 1;
-                // A wrong type can hide another one inside it.
+                // Fixing a type may reveal the same kind of error in its inner type.
                 let is_same = |other: &&Diagnostic| {
                     other.origin == error.origin
                         && (!matches!(fix, Fix::ChangeType(_))
@@ -149,7 +150,7 @@ fn each_fix_in_the_compile_fail_cases_removes_its_error() {
     assert!(applied > 500, "only {applied} fixes");
 }
 
-/// The edits that the errors of a declaration offer, in order.
+/// Returns all edits suggested for the declaration `source`, in order.
 fn edits(source: &str) -> Vec<Fix> {
     let errors = diagnose(&syn::parse_str(source).expect("a type"));
     errors.all().iter().flat_map(|error| &error.fixes).flat_map(edits_of).cloned().collect()

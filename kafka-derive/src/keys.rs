@@ -50,7 +50,7 @@ impl fmt::Display for Place {
 #[cfg_attr(not(test), expect(dead_code, reason = "a test compares the reference with the rows"))]
 struct Use {
     places: &'static [Place],
-    /// A plausible value; empty for a flag.
+    /// An example value; empty for a flag.
     example: &'static str,
     /// The "Applies to" column in `ATTRIBUTES.md`.
     on: &'static str,
@@ -62,7 +62,7 @@ macro_rules! keys {
         #[derive(Debug, Clone, Copy, PartialEq, Eq)]
         #[expect(clippy::enum_variant_names, reason = "the keys' own names")]
         pub(crate) enum Key {
-            /// `request`, `data` and so on.
+            /// A message kind, such as `request` or `data`.
             Kind(Kind),
             $($key,)+
         }
@@ -77,7 +77,8 @@ macro_rules! keys {
                 }
             }
 
-            /// `response` is two attributes: the kind without a value, and the response type with one.
+            /// Looks up an attribute by name. A bare `response` is the message kind, while
+            /// `response = …` names a request's response type.
             pub(crate) fn named(name: &str, has_value: bool) -> Option<Self> {
                 match name {
                     "response" if !has_value => Some(Self::Kind(Kind::Response)),
@@ -241,7 +242,7 @@ impl Key {
         self.uses().iter().all(|one| one.example.is_empty())
     }
 
-    /// Whether a struct with this attribute needs a kind.
+    /// Whether this attribute is valid only on messages, not on nested structs.
     pub(crate) fn is_for_messages(self) -> bool {
         use Key::{ApiKey, Flexible, HeaderVersions, Log};
         self.is_for_requests() || matches!(self, ApiKey | Flexible | HeaderVersions | Log)

@@ -70,7 +70,8 @@ pub fn small_kafka_message(input: proc_macro::TokenStream) -> proc_macro::TokenS
     derive(&parse_macro_input!(input as DeriveInput), Goal::CodeSize).into()
 }
 
-/// `default_goal` applies to a struct without `optimize_for`.
+/// Parses, validates and expands the input. `default_goal` applies to structs without
+/// `optimize_for`.
 fn derive(input: &DeriveInput, default_goal: Goal) -> TokenStream {
     let mut errors = Diagnostics::default();
     let item = parse::item(input, &mut errors);

@@ -17,11 +17,12 @@ pub(crate) struct Analysis {
     pub(crate) re_export: Option<Path>,
     pub(crate) output: Output,
     pub(crate) assertions: Vec<Assertion>,
-    /// Separate from `output`, so that a type with errors still gets its setters.
+    /// The setters to generate. They are separate from `output` so that a type with errors still
+    /// gets them.
     pub(crate) setters: Vec<Setter>,
 }
 
-/// A field that gets a method `with_…`.
+/// A field that gets a `with_…` setter.
 pub(crate) struct Setter {
     pub(crate) vis: Visibility,
     pub(crate) ident: Ident,
@@ -46,19 +47,19 @@ pub(crate) struct Stubs {
     pub(crate) std_traits: bool,
 }
 
-/// How other code uses a type.
+/// How other code may use a type, which determines the stub impls that it needs.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Role {
-    /// As the type of a field.
+    /// A field type.
     Field,
-    /// As a field that is encoded as this integer.
+    /// A field type that is encoded as this integer.
     Integer(Int),
     Message(Kind),
-    /// As a field, or as a message of any kind.
+    /// Unknown because of an error: a field type or any kind of message.
     AnyMessage,
     Requests,
     Records,
-    /// As a field, or as an enum of requests or records.
+    /// Unknown because of an error: a field type, a request enum or a record enum.
     AnyEnum,
 }
 
@@ -73,7 +74,7 @@ pub(crate) struct Assertion {
     pub(crate) on: TokenStream,
 }
 
-/// The whole input.
+/// The validated struct or enum.
 pub(crate) struct Model {
     pub(crate) ident: Ident,
     pub(crate) generics: Generics,
@@ -89,11 +90,11 @@ pub(crate) struct Model {
 /// What a struct's generated code is optimized for.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Goal {
-    /// Straight-line code for flexible versions, in addition to the field walk.
+    /// Adds an inlined fast path for flexible versions to the code that `CodeSize` generates.
     Speed,
-    /// Only the field walk, which makes one runtime call per field.
+    /// Generates only compact code that makes one runtime call per field.
     CodeSize,
-    /// `CodeSize` in a crate with debug assertions, and `Speed` in any other.
+    /// `CodeSize` if debug assertions are enabled, and `Speed` otherwise.
     SpeedInRelease,
 }
 
@@ -133,7 +134,7 @@ pub(crate) struct Message {
     pub(crate) listeners: Vec<Listener>,
     pub(crate) latest_version_unstable: bool,
     pub(crate) log: Option<String>,
-    /// Empty if they follow from the flexible versions.
+    /// Explicit header versions; empty if they are derived from the flexible versions.
     pub(crate) header_versions: Vec<HeaderVersion>,
 }
 
@@ -146,16 +147,16 @@ pub(crate) struct Field {
     pub(crate) is_nullable: bool,
     /// Whether the field has `nullable = empty`.
     pub(crate) null_as_empty: bool,
-    /// What the outermost `Option` means, if not null.
+    /// Set if the outermost `Option` comes from `optional` or `none` and so does not mean null.
     pub(crate) absence: Option<Absence>,
     pub(crate) adapter: Option<Adapter>,
     pub(crate) versions: Versions,
     pub(crate) tag: Option<u32>,
-    /// Empty if the field has no tag.
+    /// The versions in which the field is tagged; empty if it has no tag.
     pub(crate) tagged_versions: Versions,
-    /// Whether `tagged_versions` is written out.
+    /// Whether the `tagged_versions` attribute was given explicitly.
     pub(crate) has_tagged_versions: bool,
-    /// Empty unless `is_nullable` or `null_as_empty` is set.
+    /// The versions that allow null; empty unless `is_nullable` or `null_as_empty` is set.
     pub(crate) nullable_versions: Versions,
     pub(crate) flexible_versions: Option<Versions>,
     pub(crate) default: Option<FieldDefault>,
@@ -166,22 +167,23 @@ pub(crate) struct Field {
 }
 
 impl Field {
-    /// Whether the Rust value is not the value on the wire.
+    /// Whether the field needs a conversion between its Rust value and its wire value.
     pub(crate) fn is_converted(&self) -> bool {
         self.absence.is_some() || self.adapter.is_some()
     }
 }
 
-/// The meaning of a `None` that is not null.
+/// What `None` means in a field with `optional` or `none`.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Absence {
-    /// `optional`: the bytes do not contain the field.
+    /// With `optional`, `None` means that the field is absent from the encoded message.
     Optional,
-    /// `none = …`: the field has its default, or the bytes do not contain it.
+    /// With `none = …`, `None` means that the field has the sentinel value or is absent.
     Sentinel,
 }
 
-/// `with = by` on a field whose type, without its `Option`s, is `of`.
+/// A field's `with = …` attribute. `by` is the adapter, and `of` is the field's type without its
+/// `Option`s.
 pub(crate) struct Adapter {
     pub(crate) by: Type,
     pub(crate) of: Type,
@@ -201,7 +203,7 @@ pub(crate) enum DefaultLiteral {
     Int(i128),
     Float(f64),
     Text(String),
-    /// `ErrorCode::NONE` or `State::Stable`. Only rustc knows its number.
+    /// A constant or variant, such as `ErrorCode::NONE`, which only rustc can evaluate.
     Named(Path),
 }
 
@@ -221,12 +223,12 @@ impl DefaultLiteral {
     }
 }
 
-/// `struct BrokerId(i32);`
+/// A newtype, such as `struct BrokerId(i32);`.
 pub(crate) struct Newtype {
     pub(crate) ty: Type,
 }
 
-/// `#[repr(i8)] enum State { Empty = 0, #[kafka(fallback)] Other(i8) }`
+/// An integer enum, such as `#[repr(i8)] enum State { Empty = 0, #[kafka(fallback)] Other(i8) }`.
 pub(crate) struct Enum {
     /// The integer type in `repr`, which Kafka must support.
     pub(crate) repr: Ident,
@@ -234,7 +236,7 @@ pub(crate) struct Enum {
     pub(crate) fallback: Ident,
 }
 
-/// `#[kafka(requests)] enum Request { Fetch(FetchRequest), #[kafka(fallback)] Other(RequestFrame) }`
+/// A `#[kafka(requests)]` enum, with variants such as `Fetch(FetchRequest)`.
 pub(crate) struct Requests {
     pub(crate) variants: Vec<RequestVariant>,
     pub(crate) fallback: Option<Ident>,
@@ -255,13 +257,13 @@ pub(crate) struct RequestVariant {
     pub(crate) expects_dead_code: bool,
 }
 
-/// `#[kafka(records)] enum Record { Topic(TopicRecord), #[kafka(fallback)] Other(MetadataRecord) }`,
-/// or with a key and a value in each variant.
+/// A `#[kafka(records)]` enum. Its variants hold either a metadata record, as in
+/// `Topic(TopicRecord)`, or a coordinator key and value.
 pub(crate) struct Records {
     pub(crate) framing: Framing,
     pub(crate) variants: Vec<RecordVariant>,
     pub(crate) fallback: Option<Ident>,
-    /// Whether variants are missing because of reported mistakes.
+    /// Whether variants may have been omitted because of errors.
     pub(crate) is_partial: bool,
 }
 

@@ -46,7 +46,7 @@ pub(crate) struct Variant<'a> {
 }
 
 impl<'a> Variant<'a> {
-    /// The types in `Name(A, B)`; none for a variant with named fields.
+    /// The field types of a tuple variant; empty for a variant with named fields.
     pub(crate) fn tuple(&self) -> Vec<&'a Type> {
         self.fields.iter().filter(|field| field.ident.is_none()).map(|field| field.ty).collect()
     }

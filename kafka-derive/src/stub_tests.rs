@@ -11,7 +11,7 @@ mod seeded;
 
 use seeded::Random;
 
-/// Spellings that can be right, although they look as if they left out a lifetime.
+/// Types that may be valid even though they appear to be missing a lifetime.
 const OWN_TYPES: &[&str] = &[
     "self::IntArray",
     "IntArray",
@@ -75,7 +75,8 @@ impl Random {
         self.pick(CONTAINERS).replace('#', self.pick(types))
     }
 
-    /// One to three fields or variants. In `form`, `N` stands for the name and `T` for the type.
+    /// Generates one to three random fields or variants from the template `form`, where `N` is the
+    /// name and `T` the type.
     fn members(&mut self, form: &str) -> String {
         let count = self.pick(&[1, 2, 3]);
         let member = |_| {
@@ -101,7 +102,8 @@ impl Random {
     }
 }
 
-/// Returns whether the derive accepts the item, and checks that it then leaves nothing out.
+/// Returns whether the derive accepts the item. If it does, asserts that the output covers every
+/// field or variant.
 fn is_accepted(source: &str) -> bool {
     let input: DeriveInput = syn::parse_str(source).expect(source);
     let mut errors = Diagnostics::default();

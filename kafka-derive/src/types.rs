@@ -11,8 +11,8 @@ mod tagged_fields;
 
 pub(crate) use tagged_fields::{holds_tagged_fields, is_tagged_fields, is_value, shared};
 
-/// A type, by the last segment of its path. Anything else is [`Kind::Other`]: a struct, a tuple
-/// struct, an enum or a type parameter, which only rustc can tell apart.
+/// A type's category, recognized from the last segment of its path. User-defined types and type
+/// parameters are [`Kind::Other`], because only rustc can resolve them.
 #[derive(Clone, Copy)]
 pub(crate) enum Kind<'t> {
     Bool,
@@ -44,8 +44,8 @@ pub(crate) fn classify(ty: &Type) -> Kind<'_> {
     }
 }
 
-/// Whether the spelling identifies the type: it is one of Kafka's types other than a struct, or an
-/// array of one.
+/// Whether the macro can identify the type by name: a built-in scalar, string or bytes type, or an
+/// array of them.
 pub(crate) fn is_known(ty: &Type) -> bool {
     match classify(ty) {
         // A path can lead to the user's own type with the same name.
@@ -56,7 +56,8 @@ pub(crate) fn is_known(ty: &Type) -> bool {
     }
 }
 
-/// Whether the path leads into a module, not into a crate that defines one of these types.
+/// Whether the type has a qualified path that does not start with a known crate such as `std` or
+/// `bytes`.
 fn is_behind_a_path(ty: &Type) -> bool {
     let Type::Path(ty) = bare(ty) else { return false };
     let mut segments = ty.path.segments.iter();
@@ -75,7 +76,7 @@ pub(crate) fn bare(ty: &Type) -> &Type {
     }
 }
 
-/// The type in its usual spelling: `Vec<&'a str>`.
+/// Formats the type with conventional spacing, as in `Vec<&'a str>`.
 pub(crate) fn spelled(ty: &Type) -> String {
     let mut text = String::new();
     spell(bare(ty).to_token_stream(), &mut text);
@@ -136,7 +137,7 @@ impl Int {
         Self::all().filter(|int| int.rust().starts_with(['i', 'u']))
     }
 
-    /// The integer with this name in Rust.
+    /// Looks up an integer type by its Rust name.
     pub(crate) fn named(name: &str) -> Option<Self> {
         Self::all().find(|int| int.rust() == name)
     }
@@ -162,7 +163,7 @@ impl Int {
         low.into()..=high.into()
     }
 
-    /// The row in the table of Kafka's types.
+    /// The corresponding Kafka type.
     fn primitive(self) -> Primitive {
         self.0
     }
@@ -304,7 +305,7 @@ pub(crate) fn static_lifetime(ty: &Type) -> Option<Lifetime> {
     Some(Lifetime { apostrophe: ident.span(), ident })
 }
 
-/// The number of lifetimes, and the types, between the angle brackets.
+/// Returns the segment's lifetime argument count and its type arguments.
 pub(crate) fn arguments(segment: &PathSegment) -> (usize, Vec<&Type>) {
     let PathArguments::AngleBracketed(brackets) = &segment.arguments else {
         return (0, Vec::new());
@@ -342,7 +343,8 @@ pub(crate) fn ends_in(ty: &Type, name: &str) -> bool {
     last.is_some_and(|segment| segment.ident == name)
 }
 
-/// Replaces the ending of the type's name: `FooResponse` for `FooRequest`.
+/// Replaces the suffix `from` of the type's name with `to`, for example to turn `FooRequest` into
+/// `FooResponse`.
 pub(crate) fn renamed(ty: &Type, from: &str, to: &str) -> Option<String> {
     let Type::Path(path) = bare(ty) else { return None };
     let name = path.path.segments.last()?.ident.to_string();

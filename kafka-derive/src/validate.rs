@@ -123,7 +123,7 @@ fn check_enum(item: &Item<'_>, errors: &mut Diagnostics) -> Body {
     }
 }
 
-/// The model of a type without mistakes.
+/// Parses and validates `declaration`. Panics if it has errors.
 #[cfg(test)]
 pub(crate) fn model_of(declaration: &str) -> Model {
     let input = syn::parse_str(declaration).expect("a type");

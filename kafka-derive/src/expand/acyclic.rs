@@ -1,8 +1,8 @@
-//! Proof that a type does not contain itself.
+//! Compile-time check that a type is not recursive.
 //!
-//! Each type with the derive is `DoesNotContainItself` if the types of its fields are. A cycle overflows rustc's
-//! trait solver, which reports it at the field. This happens before rustc evaluates the schemas;
-//! there, it would report the same cycle in terms of compiler internals.
+//! A derived type implements `DoesNotContainItself` if all its field types do. A cycle overflows
+//! rustc's trait solver, which reports the error at the field. Without this check, rustc would find
+//! the cycle while evaluating the schemas, and describe it in terms of compiler internals.
 
 use std::collections::BTreeSet;
 
@@ -14,14 +14,14 @@ use syn::{Lifetime, Type};
 use super::generics::Impl;
 use crate::types::{Kind, arguments, bare, classify};
 
-/// The proof for a type that holds values of `types`. Types with type parameters are left out: the
-/// argument is only known where the generic type is used, so the proof is made there.
+/// Generates the `DoesNotContainItself` impl for a type whose fields have the given `types`. Field
+/// types that use a generic parameter are skipped, and checked where the type is instantiated.
 pub(super) fn expand<'t>(
     impls: &Impl,
     is_message: bool,
     types: impl IntoIterator<Item = &'t Type>,
 ) -> TokenStream {
-    // One proof for each type: rustc cannot choose between two equal bounds.
+    // Deduplicate the types, because two identical bounds are ambiguous for rustc.
     let mut seen = BTreeSet::new();
     let types = types.into_iter().filter_map(nested).filter(|ty| !impls.has_params(ty));
     let types: Vec<_> = types.filter(|ty| seen.insert(ty.to_token_stream().to_string())).collect();
@@ -48,12 +48,13 @@ pub(super) fn expand<'t>(
     quote!(#heads where #predicates #(#bounds)* {})
 }
 
-/// The part of a proof that is about one field.
+/// Generates the `DoesNotContainItself` bounds for one field.
 struct Proof<'p> {
     impls: &'p Impl,
     /// The type inside the field's arrays, boxes and options. rustc reports a cycle there.
     field: &'p Type,
-    /// `None` unless the field is in a message.
+    /// The lifetime that defers the bounds to where the impl is used; `None` unless the field
+    /// belongs to a message.
     through: Option<&'p Lifetime>,
 }
 
@@ -70,7 +71,8 @@ impl Proof<'_> {
         [self.bound(&inside, &all)].into_iter().chain(of_arguments).collect()
     }
 
-    /// Requires the proof for `inside`, if `all` of these types have the derive.
+    /// Generates the bound that `inside` is not recursive. It applies only if every type in `all`
+    /// uses the derive.
     fn bound(&self, inside: &TokenStream, all: &[&TokenStream]) -> TokenStream {
         // The names of types keep their spans, so that rustc reports an unknown one only once.
         let span = self.field.span();
@@ -83,9 +85,9 @@ impl Proof<'_> {
         let Some(through) = self.through else {
             return quote_spanned!(span=> #derived: __kafka::#acyclic,);
         };
-        // A type that nests a message also requires this of the message's fields. The message itself only
-        // requires that its fields do not contain the message, because they can contain a cycle that does
-        // not include it.
+        // For a message, the full check of the fields is deferred to the types that nest the
+        // message. The message itself checks only for direct recursion, because its fields may
+        // contain a cycle that it is not part of.
         let own = self.impls.statically(&self.impls.ty);
         let same = nested_if(quote_spanned!(span=> __kafka::Known::<(#own, #inside)>::IS_SAME));
         let same =
@@ -94,7 +96,7 @@ impl Proof<'_> {
     }
 }
 
-/// The type inside arrays, boxes and options, if it may have the derive.
+/// Unwraps arrays, boxes and options, and returns the inner type if it may be a derived type.
 fn nested(ty: &Type) -> Option<&Type> {
     match classify(ty) {
         Kind::Array(inner) | Kind::Box(inner) | Kind::Option(inner) => nested(inner),

@@ -1,4 +1,5 @@
-//! Runs of fields that are read and written with a single bounds check.
+//! Groups adjacent fixed-width fields into runs, which are read and written with a single bounds
+//! check.
 
 use proc_macro2::TokenStream;
 use quote::{format_ident, quote};
@@ -6,10 +7,11 @@ use quote::{format_ident, quote};
 use super::context::{Context, FieldPlan, Form, Width};
 use super::presence::Presence;
 
-/// The maximum number of fields that one call of the walk reads or writes.
+/// The maximum number of fields that the field walk passes to one runtime call.
 const MOST_IN_CALL: usize = 5;
 
-/// Adjacent positional fields that may all have a fixed width, or else one field.
+/// A group of adjacent untagged fields that may all be fixed-width. Any other field forms a run by
+/// itself.
 pub(super) struct Run<'p, 'm> {
     pub(super) fields: Vec<&'p FieldPlan<'m>>,
     /// The versions that contain all fields in the run.
@@ -17,8 +19,10 @@ pub(super) struct Run<'p, 'm> {
 }
 
 impl<'p, 'm> Run<'p, 'm> {
-    /// The positional fields, in order. In the walk, the fields of a run exist in the same versions. In
-    /// straight-line code, it is enough that all of them exist from some version on.
+    /// Splits the untagged fields into runs, in wire order.
+    ///
+    /// For `Form::Walk`, the fields of a run must exist in the same versions. For `Form::Straight`,
+    /// they may start in different versions if they all exist in the newest one.
     pub(super) fn all(context: &'p Context<'m>, form: Form) -> Vec<Self> {
         let mut runs: Vec<Self> = Vec::new();
         for planned in context.fields.iter().filter(|p| p.positional != Presence::Never) {
@@ -50,7 +54,8 @@ impl<'p, 'm> Run<'p, 'm> {
         }
     }
 
-    /// The statements of the walk, which calls `method` with a `reference` to a single field.
+    /// Generates the field-walk statements for this run. `reference` is `&` or `&mut`, and `method`
+    /// is the runtime function to call if the run has only one field.
     pub(super) fn walk(&self, method: &str, reference: &TokenStream) -> TokenStream {
         let calls = self.fields.len().div_ceil(MOST_IN_CALL);
         let call = |fields: &[&FieldPlan<'_>]| {
@@ -72,8 +77,9 @@ impl<'p, 'm> Run<'p, 'm> {
         self.fields.chunks(self.fields.len().div_ceil(calls)).map(call).collect()
     }
 
-    /// Generates straight-line code. It uses `block`, which receives the total width, unless rustc
-    /// finds a variable-width field. In that case it uses `single` for each field.
+    /// Generates straight-line code for this run. `block` takes the total width and handles all
+    /// fields together. `single` handles one field, and is the fallback if a field turns out to be
+    /// variable-width.
     pub(super) fn block(
         &self,
         block: impl FnOnce(TokenStream) -> TokenStream,
@@ -91,7 +97,8 @@ impl<'p, 'm> Run<'p, 'm> {
     }
 }
 
-/// The width of a field as a constant, which is 0 if it has no fixed one.
+/// Generates a const expression for the field's width in bytes, which is 0 for a variable-width
+/// type.
 pub(super) fn width(planned: &FieldPlan<'_>) -> TokenStream {
     if let Width::Bytes(bytes) = planned.width {
         return quote!(#bytes);

@@ -1,4 +1,4 @@
-//! The call that reads or writes one field, inside its conversion if it has one.
+//! Generates the runtime call that reads or writes one field, including any value conversion.
 
 use proc_macro2::TokenStream;
 use quote::quote;
@@ -48,7 +48,8 @@ impl FieldPlan<'_> {
         quote!(#conversion.#method(#place, __cursor, #index, |__wire, __cursor| #call);)
     }
 
-    /// The `Result` of decoding the field in straight-line code.
+    /// Generates the expression that decodes the field in straight-line code. It evaluates to a
+    /// `Result`.
     pub(super) fn decode(&self) -> TokenStream {
         let arguments = self.arguments(Form::Straight);
         let index = self.number();
@@ -70,7 +71,8 @@ impl FieldPlan<'_> {
         }
     }
 
-    /// The `Result` of encoding the field in straight-line code.
+    /// Generates the expression that encodes the field in straight-line code. It evaluates to a
+    /// `Result`.
     pub(super) fn encode(&self) -> TokenStream {
         let encode = self.item("encode");
         let arguments = self.arguments(Form::Straight);

@@ -6,7 +6,7 @@ use quote::quote;
 use super::generics::Impl;
 use super::spans::as_written;
 
-/// The impl of `Default`. It is inlined so that an array can create its elements in place.
+/// Generates the `Default` impl. It is inlined so that array elements can be constructed in place.
 pub(super) fn default(impls: &Impl, bounds: &[TokenStream], value: &TokenStream) -> TokenStream {
     let default = quote!(#[inline] fn default() -> Self { #value });
     impls.plain(quote!(::core::default::Default), bounds, default)
@@ -15,16 +15,16 @@ pub(super) fn default(impls: &Impl, bounds: &[TokenStream], value: &TokenStream)
 /// The bodies of the required items of `Codec`. They can use `reader` and `writer`.
 pub(super) struct Codec {
     pub(super) ty: TokenStream,
-    /// The inline attribute for the three methods.
+    /// The `#[inline]` attribute to put on `decode`, `encode` and `is_default`.
     pub(super) inline: TokenStream,
     pub(super) decode: TokenStream,
     pub(super) encode: TokenStream,
-    /// The pattern of the parameter, and the body.
+    /// The pattern for the `default` parameter of `is_default`, followed by the method's body.
     pub(super) is_default: (TokenStream, TokenStream),
 }
 
 impl Codec {
-    /// The impl, with `more` items.
+    /// Generates the `Codec` impl. `more` holds any additional associated items.
     pub(super) fn expand(
         self,
         impls: &Impl,
@@ -53,8 +53,8 @@ impl Codec {
     }
 }
 
-/// Generates a `Nullable` impl with an unsatisfiable bound, which gives a number a custom error
-/// message. The bound names the type, so that the error does too.
+/// Generates a `Nullable` impl with an unsatisfiable bound, so that putting a numeric type in an
+/// `Option` produces a custom error that names the type.
 pub(super) fn never_null(impls: &Impl, span: Span) -> TokenStream {
     let Impl { ty, de, .. } = impls;
     let bound = quote!(__kafka::Misplaced<#de, #ty>: __kafka::NumberInOption<#ty>);
@@ -63,8 +63,9 @@ pub(super) fn never_null(impls: &Impl, span: Span) -> TokenStream {
     quote!(use __kafka::Nullable as __Nullable; #nullable)
 }
 
-/// The function that turns a named default into its number, which `number` computes from `self`. It is
-/// inherent, because a constant cannot call a trait's method.
+/// Generates the `const fn` that converts a default such as `State::Stable` to its wire value.
+/// `number` is the function's body. The method is inherent because constants cannot call trait
+/// methods.
 pub(super) fn named_defaults(impls: &Impl, number: &TokenStream) -> Option<TokenStream> {
     let ty = &impls.ty;
     (impls.is_one_type() && !impls.has_lifetimes()).then(|| quote! {

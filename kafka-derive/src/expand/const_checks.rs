@@ -24,7 +24,8 @@ pub(super) fn evaluated(checks: impl IntoIterator<Item = TokenStream>) -> TokenS
     checks.into_iter().map(|check| quote!(const _: () = #check;)).collect()
 }
 
-/// The checks of the fields of `schema`, a message schema.
+/// Generates a const check for each field that needs one. `schema` is an expression for the message
+/// schema.
 pub(super) fn field_checks(context: &Context<'_>, schema: &TokenStream) -> Vec<TokenStream> {
     let fields = context.fields.iter();
     let fields = fields.filter(|planned| context.shape.has_versions && may_be_wrong(planned));
@@ -35,14 +36,15 @@ pub(super) fn field_checks(context: &Context<'_>, schema: &TokenStream) -> Vec<T
     fields.map(check).collect()
 }
 
-/// The check that the request `own` matches its response.
+/// Generates the const check that the request type `own` matches its response type.
 pub(super) fn pair_check(context: &Context<'_>, own: &TokenStream) -> Option<TokenStream> {
     let response = context.shape.message.as_ref()?.response.as_ref()?;
     Some(at(quote!(__kafka::check_pair::<#own>()), response.span()))
 }
 
-/// Whether the field may break rules that the macro cannot check: it does not know the type, or the
-/// field has a tag or flexible versions, which depend on the types that use the struct.
+/// Whether the field needs a const check because the macro cannot fully validate it. That is the
+/// case for user-defined types, and for tags and flexible versions, whose validity depends on the
+/// enclosing message.
 fn may_be_wrong(planned: &FieldPlan<'_>) -> bool {
     let field = planned.field;
     !matches!(planned.width, Width::Bytes(_))
@@ -52,12 +54,13 @@ fn may_be_wrong(planned: &FieldPlan<'_>) -> bool {
             || field.entity.is_some() && may_be_ones_own(innermost(&field.inner)))
 }
 
-/// Whether a user-defined type may have this name.
+/// Whether `ty` has a built-in name, such as `Bytes`, that a user-defined type might shadow.
 fn may_be_ones_own(ty: &Type) -> bool {
     ["Bytes", "Records", "String", "Uuid"].iter().any(|name| types::is_named(ty, name))
 }
 
-/// Checks a default against the field's type, if the macro does not know that type.
+/// Generates const checks for the defaults and `Box`es of fields whose types the macro cannot
+/// resolve.
 pub(super) fn default_checks(context: &Context<'_>) -> TokenStream {
     if !context.impls.is_one_type() {
         return TokenStream::new();
@@ -71,8 +74,8 @@ pub(super) fn default_checks(context: &Context<'_>) -> TokenStream {
     evaluated(defaults_of(context, &schema).into_iter().chain(boxes))
 }
 
-/// Checks that a `Box` in the type of a field holds a struct, if the macro does not know that type.
-/// `schema` is the field's type in the schema.
+/// Generates a const check that a boxed user-defined type is a struct. `schema` is an expression
+/// for the field's `FieldType`.
 pub(super) fn box_check(ty: &Type, schema: &TokenStream) -> Option<TokenStream> {
     let (boxed, inner) = match classify(ty) {
         types::Kind::Array(element) => return box_check(element, schema),
@@ -85,7 +88,7 @@ pub(super) fn box_check(ty: &Type, schema: &TokenStream) -> Option<TokenStream> 
     let inner = types::spelled(inner);
     let text =
         format!("only a struct can be boxed, and `{inner}` is not a struct; remove the `Box`");
-    // A panic in a macro would be reported in that macro.
+    // Use `expect`, because rustc would report a `panic!` inside that macro instead of at the type.
     let check = quote!(::core::option::Option::expect);
     let arguments = quote! {
         (
@@ -104,7 +107,8 @@ pub(super) fn box_check(ty: &Type, schema: &TokenStream) -> Option<TokenStream> 
     Some(quote!(#check #arguments))
 }
 
-/// The checks of the defaults in `schema`, a struct schema.
+/// Generates const checks that each default fits its field's type. `schema` is an expression for
+/// the struct schema.
 pub(super) fn defaults_of(context: &Context<'_>, schema: &TokenStream) -> Vec<TokenStream> {
     let check = |planned: &FieldPlan<'_>| {
         let default = planned.field.default.as_ref()?;
@@ -122,7 +126,7 @@ pub(super) fn defaults_of(context: &Context<'_>, schema: &TokenStream) -> Vec<To
                 " (for this field, write `none` instead of `default`, with the value that peers send for `None`)"
                     .to_owned()
             }
-            // Another argument of the generic type may need another default.
+            // The default may be valid for one type argument and invalid for another.
             (true, _) if field.adapter.is_none() && context.impls.has_params(&field.inner) => {
                 format!(", or remove `default` (it must fit every `{written}`)")
             }
@@ -136,7 +140,7 @@ pub(super) fn defaults_of(context: &Context<'_>, schema: &TokenStream) -> Vec<To
     context.fields.iter().filter_map(check).collect()
 }
 
-/// The type inside boxes and arrays.
+/// Unwraps all boxes and arrays around a type.
 fn innermost(ty: &Type) -> &Type {
     match classify(ty) {
         types::Kind::Array(inner) | types::Kind::Box(inner) => innermost(inner),

@@ -21,11 +21,12 @@ pub(super) struct Context<'m> {
 /// The kind of generated function that a statement belongs to.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Form {
-    /// The walk over the positional fields, for any version.
+    /// The field walk: compact code that handles any version by calling the runtime for each
+    /// untagged field.
     Walk,
-    /// The walk over a tag section.
+    /// The field walk for tagged fields.
     Tagged,
-    /// Straight-line code, for flexible versions.
+    /// Straight-line code: the inlined fast path for flexible versions.
     Straight,
 }
 
@@ -34,21 +35,22 @@ pub(super) struct FieldPlan<'m> {
     pub(super) index: usize,
     pub(super) field: &'m Field,
     qualified: Qualified,
-    /// With `nullable = empty`, the nullable form of the type, which decoding uses.
+    /// For a field with `nullable = empty`, the `OptionalField` path used to decode it.
     pub(super) or_null: Option<Qualified>,
     has_codec: bool,
     /// Whether the type on the wire mentions a type parameter.
     pub(super) is_generic: bool,
-    /// The adapter and the type that it converts, as the impls name them.
+    /// The adapter type and the Rust type that it converts, with the impl's lifetime substituted.
     pub(super) adapter: Option<(TokenStream, TokenStream)>,
-    /// The type on the wire as the impls name it, in its `Option` if it can be null.
+    /// The wire type with the impl's lifetime substituted, wrapped in `Option` if the field is
+    /// nullable.
     pub(super) wire: TokenStream,
     pub(super) width: Width,
     pub(super) existing: Presence,
     pub(super) positional: Presence,
     pub(super) tagged: Presence,
     pub(super) nullable: Presence,
-    /// The versions with compact lengths, if the field declares its own.
+    /// The versions that use compact lengths, if the field overrides them with `flexible`.
     pub(super) own_lengths: Option<Presence>,
 }
 
@@ -56,7 +58,8 @@ pub(super) struct FieldPlan<'m> {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Width {
     Bytes(usize),
-    /// Only rustc knows: a tuple struct, an enum, a struct, or a UUID, which several crates define.
+    /// The name does not determine the width. This covers user-defined types, and `Uuid`, which
+    /// several crates define.
     Unknown,
     Variable,
 }
@@ -102,8 +105,10 @@ impl<'m> Context<'m> {
         Self { model, shape, impls, fields, section }
     }
 
-    /// Whether the struct has straight-line code. For a field with its own flexible versions, that code
-    /// calls the public codec, which does not know in which versions the field can be null.
+    /// Whether to generate the straight-line fast path for this struct.
+    ///
+    /// A field that overrides `flexible` can rule it out: the fast path would use the public codec
+    /// for that field, which does not know the field's nullable versions.
     pub(super) fn is_straight(&self) -> bool {
         let is_simple = |field: &Field| {
             types::is_known(&field.inner)
@@ -126,7 +131,7 @@ impl<'m> Context<'m> {
             .then(|| quote!(#[cfg(not(debug_assertions))]))
     }
 
-    /// Declares the locals that the statements of a function may use.
+    /// Generates the `__version` and `__schema` locals, if the function needs them.
     pub(super) fn locals(&self, form: Form) -> TokenStream {
         let varies = |p: &FieldPlan<'_>| {
             let mut all =
@@ -140,7 +145,8 @@ impl<'m> Context<'m> {
         quote!(#version #schema)
     }
 
-    /// An item of `TagSection`, for the field that keeps unknown tagged fields or its substitute.
+    /// Returns the path to a `TagSection` item for the type that stores unknown tagged fields. That
+    /// type is `()` if the struct discards them.
     pub(super) fn section(&self, item: &str) -> TokenStream {
         self.section.item(item)
     }
@@ -156,7 +162,8 @@ impl<'m> Context<'m> {
         self.kept().map_or_else(|| quote!(()), |ident| quote!(self.#ident))
     }
 
-    /// A struct expression with the `value` of each field. Without `kept`, it has no unknown tagged fields.
+    /// Generates a `Self { … }` expression, calling `value` for each field. `kept` is the
+    /// expression for the unknown tagged fields, which are empty by default.
     pub(super) fn construct(
         &self,
         value: impl Fn(&FieldPlan<'_>) -> TokenStream,
@@ -176,15 +183,16 @@ impl<'m> Context<'m> {
         quote!(Self { #(#idents: #values,)* #(#skipped,)* #kept })
     }
 
-    /// The bounds that skipped fields with type parameters need for the traits `of`.
+    /// Generates a `Type: of` bound for each skipped field with a generic type.
     pub(super) fn skipped_bounds(&self, of: &TokenStream) -> Vec<TokenStream> {
         let types = self.shape.skipped.iter().map(|(_, ty)| ty);
         let generic = types.filter(|ty| self.impls.has_params(ty)).map(|ty| self.impls.ty(ty));
         generic.map(|ty| quote!(#ty: #of)).collect()
     }
 
-    /// The inline attribute of straight-line code; `small` for a message that is one block. The code of
-    /// a nested struct is compiled only inside the loops over arrays of it.
+    /// Chooses the inline attribute for straight-line code. `small` is used for a message without
+    /// variable-width fields. Nested structs are always inlined, so their code exists only inside
+    /// array loops.
     pub(super) fn inline_straight(&self, small: TokenStream) -> TokenStream {
         match &self.shape.message {
             Some(message) if message.kind == Kind::Header => quote!(#[inline]),
@@ -203,7 +211,7 @@ impl<'m> Context<'m> {
         }
     }
 
-    /// The fields that are tagged in some version, by tag.
+    /// The fields that are tagged in at least one version, sorted by tag.
     pub(super) fn tagged(&self) -> Vec<&FieldPlan<'m>> {
         let mut tagged: Vec<_> =
             self.fields.iter().filter(|planned| planned.tagged != Presence::Never).collect();
@@ -239,7 +247,8 @@ impl<'m> Context<'m> {
                 .extend(self.skipped_bounds(&quote!(::core::fmt::Debug + ::core::cmp::PartialEq)));
         }
 
-        // One for each type: rustc cannot choose between two that differ only in their lifetime.
+        // Emit one bound per type, because bounds that differ only in their lifetime are ambiguous
+        // for rustc.
         let mut seen: Vec<String> = Vec::new();
         for planned in &generic {
             let inner = self.impls.ty(&planned.field.inner);
@@ -272,12 +281,12 @@ impl FieldPlan<'_> {
         !matches!(default, None | Some(DefaultLiteral::Null | DefaultLiteral::Empty))
     }
 
-    /// The bound that a field with type parameters needs for its adapter.
+    /// Generates the `Adapter` bound for a generic field with an adapter.
     pub(super) fn adapter_bound(&self) -> Option<TokenStream> {
         self.adapter.as_ref().map(|(by, of)| quote!(#by: __kafka::Adapter<#of>))
     }
 
-    /// The functions of the field's adapter, as arguments.
+    /// Generates the adapter's `from_wire`, `to_wire` and `placeholder` paths as an argument list.
     pub(super) fn adapter_functions(&self) -> Option<TokenStream> {
         let (by, of) = self.adapter.as_ref()?;
         let functions =
@@ -296,17 +305,18 @@ impl FieldPlan<'_> {
         self.width == Width::Unknown && matches!(classify(&self.field.inner), types::Kind::Uuid)
     }
 
-    /// The field's index, which errors contain.
+    /// The field's index as a literal, which the runtime uses to name the field in errors.
     pub(super) fn number(&self) -> Literal {
         Literal::u16_unsuffixed(u16::try_from(self.index).unwrap_or(u16::MAX))
     }
 
-    /// The local that holds the field.
+    /// The name of the generated local variable for this field.
     pub(super) fn local(&self) -> Ident {
         format_ident!("__field_{}", self.index)
     }
 
-    /// An item of `Field` or `OptionalField`, for the field's type.
+    /// Returns the path to the associated item `name` in the field type's `Field` or
+    /// `OptionalField` impl.
     pub(super) fn item(&self, name: &str) -> TokenStream {
         // The type is inferred from the arguments or result, and rustc checks the shorter path
         // faster.

@@ -1,4 +1,4 @@
-//! Decodes the positional fields of a struct.
+//! Generates the code that decodes a struct's untagged fields.
 
 use proc_macro2::TokenStream;
 use quote::{ToTokens, quote};
@@ -8,7 +8,8 @@ use super::context::{Context, FieldPlan, Form};
 use super::default;
 use super::presence::Presence;
 
-/// The walk: a call for each field or run, guarded by the versions that have it. It decodes in place.
+/// Generates `read`, which decodes any version in place. It makes one runtime call per field or run
+/// of fields, behind a version check.
 pub(super) fn walk(context: &Context<'_>) -> TokenStream {
     let de = &context.impls.de;
     let inline = context.inline();
@@ -30,7 +31,8 @@ pub(super) fn walk(context: &Context<'_>) -> TokenStream {
     }
 }
 
-/// Straight-line code for flexible versions. It decodes by value, with few calls to out-of-line code.
+/// Generates `decode`, the fast path for flexible versions. It returns the struct by value and
+/// inlines most of the work.
 pub(super) fn straight(context: &Context<'_>) -> TokenStream {
     let de = &context.impls.de;
     let locals = context.locals(Form::Straight);
@@ -53,8 +55,9 @@ pub(super) fn straight(context: &Context<'_>) -> TokenStream {
     }
 }
 
-/// Reads the tag section before it builds the struct. The section is nearly always empty, and then the
-/// struct is built in its final place.
+/// Generates the end of `decode`, which reads the tag section and builds the struct. The section is
+/// checked first because it is nearly always empty, and the struct can then be built without a
+/// move.
 fn end(context: &Context<'_>) -> TokenStream {
     let local = |planned: &FieldPlan<'_>| planned.local().into_token_stream();
     if context.knows_tags() {
@@ -108,7 +111,7 @@ fn single(planned: &FieldPlan<'_>) -> TokenStream {
     quote!(#local = #decode?;)
 }
 
-/// In versions without the field, its value is the default.
+/// Generates the statement that assigns the default to a field that is absent from the version.
 fn absent(planned: &FieldPlan<'_>) -> TokenStream {
     let local = planned.local();
     let value = default::value(planned);

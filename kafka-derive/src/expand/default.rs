@@ -13,7 +13,7 @@ use crate::model::{Absence, DefaultLiteral, Field};
 use crate::runtime_crate::is_runtime;
 use crate::types::{self, Kind, classify, ends_in};
 
-/// The impl of `Default`.
+/// Generates the struct's `Default` impl.
 pub(super) fn expand(context: &Context<'_>) -> TokenStream {
     let value = context.construct(value, None);
     codec::default(&context.impls, &bounds(context), &value)
@@ -41,13 +41,14 @@ fn bounds(context: &Context<'_>) -> Vec<TokenStream> {
     generic.filter_map(bound).chain(skipped).collect()
 }
 
-/// Whether the default of an `Option` is not null.
+/// Whether the field is nullable and has a non-null default.
 fn is_some(planned: &FieldPlan<'_>) -> bool {
     let default = planned.field.default.as_ref().map(|default| &default.value);
     planned.field.is_nullable && !matches!(default, None | Some(DefaultLiteral::Null))
 }
 
-/// The default of an integer or a bool. Because of the suffix, rustc rejects another type with that name.
+/// Returns the default of an integer or bool field as a literal. Integers have a type suffix, so
+/// that rustc rejects a user-defined type that shadows the primitive.
 fn literal(planned: &FieldPlan<'_>) -> Option<TokenStream> {
     let default = planned.field.default.as_ref().map(|default| &default.value);
     match (classify(&planned.field.inner), default) {
@@ -96,7 +97,7 @@ pub(super) fn holds(planned: &FieldPlan<'_>) -> Option<TokenStream> {
     Some(quote!(|__default| #conversion.holds(#wire, |__wire| #is_default(__wire, __default))))
 }
 
-/// The value of a field that is absent from the input.
+/// Generates the value that a field gets when it is absent from the input.
 pub(super) fn value(planned: &FieldPlan<'_>) -> TokenStream {
     match conversion(planned) {
         None => wire_value(planned),
@@ -105,7 +106,7 @@ pub(super) fn value(planned: &FieldPlan<'_>) -> TokenStream {
     }
 }
 
-/// The schema's default of a field.
+/// Generates the field's schema default as a value of its wire type.
 fn wire_value(planned: &FieldPlan<'_>) -> TokenStream {
     let ty = &planned.field.inner;
     let is_nullable = planned.field.is_nullable;
@@ -130,8 +131,8 @@ fn wire_value(planned: &FieldPlan<'_>) -> TokenStream {
     if is_nullable { quote!(__kafka::Some(#value)) } else { value }
 }
 
-/// Whether the type's `Default` is the default of the schema: it is a `Vec`, or one of Kafka's types
-/// other than a struct.
+/// Whether the type's `Default` is known to match Kafka's implicit default. This holds for `Vec`
+/// and the built-in wire types.
 fn is_std_or_known(ty: &Type) -> bool {
     types::is_known(ty) || matches!(classify(ty), Kind::Array(_)) && ends_in(ty, "Vec")
 }
@@ -146,7 +147,7 @@ pub(super) fn test(planned: &FieldPlan<'_>) -> TokenStream {
     }
 }
 
-/// Same as [`test`], and also true for `Some` of the default in a tagged `optional` field.
+/// Like [`test`], but the check also accepts `Some(default)` in a tagged `optional` field.
 pub(super) fn test_on_the_wire(planned: &FieldPlan<'_>) -> TokenStream {
     let ident = &planned.field.ident;
     match conversion(planned) {
@@ -159,7 +160,7 @@ pub(super) fn test_on_the_wire(planned: &FieldPlan<'_>) -> TokenStream {
     }
 }
 
-/// Whether the wire value at `place` is the schema's default.
+/// Generates the check that the wire value at `place` equals the schema default.
 fn wire_test(planned: &FieldPlan<'_>, place: &TokenStream) -> TokenStream {
     if planned.field.is_nullable && !is_some(planned) {
         return quote!(#place.is_none());
@@ -179,7 +180,8 @@ fn wire_test(planned: &FieldPlan<'_>, place: &TokenStream) -> TokenStream {
     quote!(#is_default(&#place, #default))
 }
 
-/// Whether `fields` hold their defaults, and there are no unknown tagged fields.
+/// Generates the check that all `fields` have their defaults and there are no unknown tagged
+/// fields.
 pub(super) fn test_all(context: &Context<'_>, fields: Vec<&FieldPlan<'_>>) -> TokenStream {
     let tests = fields.into_iter().map(test);
     let is_default = context.section("is_default");
@@ -187,7 +189,7 @@ pub(super) fn test_all(context: &Context<'_>, fields: Vec<&FieldPlan<'_>>) -> To
     quote!(#(#tests &&)* #is_default(&#kept))
 }
 
-/// Whether the struct holds its default.
+/// Generates the body of the struct's `is_default` method.
 pub(super) fn is_default(context: &Context<'_>) -> TokenStream {
     // A struct of numbers is common in tagged fields, and comparing numbers needs no call.
     let is_small = context.fields.iter().all(FieldPlan::is_primitive);
@@ -211,14 +213,14 @@ fn has_one_default(context: &Context<'_>) -> bool {
     is_runtime() || shape.skipped.is_empty() && shape.fields.iter().all(is_plain)
 }
 
-/// `DefaultValue::…`
+/// Generates the `DefaultValue` expression for the field's schema.
 pub(super) fn in_schema(field: &Field) -> TokenStream {
     let value = match field.default.as_ref().map(|default| &default.value) {
         None => quote!(Unset),
         Some(DefaultLiteral::Null) => quote!(Null),
         Some(DefaultLiteral::Empty) => quote!(Empty),
         Some(DefaultLiteral::Bool(value)) => quote!(Bool(#value)),
-        // An integer that does not fit was reported.
+        // Validation has already reported an out-of-range integer.
         Some(DefaultLiteral::Int(value)) => {
             let value = i64::try_from(*value).unwrap_or_default();
             quote!(Int(#value))
@@ -237,7 +239,8 @@ pub(super) fn in_schema(field: &Field) -> TokenStream {
     quote!(__kafka::DefaultValue::#value)
 }
 
-/// The number of a variant or constant, which must have the field's type on the wire.
+/// Generates the `i64` value of a default that names a variant or constant. The constant must have
+/// the field's wire type.
 fn number_of_named(field: &Field, path: &Path) -> TokenStream {
     let ty = &field.inner;
     let number = if field.adapter.is_some() || matches!(classify(ty), Kind::Int(_)) {
@@ -247,7 +250,7 @@ fn number_of_named(field: &Field, path: &Path) -> TokenStream {
         quote!(<#ty>::#number_of(__value))
     };
 
-    // With these spans, rustc reports a constant of another type at the constant.
+    // These spans make a type mismatch point at the constant.
     let ty = quote_spanned!(ty.span()=> &#ty);
     let value = quote_spanned!(path.span()=> &#path);
     quote!(const { let __value: #ty = #value; #number })

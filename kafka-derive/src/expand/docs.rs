@@ -30,8 +30,8 @@ pub(super) fn expand(model: &Model, shape: &Struct) -> TokenStream {
     }
 }
 
-/// Whether the running compiler drops `cfg(doc)` items anyway. Building the texts would only
-/// slow it down.
+/// Whether the macro is running in rustc, clippy or rust-analyzer. They discard `cfg(doc)` items,
+/// so generating the docs would waste time.
 fn is_compiler() -> bool {
     static IS_COMPILER: LazyLock<bool> = LazyLock::new(|| {
         let program = std::env::current_exe().unwrap_or_default();
@@ -71,7 +71,7 @@ fn text(model: &Model, shape: &Struct) -> String {
     text
 }
 
-/// The properties of the message as a whole.
+/// Formats the message summary: kind, API key, versions, headers, listeners and response.
 fn facts(message: &Message, versions: Versions) -> String {
     let mut facts = vec![message.kind.as_str().to_owned()];
     facts.extend(message.api_key.map(|key| format!("API key {key}")));
@@ -92,7 +92,7 @@ fn facts(message: &Message, versions: Versions) -> String {
     text
 }
 
-/// The header version for each version of the message.
+/// Formats the sentence that lists the header version for each message version.
 fn headers(message: &Message, versions: Versions) -> String {
     let (name, of_version): (_, fn(i16, i16, Versions) -> i16) = match message.kind {
         Kind::Request => ("RequestHeader", header::request_version),
@@ -148,7 +148,7 @@ fn wire_type(ty: &Type, params: &[&syn::Ident], arrays: &str) -> String {
     }
 }
 
-/// A link to a type, if it is a path.
+/// Formats a type as an intra-doc link, or as plain code if it is not a path.
 fn link(ty: &Type) -> String {
     let Type::Path(TypePath { qself: None, path, .. }) = bare(ty) else {
         return code(&types::spelled(ty));
@@ -176,12 +176,12 @@ fn entity(field: &Field) -> String {
     entity.map_or_else(String::new, |entity| entity.as_str().to_owned())
 }
 
-/// The versions, or an empty cell if there are none.
+/// Formats a version range for a table cell, which is blank for an empty range.
 fn some(versions: Versions) -> String {
     if versions.is_empty() { String::new() } else { versions.to_string() }
 }
 
-/// The explicit default, or the type's default.
+/// Formats the field's explicit default, falling back to its type's default.
 fn default(field: &Field) -> String {
     match field.default.as_ref().map(|default| &default.value) {
         Some(DefaultLiteral::Null) => code("null"),

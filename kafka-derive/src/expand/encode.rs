@@ -1,4 +1,4 @@
-//! Encodes the positional fields of a struct.
+//! Generates the code that encodes a struct's untagged fields.
 
 use proc_macro2::TokenStream;
 use quote::quote;
@@ -8,7 +8,8 @@ use super::context::{Context, FieldPlan, Form};
 use super::default;
 use super::presence::Presence;
 
-/// The walk: a call for each field or run, guarded by the versions that have it.
+/// Generates `write`, which encodes any version. It makes one runtime call per field or run of
+/// fields, behind a version check.
 pub(super) fn walk(context: &Context<'_>) -> TokenStream {
     let inline = context.inline();
     let body = body(context, Form::Walk, "write");
@@ -18,7 +19,7 @@ pub(super) fn walk(context: &Context<'_>) -> TokenStream {
     }
 }
 
-/// Straight-line code for flexible versions.
+/// Generates `encode`, the inlined fast path for flexible versions.
 pub(super) fn straight(context: &Context<'_>) -> TokenStream {
     let inline = context.inline_straight(quote!(#[inline]));
     let body = body(context, Form::Straight, "encode");
@@ -77,7 +78,8 @@ fn single(planned: &FieldPlan<'_>) -> TokenStream {
     quote!(#encode?;)
 }
 
-/// For versions in which the field is not positional: rejects a value that the version cannot hold.
+/// Generates the check that rejects a non-default value when the target version does not have the
+/// field. Ignorable fields are not checked.
 fn absent(planned: &FieldPlan<'_>, form: Form) -> TokenStream {
     if planned.field.ignorable || planned.existing == Presence::Always {
         return TokenStream::new();

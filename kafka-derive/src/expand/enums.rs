@@ -1,4 +1,4 @@
-//! Enums over an integer, with a variant for unknown numbers.
+//! Generates the impls for integer enums, which keep unknown numbers in a fallback variant.
 
 use proc_macro2::{Literal, TokenStream};
 use quote::quote;
@@ -47,7 +47,8 @@ pub(super) fn expand(model: &Model, shape: &Enum) -> TokenStream {
     }
 }
 
-/// The impl of `IntEnum`. The body `from` can use `__number`.
+/// Generates the `IntEnum` impl. `from` and `to` are the method bodies, and `from` can use
+/// `__number`.
 pub(super) fn conversions(
     impls: &Impl,
     repr: &Ident,

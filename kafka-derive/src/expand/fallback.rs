@@ -23,7 +23,7 @@ pub(super) fn expand(input: &DeriveInput, stubs: &Stubs) -> TokenStream {
     let types = known.iter().flat_map(|it| &it.fields).map(|planned| &planned.field.inner);
     let impls = &Impl::new(ident, &input.generics, types);
     let asserted = known.as_ref().map(asserted);
-    // The schema of a generic struct needs the bounds of a codec.
+    // Skip generic structs, whose schemas need `Codec` bounds that the stubs do not have.
     let known = known.as_ref().filter(|_| impls.is_one_type());
     let root =
         known.map_or_else(|| quote!(&__kafka::StructSchema::new("", &[])), schema::of_struct);
@@ -64,7 +64,8 @@ pub(super) fn expand(input: &DeriveInput, stubs: &Stubs) -> TokenStream {
     quote!(#schema #default #codec #nullable #message #std_traits #named_defaults #conversions #checks)
 }
 
-/// The known parts of the message traits for a struct with the schema `root`.
+/// Builds stub message traits from the attributes that are valid. `root` is an expression for the
+/// struct schema.
 fn message<'m>(
     stubs: &'m Stubs,
     known: Option<&Context<'_>>,

@@ -1,4 +1,4 @@
-//! The generics of the impls.
+//! Generic parameters, lifetimes and bounds for the generated impls.
 
 use proc_macro2::{Group, Span, TokenStream, TokenTree};
 use quote::{ToTokens, quote, quote_spanned};
@@ -7,9 +7,9 @@ use syn::{ConstParam, GenericParam, Generics, Ident, Lifetime, Type, TypeParam};
 use crate::runtime_crate::is_runtime;
 use crate::types::mentions;
 
-/// The generic parts of a type's impls.
+/// Builds impl headers for the derived type: its parameters, self type and where clause.
 pub(super) struct Impl {
-    /// The type, with its arguments.
+    /// The derived type with its generic arguments, such as `Topic<'a, T>`.
     pub(super) ty: TokenStream,
     /// The input lifetime: the struct's lifetime if its fields borrow, or otherwise a new one.
     pub(super) de: Lifetime,
@@ -25,7 +25,7 @@ pub(super) struct Impl {
 }
 
 impl Impl {
-    /// The impls of a type whose fields or variants hold `types`.
+    /// Collects the generics of the type `ident`. `types` are the types of its fields.
     pub(super) fn new<'t>(
         ident: &Ident,
         generics: &Generics,
@@ -39,7 +39,7 @@ impl Impl {
             GenericParam::Type(TypeParam { attrs, ident, colon_token, bounds, .. }) => {
                 (quote!(#(#attrs)* #ident #colon_token #bounds,), quote!(#ident))
             }
-            // In braces it is a constant, even if a type has the same name.
+            // The braces force a const argument, even if a type has the same name.
             GenericParam::Const(ConstParam { attrs, const_token, ident, ty, .. }) => {
                 (quote!(#(#attrs)* #const_token #ident: #ty,), quote!({ #ident }))
             }
@@ -69,7 +69,7 @@ impl Impl {
         self.declaring(true, quote!(#of<#de>), bounds, items)
     }
 
-    /// An impl of a trait without a lifetime.
+    /// Generates an impl of a trait that has no lifetime parameter.
     pub(super) fn plain(
         &self,
         of: TokenStream,
@@ -91,8 +91,9 @@ impl Impl {
         // parameter.
         let de = has_de.then(|| Lifetime::new(&de.to_string(), Span::mixed_site())).into_iter();
         let params = (has_de || !params.is_empty()).then(|| quote!(<#(#de,)* #params>));
-        // The runtime's impls stay out of rustc's lists of the types that implement a trait, so that an error
-        // does not change with the catalogue. In another crate, a module named `diagnostic` would shadow this.
+        // Hide kafka-wire's impls from rustc's "other types implement this trait" hint, so that
+        // errors do not depend on the built-in messages. User crates do not get the attribute,
+        // because a module named `diagnostic` would shadow it.
         let unlisted =
             (is_runtime() && bounds.is_empty()).then(|| quote!(#[diagnostic::do_not_recommend]));
         quote! {
@@ -158,8 +159,9 @@ impl Impl {
         self.params.is_empty()
     }
 
-    /// `T: for<'any> Codec<'any>`, or `Nullable`, for a type parameter with a schema default.
-    /// `Default` must create that value but has no input lifetime.
+    /// Generates `T: for<'any> Codec<'any>`, or the `Nullable` equivalent, for a generic field with
+    /// an explicit default. The bound is higher-ranked because the `Default` impl has no input
+    /// lifetime.
     pub(super) fn any_bound(&self, inner: &TokenStream, nullable: bool) -> TokenStream {
         match nullable {
             true => quote!(#inner: for<'__any> __kafka::Nullable<'__any>),
@@ -167,7 +169,7 @@ impl Impl {
         }
     }
 
-    /// `T: Codec<'de>`, or `Nullable`.
+    /// Generates the bound `T: Codec<'de>`, or `T: Nullable<'de>` if `nullable` is set.
     ///
     /// A user bound such as `KafkaMessageOwned` may already imply `Codec` for all lifetimes, which
     /// would be ambiguous for rustc. In that case, this bound uses internal traits that hold for
@@ -184,8 +186,8 @@ impl Impl {
     }
 }
 
-/// `<Type as Trait>::`. A type is always reached through the same trait and with the same span, so that
-/// rustc reports only once that it does not implement the trait.
+/// A qualified path prefix, `<Type as Trait>::`. All uses of a type share one trait and span, so
+/// that rustc reports a missing impl only once.
 pub(super) struct Qualified {
     path: TokenStream,
     /// The span of the type's last token.
@@ -193,7 +195,7 @@ pub(super) struct Qualified {
 }
 
 impl Qualified {
-    /// The path of an item of the trait. It has the span of the whole type.
+    /// Returns the path to the associated item `name`, spanned at the whole type.
     pub(super) fn item(&self, name: &str) -> TokenStream {
         let path = &self.path;
         let name = Ident::new(name, self.end);
@@ -201,9 +203,9 @@ impl Qualified {
     }
 }
 
-/// A new lifetime for the bytes: `'de`, as in the traits and in rustdoc. If the user's tokens already
-/// contain this name, as in `T: for<'de> Deserialize<'de>`, it is `'__de`: an impl may not declare a
-/// lifetime twice.
+/// Picks the name of the input lifetime. It is `'de` unless the user's code already uses that name,
+/// as in `T: for<'de> Deserialize<'de>`. In that case it is `'__de`, because lifetimes cannot be
+/// shadowed.
 fn lifetime_of_bytes(generics: &Generics, types: &[&Type]) -> Lifetime {
     let mut tokens = generics.params.to_token_stream();
     generics.where_clause.to_tokens(&mut tokens);
@@ -225,13 +227,14 @@ fn has_lifetime(tokens: TokenStream, name: &str) -> bool {
     })
 }
 
-/// Whether the declaration requires any trait of a type.
+/// Whether the generics have any type parameter bounds or where predicates.
 fn has_bounds(generics: &Generics) -> bool {
     generics.type_params().any(|param| !param.bounds.is_empty())
         || generics.where_clause.as_ref().is_some_and(|clause| !clause.predicates.is_empty())
 }
 
-/// Replaces lifetimes, each of which is two tokens: a tick and a name.
+/// Replaces each of `lifetimes` in `tokens` with `by`. A lifetime is two tokens: an apostrophe and
+/// a name.
 fn replace(tokens: TokenStream, lifetimes: &[Lifetime], by: &Lifetime) -> TokenStream {
     if lifetimes.is_empty() {
         return tokens;

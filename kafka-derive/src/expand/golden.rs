@@ -43,7 +43,8 @@ fn expands_for_code_size() {
     is_as_committed("code_size");
 }
 
-/// A release build keeps the items with the attribute, and a debug build drops them.
+/// The `cfg` condition keeps the straight-line items in release builds and drops them in debug
+/// builds.
 #[test]
 fn the_default_is_speed_with_a_condition_on_each_straight_line_item() {
     let condition = quote::quote!(#[cfg(not(debug_assertions))]).to_string();

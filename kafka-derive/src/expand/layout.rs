@@ -1,4 +1,4 @@
-//! The layout of a struct, and its form as one block.
+//! Generates a struct's `LAYOUT` constant and, for fixed-width structs, the block conversions.
 
 use proc_macro2::TokenStream;
 use quote::quote;
@@ -38,7 +38,8 @@ pub(super) fn expand(context: &Context<'_>) -> TokenStream {
     }
 }
 
-/// Whether a field contains an array that needs a separate loop.
+/// Generates a const expression that is true if any field contains an array that needs a separate
+/// loop.
 fn nested(context: &Context<'_>) -> TokenStream {
     let variable = || context.fields.iter().filter(|planned| planned.width == Width::Variable);
     let known = variable().any(|planned| is_nested(planned) == Some(true));
@@ -47,8 +48,8 @@ fn nested(context: &Context<'_>) -> TokenStream {
     quote!(#(#layouts.nested ||)* #known)
 }
 
-/// Decides from the type's name, if possible. An array of strings needs a separate loop, and an
-/// array of numbers does not.
+/// Whether the field contains an array that needs a separate loop; `None` if the type's name does
+/// not say. String arrays need one, and number arrays do not.
 fn is_nested(planned: &FieldPlan<'_>) -> Option<bool> {
     let ty = &planned.field.inner;
     match classify(ty) {

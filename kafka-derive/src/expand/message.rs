@@ -12,7 +12,7 @@ use super::schema;
 use super::spans::at;
 use crate::model::Kind;
 
-/// The impls of a message, and the checks of any struct.
+/// Generates a struct's const checks and, if it is a message, its message trait impls.
 pub(super) fn expand(context: &Context<'_>) -> TokenStream {
     let impls = &context.impls;
     let defaults = default_checks(context);
@@ -32,13 +32,13 @@ pub(super) fn expand(context: &Context<'_>) -> TokenStream {
     quote!(#traits #defaults #checks)
 }
 
-/// The items of `KafkaMessage`, and of the traits of a message's kind.
+/// The input for generating `KafkaMessage` and kind-specific impls such as `Request`.
 pub(super) struct Traits<'m> {
-    /// Several kinds if an error makes the kind unknown.
+    /// The message kinds to implement. A stub implements several if an error left the kind unknown.
     pub(super) kinds: &'m [Kind],
     pub(super) schema: TokenStream,
     pub(super) api_key: TokenStream,
-    /// For a request, `None` means that an error was already reported.
+    /// The response type. For a request, `None` means that an error was already reported.
     pub(super) response: Option<&'m Type>,
 }
 
@@ -57,7 +57,8 @@ impl Traits<'_> {
         for kind in kinds {
             match kind {
                 Kind::Request => {
-                    // rustc reports a response that is more private than its request at the whole item.
+                    // If the response type is too private, rustc reports the whole associated type,
+                    // so span it at the response.
                     let span = response.map_or_else(Span::call_site, Type::span);
                     // If the user declared bounds, the field bounds do not imply that the response
                     // implements `Response`.

@@ -1,4 +1,5 @@
-//! `struct BrokerId(i32);`, which is encoded like its field.
+//! Generates the impls for newtypes such as `struct BrokerId(i32);`, which encode like their inner
+//! type.
 
 use proc_macro2::TokenStream;
 use quote::{format_ident, quote};
@@ -44,7 +45,7 @@ fn nullable(impls: &Impl, ty: &Type) -> TokenStream {
     impls.with_de(quote!(__kafka::Nullable), &[bound], quote!(#min_size #(#each)*))
 }
 
-/// `min_size` or `min_nullable_size`.
+/// Generates `min_size` or `min_nullable_size` by delegating to the inner type.
 fn size_of_inner(own: &TokenStream, method: &TokenStream) -> TokenStream {
     quote! {
         #[inline(always)]
@@ -62,7 +63,8 @@ fn is_number(ty: &Type) -> bool {
     types::is_known(ty) && !classify(ty).primitive().can_be_null()
 }
 
-/// `decode_nullable` and `encode_nullable`, or their tagged counterparts.
+/// Generates `decode_nullable` and `encode_nullable`, or their tagged counterparts, by delegating
+/// to the inner type.
 fn null_or_inner(de: &Lifetime, own: &TokenStream, of: &str) -> TokenStream {
     let decode = format_ident!("decode_{of}");
     let encode = format_ident!("encode_{of}");

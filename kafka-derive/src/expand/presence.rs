@@ -1,4 +1,4 @@
-//! The versions in which a statement runs, and the test for them.
+//! Generates the version checks that guard a field's code.
 
 use proc_macro2::TokenStream;
 use quote::quote;
@@ -10,7 +10,7 @@ use crate::model::{Field, Versions};
 pub(super) enum Presence {
     Never,
     Always,
-    /// In `versions`, a part of the struct's versions `of`.
+    /// Only in `versions`, which is a strict subset of the struct's version range `of`.
     In {
         versions: Versions,
         of: Versions,
@@ -18,7 +18,7 @@ pub(super) enum Presence {
 }
 
 impl Presence {
-    /// The part of `versions` inside `of`, a struct's versions.
+    /// Intersects `versions` with the struct's version range `of`.
     pub(super) fn of(versions: Versions, of: Versions) -> Self {
         match versions.intersect(of) {
             versions if versions.is_empty() => Self::Never,
@@ -30,7 +30,7 @@ impl Presence {
     /// The versions in which the field is positional, not tagged.
     pub(super) fn positional(field: &Field, of: Versions) -> Self {
         let tagged = field.tagged_versions.intersect(field.versions);
-        // Tagged versions have no upper end, so what is left is one range.
+        // The tagged range is open-ended, so the remaining versions are contiguous.
         let versions = match tagged.is_empty() {
             true => field.versions,
             false => Versions::new(field.versions.min(), tagged.min().saturating_sub(1)),
@@ -53,7 +53,7 @@ impl Presence {
         Self::of(field.nullable_versions, of)
     }
 
-    /// The intersection, if neither ends before the newest version.
+    /// Returns the intersection, or `None` unless both sets include the struct's newest version.
     pub(super) fn joint(self, other: Self) -> Option<Self> {
         match (self, other) {
             (Self::Always, open) | (open, Self::Always) => open.is_open().then_some(open),
@@ -65,7 +65,7 @@ impl Presence {
         }
     }
 
-    /// The first version, if the struct has earlier ones.
+    /// The first version in the set, if it is later than the struct's first version.
     pub(super) fn start(self) -> Option<i16> {
         match self {
             Self::In { versions, of } if versions.min() > of.min() => Some(versions.min()),
@@ -73,7 +73,7 @@ impl Presence {
         }
     }
 
-    /// Whether it includes the struct's newest version.
+    /// Whether the set includes the struct's newest version.
     pub(super) fn is_open(self) -> bool {
         match self {
             Self::Always => true,
@@ -82,7 +82,7 @@ impl Presence {
         }
     }
 
-    /// The condition on the local `__version`.
+    /// Generates the condition that `__version` is in this set.
     pub(super) fn test(self) -> TokenStream {
         let Self::In { versions, of } = self else {
             let always = self == Self::Always;

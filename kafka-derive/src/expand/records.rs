@@ -1,4 +1,4 @@
-//! Enums of records.
+//! Generates the impls for `#[kafka(records)]` enums.
 
 use proc_macro2::TokenStream;
 use quote::quote;
@@ -64,7 +64,7 @@ pub(super) fn expand(ident: &Ident, generics: &Generics, shape: &Records) -> Tok
     quote!(#records #checks)
 }
 
-/// The record types of the variants.
+/// Generates the `RecordType` table, with one row per variant.
 fn table(shape: &Records, path: &dyn Fn(&Type) -> TokenStream) -> TokenStream {
     let rows = shape.variants.iter().map(|variant| {
         let value = path(&variant.value);
@@ -81,7 +81,7 @@ fn types(variant: &RecordVariant) -> impl Iterator<Item = &Type> {
     variant.key.iter().chain([&variant.value])
 }
 
-/// Decodes the variant from the parts of a record.
+/// Generates the expression that decodes the variant from a record's key and value.
 fn read(variants: &Variants, variant: &RecordVariant) -> TokenStream {
     let ident = &variant.ident;
     let value = variants.message(&variant.value);
@@ -120,7 +120,7 @@ fn write(variants: &Variants, variant: &RecordVariant) -> TokenStream {
     }
 }
 
-/// The checks that only const evaluation can make, each at the type that it checks.
+/// Generates the const checks for each variant's key and value, spanned at the checked type.
 fn checks(rows: &TokenStream, shape: &Records) -> Vec<TokenStream> {
     let variants: Vec<_> = shape.variants.iter().map(|v| v.ident.to_string()).collect();
     let checks = shape.variants.iter().enumerate().flat_map(|(index, variant)| {

@@ -1,4 +1,4 @@
-//! Enums of requests.
+//! Generates the impls for `#[kafka(requests)]` enums.
 
 use proc_macro2::{TokenStream, TokenTree};
 use quote::{quote, quote_spanned};
@@ -25,7 +25,7 @@ pub(super) fn expand(ident: &Ident, generics: &Generics, shape: &Requests) -> To
     let de = &impls.de;
     let lookup = lookup(&variants, shape, &own);
 
-    // An included enum still decodes the APIs that are replaced, so their replacements come first.
+    // Try `replaces` variants first, because an included enum would also decode their APIs.
     let mut by_precedence: Vec<_> = shape.variants.iter().collect();
     by_precedence.sort_by_key(|variant| !variant.replaces);
     let held: Vec<_> =
@@ -58,14 +58,15 @@ pub(super) fn expand(ident: &Ident, generics: &Generics, shape: &Requests) -> To
     quote!(#included #requests #variant #visit #checks)
 }
 
-/// `APIS`, and the function that finds an API in it. `own` has the API of each variant's request.
+/// Generates the `APIS` table and its lookup function, `position`. `own` is a table with one row
+/// per variant, before included enums are flattened.
 fn lookup(variants: &Variants, shape: &Requests, own: &TokenStream) -> TokenStream {
     let de = &variants.impls.de;
     let count = shape.variants.len();
     let mut apis = quote!(&__INCLUDED.flatten::<{ __INCLUDED.count(#count) }>(#own));
 
     let position = if shape.variants.iter().any(|variant| variant.replaces) {
-        // The replaced APIs are missing from the table, so the variants do not tell the position.
+        // Replaced APIs are removed from the table, so search it instead of computing the position.
         apis = quote!(__kafka::Included::trim(#apis));
         quote!(__kafka::Included::position(<Self as __kafka::Requests<#de>>::APIS, __value))
     } else {
@@ -127,8 +128,8 @@ fn as_variant(variants: &Variants, shape: &Requests) -> TokenStream {
     }
 }
 
-/// The APIs of the enums in the variants. Their number is the length of an array, which cannot depend
-/// on a parameter, so a type with parameters counts as one request.
+/// Generates `__INCLUDED`, which lists the APIs of each included enum. A generic variant is treated
+/// as a single request, because an array length cannot depend on a generic parameter.
 fn included(impls: &Impl, shape: &Requests) -> TokenStream {
     let types = shape.variants.iter().map(|variant| &variant.request);
     let apis = types.map(|ty| match impls.has_params(ty) {
@@ -142,10 +143,10 @@ fn included(impls: &Impl, shape: &Requests) -> TokenStream {
     }
 }
 
-/// The impl through which a server finds a handler for each variant.
+/// Generates the `VisitVariants` impl, which a server uses to find each variant's handler.
 ///
-/// Its trait, type and bounds have the spans of the user's code. In generated code, rustc would advise the
-/// user to write the impl by hand.
+/// The trait, type and bounds use the user's spans. With generated spans, rustc would suggest
+/// writing the impl manually.
 fn visit(ident: &Ident, impls: &Impl, shape: &Requests) -> TokenStream {
     let Impl { ty, de, params, predicates, .. } = impls;
     let de = impls.has_lifetimes().then_some(de).into_iter();
@@ -184,14 +185,14 @@ fn visit(ident: &Ident, impls: &Impl, shape: &Requests) -> TokenStream {
     }
 }
 
-/// The APIs of the variants.
+/// Generates the `RequestApi` table, with one row per variant.
 fn table(shape: &Requests, path: &dyn Fn(&Type) -> TokenStream) -> TokenStream {
     let requests = shape.variants.iter().map(|variant| path(&variant.request));
     let given = shape.variants.iter().map(given);
     quote!(&[#(__kafka::RequestApi::new(#requests::SCHEMAS, #given)),*])
 }
 
-/// The versions that the variant declares.
+/// Generates the variant's `versions` attribute as an `Option<VersionRange>` expression.
 fn given(variant: &RequestVariant) -> TokenStream {
     match variant.versions {
         Some((versions, _)) => {

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use proc_macro2::{TokenStream, TokenTree};
 
-/// The upper limit for hidden names. It may only be lowered.
+/// The maximum number of undocumented runtime names that generated code may use. Never raise it.
 const MOST: usize = 72;
 
 type Sections = BTreeMap<String, BTreeSet<String>>;
@@ -20,7 +20,8 @@ fn tokens_of(path: &Path) -> TokenStream {
     text.parse().expect("tokens")
 }
 
-/// The sections of `runtime.txt`. The heading of one with documented names ends in `public`.
+/// Parses `runtime.txt` into headings and their names. A heading that ends in `public` lists
+/// documented names.
 fn listed() -> Vec<(&'static str, BTreeSet<String>)> {
     let parts = include_str!("runtime.txt").split("# ").skip(1);
     let parts = parts.map(|part| part.split_once('\n').expect("a heading"));
@@ -34,7 +35,7 @@ fn listed_under(kind: &str) -> BTreeSet<String> {
     parts.flat_map(|(_, names)| names).collect()
 }
 
-/// The names in the `quote!`s of all files.
+/// Collects the runtime names used by every `quote!` in this crate.
 fn used() -> Sections {
     let mut sections = Sections::new();
     let mut folders = vec![manifest().join("src")];
@@ -51,8 +52,8 @@ fn used() -> Sections {
     sections
 }
 
-/// Collects the names from every `quote!` and `quote_spanned!`, and those that are passed as text to the
-/// functions that write the path of a trait's item.
+/// Collects runtime names from `quote!` and `quote_spanned!` bodies, and from string arguments to
+/// `item`, `section` and `walk`.
 fn quotes(tokens: TokenStream, sections: &mut Sections) {
     let mut before = [String::new(), String::new()];
     for tree in tokens {
@@ -92,7 +93,7 @@ fn names(tokens: &[String], sections: &mut Sections) {
     let end = [""; 4];
     let tokens: Vec<&str> = tokens.iter().map(String::as_str).chain(end).collect();
     let mut add = |heading: &str, name: &str| {
-        // The value of an interpolated `#name` is listed where it is chosen.
+        // Skip an interpolated `#name`; its value is collected where it is defined.
         if !matches!(name, "#" | "core" | "__kafka_wire" | ":" | "" | ")") {
             sections.entry(heading.to_owned()).or_default().insert(name.to_owned());
         }
@@ -109,7 +110,7 @@ fn names(tokens: &[String], sections: &mut Sections) {
     }
 }
 
-/// The names that the runtime's module for expansions exports.
+/// The names that `kafka_wire::__private` exports.
 fn exported() -> BTreeSet<String> {
     let path = manifest().join("../kafka-wire/src/private.rs");
     let mut names = BTreeSet::new();
@@ -144,7 +145,7 @@ fn all_names_are_listed() {
     assert!(hidden <= MOST, "{hidden} hidden names");
 }
 
-/// A name that no expansion uses any more must leave the runtime too.
+/// The runtime must not export names that generated code does not use.
 #[test]
 fn the_module_exports_what_is_listed() {
     assert_eq!(listed_under("module"), exported());

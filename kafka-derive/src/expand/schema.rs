@@ -12,14 +12,14 @@ use super::generics::Impl;
 use crate::model::{Absence, Message, Versions};
 use crate::types::{self, classify};
 
-/// `&[FieldSchema::new(…), …]`
+/// Generates the slice of field schemas: `&[FieldSchema::new(…), …]`.
 fn fields(context: &Context<'_>) -> TokenStream {
     let fields = context.fields.iter().map(|planned| field(context, planned));
     quote!(&[#(#fields),*])
 }
 
-/// Whether the struct's schema is a static. For a borrowing struct it is not: a static cannot name
-/// its lifetime, and with `'static` in its place, rustc would report each wrong type twice.
+/// Whether the schema can be stored in a `static`. Borrowing structs are excluded: a static cannot
+/// name their lifetime, and substituting `'static` would make rustc report each type error twice.
 fn is_static(context: &Context<'_>) -> bool {
     context.impls.is_one_type() && !context.impls.has_lifetimes()
 }
@@ -88,7 +88,7 @@ fn primitive(ty: &Type) -> TokenStream {
     quote!(__kafka::FieldType::#primitive)
 }
 
-/// `StructSchema::new(…)`
+/// Generates the `StructSchema::new(…)` expression.
 fn root(context: &Context<'_>) -> TokenStream {
     let name = &context.shape.name;
     let versions = (context.shape.versions != Versions::ALL)
@@ -98,8 +98,8 @@ fn root(context: &Context<'_>) -> TokenStream {
     quote!(__kafka::StructSchema::new(#name, #fields) #versions #docs)
 }
 
-/// The struct's schema as a static where possible, so that a program contains it once, not once for each
-/// codegen unit that mentions it.
+/// Generates a `static` for the struct's schema where possible, so that the schema is not
+/// duplicated in each codegen unit.
 pub(super) fn item(context: &Context<'_>) -> Option<TokenStream> {
     let schema = is_static(context).then(|| root(context))?;
     Some(quote!(static __STRUCT: __kafka::StructSchema = #schema;))
@@ -112,14 +112,14 @@ pub(super) fn of_struct(context: &Context<'_>) -> TokenStream {
     }
     let schema = root(context);
     let checks = defaults_of(context, &quote!(&__schema));
-    // For a type that is not generic, rustc evaluates the checks next to the impls.
+    // A non-generic type has these checks in separate constants instead.
     match context.impls.is_one_type() || checks.is_empty() {
         true => quote!(&#schema),
         false => quote!(&{ let __schema = #schema; #(#checks;)* __schema }),
     }
 }
 
-/// `MessageSchema::new(…)`
+/// Generates the `MessageSchema::new(…)` expression.
 pub(super) fn of_message(context: &Context<'_>, message: &Message) -> TokenStream {
     let kind = format_ident!("{}", message.kind.variant());
     let versions = range(context.shape.versions);
@@ -153,13 +153,13 @@ fn docs(docs: &str) -> Option<TokenStream> {
     (!docs.is_empty()).then(|| quote!(.docs(#docs)))
 }
 
-/// The call of a builder function that takes a range.
+/// Generates a builder call with a version range, such as `.nullable(…)`.
 fn with_range(function: TokenStream, versions: Versions) -> TokenStream {
     let versions = range(versions);
     quote!(.#function(#versions))
 }
 
-/// `VersionRange::new(…)`
+/// Generates a `VersionRange` expression.
 pub(super) fn range(versions: Versions) -> TokenStream {
     let min = versions.min();
     let max = versions.max();

@@ -1,4 +1,4 @@
-//! The methods `with_…` of a struct with `setters`.
+//! Generates the `with_…` methods for a struct with the `setters` attribute.
 
 use proc_macro2::{Span, TokenStream};
 use quote::{format_ident, quote, quote_spanned};
@@ -48,7 +48,8 @@ fn method(Setter { vis, ident, ty }: &Setter, type_params: &[&Ident]) -> TokenSt
     }
 }
 
-/// For `impl Into<i16>`, rustc would make a literal an `i32`, which does not convert.
+/// Whether the type may be an integer. Integer setters cannot take `impl Into<T>`, because a
+/// literal argument would default to `i32`, which does not convert to `i16`, for example.
 fn may_be_integer(ty: &Type, type_params: &[&Ident]) -> bool {
     const OTHERS: [&str; 6] = ["u8", "u64", "u128", "i128", "usize", "isize"];
     matches!(classify(ty), Kind::Int(_))

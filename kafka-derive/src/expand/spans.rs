@@ -2,13 +2,13 @@
 
 use proc_macro2::{Group, Span, TokenStream, TokenTree};
 
-/// Moves `tokens` to `span`. They remain generated code.
+/// Gives `tokens` the source location of `span`, but keeps their hygiene.
 pub(super) fn at(tokens: TokenStream, span: Span) -> TokenStream {
     respan(tokens, &|own| own.located_at(span))
 }
 
-/// Gives `tokens` the span of user code. In generated code, rustc would advise the user to write an
-/// impl by hand.
+/// Gives `tokens` both the location and the hygiene of `span`, as if the user had written them.
+/// This stops rustc from suggesting a manual impl.
 pub(super) fn as_written(tokens: TokenStream, span: Span) -> TokenStream {
     respan(tokens, &|_| span)
 }

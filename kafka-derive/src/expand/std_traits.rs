@@ -1,6 +1,8 @@
-//! `Debug` and `PartialEq` for structs with the attribute `std_traits`. Both use one list of the fields, whose
-//! statements are calls without branches. What `#[derive]` generates has a branch for each field of
-//! `eq`, and rustc inlines the comparison of each field into it before it writes it to the metadata.
+//! Generates `Debug` and `PartialEq` for structs with the `std_traits` attribute.
+//!
+//! Both impls share one branch-free method that visits the fields. This is less code than the
+//! standard derive, whose `eq` has a branch and an inlined comparison per field, all stored in the
+//! crate metadata.
 
 use proc_macro2::TokenStream;
 use quote::quote;
@@ -10,7 +12,7 @@ use syn::ext::IdentExt;
 use super::context::Context;
 use super::generics::Impl;
 
-/// The impls of both traits.
+/// Generates the `Debug` and `PartialEq` impls.
 pub(super) fn expand(context: &Context<'_>) -> TokenStream {
     let impls = &context.impls;
     let bounds = &context.bounds(&impls.plain_de());
@@ -22,7 +24,7 @@ pub(super) fn expand(context: &Context<'_>) -> TokenStream {
     self::impls(impls, bounds, &fmt, &quote!(__kafka::Struct::eq(self, other)))
 }
 
-/// The impls with these bodies.
+/// Wraps the method bodies `fmt` and `eq` in `Debug` and `PartialEq` impls.
 pub(super) fn impls(
     impls: &Impl,
     bounds: &[TokenStream],
@@ -42,7 +44,8 @@ pub(super) fn impls(
     quote!(#debug #partial_eq)
 }
 
-/// The list of the fields in the order of the definition, except that those outside the schema are last.
+/// Generates `pair`, which visits the corresponding fields of two values in declaration order.
+/// Fields outside the schema come last.
 pub(super) fn pair(context: &Context<'_>) -> TokenStream {
     let fields =
         context.shape.fields.iter().map(|field| &field.ident).chain(outside_the_schema(context));
@@ -54,7 +57,7 @@ pub(super) fn pair(context: &Context<'_>) -> TokenStream {
     }
 }
 
-/// The skipped fields, and then the unknown tagged fields.
+/// The fields that are not in the schema: skipped fields, then the field for unknown tagged fields.
 fn outside_the_schema<'c>(context: &'c Context<'_>) -> impl Iterator<Item = &'c Ident> {
     context.shape.skipped.iter().map(|(ident, _)| ident).chain(context.kept())
 }

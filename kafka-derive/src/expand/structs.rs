@@ -1,4 +1,4 @@
-//! Structs with named fields, and unit structs.
+//! Generates the impls for unit structs and structs with named fields.
 
 use proc_macro2::TokenStream;
 use quote::quote;

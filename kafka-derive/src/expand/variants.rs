@@ -10,7 +10,7 @@ use super::generics::Impl;
 /// An enum whose variants hold messages.
 pub(super) struct Variants {
     pub(super) impls: Impl,
-    /// The trait through which the impl reaches each message.
+    /// The trait that each variant's message must implement.
     codec: TokenStream,
     pub(super) bounds: Vec<TokenStream>,
 }
@@ -30,16 +30,19 @@ impl Variants {
         Self { impls, codec, bounds }
     }
 
-    /// `<Message as Trait>`
+    /// Generates the qualified type `<Message as Trait>` for a variant's message.
     pub(super) fn message(&self, ty: &Type) -> TokenStream {
         let ty = self.impls.ty(ty);
         let codec = &self.codec;
         quote!(<#ty as #codec>)
     }
 
-    /// Returns the table of `row`s and the items that check it. `rows` builds the table from a
-    /// function that returns the path to a message's schemas. `checks` receives an expression for
-    /// the table.
+    /// Generates the variant table and its const checks.
+    ///
+    /// - `row` is the table's element type.
+    /// - `rows` builds the table, given a function that maps a message type to the path of its
+    ///   schemas.
+    /// - `checks` builds the checks, given an expression for the table.
     pub(super) fn table(
         &self,
         row: TokenStream,

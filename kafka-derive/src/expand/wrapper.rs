@@ -8,9 +8,11 @@ use super::codec::{self, Codec};
 use super::generics::Impl;
 use super::schema;
 
-/// The impls of `Default` and `Codec`. The function `wrap` takes a value of the type `inner`, and `unwrap`
-/// gives the expression that borrows such a value from a reference to the wrapper. `more` makes further items
-/// from the path of the inner codec.
+/// Generates `Default` and `Codec` impls that delegate to the type `inner`.
+///
+/// - `wrap` names the function that converts an inner value to the wrapper.
+/// - `unwrap` generates the expression that borrows the inner value from a wrapper.
+/// - `more` generates additional items, given the path of the inner codec.
 pub(super) fn expand(
     impls: &Impl,
     inner: &Type,

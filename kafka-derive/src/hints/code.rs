@@ -46,7 +46,7 @@ fn literal(key: Key, tokens: &TokenStream) -> Option<Fix> {
     Some(Fix::Set(key, value))
 }
 
-/// The fix for `Duration::from_secs(30)`.
+/// Suggests the millisecond value of a default such as `Duration::from_secs(30)`.
 fn milliseconds(key: Key, constructor: &str, arguments: TokenStream) -> Option<Fix> {
     let (_, unit) = UNITS.iter().find(|(name, _)| *name == constructor)?;
     let count: u64 = syn::parse2::<LitInt>(arguments).ok()?.base10_parse().ok()?;

@@ -21,8 +21,8 @@ const ALIASES: &[(Key, &[&str])] = &[
     (Key::Fallback, &["other", "unknown"]),
 ];
 
-/// Names with no equivalent attribute, each with the reason and any step needed besides removing
-/// it.
+/// Names that have no equivalent attribute. Each row holds the name, an explanation, and text to
+/// append to the "remove it" suggestion.
 const WITHOUT_KEY: &[(&str, &str, &str)] = &[
     ("about", "use a doc comment for descriptions", ""),
     ("type", "the Rust type decides the wire type", ""),
@@ -39,7 +39,7 @@ const OWN_CODEC: &[&str] = &["serializewith", "deserializewith", "codec", "varin
 /// Attributes that other derives use to convert a field to another type.
 const CONVERSION: &[&str] = &["as", "into", "tryfrom", "tryinto", "map", "trymap"];
 
-/// Other crates' attributes for the first version, the last one, and the first one with compact lengths.
+/// Attribute names that other crates use for a field's first version.
 const FIRST_VERSION: &[&str] = &[
     "since",
     "min",
@@ -109,7 +109,7 @@ pub(super) fn alias(word: &str) -> Option<Key> {
     row.map(|(key, _)| *key)
 }
 
-/// Whether `word` is a name that needs no attribute. The word is normalized.
+/// Whether the normalized name `word` is known to have no equivalent attribute.
 pub(super) fn has_no_key(word: &str) -> bool {
     WITHOUT_KEY.iter().any(|(name, ..)| normalize(name) == word)
 }
@@ -176,7 +176,7 @@ pub(crate) fn misplaced_key(key: Key, place: Place) -> Vec<Fix> {
         Place::Enum if key == Key::Kind(Kind::Request) => return vec![Fix::Rename(Key::Requests)],
         Place::Field if key.belongs_on(Place::Struct) => "move it to the struct",
         Place::Struct if key.belongs_on(Place::Field) => "move it to a field",
-        // An adapter for the inner type would not convert this one.
+        // Do not suggest moving `with`: an adapter for the inner type cannot convert the wrapper.
         Place::Newtype | Place::InnerField if key == Key::With => {
             return vec![Fix::manual(
                 "make this type wrap the wire type, or remove its derive, implement `Adapter` for it, and name that adapter on each field that holds it",

@@ -13,7 +13,7 @@ use crate::types::{arguments, bare, is_named, is_sized, spelled};
 type Row = (&'static [&'static str], RangeInclusive<usize>, &'static str, Instead);
 
 enum Instead {
-    /// `T` stands for the first type argument.
+    /// Replacement types to suggest. `T` stands for the original type's first argument.
     Types(&'static [&'static str]),
     Advice(&'static str),
 }

@@ -41,7 +41,7 @@ pub(crate) fn missing_value(key: Key, place: Place) -> Vec<Fix> {
     }
 }
 
-/// The fix for a range that is written as `true` or `false`.
+/// Suggests fixes for a version range attribute that was set to `true` or `false`.
 pub(crate) fn switched(key: Key, place: Place, value: &str) -> Option<Vec<Fix>> {
     let remove = Fix::Remove(key);
     Some(match (key, value) {
@@ -97,7 +97,7 @@ type Bounds = fn(i32, i32) -> (i32, i32);
 
 const NO_END: i32 = i16::MAX as i32;
 
-/// Notations of ranges, with `#` for each number.
+/// Range notations that users may try, with `#` in place of each number.
 const RANGES: &[(&[&str], Bounds)] = &[
     (&["#", "#+", "#-", "#..", ">=#"], |first, _| (first, NO_END)),
     (&["#"], |only, _| (only, only)),
@@ -108,7 +108,7 @@ const RANGES: &[(&[&str], Bounds)] = &[
     (&["#..#"], |first, end| (first, end - 1)),
 ];
 
-/// The ranges that `text` may stand for.
+/// Suggests the Kafka version ranges that `text`, such as `0..=3`, may mean.
 pub(crate) fn version_range(key: Key, text: &str) -> Vec<Fix> {
     let text = text.to_lowercase().replace([' ', 'v'], "");
     if text == "none" {
@@ -162,7 +162,7 @@ pub(crate) fn listeners(words: &str) -> Fix {
 
 const ZERO_UUID: &str = "\"AAAAAAAAAAAAAAAAAAAAAA\"";
 
-/// Defaults, and how Rust and other languages spell them.
+/// Maps each default value to the alternative spellings that users may try.
 const DEFAULTS: &[(&str, &[&str])] = &[
     ("null", &["None", "Option::None", "Null", "NULL", "nil", "none"]),
     ("empty", &["Empty", "[]", "vec![]", "Vec::new()", "String::new()"]),
@@ -196,7 +196,7 @@ pub(crate) fn unquoted_default(key: Key, text: &str, ty: Primitive) -> Option<Fi
     Some(Fix::Set(key, value))
 }
 
-/// The value of a number with a leading 0. Kafka's generator copies it into Java, which reads it as octal.
+/// Parses a number with a leading 0 as octal, as the Java code from Kafka's generator does.
 pub(crate) fn octal(text: &str) -> Option<i128> {
     i128::from_str_radix(text, 8)
         .ok()

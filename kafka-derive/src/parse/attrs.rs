@@ -21,7 +21,7 @@ pub(crate) struct Attrs {
     pub(crate) entries: Vec<Entry>,
     /// Whether every entry was understood. If not, an attribute that seems absent may be misspelled.
     pub(crate) is_complete: bool,
-    /// Whether the values were understood too.
+    /// Whether all attribute names and values parsed without errors.
     pub(crate) is_well_formed: bool,
     /// The doc comment; empty unless the `doc-comments` feature is enabled.
     pub(crate) docs: String,
@@ -120,7 +120,7 @@ impl Attrs {
         }
         let expected = if *key == Key::Listeners { Form::List } else { Form::Assignment };
         match form {
-            // Only validation knows the next free tag.
+            // Validation reports a bare `tagged`, because it can name the next unused tag.
             Form::Flag if key.is_flag() || *key == Key::Tagged => {}
             _ if key.is_flag() => {
                 let fixes = hints::flag_with_value(*key, &literal::unquoted(value));
@@ -141,7 +141,7 @@ impl Attrs {
         self.entries.push(entry);
     }
 
-    /// The fixes for a value in parentheses that belongs after `=`, or the reverse. They keep the value.
+    /// Suggests fixes for writing `key(value)` instead of `key = value`, or the reverse.
     fn in_its_form(Entry { key, value, .. }: &Entry, place: Place) -> Vec<Fix> {
         let mut errors = Diagnostics::default();
         Self::default().parse_value(Value { key: *key, tokens: value, place, errors: &mut errors });
@@ -189,7 +189,7 @@ impl Attrs {
         self.entry(Key::NoneValue).or_else(|| self.entry(Key::Optional))
     }
 
-    /// The attribute that gives a field its default, and the value.
+    /// Returns the field's `none` or `default` attribute and its parsed value.
     pub(crate) fn given_default(&self) -> Option<(&Entry, &DefaultLiteral)> {
         match self.entry(Key::NoneValue) {
             Some(entry) => Some((entry, self.none.as_ref()?)),
@@ -197,7 +197,7 @@ impl Attrs {
         }
     }
 
-    /// The kinds of message that are given.
+    /// Iterates over the message kind attributes, such as `request`.
     pub(crate) fn kinds(&self) -> impl Iterator<Item = (Kind, &Entry)> {
         self.entries.iter().filter_map(|entry| match entry.key {
             Key::Kind(kind) => Some((kind, entry)),

@@ -109,7 +109,8 @@ fn is_constant(tokens: &TokenStream) -> bool {
         .is_ok_and(|word| !word.to_string().contains(char::is_lowercase))
 }
 
-/// A path with several segments. A single word is more likely a misspelling, or text without quotes.
+/// Parses a path with at least two segments. A single word is rejected, because it is probably a
+/// typo or an unquoted string.
 fn path(tokens: &TokenStream) -> Option<Path> {
     Path::parse_mod_style
         .parse2(allow_qualified(tokens.clone()))

@@ -10,7 +10,7 @@ use crate::diagnostic::{Diagnostics, Fix};
 use crate::hints;
 use crate::keys::{Key, Place};
 
-/// An attribute as it is written.
+/// One attribute in `#[kafka(…)]`, with its value still unparsed.
 pub(crate) struct Entry {
     pub(crate) key: Key,
     pub(crate) ident: Ident,
@@ -77,7 +77,7 @@ impl Entries {
     }
 }
 
-/// Appends the entries to `entries`, and reports everything else.
+/// Splits `list` into attributes and appends them to `entries`. Reports any syntax errors.
 pub(super) fn split(list: TokenStream, entries: &mut Entries, errors: &mut Diagnostics) {
     let parser = |input: ParseStream<'_>| {
         while !input.is_empty() {
@@ -146,13 +146,14 @@ fn entry(
     Ok(())
 }
 
-/// Whether the next entry is in braces, has a colon after its name, or has its name in quotes.
+/// Whether the next entry looks like pasted JSON: it is in braces, or its name is quoted or
+/// followed by a colon.
 fn is_at_json(input: ParseStream<'_>) -> bool {
     let has_colon = input.peek2(Token![:]) && !input.peek2(Token![::]);
     input.peek(token::Brace) || has_colon || input.peek(LitStr) && input.peek2(Token![=])
 }
 
-/// The name without quotes, and the value, of each pasted entry.
+/// Splits pasted JSON into pairs of an unquoted name and a value.
 fn json_entries(tokens: TokenStream) -> Vec<(String, String)> {
     let tokens: Vec<_> = tokens.into_iter().collect();
     let entries =

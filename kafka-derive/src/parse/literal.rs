@@ -3,7 +3,7 @@
 use proc_macro2::TokenStream;
 use syn::{Expr, ExprUnary, Lit, LitInt, UnOp};
 
-/// A literal, and whether a minus precedes it.
+/// Parses `tokens` as a literal. The flag is `true` if a minus sign precedes it.
 pub(super) fn in_tokens(tokens: &TokenStream) -> Option<(bool, Lit)> {
     in_expr(&syn::parse2(tokens.clone()).ok()?)
 }
@@ -30,7 +30,7 @@ pub(super) fn string(tokens: &TokenStream) -> Option<String> {
     }
 }
 
-/// The value of an integer; `None` if it exceeds every type.
+/// The signed value of an integer literal; `None` if it overflows `i128`.
 pub(super) fn integer(negative: bool, literal: &LitInt) -> Option<i128> {
     // The digits of a macro's `$l:literal` can contain the minus.
     let number: i128 = literal.base10_parse().ok()?;

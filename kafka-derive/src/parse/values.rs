@@ -32,7 +32,7 @@ impl Value<'_> {
         None
     }
 
-    /// An API key or a tag. The rules check its range.
+    /// Parses an API key or a tag. `kafka-rules` validates its range.
     pub(super) fn integer(self) -> Option<i64> {
         let hint = literal::unquoted(self.tokens).parse::<i64>().ok();
         let key = self.key;
@@ -144,7 +144,7 @@ impl Value<'_> {
         })
     }
 
-    /// `"0: 1, 1+: 2"`
+    /// Parses a header version list such as `"0: 1, 1+: 2"`.
     pub(super) fn header_versions(self) -> Option<Vec<HeaderVersion>> {
         let entries = literal::string(self.tokens)
             .and_then(|text| text.split(',').map(header_version).collect::<Option<Vec<_>>>());

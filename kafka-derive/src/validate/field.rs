@@ -1,4 +1,4 @@
-//! Validates one struct field by collecting its facts and applying the shared rules.
+//! Validates one struct field against the rules in `kafka-rules`.
 
 use kafka_rules::facts::{self, Fact, Parent};
 use kafka_rules::field::OF_FIELD;
@@ -19,7 +19,8 @@ use crate::model::{self, Absence, Assertion, DefaultLiteral, FieldDefault, Versi
 use crate::parse::{Attrs, Entry, Field, Item};
 use crate::types::{Kind, classify};
 
-/// Returns the field if it has no mistake. `name` is its schema name, if that is valid.
+/// Validates a field and returns its model, or `None` on error. `name` is the field's schema name,
+/// or `None` if the name is invalid.
 pub(super) fn check(
     item: &Item<'_>,
     ident: &Ident,
@@ -202,7 +203,8 @@ fn default(attrs: &Attrs, inner: &Type) -> Option<FieldDefault> {
     Some(FieldDefault { value, span: entry.value.span() })
 }
 
-/// The default of a field with `nullable = empty`. Without one, the schema would make it null.
+/// Gives a `nullable = empty` field an explicit empty default, because a nullable field would
+/// otherwise default to null.
 fn empty(attrs: &Attrs) -> Option<FieldDefault> {
     let entry = attrs.entry(Key::Nullable).filter(|_| attrs.null_as_empty)?;
     Some(FieldDefault { value: DefaultLiteral::Empty, span: entry.value.span() })

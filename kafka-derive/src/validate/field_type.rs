@@ -1,4 +1,5 @@
-//! Checks that a type exists in Kafka's protocol, as far as its spelling tells. rustc checks the rest.
+//! Rejects field types that are recognizably unsupported by Kafka's protocol. rustc checks the
+//! rest.
 
 use kafka_rules::field::{self, Refused};
 use syn::Type;
@@ -24,7 +25,8 @@ pub(super) fn kafka_type(ty: &Type) -> kafka_rules::Type {
     }
 }
 
-/// Checks the type of a named field, without the `Option` of `none` or `optional`. What is left can be an `Option`.
+/// Checks a named field's type. The caller has removed the `Option` that belongs to `none` or
+/// `optional`, so a remaining `Option` means nullable.
 pub(super) fn check_field_type(
     ty: &Type,
     attrs: &Attrs,
@@ -73,7 +75,8 @@ fn check_part(ty: &Type, item: &Item<'_>, errors: &mut Diagnostics) {
     }
 }
 
-/// Checks `inner`, which is inside the box `outer` or inside further boxes in it.
+/// Checks that the `Box` type `outer` holds a struct, looking through nested boxes. `inner` is the
+/// boxed type.
 fn check_box(outer: &Type, inner: &Type, item: &Item<'_>, errors: &mut Diagnostics) {
     let fixes = match classify(inner) {
         Kind::Box(inner) => return check_box(outer, inner, item, errors),

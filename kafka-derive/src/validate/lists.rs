@@ -11,7 +11,7 @@ use crate::types::{Kind, bare, classify, ends_in, is_sized, shared, spelled};
 
 /// The terms that error messages use for a request enum or a record enum.
 pub(super) struct List {
-    /// `request` or `record`
+    /// The noun for a variant's message: `request` or `record`.
     pub(super) what: &'static str,
     pub(super) place: Place,
     /// The type that the fallback holds.

@@ -21,7 +21,8 @@ pub(super) struct Head {
     pub(super) flexible: Option<Versions>,
 }
 
-/// `name` is the schema name, if it is valid.
+/// Validates the struct-level attributes. `name` is the struct's schema name, or `None` if the name
+/// is invalid.
 pub(super) fn check(item: &Item<'_>, name: Option<&str>, errors: &mut Diagnostics) -> Head {
     let attrs = &item.attrs;
     let unknown = Head { role: Role::AnyMessage, message: None, versions: None, flexible: None };
@@ -52,7 +53,7 @@ fn report_second_kind(item: &Item<'_>, first: Kind, second: &Entry, errors: &mut
     error.fixes([Fix::Remove(second.key), Fix::Remove(Key::Kind(first))]);
 }
 
-/// The usual name for the response of a request.
+/// The conventional response name for a request: `FooResponse` for `FooRequest`.
 fn response_name(item: &Item<'_>) -> String {
     format!("{}Response", api_name(&item.syntax.ident.to_string()))
 }
@@ -174,7 +175,7 @@ pub(super) fn first_tagged_version(item: &Item<'_>) -> Option<i16> {
     ranges.filter(|range| !range.is_empty()).map(Versions::min).min()
 }
 
-/// Checks `response = …` as far as its spelling tells. rustc checks that it is a response.
+/// Checks the `response = …` type syntactically. rustc checks that it implements `Response`.
 fn check_response(item: &Item<'_>, ty: &Type, errors: &mut Diagnostics) {
     let usual = || Fix::Set(Key::Response, response_name(item));
     let is_path = matches!(bare(ty), Type::Path(_) | Type::Macro(_) | Type::Verbatim(_));

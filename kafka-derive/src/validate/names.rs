@@ -1,4 +1,4 @@
-//! Checks schema names, which are given or derived from Rust's names.
+//! Validates schema names, which come from the `name` attribute or the Rust identifier.
 
 use kafka_rules::Syntax;
 use kafka_rules::names::{are_distinct, is_name, not_a_name, not_a_struct_name, pascal_case};
@@ -48,7 +48,7 @@ pub(super) fn check_field_names(
     names
 }
 
-/// The tokens of the given name, or else Rust's name.
+/// The tokens that a naming error points at: the `name` value if present, otherwise the identifier.
 fn name_tokens(ident: &Ident, attrs: &Attrs) -> TokenStream {
     attrs.entry(Key::Name).map_or_else(|| ident.to_token_stream(), Entry::value_or_key)
 }
@@ -68,7 +68,7 @@ fn check_name(
     if !attrs.is_complete {
         return None;
     }
-    // Upper case can turn a letter such as `ß` into ASCII.
+    // Check the original identifier, because uppercasing can turn a letter such as `ß` into ASCII.
     let is_ascii = ident.to_string().is_ascii();
     if is_ascii && is_name(&derived) {
         return Some(derived);

@@ -9,7 +9,8 @@ use crate::keys::Key;
 use crate::model::DefaultLiteral;
 use crate::parse::{Attrs, Entry};
 
-/// `ty` is the type on the wire, unless only rustc knows it.
+/// Validates a field's `none` attribute. `ty` is the wire type, or `None` if the macro cannot
+/// resolve it.
 pub(super) fn check_none(attrs: &Attrs, ty: Option<Primitive>, errors: &mut Diagnostics) {
     let Some(none) = attrs.entry(Key::NoneValue) else { return };
 

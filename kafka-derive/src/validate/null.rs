@@ -16,9 +16,11 @@ use crate::types::{Kind, classify, lifetimes, mentions, spelled};
 const NEEDS_DEFAULT: &str =
     ", and write `default = <value>` with the schema's default (`empty` if it states none)";
 
-/// `present` is the type without the `Option` of `none` or `optional`.
+/// Checks that `nullable` and `default = null` agree with the field's type. `present` is that type
+/// without the `Option` that belongs to `none` or `optional`.
 ///
-/// Clears the values in `facts` that it reports or defers to rustc through `assertions`.
+/// Invalid values are reported or deferred to rustc through `assertions`, and then cleared from
+/// `facts`.
 pub(super) fn check_null(
     item: &Item<'_>,
     present: &Type,
@@ -28,7 +30,7 @@ pub(super) fn check_null(
     assertions: &mut Vec<Assertion>,
     errors: &mut Diagnostics,
 ) {
-    // The shared rules report null in a number.
+    // `kafka-rules` reports nullable numbers.
     let Some(ty) =
         facts.ty.outer().map_or(Some(Primitive::Struct), |ty| ty.can_be_null().then_some(ty))
     else {
@@ -151,7 +153,8 @@ fn is_never_null(facts: &facts::Field<'_>, parent: &Parent<'_>) -> bool {
     nullable.is_empty() || reached.is_some_and(is_apart)
 }
 
-/// Whether the type can be an alias of an `Option`, and rustc can tell at the definition of the struct.
+/// Whether the type may be an alias for an `Option`. Generic types are excluded, because rustc
+/// cannot check them at the struct's definition.
 fn may_hide_option(ty: &Type, generics: &Generics) -> bool {
     let types = generics.type_params().map(|param| param.ident.clone());
     let params: Vec<_> = types.chain(generics.const_params().map(|it| it.ident.clone())).collect();

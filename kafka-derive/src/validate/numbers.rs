@@ -134,7 +134,8 @@ fn check_fallback<'i>(
     })
 }
 
-/// Returns the discriminant of each variant, as rustc counts them, if all are known and fit.
+/// Returns each variant's explicit or implicit discriminant, or `None` if any is unknown or out of
+/// range.
 fn check_discriminants(
     item: &Item<'_>,
     int: Option<Int>,
@@ -147,7 +148,8 @@ fn check_discriminants(
         let ident = &variant.syntax.ident;
         let written = variant.syntax.discriminant.as_ref();
         let number = match (variant.discriminant, written) {
-            // `check_fallback` reports a number on the fallback, and `check_fallback_number` a wrong one.
+            // The fallback's discriminant is checked by `check_fallback` if explicit, and by
+            // `check_fallback_number` if implicit.
             (_, Some(_)) if variant.is_fallback() => None,
             (_, None) if variant.is_fallback() => next,
             (Fact::Is(number), Some((_, expr))) => check_fit(number, int, expr, errors),
@@ -179,7 +181,7 @@ fn check_discriminants(
     numbers.into_iter().collect()
 }
 
-/// Returns the number, unless the integer cannot hold it.
+/// Returns `number` if it fits the enum's integer type, and reports an error otherwise.
 fn check_fit(
     number: i128,
     int: Option<Int>,
@@ -194,7 +196,7 @@ fn check_fit(
     None
 }
 
-/// The fallback gets an implicit discriminant like any other variant, so `number` must be unused.
+/// Checks that the fallback's implicit discriminant, `number`, is unused and in range.
 fn check_fallback_number(
     fallback: &Ident,
     number: i128,

@@ -51,7 +51,7 @@ pub(super) fn check(
     let attrs: Vec<_> = fields.iter().map(|(ident, field)| (*ident, &field.attrs)).collect();
     let names = names::check_field_names(&attrs, errors);
 
-    // Each field with an invalid tag is told about a different unused tag.
+    // Suggest a different unused tag for each field with an invalid tag.
     let mut free = free_tags(&fields);
     let check_field = |((ident, field), name): (&Named<'_>, Option<String>)| {
         let needs_tag = is_tagged(&field.attrs) && valid_tag(&field.attrs).is_none();
@@ -78,7 +78,7 @@ pub(super) fn check(
     Body { role: head.role, shape: (head.role != Role::AnyMessage).then_some(Shape::Struct(shape)) }
 }
 
-/// Whether a field is for unknown tagged fields: by its attribute, its type or its name.
+/// Whether the field stores unknown tagged fields, as indicated by its attribute, type or name.
 fn keeps_unknown_tags((ident, field): &Named<'_>, all: &[Named<'_>]) -> bool {
     // A schema may have a regular field with this name. Unknown tagged fields then go into another
     // field.
@@ -90,7 +90,8 @@ fn keeps_unknown_tags((ident, field): &Named<'_>, all: &[Named<'_>]) -> bool {
     field.attrs.has(Key::UnknownTaggedFields) || holds_tagged_fields(field.ty) || is_named()
 }
 
-/// Checks the fields for unknown tagged fields. Returns the first one if its type is right.
+/// Checks that at most one field stores unknown tagged fields. Returns that field if its type is
+/// valid.
 fn check_tag_sections(fields: &[Named<'_>], errors: &mut Diagnostics) -> Option<(Ident, Type)> {
     let ((first, field), others) = fields.split_first()?;
     for (other, _) in others {
