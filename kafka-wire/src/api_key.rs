@@ -47,7 +47,7 @@ impl ApiKey {
         }
     }
 
-    /// [`versions`](Self::versions) without the highest one if it may still change
+    /// Same as [`versions`](Self::versions), but excludes an unstable latest version
     /// (`latestVersionUnstable` in Kafka's schemas). A broker advertises these unless unstable
     /// versions are enabled.
     #[must_use]
@@ -136,7 +136,7 @@ impl fmt::Debug for ApiKey {
     }
 }
 
-/// One API in the table.
+/// Version information for one API in the generated table.
 struct Api {
     request: Versions,
     response: Versions,

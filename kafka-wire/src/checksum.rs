@@ -35,7 +35,8 @@ pub(crate) fn crc32c_of_two(first: &[u8], second: &[u8]) -> u32 {
     crc32c::crc32c_append(crc32c::crc32c(first), second)
 }
 
-/// On x86 without AVX-512, `crc-fast` is faster than `crc32c` only for short input.
+/// Whether to use `crc-fast` for this input. On x86 without AVX-512, it beats `crc32c` only for
+/// short input.
 #[cfg(feature = "crc-fast")]
 fn prefers_crc_fast(bytes: &[u8]) -> bool {
     #[cfg(any(target_arch = "x86", target_arch = "x86_64"))]

@@ -90,26 +90,26 @@ impl Client {
             Some(IdentitySender::new(ClientIdentity { client_id, instance_id: Some(id) }));
     }
 
-    /// Sets the limits on responses.
+    /// Sets the frame size and memory limits for decoding responses.
     #[must_use]
     pub fn with_options(mut self, options: DecodeOptions) -> Self {
         self.pairing.set_options(options);
         self
     }
 
-    /// The limits on responses.
+    /// The frame size and memory limits for decoding responses.
     #[must_use]
     pub fn options(&self) -> &DecodeOptions {
         self.pairing.options()
     }
 
-    /// The server's versions; empty before ApiVersions.
+    /// The API versions that the server supports; empty until they are negotiated or set.
     #[must_use]
     pub fn supported(&self) -> &SupportedVersions {
         &self.supported
     }
 
-    /// Sets the server's versions.
+    /// Sets the API versions that the server supports.
     pub fn set_supported(&mut self, supported: SupportedVersions) {
         self.supported = supported;
     }
@@ -123,8 +123,9 @@ impl Client {
     /// Enqueues a request in the newest version supported by the server, the request type and its
     /// response type.
     ///
-    /// The newest versions of Produce, Fetch and other APIs have topic ids in place of names
-    /// (KIP-516). A request with names and without ids gets the newest version that has names.
+    /// The newest versions of Produce, Fetch and other APIs identify topics by id instead of by
+    /// name (KIP-516). If the request has only names, it is sent in the newest version that uses
+    /// names.
     ///
     /// # Errors
     /// If there is no such version, if a value cannot be encoded in it, or if the request is a
@@ -253,7 +254,7 @@ impl Client {
         version: ApiVersion,
         out: &mut SendBuffer,
     ) -> Result<Call<M>, ClientError> {
-        // Encoded here only to read the request inside; other messages are encoded once, below.
+        // An Envelope is encoded an extra time here, to read the header of its inner request.
         let enveloped = match M::API_KEY {
             ApiKey::ENVELOPE => self.pairing.enveloped(M::API_KEY, &request.to_bytes(version)?)?,
             _ => None,
@@ -263,8 +264,8 @@ impl Client {
         Ok(Call::new(correlation_id, version))
     }
 
-    /// Adds the sender's ids to the header. Also returns the identity's state after the request is
-    /// sent.
+    /// Adds the client identity to the header. Also returns the updated sender state, which the
+    /// caller stores once the request is enqueued.
     #[cfg(feature = "unstable-kip-1313")]
     fn with_identity<M: Request>(
         &self,
@@ -300,7 +301,7 @@ impl Client {
         {
             self.identity = sent;
         }
-        // Restarts at 0, like Kafka's client.
+        // Wrap around to 0 on overflow, like Kafka's client.
         self.next_correlation_id = correlation_id.checked_add(1).unwrap_or(0);
         Ok(correlation_id)
     }

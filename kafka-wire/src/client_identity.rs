@@ -1,8 +1,9 @@
 //! Identifies the sender of a request, even if only the connection's first request names it (KIP-1313).
 //!
-//! Up to header version 2, every request carries the client id. Header version 3 adds a client instance
-//! id, a UUID, and a connection's first request carries both for all later ones. "First" means the first
-//! one with header 3, because a client that negotiates versions may begin with older headers.
+//! Up to header version 2, every request carries the client id. Header version 3 adds a client
+//! instance id, which is a UUID. The first request with header version 3 on a connection carries
+//! both ids, and later requests inherit them. Requests with older headers may come before it, for
+//! example during version negotiation.
 //!
 //! [`IdentityReceiver`] tracks the sender of incoming requests, and [`IdentitySender`] writes the
 //! ids into outgoing requests. A gateway needs both, because it receives and forwards a request on
@@ -74,10 +75,10 @@ pub use sender::IdentitySender;
 /// The first header version with a client instance id.
 const FIRST_VERSION: ApiVersion = 3;
 
-/// The tag of the client instance id, sixteen bytes.
+/// The header tag that holds the 16-byte client instance id.
 const INSTANCE_ID_TAG: u32 = 0;
 
-/// Reserved: like zero, it means that there is no client instance.
+/// A UUID that KIP-1313 reserves. Like the nil UUID, it is not a valid client instance id.
 const RESERVED: Uuid = Uuid::from_u128(1);
 
 /// The sender of a request.
@@ -85,13 +86,14 @@ const RESERVED: Uuid = Uuid::from_u128(1);
 pub struct ClientIdentity {
     /// A name chosen by the client, used in logs and quotas. It need not be unique.
     pub client_id: Option<KafkaString>,
-    /// The client's own id, the same on all its connections. `None` below header version 3.
+    /// The client instance id, shared by all of a client's connections. `None` before header
+    /// version 3.
     pub instance_id: Option<Uuid>,
 }
 
 impl ClientIdentity {
-    /// Reads the ids in a single header, without those of earlier requests. Use it for the header of
-    /// a request inside an Envelope, for example.
+    /// Reads the ids from one header, without inheriting any from earlier requests. Use it for a
+    /// request inside an Envelope, for example.
     ///
     /// # Errors
     /// If the header has version 3 and its client instance id is malformed or reserved.

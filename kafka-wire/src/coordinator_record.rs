@@ -25,7 +25,7 @@ use crate::schema::{FieldSchema, FieldType, MessageKind, MessageSchema};
 use crate::version::ApiVersion;
 use crate::version_prefixed::{PREFIX, VersionPrefixed, join, split};
 
-/// The version of every key.
+/// Coordinator record keys are always encoded in version 0.
 pub(crate) const KEY_VERSION: i16 = 0;
 
 /// A record split into type, version and undecoded messages.
@@ -67,7 +67,8 @@ pub struct CoordinatorRecord {
 /// A record's key with its undecoded message.
 #[derive(Clone, PartialEq, Eq)]
 pub struct CoordinatorKey {
-    /// The record type, known or not: the API key of the key message and the value message.
+    /// The record type, which may be unknown. It matches the `api_key` of the key and value
+    /// schemas.
     pub record_type: i16,
     /// The key message.
     pub body: Bytes,
@@ -187,7 +188,7 @@ pub fn encode_key<'de, M: KafkaMessage + Codec<'de>>(
     })
 }
 
-/// A record of unknown type.
+/// Builds the error for an unknown record type.
 #[cold]
 pub(crate) fn unknown_type(record_type: i16) -> DecodeError {
     let kind = DecodeErrorKind::UnexpectedApiKey { api_key: record_type };
@@ -201,6 +202,6 @@ const fn is_key(schema: &MessageSchema) {
     );
 }
 
-/// The record type in the path of an error.
+/// A pseudo-field that represents the record type prefix in error paths.
 pub(crate) static RECORD_TYPE: FieldSchema =
     FieldSchema::new("record_type", "RecordType", FieldType::Int16);

@@ -1,4 +1,4 @@
-//! How `Debug` prints bytes.
+//! `Debug` formatting helpers for byte buffers.
 
 use core::fmt;
 

@@ -2,7 +2,8 @@
 
 use core::fmt;
 
-/// The outcome of a request or of a part of it: an int16, two bytes, big-endian. 0 is success.
+/// A Kafka error code for a request or one of its parts, encoded as a big-endian int16. 0 means
+/// success.
 ///
 /// Every int16 is a valid `ErrorCode`. The codes of Kafka 4.4 have constants. A code of a later
 /// Kafka keeps its number.
@@ -38,7 +39,7 @@ impl ErrorCode {
         self.0 != Self::NONE.0
     }
 
-    /// Converts the code into a result, for a client's `?`.
+    /// Converts the code into a `Result`, so that you can propagate it with `?`.
     ///
     /// # Errors
     /// The code itself, if it [is an error](Self::is_error).

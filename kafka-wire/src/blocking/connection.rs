@@ -37,12 +37,12 @@ pub struct Connection<S> {
 }
 
 impl<S> Connection<S> {
-    /// Creates a connection over `stream` for frames up to the limit of `options`.
+    /// Creates a connection over `stream`. `options` sets the maximum size of incoming frames.
     pub fn new(stream: S, options: DecodeOptions) -> Self {
         Self { stream, splitter: Splitter::new(options), out: SendBuffer::new() }
     }
 
-    /// The stream.
+    /// Returns a reference to the underlying stream.
     pub fn stream(&self) -> &S {
         &self.stream
     }

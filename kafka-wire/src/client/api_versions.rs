@@ -45,7 +45,8 @@ impl Client {
     /// the `asked` version, returns the version to retry with, chosen from the response (KIP-511).
     ///
     /// # Errors
-    /// If the response has a different error, or no version of ApiVersions to try.
+    /// If the response has an error other than `UNSUPPORTED_VERSION`, or offers no lower version to
+    /// retry with.
     #[inline]
     pub fn handle_api_versions(
         &mut self,

@@ -18,9 +18,9 @@ pub enum ClientError {
     Decode(DecodeError),
     /// The server and the client have no version of the API in common.
     NotSupported {
-        /// The API.
+        /// The request's API key.
         api_key: ApiKey,
-        /// The server's versions; empty before ApiVersions.
+        /// The versions that the server supports; empty if they have not been negotiated.
         server: VersionRange,
         /// The versions in which the client can send this request.
         client: VersionRange,
@@ -39,9 +39,9 @@ pub enum ClientError {
     /// The connection failed or ended.
     #[cfg(feature = "std")]
     Io(std::io::Error),
-    /// A topic has only a name and the version has only ids, or the other way round.
+    /// The request identifies a topic only by name but the version requires ids, or vice versa.
     TopicsLost {
-        /// The API.
+        /// The request's API key.
         api_key: ApiKey,
         /// The version that was chosen, or the newest one that both sides support.
         version: ApiVersion,

@@ -13,7 +13,7 @@ pub(super) enum Found {
     Element(&'static FieldSchema),
     /// A string or bytes, with its length; `None` for null.
     Length(&'static FieldSchema, Option<usize>),
-    /// A number or UUID, as an unsigned number.
+    /// A fixed-width number or UUID, with its bytes read as a big-endian unsigned integer.
     Fixed(&'static FieldSchema, u128),
 }
 
@@ -91,7 +91,8 @@ impl Scan<'_> {
         Some(())
     }
 
-    /// Reads a length or count, which has `width` bytes unless it is compact, and may be null.
+    /// Reads a length prefix: a varint if compact, and otherwise `width` bytes. Returns
+    /// `Some(None)` for null, and `None` if it is malformed.
     fn length(&mut self, field: &FieldSchema, width: usize) -> Option<Option<usize>> {
         let length = match field.is_compact(self.version, self.flexible) {
             true => self.uvarint()?.checked_sub(1),

@@ -1,4 +1,4 @@
-//! Checks that a version of a request keeps its topics' names or ids (KIP-516).
+//! Checks that a request's topics can still be identified in the chosen version (KIP-516).
 //!
 //! Where an API changed from names to ids, both fields are `ignorable`, so encoding drops the one
 //! that a version lacks without an error.
@@ -42,7 +42,7 @@ pub(super) fn are_lost<'de, M: Request + Codec<'de>>(request: &M, version: ApiVe
     let has_ids = version > last;
     match topics(if has_ids { last } else { last + 1 }) {
         Some(there) => (0..).zip(there).any(|(at, there)| there && here.get(at) != Some(&true)),
-        // Another field rules out the versions with names, so each topic needs its id.
+        // The request cannot be encoded in a version that uses names, so every topic needs an id.
         None => has_ids && !here.is_empty(),
     }
 }
@@ -86,13 +86,13 @@ const fn first_with_ids(schema: &StructSchema, versions: VersionRange) -> Option
     None
 }
 
-/// Whether each element of this array is a topic: a name, or a struct with one.
+/// Whether this is an array of topics: either topic names, or structs with a topic name field.
 fn holds_topics(array: &FieldSchema) -> bool {
     matches!(array.ty, FieldType::Array(FieldType::Struct(element)) if has_name(element))
         || is_name(array)
 }
 
-/// A UUID in a struct that also has a topic name is the topic id.
+/// Whether `field` is a topic id, meaning a UUID in a struct that also has a topic name.
 const fn is_id(field: &FieldSchema, owner: &StructSchema) -> bool {
     matches!(field.ty, FieldType::Uuid) && has_name(owner)
 }

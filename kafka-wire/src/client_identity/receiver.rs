@@ -5,8 +5,8 @@ use super::{
     Requests, Uuid,
 };
 
-/// Identifies the senders of the requests that arrive on one connection of a server or gateway. Pass each
-/// request to it, in the connection's order.
+/// Tracks the client identity on one incoming connection of a server or gateway. Pass it every
+/// request in arrival order.
 #[derive(Debug, Clone, Default)]
 pub struct IdentityReceiver {
     /// The client id of the latest request that has one.

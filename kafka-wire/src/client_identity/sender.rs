@@ -17,7 +17,7 @@ impl IdentitySender {
         Self { identity, sent: false }
     }
 
-    /// The sender of the requests.
+    /// The client identity that is written into requests.
     #[must_use]
     pub const fn identity(&self) -> &ClientIdentity {
         &self.identity
@@ -58,8 +58,8 @@ impl IdentitySender {
         self.sent |= header_version >= Some(FIRST_VERSION);
     }
 
-    /// Makes the next request with header version 3 carry both ids again, because it is the first one on a
-    /// new connection, or because the previous one was not sent.
+    /// Makes the next request with header version 3 carry both ids again. Call it after
+    /// reconnecting, or if the previous request was not sent.
     pub fn start_again(&mut self) {
         self.sent = false;
     }

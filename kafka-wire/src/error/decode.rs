@@ -37,7 +37,7 @@ pub struct DecodeError(Box<Located<DecodeErrorKind>>);
 pub enum DecodeErrorKind {
     /// The bytes end inside a value.
     UnexpectedEnd {
-        /// The bytes that the value needs, as far as is known.
+        /// The minimum number of bytes that the value needs.
         needed: usize,
         /// The bytes that remain in the enclosing message or tagged field.
         remaining: usize,
@@ -57,7 +57,7 @@ pub enum DecodeErrorKind {
         /// The length.
         length: u32,
     },
-    /// An array's count that the remaining bytes cannot hold.
+    /// An array's element count is too large for the remaining input.
     CountTooLarge {
         /// The claimed number of elements.
         count: usize,
@@ -103,7 +103,7 @@ pub enum DecodeErrorKind {
         /// The versions of the message.
         versions: VersionRange,
     },
-    /// More memory than [`DecodeOptions::memory_limit`](crate::DecodeOptions::memory_limit) allows.
+    /// Decoding would exceed [`DecodeOptions::memory_limit`](crate::DecodeOptions::memory_limit).
     MemoryLimit {
         /// The bytes that decoding tried to reserve.
         needed: usize,
@@ -124,11 +124,11 @@ pub enum DecodeErrorKind {
         /// The size.
         size: i32,
     },
-    /// A frame size that is really the start of another protocol.
+    /// The bytes read as the frame size look like the start of another protocol, such as HTTP.
     NotKafka(Protocol),
     /// A frame with an unknown API key, or with a different one than expected.
     UnexpectedApiKey {
-        /// The api key.
+        /// The API key that was found.
         api_key: i16,
     },
     /// An invalid record batch.
@@ -140,7 +140,7 @@ pub enum DecodeErrorKind {
     Conversion(&'static str),
 }
 
-/// Another protocol on a Kafka port.
+/// A non-Kafka protocol detected on a Kafka connection.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub enum Protocol {
@@ -240,7 +240,7 @@ impl fmt::Display for DecodeErrorKind {
     }
 }
 
-/// `1 byte`, `4 bytes`.
+/// Displays a byte count with the correct plural: `1 byte`, `4 bytes`.
 struct Bytes(usize);
 
 impl fmt::Display for Bytes {

@@ -58,7 +58,7 @@ pub enum EncodeErrorKind {
     },
     /// Unknown tagged fields in a version without tag sections.
     TagsNotFlexible {
-        /// The lowest of their tags.
+        /// The lowest unknown tag.
         tag: u32,
     },
     /// An unknown tagged field whose tag collides with a known field in this version.
@@ -98,8 +98,8 @@ impl EncodeError {
 
 located!(EncodeError, EncodeErrorKind, fill_in_versions);
 
-/// Errors about the versions of a field. Their callers know only the index of the field, so the versions
-/// are filled in when the field is added to the path.
+/// Constructors for errors that report a field's version range. Callers know only the field's
+/// index, so the range is filled in when the field is added to the path.
 impl EncodeError {
     #[cold]
     #[inline(never)]

@@ -9,7 +9,7 @@ use crate::version::ApiVersion;
 #[derive(Clone, PartialEq)]
 pub(super) struct Located<K> {
     pub(super) kind: K,
-    /// Set only by decoding.
+    /// Byte offset in the input; `None` for encoding errors.
     pub(super) offset: Option<usize>,
     pub(super) version: Option<ApiVersion>,
     pub(super) path: Path,
@@ -48,13 +48,14 @@ impl<K: fmt::Debug> Located<K> {
     }
 }
 
-/// The methods that both errors have. `$error` is a box of [`Located`].
+/// Implements the methods shared by decoding and encoding errors. `$error` wraps a boxed
+/// [`Located`].
 ///
 /// `$complete` is a method that fills in details from the field's schema.
 macro_rules! located {
     ($error:ident, $kind:ident $(, $complete:ident)?) => {
         impl $error {
-            /// What is wrong.
+            /// The kind of error.
             #[must_use]
             pub fn kind(&self) -> $kind {
                 self.0.kind
@@ -82,7 +83,7 @@ macro_rules! located {
                 self
             }
 
-            /// Prepends `segment` to the path, because the error is inside of it.
+            /// Prepends the enclosing `segment` to the path.
             #[cold]
             #[inline(never)]
             #[must_use]

@@ -6,7 +6,7 @@ use core::fmt;
 use crate::schema::{FieldSchema, FieldType, MessageSchema, StructSchema};
 use crate::version::ApiVersion;
 
-/// One step from a value to a part of it.
+/// One component of an error's path, such as a field or an array index.
 #[derive(Debug, Clone, Copy, PartialEq)]
 #[non_exhaustive]
 pub enum PathSegment {
@@ -28,11 +28,11 @@ pub enum PathSegment {
 /// tagged field is followed by its tag: `FetchRequest.replica_state (tag 1).replica_id`. An unknown
 /// tagged field is `tagged_fields (tag 9)`.
 ///
-/// [`Display`](fmt::Display) writes Rust's names; `{:#}` writes the schema's.
+/// [`Display`](fmt::Display) uses the Rust field names; `{:#}` uses the names in Kafka's schema.
 #[derive(Clone, Default, PartialEq)]
 pub struct Path {
     message: Option<&'static MessageSchema>,
-    /// The innermost segment first, because an error collects segments on its way out.
+    /// The segments, innermost first, because they are added as the error propagates outwards.
     reversed: Vec<PathSegment>,
 }
 

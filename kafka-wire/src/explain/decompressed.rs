@@ -6,8 +6,8 @@ use crate::checksum::crc32c;
 use crate::error::DecodeError;
 use crate::records::{Decompressor, RecordBatch};
 
-/// The uncompressed form of a batch. For messages of magic 0 and 1, the messages inside the compressed
-/// one.
+/// Returns the batch in uncompressed form. For magic 0 and 1, returns the inner messages of the
+/// compressed wrapper message.
 pub(super) fn decompressed(
     bytes: &[u8],
     decompressor: &mut Decompressor,

@@ -19,7 +19,7 @@ use crate::version::ApiVersion;
 #[derive(Clone, Copy)]
 #[non_exhaustive]
 pub struct Embedded<'a> {
-    /// The message.
+    /// The schema of the embedded message.
     pub schema: &'static MessageSchema,
     /// The message's version.
     pub version: ApiVersion,
@@ -51,13 +51,14 @@ impl<'a> Embedded<'a> {
         Self { schema, version, form, bytes }
     }
 
-    /// The tree of the message. Its offsets start after [`prefix`](Self::prefix).
+    /// Decodes the message into a tree. Its offsets are relative to the end of the
+    /// [`prefix`](Self::prefix).
     #[must_use]
     pub fn tree(&self, options: &DecodeOptions) -> Tree<'a> {
         self.form.tree(self.schema, self.version, self.bytes, options)
     }
 
-    /// The number of bytes before the tree, such as a version or a record type.
+    /// The length in bytes of the prefix before the message, such as a version or a record type.
     #[must_use]
     pub fn prefix(&self) -> usize {
         self.form.prefix(self.bytes)
@@ -70,7 +71,8 @@ impl<'a> Embedded<'a> {
         schema.versions.contains(version).then(|| Self::new(schema, version, Form::Prefixed, bytes))
     }
 
-    /// A request with its header. An Envelope in an Envelope is an error in Kafka's protocol.
+    /// Identifies an Envelope's inner request from its header. Returns `None` for a nested
+    /// Envelope, which Kafka forbids.
     fn request(bytes: &'a [u8]) -> Option<Self> {
         let int16 = |at| bytes.get(at..)?.first_chunk().copied().map(i16::from_be_bytes);
         let key = ApiKey(int16(0)?);
@@ -95,7 +97,7 @@ impl ProtocolType {
     }
 }
 
-/// Finds the message in the field `field` of the message `message`.
+/// Identifies the message embedded in `bytes`, given the names of the enclosing message and field.
 pub(super) fn embedded<'a>(
     message: &str,
     field: &str,

@@ -12,7 +12,7 @@ use crate::schema::FieldType;
 const QUOTED: usize = 3;
 const QUOTED_CHARS: usize = 24;
 
-/// The evidence for and against the message type with which a tree was decoded.
+/// Evidence for and against the guess that some bytes are a particular message type.
 ///
 /// Points are roughly bits of information: how unlikely it is that a value is there by chance.
 #[derive(Debug, Default)]

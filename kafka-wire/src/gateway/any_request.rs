@@ -31,8 +31,8 @@ macro_rules! any_request {
         }
 
         impl AnyRequest {
-            /// Encodes the request after `header`, in the version that `header` names. Same as
-            /// [`requests::to_frame`].
+            /// Encodes the request as a frame with `header`, using the header's API version. Same
+            /// as [`requests::to_frame`].
             ///
             /// # Errors
             /// If the request does not have the version, or if a value cannot be encoded in it.
@@ -41,7 +41,7 @@ macro_rules! any_request {
                 requests::to_frame(self, header)
             }
 
-            /// The API.
+            /// The request's API key.
             #[must_use]
             pub fn api_key(&self) -> ApiKey {
                 match self {

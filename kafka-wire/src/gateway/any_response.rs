@@ -41,8 +41,8 @@ macro_rules! any_response {
                 }
             }
 
-            /// Encodes the message in `version`. A response that stayed undecoded keeps its own version and
-            /// gets this header.
+            /// Encodes the response as a frame with `header` in `version`. An undecoded response
+            /// ignores `version` and keeps its original one.
             ///
             /// # Errors
             /// If the message does not have `version`, or if a value cannot be encoded in it.
@@ -64,7 +64,7 @@ macro_rules! any_response {
                 }
             }
 
-            /// The API.
+            /// The response's API key.
             #[must_use]
             pub fn api_key(&self) -> ApiKey {
                 match self {

@@ -1,4 +1,4 @@
-//! Finds the versions in which topics have names.
+//! Finds the API versions that identify topics by name.
 
 use super::rename::{entity, has_table};
 use crate::api_key::ApiKey;
@@ -6,9 +6,9 @@ use crate::messages;
 use crate::schema::{EntityType, MessageSchema, StructSchema};
 use crate::version::VersionRange;
 
-/// Returns the versions of an API up to the last one that names every topic; later versions
-/// identify some topics only by id. Returns `NONE` if there is no such version, or if the catalogue
-/// lacks the API.
+/// Returns the leading versions of an API that identify every topic by name. Later versions
+/// identify some topics only by id. Returns `NONE` if no version qualifies or the API is not in the
+/// catalogue.
 ///
 /// A gateway that relies on topic names but keeps no [`TopicNames`](super::TopicNames) should
 /// advertise only these versions, and omit APIs that have none:
@@ -46,7 +46,7 @@ pub fn versions_with_topic_names_by(
     }
 }
 
-/// Whether each struct with a topic id also has the name.
+/// Whether every struct that has a topic id in `version` also has a topic name.
 fn has_names(message: &MessageSchema, structure: &StructSchema, version: i16) -> bool {
     let fields = || structure.fields.iter().filter(|field| field.versions.contains(version));
     let has_table = has_table(message);

@@ -62,7 +62,7 @@ impl ResponseFrame {
     /// # Ok::<(), Box<dyn std::error::Error>>(())
     /// ```
     ///
-    /// With [`ApiKey::versions`], a gateway advertises what the catalogue knows.
+    /// Pass [`ApiKey::versions`] to advertise only the versions in this crate's catalogue.
     ///
     /// # Errors
     /// If the frame is not a response to ApiVersions. The frame is then unchanged.

@@ -65,7 +65,7 @@ use answer::Answer;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Refusal<'a> {
-    /// The error.
+    /// The error code to send to the client.
     pub code: ErrorCode,
     /// A human-readable message, sent whenever the response has a field for it. Kafka differs here:
     /// it fills in the error's standard text for only some APIs.
@@ -180,7 +180,8 @@ impl<'a> Refusal<'a> {
         }
     }
 
-    /// Returns the response to a decoded request in `version`; `None` if it expects no response.
+    /// Builds the error response body for a decoded request in `version`. Returns `None` if the
+    /// request expects no response.
     ///
     /// # Errors
     /// If the request cannot be encoded in `version`, or if the response exceeds the frame limit.

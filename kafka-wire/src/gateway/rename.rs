@@ -53,9 +53,9 @@ pub struct Named<'a> {
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum NameValue<'a> {
-    /// A name, a host, a principal.
+    /// A string, such as a name, host or principal.
     Text(Cow<'a, str>),
-    /// A node id, a producer id, a port.
+    /// An integer, such as a node id, producer id or port.
     Int(i64),
     /// A topic id.
     Uuid(Uuid),
@@ -63,7 +63,8 @@ pub enum NameValue<'a> {
     Address(Cow<'a, [u8]>),
 }
 
-/// Calls `visitor` with every name, id and address in a message, and encodes the changes.
+/// Calls `visitor` with every name, id and address in an encoded message, and returns the message
+/// with the visitor's changes applied.
 ///
 /// It finds them in all versions, in tagged fields, in the request or response inside an Envelope,
 /// in consumers' subscriptions and assignments, and in keys of share partitions. It skips values
@@ -91,10 +92,10 @@ pub enum NameValue<'a> {
 /// # Ok::<(), Box<dyn std::error::Error>>(())
 /// ```
 ///
-/// It does not look into records, SASL tokens and the user data of assignors, or into texts that
-/// may quote names: error messages, and config values such as `advertised.listeners`. To decode the
-/// response inside an Envelope, it needs the request inside, which [`ResponseFrame::rename`] takes.
-/// For the records of Kafka's internal logs, use `rename_log_record` or [`rename_record`].
+/// It does not inspect records, SASL tokens or assignor user data. It also skips free text that may
+/// contain names, such as error messages and the `advertised.listeners` config value. For an
+/// Envelope response, use [`ResponseFrame::rename`], which takes the inner request. For the records
+/// of Kafka's internal logs, use `rename_log_record` or [`rename_record`].
 ///
 /// # Errors
 /// If `body` is not a message of `schema` in `version`, or if a changed value cannot be encoded.
@@ -131,14 +132,14 @@ fn rename_body(
     Ok(copy.finish(body.len()).map(Bytes::from))
 }
 
-/// Whether [`rename`] visits a field or the message in its bytes.
+/// Whether [`rename`] visits this field, or a message embedded in it.
 #[must_use]
 pub fn is_renamed(message: &MessageSchema, structure: &StructSchema, field: &FieldSchema) -> bool {
     let has_table = has_table(message);
     catalogue::class(message, has_table, structure, field) != Class::Nothing
 }
 
-/// What a field identifies, if that does not depend on another field.
+/// Returns a field's entity type, or `None` if it has none or the type depends on another field.
 pub(super) fn entity(
     message: &MessageSchema,
     has_table: bool,
@@ -189,8 +190,8 @@ impl RequestFrame {
         self.rename_by(&[], visitor)
     }
 
-    /// Same as [`rename`](Self::rename), but looks for the API's request in `schemas` before the
-    /// catalogue, also for the request inside an Envelope.
+    /// Same as [`rename`](Self::rename), but `schemas` take precedence over the catalogue. This
+    /// also applies to the request inside an Envelope.
     ///
     /// # Errors
     /// Same as `rename`.
@@ -218,8 +219,8 @@ impl ResponseFrame {
         self.rename_by(&[], enveloped, visitor)
     }
 
-    /// Same as [`rename`](Self::rename), but looks for the API's response in `schemas` before the
-    /// catalogue, also for the response inside an Envelope.
+    /// Same as [`rename`](Self::rename), but `schemas` take precedence over the catalogue. This
+    /// also applies to the response inside an Envelope.
     ///
     /// # Errors
     /// Same as `rename`.

@@ -1,4 +1,4 @@
-//! Maps topic ids to names, learned from passing messages.
+//! Maps topic ids to names, learning them from forwarded messages.
 
 use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -148,8 +148,9 @@ impl TopicNames {
         }
     }
 
-    /// Learns from a response, or from a record of the metadata log: adds the topics with name and
-    /// id, removes deleted topics, and forgets unknown ids. Requests contribute nothing.
+    /// Updates the table from a response or metadata log record. It adds topics that have both a
+    /// name and an id, removes deleted topics, and forgets ids reported as unknown. Requests are
+    /// ignored.
     ///
     /// # Errors
     /// If `body` is not a message of `schema` in `version`.
@@ -165,7 +166,7 @@ impl TopicNames {
         let mut reader = Reader::new(body, &DecodeOptions::new());
         check_version(&reader, schema, version)?;
         reader.set_version(version, schema.is_flexible(version));
-        // These two messages say that a topic was deleted, unless it has an error.
+        // In these two messages, a topic without an error has been deleted.
         let deletes = matches!(schema.name(), "DeleteTopicsResponse" | "RemoveTopicRecord");
         let has_table = has_table(schema);
         let mut observed = Observed { topics: self, schema, has_table, deletes };
@@ -173,8 +174,8 @@ impl TopicNames {
         result.map_err(|error: DecodeError| error.in_message(schema, version).into())
     }
 
-    /// Returns the ids in a request or response that have no name here. Request them with Metadata,
-    /// by id.
+    /// Returns the topic ids in a request or response that are not in this table. To resolve them,
+    /// send a Metadata request with those ids.
     ///
     /// # Errors
     /// If `body` is not a message of `schema` in `version`.

@@ -11,7 +11,7 @@ use crate::schema::{FieldSchema, FieldType, StructSchema};
 #[derive(Debug)]
 pub(crate) struct Fields<'a> {
     schema: &'static StructSchema,
-    /// The start of each field in the schema; `None` if the bytes do not have the field.
+    /// A reader positioned at each field, in schema order; `None` if the field is absent.
     starts: Vec<Option<Reader<'a>>>,
 }
 
@@ -44,7 +44,7 @@ impl<'a> Fields<'a> {
         self.iter().find(found).map(|(_, value)| value)
     }
 
-    /// The fields in the bytes.
+    /// Iterates over the fields that are present in the encoded struct.
     pub(super) fn iter(&self) -> impl Iterator<Item = (&'static FieldSchema, Encoded<'a>)> {
         self.schema.fields.iter().zip(&self.starts).filter_map(|(field, start)| {
             let mut reader = start.clone()?;
@@ -63,7 +63,7 @@ impl<'a> Encoded<'a> {
         string && matches!(self.reader.clone().nullable_str(), Ok(None))
     }
 
-    /// The elements of an array; none if it is null.
+    /// Calls `each` for every array element. Does nothing for null or a value that is not an array.
     pub(super) fn elements<E: From<DecodeError>>(
         mut self,
         mut each: impl FnMut(Self) -> Result<(), E>,
@@ -160,7 +160,7 @@ fn skip_field(reader: &mut Reader<'_>, field: &FieldSchema) -> Result<(), Decode
     reader.in_lengths_of(field, |reader| skip(reader, &field.ty, field.null(reader.version())))
 }
 
-/// Returns a cursor at a message of `schema`, if it has `version`.
+/// Returns an `UnsupportedVersion` error unless `schema` supports `version`.
 pub(super) fn check_version(
     reader: &Reader<'_>,
     schema: &'static crate::schema::MessageSchema,

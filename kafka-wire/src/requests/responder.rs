@@ -41,13 +41,13 @@ impl Responder {
         }
     }
 
-    /// The version of the response, which is that of the request.
+    /// The API version of the request. The response uses the same version.
     #[must_use]
     pub fn version(&self) -> ApiVersion {
         self.version
     }
 
-    /// Whether there is a response. Only Produce with `acks = 0` has none.
+    /// Whether the client expects a response. This is false only for Produce with `acks = 0`.
     #[must_use]
     pub fn expects_response(&self) -> bool {
         self.expects_response
@@ -93,7 +93,7 @@ fn another_api<R: KafkaMessage>(version: ApiVersion) -> EncodeError {
     .in_message(R::SCHEMA, version)
 }
 
-/// Encodes the response to an `M`.
+/// A typed responder that accepts only the response type of request `M`.
 #[must_use = "the client is waiting for a response"]
 pub struct ResponseTo<M> {
     responder: Responder,
@@ -127,13 +127,13 @@ impl<M: Request> ResponseTo<M> {
         self.responder.header()
     }
 
-    /// The version of the response, which is that of the request.
+    /// The API version of the request. The response uses the same version.
     #[must_use]
     pub fn version(&self) -> ApiVersion {
         self.responder.version
     }
 
-    /// Whether there is a response. Only Produce with `acks = 0` has none.
+    /// Whether the client expects a response. This is false only for Produce with `acks = 0`.
     #[must_use]
     pub fn expects_response(&self) -> bool {
         self.responder.expects_response

@@ -1,4 +1,4 @@
-//! What a variant of an enum of requests can hold: a request, or another enum.
+//! Traits for the contents of a request enum's variant: either a request or another request enum.
 
 use super::included::NAMELESS;
 use super::{Received, RequestApi, RequestCodec, RequestError, Responder};
@@ -17,11 +17,11 @@ use crate::schema::MessageSchema;
     label = "not a request"
 )]
 pub trait Variant<'de>: Sized {
-    /// The APIs of an enum; empty for a request.
+    /// The APIs of an included enum. Empty if this type is a single request.
     const INCLUDED: &'static [RequestApi];
 
-    /// `Single` or `Included`. Blanket impls for requests and for enums would
-    /// overlap, and impls for these two types do not.
+    /// Marker type, either `Single` or `Included`. Traits dispatch on it because separate blanket
+    /// impls for requests and for enums would overlap.
     #[doc(hidden)]
     type Kind;
 
@@ -33,8 +33,8 @@ pub trait Variant<'de>: Sized {
     #[doc(hidden)]
     fn position(api_key: ApiKey) -> Option<usize>;
 
-    /// Decodes the message that `header` announces directly into its final place, because moving a
-    /// large request is expensive.
+    /// Decodes the request body and wraps it with `variant`. Building the enum here avoids moving a
+    /// large request.
     #[doc(hidden)]
     fn read_variant<R>(
         header: RequestHeader,
@@ -93,8 +93,8 @@ impl<'de, M: RequestCodec<'de>> Variant<'de> for M {
     }
 }
 
-/// Calls a [`Visitor`] with the type in each variant of an enum of requests, without a `Box` around
-/// it. The derive implements it for every visitor that accepts all of these types.
+/// Calls a [`Visitor`] with the type held by each variant of a request enum; `Box<T>` is visited as
+/// `T`. The derive implements this for every visitor that accepts all of those types.
 pub trait VisitVariants<V> {
     /// Visits the types in the order of the variants. A [fallback](FallbackVisitor) comes last.
     fn visit_variants(visitor: &mut V);

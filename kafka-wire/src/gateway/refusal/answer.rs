@@ -23,7 +23,7 @@ pub(super) struct Answer<'w> {
     pub(super) rules: &'static [Rule],
     pub(super) writer: &'w mut Writer,
     pub(super) version: i16,
-    /// The request's versions, for an ApiVersions response.
+    /// The request schema's version range, which an ApiVersions error response lists.
     pub(super) versions: VersionRange,
     /// Maximum response size, needed because a long error message can be repeated many times.
     pub(super) limit: usize,
@@ -140,7 +140,7 @@ impl Answer<'_> {
         Ok(())
     }
 
-    /// Writes an array with an element for each element of the request's arrays with these `names`.
+    /// Writes a response array with one element per element of the request arrays in `names`.
     fn mirror(
         &mut self,
         element: &FieldType,
@@ -172,7 +172,7 @@ impl Answer<'_> {
         })
     }
 
-    /// Lists only ApiVersions itself, as the response to an unsupported version does.
+    /// Writes the API list for an `UNSUPPORTED_VERSION` response, which contains only ApiVersions.
     fn own_versions(&mut self) -> Result<(), GatewayError> {
         self.writer.put_length(1)?;
         for number in [ApiKey::API_VERSIONS.0, self.versions.min(), self.versions.max()] {

@@ -1,4 +1,4 @@
-//! The parts of a request that its error response repeats.
+//! Reads the parts of a request that its error response echoes.
 
 use super::error_fields::is_alike;
 use crate::codec::Reader;
@@ -48,8 +48,8 @@ impl<'a> Asked<'a> {
         Ok(found.map(|(asked, _)| asked.schema_name))
     }
 
-    /// Calls `each` with the elements of the arrays called `names`: `A+B` means those of `A` and of
-    /// `B`, and `A.B` those of `B` in all elements of `A`.
+    /// Calls `each` for every element of the arrays selected by `names`. `A+B` selects arrays `A`
+    /// and `B`; `A.B` selects array `B` within each element of `A`.
     pub(super) fn elements(
         &mut self,
         names: &str,

@@ -1,8 +1,9 @@
-//! Finds the fields for errors, and the structs that have them.
+//! Recognizes error code and error message fields in response schemas.
 
 use crate::schema::{DefaultValue, FieldSchema, FieldType, StructSchema};
 
-/// Whether the elements of the request array `asked` have a value that a response `element` echoes.
+/// Whether the request array `asked` can be mirrored into the response type `element`. Struct
+/// elements must share a field name with it; scalar elements must match a field's type.
 pub(super) fn is_alike(asked: &FieldSchema, element: &FieldType, version: i16) -> bool {
     let (FieldType::Array(asked), Some(element)) = (asked.ty, element.nested()) else {
         return false;

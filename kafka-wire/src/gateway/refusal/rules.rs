@@ -1,14 +1,14 @@
-//! Error responses in which Kafka writes more than the schema implies.
+//! Per-API overrides for error response fields whose value cannot be inferred from the schemas.
 
 use crate::api_key::ApiKey;
 use crate::error_code::ErrorCode;
 
-/// The value of a field in an error response.
+/// Where a field of an error response gets its value.
 #[derive(Debug, Clone, Copy)]
 pub(super) enum Source {
-    /// A number.
+    /// A constant integer.
     Int(i64),
-    /// A string.
+    /// A constant string.
     Text(&'static str),
     /// Echoes the request field with this name. For an array, `A` mirrors the elements of `A`,
     /// `A+B` the elements of both arrays, and `A.B` the elements of `B` within each element of `A`.
@@ -17,26 +17,26 @@ pub(super) enum Source {
     AskedUpTo(i16, &'static str),
     /// The default, even though the request has a value that could be echoed.
     Default,
-    /// Empty, although the default is null.
+    /// An empty value, for a field that defaults to null.
     Empty,
     /// Null, if the version allows it.
     Null,
-    /// ApiVersions and its versions.
+    /// An API list containing only the supported versions of ApiVersions.
     OwnVersions,
 }
 
-/// The API, the struct and field in its response, and the field's value.
+/// An override for one response field: `(API key, struct name, field name, value source)`.
 pub(super) type Rule = (i16, &'static str, &'static str, Source);
 
 use Source::{Asked, AskedUpTo, Default, Empty, Int, Null, Text};
 
-/// Sorted by API. Everything else follows from the schemas.
+/// All overrides, sorted by API key. Other fields are inferred from the schemas.
 const RULES: &[Rule] = &[
     (0, "ProduceResponse", "Responses", Asked("TopicData")),
     (0, "TopicProduceResponse", "PartitionResponses", Asked("PartitionData")),
     (0, "PartitionProduceResponse", "BaseOffset", Int(-1)),
     (1, "FetchResponse", "SessionId", Asked("SessionId")),
-    // For an error of the whole session, topics are identified only by name, not by id.
+    // From version 13, where topics have ids, Kafka sends only the top-level error.
     (1, "FetchResponse", "Responses", AskedUpTo(12, "Topics")),
     (1, "FetchableTopicResponse", "Partitions", AskedUpTo(12, "Partitions")),
     (1, "PartitionData", "PartitionIndex", Asked("Partition")),
@@ -75,11 +75,11 @@ const RULES: &[Rule] = &[
     (50, "DescribeUserScramCredentialsResult", "User", Asked("Name")),
     (51, "AlterUserScramCredentialsResponse", "Results", Asked("Deletions+Upsertions")),
     (51, "AlterUserScramCredentialsResult", "User", Asked("Name")),
-    // In the request, this is the coordinator's epoch.
+    // Not echoed, although the request has a `LeaderEpoch` field too.
     (87, "PartitionResult", "LeaderEpoch", Default),
 ];
 
-/// The rules of an API.
+/// Returns the field overrides for an API's error response with `code`.
 pub(super) fn rules(api_key: i16, code: ErrorCode) -> &'static [Rule] {
     if code == ErrorCode::UNSUPPORTED_VERSION && api_key == ApiKey::API_VERSIONS.0 {
         return &[(18, "ApiVersionsResponse", "ApiKeys", Source::OwnVersions)];

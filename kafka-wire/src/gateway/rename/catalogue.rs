@@ -8,15 +8,15 @@ use crate::schema::{EntityType, FieldSchema, FieldType, MessageSchema, StructSch
 pub(super) enum Class {
     /// No name, id or address.
     Nothing,
-    /// A value of this entity.
+    /// A name, id or address with a fixed entity type.
     Entity(EntityType),
-    /// The name of a resource, whose ACL resource type is in this field of the same struct.
+    /// An ACL resource name. Holds the name of the sibling field that gives the resource type.
     AclResource(&'static str),
-    /// The name of a resource, whose config resource type is in this field of the same struct.
+    /// A config resource name. Holds the name of the sibling field that gives the resource type.
     ConfigResource(&'static str),
-    /// The name of a quota's entity, whose type is in `EntityType`.
+    /// A quota entity name. The sibling field `EntityType` gives its type.
     QuotaEntity,
-    /// A coordinator's key, whose type is in `KeyType`.
+    /// A coordinator key. The sibling field `KeyType` gives its type.
     CoordinatorKey,
     /// A version-prefixed consumer subscription.
     Subscription,
@@ -64,7 +64,7 @@ const IN_ONE_STRUCT: &[(&str, &str, Class)] = &[
     ("AbortedTxn", "ProducerId", Entity(ProducerId)),
 ];
 
-/// Endpoints of Kafka Streams' applications, which are clients.
+/// Messages whose `Endpoint` struct is the address of a Kafka Streams client, not of a broker.
 const STREAMS_ENDPOINTS: &[&str] = &[
     "StreamsGroupDescribeResponse",
     "StreamsGroupHeartbeatRequest",
@@ -72,7 +72,7 @@ const STREAMS_ENDPOINTS: &[&str] = &[
     "StreamsGroupMemberMetadataValue",
 ];
 
-/// What a field with this name identifies.
+/// A lookup table from field name to class.
 type Names = &'static [(&'static str, Class)];
 
 /// The name table for fields of type `element`, or arrays of it, sorted by length and then by name.
@@ -171,8 +171,8 @@ const fn names(element: &FieldType) -> Names {
     }
 }
 
-/// Whether the catalogue's table covers a message: one of the catalogue, or one with the same name
-/// and API.
+/// Whether the built-in tables apply to `message`. They do if its name, kind and API key match a
+/// catalogue message.
 pub(in crate::gateway) fn has_table(message: &MessageSchema) -> bool {
     messages::schema(message.name())
         .is_some_and(|known| known.kind == message.kind && known.api_key == message.api_key)

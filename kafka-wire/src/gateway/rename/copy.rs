@@ -1,4 +1,4 @@
-//! Copies bytes except those that are replaced.
+//! A copy-on-write buffer for replacing byte ranges in an encoded message.
 
 use alloc::vec::Vec;
 
@@ -9,9 +9,9 @@ use crate::error::EncodeError;
 #[derive(Debug)]
 pub(super) struct Copy<'a> {
     source: &'a [u8],
-    /// The position up to which the source is copied or replaced.
+    /// Offset of the first source byte that has not been copied or replaced yet.
     from: usize,
-    /// `None` as long as nothing is replaced.
+    /// The output so far; `None` until the first replacement.
     out: Option<Vec<u8>>,
 }
 
@@ -20,13 +20,13 @@ impl<'a> Copy<'a> {
         Self { source, from, out: None }
     }
 
-    /// Creates a copy of the part that starts at `from`.
+    /// Creates an independent view of the same source, starting at offset `from`.
     pub(super) fn part(&self, from: usize) -> Self {
         Self::new(self.source, from)
     }
 
-    /// Replaces the bytes from `start` to `end`. The writer has `version`, and compact lengths if
-    /// it is `flexible`.
+    /// Replaces source bytes `start..end` with the output of `write`. The writer encodes in
+    /// `version`, with compact lengths if `flexible` is set.
     pub(super) fn replace(
         &mut self,
         (start, end): (usize, usize),
@@ -42,7 +42,8 @@ impl<'a> Copy<'a> {
         })
     }
 
-    /// The result up to `end`; `None` if nothing was replaced.
+    /// Copies the rest of the source up to `end` and returns the output; `None` if nothing was
+    /// replaced.
     pub(super) fn finish(self, end: usize) -> Option<Vec<u8>> {
         let mut out = self.out?;
         out.extend_from_slice(self.source.get(self.from..end).unwrap_or_default());

@@ -1,4 +1,4 @@
-//! Messages inside `bytes` fields.
+//! Applies renaming to messages embedded in `bytes` fields.
 
 use alloc::borrow::Cow;
 use alloc::vec::Vec;
@@ -18,8 +18,8 @@ use crate::messages;
 use crate::schema::FieldType;
 
 impl Visit<'_> {
-    /// Visits the message in `bytes`, and returns its bytes if they changed. Other bytes are left
-    /// alone, for example another protocol's metadata.
+    /// Visits the message embedded in `bytes`, and returns its new encoding if it changed.
+    /// Unrecognized content, such as a non-consumer group's metadata, is left unchanged.
     pub(super) fn embedded(
         &mut self,
         class: Class,
@@ -40,7 +40,7 @@ impl Visit<'_> {
     fn versioned(&mut self, name: &str, bytes: &[u8]) -> Result<Option<Vec<u8>>, GatewayError> {
         let Some(schema) = messages::schema(name) else { return Ok(None) };
         let Some((prefix, body)) = bytes.split_first_chunk::<2>() else { return Ok(None) };
-        // A newer version starts like the newest known one.
+        // Newer versions only append fields, so read them as the newest known version.
         let version = i16::from_be_bytes(*prefix).min(schema.versions.max());
         if !schema.versions.contains(version) {
             return Ok(None);
@@ -84,8 +84,7 @@ impl Visit<'_> {
     }
 }
 
-/// An Envelope inside an Envelope is an error in Kafka too. Here the check also limits the
-/// recursion.
+/// Rejects a nested Envelope, as Kafka does. This also bounds the recursion depth.
 fn not_envelope(key: ApiKey) -> Result<(), DecodeError> {
     match key {
         ApiKey::ENVELOPE => {

@@ -12,7 +12,8 @@ use crate::gateway::GatewayError;
 use crate::schema::{EntityType, FieldSchema};
 
 impl Visit<'_> {
-    /// Visits a name as the given kind, and returns it if it changed.
+    /// Visits a name whose entity type comes from a sibling field. Returns the new name if it
+    /// changed.
     pub(super) fn typed_name<'a>(
         &mut self,
         text: Cow<'a, str>,
@@ -52,7 +53,7 @@ impl Visit<'_> {
         Ok(self.show(entity, site.field, NameValue::Text(text)))
     }
 
-    /// Visits a node id in decimal digits.
+    /// Visits a node id stored as a decimal string.
     fn node_as_text<'a>(
         &mut self,
         text: Cow<'a, str>,

@@ -41,8 +41,8 @@ use crate::version_prefixed::{self, read_prefix};
 /// ```
 ///
 /// # Errors
-/// If the key or value is malformed, or its type or version is unknown, so that names cannot be found.
-/// If a value written by `visitor` does not fit.
+/// If the key or value is malformed or has an unknown type or version. Also fails if a value set by
+/// `visitor` cannot be encoded.
 #[cfg(feature = "messages")]
 pub fn rename_log_record(
     log: &str,
@@ -57,8 +57,9 @@ pub fn rename_log_record(
     }
 }
 
-/// Same as [`rename_message`](super::rename_message), for a decoded record of Kafka's logs or of your own.
-/// Encodes it in its version, renames in key and value, and decodes it. Returns whether it changed.
+/// Same as [`rename_message`](super::rename_message), for a decoded record from a Kafka or custom
+/// log. It encodes the record, applies renaming to the key and value, and decodes the result.
+/// Returns whether anything changed.
 ///
 /// # Errors
 /// If the record cannot be encoded in its version, if the fallback variant holds it undecoded, or

@@ -12,12 +12,12 @@ use crate::options::DecodeOptions;
 use crate::pairing::RequestInfo;
 use crate::schema::{MessageKind, MessageSchema};
 
-/// What is needed to find the schema of a frame, and of the frame inside an Envelope.
+/// Context for resolving a frame's schema, including a frame nested in an Envelope.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Lookup<'l> {
     /// Schemas that take precedence over the catalogue.
     pub(super) schemas: &'l [&'static MessageSchema],
-    /// The request inside an Envelope, if the message is the response to one.
+    /// For an Envelope response, the inner request that it responds to.
     pub(super) enveloped: Option<&'l RequestInfo>,
 }
 
@@ -69,8 +69,9 @@ impl Lookup<'_> {
     }
 }
 
-/// Replaces the last `length` bytes of a frame's body. If [`ApiKey`] does not know the API, the rest of
-/// the header precedes them.
+/// Replaces the last `length` bytes of `body` with `message`, if given, and returns whether it did.
+/// Earlier bytes are kept: for an API unknown to [`ApiKey`], they are the unparsed end of the
+/// header.
 fn replace_end(body: &mut Bytes, length: usize, message: Option<Bytes>) -> bool {
     let Some(message) = message else { return false };
     *body = match body.slice(..body.len() - length) {

@@ -1,4 +1,4 @@
-//! Walks over a message and visits what its fields identify.
+//! Walks an encoded message and passes its names, ids and addresses to the visitor.
 
 use alloc::borrow::Cow;
 
@@ -16,7 +16,7 @@ use crate::schema::{EntityType, FieldSchema, FieldType, MessageSchema, StructSch
 
 pub(super) struct Visit<'v> {
     pub(super) message: &'static MessageSchema,
-    /// Whether the catalogue's table covers the message.
+    /// Whether the built-in entity tables apply to this message.
     pub(super) has_table: bool,
     pub(super) options: &'v DecodeOptions,
     pub(super) lookup: Lookup<'v>,
@@ -24,7 +24,7 @@ pub(super) struct Visit<'v> {
     pub(super) visitor: &'v mut dyn FnMut(&mut Named<'_>),
 }
 
-/// A visited field.
+/// The field being visited, with its class and enclosing struct.
 #[derive(Clone, Copy)]
 pub(super) struct Site<'s, 'a> {
     pub(super) field: &'static FieldSchema,
@@ -139,7 +139,7 @@ impl Visit<'_> {
         }
     }
 
-    /// Visits a value that ends at `end`, and writes the changed value.
+    /// Visits the encoded value that ends at offset `end`, and replaces it in `copy` if it changed.
     fn named<'a>(
         &mut self,
         value: Encoded<'a>,
@@ -168,7 +168,7 @@ impl Visit<'_> {
         })?)
     }
 
-    /// The changed value, if it changed.
+    /// Visits `value` according to its field's class, and returns the replacement, if any.
     fn changed<'a>(
         &mut self,
         value: NameValue<'a>,
@@ -234,7 +234,7 @@ fn element(ty: &FieldType) -> &FieldType {
     }
 }
 
-/// Reads a value; `None` if it identifies nothing.
+/// Reads a value, returning `None` for sentinels: null, empty, a negative number or the nil UUID.
 fn read(value: Encoded<'_>) -> Result<Option<NameValue<'_>>, DecodeError> {
     Ok(read_any(value)?.filter(|value| match value {
         NameValue::Text(text) => !text.is_empty(),
@@ -244,7 +244,7 @@ fn read(value: Encoded<'_>) -> Result<Option<NameValue<'_>>, DecodeError> {
     }))
 }
 
-/// Reads a value, unless it is null or of a type that identifies nothing.
+/// Reads a scalar value. Returns `None` for null, booleans and floats.
 fn read_any(mut value: Encoded<'_>) -> Result<Option<NameValue<'_>>, DecodeError> {
     Ok(match value.reader.scalar(&value.ty, value.null)? {
         Scalar::Text(text) => Some(NameValue::Text(Cow::Borrowed(text))),
