@@ -215,7 +215,7 @@ pub(crate) fn in_size(error: DecodeError) -> DecodeError {
 /// Defines the encoding methods of a frame type in terms of its `write` method.
 macro_rules! whole_frame {
     () => {
-        /// The frame, including its size.
+        /// Encodes the frame, including its size prefix.
         ///
         /// # Errors
         /// If the header cannot be encoded in the version that the API key and version require, or

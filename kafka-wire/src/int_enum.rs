@@ -27,7 +27,7 @@
     label = "not an enum over an integer"
 )]
 pub trait IntEnum: Sized {
-    /// The integer in the enum's `repr`.
+    /// The integer type in the enum's `repr` attribute.
     type Number: Copy;
 
     /// Returns the variant with this number, or else the fallback.

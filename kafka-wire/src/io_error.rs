@@ -27,7 +27,7 @@ impl From<DecodeError> for io::Error {
     }
 }
 
-/// `InvalidInput`.
+/// The resulting error kind is `InvalidInput`.
 impl From<EncodeError> for io::Error {
     fn from(error: EncodeError) -> Self {
         Self::new(ErrorKind::InvalidInput, error)
@@ -46,7 +46,7 @@ impl From<RequestError> for io::Error {
     }
 }
 
-/// `InvalidData`.
+/// The resulting error kind is `InvalidData`.
 impl From<PairingError> for io::Error {
     fn from(error: PairingError) -> Self {
         Self::new(ErrorKind::InvalidData, error)

@@ -137,17 +137,17 @@ pub trait LogRecords<'de>: Sized {
     #[doc(hidden)]
     const FRAMING: Framing;
 
-    /// Decodes the messages of the variant at `position`.
+    /// Decodes a record into the variant at index `position`.
     #[doc(hidden)]
     fn read_variant(position: usize, parts: &mut RecordParts<'de>) -> Result<Self, DecodeError>;
 
-    /// The variant for all other records.
+    /// Wraps an unknown metadata record in the fallback variant; `None` if there is no fallback.
     #[doc(hidden)]
     fn keep_metadata(_: MetadataRecord) -> Option<Self> {
         None
     }
 
-    /// The variant for all other records.
+    /// Wraps an unknown coordinator record in the fallback variant; `None` if there is no fallback.
     #[doc(hidden)]
     fn keep_coordinator(_: CoordinatorRecord) -> Option<Self> {
         None
@@ -160,12 +160,12 @@ pub trait LogRecords<'de>: Sized {
     /// If the message does not have `version`, or if a value cannot be encoded in it.
     fn to_bytes(&self, version: ApiVersion) -> Result<RecordBytes, EncodeError>;
 
-    /// Decodes a record's key and value. Fields that share bytes keep a reference to them.
+    /// Decodes a record's key and value. Zero-copy fields share the input buffers.
     ///
     /// # Errors
     /// If the key or value is malformed, or if there is no fallback and the type or version is
-    /// unknown. A missing value is an error if the message is in the value, and a missing key if
-    /// the type is in the key. Offsets count from the first byte of the key or of the value.
+    /// unknown. Also fails if a metadata record has no value, or a coordinator record has no key.
+    /// Error offsets are relative to the start of the key or value.
     fn from_bytes(
         key: Option<&'de Bytes>,
         value: Option<&'de Bytes>,

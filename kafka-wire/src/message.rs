@@ -36,10 +36,11 @@ pub trait KafkaMessage: Sized {
     /// The message's schema: kind, versions and fields.
     const SCHEMA: &'static MessageSchema;
 
-    /// Decodes all of `bytes`. Fields that share bytes keep a reference to them.
+    /// Decodes all of `bytes`. Zero-copy fields share the input buffer.
     ///
     /// # Errors
-    /// If the message does not have `version`, or if `bytes` are not exactly one such message.
+    /// If the message does not support `version`, or if the input is malformed or has trailing
+    /// bytes.
     #[inline]
     fn from_bytes<'de>(bytes: &'de Bytes, version: i16) -> Result<Self, DecodeError>
     where
@@ -109,7 +110,7 @@ pub trait KafkaMessage: Sized {
 
     /// Encodes the message and appends it to `writer`.
     ///
-    /// Afterwards, the writer has this version, and is flexible if the message is.
+    /// This leaves the writer set to `version`, and in flexible mode if that version is flexible.
     ///
     /// # Errors
     /// If the message does not have `version`, or if a value cannot be encoded in it. The writer
@@ -179,7 +180,7 @@ pub(crate) fn whole<'de, M: KafkaMessage + Codec<'de>>(
     reader: &mut Reader<'de>,
     version: i16,
 ) -> Result<M, DecodeError> {
-    // On success, the message is not moved.
+    // Keep the message inside its `Result`, which avoids a move on success.
     let message = M::read(reader, version);
     if message.is_ok()
         && let Err(error) = reader.finish()

@@ -58,9 +58,9 @@ const FRAME_VERSION: i16 = 1;
 /// ```
 #[derive(Clone, PartialEq, Eq)]
 pub struct MetadataRecord {
-    /// The record type, known or not: the message's API key.
+    /// The record type, which may be unknown. It matches the `api_key` of the message's schema.
     pub record_type: i16,
-    /// The message's version, known or not.
+    /// The message version, which may be unknown to this crate.
     pub version: ApiVersion,
     /// The undecoded message.
     pub body: Bytes,
@@ -159,14 +159,14 @@ pub fn encode<'de, M: KafkaMessage + Codec<'de>>(
     })
 }
 
-/// The record type and the version.
+/// Reads the frame at the start of a record value, and returns the record type and version.
 pub(crate) fn read_frame(reader: &mut Reader<'_>) -> Result<(i16, ApiVersion), DecodeError> {
     frame_version(reader)
         .map_err(|error| error.inside(PathSegment::Field(&FRAME_VERSION_FIELD)))?;
     Ok((int16(reader, &RECORD_TYPE_FIELD)?, int16(reader, &VERSION_FIELD)?))
 }
 
-/// A record of unknown type.
+/// Builds the error for an unknown record type.
 #[cold]
 pub(crate) fn unknown_type(record_type: i16) -> DecodeError {
     let kind = DecodeErrorKind::UnexpectedApiKey { api_key: record_type };

@@ -24,7 +24,8 @@ impl Default for DecodeOptions {
 }
 
 impl DecodeOptions {
-    /// Kafka's frame limit, the default memory limit, and an error for misplaced tags.
+    /// Creates the default options: Kafka's 100 MiB frame limit, a memory limit based on input
+    /// size, and misplaced tags rejected.
     #[must_use]
     pub const fn new() -> Self {
         Self { frame_limit: 100 << 20, memory_limit: None, keep_misplaced_tags: false }
@@ -59,7 +60,7 @@ impl DecodeOptions {
         }
     }
 
-    /// The limit for the rows of `inspect`, and for what is built from them.
+    /// The memory limit for `inspect` trees and the values built from them.
     #[cfg(feature = "inspect")]
     pub(crate) const fn memory_limit_of_rows(&self, length: usize) -> usize {
         match self.memory_limit {

@@ -71,7 +71,7 @@ pub struct Pairing<T = ()> {
 /// A request in flight.
 #[derive(Debug)]
 struct InFlight<T> {
-    /// The correlation id on this connection; `request` has the requester's.
+    /// The correlation id sent on this connection. If it was rewritten, `request` has the original.
     correlation_id: i32,
     request: RequestInfo,
     enveloped: Option<RequestInfo>,
@@ -145,7 +145,8 @@ impl<T> Pairing<T> {
         self.in_flight.front().map(|oldest| (&oldest.request, &oldest.value))
     }
 
-    /// Adds a request. Returns `value` if the request expects no response: Produce with `acks = 0`.
+    /// Registers a request as in flight. If it expects no response (Produce with `acks = 0`), it is
+    /// not tracked and `value` is returned.
     ///
     /// # Errors
     /// If the connection is closed, or if the request is an Envelope with malformed contents.
@@ -153,8 +154,8 @@ impl<T> Pairing<T> {
         self.request_parts(&frame.header, &frame.body, value)
     }
 
-    /// Same as [`request`](Self::request), from the header and the encoded message. For most APIs,
-    /// the message is not read; Produce needs its start, and Envelope all of it.
+    /// Same as [`request`](Self::request), but takes the header and encoded body separately. The
+    /// body is read only for Produce (up to `acks`) and for Envelope (in full).
     ///
     /// # Errors
     /// Same as `request`.
@@ -200,7 +201,7 @@ impl<T> Pairing<T> {
         let correlation_id = self.next_correlation_id;
         let one_way = self.push(correlation_id, (&frame.header).into(), &frame.body, value)?;
         frame.header.correlation_id = correlation_id;
-        // Restarts at 0, like Kafka's client.
+        // Wrap around to 0 on overflow, like Kafka's client.
         self.next_correlation_id = correlation_id.checked_add(1).unwrap_or(0);
         Ok(one_way)
     }
@@ -233,13 +234,13 @@ impl<T> Pairing<T> {
             Some(InFlight { request, enveloped, value, .. }) => {
                 Ok(Paired { request, enveloped, response, value })
             }
-            // There is a request: it was checked above.
+            // Unreachable: the queue was checked above.
             None => Err(PairingError::UnsolicitedResponse),
         }
     }
 
-    /// Closes the connection, and returns the requests without a response, oldest first. Later
-    /// requests and responses are errors.
+    /// Marks the connection as closed, and returns the requests still in flight, oldest first.
+    /// Later requests and responses are errors.
     pub fn close(&mut self) -> impl ExactSizeIterator<Item = Unanswered<T>> + use<T> {
         self.closed = true;
         let left = mem::take(&mut self.in_flight);

@@ -73,11 +73,12 @@ impl<T> Known<(T, T)> {
 
 /// Fallback constants for a type that does not implement the required trait.
 pub trait Unknown {
-    /// The type on the wire; a struct without a name if the type has no codec.
+    /// The wire type. Falls back to an unnamed struct if the type has no codec.
     const TYPE: FieldType = FieldType::Struct(&StructSchema::new("", &[]));
-    /// Whether it is an `Option`, or a type that is reported at the field.
+    /// Whether the type is an `Option`, or `TaggedFields`, whose misuse is already reported on the
+    /// field.
     const IS_PLACED: bool = false;
-    /// The schemas of a request and its response; messages without a name if it is not a request.
+    /// The request and response schemas. Falls back to placeholders if the type is not a request.
     const SCHEMAS: (&'static MessageSchema, &'static MessageSchema) = {
         const NONE: &MessageSchema =
             &MessageSchema::new(MessageKind::Data, VersionRange::NONE, StructSchema::EMPTY);
@@ -85,9 +86,9 @@ pub trait Unknown {
     };
     /// The APIs of an enum of requests; none for any other type.
     const INCLUDED: &'static [RequestApi] = &[];
-    /// The schema of a record's message; a message without a name for any other type.
+    /// The schema of a log record message. Falls back to a placeholder for any other type.
     const MESSAGE: &'static MessageSchema = Self::SCHEMAS.0;
-    /// Whether the type has the derive.
+    /// Whether the type is a struct that derives `KafkaMessage`.
     const IS_DERIVED: bool = false;
     /// Whether both types of a pair are the same.
     const IS_SAME: bool = false;
@@ -101,7 +102,8 @@ pub trait DoesNotContainItself {}
 /// A derived struct or tuple struct.
 pub trait Derived {}
 
-/// A type `T` nested in a struct, as `fn(T)`. The search for cycles ends at a type without the derive.
+/// Marker for a field type in the recursive type check, with the type wrapped as `fn(T)`. The check
+/// does not descend into types where `DERIVED` is false.
 #[derive(Debug)]
 pub struct Nested<T, const DERIVED: bool>(PhantomData<T>);
 
@@ -130,7 +132,7 @@ impl Response for NoResponse {
     const API_KEY: ApiKey = ApiKey(0);
 }
 
-/// Lets a server take the request without a second error.
+/// A no-op codec, so that using the request in a server does not cause a second compile error.
 #[diagnostic::do_not_recommend]
 impl<'de> Codec<'de> for NoResponse {
     const TYPE: FieldType = FieldType::Struct(&StructSchema::EMPTY);

@@ -23,7 +23,7 @@ const VERSION: ApiVersion = 1;
 /// The size of the version and the checksum.
 const HEAD: usize = 6;
 
-/// Decodes a file.
+/// Decodes a producer snapshot file and verifies its checksum.
 ///
 /// ```
 /// use bytes::Bytes;

@@ -32,7 +32,7 @@ use crate::version::{ApiVersion, VersionRange};
 pub struct SupportedVersions(Vec<(ApiKey, VersionRange)>);
 
 impl SupportedVersions {
-    /// The versions that a server supports with an enum of requests.
+    /// The versions supported by a server that decodes the request enum `R`.
     #[must_use]
     pub fn of<'de, R: Requests<'de>>() -> Self {
         R::APIS.iter().map(|api| (api.api_key, api.versions)).collect()
@@ -51,8 +51,7 @@ impl SupportedVersions {
         self.0.iter().copied()
     }
 
-    /// The versions that both sides support. The result omits APIs that only one side has, and so
-    /// every API that is unknown here.
+    /// The versions that both sides support. APIs that only one side lists are omitted.
     #[must_use]
     #[inline]
     pub fn intersect(&self, other: &Self) -> Self {
@@ -65,9 +64,9 @@ impl SupportedVersions {
         self.newest_from::<M>(0)
     }
 
-    /// Same as [`newest_of`](Self::newest_of), but at least `least`. Some values need a newer
-    /// version than their field: in ListOffsets, a timestamp of -3 needs version 7, -4 needs 8, -5
-    /// needs 9, and -6 needs 11.
+    /// Same as [`newest_of`](Self::newest_of), but returns `None` if the result is below `least`.
+    /// Use it for values that older versions do not understand. For example, the ListOffsets
+    /// timestamps -3, -4, -5 and -6 require versions 7, 8, 9 and 11.
     #[must_use]
     pub fn newest_from<M: Request>(&self, least: ApiVersion) -> Option<ApiVersion> {
         let ours = M::SCHEMA.versions.intersect(<M::Response as KafkaMessage>::SCHEMA.versions);
@@ -84,7 +83,8 @@ impl FromIterator<(ApiKey, VersionRange)> for SupportedVersions {
     }
 }
 
-/// Not generic, so that it is compiled once instead of for each iterator.
+/// Sorts and deduplicates by API key. Not generic, so that it is not compiled for each iterator
+/// type.
 #[inline]
 fn sorted(mut apis: Vec<(ApiKey, VersionRange)>) -> SupportedVersions {
     apis.sort_by_key(|(key, _)| *key);

@@ -37,11 +37,11 @@ use crate::debug::Brief;
 #[allow(clippy::derived_hash_with_manual_eq, reason = "it is what would be derived")]
 pub struct TaggedFields(
     /// Never `Some` when empty, so that the empty set has a single representation.
-    // Only `drop_fields` drops it, so that no struct compiles that code again.
+    // `ManuallyDrop` keeps the drop code in `drop_fields`, instead of in every containing struct.
     ManuallyDrop<Option<Box<Fields>>>,
 );
 
-/// Boxed, so that a struct without unknown fields has one pointer instead of four words.
+/// Storage for a non-empty set. It is boxed, so that an empty set takes one word instead of four.
 #[derive(Default)]
 struct Fields {
     /// The fields from `start` on, by ascending tag. The slots before `start` are spare capacity,
@@ -66,7 +66,7 @@ impl Fields {
         self.as_slice().binary_search_by_key(&tag, |(tag, _)| *tag)
     }
 
-    /// Inserts a field in order, and moves the fields before or after it, whichever are fewer.
+    /// Inserts a field at index `at`. In a large set, it shifts whichever side is shorter.
     #[inline]
     fn insert(&mut self, at: usize, field: (u32, Bytes)) {
         let count = self.len();
@@ -126,8 +126,7 @@ impl Hash for Fields {
     }
 }
 
-/// A message has one of these for each struct, and nearly all are empty. Only the check for empty
-/// is inlined into drops; the rest is out of line.
+/// Nearly all sets are empty, so only the emptiness check is inlined into each struct's destructor.
 impl Drop for TaggedFields {
     #[inline(always)]
     fn drop(&mut self) {
@@ -154,8 +153,8 @@ impl PartialEq for TaggedFields {
     }
 }
 
-/// `extern "C"` tells other crates that this cannot unwind, so their struct and array destructors
-/// need no unwind cleanup path.
+/// Drops a non-empty set out of line. `extern "C"` tells other crates that this cannot unwind, so
+/// their struct and array destructors need no unwind cleanup path.
 #[cold]
 #[inline(never)]
 extern "C" fn drop_fields(fields: Option<Box<Fields>>) {
@@ -191,7 +190,7 @@ impl TaggedFields {
         fields.get(at).map(|(_, value)| value)
     }
 
-    /// Inserts the value of `tag` in order. Returns the value that it replaces.
+    /// Sets the value of `tag`, and returns the previous value, if any.
     ///
     /// It is fast for tags in ascending or descending order. Insert many tags in another order with
     /// `collect` or `extend`, which sort once.
@@ -272,7 +271,7 @@ impl<V: Into<Bytes>> Extend<(u32, V)> for TaggedFields {
         let fields = fields.into_iter().map(|(tag, value)| (tag, value.into()));
         let mut all: Vec<(u32, Bytes)> = self.as_slice().to_vec();
         all.extend(fields);
-        // Stable: with equal tags, the last stays last.
+        // The sort is stable, so the last value of a duplicate tag wins below.
         all.sort_by_key(|(tag, _)| *tag);
         all.dedup_by(|later, earlier| {
             let twice = later.0 == earlier.0;

@@ -46,7 +46,7 @@ pub(crate) const PREFIX: usize = 2;
 /// ```
 #[derive(Clone, PartialEq, Eq)]
 pub struct VersionPrefixed {
-    /// The message's version, known or not.
+    /// The message version, which may be unknown to this crate.
     pub version: ApiVersion,
     /// The undecoded message.
     pub body: Bytes,
@@ -154,7 +154,7 @@ pub fn encode<'de, M: KafkaMessage + Codec<'de>>(
 /// The pseudo-field that represents the version prefix in error paths.
 pub(crate) static VERSION: FieldSchema = FieldSchema::new("version", "Version", FieldType::Int16);
 
-/// Splits off an int16, which error paths call `name`.
+/// Splits off an int16 prefix. `name` identifies the prefix in error paths.
 pub(crate) fn split(
     bytes: &Bytes,
     name: &'static FieldSchema,
@@ -163,7 +163,7 @@ pub(crate) fn split(
     Ok((read_prefix(&mut reader, name)?, bytes.slice(PREFIX..)))
 }
 
-/// Reads an int16, which error paths call `name`.
+/// Reads an int16 prefix. `name` identifies the prefix in error paths.
 pub(crate) fn read_prefix(
     reader: &mut Reader<'_>,
     name: &'static FieldSchema,

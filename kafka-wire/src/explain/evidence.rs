@@ -65,7 +65,7 @@ impl Evidence {
     fn leaf(&mut self, tree: &Tree<'_>, leaf: &Node<'_>) {
         let bits = i64::try_from(leaf.size()).unwrap_or(i64::MAX).saturating_mul(8);
         match (leaf.role(), leaf.content()) {
-            // The tree exists, so size, api key and version fit.
+            // Decoding succeeded, so the frame size, API key and version are all valid.
             (Role::FrameSize, _) => self.points += 24,
             (Role::HeaderField(field, _), _) if field.name.starts_with("request_api") => {
                 self.points += 12;

@@ -17,10 +17,11 @@ pub enum Form {
     WithoutSize,
     /// Only the message.
     Body,
-    /// An int16 and the message. The number is the message's version, or the record type in the key of a
-    /// coordinator's record.
+    /// An int16 prefix followed by the message. The prefix is the message version, except in a
+    /// coordinator record key, where it is the record type.
     Prefixed,
-    /// Three uvarints and the message, as in the value of a metadata log's record.
+    /// A metadata record value: frame version, record type and message version as uvarints,
+    /// followed by the message.
     MetadataRecord,
 }
 
@@ -28,8 +29,8 @@ impl Form {
     pub(super) const ALL: [Self; 5] =
         [Self::Frame, Self::WithoutSize, Self::Body, Self::Prefixed, Self::MetadataRecord];
 
-    /// The tree of `bytes` in this form. Its offsets start at the header, or at the message if there is
-    /// no header.
+    /// Decodes `bytes` with this framing into a tree. Its offsets exclude any version or record
+    /// type prefix.
     #[must_use]
     pub fn tree<'a>(
         self,
@@ -50,7 +51,7 @@ impl Form {
         }
     }
 
-    /// The number of bytes in `bytes` before the tree.
+    /// The length of the version or record type prefix in `bytes`, which the tree does not cover.
     #[must_use]
     pub fn prefix(self, bytes: &[u8]) -> usize {
         match self {

@@ -19,7 +19,7 @@ use crate::version::{ApiVersion, VersionRange};
 #[derive(Debug, Clone)]
 #[non_exhaustive]
 pub struct Guess {
-    /// The message.
+    /// The schema of the candidate message.
     pub schema: &'static MessageSchema,
     /// The versions in which the bytes have the same layout.
     pub versions: VersionRange,
@@ -105,7 +105,7 @@ fn of_schema(
     }
 }
 
-/// The possible versions of a message in this form.
+/// The versions of `schema` worth trying, given the framing and any header or prefix in `bytes`.
 fn candidates(
     schema: &'static MessageSchema,
     form: Form,
@@ -149,7 +149,7 @@ fn has_size(bytes: &[u8]) -> bool {
     usize::try_from(i32::from_be_bytes(*size)) == Ok(rest.len())
 }
 
-/// The properties that distinguish two layouts of the same bytes.
+/// The depth, offset and size of every node, used to merge versions that decode identically.
 fn layout(tree: &Tree<'_>) -> Vec<(usize, usize, usize)> {
     tree.nodes().iter().map(|node| (node.depth(), node.offset(), node.size())).collect()
 }

@@ -1,4 +1,4 @@
-//! Finds the content of a message's fields.
+//! Finds embedded messages, compressed records and secrets in a message's fields.
 
 use alloc::borrow::ToOwned;
 use alloc::collections::BTreeMap;
@@ -20,17 +20,17 @@ use crate::options::DecodeOptions;
 use crate::records::{Decompressor, RecordsOptions};
 use crate::version::ApiVersion;
 
-/// The content of a field of a message.
+/// Content found in an opaque field, such as an embedded message, and the field's position.
 #[derive(Debug, Clone)]
 #[non_exhaustive]
 pub struct Inside<'a> {
     /// The field's node in the tree: an index into [`Tree::nodes`].
     pub node: usize,
-    /// The content.
+    /// What the field contains.
     pub what: What<'a>,
 }
 
-/// A kind of content.
+/// The content of an opaque `bytes` or `records` field.
 #[derive(Debug, Clone)]
 #[non_exhaustive]
 pub enum What<'a> {
@@ -38,13 +38,13 @@ pub enum What<'a> {
     Message(Embedded<'a>),
     /// The records of a compressed batch.
     Records {
-        /// The batch without compression; [`Tree::batches`] shows it.
+        /// The decompressed batch. Inspect it with [`Tree::batches`].
         batch: Vec<u8>,
-        /// The topic of the records, if the message contains it. Pass it to [`Context::with_log`] to find
-        /// the content of `batch`.
+        /// The records' topic, if known. Pass it to [`Context::with_log`] when searching `batch`
+        /// for embedded messages.
         log: Option<String>,
     },
-    /// The records of a compressed batch that cannot be decompressed, and why.
+    /// A compressed batch that failed to decompress, with the error.
     Undecompressed(DecodeError),
     /// A secret. Show its length instead of its bytes.
     Secret,
@@ -54,7 +54,7 @@ pub enum What<'a> {
 #[derive(Debug, Clone, Default)]
 pub struct Context {
     log: Option<String>,
-    /// Shared, because a context is copied for each compressed batch.
+    /// Topic names by id. In an `Arc` because the context is cloned for each compressed batch.
     topics: Arc<BTreeMap<Uuid, String>>,
     enveloped: Option<(ApiKey, ApiVersion)>,
     records: RecordsOptions,
@@ -103,7 +103,7 @@ impl Context {
     }
 }
 
-/// Finds the content of a message's fields, in the order of the nodes.
+/// Finds the embedded messages, compressed records and secrets in a tree, in node order.
 ///
 /// If an embedded message is malformed, its tree reports the error. Bytes that cannot be identified
 /// are omitted, such as the metadata of protocols other than `consumer`, and records of unknown
@@ -153,7 +153,7 @@ pub fn inside<'a>(tree: &Tree<'a>, context: &Context) -> Vec<Inside<'a>> {
     nodes.filter_map(|(node, row)| Some(Inside { node, what: search.what(row)? })).collect()
 }
 
-/// The facts seen so far in the walk over the nodes.
+/// Traversal state: the values from earlier nodes that are needed to interpret later ones.
 struct Search<'t, 'a> {
     tree: &'t Tree<'a>,
     context: &'t Context,
@@ -212,7 +212,7 @@ impl<'t, 'a> Search<'t, 'a> {
         }
     }
 
-    /// Records a value that determines the content of later fields.
+    /// Remembers the protocol type or topic, which determines how later fields are interpreted.
     fn note(&mut self, name: &str, content: Content<'a>) {
         match (name, content) {
             ("ProtocolType" | "protocolType", Content::Text(text)) => {

@@ -19,12 +19,12 @@ use crate::options::DecodeOptions;
 use crate::records::ControlRecordType;
 use crate::schema::MessageSchema;
 
-/// Where a log's records keep their type.
+/// The record format of an internal log, with its known record types.
 #[derive(Debug, Clone, Copy)]
 pub(super) enum Log {
-    /// In the value.
+    /// Metadata format: the record type is stored in the value.
     Metadata(&'static [RecordType]),
-    /// In the key.
+    /// Coordinator format: the record type is stored in the key.
     Coordinator(&'static [RecordType]),
 }
 
@@ -72,7 +72,8 @@ pub(super) fn control_key(key: &[u8]) -> Option<Embedded<'_>> {
     (version >= 0).then(|| Embedded::new(schema, version, Form::Prefixed, key))
 }
 
-/// The message in a control record's value. Newer versions only append to the newest known one.
+/// Identifies the message in a control record's value. An unknown newer version is read as the
+/// newest known one, because new versions only append fields.
 pub(super) fn control_value<'a>(key: &[u8], value: &'a [u8]) -> Option<Embedded<'a>> {
     let (schema, form): (&'static MessageSchema, _) = match ControlRecordType(int16(key.get(2..)?)?)
     {

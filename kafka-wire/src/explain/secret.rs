@@ -18,7 +18,8 @@ use search::Search;
 
 /// A config is secret if its name contains one of these words.
 const SECRET_WORDS: [&str; 3] = ["password", "secret", "jaas"];
-/// Kafka's other configs of type password. A listener's or a provider's prefix may precede them.
+/// Kafka's password-typed configs that `SECRET_WORDS` does not match. They are matched as suffixes,
+/// because a name may have a listener or provider prefix.
 const PASSWORD_CONFIGS: [&str; 5] = [
     "delegation.token.master.key",
     "sasl.oauthbearer.assertion.private.key.passphrase",
@@ -64,7 +65,7 @@ pub fn carries_secrets(schema: &MessageSchema) -> bool {
     carries(&schema.root)
 }
 
-/// Whether a struct is a config: a name and a value, both text.
+/// Whether a struct looks like a config entry: it has string fields `value` and `name` or `key`.
 fn is_config(schema: &StructSchema) -> bool {
     let has = |name| {
         schema.fields.iter().any(|field| field.name == name && field.ty == FieldType::String)
@@ -74,9 +75,10 @@ fn is_config(schema: &StructSchema) -> bool {
 
 /// The byte ranges that contain secrets. The default value is empty.
 ///
-/// Secrets are SASL tokens, the HMACs of delegation tokens, SCRAM salts and keys, and the values of
-/// configs that are marked sensitive, have the type password or have [such a name](is_secret_config).
-/// Bytes that do not decode count as secret if they [may hold one](carries_secrets).
+/// Secrets are SASL tokens, delegation token HMACs, SCRAM salts and keys, and sensitive config
+/// values. A config is sensitive if it is marked so, has the password type, or has a [sensitive
+/// name](is_secret_config). Undecodable bytes count as secret if their message [can contain
+/// secrets](carries_secrets).
 ///
 /// ```
 /// use kafka_wire::explain::Secrets;
@@ -107,8 +109,9 @@ impl Secrets {
     /// a message that can contain secrets fails to decode, everything from its first string onward
     /// is treated as secret, because a corrupt length can shift a secret into any later field.
     ///
-    /// `log` is the topic of the records, if the message does not name it. For the response to an
-    /// Envelope, `enveloped` is the request inside; without it, the whole response inside is secret.
+    /// `log` is the records' topic, for messages that do not name it. For an Envelope response,
+    /// pass the inner request's API and version as `enveloped`; otherwise the whole inner response
+    /// is treated as secret.
     #[must_use]
     pub fn in_tree(
         tree: &Tree<'_>,
@@ -156,7 +159,7 @@ impl Secrets {
                 if !carries && !has_records {
                     return Self::default();
                 }
-                // A request's key and version, or a response's correlation id.
+                // Leave a request's API key and version, or a response's correlation id, visible.
                 SIZE_LENGTH + 4
             }
         };
@@ -194,7 +197,7 @@ impl Secrets {
         self.overlaps(offset..offset.saturating_add(1))
     }
 
-    /// Whether a row's value has a secret byte. Structs and arrays have no value of their own.
+    /// Whether the node's value overlaps a secret. Always false for struct and array nodes.
     #[must_use]
     pub fn hides(&self, node: &Node<'_>) -> bool {
         self.overlaps(value_range(node))
@@ -205,7 +208,7 @@ impl Secrets {
         !range.is_empty() && self.ranges.get(first).is_some_and(|secret| secret.start < range.end)
     }
 
-    /// Copies `bytes`, with zeros for the secrets.
+    /// Returns a copy of `bytes` with the secrets zeroed.
     #[must_use]
     pub fn mask(&self, bytes: &[u8]) -> Vec<u8> {
         let mut masked = bytes.to_vec();
@@ -216,7 +219,8 @@ impl Secrets {
         masked
     }
 
-    /// Copies a tree, with zeros for the secrets. `masked` is the [mask](Self::mask) of the tree's bytes.
+    /// Returns a copy of `tree` with the secrets zeroed. `masked` must be the result of
+    /// [`mask`](Self::mask) on the tree's bytes.
     ///
     /// The rows, error and checksums still describe the original bytes.
     #[must_use]
@@ -242,7 +246,7 @@ impl Secrets {
     }
 }
 
-/// The bytes of a row's value, without a length prefix.
+/// The byte range of a node's value, excluding any length prefix.
 fn value_range(node: &Node<'_>) -> Range<usize> {
     let length = match node.content() {
         Content::Text(text) => text.len(),

@@ -1,4 +1,5 @@
-//! Reads and writes common headers as one block, and all others by their schemas.
+//! Header encoding and decoding, with fast paths for common headers and the derived codec as
+//! fallback.
 
 use alloc::vec::Vec;
 

@@ -49,9 +49,9 @@ pub struct RequestFrame {
     pub header: RequestHeader,
     /// The bytes after the header, shared with the frame.
     pub body: Bytes,
-    /// The start of the header.
+    /// Offset of the header in the original input, for error reporting.
     offset: usize,
-    /// The start of the body.
+    /// Offset of the body in the original input, for error reporting.
     body_offset: usize,
 }
 
@@ -66,7 +66,8 @@ impl fmt::Debug for RequestFrame {
 }
 
 impl RequestFrame {
-    /// Splits a frame, including its size. Take the frame from a stream with [`take`](super::take).
+    /// Decodes a frame's header and leaves the body undecoded. `frame` includes its size prefix;
+    /// use [`take`](super::take) to get it from a stream.
     ///
     /// # Errors
     /// If the size does not match the bytes, or if the header is malformed.
@@ -92,7 +93,8 @@ impl RequestFrame {
         Self::split(reader)
     }
 
-    /// Inline, so that the header is built in its final place.
+    /// Reads the header and takes the rest as the body. Inlined so that the header is built in
+    /// place.
     #[inline(always)]
     fn split(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         let offset = reader.offset();
@@ -102,8 +104,8 @@ impl RequestFrame {
         Ok(Self { header, body: reader.share(body)?, offset, body_offset })
     }
 
-    /// Encodes `message` after `header`, and splits the result like a frame from a peer. So for an unknown API,
-    /// the body starts with the rest of the header.
+    /// Encodes a request and splits it again, as if it had been received. For an unknown API, the
+    /// body therefore starts with the rest of the header.
     pub(crate) fn of<'de, M: Request + Codec<'de>>(
         header: RequestHeader,
         message: &M,
@@ -134,8 +136,9 @@ impl RequestFrame {
     /// Decodes the body.
     ///
     /// # Errors
-    /// If the header names a different API than that of `M`, if `M` does not have the version, or
-    /// if the body is not exactly one such message. Offsets count from the start of the frame.
+    /// If the header's API key does not match `M`, if `M` does not support the version, or if the
+    /// body is malformed or has trailing bytes. Error offsets are relative to the start of the
+    /// frame.
     pub fn message<'de, M: Request + Codec<'de>>(&'de self) -> Result<M, DecodeError> {
         self.message_with(&DecodeOptions::new())
     }
@@ -173,7 +176,7 @@ impl RequestFrame {
         Ok(self.body.slice_ref(reader.peek()))
     }
 
-    /// Whether there is a response. Only Produce with `acks = 0` has none.
+    /// Whether the client expects a response. This is false only for Produce with `acks = 0`.
     #[must_use]
     pub fn expects_response(&self) -> bool {
         let body = Reader::shared(&self.body, &DecodeOptions::new());
@@ -222,8 +225,8 @@ impl RequestFrame {
 /// ```
 ///
 /// # Errors
-/// If the size does not match the bytes, if the header is malformed or names a different API than
-/// that of `M`, if `M` does not have the version, or if the rest is not exactly one such message.
+/// If the size prefix is wrong, the header or body is malformed, or there are trailing bytes. Also
+/// fails if the header's API key does not match `M`, or `M` does not support the version.
 // Inlined to save one move of the message. A move loads 16 bytes at a time, so it stalls until all
 // fields have left the store buffer.
 #[inline(always)]
@@ -262,8 +265,8 @@ pub fn decode_request<'de, M: Request + Codec<'de>>(
 /// ```
 ///
 /// # Errors
-/// If the header names a different API than that of `M`, if `M` does not have the version, if a
-/// value cannot be encoded in its version, or if the frame has 2^31 bytes or more. `buf` is then
+/// If the header's API key does not match `M`, if `M` does not support the version, if a value
+/// cannot be encoded in that version, or if the frame has 2^31 bytes or more. `buf` is then
 /// unchanged.
 pub fn encode_request<'de, M: Request + Codec<'de>>(
     header: &RequestHeader,
@@ -320,12 +323,12 @@ pub(crate) fn read_header(reader: &mut Reader<'_>) -> Result<RequestHeader, Deco
     read_request_header(reader, version)
 }
 
-/// The header version. Defaults to 0 for an unknown API, because it is a prefix of all versions.
+/// The request header version. An unknown API gets version 0, whose fields begin every header.
 fn header_version(key: ApiKey, version: ApiVersion) -> i16 {
     key.request_header_version(version).map_or(0, header_layout)
 }
 
-/// Skips the fields that header version `version` adds to version `read`.
+/// Skips the rest of a header that was decoded as version `read` but is actually `version`.
 fn skip_header(reader: &mut Reader<'_>, read: i16, version: i16) -> Result<(), DecodeError> {
     if read < 1 && version >= 1 {
         reader.nullable_str()?;
@@ -336,7 +339,7 @@ fn skip_header(reader: &mut Reader<'_>, read: i16, version: i16) -> Result<(), D
     Ok(())
 }
 
-/// Checks that the request after a header at `offset` can be an `M`.
+/// Checks that the header's API key and version match `M`. `offset` locates the header for errors.
 fn check_message<M: Request>(header: &RequestHeader, offset: usize) -> Result<(), DecodeError> {
     let RequestHeader { request_api_key, request_api_version: version, .. } = *header;
     let versions = M::SCHEMA.versions;

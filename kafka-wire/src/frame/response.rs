@@ -49,7 +49,7 @@ pub struct ResponseFrame {
     pub header: ResponseHeader,
     /// The bytes after the header, shared with the frame.
     pub body: Bytes,
-    /// The start of the body.
+    /// Offset of the body in the original input, for error reporting.
     body_offset: usize,
 }
 
@@ -66,7 +66,7 @@ impl fmt::Debug for ResponseFrame {
 }
 
 impl ResponseFrame {
-    /// Creates a response with this message, encoded by `schema` in `version`.
+    /// Creates a frame from a `message` that is already encoded with `schema` in `version`.
     #[cfg(feature = "gateway")]
     pub(crate) fn new(
         schema: &MessageSchema,
@@ -84,8 +84,9 @@ impl ResponseFrame {
         Self { api_key, version, header, body, body_offset: 0 }
     }
 
-    /// Splits the response to a request with this `api_key` and `version`. The frame includes its
-    /// size prefix; use [`take`](super::take) to get it from a stream.
+    /// Decodes a frame's header and leaves the body undecoded. `api_key` and `version` come from
+    /// the request. `frame` includes its size prefix; use [`take`](super::take) to get it from a
+    /// stream.
     ///
     /// # Errors
     /// If the size does not match the bytes, or if the header is malformed.
@@ -130,9 +131,9 @@ impl ResponseFrame {
     /// Decodes the body.
     ///
     /// # Errors
-    /// If [`api_key`](Self::api_key) is not that of `M`, if `M` does not have
-    /// [`version`](Self::version), or if the body is not exactly one such message. Offsets count
-    /// from the start of the frame.
+    /// If [`api_key`](Self::api_key) does not match `M`, if `M` does not support
+    /// [`version`](Self::version), or if the body is malformed or has trailing bytes. Error offsets
+    /// are relative to the start of the frame.
     pub fn message<'de, M: Response + Codec<'de>>(&'de self) -> Result<M, DecodeError> {
         self.message_with(&DecodeOptions::new())
     }
@@ -167,7 +168,8 @@ impl ResponseFrame {
         self.skip_rest_of_header(schema, &mut reader).ok().map(|()| reader.peek())
     }
 
-    /// For an unknown API, the body starts with the rest of the header.
+    /// Skips the header's tagged fields if they were left in the body, as happens for an unknown
+    /// API.
     #[inline(always)]
     fn skip_rest_of_header(
         &self,
@@ -220,8 +222,8 @@ impl ResponseFrame {
 /// ```
 ///
 /// # Errors
-/// If the size does not match the bytes, if the header is malformed, if `M` does not have
-/// `version`, or if the rest is not exactly one such message.
+/// If the size prefix is wrong, the header or body is malformed, there are trailing bytes, or `M`
+/// does not support `version`.
 // Inlined to save one move of the message. A move loads 16 bytes at a time, so it stalls until all
 // fields have left the store buffer.
 #[inline(always)]
@@ -301,7 +303,7 @@ fn answered_version(key: ApiKey, version: ApiVersion, body: &[u8]) -> ApiVersion
     }
 }
 
-/// The header version. Defaults to 0 for an unknown API, because it is a prefix of all versions.
+/// The response header version. An unknown API gets version 0, whose fields begin every header.
 fn header_version(key: ApiKey, version: ApiVersion) -> i16 {
     key.response_header_version(version).unwrap_or(0)
 }

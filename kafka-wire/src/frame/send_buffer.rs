@@ -1,4 +1,4 @@
-//! A buffer of frames for a socket, which keeps large shared bytes by reference.
+//! A queue of outgoing frames that references large byte fields instead of copying them.
 
 use core::fmt;
 use core::mem;
@@ -16,7 +16,7 @@ use crate::message::{Request, Response};
 use crate::options::DecodeOptions;
 use crate::version::ApiVersion;
 
-/// The memory that an empty buffer keeps for the next frame.
+/// Maximum capacity, in bytes, that a drained buffer retains for reuse.
 const KEPT: usize = 64 << 10;
 
 /// A queue of outgoing frames. `Bytes` and `Records` of 1024 bytes or more are zero-copy.
@@ -46,9 +46,9 @@ pub struct SendBuffer {
     /// The writer is stored permanently. Moving a buffer into a writer and back causes a
     /// store-forwarding stall that costs as much as writing a small frame.
     writer: Writer,
-    /// The number of encoded bytes that were written.
+    /// How many of the writer's own bytes have been consumed, excluding shared segments.
     written: usize,
-    /// The number of shared pieces that were written.
+    /// Index of the first shared segment that has not been fully consumed.
     next: usize,
 }
 
@@ -78,8 +78,8 @@ impl SendBuffer {
         self.put_frame(|writer| write_request(header, message, writer))
     }
 
-    /// Same as [`put_request`](Self::put_request), and checks whether the request expects a
-    /// response.
+    /// Same as [`put_request`](Self::put_request). `expected` says whether the caller will wait for
+    /// a response.
     ///
     /// # Errors
     /// Same as `put_request`. Also fails if the request does not match `expected`.
@@ -161,7 +161,7 @@ impl SendBuffer {
         result
     }
 
-    /// The next shared bytes, with their positions among the encoded ones.
+    /// The unsent shared segments, each with its insertion offset in the encoded bytes.
     #[cfg(feature = "std")]
     #[inline]
     fn shared(&self) -> &[(usize, Bytes)] {
@@ -169,14 +169,15 @@ impl SendBuffer {
         all.get(self.next..).unwrap_or_default()
     }
 
-    /// The encoded bytes from `start` to the `next` shared piece.
+    /// The encoded bytes from `start` up to the `next` shared segment, or to the end if there is
+    /// none.
     #[inline]
     fn encoded(&self, start: usize, next: Option<&(usize, Bytes)>) -> &[u8] {
         let end = next.map_or_else(|| self.writer.encoded(), |(at, _)| *at);
         self.writer.between(start, end)
     }
 
-    /// Advances by `count` bytes in the chunk.
+    /// Advances by `count` bytes, which must not go past the current chunk.
     fn skip(&mut self, count: usize) {
         let written = self.written;
         let next = self.next;
@@ -220,7 +221,7 @@ impl Default for SendBuffer {
     }
 }
 
-/// A writer has no destructor, so that it can live in registers.
+/// Frees the writer's buffers. `Writer` itself has no destructor, so that it can live in registers.
 impl Drop for SendBuffer {
     fn drop(&mut self) {
         drop(self.writer.take_parts());

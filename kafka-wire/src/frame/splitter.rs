@@ -97,7 +97,7 @@ impl Splitter {
     }
 }
 
-/// A stream may end only between frames.
+/// Checks the bytes left at the end of a stream, and fails if they are a partial frame.
 pub(crate) fn end_of_stream(rest: &[u8], options: &DecodeOptions) -> Result<(), DecodeError> {
     let Split::Incomplete { missing } = split(rest, options)? else { return Ok(()) };
     let remaining = rest.len().checked_sub(SIZE_LENGTH).unwrap_or(rest.len());

@@ -1,4 +1,4 @@
-//! What a variant requires of its messages.
+//! The trait bound on the message types in a record enum.
 
 use alloc::vec::Vec;
 
@@ -12,8 +12,8 @@ use crate::schema::{MessageKind, MessageSchema};
 use crate::version::ApiVersion;
 use crate::{metadata_record, version_prefixed};
 
-/// The message of a record, implemented by the derive. A variant requires this one trait for
-/// everything, so that rustc reports a wrong type only once.
+/// A message stored in a log record's key or value; the derive implements it. Generated enum code
+/// uses only this trait, so that rustc reports a wrong type once.
 #[doc(hidden)]
 #[diagnostic::on_unimplemented(
     message = "`{Self}` is not a record's message; remove the variant, or make it such a message (derive `KafkaMessage` in place of `Default`, with an `api_key` and the kind `metadata`, `coordinator_key` or `coordinator_value`, not `data`; if an alias hides a `Box`, spell it out)",
@@ -22,13 +22,13 @@ use crate::{metadata_record, version_prefixed};
 pub trait RecordCodec<'de>: KafkaMessage + Codec<'de> {
     const MESSAGE: &'static MessageSchema = Self::SCHEMA;
 
-    /// Decodes the message in the key, or in the value of a record without a key.
+    /// Decodes a coordinator record's key, or a metadata record's value.
     fn decode(parts: &mut RecordParts<'de>) -> Result<Self, DecodeError> {
         let is_key = matches!(Self::SCHEMA.kind, MessageKind::CoordinatorKey);
         whole(&mut parts.first, if is_key { KEY_VERSION } else { parts.version })
     }
 
-    /// Decodes the message in the value of a record with a key; `None` for a tombstone.
+    /// Decodes a coordinator record's value; `None` for a tombstone.
     fn decode_value(parts: &mut RecordParts<'de>) -> Result<Option<Self>, DecodeError> {
         match &mut parts.value {
             Some(value) => whole(value, parts.version).map(Some),
@@ -36,7 +36,7 @@ pub trait RecordCodec<'de>: KafkaMessage + Codec<'de> {
         }
     }
 
-    /// Encodes the key or the value that has this message. A key has no version.
+    /// Encodes this message as a record key or value, including its prefix. Keys ignore `version`.
     fn encode(&self, version: ApiVersion) -> Result<Bytes, EncodeError> {
         let encode: fn(&Self, ApiVersion, &mut Vec<u8>) -> _ = const {
             match Self::SCHEMA.kind {
@@ -51,13 +51,13 @@ pub trait RecordCodec<'de>: KafkaMessage + Codec<'de> {
     }
 }
 
-/// The rest of a record after its type and version.
+/// Readers for a record's messages, positioned after the type and version prefixes.
 #[doc(hidden)]
 #[derive(Debug)]
 pub struct RecordParts<'de> {
-    /// The message in the value if there is no key, or else the one in the key.
+    /// A coordinator record's key, or a metadata record's value.
     first: Reader<'de>,
-    /// The message in the value if there is a key.
+    /// A coordinator record's value; `None` for a tombstone or a metadata record.
     value: Option<Reader<'de>>,
     version: ApiVersion,
 }

@@ -6,11 +6,11 @@ use crate::schema::MessageSchema;
 #[derive(Debug, Clone, Copy, PartialEq)]
 #[non_exhaustive]
 pub struct RecordType {
-    /// The number of the type: the API key of its messages.
+    /// The numeric record type, which is the `api_key` of its schemas.
     pub record_type: i16,
-    /// The message in the key; `None` if the record has only a value.
+    /// The key's schema; `None` if the record has only a value.
     pub key: Option<&'static MessageSchema>,
-    /// The message in the value.
+    /// The value's schema.
     pub value: &'static MessageSchema,
 }
 
@@ -34,12 +34,12 @@ const fn number(schema: &MessageSchema) -> i16 {
     }
 }
 
-/// Where a log's records keep their type.
+/// The record format of a log, which determines where the record type is stored.
 #[doc(hidden)]
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Framing {
-    /// In the value, before the message.
+    /// The record type is stored in the value, before the message.
     Metadata,
-    /// In the key.
+    /// The record type is stored in the key.
     Coordinator,
 }

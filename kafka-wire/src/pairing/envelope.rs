@@ -1,8 +1,8 @@
 //! The request and the response inside an Envelope (KIP-590).
 //!
-//! Both messages are flexible in all versions and start with the data: compact bytes in the
-//! request, compact nullable bytes in the response. So this needs neither message type from the
-//! catalogue.
+//! The Envelope request and response are flexible in all versions and begin with the inner message
+//! as compact bytes, nullable in the response. This module reads that field directly, so it does
+//! not depend on the catalogue's message types.
 
 use bytes::Bytes;
 
@@ -12,7 +12,7 @@ use crate::codec::Reader;
 use crate::frame::{ResponseFrame, read_header};
 use crate::options::DecodeOptions;
 
-/// Returns the request inside a request of `api_key`, if that is Envelope.
+/// Reads the inner request's header from an Envelope body. Returns `None` for other APIs.
 pub(super) fn request(
     api_key: ApiKey,
     body: Reader<'_>,
@@ -28,7 +28,7 @@ pub(super) fn request(
     Ok(Some((&header).into()))
 }
 
-/// Returns the response inside an Envelope response that answers `request`.
+/// Extracts the inner response from an Envelope response body. `request` is the inner request.
 pub(super) fn response(
     request: RequestInfo,
     body: &Bytes,

@@ -60,8 +60,8 @@ pub struct Exchange<I> {
     pub started: I,
     /// When the response arrived or was sent; `None` without a response.
     pub finished: Option<I>,
-    /// The error that the caller found in the response; `None` if it did not look. With the
-    /// `inspect` feature, `pairing::error_codes` finds all errors of an undecoded response.
+    /// The response's error code, set by the caller; `None` if it was not checked. With the
+    /// `inspect` feature, `pairing::error_codes` finds all errors in an undecoded response.
     pub error_code: Option<ErrorCode>,
     /// Whether the response was decoded; `None` without a response.
     pub handling: Option<Handling>,
@@ -70,9 +70,9 @@ pub struct Exchange<I> {
 /// What was done with a response.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum Handling {
-    /// Its message was decoded.
+    /// The response body was decoded.
     Decoded,
-    /// It was forwarded unchanged.
+    /// The response was forwarded unchanged.
     PassedOn,
 }
 
@@ -117,7 +117,8 @@ impl<I> Exchange<I> {
 /// ```
 ///
 /// # Errors
-/// If the body is not such a message. Offsets count from the start of the message.
+/// If the body cannot be decoded with `schema`. Error offsets are relative to the start of the
+/// message.
 #[cfg(feature = "inspect")]
 pub fn error_codes(
     response: &ResponseFrame,

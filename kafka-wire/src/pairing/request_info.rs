@@ -8,7 +8,7 @@ use crate::version::ApiVersion;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct RequestInfo {
-    /// The API.
+    /// The request's API key.
     pub api_key: ApiKey,
     /// The version of the request, and of the response.
     pub version: ApiVersion,

@@ -39,7 +39,7 @@ pub struct Client<S> {
     inner: Inner,
     throttle_time: Duration,
     waits_when_throttled: bool,
-    /// When the next request may be sent, if the client waits.
+    /// When the current throttle period ends. Set only if `waits_when_throttled` is enabled.
     resume_at: Option<Instant>,
     #[cfg(feature = "messages")]
     server_mechanisms: Vec<KafkaString>,

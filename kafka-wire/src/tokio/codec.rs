@@ -41,7 +41,7 @@ pub struct FrameCodec {
 const GROWTH: usize = 8 << 10;
 
 impl FrameCodec {
-    /// Creates a codec for frames up to the limit of `options`.
+    /// Creates a codec. `options` sets the maximum size of incoming frames.
     #[must_use]
     pub const fn new(options: DecodeOptions) -> Self {
         Self { options }
@@ -54,7 +54,7 @@ impl Decoder for FrameCodec {
 
     fn decode(&mut self, src: &mut BytesMut) -> io::Result<Option<Bytes>> {
         if let Split::Incomplete { missing } = split(src, &self.options).map_err(invalid)? {
-            // Reserves no more than what has arrived, whatever size the frame claims.
+            // Grow in proportion to the bytes received, because the size prefix is untrusted.
             src.reserve(missing.min(src.len().max(GROWTH)));
             return Ok(None);
         }

@@ -54,12 +54,12 @@ pub struct Connection<S> {
 }
 
 impl<S> Connection<S> {
-    /// Creates a connection over `stream` for frames up to the limit of `options`.
+    /// Creates a connection over `stream`. `options` sets the maximum size of incoming frames.
     pub fn new(stream: S, options: DecodeOptions) -> Self {
         Self { stream, splitter: Splitter::new(options), out: SendBuffer::new() }
     }
 
-    /// The stream.
+    /// Returns a reference to the underlying stream.
     pub fn stream(&self) -> &S {
         &self.stream
     }
@@ -147,7 +147,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Connection<S> {
     /// Writes as much as possible, and reads once.
     fn poll_both(&mut self, context: &mut Context<'_>) -> Poll<io::Result<usize>> {
         if poll_send(&mut self.stream, context, &mut self.out)?.is_ready() {
-            // Polled again until it is flushed, whenever there is something to read or write.
+            // A pending flush must not block reading. It is retried on the next poll.
             let _ = Pin::new(&mut self.stream).poll_flush(context)?;
         }
         poll_read_buf(Pin::new(&mut self.stream), context, self.splitter.room())

@@ -47,7 +47,7 @@ impl<S> fmt::Debug for Shared<S> {
     }
 }
 
-/// The stream, and the data waiting on either side of it.
+/// The stream and its read and write buffers, shared by both halves.
 struct Link<S> {
     stream: S,
     splitter: Splitter,
@@ -65,7 +65,7 @@ struct Link<S> {
     unheard: bool,
 }
 
-/// Whether a direction of the stream still works.
+/// The state of the stream's read or write direction.
 #[derive(Debug)]
 enum Direction {
     Open,
@@ -199,12 +199,12 @@ impl<S: AsyncRead + AsyncWrite + Unpin> SendHalf<S> {
 }
 
 impl<S: AsyncRead + AsyncWrite + Unpin> Link<S> {
-    /// Whether writing still works and has something to do.
+    /// Whether the write side is open and has data to write or flush.
     fn has_unsent(&self) -> bool {
         matches!(self.writing, Direction::Open) && (self.out.has_remaining() || self.unflushed)
     }
 
-    /// Writes all buffered frames. An error is saved for the send half.
+    /// Writes and flushes all buffered frames, or returns the saved error from an earlier write.
     fn poll_write(&mut self, context: &mut Context<'_>) -> Poll<io::Result<()>> {
         if !matches!(self.writing, Direction::Open) {
             return Poll::Ready(Err(self.writing.take_error()));
@@ -236,7 +236,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Link<S> {
         }
     }
 
-    /// Reads until the stream has no more, or until the limit is exceeded.
+    /// Queues incoming frames until reading would block. Fails if the read-ahead limit is exceeded.
     fn read_ahead(&mut self, context: &mut Context<'_>) -> io::Result<()> {
         while matches!(self.reading, Direction::Open) {
             if self.read_ahead > self.read_ahead_limit {
@@ -250,7 +250,8 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Link<S> {
         Ok(())
     }
 
-    /// Moves a frame into the inbox, or reads once. An end or error goes into `reading`.
+    /// Moves a complete frame into the inbox, or else reads once. Records EOF or an error in
+    /// `reading`.
     fn poll_read(&mut self, context: &mut Context<'_>) -> Poll<()> {
         match self.splitter.next_frame() {
             Ok(Some(frame)) if !self.unheard => {

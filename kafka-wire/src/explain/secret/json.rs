@@ -19,7 +19,8 @@ impl Secrets {
             return;
         }
         let mut pointer = String::new();
-        // The depth of each row in the pointer, and the pointer's length before it.
+        // One entry per JSON Pointer segment: its node's depth, and the length to truncate the
+        // pointer to when leaving that node.
         let mut open: Vec<(usize, usize)> = Vec::new();
         for node in tree.nodes() {
             while let Some((_, length)) = open.pop_if(|(depth, _)| *depth >= node.depth()) {

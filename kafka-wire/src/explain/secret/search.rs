@@ -35,7 +35,7 @@ impl Search {
         self.ranges.push(start + range.start..start + range.end);
     }
 
-    /// Searches a tree whose bytes begin at `start`.
+    /// Searches a tree for secrets. `start` is the tree's offset within the outermost input.
     pub(super) fn tree(
         &mut self,
         tree: &Tree<'_>,
@@ -111,7 +111,7 @@ impl Search {
             match (node.role(), node.content()) {
                 (Role::Field(field), content) if given.is_none() => match (field.name, content) {
                     ("topic" | "name", Content::Text(name)) => log = Some(name),
-                    // Any other id stands for a topic whose name does not matter.
+                    // Only the metadata log has a well-known id. Treat others as ordinary topics.
                     ("topic_id", Content::Uuid(id)) => {
                         log = Some(if id == CLUSTER_METADATA_ID { CLUSTER_METADATA } else { "" });
                     }
@@ -174,7 +174,7 @@ impl Search {
         })
     }
 
-    /// Searches the value of a record, which begins at `start`.
+    /// Searches a record value for secrets. `start` is its offset within the outermost input.
     pub(super) fn record(
         &mut self,
         log: Option<&str>,
@@ -199,8 +199,8 @@ impl Search {
     }
 }
 
-/// If the record belongs to a log that can contain secrets, returns its value's message and that
-/// log.
+/// Tries to identify a record value as a message from the metadata log or `__consumer_offsets`, the
+/// two logs that can contain secrets. Returns the message and the log's name.
 pub(super) fn message<'a>(
     log: Option<&str>,
     key: Option<&[u8]>,
